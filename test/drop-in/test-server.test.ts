@@ -3,7 +3,7 @@ import { Redis } from 'ioredis';
 import { expect, it, vi } from 'vitest';
 import { Servers } from '../../src/drop-in/servers.ts';
 import { engineOfTests, serveTests } from '../../src/drop-in/test-server.ts';
-import { openHandles } from '../support/open-handles.ts';
+import { handlesLeftBy } from '../support/open-handles.ts';
 
 interface Runner {
   readonly before: (() => void)[];
@@ -76,16 +76,17 @@ it('lives by the clock of the test', () => {
 });
 
 it('gives up its port and its timers when the tests are over', async () => {
-  const before = openHandles('TCPServer');
-  const { servers, environment } = await start();
-  const engine = engineOfTests(servers);
-  engine.call('SET', 'session', 'alice', 'PX', 1);
-  await servers.release();
-  const late = new Redis(environment.REDIS_URL as string, { retryStrategy: () => null });
-  late.on('error', () => {});
-  await expect(late.ping()).rejects.toThrow();
-  expect(engine.core.world.setTimer(() => {}, 0)).toEqual({ cancel: expect.any(Function) });
-  expect(openHandles('TCPServer')).toBeLessThanOrEqual(before);
+  const left = await handlesLeftBy(async () => {
+    const { servers, environment } = await start();
+    const engine = engineOfTests(servers);
+    engine.call('SET', 'session', 'alice', 'PX', 1);
+    await servers.release();
+    const late = new Redis(environment.REDIS_URL as string, { retryStrategy: () => null });
+    late.on('error', () => {});
+    await expect(late.ping()).rejects.toThrow();
+    expect(engine.core.world.setTimer(() => {}, 0)).toEqual({ cancel: expect.any(Function) });
+  });
+  expect(left).toEqual([]);
 });
 
 it('keeps its port while a client of the tests is connected', async () => {

@@ -1,8 +1,8 @@
 /** The Engine face: what an embedder sees. Commands, scripts and the server have tests of their own. */
-import { describe, expect, it, vi } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { ManualWorld } from '../../src/base/world.ts';
 import { CommandError, type Effect, Engine, type Plain } from '../../src/index.ts';
-import { openHandles } from '../support/open-handles.ts';
+import { handlesLeftBy } from '../support/open-handles.ts';
 import { RawConnection } from '../support/wire/raw-connection.ts';
 
 function failureOf(call: () => unknown): CommandError {
@@ -361,20 +361,20 @@ describe("on('effect')", () => {
 
 describe('close', () => {
   it('ends servers, clients and timers: nothing keeps the process alive', async () => {
-    const before = openHandles('TCP');
-    const engine = new Engine();
-    const { port } = await engine.listen();
-    await engine.listen();
-    const client = await RawConnection.connect(port);
-    engine.call('SET', 'a', '1', 'PX', 100_000);
-    client.send('BLPOP jobs 100\r\n');
-    while (engine.core.waiting.size === 0) await new Promise((resolve) => setImmediate(resolve));
-    engine.call('CLIENT', 'PAUSE', 100_000, 'WRITE');
-    await engine.close();
-    expect(await client.readUntilClosed()).toBe('');
-    expect([engine.core.clients.sessions.size, engine.core.waiting.size]).toEqual([0, 0]);
-    // Node itself lets go of a socket at the end of the turn.
-    await vi.waitFor(() => expect(openHandles('TCP')).toBeLessThanOrEqual(before), { timeout: 10_000 });
+    const left = await handlesLeftBy(async () => {
+      const engine = new Engine();
+      const { port } = await engine.listen();
+      await engine.listen();
+      const client = await RawConnection.connect(port);
+      engine.call('SET', 'a', '1', 'PX', 100_000);
+      client.send('BLPOP jobs 100\r\n');
+      while (engine.core.waiting.size === 0) await new Promise((resolve) => setImmediate(resolve));
+      engine.call('CLIENT', 'PAUSE', 100_000, 'WRITE');
+      await engine.close();
+      expect(await client.readUntilClosed()).toBe('');
+      expect([engine.core.clients.sessions.size, engine.core.waiting.size]).toEqual([0, 0]);
+    });
+    expect(left).toEqual([]);
   });
 
   it('may be called twice, and with a server closed before', async () => {
