@@ -1,57 +1,42 @@
 /**
  * Claim: no command and no operation of Lua has become slower since another build of this package, such as that of a release.
- * Both builds run by turns in one process, and the best time of each counts. The worst ratios are listed first.
- * Run: npx tsx bench/release.ts ../release/dist [--only '^Z'] [--worst 30]
+ * Both builds run by turns in one process, so that a machine whose speed changes slows both. What V8 inlines differs from process
+ * to process by more than is asked here: so the median of several counts. With `dist` as the other build, it shows its own noise.
+ * Run: npx tsx bench/release.ts ../release/dist [--only '^Z'] [--runs 3] [--worst 30]
  */
-import { resolve } from 'node:path';
+import { execFileSync } from 'node:child_process';
+import { cpSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
 import { parseArgs } from 'node:util';
 import type { Engine as EngineType } from 'tidelock';
 import { commandRows, fillingRequests } from './part/command-row.ts';
-import { OPERATIONS } from './part/operation-row.ts';
-import { printWorst, type Row } from './part/table.ts';
+import { OPERATIONS, type Operation } from './part/operation-row.ts';
+import { median, printWorst, type Row } from './part/table.ts';
 
 const { values, positionals } = parseArgs({
-  options: { only: { type: 'string', default: '' }, worst: { type: 'string', default: '30' } },
+  options: {
+    only: { type: 'string', default: '' },
+    runs: { type: 'string', default: '3' },
+    worst: { type: 'string', default: '30' },
+    child: { type: 'boolean', default: false },
+  },
   allowPositionals: true,
 });
-const [released] = positionals;
-if (released === undefined) throw new Error('name the folder of the other build');
 const only = new RegExp(values.only, 'i');
 
 /** Elements, or bytes, of the values that commands work on. */
 const SIZE = 1000;
-const ROUNDS = 30;
-const ROUND_MS = 2;
+const ROUNDS = 15;
+const ROUND_MS = 1;
+/** Full rounds one after another. Before, our VM and V8 are still compiling. */
+const WARM_ROUNDS = 30;
 
 /** Does something so many times. */
 type Work = (engine: EngineType, times: number) => void;
-
-async function engineOf(folder: string): Promise<EngineType> {
-  const { Engine } = (await import(resolve(folder, 'index.js'))) as typeof import('tidelock');
-  const engine = new Engine({ compat: 'redis-7.0' });
-  for (const [name, ...args] of fillingRequests(SIZE)) engine.call(name as string, ...args);
-  return engine;
-}
-
-const engines = [await engineOf('dist'), await engineOf(released)] as const;
-
-function millisOf(work: Work, engine: EngineType, times: number): number {
-  const start = performance.now();
-  work(engine, times);
-  return performance.now() - start;
-}
-
-function measure(what: string, work: Work): Row {
-  let times = 1;
-  for (const engine of engines) while (millisOf(work, engine, times) < ROUND_MS && times < 1e7) times *= 2;
-  const best = [Infinity, Infinity];
-  for (let round = 0; round < ROUNDS; round++)
-    // By turns in both orders: what runs second finds a warmer processor.
-    for (const side of round % 2 === 0 ? [0, 1] : [1, 0])
-      best[side] = Math.min(best[side] as number, millisOf(work, engines[side] as EngineType, times));
-  const [ours, peer] = best.map((millis) => (millis / times) * 1000) as [number, number];
-  return { what, ours, peer, unit: 'µs', against: 'other build', better: 'lower', reach: 1.03 };
-}
+/** Of the first and the second build. */
+type Pair<Value> = readonly [Value, Value];
 
 /** An error reply is thrown, with a stack, which takes most of its time. */
 function callsOf(row: string): Work {
@@ -65,13 +50,104 @@ function callsOf(row: string): Work {
   };
 }
 
-const rows = [
-  ...OPERATIONS.filter(({ name }) => only.test(name)).map(({ name, script }) =>
-    measure(name, (engine, times) => engine.eval(script(times))),
-  ),
+/** One text for any number of times: a new one would be compiled, and begin in the interpreter. */
+function runsOf({ script }: Operation): Work {
+  const text = script('tonumber(ARGV[1])');
+  return (engine, times) => engine.eval(text, [], [times]);
+}
+
+const works = new Map<string, Work>([
+  ...OPERATIONS.map((row): [string, Work] => [row.name, runsOf(row)]),
   ...commandRows(SIZE)
-    .filter((row) => only.test(row) && !row.includes('dump:'))
-    .map((row) => measure(row, callsOf(row))),
-];
-printWorst('Both builds in one process: the worst', rows, Number(values.worst));
-process.exit(0);
+    .filter((row) => !row.includes('dump:'))
+    .map((row): [string, Work] => [row, callsOf(row)]),
+]);
+const names = [...works.keys()].filter((name) => only.test(name));
+
+async function engineOf(folder: string): Promise<EngineType> {
+  const { Engine } = (await import(
+    pathToFileURL(join(folder, 'index.js')).href
+  )) as typeof import('tidelock');
+  const engine = new Engine({ compat: 'redis-7.0' });
+  for (const [name, ...args] of fillingRequests(SIZE)) engine.call(name as string, ...args);
+  return engine;
+}
+
+function millisOf(work: Work, engine: EngineType, times: number): number {
+  const start = performance.now();
+  work(engine, times);
+  return performance.now() - start;
+}
+
+const ratioOf = ([first, second]: Pair<number>): number => first / second;
+
+/** The pair in the middle, by its ratio. */
+function middleOf(pairs: readonly Pair<number>[]): Pair<number> {
+  const ratio = median(pairs.map(ratioOf));
+  return pairs.find((pair) => ratioOf(pair) === ratio) as Pair<number>;
+}
+
+/** Returns how many times fill a round, once the work has stopped getting faster. */
+function warmUp(work: Work, engines: Pair<EngineType>): number {
+  let times = 1;
+  for (let full = 0; full < WARM_ROUNDS && times < 1e7; full++)
+    if (Math.max(...engines.map((engine) => millisOf(work, engine, times))) < ROUND_MS) {
+      times *= 2;
+      full = 0;
+    }
+  return times;
+}
+
+/** µs for once. */
+function measure(work: Work, engines: Pair<EngineType>): Pair<number> {
+  const times = warmUp(work, engines);
+  const micros = (side: 0 | 1): number => (millisOf(work, engines[side], times) / times) * 1000;
+  // In both orders: what runs second finds a warmer processor.
+  const round = (): Pair<number> => {
+    const before = micros(0);
+    const second = micros(1) + micros(1);
+    return [(before + micros(0)) / 2, second / 2];
+  };
+  return middleOf(Array.from({ length: ROUNDS }, round));
+}
+
+async function measureAll([first, second]: Pair<string>): Promise<Pair<number>[]> {
+  const engines = [await engineOf(first), await engineOf(second)] as const;
+  return names.map((name) => measure(works.get(name) as Work, engines));
+}
+
+function inProcess(folders: Pair<string>): Pair<number>[] {
+  const args = [...process.execArgv, process.argv[1] as string, '--child', '--only', values.only, ...folders];
+  return JSON.parse(execFileSync(process.execPath, args, { encoding: 'utf8' }));
+}
+
+/** Two processes, in each of which another build is loaded first: some rows depend on where their data lie in memory. */
+function inBothOrders([ours, other]: Pair<string>): Pair<number>[] {
+  const swapped = inProcess([other, ours]);
+  return inProcess([ours, other]).map(([oursFirst, otherSecond], i) => {
+    const [otherFirst, oursSecond] = swapped[i] as Pair<number>;
+    return [Math.sqrt(oursFirst * oursSecond), Math.sqrt(otherFirst * otherSecond)];
+  });
+}
+
+function compare(released: string): void {
+  // A copy is another module for Node, also if it is that of `dist`.
+  const other = mkdtempSync(join(tmpdir(), 'tidelock-build-'));
+  try {
+    cpSync(released, other, { recursive: true });
+    writeFileSync(join(other, 'package.json'), '{ "type": "module" }');
+    const runs = Array.from({ length: Number(values.runs) }, () => inBothOrders(['dist', other]));
+    const rows = names.map((what, i): Row => {
+      const [ours, peer] = middleOf(runs.map((run) => run[i] as Pair<number>));
+      return { what, ours, peer, unit: 'µs', against: 'other build', better: 'lower', reach: 1.03 };
+    });
+    printWorst(`Both builds in each of ${2 * runs.length} processes: the worst`, rows, Number(values.worst));
+  } finally {
+    rmSync(other, { recursive: true });
+  }
+}
+
+const [first, second] = positionals;
+if (first === undefined) throw new Error('name the folder of the other build');
+if (values.child) console.log(JSON.stringify(await measureAll([first, second as string])));
+else compare(first);

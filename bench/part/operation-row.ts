@@ -103,8 +103,8 @@ redis.pcall: an error | redis.call('SET', 'text', 'x') | redis.pcall('INCR', 'te
 
 export interface Operation {
   readonly name: string;
-  /** A script that does it so many times. */
-  readonly script: (times: number) => string;
+  /** A script that does it so many times: a number, or an expression of Lua. */
+  readonly script: (times: number | string) => string;
 }
 
 export const OPERATIONS: readonly Operation[] = [LUA, LIBRARIES, CALLS].flatMap((rows) =>
