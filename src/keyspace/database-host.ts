@@ -19,11 +19,11 @@ export interface DatabaseHost<Database> extends UseClock {
    * The time by which keys expire, ms since the epoch. It does not change within one command, script or transaction.
    */
   nowMs(): number;
-  /** What becomes of expired keys. */
+  /** What becomes of expired keys. Many parts have a say in it, so it is only asked when a key has expired. */
   readonly expiredKeys: ExpiredKeys;
   /** A key was found expired and has just been removed. */
   keyExpired(db: Database, key: ByteString): void;
-  /** A client of a replica has given a key its time: no master will remove it. */
+  /** A key has got a time at which it expires. */
   keyTimed(db: Database, key: ByteString, atMs: number): void;
   /** A key now holds a value: clients that block on it may be served. */
   keyReady(db: Database, key: ByteString): void;

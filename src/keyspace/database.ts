@@ -160,9 +160,10 @@ export class Database {
 
   /** Removes a key; false when it was not there, or had expired here. */
   delete(key: ByteString): boolean {
-    const slot = this.#host.expiredKeys === 'replaceable' ? this.#slotOf(key) : this.#liveSlot(key);
-    if (slot >= 0) this.#removeAt(slot);
-    return slot >= 0;
+    const slot = this.#slotOf(key);
+    if (slot < 0 || (this.#live(slot) < 0 && this.#host.expiredKeys !== 'replaceable')) return false;
+    this.#removeAt(slot);
+    return true;
   }
 
   /** When the key expires, ms since the epoch; undefined when it has no expiry or is not there. */
@@ -178,7 +179,7 @@ export class Database {
     if (slot < 0) return;
     if (this.#walk !== undefined) this.#walk.slots.before(slot);
     this.#expiry.set(slot, atMs);
-    if (this.#host.expiredKeys === 'replaceable') this.#host.keyTimed(this, key, atMs);
+    this.#host.keyTimed(this, key, atMs);
   }
 
   /** Drops the expiry of a key; false when it had none. */
@@ -387,9 +388,13 @@ export class Database {
   /** The same for a command that writes. */
   #slotToWrite(key: ByteString): number {
     const slot = this.#slotOf(key);
-    const live = this.#live(slot);
-    if (live !== slot && this.#host.expiredKeys === 'replaceable') this.#expire(slot);
-    return live;
+    return slot < 0 || this.#expiry.size === 0 || !this.#isPast(slot) ? slot : this.#makeWay(slot);
+  }
+
+  /** A command writes to a key that has expired: that is removed first, if it may be. */
+  #makeWay(slot: number): -1 {
+    if (this.#host.expiredKeys !== 'hidden') this.#expire(slot);
+    return -1;
   }
 
   /** The same slot, or -1 when its key has expired. */

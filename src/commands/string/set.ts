@@ -103,9 +103,7 @@ function oldText(ctx: Context, key: ByteString): ByteString | null {
 
 /** Stores a value that expires. The effect has the absolute time, so that it can be repeated later. */
 function storeUntil(ctx: Context, key: ByteString, value: ByteString, atMs: number): void {
-  const { compat, keyspace } = ctx.server;
-  const { expiredKeys } = keyspace;
-  if (compat.expiresAtOnce && atMs <= ctx.nowMs() && expiredKeys === 'removed') {
+  if (ctx.compat.expiresAtOnce && atMs <= ctx.nowMs() && ctx.keyspace.expiredKeys === 'removed') {
     if (ctx.db.write(key) !== undefined) removePast(ctx, key);
     return;
   }

@@ -148,8 +148,10 @@ export class Keyspace implements DatabaseHost<Database> {
     this.notify('x', 'expired', key, db);
   }
 
+  /** No master will remove a key that has its time from a client of a replica. */
   keyTimed(db: Database, key: ByteString, atMs: number): void {
-    this.#concerned.expiry.addOfReplica(db, key, atMs);
+    if (!this.config['replica-read-only'] && this.expiredKeys === 'replaceable')
+      this.#concerned.expiry.addOfReplica(db, key, atMs);
   }
 
   keyReady(db: Database, key: ByteString): void {

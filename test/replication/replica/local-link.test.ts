@@ -77,6 +77,17 @@ describe('a replica in the process', () => {
     expect(replica.call('INFO', 'stats')).toContain('slave_expires_tracked_keys:0\r\n');
   });
 
+  it('lets its own clients delete and replace keys of the master that have expired', () => {
+    const { world, master, replica } = startPair();
+    master.call('DEBUG', 'SET-ACTIVE-EXPIRE', 0);
+    for (const key of ['deleted', 'counted']) master.call('SET', key, 5, 'EX', 10);
+    replica.call('CONFIG', 'SET', 'replica-read-only', 'no');
+    world.advance(11_000);
+    expect([replica.call('GET', 'deleted'), replica.call('DBSIZE')]).toEqual([null, 2]);
+    expect([replica.call('DEL', 'deleted'), replica.call('INCR', 'counted')]).toEqual([1, 1]);
+    expect([replica.call('TTL', 'counted'), replica.call('DBSIZE')]).toEqual([-1, 1]);
+  });
+
   it('does not run a transaction when it has lost its master, if it must not be stale', () => {
     const { replica, link } = startPair();
     replica.call('CONFIG', 'SET', 'replica-serve-stale-data', 'no');
