@@ -403,11 +403,13 @@ export class Engine {
   /** Runs a command. The words from index `ready` on are converted in place, so the array must belong to the caller. */
   #run(words: Word[], ready = 0): Reply {
     if (words.length === 0) throw new TypeError('a call needs the name of a command');
-    for (let i = ready; i < words.length; i++) words[i] = toWord(words[i] as Word);
-    const argv = words as ByteString[];
-    const name = argv[0] as ByteString;
-    const found = this.#core.commands.find(name);
     const core = this.#core;
+    // The name is often half of the text of a request, and one that is known needs no encoding.
+    const known = typeof words[0] === 'string' ? core.commands.findSpelled(words[0]) : undefined;
+    for (let i = known === undefined ? ready : ready || 1; i < words.length; i++)
+      words[i] = toWord(words[i] as Word);
+    const argv = words as ByteString[];
+    const found = known ?? core.commands.find(argv[0] as ByteString);
     const reply = core.executor.execute(this.#session, found, argv) as Reply;
     return core.logSync.beforeReplies === undefined ? reply : (core.logSync.beforeReplies() ?? reply);
   }

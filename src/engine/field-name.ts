@@ -21,6 +21,7 @@ export function nameOf(name: ByteString): string {
 
 /** The bytes of a text in which there may be such a name. */
 export function fromName(text: string): ByteString {
+  if (!ESCAPED.test(text)) return fromText(text);
   const parts = text.split(ESCAPED);
   return bytes(
     parts

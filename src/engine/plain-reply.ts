@@ -3,7 +3,7 @@
  * again; for binary data there are Buffers.
  */
 
-import { type ByteString, bytes, fromBuffer, fromText, toBuffer, toText } from '../base/bytes.ts';
+import { type ByteString, bytes, fromBuffer, isAscii, toBuffer, toText } from '../base/bytes.ts';
 import { recogniseCopies } from '../base/error.ts';
 import {
   Attributed,
@@ -12,6 +12,7 @@ import {
   ErrorReply,
   MapReply,
   NullArray,
+  OK,
   Push,
   type Reply,
   Sequence,
@@ -65,10 +66,7 @@ export const SYNCHRONOUS_PEER: Peer = {
 
 /** Converts an argument to bytes. @throws TypeError for anything that is not a Word */
 export function toWord(word: Word): ByteString {
-  if (typeof word === 'string') {
-    const coded = fromText(word);
-    return coded.length === word.length ? coded : fromName(word);
-  }
+  if (typeof word === 'string') return isAscii(word) ? bytes(word) : fromName(word);
   if (typeof word === 'number' || typeof word === 'bigint') return bytes(String(word));
   if (word instanceof Uint8Array) return fromBuffer(word);
   throw new TypeError(`a command's words are strings, numbers, bigints or bytes, not ${typeof word}`);
@@ -77,7 +75,8 @@ export function toWord(word: Word): ByteString {
 /** @throws CommandError when the reply is an error */
 export function toPlainText(reply: Reply): Plain<string> {
   if (typeof reply === 'string') return toText(reply);
-  return toPlain(reply, toText);
+  if (typeof reply === 'number') return reply;
+  return reply === OK ? 'OK' : toPlain(reply, toText);
 }
 
 /** As `toPlainText`, with Buffers for bulk strings. */
@@ -113,7 +112,11 @@ function convertAll<Text>(
   decode: (value: ByteString) => Text,
 ): readonly Plain<Text>[] {
   const plain = new Array<Plain<Text>>(replies.length);
-  for (let i = 0; i < replies.length; i++) plain[i] = convert(replies[i] as Reply, decode);
+  for (let i = 0; i < replies.length; i++) {
+    const reply = replies[i] as Reply;
+    // V8 does not inline `convert` into itself, and most elements are strings.
+    plain[i] = typeof reply === 'string' ? decode(reply) : convert(reply, decode);
+  }
   return plain;
 }
 
@@ -123,7 +126,7 @@ function toObject<Text>(
 ): { readonly [key: string]: Plain<Text> } {
   const object: { [key: string]: Plain<Text> } = {};
   for (let i = 0; i + 1 < map.flat.length; i += 2) {
-    const name = String(convert(map.flat[i] as Reply, toName));
+    const name = toName(map.flat[i] as Reply);
     const value = convert(map.flat[i + 1] as Reply, decode);
     if (name === '__proto__') defineField(object, name, value);
     else object[name] = value;
@@ -131,7 +134,10 @@ function toObject<Text>(
   return object;
 }
 
-function toName(name: ByteString): string {
+/** Not by a third `decode` for `convert`, where a call with several targets takes a third more for each element of any reply. */
+function toName(name: Reply): string {
+  if (typeof name !== 'string') return String(convert(name, toText));
+  if (isAscii(name)) return name;
   const text = toText(name);
   return text.includes('\ufffd') ? nameOf(name) : text;
 }

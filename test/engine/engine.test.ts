@@ -24,6 +24,13 @@ describe('call', () => {
     expect(engine.call('GET', 'text')).toBe('tō');
   });
 
+  it('encodes the name of a command as any other word', () => {
+    const engine = new Engine();
+    expect(engine.call('KEYS', '*')).toEqual([]);
+    // The Kelvin sign, whose lower case is k.
+    expect(() => engine.call('\u212aEYS', '*')).toThrow("unknown command '\u212aEYS'");
+  });
+
   it('throws an error reply with the text and the code of the server', () => {
     const engine = new Engine();
     engine.call('SET', 'text', 'x');

@@ -157,13 +157,17 @@ export class CommandTable {
 
   /** The command of this name, in whatever case. */
   find(name: string): Command | undefined {
+    return this.findSpelled(name) ?? this.get(name.toLowerCase());
+  }
+
+  /** The same if it has been loaded, and the name has one of the usual spellings, which are ASCII. */
+  findSpelled(name: string): Command | undefined {
     const place = placeOf(name);
     const recent = this.#recent[place];
     if (recent !== undefined && recent.name === name) return recent.command;
     const spelled = this.#spelled.get(name);
-    if (spelled === undefined) return this.get(name.toLowerCase());
-    this.#recent[place] = spelled;
-    return spelled.command;
+    if (spelled !== undefined) this.#recent[place] = spelled;
+    return spelled?.command;
   }
 
   /** Loads the family that has a command of this name, if there is one that is not loaded yet. */
