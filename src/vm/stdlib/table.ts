@@ -75,7 +75,10 @@ function makeRemove(host: LuaHost): (t?: LuaValue, at?: LuaValue) => LuaResult {
     if (position < 1 || position > end) return NONE;
     host.charge((end - position) >> 2);
     const removed = table.getNumber(position);
-    for (let i = position; i < end; i++) store(table, i, table.getNumber(i + 1));
+    const { array } = table;
+    // The usual queue: all of it is in the array part.
+    if (end < array.length && !table.readonly) for (let i = position; i < end; i++) array[i] = array[i + 1];
+    else for (let i = position; i < end; i++) store(table, i, table.getNumber(i + 1));
     store(table, end, undefined);
     return removed;
   };
