@@ -63,12 +63,12 @@ export function toBuffer(value: ByteString): Buffer {
 
 /** ASCII lower case; other bytes stay as they are. */
 export function toLower(value: ByteString): ByteString {
-  return bytes(value.replace(/[A-Z]+/g, (run) => run.toLowerCase()));
+  return bytes(isAscii(value) ? value.toLowerCase() : value.replace(/[A-Z]+/g, (run) => run.toLowerCase()));
 }
 
 /** ASCII upper case; other bytes stay as they are. */
 export function toUpper(value: ByteString): ByteString {
-  return bytes(value.replace(/[a-z]+/g, (run) => run.toUpperCase()));
+  return bytes(isAscii(value) ? value.toUpperCase() : value.replace(/[a-z]+/g, (run) => run.toUpperCase()));
 }
 
 /** Compares by bytes, then by length, as the server does. Negative, zero or positive. */

@@ -55,8 +55,10 @@ const get = command(
   ({ server }, argv) => {
     const found = new Map<string, ByteString>();
     for (const pattern of argv.slice(2))
-      for (const name of matchingNames(server, pattern))
-        if (!found.has(name.toLowerCase())) found.set(name.toLowerCase(), name);
+      for (const name of matchingNames(server, pattern)) {
+        const lower = name.toLowerCase();
+        if (!found.has(lower)) found.set(lower, name);
+      }
     const flat: Reply[] = [];
     for (const [name, shown] of found)
       flat.push(shown, bytes(formatParameter(server.config, findParameterOf(server, name) as Parameter)));

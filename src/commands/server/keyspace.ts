@@ -26,7 +26,9 @@ export const time = command(
   },
   (ctx) => {
     const micros = microsOf(ctx);
-    return [bytes(String(Math.floor(micros / 1e6))), bytes(String(micros % 1e6))];
+    const seconds = Math.floor(micros / 1e6);
+    // `%` of numbers that are so large is a call into C.
+    return [bytes(String(seconds)), bytes(String((micros - seconds * 1e6) | 0))];
   },
 );
 

@@ -20,9 +20,9 @@ const TURNS = 64;
 const QUOTE = 34;
 const COMMA = 44;
 const COLON = 58;
-const ARRAY = [91, 93] as const;
+const ARRAY = { begin: 91, end: 93 };
 const BACKSLASH = 92;
-const OBJECT = [123, 125] as const;
+const OBJECT = { begin: 123, end: 125 };
 
 /** The text is collected in pieces of this size. */
 const PIECE_BYTES = 4_096;
@@ -105,8 +105,8 @@ export class JsonEncoder {
     if (depth > this.#options.encodeMaxDepth) raise(`Cannot serialise, excessive nesting (${depth})`);
     this.#host.charge(TABLE_FUEL);
     const length = arrayLength(table, this.#options);
-    const [begin, end] = length <= 0 ? OBJECT : ARRAY;
-    this.#byte(begin);
+    const brackets = length <= 0 ? OBJECT : ARRAY;
+    this.#byte(brackets.begin);
     if (length <= 0) this.#fields(table, depth);
     else
       for (let i = 1; i <= length; i++) {
@@ -114,7 +114,7 @@ export class JsonEncoder {
         this.#value(table.getNumber(i), depth);
         if (i % TURNS === 0) this.#host.charge(TURNS * ITEM_FUEL);
       }
-    this.#byte(end);
+    this.#byte(brackets.end);
   }
 
   #fields(table: LuaTable, depth: number): void {
