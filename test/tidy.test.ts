@@ -219,7 +219,7 @@ const RESTRICTED: readonly (readonly [RegExp, RegExp, string])[] = [
   ],
   [
     /\bprocess\.env\b/,
-    /^(cli\/|editor\/|lab\/suite\/environment|race\/environment|engine\/(option\/(coverage-option|environment)|script\/watched-scripts)|(jest|vitest|drop-in\/worker-thread)\.ts$|loader\/)/,
+    /^(cli\/|editor\/|lab\/suite\/environment|race\/environment|engine\/(option\/(coverage-option|environment)|script\/watched-scripts)|(jest|vitest|drop-in\/worker-thread)\.ts$|package-loader\/)/,
     'make it an option: only the command line, the set-up of tests and coverage read environment variables',
   ],
   [
@@ -363,8 +363,8 @@ const SHARED_STATE: Readonly<Record<string, string>> = {
   'vm/error/error.ts running': 'set by code that enters a VM, and restored afterwards',
   'vm/value/hash.ts isValkey': 'set by code that enters a VM, and restored afterwards',
   'vm/value/cons-string.ts firstByte': 'written, but never read',
-  'loader/loader.cjs loaded': 'the modules of this copy of the package',
-  'loader/loader.cjs codeCache': 'what V8 compiled of them, which has no visible effect',
+  'package-loader/loader.cjs loaded': 'the modules of this copy of the package',
+  'package-loader/loader.cjs codeCache': 'what V8 compiled of them, which has no visible effect',
   'server/command-names.ts tables': 'a cache with the same result for all engines',
   'script/coverage/coverage-folder.ts ofProcess':
     'the counts of the process, which have no effect on engines',

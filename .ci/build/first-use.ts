@@ -215,7 +215,7 @@ export const PARTS: Parts = {
     ),
     'core/acl/rule-error.ts': ['command-set', 'selector', 'user'].map((name) => `core/acl/${name}.ts`),
     'core/client/denial.ts': ['core/run/request-check.ts', 'core/run/script-caller.ts'],
-    'compat/words.ts': ['core/run/request-check.ts', 'core/run/busy-script.ts', 'persistence/refusal.ts'],
+    'compat/words.ts': ['core/run/request-check.ts', 'core/busy/busy-script.ts', 'persistence/refusal.ts'],
   },
   events: { 'core/parameter/keyspace-event.ts': ['core/key/keyspace.ts'] },
   waits: {

@@ -120,9 +120,9 @@ function writeChunks(): void {
   writeScript('code-cache', `const DIGEST=${JSON.stringify(digests)};`);
 }
 
-/** A file of src/loader, which the package has as it stands, after the tables that it needs. */
+/** A file of src/package-loader, which the package has as it stands, after the tables that it needs. */
 function writeScript(name: string, tables: string): void {
-  const text = readFileSync(join(ROOT, `src/loader/${name}.cjs`), 'utf8');
+  const text = readFileSync(join(ROOT, `src/package-loader/${name}.cjs`), 'utf8');
   const { code } = transformSync(text, { minifyWhitespace: true });
   writeFileSync(join(OUT, `part/${name}.cjs`), tables + code);
 }

@@ -3,7 +3,7 @@ import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { basename, dirname, extname, join, normalize, relative, resolve } from 'node:path';
 import { fromText, toText } from '../../base/bytes.ts';
 import { scriptLinter } from '../../lint/lint.ts';
-import { originOf, readWhole, type WholeScript } from '../../script/include.ts';
+import { originOf, readWhole, type WholeScript } from '../../script/include/include.ts';
 import { toCamelCase } from '../../typed-script/signature/camel-case.ts';
 import { signatureReader } from '../../typed-script/signature/signature.ts';
 import type { ProgramScript } from '../script/embedded/program-script.ts';

@@ -11,7 +11,7 @@ import { istanbulOf } from '../../script/coverage/istanbul.ts';
 import { lcovOf } from '../../script/coverage/lcov.ts';
 import type { ScriptCoverage } from '../../script/coverage/script-coverage.ts';
 import { unrunScript } from '../../script/coverage/unrun-script.ts';
-import type { LineMap } from '../../script/source-text.ts';
+import type { LineMap } from '../../script/include/source-text.ts';
 import { assemble } from '../script/embedded/assembled.ts';
 import type { ProgramScript } from '../script/embedded/program-script.ts';
 import { type FileOptions, type LuaFile, type Project, projectReader } from '../script/project.ts';

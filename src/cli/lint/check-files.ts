@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { type ByteString, bytes, toText } from '../../base/bytes.ts';
 import { BYTE_ORDER_MARK, type Finding } from '../../lint/lint.ts';
-import { originOf, readWhole, type WholeScript } from '../../script/include.ts';
+import { originOf, readWhole, type WholeScript } from '../../script/include/include.ts';
 import { Programs } from '../script/embedded/program.ts';
 import { isProgram, readPrograms } from '../script/embedded/read-programs.ts';
 import { readAsText, readEncoded, readOpen, type TextOf } from '../script/file/read-text.ts';

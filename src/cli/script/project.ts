@@ -14,8 +14,8 @@
 import { readFileSync, statSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { LINE_BREAK, toText } from '../../base/bytes.ts';
-import type { WholeScript } from '../../script/include.ts';
-import { type LineMap, type Lines, linesOf, placeFile } from '../../script/source-text.ts';
+import type { WholeScript } from '../../script/include/include.ts';
+import { type LineMap, type Lines, linesOf, placeFile } from '../../script/include/source-text.ts';
 import { reasonOf } from '../terminal/system-error.ts';
 import { Programs } from './embedded/program.ts';
 import type { ProgramScript } from './embedded/program-script.ts';

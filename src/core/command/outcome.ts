@@ -59,7 +59,7 @@ export interface RunningScript {
 }
 
 /**
- * A command that goes on slice by slice (run/busy-script.ts). Its reply comes with the last one.
+ * A command that goes on slice by slice (busy/busy-script.ts). Its reply comes with the last one.
  */
 export class UnfinishedCommand {
   readonly script: RunningScript;

@@ -4,6 +4,7 @@ import type { World } from '../../base/world.ts';
 import type { Behaviour } from '../../compat/compat.ts';
 import type { Memory } from '../../keyspace/usage/memory.ts';
 import type { Users } from '../acl/users.ts';
+import type { BusyScriptRunner } from '../busy/busy-script.ts';
 import type { Clients } from '../client/clients.ts';
 import type { PubSub } from '../client/pubsub.ts';
 import type { Session } from '../client/session.ts';
@@ -32,7 +33,6 @@ import type { Replication } from '../port/replication.ts';
 import type { ScriptRunner } from '../port/script-runner.ts';
 import type { Serializer } from '../port/serializer.ts';
 import type { ServerFiles } from '../port/server-files.ts';
-import type { BusyScriptRunner } from './busy-script.ts';
 
 /** What runs the commands (executor.ts). */
 export interface CommandRunner {

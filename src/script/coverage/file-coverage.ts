@@ -1,6 +1,6 @@
 /** FileCoverage: what ran of a file of the user, added up over all scripts that have its text. */
 
-import type { LineMap } from '../source-text.ts';
+import type { LineMap } from '../include/source-text.ts';
 import type { BranchHits } from './condition.ts';
 import type { FunctionHits, ScriptCoverage } from './script-coverage.ts';
 

@@ -5,7 +5,7 @@
 import { bytes, fromText, toText } from '../../../base/bytes.ts';
 import { Expression } from '../../../script/debug/expression.ts';
 import type { ScriptDebugger } from '../../../script/debug/script-debugger.ts';
-import type { Origin, WholeScript } from '../../../script/include.ts';
+import type { Origin, WholeScript } from '../../../script/include/include.ts';
 import { codeLineAt, fileNamed, filesOf } from './code-line.ts';
 
 export interface Breakpoint extends Origin {

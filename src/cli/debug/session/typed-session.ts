@@ -2,7 +2,7 @@
 import { fromText } from '../../../base/bytes.ts';
 import type { Direction, Move } from '../../../script/debug/navigator.ts';
 import type { ScriptDebugger } from '../../../script/debug/script-debugger.ts';
-import type { WholeScript } from '../../../script/include.ts';
+import type { WholeScript } from '../../../script/include/include.ts';
 import { Breakpoints } from './breakpoints.ts';
 import { COMMANDS, findCommand, type Session } from './commands.ts';
 import { hearInput, INTERRUPTED, moveForward } from './move-forward.ts';

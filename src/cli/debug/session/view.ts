@@ -10,7 +10,7 @@ import {
   originOf,
   shownLine,
   type WholeScript,
-} from '../../../script/include.ts';
+} from '../../../script/include/include.ts';
 import { formatReply } from '../../../wire/reply-text.ts';
 
 /** Lines shown before and after the current one. */

@@ -1,5 +1,5 @@
 /** Reads a script that a user names, with what it includes. */
-import { readWhole, type WholeScript } from '../../../script/include.ts';
+import { readWhole, type WholeScript } from '../../../script/include/include.ts';
 import { readText } from './read-text.ts';
 
 /**

@@ -8,7 +8,7 @@ import { TypedSession } from '../../../../src/cli/debug/session/typed-session.ts
 import { View } from '../../../../src/cli/debug/session/view.ts';
 import { openDebugger } from '../../../../src/engine/debug/open-debugger.ts';
 import { Engine } from '../../../../src/engine/engine.ts';
-import { readWhole } from '../../../../src/script/include.ts';
+import { readWhole } from '../../../../src/script/include/include.ts';
 
 const SCRIPT = `local stock = tonumber(redis.call('GET', KEYS[1]))
 if stock < tonumber(ARGV[1]) then

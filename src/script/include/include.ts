@@ -3,7 +3,7 @@
  * before the script is sent (BullMQ, Bull). The server gets the whole text, and its messages have the lines of that.
  */
 import { dirname, join, normalize } from 'node:path';
-import { type ByteString, bytes } from '../base/bytes.ts';
+import { type ByteString, bytes } from '../../base/bytes.ts';
 
 const INCLUDE = /^--+[ \t]*@include[ \t]+(["'])(.+?)\1[; \t\r]*$/;
 

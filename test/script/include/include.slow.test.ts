@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { buildCommandLine, type CommandLine } from '../support/cli/command-line.ts';
+import { buildCommandLine, type CommandLine } from '../../support/cli/command-line.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'tidelock-whole-'));
 const at = (name: string): string => join(folder, name);

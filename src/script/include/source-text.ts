@@ -2,7 +2,7 @@
  * Finds the text of a Lua file in a script. Programs send a file as it is, without the blanks around it, or with others
  * included; so lines are compared, without the blanks around them.
  */
-import { LINE_BREAK } from '../base/bytes.ts';
+import { LINE_BREAK } from '../../base/bytes.ts';
 
 /** For lines of a script, from 1: those of the file, from 1. */
 export type LineMap = ReadonlyMap<number, number>;

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { linesOf, placeFile } from '../../src/script/source-text.ts';
+import { linesOf, placeFile } from '../../../src/script/include/source-text.ts';
 
 const FILE = `-- Adds, and says so.
 local n = redis.call('INCRBY', KEYS[1], ARGV[1])

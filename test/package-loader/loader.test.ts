@@ -5,7 +5,7 @@ import { fileURLToPath } from 'node:url';
 import { expect, it } from 'vitest';
 import { asFunction, withLoader } from '../../.ci/build/chunk.ts';
 
-const LOADER = fileURLToPath(new URL('../../src/loader/loader.cjs', import.meta.url));
+const LOADER = fileURLToPath(new URL('../../src/package-loader/loader.cjs', import.meta.url));
 
 /** Loads chunks as a built package does, each from a file of its own. */
 function loaderOf(chunks: Readonly<Record<string, string>>) {
