@@ -56,6 +56,10 @@ export class TrackingTable {
     this.#engine = engine;
   }
 
+  get hasClients(): boolean {
+    return this.#clients.size > 0;
+  }
+
   /** The figures of INFO: clients, keys, readers of keys, and prefixes. */
   get counts(): {
     readonly clients: number;

@@ -79,6 +79,12 @@ export class Stats {
     this.#lastMicros = new Float64Array(idCount);
   }
 
+  /** A command has run. */
+  count({ id }: Command): void {
+    this.commandsProcessed++;
+    this.calls[id] = (this.calls[id] as number) + 1;
+  }
+
   /** Whether a call of so many words is surely none that the observer wants to time. */
   isUntimed({ id }: Command, words: number): boolean {
     return (

@@ -25,11 +25,6 @@ import { hasRoomToRun, queueRequest } from './queued-request.ts';
 import { checkRequest } from './request-check.ts';
 import type { CheckingPart, CommandRunner, Server } from './server.ts';
 
-/** A command of a master; it is for the database that was selected last if it names none. */
-export interface AppliedCommand extends QueuedCommand {
-  readonly db?: Database | undefined;
-}
-
 /** A request that does not run; it may name no command. */
 interface Refused {
   readonly command?: Command | undefined;
@@ -196,8 +191,7 @@ export class Executor implements CommandRunner {
       if (!(thrown instanceof ErrorReply)) throw thrown;
       outcome = thrown;
     }
-    stats.commandsProcessed++;
-    stats.calls[command.id] = (stats.calls[command.id] as number) + 1;
+    stats.count(command);
     if (typeof outcome === 'object') {
       if ((command.mask & MAY_BE_LATE) !== 0 && outcome instanceof UnfinishedCommand)
         return outcome.after((late) => {
@@ -245,14 +239,12 @@ export class Executor implements CommandRunner {
    * Runs what a master has written, as one unit: it was checked there, and no key has expired but by its commands. Errors
    * are given to `onError`.
    */
-  apply(session: Session, unit: readonly AppliedCommand[], onError: (error: ErrorReply) => void): void {
+  apply(session: Session, unit: readonly QueuedCommand[], onError: (error: ErrorReply) => void): void {
     const { keyspace, limits, memory, stats } = this.#engine;
     this.#enter(session);
     keyspace.isApplying = true;
     try {
-      for (const { command, argv, db } of unit) {
-        if (db !== undefined) session.db = db;
-        this.ctx.db = session.db;
+      for (const { command, argv } of unit) {
         if (limits.eviction !== undefined) memory.stored = argv;
         const outcome = this.invoke(command, argv);
         if (outcome instanceof ErrorReply) onError(outcome);
@@ -379,8 +371,7 @@ export class Executor implements CommandRunner {
       this.#countFailure(command, thrown);
       return thrown;
     } finally {
-      stats.commandsProcessed++;
-      stats.calls[command.id] = (stats.calls[command.id] as number) + 1;
+      stats.count(command);
       observer.ends(ctx, { command, argv });
     }
   }

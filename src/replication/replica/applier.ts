@@ -1,12 +1,13 @@
 /** Applier: runs on a replica what its master has written. */
+import { bytes } from '../../base/bytes.ts';
 import type { ErrorReply } from '../../base/reply.ts';
-import { type Peer, Session, SILENT_PEER } from '../../core/client/session.ts';
-import { type Argv, FLAGS, fitsArity } from '../../core/command/command.ts';
+import { type Peer, type QueuedCommand, Session, SILENT_PEER } from '../../core/client/session.ts';
+import { type Argv, type Command, FLAGS, fitsArity } from '../../core/command/command.ts';
 import type { EffectGroup } from '../../core/command/effect.ts';
 import { resolveSubcommand } from '../../core/command/request.ts';
 import type { Core } from '../../core/core.ts';
-import type { AppliedCommand } from '../../core/run/executor.ts';
 import type { Database } from '../../keyspace/database.ts';
+import { ANY_DATABASE } from '../../wire/command-stream.ts';
 
 const NO_ROOM =
   'the data of the master do not fit into the memory of this process (node --max-old-space-size)';
@@ -14,6 +15,8 @@ const NO_ROOM =
 export class Applier {
   readonly #core: Core;
   #session: Session;
+  /** The database that the master has named last. */
+  #selected = ANY_DATABASE;
 
   constructor(core: Core) {
     this.#core = core;
@@ -40,6 +43,7 @@ export class Applier {
   }
 
   set database(index: number) {
+    this.#selected = index;
     this.#session.db = this.#core.keyspace.databases[index] ?? this.#session.db;
   }
 
@@ -48,19 +52,44 @@ export class Applier {
    * @throws Error where there is no room for the data, before anything has run
    */
   apply(group: EffectGroup): void {
-    const { memory } = this.#core;
-    const unit: AppliedCommand[] = [];
+    const { memory, executor } = this.#core;
+    const unit: QueuedCommand[] = [];
+    let selected = this.#selected;
     for (const { db, argv } of group) {
+      if (db !== selected && db !== ANY_DATABASE) unit.push(this.#request('SELECT', String(db)));
+      if (db !== ANY_DATABASE) selected = db;
       const found = this.#core.commands.findWritten(argv[0] as string);
       const command = found?.subcommandNamed === undefined ? found : resolveSubcommand(found, argv);
       if (command?.handler === undefined || !fitsArity(command.arity, argv.length))
         this.#warn(`the master has sent '${argv[0]}', which is no command here`);
       else if ((command.mask & FLAGS.denyoom) !== 0 && !memory.admits(argv)) throw new Error(NO_ROOM);
-      else unit.push({ command, argv: argv as Argv, db: this.#core.keyspace.databases[db] });
+      else unit.push({ command, argv: argv as Argv });
     }
+    this.#selected = selected;
     this.#session.lastCommand = unit.at(-1)?.command.fullName ?? this.#session.lastCommand;
     this.#session.activeAtMs = this.#core.keyspace.idleClock * 1000;
-    this.#core.executor.apply(this.#session, unit, this.#failed);
+    if (group.length > 1) this.#applyTransaction(unit);
+    else executor.apply(this.#session, unit, this.#failed);
+  }
+
+  /** A unit needs no MULTI and EXEC to run as a whole, but they are counted and shown, as the master has sent them. */
+  #applyTransaction(unit: QueuedCommand[]): void {
+    const { executor } = this.#core;
+    if (unit[0]?.command.name === 'select') executor.apply(this.#session, unit.splice(0, 1), this.#failed);
+    this.#show(this.#request('MULTI'));
+    executor.apply(this.#session, unit, this.#failed);
+    this.#show(this.#request('EXEC'));
+  }
+
+  #request(name: string, ...args: string[]): QueuedCommand {
+    const command = this.#core.commands.findWritten(name) as Command;
+    return { command, argv: [bytes(name), ...args.map(bytes)] };
+  }
+
+  #show({ command, argv }: QueuedCommand): void {
+    const { stats, observer } = this.#core;
+    stats.count(command);
+    observer.monitors.show({ session: this.#session, inScript: false }, command, argv);
   }
 
   readonly #failed = (error: ErrorReply): void =>

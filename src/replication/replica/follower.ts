@@ -72,13 +72,14 @@ export class Follower {
   }
 
   /**
-   * Somebody waits for such a change without asking for it: subscribers, blocked clients, or replicas of this one, to which
-   * it passes everything on.
+   * Somebody waits for such a change without asking for it: subscribers, blocked clients, monitors, clients that cache keys,
+   * or replicas of this one, to which it passes everything on.
    */
   isObserved(group: EffectGroup): boolean {
-    const { waiting, pubsub, keyspace } = this.core;
+    const { waiting, pubsub, keyspace, observer, tracking } = this.core;
     const { eventMask } = keyspace;
     if (waiting.size > 0 || this.#stream.feed.isRead) return true;
+    if (observer.monitors.size > 0 || tracking.hasClients) return true;
     if (!pubsub.hasSubscribers) return false;
     return eventMask !== 0 || group.some(({ argv }) => /^s?publish$/i.test(argv[0] as string));
   }

@@ -78,7 +78,10 @@ export class Feed {
     const { writer } = this.#commands;
     const start = writer.length;
     this.#commands.add(group, count);
-    if (this.#followers.size > 0) this.#tell({ group, bytes: Buffer.from(writer.view(start)), atMs });
+    if (this.#followers.size > 0) {
+      const sent = count === group.length ? group : group.filter(({ only }) => only !== 'aof');
+      this.#tell({ group: sent, bytes: Buffer.from(writer.view(start)), atMs });
+    }
     this.#schedule();
   }
 
