@@ -42,7 +42,7 @@ describe('under the fake timers of a test', () => {
       const { nextTick } = process;
       let stands = false;
       process.nextTick = (...call) => stands || nextTick.apply(process, call);
-      const { Engine } = await import('./src/index.ts');
+      const { Engine } = await import('tidelock');
       process.nextTick = nextTick;
       const { Redis } = await import('ioredis');
       const redis = new Redis(new Engine().ioredis());
@@ -104,7 +104,7 @@ describe('importing the package', () => {
   it('leaves stdin as it is: reading it synchronously waits for input', async () => {
     const source = `
       import { readFileSync, writeSync } from 'node:fs';
-      import './src/index.ts';
+      import 'tidelock';
       writeSync(1, 'read: ');
       writeSync(1, readFileSync(0, 'utf8'));`;
     expect(await runProgram(source, [], 'input')).toBe('read: input');

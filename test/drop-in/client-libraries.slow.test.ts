@@ -5,7 +5,7 @@ import { runProgram } from '../support/program.ts';
 /** Each line writes through one kind of client, and prints what the server of its address then has. */
 const PROGRAM = `
   import { createRequire } from 'node:module';
-  import { servers } from './src/register.ts';
+  import { servers } from 'tidelock/register';
   const require = createRequire(process.cwd() + '/program.js');
   const wrote = async (kind, client) => {
     await client.set('key', kind);
@@ -24,10 +24,10 @@ const PROGRAM = `
   await queue.close();
   console.log('bullmq', servers.at('queue').call('LLEN', 'bull:mail:wait') === 1);
 
-  const mocked = await import('./src/ioredis.ts');
+  const mocked = await import('tidelock/ioredis');
   await wrote('mocked', new mocked.Redis({ host: 'mocked' }));
   await wrote('cluster', new mocked.Cluster([{ host: 'cluster', port: 6379 }]));
-  const redis = await import('./src/redis.ts');
+  const redis = await import('tidelock/redis');
   await wrote('mocked-redis', await redis.createClient({ url: 'redis://mocked-redis' }).connect());
 `;
 
@@ -37,7 +37,7 @@ it('by require and import, in other packages, and once where a test also replace
 });
 
 it('not where a library is there already', async () => {
-  const late = "await import('ioredis'); await import('./src/register.ts')";
+  const late = "await import('ioredis'); await import('tidelock/register')";
   await expect(runProgram(late)).rejects.toThrow(
     /tidelock\/register must be loaded before all client libraries/,
   );

@@ -109,7 +109,7 @@ it.each([
 ])('a process that ends %s says what it loses', async (how, ending) => {
   const source = `
     import { mkdirSync } from 'node:fs';
-    import { Engine } from './src/engine/engine.ts';
+    import { Engine } from 'tidelock';
     const engine = await Engine.open({ dir: ${JSON.stringify(dir)} });
     engine.call('SET', 'a', 1);
     mkdirSync(${JSON.stringify(join(dir, 'dump.rdb', 'x'))}, { recursive: true });

@@ -23,7 +23,7 @@ const FILLINGS: readonly (readonly [title: string, write: string])[] = [
 ];
 
 const PROGRAM = `
-  import { Engine } from './src/index.ts';
+  import { Engine } from 'tidelock';
   const text = (i, length) => Buffer.from(String(i).padStart(length, '0')).latin1Slice();
   function grown(write, calls) {
     const engine = new Engine();

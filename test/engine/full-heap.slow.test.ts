@@ -8,7 +8,7 @@ const OOM = "OOM command not allowed when used memory > 'maxmemory'.";
 /** What programs share: `fill` repeats a write until it is refused, and tells how often it was done. */
 const HEAD = `
   import { Redis } from 'ioredis';
-  import { CommandError, Engine } from './src/index.ts';
+  import { CommandError, Engine } from 'tidelock';
   const engine = new Engine();
   function attempt(action) {
     try { return action(); } catch (error) {

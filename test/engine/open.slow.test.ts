@@ -8,7 +8,7 @@ import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { Engine } from '../../src/engine/engine.ts';
 import { FolderInUse } from '../../src/persistence/disk/folder-in-use.ts';
 import { RdbFileError } from '../../src/rdb/file/rdb-file-error.ts';
-import { runProgram } from '../support/program.ts';
+import { programArguments, runProgram } from '../support/program.ts';
 import { RawConnection } from '../support/wire/raw-connection.ts';
 
 describe('an engine with a folder', () => {
@@ -92,7 +92,7 @@ describe('an engine with a folder', () => {
     ['but not after SHUTDOWN NOSAVE', "engine.call('SHUTDOWN', 'NOSAVE');", null],
   ])('is saved when the process ends without close, %s', async (_how, ending, expected) => {
     const source = `
-      import { Engine } from './src/engine/engine.ts';
+      import { Engine } from 'tidelock';
       const engine = await Engine.open({ dir: ${JSON.stringify(dir)} });
       engine.call('SET', 'a', 1);
       ${ending}`;
@@ -156,18 +156,15 @@ describe('an engine with a folder', () => {
 
   it('is free again when its process was killed, and has the last snapshot', async () => {
     const program = `
-      import { Engine } from '${new URL('../../src/engine/engine.ts', import.meta.url).pathname}';
-      const engine = await Engine.open({ dir: process.argv[2] });
+      import { Engine } from 'tidelock';
+      const engine = await Engine.open({ dir: process.argv[1] });
       engine.call('SET', 'saved', '1');
       engine.call('SAVE');
       engine.call('SET', 'lost', '1');
       console.log('ready');
       setInterval(() => {}, 1000);`;
-    const script = join(dir, 'program.mts');
-    writeFileSync(script, program);
     const data = join(dir, 'data');
-    const hooks = new URL('../support/lua-as-text.mjs', import.meta.url).pathname;
-    const child = spawn(process.execPath, ['--import', 'tsx', '--import', hooks, script, data]);
+    const child = spawn(process.execPath, [...(await programArguments(program)), data]);
     let errors = '';
     child.stderr.on('data', (chunk) => void (errors += chunk));
     await new Promise<void>((resolve, reject) => {

@@ -110,7 +110,7 @@ describe('the process', () => {
   it('is kept alive while a client waits for an answer or for messages, and no longer', async () => {
     const printed = await runProgram(`
       import { Redis } from 'ioredis';
-      import { Engine } from './src/index.ts';
+      import { Engine } from 'tidelock';
       const engine = new Engine();
       const redis = new Redis(engine.ioredis());
       const later = (work) => setTimeout(work, 20).unref();

@@ -1,10 +1,22 @@
-/** A program in a process of its own, for what ends a process or keeps it from ending. It imports our sources. */
+/**
+ * A program in a process of its own, for what ends a process or keeps it from ending. It imports `'tidelock'` as users do, and
+ * gets the build that all tests share: a process that read the sources would take seconds to start.
+ */
 import { execFile } from 'node:child_process';
-import { fileURLToPath } from 'node:url';
+import { dirname, join } from 'node:path';
+import { fileURLToPath, pathToFileURL } from 'node:url';
 import { promisify } from 'node:util';
+import { buildCommandLine } from './cli/command-line.ts';
 
 const ROOT = fileURLToPath(new URL('../..', import.meta.url));
-const LUA_AS_TEXT = fileURLToPath(new URL('./lua-as-text.mjs', import.meta.url));
+
+/** What Node is given to run this ES module. */
+export async function programArguments(source: string): Promise<string[]> {
+  const built = dirname((await buildCommandLine()).path);
+  const urlOf = (_: string, entry = 'index'): string =>
+    JSON.stringify(pathToFileURL(join(built, `${entry}.js`)));
+  return ['--input-type=module', '-e', source.replace(/'tidelock(?:\/(\w+))?'/g, urlOf)];
+}
 
 /**
  * What an ES module prints, run in the project's folder. Rejects when its exit code is not 0.
@@ -15,11 +27,8 @@ export async function runProgram(
   nodeOptions: readonly string[] = [],
   input?: string,
 ): Promise<string> {
-  const options = [...nodeOptions, '--import', 'tsx', '--import', LUA_AS_TEXT, '--input-type=module'];
-  const running = promisify(execFile)(process.execPath, [...options, '-e', source], {
-    cwd: ROOT,
-    maxBuffer: 2 ** 26,
-  });
+  const args = [...nodeOptions, ...(await programArguments(source))];
+  const running = promisify(execFile)(process.execPath, args, { cwd: ROOT, maxBuffer: 2 ** 26 });
   const { stdin, stdout } = running.child;
   if (input !== undefined) stdout?.once('data', () => stdin?.end(input));
   return (await running).stdout;

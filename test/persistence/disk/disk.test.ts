@@ -18,7 +18,7 @@ const PROGRAM = `
     return handle;
   };
   syncBuiltinESMExports();
-  const { Engine } = await import('./src/engine/engine.ts');
+  const { Engine } = await import('tidelock');
   const attempt = async (appendonly) => {
     const dir = fs.mkdtempSync(join(tmpdir(), 'tidelock-unsynced-'));
     try {

@@ -36,7 +36,7 @@ it.skipIf(process.platform !== 'linux')('a folder that nobody can create is refu
 it.skipIf(process.getuid?.() !== 0)('a folder of another user is named as that (needs root)', async () => {
   chmodSync(dir, 0o555);
   const said = await runProgram(`
-    import { Engine } from './src/engine/engine.ts';
+    import { Engine } from 'tidelock';
     await (await Engine.open({ dir: ${JSON.stringify(join(dir, 'own'))} })).close();
     process.setuid(65534);
     for (const dir of ${JSON.stringify([dir, join(dir, 'new')])})

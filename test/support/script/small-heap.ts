@@ -1,18 +1,28 @@
 /** Scripts in a process of their own with little memory: what fails there would end the process of the tests. */
-import { execFile } from 'node:child_process';
-import { fileURLToPath } from 'node:url';
-import { promisify } from 'node:util';
+import { runProgram } from '../program.ts';
 
-const MAIN = fileURLToPath(new URL('./small-heap-main.ts', import.meta.url));
-const LUA_AS_TEXT = fileURLToPath(new URL('../lua-as-text.mjs', import.meta.url));
+/** The scripts may be too long for an argument. They are sent when it has printed something. */
+const PROGRAM = `
+  import { readFileSync, writeSync } from 'node:fs';
+  import { CommandError, Engine } from 'tidelock';
+  writeSync(1, ' ');
+  const engine = new Engine();
+  const answers = JSON.parse(readFileSync(0, 'utf8')).map((script) => {
+    try {
+      return engine.eval(script);
+    } catch (error) {
+      if (!(error instanceof CommandError)) throw error;
+      return error.message;
+    }
+  });
+  process.stdout.write(JSON.stringify(answers));`;
 
 /** What EVAL answers to each of the scripts, one after the other, as JSON has it; of an error the message. */
 export async function evalInSmallHeap(
   megabytes: number,
   scripts: readonly string[],
 ): Promise<readonly unknown[]> {
-  const options = [`--max-old-space-size=${megabytes}`, '--import', 'tsx', '--import', LUA_AS_TEXT];
-  const running = promisify(execFile)(process.execPath, [...options, MAIN], { maxBuffer: 2 ** 26 });
-  running.child.stdin?.end(JSON.stringify(scripts));
-  return JSON.parse((await running).stdout) as unknown[];
+  return JSON.parse(
+    await runProgram(PROGRAM, [`--max-old-space-size=${megabytes}`], JSON.stringify(scripts)),
+  );
 }
