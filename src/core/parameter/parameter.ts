@@ -72,9 +72,11 @@ const HIDDEN: ReadonlySet<string> = new Set([
   'watchdog-period',
 ]);
 
+const SHOWN: readonly string[] = [...PARAMETERS.keys()].filter((name) => !HIDDEN.has(name));
+
 /** Every name that CONFIG GET finds by a pattern, aliases included. */
 export function parameterNames(): readonly string[] {
-  return [...PARAMETERS.keys()].filter((name) => !HIDDEN.has(name));
+  return SHOWN;
 }
 
 /** The parameter behind a name or an alias, in any case. */
