@@ -145,9 +145,10 @@ export const PARTS: Parts = {
   server: {
     'server/server.ts': [ENVIRONMENT, 'engine/server-host.ts'],
     'server/ioredis-connector.ts': [ENVIRONMENT],
-    'wire/reply-decoder.ts': ['server/remote-call.ts'],
-    'wire/request.ts': ['server/remote-call.ts'],
   },
+  'remote-call': { 'server/remote-call.ts': [ENVIRONMENT] },
+  // INFO asks them, and so does each ioredis client when it connects.
+  snapshots: { [SNAPSHOTS]: [ENVIRONMENT], 'persistence/disk/disk.ts': [ENVIRONMENT] },
   storage: {
     'keyspace/key-walk.ts': ['keyspace/database.ts'],
     'engine/option/open-option.ts': [ENGINE],
@@ -182,7 +183,7 @@ export const PARTS: Parts = {
   numbers: {
     'base/number/binary-float.ts': ['base/number/number.ts', 'core/command/argument.ts'],
     'base/number/long-double.ts': ['core/command/argument.ts', 'commands/string/counter.ts'],
-    'base/number/shortest-double.ts': ['script/to-lua.ts', 'script/redis-library.ts'],
+    'base/number/shortest-double.ts': ['script/to-lua.ts', 'script/redis-library.ts', 'wire/encoder.ts'],
   },
   'expire-condition': {
     'core/key/expire-condition.ts': ['commands/key/expire.ts', 'commands/hash/expire.ts'],
@@ -192,12 +193,13 @@ export const PARTS: Parts = {
       (name) => `commands/${name}.ts`,
     ),
   },
-  // For MONITOR, and for scripts with a first line as `#!lua flags=no-writes`.
+  // For MONITOR, for inline requests, and for scripts with a first line as `#!lua flags=no-writes`.
   words: {
     'base/quoted-words.ts': [
       'core/observe/monitor.ts',
       'script/shebang.ts',
       'script/function/library-head.ts',
+      'wire/decoder.ts',
     ],
   },
   digests: { 'commands/string/digest/xxh3.ts': ['commands/string/condition.ts'] },
@@ -229,9 +231,9 @@ export const PARTS: Parts = {
     'core/command/version-difference.ts': ['core/command/command-table.ts'],
   },
   configuration: {
-    'core/parameter/parameter-table.ts': ['commands/admin/config.ts', 'engine/option/config-option.ts'],
+    'engine/option/config-option.ts': [ENGINE, 'engine/option/engine-option.ts'],
+    'core/parameter/parameter-table.ts': ['commands/admin/config.ts'],
     'core/parameter/other-server.ts': ['core/parameter/parameter-table.ts'],
-    'core/parameter/parameter.ts': ['engine/option/config-option.ts'],
     'core/client/client-memory.ts': ['core/memory/memory-limits.ts'],
     'keyspace/usage/lfu.ts': ['core/key/keyspace.ts', 'core/run/executor.ts'],
     'core/memory/eviction.ts': ['core/memory/memory-limits.ts'],

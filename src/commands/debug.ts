@@ -95,7 +95,7 @@ const SUBCOMMANDS: Readonly<Record<string, Subcommand>> = {
   loadaof: {
     arity: 2,
     run: ({ server }) => {
-      server.persistence?.reloadLog();
+      server.persistence.get()?.reloadLog();
       return OK;
     },
   },
@@ -212,7 +212,7 @@ const BAD_RELOAD = new ErrorReply('ERR DEBUG RELOAD only supports the MERGE, NOF
 function reload({ server }: Context, words: readonly ByteString[]): Reply {
   const options = new Set(words.map((word) => word.toUpperCase()));
   for (const option of options) if (!['MERGE', 'NOFLUSH', 'NOSAVE'].includes(option)) throw BAD_RELOAD;
-  server.persistence?.reload({
+  server.persistence.get()?.reload({
     merges: options.has('MERGE'),
     keepsData: options.has('NOFLUSH'),
     skipsSave: options.has('NOSAVE'),

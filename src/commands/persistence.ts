@@ -25,8 +25,9 @@ const row = {
 } as const satisfies Partial<CommandSpec>;
 
 function persistenceOf({ server }: Context): Persistence {
-  if (server.persistence === undefined) throw new Error('this engine has no persistence');
-  return server.persistence;
+  const persistence = server.persistence.get();
+  if (persistence === undefined) throw new Error('this engine has no persistence');
+  return persistence;
 }
 
 const save = command(

@@ -63,7 +63,7 @@ export class Core implements RunningEngine {
 
   readonly scripts = new OnDemand<ScriptRunner>();
   readonly replication = new OnDemand<NeighbourReplication<Core>>();
-  persistence: Persistence | undefined;
+  readonly persistence = new OnDemand<Persistence>();
   readonly logSync = new LogSync();
   serializer: Serializer | undefined;
   files: ServerFiles | undefined;
@@ -113,8 +113,9 @@ export class Core implements RunningEngine {
 
   /** Begins a snapshot if one is due, but not while a command runs in slices; returns when to look again. */
   #nextSaveMs(): number | undefined {
-    if (this.persistence === undefined) return undefined;
-    return this.executor.slices.isActive ? this.world.nowMs() : this.persistence.tick();
+    const persistence = this.persistence.used;
+    if (persistence === undefined) return undefined;
+    return this.executor.slices.isActive ? this.world.nowMs() : persistence.tick();
   }
 
   /** What others know of a client that goes is forgotten. */

@@ -94,7 +94,6 @@ export class Engine {
   readonly #servers = new Set<Server>();
   readonly #pending: PendingCalls;
   readonly #counter: ScriptCounter | undefined;
-  #snapshots: Snapshots;
   #lock: FolderLock | undefined;
   /** Nothing is saved any more when the process ends. */
   #forgetExit = (): void => {};
@@ -117,9 +116,8 @@ export class Engine {
     // An unknown name is an error at once.
     if (options.like) this.#core.scripts.get();
     this.#core.serializer = joinPayloads(this.#core);
-    this.#core.callRemote = remoteCalls(world);
-    this.#snapshots = new Snapshots(this.#core, { disk: realDisk });
-    this.#core.persistence = this.#snapshots;
+    this.#core.callRemote = (...call) => remoteCalls(world)(...call);
+    this.#core.persistence.make = () => new Snapshots(this.#core, { disk: realDisk });
     this.#core.replication.make = () => new ReplicationNode(this.#core);
     if (options.config !== undefined) applyConfig(this.#core, options.config);
     this.#core.onShutDown = () => {
@@ -185,9 +183,9 @@ export class Engine {
           onLog?.(message);
         },
       });
-      core.persistence = engine.#snapshots = snapshots;
+      core.persistence.set(snapshots);
       await snapshots.load({ ...options, appendonly }, () => onLoading?.(engine));
-      engine.#forgetExit = atExit(() => engine.#snapshots.saveAtExit());
+      engine.#forgetExit = atExit(() => snapshots.saveAtExit());
       return engine;
     } catch (error) {
       engine.#snapshots.settle();
@@ -327,7 +325,7 @@ export class Engine {
     const contents = contentsOf(snapshot);
     this.#checkFree();
     copyInto(this.#core, contents);
-    this.#core.persistence?.dataReplaced();
+    this.#core.persistence.used?.dataReplaced();
     this.#core.logSync.beforeReplies?.();
   }
 
@@ -359,10 +357,16 @@ export class Engine {
     return this.close();
   }
 
+  /** An engine in memory only has them when a command or `save` has asked for them. */
+  get #snapshots(): Snapshots {
+    return this.#core.persistence.get() as Snapshots;
+  }
+
   async #end(): Promise<void> {
     await Promise.all([...this.#servers].map((server) => server.close()));
     try {
-      await this.#snapshots.close();
+      this.#core.replication.used?.settle();
+      if (this.#core.persistence.used !== undefined) await this.#snapshots.close();
     } finally {
       // Even where data are left: nothing else of the engine may keep the process running.
       this.#core.close();

@@ -304,7 +304,6 @@ export class Snapshots implements Persistence {
    * @throws Error that says why the data are not in their folder; then it can be called again
    */
   async close(): Promise<void> {
-    this.#core.replication.used?.settle();
     this.#isEnding = this.path !== undefined;
     this.#judgeObstruction();
     const log = this.#appendLog;

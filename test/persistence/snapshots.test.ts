@@ -16,7 +16,7 @@ function engineOn(disk: SimulatedDisk, save = ''): { engine: Engine; log: string
     disk,
     log: (message) => log.push(message),
   });
-  engine.core.persistence = snapshots;
+  engine.core.persistence.set(snapshots);
   return { engine, log, snapshots };
 }
 

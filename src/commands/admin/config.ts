@@ -153,7 +153,7 @@ function readAssignments({ server, session }: Context, argv: Argv): Assignments 
 /** Applied first, because only this parameter can fail although its value is valid. */
 function switchLog(server: Server, isOn: boolean): void {
   try {
-    server.persistence?.switchLog(isOn);
+    server.persistence.get()?.switchLog(isOn);
   } catch (thrown) {
     throw thrown instanceof ErrorReply ? failure(bytes('appendonly'), thrown.text.slice(4)) : thrown;
   }

@@ -92,7 +92,7 @@ function endAfter(caughtUp: Promise<boolean>, { server, session, options }: Endi
 /** @throws ErrorReply where the data cannot be saved */
 function end(server: Server, options: ReadonlySet<Option>): Reply {
   const wanted = options.has('SAVE') ? 'save' : options.has('NOSAVE') ? 'nosave' : undefined;
-  if (server.persistence?.saveAtShutdown(wanted) === false) {
+  if (server.persistence.get()?.saveAtShutdown(wanted) === false) {
     const isForced = options.has('FORCE');
     server.log.write(
       'warning',

@@ -6,7 +6,7 @@ import { process } from '../../platform/node.ts';
 import type { Fields } from './newer-info.ts';
 
 export function persistence({ server }: Context): Fields {
-  return server.persistence?.facts() ?? {};
+  return server.persistence.get()?.facts() ?? {};
 }
 
 export function replication({ server }: Context): Fields {

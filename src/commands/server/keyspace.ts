@@ -70,7 +70,7 @@ export const flushall = command(
   (ctx, argv) => {
     const reply = flush(ctx, argv, ctx.keyspace.databases);
     const { persistence, stats, config } = ctx.server;
-    persistence?.flushed();
+    persistence.used?.flushed();
     // With save points, redis-server has saved the empty data, the changes of this command included.
     const isSaved = stats.unsavedChanges === 0 || config.dir === '';
     if (config.save !== '' && isSaved) stats.unsavedChanges = -ctx.dirty;

@@ -9,6 +9,11 @@ export class OnDemand<Part> {
     return (this.#part ??= this.make?.());
   }
 
+  /** Takes this part in place of the one that it would make. */
+  set(part: Part): void {
+    this.#part = part;
+  }
+
   /** The part; undefined as long as nobody has needed it. */
   get used(): Part | undefined {
     return this.#part;

@@ -95,11 +95,11 @@ const ALLOWANCES = FLAGS.stale | FLAGS.loading;
  */
 function refusalOf(server: Server, command: Command, session: Session): ErrorReply | undefined {
   const queue = command.name === 'exec' ? session.transaction?.queue : undefined;
-  const refusal = server.persistence?.refusalOf(command);
+  const refusal = server.persistence.used?.refusalOf(command);
   if (refusal !== undefined) return refusal;
   let { mask } = command;
   for (const queued of queue ?? []) {
-    const ofQueued = server.persistence?.refusalOf(queued.command);
+    const ofQueued = server.persistence.used?.refusalOf(queued.command);
     if (ofQueued !== undefined) return ofQueued;
     mask = (mask | (queued.command.mask & FLAGS.write)) & (queued.command.mask | ~ALLOWANCES);
   }

@@ -204,7 +204,7 @@ export class ScriptCaller {
     if (this.#mode.readonly && mayWrite(command)) return READ_ONLY;
     if (this.#server.executor.mayRefuse) {
       const refusal =
-        this.#server.persistence?.refusalOf(command) ??
+        this.#server.persistence.used?.refusalOf(command) ??
         this.#server.replication.used?.refusalOf(command.mask);
       if (refusal !== undefined) return refusal;
     }

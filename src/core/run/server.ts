@@ -87,7 +87,7 @@ export interface Server {
   readonly scripts: OnDemand<ScriptRunner>;
   readonly replication: OnDemand<Replication>;
   /** Keeps the data in files. */
-  readonly persistence: Persistence | undefined;
+  readonly persistence: OnDemand<Persistence>;
   /** Turns values into the bytes of DUMP, and back. */
   readonly serializer: Serializer | undefined;
   /** The files of whoever has started a server around this engine. */

@@ -57,7 +57,7 @@ export class FullSync {
     try {
       const take = async (piece: Buffer): Promise<void> =>
         void (await Promise.all(replicas.map((replica) => replica.takePiece(piece))));
-      await core.persistence?.transfer({ begin, take, valkeyVersion });
+      await core.persistence.get()?.transfer({ begin, take, valkeyVersion });
       for (const replica of replicas) replica.endSnapshot();
     } catch (error) {
       core.log.write('warning', `Synchronization with replicas has failed: ${(error as Error).message}`);

@@ -101,7 +101,7 @@ export class Applier {
     log.write('warning', `== CRITICAL == This replica differs from its master: ${problem}`);
     if (config['propagation-error-behavior'] === 'ignore' || !config['replica-read-only']) return;
     log.write('warning', 'propagation-error-behavior: the replica ends, and saves nothing');
-    persistence?.saveAtShutdown('nosave');
+    persistence.get()?.saveAtShutdown('nosave');
     this.#core.onShutDown();
   }
 }

@@ -61,7 +61,7 @@ export class Follower {
   /** Its data were replaced by those of a master. */
   adopt(point: Continuation): void {
     this.#stream.adopt(point);
-    this.core.persistence?.dataReplaced();
+    this.core.persistence.get()?.dataReplaced();
     this.#disconnectReplicas();
   }
 

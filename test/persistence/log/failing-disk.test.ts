@@ -18,7 +18,7 @@ async function engineOn(disk: SimulatedDisk, appendfsync = 'always', appendonly 
   const engine = new Engine({ clock: 'manual' });
   const log: string[] = [];
   const snapshots = new Snapshots(engine.core, { folder: '/data', disk, log: (text) => log.push(text) });
-  engine.core.persistence = snapshots;
+  engine.core.persistence.set(snapshots);
   engine.call('CONFIG', 'SET', 'appendfsync', appendfsync);
   await snapshots.load({ appendonly }, () => {});
   return { engine, log, snapshots };

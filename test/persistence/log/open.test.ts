@@ -97,7 +97,7 @@ describe('a folder with a log', () => {
     let isOpen = false;
     const onLoading = ({ core }: Engine): void => {
       const tick = (): void => {
-        core.persistence?.tick();
+        core.persistence.used?.tick();
         if (!isOpen) setImmediate(tick);
       };
       tick();
