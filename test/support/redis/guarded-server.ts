@@ -116,12 +116,20 @@ function hold(guard: ChildProcessWithoutNullStreams, how: 'ref' | 'unref'): void
 }
 
 /** Below the ports that systems give to connections: one of those could take the port before the server does. */
-const PORTS = { first: 20_000, end: 32_000 };
+const FIRST_PORT = 20_000;
+/**
+ * A port is free for everybody until its server has started. So each worker of vitest has a range of its own, and goes through
+ * it in order: of twelve ports drawn by chance, for a cluster, two were the same once in 200 times.
+ */
+const RANGES = 6;
+const RANGE_PORTS = 2000;
+const firstOfRange = FIRST_PORT + (Number(process.env.VITEST_POOL_ID ?? 0) % RANGES) * RANGE_PORTS;
+let portsTaken = randomInt(RANGE_PORTS);
 
 /** A port of the loopback interface that nobody listened to a moment ago. */
 export async function freePort(): Promise<number> {
-  for (let attempt = 1; attempt <= PORTS.end - PORTS.first; attempt++) {
-    const probe = createServer().listen(randomInt(PORTS.first, PORTS.end), '127.0.0.1');
+  for (let attempt = 1; attempt <= RANGE_PORTS; attempt++) {
+    const probe = createServer().listen(firstOfRange + (portsTaken++ % RANGE_PORTS), '127.0.0.1');
     const isFree = await once(probe, 'listening').then(
       () => true,
       () => false,
