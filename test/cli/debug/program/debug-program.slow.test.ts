@@ -16,6 +16,10 @@ import {
 const folder = mkdtempSync(join(tmpdir(), 'tidelock-shop-'));
 let tidelock: CommandLine;
 
+/** What the project's tests and clients wait for at most: enough for a new engine on a busy machine. */
+const PATIENCE_MS = 6000;
+const thinkForLonger = () => new Promise((resolve) => setTimeout(resolve, PATIENCE_MS + 500));
+
 const LIMIT = `/** At most so many calls. */
 export const LIMIT = \`
 local count = redis.call('INCR', KEYS[1])
@@ -53,7 +57,7 @@ test('counts down', async () => {
   expect(await redis.eval(LIMIT, 1, 'ann', 2)).toBe(1);
   expect(await redis.eval(LIMIT, 1, 'ann', 2)).toBe(0);
   expect(await redis.get('ann')).toBe('2');
-}, 1000);
+}, ${PATIENCE_MS});
 `,
   );
   write(
@@ -116,8 +120,7 @@ it('lets the clock of the program stand still meanwhile', async () => {
   write('none.mjs', 'export default {};');
   const running = follow(spawn(process.execPath, [tidelock.path, 'debug', ...VITEST], { cwd: folder }), null);
   await running.printed(/step 1\n/);
-  // The test has a second.
-  await new Promise((resolve) => setTimeout(resolve, 1500));
+  await thinkForLonger();
   running.process.stdin?.end('detach\n');
   const { code, stdout } = await running.ended();
   expect(stdout).toMatch(/^ok 1 - limit.test.ts/m);
@@ -138,7 +141,8 @@ import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import Redis from 'ioredis';
 const server = spawn(process.execPath, ['server.mjs'], { stdio: ['ignore', 'pipe', 'inherit'] });
-const redis = new Redis(Number(await once(server.stdout, 'data')), { commandTimeout: 1000 });
+process.on('exit', () => server.kill());
+const redis = new Redis(Number(await once(server.stdout, 'data')), { commandTimeout: ${PATIENCE_MS} });
 await redis.sadd('set', 'a');
 console.log('taken:', await redis.eval(readFileSync('lua/take.lua', 'utf8'), 1, 'set', 'x'));
 server.kill();
@@ -150,7 +154,7 @@ redis.disconnect();
     null,
   );
   await running.printed(/step 1\n/);
-  await new Promise((resolve) => setTimeout(resolve, 1500));
+  await thinkForLonger();
   running.process.stdin?.end('detach\n');
   expect((await running.ended()).stdout).toContain("taken: [ 'a', 'x' ]");
 });
