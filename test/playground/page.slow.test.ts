@@ -85,6 +85,27 @@ describe.skipIf(chromiumPath === undefined)('the page', () => {
     await page.locator('.cm-lintRange-warning', { hasText: 'redis.call' }).waitFor();
   });
 
+  it('proposes nothing that was asked for another script', async () => {
+    await write('return 1\n');
+    // A question waits on its way to the worker, as it does behind a long script.
+    await page.evaluate(`void (globalThis.asked = new Promise((asked) => {
+      const post = Worker.prototype.postMessage;
+      Worker.prototype.postMessage = function (message) {
+        if (message.question?.script.endsWith('redis.') !== true) return post.call(this, message);
+        Worker.prototype.postMessage = post;
+        asked(() => new Promise((answered) => {
+          this.addEventListener('message', ({ data }) => data.kind === 'answer' && setTimeout(answered));
+          post.call(this, message);
+        }));
+      };
+    }))`);
+    await page.keyboard.type('redis.');
+    await page.evaluate('asked.then(() => {})');
+    await page.selectOption('#example', EXAMPLES[1]?.id ?? '');
+    await page.evaluate('asked.then((answer) => answer())');
+    expect(await page.locator('.cm-tooltip').count()).toBe(0);
+  });
+
   it('lives on when a script does not end', async () => {
     await write('while true do end');
     await page.getByRole('button', { name: 'Stop' }).click();

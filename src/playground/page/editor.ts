@@ -66,13 +66,21 @@ function extensionsFor({ changed, ask, seek }: EditorUser): Extension {
 /** The editor's styles stay in a shadow root: there they need no exception from the page's Content-Security-Policy. */
 export function makeEditor(place: HTMLElement, user: EditorUser): Editor {
   const root = place.attachShadow({ mode: 'open' });
-  const extensions = extensionsFor(user);
+  let opened = 0;
+  // CodeMirror shows an answer even if the script that it was asked for has been replaced since.
+  const ask: Ask = async (question) => {
+    const askedIn = opened;
+    const answer = await user.ask(question);
+    return askedIn === opened ? answer : undefined;
+  };
+  const extensions = extensionsFor({ ...user, ask });
   const view = new EditorView({ state: EditorState.create({ extensions }), parent: root, root });
   return {
     get text() {
       return view.state.doc.toString();
     },
     open(text) {
+      opened++;
       view.setState(EditorState.create({ doc: text, extensions }));
     },
     show: (findings) =>
