@@ -1,19 +1,6 @@
-import { fileURLToPath } from 'node:url';
-import { configDefaults, defineConfig, type Plugin } from 'vitest/config';
+import { configDefaults, defineConfig } from 'vitest/config';
 import type { InlineConfig } from 'vitest/node';
-import { wholeLua } from './.ci/build/lua-text.ts';
-
-/** Shipped scripts are imported as text, as in the build. */
-const luaAsText: Plugin = {
-  name: 'lua-as-text',
-  enforce: 'pre',
-  // What a script includes is not in its own text, by which modules are kept.
-  configureVitest: ({ experimental_defineCacheKeyGenerator: keptBy }) =>
-    keptBy(({ id }) => (id.endsWith('.lua') ? false : undefined)),
-  async transform(_, id) {
-    return id.endsWith('.lua') ? `export default ${JSON.stringify(await wholeLua(id))}` : undefined;
-  },
-};
+import { FROM_SOURCE } from './test/support/source/option.ts';
 
 /** Has a script of its own: it needs the built package. */
 const PACKAGE = 'test/package/**';
@@ -33,13 +20,6 @@ function testsOf(mode: string): Pick<InlineConfig, 'include' | 'exclude' | 'env'
 }
 
 export default defineConfig(({ mode }) => ({
-  plugins: [luaAsText],
-  resolve: {
-    alias: {
-      'tidelock/redlock': fileURLToPath(new URL('./src/redlock.ts', import.meta.url)),
-      tidelock: fileURLToPath(new URL('./src/index.ts', import.meta.url)),
-    },
-  },
   test: {
     ...testsOf(mode),
     setupFiles: ['test/support/setup.ts'],
@@ -49,8 +29,8 @@ export default defineConfig(({ mode }) => ({
     maxWorkers: mode === 'slow' ? 3 : 2,
     isolate: false,
     // MiB. Tests make much that lives for a moment; in the 16 of V8, a tenth of their time went to copying it.
-    execArgv: ['--max-semi-space-size=64'],
-    // A second run, such as that of the slow tests, finds the sources transformed.
-    experimental: { fsModuleCache: true },
+    execArgv: ['--max-semi-space-size=64', ...FROM_SOURCE],
+    // Node itself loads tests and sources, which then run as fast as they do for users. So there is no `vi.mock`.
+    experimental: { viteModuleRunner: false, nodeLoader: false },
   },
 }));

@@ -2,16 +2,18 @@
  * Engines and locks of two copies of this package: so it is in CommonJS, where each entry has its own classes, where
  * ESM and CommonJS meet in one process, and in Jest.
  */
-import { beforeAll, expect, it, vi } from 'vitest';
+import { pathToFileURL } from 'node:url';
+import { beforeAll, expect, it } from 'vitest';
 import { toInstance } from '../../src/client/to-instance.ts';
 import type { Engine } from '../../src/engine/engine.ts';
 import { Redlock } from '../../src/redlock.ts';
 import { instanceContract } from '../contract/instance.ts';
+import { buildCommandLine } from '../support/cli/command-line.ts';
 
 let another: { readonly Engine: new () => Engine };
 beforeAll(async () => {
-  vi.resetModules();
-  another = await import('../../src/index.ts');
+  const { path } = await buildCommandLine();
+  another = await import(new URL('index.js', pathToFileURL(path)).href);
 });
 
 instanceContract('an engine of another copy', async () => {

@@ -1,42 +1,58 @@
 /** A new command is its row and its handler: CONTRIBUTING.md says so, and here one is added in this way. */
-import { afterAll, expect, it, vi } from 'vitest';
+import { readFileSync } from 'node:fs';
+import { fileURLToPath, pathToFileURL } from 'node:url';
+import { build, type Plugin } from 'esbuild';
+import { expect, it } from 'vitest';
 
-const ROWS = '../../src/commands/string/read.ts';
+const ROOT = fileURLToPath(new URL('../..', import.meta.url));
+/** Below node_modules, where it finds its packages. */
+const BUNDLE = `${ROOT}node_modules/.cache/tidelock-new-command.mjs`;
 
-vi.resetModules();
-vi.doMock(ROWS, async (original) => {
-  const { command } = await import('../../src/core/run/handler.ts');
-  const { keyAt } = await import('../../src/core/command/key-spec.ts');
-  return {
-    ...(await original<object>()),
-    vowels: command(
-      {
-        name: 'vowels',
-        summary: 'Counts the vowels of a string.',
-        since: '7.0.0',
-        group: 'string',
-        complexity: 'O(N)',
-        arity: -2,
-        flags: 'readonly',
-        acl: 'read string slow',
-        keys: [keyAt(1, 'RO ACCESS')],
-        syntax: 'key [LIMIT count]',
-        reply: 'integer',
-      },
-      (ctx, argv) => String(ctx.db.read(argv[1])).match(/[aeiou]/g)?.length ?? 0,
-    ),
-  };
+const ROW = `
+export const vowels = command(
+  {
+    name: 'vowels',
+    summary: 'Counts the vowels of a string.',
+    since: '7.0.0',
+    group: 'string',
+    complexity: 'O(N)',
+    arity: -2,
+    flags: 'readonly',
+    acl: 'read string slow',
+    keys: [keyAt(1, 'RO ACCESS')],
+    syntax: 'key [LIMIT count]',
+    reply: 'integer',
+  },
+  (ctx, argv) => String(ctx.db.read(argv[1])).match(/[aeiou]/g)?.length ?? 0,
+);`;
+
+const addRow: Plugin = {
+  name: 'add-row',
+  setup: ({ onLoad }) =>
+    onLoad({ filter: /commands.string.read\.ts$/ }, ({ path }) => ({
+      contents: readFileSync(path, 'utf8') + ROW,
+      loader: 'ts',
+    })),
+};
+
+const USERS = ['src/engine/engine', 'src/lint/lint', 'docs/script/reply-types', 'docs/script/commands-page'];
+await build({
+  stdin: { contents: USERS.map((file) => `export * from './${file}.ts';`).join(''), resolveDir: ROOT },
+  bundle: true,
+  format: 'esm',
+  packages: 'external',
+  plugins: [addRow],
+  // The page is made of files that stand beside its script.
+  define: { 'import.meta.url': JSON.stringify(pathToFileURL(`${ROOT}docs/script/`)) },
+  outfile: BUNDLE,
 });
 
-afterAll(() => {
-  vi.doUnmock(ROWS);
-  vi.resetModules();
-});
-
-const { Engine } = await import('../../src/engine/engine.ts');
-const { lintScript } = await import('../../src/lint/lint.ts');
-const { renderReplyTypes } = await import('../../docs/script/reply-types.ts');
-const { renderCommandsPage } = await import('../../docs/script/commands-page.ts');
+const { Engine, lintScript, renderReplyTypes, renderCommandsPage } = (await import(
+  pathToFileURL(BUNDLE).href
+)) as typeof import('../../src/engine/engine.ts') &
+  typeof import('../../src/lint/lint.ts') &
+  typeof import('../../docs/script/reply-types.ts') &
+  typeof import('../../docs/script/commands-page.ts');
 
 it('an engine runs it, beside all others', () => {
   const engine = new Engine();

@@ -103,7 +103,10 @@ describe('tidelock/redis', () => {
   afterAll(() => replacement.servers.reset());
 
   it.each(MAJORS)('has every name that %s exports', (_name, real) => {
-    const missing = Object.keys(real).filter((name) => name !== 'default' && !(name in replacement));
-    expect(missing).toEqual([]);
+    // Not what Node adds when it imports CommonJS.
+    const names = Object.keys(real).filter(
+      (name) => !['default', '__esModule', 'module.exports'].includes(name),
+    );
+    expect(names.filter((name) => !(name in replacement))).toEqual([]);
   });
 });

@@ -11,6 +11,7 @@ import type { SpaceChanges } from '../../src/lab/search/space.ts';
 import { readToken } from '../../src/lab/search/token.ts';
 import { BrokenPromise, lockSafetySuite } from '../../src/lab/suite.ts';
 import { plainLock } from '../support/lab/plain-lock.ts';
+import { FROM_SOURCE } from '../support/source/option.ts';
 
 lockSafetySuite(tidelockAdapter(), { seeds: 5, runner: { describe, it } });
 
@@ -195,8 +196,7 @@ ${body}\n`,
 
 /** What a runner of its own prints: not as a part of this one. */
 function run(file: string): string {
-  const hook = join(ROOT, 'test/support/lua-as-text.mjs');
-  const args = ['--import', 'tsx', '--import', hook, '--test', basename(file)];
+  const args = [...FROM_SOURCE, '--test', basename(file)];
   return spawnSync(process.execPath, args, { cwd: dirname(file), env: environment(), encoding: 'utf8' })
     .stdout;
 }

@@ -1,6 +1,7 @@
 /** Hashes of the histories of many seeds, made in a process of their own, under other conditions each. */
 import { spawn } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
+import { FROM_SOURCE } from '../support/source/option.ts';
 
 /** What must move nothing. */
 export interface Conditions {
@@ -27,7 +28,6 @@ export interface Seeds {
 }
 
 const CHILD = fileURLToPath(new URL('./determinism-child.ts', import.meta.url));
-const LOADER = fileURLToPath(new URL('../support/lua-as-text.mjs', import.meta.url));
 
 /** The hash of each history by `level seed`. */
 export async function hashesUnder(
@@ -35,7 +35,7 @@ export async function hashesUnder(
   { levels, first, count }: Seeds,
 ): Promise<ReadonlyMap<string, string>> {
   const words = [levels.join(), String(first), String(count), backwards ? 'backwards' : 'forwards'];
-  const child = spawn(process.execPath, [...flags, '--import', 'tsx', '--import', LOADER, CHILD, ...words], {
+  const child = spawn(process.execPath, [...flags, ...FROM_SOURCE, CHILD, ...words], {
     env: { ...process.env, NODE_OPTIONS: '', ...env },
     stdio: ['ignore', 'pipe', 'inherit'],
   });

@@ -5,6 +5,7 @@ import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { callOfProgram, keptCall } from '../../../src/cli/play/last-call.ts';
 import { Workbench } from '../../../src/playground/worker/workbench.ts';
+import { FROM_SOURCE } from '../../support/source/option.ts';
 
 const fromHere = (path: string): string => fileURLToPath(new URL(path, import.meta.url));
 const TAKE = `local left = redis.call('DECR', KEYS[1])
@@ -32,9 +33,7 @@ beforeAll(() => {
 afterAll(() => rmSync(folder, { recursive: true }));
 
 it('the last failing call of a program is found, with its data, and can be run again', async () => {
-  const loaders = ['--import', fromHere('../../../node_modules/tsx/dist/loader.mjs')];
-  const texts = ['--import', fromHere('../../support/lua-as-text.mjs')];
-  const found = await callOfProgram([process.execPath, ...loaders, ...texts, 'program.mts'], folder);
+  const found = await callOfProgram([process.execPath, ...FROM_SOURCE, 'program.mts'], folder);
   expect(found).toMatchObject({ files: [], input: { script: TAKE, keys: 'bucket', args: '"bob b"' } });
   expect(keptCall(folder)).toEqual(found);
   const workbench = new Workbench();

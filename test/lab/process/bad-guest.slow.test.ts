@@ -15,6 +15,7 @@ import { watchForRealTime } from '../../../src/lab/world/real-time-watch.ts';
 import { isTimeLimit } from '../../../src/lab/world/time-limit.ts';
 import { Timeline } from '../../../src/lab/world/timeline.ts';
 import { drive } from '../../../src/lab/world/turn.ts';
+import { FROM_SOURCE } from '../../support/source/option.ts';
 
 const here = fileURLToPath(import.meta.url);
 const folder = mkdtempSync(join(tmpdir(), 'tidelock-guest-'));
@@ -87,7 +88,7 @@ describe('a process that does not end its turn', () => {
 
 it('leaves the contexts of its host whole when it is ended', async () => {
   const child = fileURLToPath(new URL('./context-child.ts', import.meta.url));
-  const { stdout } = await promisify(execFile)(process.execPath, ['--import', 'tsx', child]);
+  const { stdout } = await promisify(execFile)(process.execPath, [...FROM_SOURCE, child]);
   expect(stdout).toBe('kept\n');
 });
 
