@@ -44,6 +44,14 @@ export const code: Options = {
   },
 };
 
+/** As `tsc` has written them: from the sources, tsup would compile everything anew for each entry. */
+const DECLARATIONS = Object.fromEntries(
+  Object.keys({ ...ENTRIES, ...CALLED, vitest: PROGRAMS.vitest }).map((name) => [
+    name,
+    `dist/declaration/${name}.d.ts`,
+  ]),
+);
+
 /** What bundlers read, and the types. `.ci/build/node.ts` makes what Node runs. */
 export default defineConfig([
   {
@@ -60,5 +68,5 @@ export default defineConfig([
       );
     },
   },
-  { entry: { ...ENTRIES, ...CALLED, vitest: PROGRAMS.vitest }, format: ['esm', 'cjs'], dts: { only: true } },
+  { entry: DECLARATIONS, format: ['esm', 'cjs'], dts: { only: true } },
 ]);

@@ -2,7 +2,10 @@
  * The last step of the build. Types of an optional peer are not there for everybody: where a declaration file imports
  * them, TypeScript is told to do without, or `skipLibCheck: false` would fail.
  */
-import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+
+// tsup has joined these.
+rmSync('dist/declaration', { recursive: true });
 
 const OPTIONAL = /^import .* from '(fast-check)';$/gm;
 
