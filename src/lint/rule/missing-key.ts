@@ -11,7 +11,7 @@ import { FALSY, TYPE, type Value } from '../value/value.ts';
 
 interface Key {
   readonly key: Expression;
-  /** What has been done with it before this place of the script. */
+  /** What has been done with it before this place of the script; each command once. */
   commands: readonly string[];
   /** The script has looked whether it is there. */
   isKnown: boolean;
@@ -111,6 +111,7 @@ export class Absences {
     }
     this.#keyAt.set(at, known);
     if (known.commands.some((other) => other !== name)) this.#present.add(at);
-    known.commands = [...known.commands, name === 'set' && args.length > 2 ? 'setnx' : name];
+    const done = name === 'set' && args.length > 2 ? 'setnx' : name;
+    if (!known.commands.includes(done)) known.commands = [...known.commands, done];
   }
 }
