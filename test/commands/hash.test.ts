@@ -1,3 +1,4 @@
+import assert from 'node:assert/strict';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { ManualWorld } from '../../src/base/world.ts';
 import { Engine } from '../../src/engine/engine.ts';
@@ -113,8 +114,8 @@ describe('HRANDFIELD', () => {
     const share = (ROUNDS * picked) / FIELDS.length;
     const counts = counted((engine) => {
       const fields = pick(engine);
-      expect(fields).toHaveLength(picked);
-      if (picked === 4) expect(new Set(fields).size).toBe(4);
+      assert.equal(fields.length, picked);
+      if (picked === 4) assert.equal(new Set(fields).size, 4);
       return fields;
     });
     expect(counts.size).toBe(FIELDS.length);

@@ -1,3 +1,4 @@
+import assert from 'node:assert/strict';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { ManualWorld } from '../../src/base/world.ts';
 import { Engine } from '../../src/engine/engine.ts';
@@ -307,6 +308,6 @@ describe('waiting for lists', () => {
       writer.say('RPUSH l x');
       expect(waiter.received).toHaveLength(1);
     }
-    expect(engine.core.waiting.size).toBe(0);
+    assert.equal(engine.core.waiting.size, 0);
   });
 });

@@ -1,3 +1,4 @@
+import assert from 'node:assert/strict';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { bytes } from '../../src/base/bytes.ts';
 import { ManualWorld } from '../../src/base/world.ts';
@@ -71,7 +72,7 @@ describe('chance in sets', () => {
     const firsts: string[] = [];
     const counts = counted((engine) => {
       const picked = engine.call('SRANDMEMBER', 's', '4') as string[];
-      expect(new Set(picked).size).toBe(4);
+      assert.equal(new Set(picked).size, 4);
       firsts.push(picked[0] as string);
       return picked;
     });

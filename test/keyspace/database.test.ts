@@ -1,3 +1,4 @@
+import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { type ByteString, bytes } from '../../src/base/bytes.ts';
@@ -204,11 +205,11 @@ describe('a database', () => {
           const before = pair.db.size;
           let visits = 0;
           cursor = pair.db.scan(cursor, count, (k, v) => {
-            expect(v).toBe(Number(/\d+/.exec(k)?.[0]));
+            assert.equal(v, Number(/\d+/.exec(k)?.[0]));
             seen.add(k);
             visits++;
           });
-          expect(visits).toBeLessThanOrEqual(Math.min(count, before));
+          assert.ok(visits <= Math.min(count, before));
           for (const [kind, n] of changes) {
             const k = bytes(`go${n}`);
             if (kind === 'add') pair.db.put(k, n);
@@ -216,7 +217,7 @@ describe('a database', () => {
             else pair.db.setExpiry(k, 0);
           }
         }
-        for (let i = 0; i < stays; i++) expect(seen.has(`stay${i}`)).toBe(true);
+        for (let i = 0; i < stays; i++) assert.equal(seen.has(`stay${i}`), true);
       }),
       { numRuns: 300 },
     );

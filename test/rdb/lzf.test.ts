@@ -1,3 +1,4 @@
+import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { decompressLzf, LzfCompressor } from '../../src/rdb/lzf.ts';
@@ -9,8 +10,8 @@ describe('LZF', () => {
     fc.assert(
       fc.property(repetitive, (input) => {
         const compressed = compressor.compress(input, input.length + 100);
-        if (compressed === undefined) expect(input.length).toBe(0);
-        else expect(decompressLzf(compressed, input.length)).toEqual(input);
+        if (compressed === undefined) assert.equal(input.length, 0);
+        else assert.deepEqual(decompressLzf(compressed, input.length), input);
       }),
       { numRuns: 500 },
     );

@@ -1,3 +1,4 @@
+import assert from 'node:assert/strict';
 import { describe, expect, it } from 'vitest';
 import { Engine } from '../../src/engine/engine.ts';
 
@@ -107,7 +108,7 @@ describe('with a limit to the scripts of EVAL', () => {
 
   it('ten thousand of them leave as many as are kept', () => {
     const engine = limited(500);
-    for (let i = 0; i < 10_000; i++) expect(engine.eval(`return ${i}`)).toBe(i);
+    for (let i = 0; i < 10_000; i++) assert.equal(engine.eval(`return ${i}`), i);
     expect(cached(engine)).toMatchObject({ count: 500, evicted: 9500 });
     engine.call('SCRIPT', 'FLUSH');
     expect(cached(engine)).toMatchObject({ count: 0, sourceBytes: 0 });

@@ -1,6 +1,7 @@
 /** Counting and finding bits, against the plainest way to do it. */
+import assert from 'node:assert/strict';
 import fc from 'fast-check';
-import { expect, it } from 'vitest';
+import { it } from 'vitest';
 import { countBits, findBit } from '../../src/structs/bit-set.ts';
 
 /** Long runs of equal bytes, so that words are skipped; at any distance from a word's border. */
@@ -26,9 +27,12 @@ it('counts and finds what a look at each bit does', () => {
       const first = length === 0 ? 0 : a % length;
       const last = length === 0 ? -1 : b % length;
       const range = Array.from({ length: Math.max(0, last - first + 1) }, (_, i) => first + i);
-      expect(countBits(content, first, last)).toBe(range.filter((bit) => bitAt(content, bit) === 1).length);
+      assert.equal(countBits(content, first, last), range.filter((bit) => bitAt(content, bit) === 1).length);
       for (const bit of [0, 1] as const)
-        expect(findBit(content, bit, first, last)).toBe(range.find((at) => bitAt(content, at) === bit) ?? -1);
+        assert.equal(
+          findBit(content, bit, first, last),
+          range.find((at) => bitAt(content, at) === bit) ?? -1,
+        );
     }),
     { numRuns: 2000 },
   );

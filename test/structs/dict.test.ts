@@ -1,3 +1,4 @@
+import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { type ByteString, bytes } from '../../src/base/bytes.ts';
@@ -15,14 +16,14 @@ describe('Dict', () => {
         for (const [pick, value, sets] of steps) {
           const key = name(pick);
           if (sets) {
-            expect(dict.set(key, value)).toBe(!map.has(key));
+            assert.equal(dict.set(key, value), !map.has(key));
             map.set(key, value);
-          } else expect(dict.delete(key)).toBe(map.delete(key));
+          } else assert.equal(dict.delete(key), map.delete(key));
         }
-        expect(dict.size).toBe(map.size);
-        expect(new Map(dict)).toEqual(map);
-        expect(new Map(dict.clone())).toEqual(map);
-        for (let i = 0; i <= 60; i++) expect(dict.get(name(i))).toBe(map.get(name(i)));
+        assert.equal(dict.size, map.size);
+        assert.deepEqual(new Map(dict), map);
+        assert.deepEqual(new Map(dict.clone()), map);
+        for (let i = 0; i <= 60; i++) assert.equal(dict.get(name(i)), map.get(name(i)));
       }),
       { numRuns: 80 },
     );
@@ -122,8 +123,8 @@ describe('Dict', () => {
             map.set(name(i), `value-${i}`);
           } else if (map.delete(name(i))) dict.removeInOrder(dict.slotOf(name(i)));
         }
-        expect([...dict]).toEqual([...map]);
-        for (let i = 0; i <= 60; i++) expect(dict.get(name(i))).toBe(map.get(name(i)));
+        assert.deepEqual([...dict], [...map]);
+        for (let i = 0; i <= 60; i++) assert.equal(dict.get(name(i)), map.get(name(i)));
       }),
     );
   });

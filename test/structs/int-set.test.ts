@@ -1,3 +1,4 @@
+import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { canonicalInt, IntSet, type WideInt } from '../../src/structs/int-set.ts';
@@ -18,22 +19,21 @@ describe('IntSet', () => {
         const model = new Set<bigint>();
         for (const [value, adds] of steps) {
           if (adds) {
-            expect(set.add(value)).toBe(!model.has(BigInt(value)));
+            assert.equal(set.add(value), !model.has(BigInt(value)));
             model.add(BigInt(value));
-          } else expect(set.delete(value)).toBe(model.delete(BigInt(value)));
+          } else assert.equal(set.delete(value), model.delete(BigInt(value)));
         }
         const sorted = [...model].sort((a, b) => (a < b ? -1 : 1));
-        expect([...set].map(BigInt)).toEqual(sorted);
-        expect([...set.clone()]).toEqual([...set.values]);
+        assert.deepEqual([...set].map(BigInt), sorted);
+        assert.deepEqual([...set.clone()], [...set.values]);
         for (const [place, value] of sorted.entries()) {
-          expect([set.has(value), set.indexOf(value), set.at(place)]).toEqual([
-            true,
-            place,
-            canonicalInt(value),
-          ]);
+          assert.deepEqual(
+            [set.has(value), set.indexOf(value), set.at(place)],
+            [true, place, canonicalInt(value)],
+          );
         }
-        expect(set.has(31)).toBe(false);
-        expect(set.indexOf(31)).toBe(-1);
+        assert.equal(set.has(31), false);
+        assert.equal(set.indexOf(31), -1);
       }),
     );
   });

@@ -1,3 +1,4 @@
+import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { type ByteString, bytes } from '../../src/base/bytes.ts';
@@ -14,14 +15,14 @@ describe('KeySet', () => {
         for (const [pick, adds] of steps) {
           const key = name(pick);
           if (adds) {
-            expect(set.add(key)).toBe(!model.has(key));
+            assert.equal(set.add(key), !model.has(key));
             model.add(key);
-          } else expect(set.delete(key)).toBe(model.delete(key));
+          } else assert.equal(set.delete(key), model.delete(key));
         }
-        expect(new Set(set)).toEqual(model);
-        expect(set.size).toBe(model.size);
-        expect([...set.clone()]).toEqual([...set.keys]);
-        for (let i = 0; i <= 40; i++) expect(set.has(name(i))).toBe(model.has(name(i)));
+        assert.deepEqual(new Set(set), model);
+        assert.equal(set.size, model.size);
+        assert.deepEqual([...set.clone()], [...set.keys]);
+        for (let i = 0; i <= 40; i++) assert.equal(set.has(name(i)), model.has(name(i)));
       }),
       { numRuns: 80 },
     );

@@ -1,3 +1,4 @@
+import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { type ByteString, bytes } from '../../src/base/bytes.ts';
@@ -36,10 +37,10 @@ describe('KeyTable', () => {
           const key = universe[pick] as ByteString;
           const slot = model.keys.indexOf(key);
           if (adds) {
-            expect(table.findOrAdd(key)).toBe(slot < 0 ? ~model.keys.length : slot);
+            assert.equal(table.findOrAdd(key), slot < 0 ? ~model.keys.length : slot);
             if (slot < 0) model.add(key);
           } else if (slot >= 0) {
-            expect(table.removeAt(slot)).toBe(model.keys.length - 1);
+            assert.equal(table.removeAt(slot), model.keys.length - 1);
             model.removeAt(slot);
           }
         }
@@ -66,9 +67,9 @@ describe('KeyTable', () => {
           // A few may not be found at once; none is found where it is not.
           const found = table.findAhead(ahead);
           for (const [at, place] of places.entries())
-            if (found.slots[at] !== -1) expect(found.slots[at]).toBe(place);
+            if (found.slots[at] !== -1) assert.equal(found.slots[at], place);
           for (const [at, expected] of ahead.entries()) {
-            expect(table.find(expected)).toBe(places[at]);
+            assert.equal(table.find(expected), places[at]);
             found.next();
           }
           if (calls.length % 2 === 0) table.findAhead(ahead);
@@ -77,10 +78,10 @@ describe('KeyTable', () => {
             if (adds) found.next();
             const slot = model.keys.indexOf(wanted);
             if (adds) {
-              expect(table.findOrAdd(wanted)).toBe(slot < 0 ? ~model.keys.length : slot);
+              assert.equal(table.findOrAdd(wanted), slot < 0 ? ~model.keys.length : slot);
               if (slot < 0) model.add(wanted);
             } else if (slot >= 0) {
-              expect(table.find(wanted)).toBe(slot);
+              assert.equal(table.find(wanted), slot);
               table.removeAt(slot);
               model.removeAt(slot);
             }
@@ -95,11 +96,14 @@ describe('KeyTable', () => {
   it('grows to many keys and shrinks to none', () => {
     const table = new KeyTable(7);
     const all = names(20_000);
-    for (const [i, key] of all.entries()) expect(table.add(key)).toBe(i);
-    expect(all.every((key, i) => table.find(key) === i)).toBe(true);
+    for (const [i, key] of all.entries()) assert.equal(table.add(key), i);
+    assert.equal(
+      all.every((key, i) => table.find(key) === i),
+      true,
+    );
     for (const key of all) table.removeAt(table.find(key));
-    expect(table.size).toBe(0);
-    expect(table.add(bytes('again'))).toBe(0);
+    assert.equal(table.size, 0);
+    assert.equal(table.add(bytes('again')), 0);
   });
 
   it('takes many keys at once, up to one that is there', () => {

@@ -1,3 +1,4 @@
+import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { type ByteString, bytes, compareBytes } from '../../src/base/bytes.ts';
@@ -34,14 +35,14 @@ class Pair {
 
   put(member: ByteString, score: number): void {
     const old = this.scores.get(member);
-    if (old !== undefined) expect(this.tree.delete(old, member)).toBe(true);
+    if (old !== undefined) assert.equal(this.tree.delete(old, member), true);
     this.tree.insert(score, member);
     this.scores.set(member, score);
   }
 
   remove(member: ByteString): void {
     const old = this.scores.get(member);
-    expect(this.tree.delete(old ?? 0, member)).toBe(old !== undefined);
+    assert.equal(this.tree.delete(old ?? 0, member), old !== undefined);
     this.scores.delete(member);
   }
 
@@ -61,9 +62,9 @@ class Pair {
 
   check(): void {
     const sorted = this.sorted();
-    expect(this.tree.size).toBe(sorted.length);
-    expect(entriesOf(this.tree)).toEqual(sorted);
-    expect(reversedOf(this.tree)).toEqual(sorted.toReversed());
+    assert.equal(this.tree.size, sorted.length);
+    assert.deepEqual(entriesOf(this.tree), sorted);
+    assert.deepEqual(reversedOf(this.tree), sorted.toReversed());
     this.tree.verify();
   }
 }
@@ -131,7 +132,7 @@ describe('RankedTree', () => {
       tree.deleteRange(start, start + pick(900));
       for (let i = 0; i < 60 && tree.size > 0; i++) {
         const cursor = tree.at((start + i) % tree.size);
-        if (cursor !== undefined) expect(tree.delete(cursor.score, cursor.member)).toBe(true);
+        if (cursor !== undefined) assert.equal(tree.delete(cursor.score, cursor.member), true);
       }
       tree.verify();
     }

@@ -1,3 +1,4 @@
+import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { Ring } from '../../src/structs/ring.ts';
@@ -84,12 +85,15 @@ describe('Ring', () => {
         const array: number[] = [];
         for (const each of steps) {
           each(ring, array);
-          expect(ring.length).toBe(array.length);
+          assert.equal(ring.length, array.length);
         }
-        expect([...ring]).toEqual(array);
-        expect(ring.slice(start, stop)).toEqual(array.slice(start, stop));
-        expect(array.map((_, at) => ring.get(at))).toEqual(array);
-        expect(ring.clone().slice()).toEqual(array);
+        assert.deepEqual([...ring], array);
+        assert.deepEqual(ring.slice(start, stop), array.slice(start, stop));
+        assert.deepEqual(
+          array.map((_, at) => ring.get(at)),
+          array,
+        );
+        assert.deepEqual(ring.clone().slice(), array);
       }),
       { numRuns: 300 },
     );

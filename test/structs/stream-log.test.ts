@@ -1,3 +1,4 @@
+import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { type ByteString, bytes } from '../../src/base/bytes.ts';
@@ -62,21 +63,21 @@ describe('StreamLog', () => {
                   ? (entry: Entry) => compareStreamIds(entry[0], id) >= 0
                   : (_: Entry, at: number) => at >= model.length - pick / 4;
             const kept = model.filter(isKept);
-            if (kind === 'delete') expect(log.delete(id)).toBe(kept.length < model.length);
-            else if (kind === 'before') expect(log.trimBefore(id)).toBe(model.length - kept.length);
-            else expect(log.trimToLength(Math.floor(pick / 4))).toBe(model.length - kept.length);
+            if (kind === 'delete') assert.equal(log.delete(id), kept.length < model.length);
+            else if (kind === 'before') assert.equal(log.trimBefore(id), model.length - kept.length);
+            else assert.equal(log.trimToLength(Math.floor(pick / 4)), model.length - kept.length);
             model = kept;
           }
-          expect(log.size).toBe(model.length);
-          expect(entriesOf(log)).toEqual(model);
-          expect([log.firstId(), log.lastId()]).toEqual([model.at(0)?.[0], model.at(-1)?.[0]]);
+          assert.equal(log.size, model.length);
+          assert.deepEqual(entriesOf(log), model);
+          assert.deepEqual([log.firstId(), log.lastId()], [model.at(0)?.[0], model.at(-1)?.[0]]);
           const within = model.filter(
             ([id]) => compareStreamIds(id, idAt(from)) >= 0 && compareStreamIds(id, idAt(to)) <= 0,
           );
-          expect(entriesOf(log, idAt(from), idAt(to))).toEqual(within);
-          expect(reversedOf(log, idAt(from), idAt(to))).toEqual(within.toReversed());
-          for (const [id, fields] of model) expect(log.get(id)).toBe(fields);
-          expect(entriesOf(log.clone())).toEqual(model);
+          assert.deepEqual(entriesOf(log, idAt(from), idAt(to)), within);
+          assert.deepEqual(reversedOf(log, idAt(from), idAt(to)), within.toReversed());
+          for (const [id, fields] of model) assert.equal(log.get(id), fields);
+          assert.deepEqual(entriesOf(log.clone()), model);
         },
       ),
       { numRuns: 250 },

@@ -1,4 +1,5 @@
 /** Walks over tables, rings and sorted sets that change meanwhile: each sees what was there at its beginning, once. */
+import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { bytes } from '../../src/base/bytes.ts';
@@ -41,7 +42,7 @@ describe('a walk', () => {
           else if (kind === 10 && dict.size > 0) dict.setAt(at % dict.size, -7);
           else if (dict.size > 0 && at === 3) dict.removeInOrder(at % dict.size);
         });
-        expect(seen.toSorted()).toEqual(before);
+        assert.deepEqual(seen.toSorted(), before);
       }),
       { numRuns: 2000 },
     );
@@ -91,7 +92,7 @@ describe('a walk', () => {
             else if (at % 8 === 2) ring.filter((value) => value % 3 !== 0);
           },
         );
-        expect(seen).toEqual(before);
+        assert.deepEqual(seen, before);
       }),
       { numRuns: 5000 },
     );
@@ -115,7 +116,7 @@ describe('a walk', () => {
           else if (kind < 11) set.upsert(count + (kind % 3) / 2, bytes(`k${at}`));
           else set.deleteRange(at % 10, (at % 10) + count);
         });
-        expect(seen.toSorted()).toEqual(before);
+        assert.deepEqual(seen.toSorted(), before);
       }),
       { numRuns: 2000 },
     );

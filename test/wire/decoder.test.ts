@@ -1,3 +1,4 @@
+import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { type ByteString, bytes } from '../../src/base/bytes.ts';
@@ -187,7 +188,10 @@ describe('a stream', () => {
     );
     fc.assert(
       fc.property(hostile, fc.array(fc.nat()), fc.boolean(), (text, cuts, stops) => {
-        expect(decodeInPieces(cutAt(text, cuts), () => stops)).toEqual(decodeModel(text));
+        assert.deepEqual(
+          decodeInPieces(cutAt(text, cuts), () => stops),
+          decodeModel(text),
+        );
       }),
       { numRuns: 3000 },
     );

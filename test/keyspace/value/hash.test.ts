@@ -1,3 +1,4 @@
+import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { type ByteString, bytes } from '../../../src/base/bytes.ts';
@@ -54,28 +55,34 @@ function apply(hash: HashValue, model: Model, steps: readonly Step[]): void {
   const around = home();
   for (const each of steps) {
     if (each.kind === 'set')
-      expect(hash.set(each.field, each.value, around)).toBe(model.set(each.field, each.value));
-    else if (each.kind === 'delete') expect(hash.delete(each.field)).toBe(model.map.delete(each.field));
+      assert.equal(hash.set(each.field, each.value, around), model.set(each.field, each.value));
+    else if (each.kind === 'delete') assert.equal(hash.delete(each.field), model.map.delete(each.field));
     else {
       const created = each.pairs.filter(([name, content]) => model.set(name, content)).length;
-      expect(hash.setPairs([bytes('HSET'), bytes('h'), ...each.pairs.flat()], 2, around)).toBe(created);
+      assert.equal(hash.setPairs([bytes('HSET'), bytes('h'), ...each.pairs.flat()], 2, around), created);
     }
   }
 }
 
 function expectSame(hash: HashValue, model: Model): void {
-  expect(hash.encoding()).toBe(model.isListpack ? 'listpack' : 'hashtable');
-  expect(hash.size).toBe(model.map.size);
+  assert.equal(hash.encoding(), model.isListpack ? 'listpack' : 'hashtable');
+  assert.equal(hash.size, model.map.size);
   const pairs = [...model.map];
   const places = Array.from({ length: hash.size }, (_, i) => [hash.fieldAt(i), hash.valueAt(i)]);
-  if (model.isListpack) expect(places).toEqual(pairs);
-  else expect(new Map(places as [ByteString, ByteString][])).toEqual(model.map);
-  expect(hash.pairs()).toEqual(places.flat());
-  expect(hash.fields()).toEqual(places.map(([name]) => name));
-  expect(hash.values()).toEqual(places.map(([, content]) => content));
-  for (let i = 0; i < 60; i++) expect(hash.get(bytes(`f${i}`))).toBe(model.map.get(bytes(`f${i}`)));
+  if (model.isListpack) assert.deepEqual(places, pairs);
+  else assert.deepEqual(new Map(places as [ByteString, ByteString][]), model.map);
+  assert.deepEqual(hash.pairs(), places.flat());
+  assert.deepEqual(
+    hash.fields(),
+    places.map(([name]) => name),
+  );
+  assert.deepEqual(
+    hash.values(),
+    places.map(([, content]) => content),
+  );
+  for (let i = 0; i < 60; i++) assert.equal(hash.get(bytes(`f${i}`)), model.map.get(bytes(`f${i}`)));
   for (const name of ['', '__proto__', 'valueOf'].map(bytes))
-    expect(hash.has(name)).toBe(model.map.has(name));
+    assert.equal(hash.has(name), model.map.has(name));
 }
 
 describe('HashValue', () => {

@@ -1,3 +1,4 @@
+import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { type ByteString, bytes } from '../../../src/base/bytes.ts';
@@ -37,18 +38,18 @@ function apply(list: ListValue, model: ByteString[], [kind, ...args]: Step): voi
     else model.push(pushed);
   } else if (kind === 'pop') {
     const [from] = args as [Side];
-    expect(list.pop(from)).toBe(popModel(model, from, 1)[0]);
+    assert.equal(list.pop(from), popModel(model, from, 1)[0]);
   } else if (kind === 'popMany') {
     const [from, count] = args as [Side, number];
-    expect(list.popMany(from, count)).toEqual(popModel(model, from, count));
+    assert.deepEqual(list.popMany(from, count), popModel(model, from, count));
   } else if (kind === 'insert') {
     const [isAfter, pivot, inserted] = args as [boolean, ByteString, ByteString];
     const at = model.indexOf(pivot);
-    expect(list.insert(isAfter ? 'after' : 'before', pivot, inserted)).toBe(at >= 0);
+    assert.equal(list.insert(isAfter ? 'after' : 'before', pivot, inserted), at >= 0);
     if (at >= 0) model.splice(isAfter ? at + 1 : at, 0, inserted);
   } else {
     const [gone, count] = args as [ByteString, number];
-    expect(list.remove(gone, count)).toBe(removeModel(model, gone, count));
+    assert.equal(list.remove(gone, count), removeModel(model, gone, count));
   }
 }
 

@@ -1,3 +1,4 @@
+import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { type ByteString, bytes, compareBytes } from '../../../src/base/bytes.ts';
@@ -39,13 +40,14 @@ function written(writes: readonly (readonly [string, number, ByteString])[]) {
     if (kind === 'add') {
       const before = model.get(name);
       const expected = before === undefined ? ADDED : before === value ? UNCHANGED : UPDATED;
-      expect(zset.add(value, name, config)).toBe(expected);
+      assert.equal(zset.add(value, name, config), expected);
       if (expected !== UNCHANGED) model.set(name, value);
       wasTree ||= expected === ADDED && (model.size > 12 || name.length > 6);
-    } else if (kind === 'delete') expect(zset.entries.delete(name)).toBe(model.delete(name));
+    } else if (kind === 'delete') assert.equal(zset.entries.delete(name), model.delete(name));
     else {
       const gone = inOrder(model).slice(value, value + 2);
-      expect(zset.entries.deleteRange(value, Math.min(value + 2, Math.max(value, zset.size)))).toBe(
+      assert.equal(
+        zset.entries.deleteRange(value, Math.min(value + 2, Math.max(value, zset.size))),
         gone.length,
       );
       for (const [, each] of gone) model.delete(each);

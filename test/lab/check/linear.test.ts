@@ -1,4 +1,5 @@
 /** Linearizability of a fenced mutex: histories by hand, the bound, and every small history against all orders. */
+import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { readFacts } from '../../../src/lab/check/facts/run-facts.ts';
@@ -110,7 +111,7 @@ describe('the search', () => {
         const fits = fitsSomeOrder(all);
         count++;
         if (fits) legal++;
-        expect(linearize(all).kind).toBe(fits ? 'legal' : 'illegal');
+        assert.equal(linearize(all).kind, fits ? 'legal' : 'illegal');
       }),
       { numRuns: 3_000, seed: 20261126 },
     );

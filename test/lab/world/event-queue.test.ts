@@ -1,3 +1,4 @@
+import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { EventQueue } from '../../../src/lab/world/event-queue.ts';
@@ -41,12 +42,15 @@ describe('the event queue', () => {
         for (const { cancelled, owner } of left) {
           const event = events[owner];
           if (event === undefined || !cancelled) continue;
-          expect(queue.cancel(event)).toBe(true);
-          expect(queue.cancel(event)).toBe(false);
+          assert.equal(queue.cancel(event), true);
+          assert.equal(queue.cancel(event), false);
         }
         const expected = left.filter(({ cancelled }) => !cancelled).sort((a, b) => a.atUs - b.atUs);
-        expect(queue.size).toBe(expected.length);
-        expect(ownersInOrder(queue)).toEqual(expected.map(({ owner }) => owner));
+        assert.equal(queue.size, expected.length);
+        assert.deepEqual(
+          ownersInOrder(queue),
+          expected.map(({ owner }) => owner),
+        );
       }),
       { numRuns: 500 },
     );

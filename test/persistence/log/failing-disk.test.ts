@@ -1,4 +1,5 @@
 /** A disk that is full, that fails, or whose power goes at any moment: what was confirmed is there, and writes say so. */
+import assert from 'node:assert/strict';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
@@ -102,7 +103,7 @@ describe('a log on a failing disk', () => {
       engine.clock.advance(1000);
       engine.call('INCR', 'n');
       const n = engine.call('GET', 'n');
-      expect([failsAt, await reopen(disk, (again) => again.call('GET', 'n'))]).toEqual([failsAt, n]);
+      assert.deepEqual([failsAt, await reopen(disk, (again) => again.call('GET', 'n'))], [failsAt, n]);
       if (isThrough) return;
     }
   }, 60_000);

@@ -2,6 +2,7 @@
  * The round under every order of events. A model keeps, beside the reducer, what each instance truly did;
  * the promises are checked against the model after every event.
  */
+import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { quorumOf } from '../../../src/redlock/round/quorum.ts';
@@ -316,7 +317,7 @@ function checkPromises({ before, round, effects, truth, elapsed, decided, event 
   const { votes, budgetMs, instances } = round.rule;
   const wasOpen = before.phase === 'voting' || before.phase === 'raising';
   const isOpen = round.phase === 'voting' || round.phase === 'raising';
-  expect(decided).toBe(isOpen ? 0 : 1);
+  assert.equal(decided, isOpen ? 0 : 1);
   if (wasOpen && round.phase === 'won') {
     const behind = truth.filter(({ wasGranted, counter }) => wasGranted && (counter ?? 0) >= round.token);
     expect(behind.length).toBeGreaterThanOrEqual(votes);
@@ -328,12 +329,12 @@ function checkPromises({ before, round, effects, truth, elapsed, decided, event 
     const hopeful = round.states.filter(
       (state) => state.kind !== 'against' && state.kind !== 'surplus',
     ).length;
-    expect(hopeful).toBeGreaterThanOrEqual(votes);
-    expect(round.states.filter((state) => state.kind === 'confirmed').length).toBeLessThan(votes);
+    assert.ok(hopeful >= votes);
+    assert.ok(round.states.filter((state) => state.kind === 'confirmed').length < votes);
     const isFirstOfTwo = askedOf(before).length < instances;
-    if (!isFirstOfTwo) expect(event.kind).not.toBe('time-out');
+    if (!isFirstOfTwo) assert.notEqual(event.kind, 'time-out');
   }
-  if (!wasOpen) expect(round.phase).toBe(before.phase);
-  if (before.token !== 0) expect(round.token).toBe(before.token);
-  expect(round.states).toHaveLength(instances);
+  if (!wasOpen) assert.equal(round.phase, before.phase);
+  if (before.token !== 0) assert.equal(round.token, before.token);
+  assert.equal(round.states.length, instances);
 }

@@ -1,3 +1,4 @@
+import assert from 'node:assert/strict';
 import { describe, expect, it } from 'vitest';
 import { ManualWorld } from '../../../src/base/world.ts';
 import { type Precision, VectorRows } from '../../../src/vector/search/rows.ts';
@@ -28,7 +29,7 @@ describe.each<Precision>(['float', 'byte', 'bit'])(`rows of the precision %s (se
       for (let start = 0; start < COUNT; start += 10) {
         const few = new VectorRows(precision, dimension);
         for (const vector of vectors.slice(start, start + 10)) few.add(vector);
-        expect(distances(many, query, start)).toEqual(distances(few, query, 0));
+        assert.deepEqual(distances(many, query, start), distances(few, query, 0));
       }
     },
   );

@@ -1,3 +1,4 @@
+import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { type LuaFunction, LuaTable, type LuaValue, type LuaVm } from '../../../src/vm/index.ts';
@@ -106,8 +107,8 @@ describe('a builtin that is marked as returning one value', () => {
         } catch {
           return;
         }
-        expect(Array.isArray(result)).toBe(false);
-        if (builtin.gives === 'number') expect(typeof result).toBe('number');
+        assert.equal(Array.isArray(result), false);
+        if (builtin.gives === 'number') assert.equal(typeof result, 'number');
       }),
     );
   });

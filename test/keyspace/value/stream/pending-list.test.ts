@@ -1,3 +1,4 @@
+import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { bytes } from '../../../../src/base/bytes.ts';
@@ -25,22 +26,31 @@ describe('PendingList', () => {
         const model = new Map<string, StreamId>();
         for (const { id, remove } of steps) {
           const name = `${id.ms}-${id.seq}`;
-          expect(list.get(id) !== undefined).toBe(model.has(name));
+          assert.equal(list.get(id) !== undefined, model.has(name));
           if (remove) {
-            expect(list.remove(id) !== undefined).toBe(model.delete(name));
+            assert.equal(list.remove(id) !== undefined, model.delete(name));
           } else if (!model.has(name)) {
             list.add(new Nack(id, consumer, 0));
             model.set(name, id);
           }
         }
         const all = sorted(model.values());
-        expect(sorted(list)).toEqual([...list].map(({ ms, seq }) => ({ ms, seq })));
-        expect(sorted(list)).toEqual(all);
-        expect(list.size).toBe(all.length);
-        expect(plain(list.first())).toEqual(all[0]);
-        expect(plain(list.last())).toEqual(all.at(-1));
-        expect(plain(list.ceiling(probe))).toEqual(all.find((id) => compareStreamIds(id, probe) >= 0));
-        expect(plain(list.after(probe))).toEqual(all.find((id) => compareStreamIds(id, probe) > 0));
+        assert.deepEqual(
+          sorted(list),
+          [...list].map(({ ms, seq }) => ({ ms, seq })),
+        );
+        assert.deepEqual(sorted(list), all);
+        assert.equal(list.size, all.length);
+        assert.deepEqual(plain(list.first()), all[0]);
+        assert.deepEqual(plain(list.last()), all.at(-1));
+        assert.deepEqual(
+          plain(list.ceiling(probe)),
+          all.find((id) => compareStreamIds(id, probe) >= 0),
+        );
+        assert.deepEqual(
+          plain(list.after(probe)),
+          all.find((id) => compareStreamIds(id, probe) > 0),
+        );
       }),
       { numRuns: 60 },
     );

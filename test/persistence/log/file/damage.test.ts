@@ -1,4 +1,5 @@
 /** A log that ends anywhere gives a prefix, never half a group; one that was changed is refused. */
+import assert from 'node:assert/strict';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -88,12 +89,12 @@ describe('a log', () => {
     expect(await read(content)).toMatchObject({ found: EXPECTED, state: 'whole' });
     for (let length = 0; length < content.length; length++) {
       const { found, state, wholeBytes } = await read(content.subarray(0, length));
-      expect(found).toEqual(EXPECTED.slice(0, found.length));
+      assert.deepEqual(found, EXPECTED.slice(0, found.length));
       expect(wholeBytes).toBeLessThanOrEqual(length);
-      expect([length, state]).toEqual([length, wholeBytes === length ? 'whole' : 'cut']);
+      assert.deepEqual([length, state], [length, wholeBytes === length ? 'whole' : 'cut']);
       const padded = await read(Buffer.concat([content.subarray(0, length), Buffer.alloc(700)]));
-      expect(padded.found).toEqual(EXPECTED.slice(0, padded.found.length));
-      expect([length, padded.state]).toEqual([length, 'cut']);
+      assert.deepEqual(padded.found, EXPECTED.slice(0, padded.found.length));
+      assert.deepEqual([length, padded.state], [length, 'cut']);
     }
   });
 

@@ -1,3 +1,4 @@
+import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
@@ -97,8 +98,8 @@ describe('a pattern', () => {
         const [step, sameStep] = [buildMatcher(items, plain), buildMatcher(items, knowing)];
         for (let at = 0; at <= subject.length; at++) {
           const end = step(at);
-          expect(sameStep(at)).toBe(end);
-          if (end >= 0) expect([knowing.starts, knowing.ends]).toEqual([plain.starts, plain.ends]);
+          assert.equal(sameStep(at), end);
+          if (end >= 0) assert.deepEqual([knowing.starts, knowing.ends], [plain.starts, plain.ends]);
         }
       }),
       { numRuns: 2000 },
