@@ -3,8 +3,8 @@
  * each library, and fails when one is not found.
  */
 import { DEFECTS, findDefect } from '../support/lab/defect.ts';
+import { MOST_SEEDS, seedsUpTo } from '../support/lab/seeds.ts';
 
-const MOST_SEEDS = 1_000;
 const [mostSeeds = MOST_SEEDS, only] = [
   process.argv[2] === undefined ? undefined : Number(process.argv[2]),
   process.argv[3],
@@ -13,16 +13,16 @@ const [mostSeeds = MOST_SEEDS, only] = [
 for (const defect of DEFECTS) {
   if (only !== undefined && defect.name !== only) continue;
   for (const adapter of defect.libraries) {
-    const seen = await findDefect(defect, adapter, mostSeeds);
+    const seen = await findDefect(defect, adapter, seedsUpTo(mostSeeds));
     if (seen === undefined) {
       process.exitCode = 1;
       console.log(`${defect.name}, ${adapter.name}: not seen in ${mostSeeds} seeds (${defect.about})`);
       continue;
     }
-    const { seeds, seconds, violation } = seen;
+    const { seed, seconds, violation } = seen;
     const { promise, verdict, sentence } = violation;
     console.log(
-      `${defect.name}, ${adapter.name}: ${seeds} seeds, ${seconds.toFixed(1)} s, ${promise} ${verdict}. ${sentence}`,
+      `${defect.name}, ${adapter.name}: ${seed} seeds, ${seconds.toFixed(1)} s, ${promise} ${verdict}. ${sentence}`,
     );
   }
 }

@@ -22,6 +22,8 @@ export interface Defect {
   /** What goes wrong, in a few words. */
   readonly about: string;
   readonly libraries: readonly LabAdapter[];
+  /** For each of them, the seed at which `npm run lab -- defects` last saw it. */
+  readonly seenAt: readonly number[];
   /** The promises by which it is seen: one of these. */
   readonly breaks: readonly PromiseName[];
   /** Whether it is this defect, where a promise can be broken in more ways than one. */
@@ -54,6 +56,7 @@ export const DEFECTS: readonly Defect[] = [
     name: 'S1',
     about: 'votes that split, or one that is silent: the call never settles',
     libraries: named(...REDLOCK5),
+    seenAt: [3, 3],
     breaks: ['settles'],
     space: { instances: [2, 4], clients: [2, 3], ttlMs: [1_000], habits: [], faults: ['partition', 'slow'] },
   },
@@ -61,6 +64,7 @@ export const DEFECTS: readonly Defect[] = [
     name: 'S2',
     about: 'grants that are answered after the TTL: a lock that is over is handed out',
     libraries: named(...REDLOCK5, 'redis-semaphore'),
+    seenAt: [1, 15, 3],
     breaks: ['deadline'],
     space: { ttlMs: [50, 200], habits: [], faults: ['slow', 'pause', 'partition'], mostFaults: 30 },
   },
@@ -68,6 +72,7 @@ export const DEFECTS: readonly Defect[] = [
     name: 'S3',
     about: 'first answers lost, nobody else there: blocked by its own keys until the TTL',
     libraries: named(...REDLOCK5),
+    seenAt: [155, 36],
     breaks: ['progress'],
     space: {
       ...LONE,
@@ -82,6 +87,7 @@ export const DEFECTS: readonly Defect[] = [
     about: 'three clients split 1-1-1 again and again: nobody wins',
     // redlock-universal, which has no jitter either, was known for it too: not seen in 2,000 seeds.
     libraries: named('redlock@5'),
+    seenAt: [6],
     breaks: ['progress'],
     space: {
       instances: [3],
@@ -96,6 +102,7 @@ export const DEFECTS: readonly Defect[] = [
     name: 'S4',
     about: 'extensions that are not answered: the routine is not told, another gets the lock',
     libraries: named(...REDLOCK5, 'redis-semaphore'),
+    seenAt: [52, 173, 52],
     breaks: TWO_HOLDERS,
     isIt: isUnderRoutine,
     space: {
@@ -110,6 +117,7 @@ export const DEFECTS: readonly Defect[] = [
     name: 'S5',
     about: 'one instance of three or five hangs: the lease lapses, the holder is told seconds later',
     libraries: named('redlock-universal'),
+    seenAt: [123],
     breaks: TWO_HOLDERS,
     isIt: isUnderRoutine,
     space: {
@@ -125,6 +133,7 @@ export const DEFECTS: readonly Defect[] = [
     name: 'S5c',
     about: 'granted, but answered after its patience: not released, blocked by its own key',
     libraries: named('redlock-universal'),
+    seenAt: [496],
     breaks: ['progress'],
     space: {
       ...LONE,
@@ -139,6 +148,7 @@ export const DEFECTS: readonly Defect[] = [
     name: 'S6',
     about: 'one instance is silent: the call never settles, its time-out notwithstanding',
     libraries: named('redis-semaphore'),
+    seenAt: [17],
     breaks: ['settles'],
     space: {
       instances: [3],
@@ -153,6 +163,7 @@ export const DEFECTS: readonly Defect[] = [
     name: 'S7',
     about: 'a semaphore of two over three instances: three holders',
     libraries: [semaphoreAdapter('RedlockSemaphore', 2)],
+    seenAt: [7],
     breaks: ['permits'],
     space: { instances: [3], clients: [3, 4], ttlMs: [1_000], habits: [], faults: [] },
   },
@@ -160,6 +171,7 @@ export const DEFECTS: readonly Defect[] = [
     name: 'S8',
     about: 'a semaphore of one and a client whose clock is fast: two holders',
     libraries: [semaphoreAdapter('Semaphore', 1)],
+    seenAt: [17],
     breaks: TWO_HOLDERS,
     cause: 'clock-step',
     space: { instances: [1], clients: [2, 3], ttlMs: [1_000], habits: [], faults: ['clock-step'] },
@@ -168,6 +180,7 @@ export const DEFECTS: readonly Defect[] = [
     name: 'S9',
     about: 'the wall clock of the holder is set back: a lock that is over looks valid',
     libraries: named(...REDLOCK5),
+    seenAt: [9, 16],
     breaks: ['deadline', 'exclusion'],
     cause: 'clock-step',
     space: { ttlMs: [200, 1_000], habits: ['overruns'], faults: ['clock-step'] },
@@ -176,6 +189,7 @@ export const DEFECTS: readonly Defect[] = [
     name: 'S10',
     about: 'a refresh that fails: a rejection that nobody hears, and the holder is not told',
     libraries: [semaphoreAdapter('Mutex')],
+    seenAt: [54],
     breaks: ['clean'],
     space: { instances: [1], ttlMs: [200], habits: ['overruns'], faults: ['crash', 'reset', 'partition'] },
   },
@@ -183,6 +197,7 @@ export const DEFECTS: readonly Defect[] = [
     name: 'S11',
     about: 'a routine that fails when its lock is lost: the caller gets another error',
     libraries: named('redlock@5'),
+    seenAt: [46],
     breaks: ['clean'],
     isIt: ({ atUs }, { events }) => events.some(({ kind, at }) => kind === 'lost-error' && at === atUs),
     space: { ttlMs: [1_000], habits: ['uses'], faults: ['partition', 'crash', 'reset'], mostFaults: 30 },
@@ -191,6 +206,7 @@ export const DEFECTS: readonly Defect[] = [
     name: 'R1',
     about: 'one instance comes back empty: two holders',
     libraries: named(...PUBLISHED),
+    seenAt: [19, 593, 19, 354, 7],
     breaks: TWO_HOLDERS,
     cause: 'flush',
     space: { instances: [3], clients: [3, 4], habits: [], faults: ['flush', 'loss'], mostFaults: 30 },
@@ -199,6 +215,7 @@ export const DEFECTS: readonly Defect[] = [
     name: 'R2',
     about: 'the wall clock of one instance steps: two holders',
     libraries: named(...PUBLISHED),
+    seenAt: [351, 566, 676, 33, 58],
     breaks: TWO_HOLDERS,
     cause: 'clock-step',
     space: {
@@ -215,6 +232,7 @@ export const DEFECTS: readonly Defect[] = [
     about: 'a master with a replica fails over: the lock is lost',
     // No library can do better: there is one vote.
     libraries: named(...PUBLISHED, 'tidelock'),
+    seenAt: [10, 10, 10, 10, 10, 10],
     breaks: ['failover'],
     space: { topologies: ['sentinel'], instances: [1], habits: [], faults: ['failover'] },
   },
@@ -222,7 +240,7 @@ export const DEFECTS: readonly Defect[] = [
 
 /** What a hunt came to. */
 export interface Sighting {
-  readonly seeds: number;
+  readonly seed: number;
   readonly seconds: number;
   readonly violation: JudgedViolation;
 }
@@ -232,11 +250,11 @@ const compiled: CompiledFiles = new Map();
 const packages = { folder: import.meta.dirname, compiled };
 const MS_PER_S = 1_000;
 
-/** Runs seeds from 1 until the defect is seen. @returns undefined when it is not */
+/** Runs seeds until the defect is seen. @returns undefined when it is not */
 export async function findDefect(
   defect: Defect,
   adapter: LabAdapter,
-  mostSeeds: number,
+  seeds: readonly number[],
 ): Promise<Sighting | undefined> {
   const { space, breaks, cause, isIt = () => true } = defect;
   const planOf = planner(fc, space);
@@ -245,12 +263,12 @@ export async function findDefect(
     const history = await run({ seed, plan, adapter, pool, packages });
     return judge(history).violations.find((one) => breaks.includes(one.promise) && isIt(one, history));
   };
-  for (let seed = 1; seed <= mostSeeds; seed++) {
+  for (const seed of seeds) {
     const plan = planOf(seed);
     const violation = await look(seed, plan);
     if (violation === undefined) continue;
     if (cause !== undefined && (await look(seed, without(plan, cause))) !== undefined) continue;
-    return { seeds: seed, seconds: (performance.now() - startMs) / MS_PER_S, violation };
+    return { seed, seconds: (performance.now() - startMs) / MS_PER_S, violation };
   }
   return undefined;
 }

@@ -30,8 +30,8 @@ export interface Mutant {
   readonly breaks: readonly PromiseName[];
   /** Where it is hunted, over the space of every search. */
   readonly space?: Partial<SearchSpace>;
-  /** It takes many seeds, so `npm run lab -- mutants` hunts it and the default tests do not. */
-  readonly isSubtle?: true;
+  /** The seed at which `npm run lab -- mutants` last saw it. */
+  readonly seenAt: number;
   /** Options of the locks with and without the safeguard. */
   readonly locks?: RedlockOptions;
 }
@@ -62,28 +62,30 @@ const SOON: Partial<SearchSpace> = {
 export const MUTANTS: readonly Mutant[] = [
   {
     name: 'the validity check',
-    isSubtle: true,
+    seenAt: 70,
     without: { without: { validity: false } },
     breaks: ['deadline'],
     // The time-out stands still with the monotonic clock, the TTL does not.
     space: { faults: ['suspend', 'slow'], ttlMs: [50, 200], mostFaults: 40 },
   },
-  { name: 'drift', without: { without: { drift: false } }, breaks: ['deadline', 'exclusion'] },
+  { name: 'drift', seenAt: 1, without: { without: { drift: false } }, breaks: ['deadline', 'exclusion'] },
   {
     name: 'release at all instances',
+    seenAt: 7,
     without: { without: { releaseOnAll: false } },
     breaks: ['progress'],
     space: SOON,
   },
   {
     name: 'quarantine',
-    isSubtle: true,
+    seenAt: 74,
     without: { locks: { restart: 'nothing' } },
     breaks: ['deadline', 'exclusion'],
     space: { faults: ['crash', 'flush', 'loss'], instances: [3], clients: [3, 4] },
   },
   {
     name: 'the age of a record',
+    seenAt: 3,
     // An instance that comes back with an older snapshot has a record, and votes with what it knew then.
     without: { locks: { restart: 'disk' } },
     breaks: ['deadline', 'exclusion', 'tokens'],
@@ -99,7 +101,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'the memory of a process',
-    isSubtle: true,
+    seenAt: 19,
     // A master that was replaced comes back as the same process, with the data of the other.
     without: {
       without: {
@@ -121,7 +123,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'the floor of old counters',
-    isSubtle: true,
+    seenAt: 62,
     without: { without: { scripts: edited('acquire', /floor(?=\)| then)/, '0') } },
     breaks: ['tokens'],
     locks: { maxTtlMs: 200 },
@@ -129,6 +131,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'tombstones',
+    seenAt: 27,
     without: { locks: { tombstoneMs: 0 } },
     breaks: ['progress'],
     // With one instance, one key that came late is all that it takes.
@@ -136,6 +139,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'the owner’s name in a release',
+    seenAt: 1,
     without: {
       without: {
         scripts: edited('release', " and string.sub(holder, 1, #value + 1) == value .. '|'", ''),
@@ -145,7 +149,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'the owner’s name in an extension',
-    isSubtle: true,
+    seenAt: 245,
     without: {
       without: {
         scripts: edited('extend', / or string\.match\(holder, '\^\(\.\*\)\|%d\+\$'\) ~= value/, ''),
@@ -156,7 +160,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'the condition of a raise',
-    isSubtle: true,
+    seenAt: 725,
     without: {
       without: {
         scripts: edited('raise', /elseif not holder or .* then\n\s*return 'lost'\n/, ''),
@@ -176,7 +180,7 @@ export const MUTANTS: readonly Mutant[] = [
 
 /** What a hunt came to. */
 export interface Caught {
-  readonly seeds: number;
+  readonly seed: number;
   readonly seconds: number;
   readonly promise: PromiseName;
   readonly sentence: string;
@@ -186,10 +190,10 @@ const pool = new EnginePool();
 const MS_PER_S = 1_000;
 
 /**
- * Runs seeds from 1 until a promise that the mutant must break is broken on a plan on which the locks as they are keep
+ * Runs seeds until a promise that the mutant must break is broken on a plan on which the locks as they are keep
  * it. @returns undefined when none is
  */
-export async function hunt(mutant: Mutant, mostSeeds: number): Promise<Caught | undefined> {
+export async function hunt(mutant: Mutant, seeds: readonly number[]): Promise<Caught | undefined> {
   const { name, without, locks, space, breaks } = mutant;
   const whole = tidelockAdapter({ ...(locks !== undefined && { locks }) });
   const maimed = tidelockAdapter({
@@ -199,12 +203,12 @@ export async function hunt(mutant: Mutant, mostSeeds: number): Promise<Caught | 
   });
   const planOf = planner(fc, space);
   const startMs = performance.now();
-  for (let seed = 1; seed <= mostSeeds; seed++) {
+  for (const seed of seeds) {
     const plan = planOf(seed);
     const found = await firstBroken(maimed, seed, plan, breaks);
     if (found === undefined || (await firstBroken(whole, seed, plan, breaks)) !== undefined) continue;
     const seconds = (performance.now() - startMs) / MS_PER_S;
-    return { seeds: seed, seconds, promise: found.promise, sentence: found.sentence };
+    return { seed, seconds, promise: found.promise, sentence: found.sentence };
   }
   return undefined;
 }
