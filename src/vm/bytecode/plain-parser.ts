@@ -27,13 +27,13 @@ export function parsePlain(text: string, name: string, { depth, pay }: Reading):
     const chunk = { text, name };
     const source = showChunkName(name, RUN_ROOM);
     const places = new Map(functions.map((code, place) => [code, place]));
-    const convert = (code: FunctionCode): Proto => ({
-      ...functionOf(code),
-      children: code.children.map(convert),
-      chunk,
-      place: places.get(code) as number,
-      source,
-    });
+    const convert = (code: FunctionCode): Proto =>
+      functionOf(code, {
+        children: code.children.map(convert),
+        chunk,
+        place: places.get(code) as number,
+        source,
+      });
     return convert(functions[0] as FunctionCode);
   } catch (thrown) {
     if (thrown instanceof NotPlain) return undefined;
@@ -43,7 +43,11 @@ export function parsePlain(text: string, name: string, { depth, pay }: Reading):
 
 const VARARGS = { HAS_ARG: 1, NEEDS_ARG: 4 } as const;
 
-function functionOf(code: FunctionCode): Omit<Proto, 'children' | 'chunk' | 'place' | 'source'> {
+/** One literal: V8 makes a new hidden class for each object that begins with a spread and goes on. */
+function functionOf(
+  code: FunctionCode,
+  { children, chunk, place, source }: Pick<Proto, 'children' | 'chunk' | 'place' | 'source'>,
+): Proto {
   const { registers, upvalues, varargs } = code;
   if (registers > MAX_REGISTERS || upvalues.length > MAX_UPVALUES) throw new NotPlain();
   const hasArg = (varargs & VARARGS.HAS_ARG) !== 0;
@@ -61,6 +65,10 @@ function functionOf(code: FunctionCode): Omit<Proto, 'children' | 'chunk' | 'pla
     arg: !hasArg ? 'absent' : (varargs & VARARGS.NEEDS_ARG) !== 0 ? 'table' : 'nil',
     registers,
     lineDefined: code.lineDefined,
+    children,
+    chunk,
+    place,
+    source,
   };
 }
 

@@ -7,12 +7,12 @@ import { evaluateHere, IS_MAIN_REALM } from '../../base/evaluate.ts';
 import { checkHeapRoom } from '../../base/memory/heap.ts';
 import { vm } from '../../platform/node.ts';
 import type { Proto } from '../code/proto.ts';
-import type { CodeEnvironment } from '../runtime/code-environment.ts';
+import type { CodeEnvironment, Mode } from '../runtime/code-environment.ts';
 import type { Box, Site, Unit } from '../runtime/state.ts';
 import type { LuaFunction, LuaGenerator, LuaResult, LuaValue } from '../value/value.ts';
 import { writeFunction, writeRest } from './function.ts';
 import { Names } from './names.ts';
-import type { Mode, Shared } from './writer.ts';
+import type { Shared } from './writer.ts';
 
 export type Factory<F> = (...upvalues: Box[]) => F;
 /** Makes closures of each function of a chunk, from the variables that they capture. */
@@ -89,7 +89,7 @@ interface Text {
 }
 
 function evaluate(environment: CodeEnvironment, { mode, names, extra, body }: Text): unknown {
-  const bindings = environment[mode];
+  const bindings = environment.bindings(mode);
   const head = `"use strict";const {${Object.keys(bindings).join(',')}}=bindings;`;
   checkHeapRoom(body.length * CODE_BYTES);
   const filename = environment.chunks.register(names.sites);

@@ -6,6 +6,7 @@
 
 import { isBeginning, type Point, type Probe } from '../code/probe.ts';
 import { argBx, CONSTANT_BIT, type Constant, ENVIRONMENT, OP, opOf, type Proto } from '../code/proto.ts';
+import type { Mode } from '../runtime/code-environment.ts';
 import { fuelFor } from '../runtime/state.ts';
 import type { FixedGlobals } from '../value/fixed-globals.ts';
 import { hashString } from '../value/hash.ts';
@@ -13,11 +14,6 @@ import type { LuaValue } from '../value/value.ts';
 import type { Fact } from './flow/register-flow.ts';
 import { isLong } from './length.ts';
 import type { Names } from './names.ts';
-
-/**
- * The two forms of a function: an ordinary JS function, or a generator, which can pause at any call or turn of a loop.
- */
-export type Mode = 'plain' | 'generator';
 
 /** What the functions that are compiled together share. */
 export interface Shared {

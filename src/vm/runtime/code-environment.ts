@@ -43,44 +43,56 @@ export interface InlinedBuiltins {
 
 export type Bindings = Readonly<Record<string, unknown>>;
 
-/** What compiled code gets; `plain` and `generator` are the names for the two forms of functions. */
+/** The two forms of a function: an ordinary JS function, or a generator, which can pause at any call or turn of a loop. */
+export type Mode = 'plain' | 'generator';
+
+/** What compiled code gets. */
 export interface CodeEnvironment {
   /** Finds call sites by the line of generated code. */
   readonly chunks: ChunkRegistry<Site>;
   readonly globals: FixedGlobals;
   /** Set when a tool counts or times what functions do. */
   readonly probe?: Probe;
-  readonly plain: Bindings;
-  readonly generator: Bindings;
+  /** The names for one of the two forms of functions. */
+  bindings(mode: Mode): Bindings;
 }
 
+/** The names are made when a chunk is first compiled in that mode: most scripts are only interpreted. */
 export function makeCodeEnvironment(runtime: Runtime, inlined: InlinedBuiltins): CodeEnvironment {
-  const { state, calls, arithmetic } = runtime;
-  const access = new Access(calls, state, calls.metaGenerator);
-  const sums = new Arithmetic(state, calls, calls.metaGenerator);
-  const common = commonBindings(runtime, inlined);
+  const made: Partial<Record<Mode, Bindings>> = {};
   return {
-    chunks: state.chunks,
-    globals: state.fixedGlobals,
-    plain: {
-      ...common,
-      ...accessBindings(runtime.access),
-      ...arithmeticBindings(arithmetic),
-      equalTables: (a: LuaTable, b: LuaValue, site: Site) => arithmetic.equalTables(a, b, site),
-      less: (a: LuaValue, b: LuaValue, site: Site) => arithmetic.less(a, b, site),
-      lessEqual: (a: LuaValue, b: LuaValue, site: Site) => arithmetic.lessEqual(a, b, site),
-      concatAll: (values: readonly LuaValue[], site: Site) => arithmetic.concatAll(values, site),
-      callIterator: (callee: LuaValue, a: LuaValue, b: LuaValue, site: Site) =>
-        calls.iterator(callee, a, b, site),
-    },
-    generator: {
-      ...common,
-      ...accessBindings(access),
-      ...arithmeticBindings(sums),
-      ...generatorComparison({ state, calls, arithmetic: sums, plain: arithmetic }),
-      callIterator: (callee: LuaValue, a: LuaValue, b: LuaValue, site: Site) =>
-        calls.iteratorGenerator(callee, a, b, site),
-    },
+    chunks: runtime.state.chunks,
+    globals: runtime.state.fixedGlobals,
+    bindings: (mode) =>
+      (made[mode] ??= (mode === 'plain' ? plainBindings : generatorBindings)(runtime, inlined)),
+  };
+}
+
+function plainBindings(runtime: Runtime, inlined: InlinedBuiltins): Bindings {
+  const { calls, access, arithmetic } = runtime;
+  return {
+    ...commonBindings(runtime, inlined),
+    ...accessBindings(access),
+    ...arithmeticBindings(arithmetic),
+    equalTables: (a: LuaTable, b: LuaValue, site: Site) => arithmetic.equalTables(a, b, site),
+    less: (a: LuaValue, b: LuaValue, site: Site) => arithmetic.less(a, b, site),
+    lessEqual: (a: LuaValue, b: LuaValue, site: Site) => arithmetic.lessEqual(a, b, site),
+    concatAll: (values: readonly LuaValue[], site: Site) => arithmetic.concatAll(values, site),
+    callIterator: (callee: LuaValue, a: LuaValue, b: LuaValue, site: Site) =>
+      calls.iterator(callee, a, b, site),
+  };
+}
+
+function generatorBindings(runtime: Runtime, inlined: InlinedBuiltins): Bindings {
+  const { state, calls } = runtime;
+  const arithmetic = new Arithmetic(state, calls, calls.metaGenerator);
+  return {
+    ...commonBindings(runtime, inlined),
+    ...accessBindings(new Access(calls, state, calls.metaGenerator)),
+    ...arithmeticBindings(arithmetic),
+    ...generatorComparison({ state, calls, arithmetic, plain: runtime.arithmetic }),
+    callIterator: (callee: LuaValue, a: LuaValue, b: LuaValue, site: Site) =>
+      calls.iteratorGenerator(callee, a, b, site),
   };
 }
 

@@ -9,7 +9,7 @@ const DIGEST_BYTES = 20;
 
 /** A running digest: `mix` depends on order, `add` does not. */
 export class Digest {
-  #state = Buffer.alloc(DIGEST_BYTES);
+  #state: Buffer = Buffer.alloc(DIGEST_BYTES);
 
   /** Adds content whose place in the order matters. */
   mix(content: string): void {
@@ -37,6 +37,8 @@ export class Digest {
   }
 }
 
-function sha1(content: Buffer): Buffer<ArrayBuffer> {
-  return Buffer.from(crypto.createHash('sha1').update(content).digest());
+function sha1(content: Buffer): Buffer {
+  return crypto.hash
+    ? crypto.hash('sha1', content, 'buffer')
+    : crypto.createHash('sha1').update(content).digest();
 }
