@@ -4,8 +4,12 @@ import { WallClock } from '../../src/base/wall-clock.ts';
 /** A machine whose steady clock began at 5. */
 function machine() {
   const now = { wall: 1_700_000_000_000.25, steady: 5 };
+  const asked = { times: 0 };
   const clock = new WallClock(
-    () => Math.floor(now.wall),
+    () => {
+      asked.times++;
+      return Math.floor(now.wall);
+    },
     () => now.steady,
   );
   const pass = (ms: number): number => {
@@ -13,7 +17,7 @@ function machine() {
     now.steady += ms;
     return clock.nowMicros();
   };
-  return { now, pass };
+  return { now, pass, asked };
 }
 
 it('tells microseconds within a millisecond, and never goes back', () => {
@@ -26,6 +30,14 @@ it('tells microseconds within a millisecond, and never goes back', () => {
     last = micros;
   }
   expect(pass(0.01) - last).toBeLessThanOrEqual(11);
+});
+
+it('asks the wall clock only near the end of a millisecond, and is never in another one', () => {
+  const { now, pass, asked } = machine();
+  for (let i = 0; i < 5000; i++) expect(Math.floor(pass(0.0021) / 1000)).toBe(Math.floor(now.wall));
+  expect(asked.times).toBeLessThan(1000);
+  now.wall += 60_000;
+  expect(Math.floor(pass(1) / 1000)).toBe(Math.floor(now.wall));
 });
 
 it.each([

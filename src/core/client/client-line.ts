@@ -41,14 +41,18 @@ export function clientLine(terms: LineTerms, session: Session): ByteString {
   return bytes(
     `id=${session.id} addr=${peer.addr} laddr=${peer.laddr} fd=${peer.fd} name=${session.name}` +
       ` age=${age} idle=${idle} flags=${flagLetters(session, peer)}${capabilities} db=${session.db.index}` +
-      ` sub=${session.channels.size} psub=${session.patterns.size} ssub=${session.shardChannels.size}` +
-      ` multi=${transaction?.queue.length ?? -1}${watched} qbuf=${peer.inputBytes} qbuf-free=${freeRequestBytes(terms, session, peer)}` +
+      `${subscriptions(session)} multi=${transaction?.queue.length ?? -1}${watched} qbuf=${peer.inputBytes} qbuf-free=${freeRequestBytes(terms, session, peer)}` +
       ` argv-mem=${peer.requestBytes ?? 0} multi-mem=${transaction?.bytes ?? 0} rbs=${REPLY_ROOM_BYTES} rbp=0 obl=0` +
-      ` oll=${peer.outputBytes > 0 ? 1 : 0} omem=${peer.outputBytes}` +
-      ` tot-mem=${bytesOfClient(terms, session, peer)} events=r cmd=${session.lastCommand}` +
+      `${peer.outputBytes > 0 ? ` oll=1 omem=${peer.outputBytes}` : ' oll=0 omem=0'} tot-mem=${bytesOfClient(terms, session, peer)} events=r cmd=${session.lastCommand}` +
       ` user=${session.userName} redir=${session.tracking?.redirectTo ?? -1} resp=${session.resp}` +
       ` lib-name=${session.libraryName} lib-ver=${session.libraryVersion}${thread}\n`,
   );
+}
+
+/** Each piece of a text costs as much as the next, and most clients have none. */
+function subscriptions({ channels, patterns, shardChannels }: Session): string {
+  if (channels.size + patterns.size + shardChannels.size === 0) return ' sub=0 psub=0 ssub=0';
+  return ` sub=${channels.size} psub=${patterns.size} ssub=${shardChannels.size}`;
 }
 
 function watchedKeys({ watched }: Session): number {

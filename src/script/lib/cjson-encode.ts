@@ -46,7 +46,7 @@ const ESCAPED = /["\\/\x00-\x1f\x7f]/;
 export class JsonEncoder {
   readonly #host: LuaHost;
   readonly #options: CjsonOptions;
-  #piece: Buffer | undefined;
+  readonly #piece = Buffer.allocUnsafeSlow(PIECE_BYTES);
   #end = 0;
   /** The pieces before. */
   #text = '';
@@ -61,27 +61,25 @@ export class JsonEncoder {
     this.#text = '';
     this.#end = 0;
     this.#value(value, 0);
-    this.#flush();
-    const text = this.#text;
+    const text = this.#text + this.#piece.latin1Slice(0, this.#end);
     this.#text = '';
     return this.#host.joined(text);
   }
 
   #flush(): void {
-    const piece = this.#piece?.latin1Slice(0, this.#end) ?? '';
-    this.#text = this.#text === '' ? piece : this.#text + piece;
+    this.#text += this.#piece.latin1Slice(0, this.#end);
     this.#end = 0;
   }
 
   /** The piece, with room for so many bytes. */
   #room(size: number): Buffer {
     if (this.#end + size > PIECE_BYTES) this.#flush();
-    this.#piece ??= Buffer.allocUnsafeSlow(PIECE_BYTES);
     return this.#piece;
   }
 
   #byte(code: number): void {
-    this.#room(1)[this.#end++] = code;
+    if (this.#end === PIECE_BYTES) this.#flush();
+    this.#piece[this.#end++] = code;
   }
 
   /** A short text without escapes. */
@@ -105,20 +103,19 @@ export class JsonEncoder {
     if (depth > this.#options.encodeMaxDepth) raise(`Cannot serialise, excessive nesting (${depth})`);
     this.#host.charge(TABLE_FUEL);
     const length = arrayLength(table, this.#options);
-    const brackets = length <= 0 ? OBJECT : ARRAY;
-    this.#byte(brackets.begin);
     if (length <= 0) this.#fields(table, depth);
-    else
-      for (let i = 1; i <= length; i++) {
-        if (i > 1) this.#byte(COMMA);
-        this.#value(table.getNumber(i), depth);
-        if (i % TURNS === 0) this.#host.charge(TURNS * ITEM_FUEL);
-      }
-    this.#byte(brackets.end);
+    // No method of their own for items: each call on the way down makes the deepest list shallower.
+    for (let i = 1; i <= length; i++) {
+      this.#byte(i === 1 ? ARRAY.begin : COMMA);
+      this.#value(table.getNumber(i), depth);
+      if (i % TURNS === 0) this.#host.charge(TURNS * ITEM_FUEL);
+    }
+    if (length > 0) this.#byte(ARRAY.end);
   }
 
   #fields(table: LuaTable, depth: number): void {
     let turns = 0;
+    this.#byte(OBJECT.begin);
     for (let at = table.advance(0); at >= 0; at = table.advance(at)) {
       const key = table.keyAt(at) as LuaValue;
       if (turns > 0) this.#byte(COMMA);
@@ -132,6 +129,7 @@ export class JsonEncoder {
       this.#value(table.valueAt(at), depth);
       if (++turns % TURNS === 0) this.#host.charge(TURNS * ITEM_FUEL);
     }
+    this.#byte(OBJECT.end);
   }
 
   #number(value: number): void {
@@ -154,13 +152,23 @@ export class JsonEncoder {
   }
 
   #string(text: string): void {
+    if (text.length > SHORT_TEXT && this.#takesWhole(text)) return;
+    const piece = this.#room(text.length * LONGEST_ESCAPE + 2);
+    piece[this.#end] = QUOTE;
+    const end = writeEscaped(piece, this.#end + 1, text);
+    piece[end] = QUOTE;
+    this.#end = end + 1;
+  }
+
+  /** Adds a text as it is, unless it has escapes and fits into a piece. */
+  #takesWhole(text: string): boolean {
+    const isPlain = text.search(ESCAPED) < 0;
+    if (!isPlain && text.length <= MIDDLE_TEXT) return false;
     this.#byte(QUOTE);
-    const isPlain = text.length > SHORT_TEXT && text.search(ESCAPED) < 0;
-    if (isPlain || text.length > MIDDLE_TEXT) {
-      this.#flush();
-      this.#text += isPlain ? text : mapBytes(this.#host, text, escapeText);
-    } else this.#end = writeEscaped(this.#room(text.length * LONGEST_ESCAPE), this.#end, text);
+    this.#flush();
+    this.#text += isPlain ? text : mapBytes(this.#host, text, escapeText);
     this.#byte(QUOTE);
+    return true;
   }
 }
 
