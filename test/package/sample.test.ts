@@ -1,4 +1,4 @@
-/** Every TypeScript sample of the README and the manual compiles as a reader would have it: under `strict`. */
+/** Every TypeScript sample of the README and the manual compiles as a reader would have it: under `strict`, with the types that are published. */
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -17,12 +17,6 @@ const OPTIONS: ts.CompilerOptions = {
   types: ['node'],
   skipLibCheck: true,
   noEmit: true,
-  // The sources themselves are written with these.
-  allowImportingTsExtensions: true,
-  paths: {
-    tidelock: [join(ROOT, 'src/index.ts')],
-    'tidelock/*': [join(ROOT, 'src/*.ts')],
-  },
 };
 
 function pages(): readonly string[] {
