@@ -90,6 +90,14 @@ export class Database {
     return this.#values[slot];
   }
 
+  /** As `look`, for when the key expires; null if it never does. */
+  lookAtExpiry(key: ByteString): number | null | undefined {
+    const slot = this.#liveSlot(key);
+    if (slot < 0) return void this.#host.keyMissed(this, key);
+    this.#host.hits.found++;
+    return this.#expiry.get(slot) ?? null;
+  }
+
   /** Looks a key up for writing: refreshes its idle time, counts nothing. */
   write(key: ByteString): Value | undefined {
     const slot = this.#slotToWrite(key);

@@ -74,7 +74,7 @@ export const pexpiretime = command(
 type InUnit = (atMs: number, fromMs: number) => Reply;
 
 function lifetime(ctx: Context, argv: Argv<-2>, inUnit: InUnit, fromMs: number): Reply {
-  if (ctx.db.look(argv[1]) === undefined) return NO_KEY;
-  const atMs = ctx.db.expiryOf(argv[1]);
-  return atMs === undefined ? NO_EXPIRY : inUnit(atMs, fromMs);
+  const atMs = ctx.db.lookAtExpiry(argv[1]);
+  if (atMs === undefined) return NO_KEY;
+  return atMs === null ? NO_EXPIRY : inUnit(atMs, fromMs);
 }

@@ -16,7 +16,7 @@ import type { Context } from '../../core/run/context.ts';
 import { ScriptCaller } from '../../core/run/script-caller.ts';
 import type { Server } from '../../core/run/server.ts';
 import { dialectOf } from '../../persistence/value/rdb-version.ts';
-import { readLibraries, writeLibraries } from '../../rdb/file/function-payload.ts';
+import { type LibraryWriter, libraryWriter, readLibraries } from '../../rdb/file/function-payload.ts';
 import { inCluster, whenShortOfMemory } from '../../script/flag.ts';
 import { Functions } from '../../script/function/functions.ts';
 import type { FunctionLibrary, LibraryFunction } from '../../script/function/library.ts';
@@ -188,6 +188,7 @@ function functionRunner(
   functions: Functions,
   takeOver: (call: Omit<CalledScript, 'random'>) => { readonly reply: Reply } | undefined,
 ): FunctionRunner {
+  let write: LibraryWriter | undefined;
   return {
     libraries: () => functions.libraries,
     usage: () => ({ count: functions.count, ...sizeOf(functions.libraries) }),
@@ -221,7 +222,7 @@ function functionRunner(
     load: (source, options) => functions.load(source, options),
     delete: (name) => functions.delete(name),
     flush: () => functions.flush(),
-    dump: () => writeLibraries(sourcesOf(functions.libraries), dialectOf(core)),
+    dump: () => (write ??= libraryWriter(dialectOf(core)))(sourcesOf(functions.libraries)),
     restore: (payload, policy) => functions.restore(readLibraries(payload, dialectOf(core)), policy),
     copyFrom: (other) => functions.restore(sourcesOf(other.libraries()), 'flush'),
   };

@@ -15,13 +15,24 @@ const CANDIDATE = new ErrorReply('ERR Pre-GA function format not supported');
 const NOT_A_FUNCTION = new ErrorReply('ERR given type is not a function');
 
 /** Makes the payload for libraries with these sources. */
-export function writeLibraries(sources: Iterable<ByteString>, dialect?: RdbDialect): ByteString {
+export type LibraryWriter = (sources: Iterable<ByteString>) => ByteString;
+
+/** Who writes often keeps it: its table for compression takes longer to make than most payloads. */
+export function libraryWriter(dialect?: RdbDialect): LibraryWriter {
   const writer = new RdbWriter();
-  for (const source of sources) {
-    writer.byte(OPCODE.function);
-    writer.string(source);
-  }
-  return sealPayload(writer.view(), dialect);
+  return (sources) => {
+    writer.reset();
+    for (const source of sources) {
+      writer.byte(OPCODE.function);
+      writer.string(source);
+    }
+    return sealPayload(writer.view(), dialect);
+  };
+}
+
+/** The same, once. */
+export function writeLibraries(sources: Iterable<ByteString>, dialect?: RdbDialect): ByteString {
+  return libraryWriter(dialect)(sources);
 }
 
 /**

@@ -164,8 +164,10 @@ class Cursor {
   readonly #data: string;
   at: number;
   #items = 0;
-  /** The incomplete tables that contain the next item, outermost first. Not recursive, because nesting may be deep. */
-  readonly #frames: Frame[] = [];
+  /** The incomplete table that the next item goes into. */
+  #frame: Frame | undefined;
+  /** What that was before each table began, outermost first. Not recursive, because nesting may be deep. */
+  readonly #outer: (Frame | undefined)[] = [];
   /** The table that began with the last item, if it was one with entries. */
   #begun: Frame | undefined;
 
@@ -183,16 +185,17 @@ class Cursor {
       if (++this.#items % TURNS === 0) this.#host.charge(TURNS * ITEM_FUEL);
       let value = this.#item();
       if (this.#begun !== undefined) {
-        this.#frames.push(this.#begun);
+        this.#outer.push(this.#frame);
+        this.#frame = this.#begun;
         continue;
       }
       for (;;) {
-        const frame = this.#frames.at(-1);
+        const frame = this.#frame;
         if (frame === undefined) return value;
         frame.put(value);
         if (!frame.isFull) break;
         value = frame.table;
-        this.#frames.pop();
+        this.#frame = this.#outer.pop();
       }
     }
   }
@@ -209,7 +212,7 @@ class Cursor {
 
   /** Begins a table, and returns it if it is empty. */
   #begin(isMap: boolean, length: number): LuaValue {
-    const depth = this.#frames.length;
+    const depth = this.#outer.length;
     if (depth >= MAX_DEPTH) raise(isMap ? TOO_MANY : 'stack overflow (in function mp_decode_to_lua_array)');
     if (length === 0) return new LuaTable();
     if (!isMap) this.#begun = new ArrayFrame(length);
@@ -256,7 +259,7 @@ class Cursor {
   #take(length: number): string {
     const start = this.at;
     this.#skip(length);
-    const name = this.#frames.at(-1)?.nextName;
+    const name = this.#frame?.nextName;
     if (name !== undefined && name.length === length && this.#data.startsWith(name, start)) return name;
     return detached(this.#data.slice(start, this.at), this.#data.length);
   }

@@ -96,7 +96,7 @@ function packTable(host: LuaHost, table: LuaTable, level: number): string {
   const length = table.length();
   let packed = packHeader(length, ARRAY);
   for (let i = 1; i <= length; i++) {
-    packed += packValue(host, host.index(table, i), level + 1);
+    packed += packValue(host, table.getNumber(i), level + 1);
     if (i % TURNS === 0) host.charge(TURNS);
   }
   return packed;

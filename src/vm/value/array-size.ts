@@ -36,6 +36,9 @@ export function chooseArraySize(census: Census): { size: number; used: number } 
   return { size, used };
 }
 
+/** To copy it takes less time than `fill`, which leaves JavaScript. */
+const NO_COUNTS: readonly number[] = Array.from({ length: MAX_ARRAY_BITS + 1 }, () => 0);
+
 export function newCensus(): Census {
-  return { counts: new Array<number>(MAX_ARRAY_BITS + 1).fill(0), integers: 0, total: 1 };
+  return { counts: NO_COUNTS.slice(), integers: 0, total: 1 };
 }

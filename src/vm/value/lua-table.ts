@@ -189,8 +189,8 @@ export class LuaTable<Value> {
     for (; next < array.length; next++) if (array[next] !== undefined) return next;
     // The length is at hand, unlike the tail: to look at that took a tenth of a loop over pairs.
     if (array.length > PART_SIZE) return this.#advanceInLong(next);
-    for (let at = (next - array.length) * STRIDE; at < nodes.length; at += STRIDE)
-      if (nodes[at + VALUE] !== undefined) return array.length + at / STRIDE;
+    for (let at = (next - array.length) * STRIDE + VALUE; at < nodes.length; at += STRIDE, next++)
+      if (nodes[at] !== undefined) return next;
     return END;
   }
 
