@@ -55,3 +55,8 @@ function readProgram(name: string): Program {
 export function chunkName({ name }: Program): string {
   return `@${basename(name)}`;
 }
+
+/** Whether it goes to a limit of Lua: such programs fill the heap or the stack. */
+export function isAtLimits({ name }: Program): boolean {
+  return name.startsWith('limit/');
+}

@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { LuaError, LuaVm, Unwind } from '../../src/vm/index.ts';
 import { ENDLESS } from './endless.ts';
 import { makeVm } from './library.ts';
-import { readPrograms } from './program.ts';
+import { isAtLimits, readPrograms } from './program.ts';
 
 /** Runs to the end in slices; each has as much fuel as the next of `fuels`, in turn. */
 function inSlices(
@@ -25,7 +25,7 @@ function inSlices(
 describe('a run that stands still between slices', () => {
   it('prints what it prints in one go, with one step a slice for a while, and then with more', () => {
     const fuels = [...Array.from({ length: 50 }, () => 0), 7, 100, 1_000, 30_000];
-    for (const program of readPrograms('vm').filter(({ name }) => !name.startsWith('limit/'))) {
+    for (const program of readPrograms('vm').filter((each) => !isAtLimits(each))) {
       const { vm, output } = makeVm();
       try {
         inSlices(vm, program.source, fuels, `@${basename(program.path)}`);

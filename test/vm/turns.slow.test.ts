@@ -4,7 +4,7 @@ import { ManualWorld } from '../../src/base/world.ts';
 import { LuaError, type LuaVm } from '../../src/vm/index.ts';
 import { SEED } from '../support/seed.ts';
 import { makeVm } from './library.ts';
-import { chunkName, type Program, readPrograms } from './program.ts';
+import { chunkName, isAtLimits, type Program, readPrograms } from './program.ts';
 import { printedByVm } from './program-world.ts';
 
 /** Programs that are under way at once. */
@@ -53,7 +53,7 @@ describe('programs that take turns, each on a VM of its own', () => {
   it(`print what they print alone (SEED=${SEED})`, () => {
     const chance = new ManualWorld({ seed: Number(SEED) });
     const draw = (below: number): number => Math.floor(chance.random() * below);
-    const waiting = readPrograms('vm').filter(({ name }) => !name.startsWith('limit/'));
+    const waiting = readPrograms('vm').filter((each) => !isAtLimits(each));
     const turns: Turn[] = [];
     while (waiting.length + turns.length > 0) {
       while (turns.length < AT_ONCE && waiting.length > 0)

@@ -1,0 +1,4 @@
+import { isAtLimits } from './program.ts';
+import { programContract } from './program-contract.ts';
+
+programContract(isAtLimits);
