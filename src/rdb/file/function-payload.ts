@@ -30,9 +30,9 @@ export function libraryWriter(dialect?: RdbDialect): LibraryWriter {
   };
 }
 
-/** The same, once. */
-export function writeLibraries(sources: Iterable<ByteString>, dialect?: RdbDialect): ByteString {
-  return libraryWriter(dialect)(sources);
+/** The same, once, as redis-server 7.0 writes it. */
+export function writeLibraries(sources: Iterable<ByteString>): ByteString {
+  return libraryWriter()(sources);
 }
 
 /**
