@@ -1,4 +1,3 @@
-import assert from 'node:assert/strict';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { ManualWorld } from '../../src/base/world.ts';
 import { Engine } from '../../src/engine/engine.ts';
@@ -308,6 +307,6 @@ describe('waiting for lists', () => {
       writer.say('RPUSH l x');
       expect(waiter.received).toHaveLength(1);
     }
-    assert.equal(engine.core.waiting.size, 0);
+    expect(engine.core.waiting.size).toBe(0);
   });
 });

@@ -28,7 +28,7 @@ it('leads from its error to the line of the test', async () => {
   );
   const frame = error.stack?.split('\n').find((line) => line.startsWith('    at '));
   expect(error.name).toBe('RaceFound');
-  expect(frame).toMatch(/explore\.test\.ts\S*:\d+:\d+/);
+  expect(frame).toMatch(/explore\.test\.ts(\?vitest=\d+)?:\d+:\d+/);
 });
 
 it('says of an order from the environment that it may be for another test', async () => {

@@ -32,6 +32,8 @@ export interface Mutant {
   readonly space?: Partial<SearchSpace>;
   /** The seed at which `npm run lab -- mutants` last saw it. */
   readonly seenAt: number;
+  /** It may take as many seeds as any hunt; the others are held to fewer. */
+  readonly isSubtle?: true;
   /** Options of the locks with and without the safeguard. */
   readonly locks?: RedlockOptions;
 }
@@ -63,6 +65,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'the validity check',
     seenAt: 70,
+    isSubtle: true,
     without: { without: { validity: false } },
     breaks: ['deadline'],
     // The time-out stands still with the monotonic clock, the TTL does not.
@@ -79,6 +82,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'quarantine',
     seenAt: 74,
+    isSubtle: true,
     without: { locks: { restart: 'nothing' } },
     breaks: ['deadline', 'exclusion'],
     space: { faults: ['crash', 'flush', 'loss'], instances: [3], clients: [3, 4] },
@@ -102,6 +106,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'the memory of a process',
     seenAt: 19,
+    isSubtle: true,
     // A master that was replaced comes back as the same process, with the data of the other.
     without: {
       without: {
@@ -124,6 +129,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'the floor of old counters',
     seenAt: 62,
+    isSubtle: true,
     without: { without: { scripts: edited('acquire', /floor(?=\)| then)/, '0') } },
     breaks: ['tokens'],
     locks: { maxTtlMs: 200 },
@@ -150,6 +156,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'the owner’s name in an extension',
     seenAt: 245,
+    isSubtle: true,
     without: {
       without: {
         scripts: edited('extend', / or string\.match\(holder, '\^\(\.\*\)\|%d\+\$'\) ~= value/, ''),
@@ -161,6 +168,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'the condition of a raise',
     seenAt: 725,
+    isSubtle: true,
     without: {
       without: {
         scripts: edited('raise', /elseif not holder or .* then\n\s*return 'lost'\n/, ''),

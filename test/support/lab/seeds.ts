@@ -12,6 +12,6 @@ export function seedsUpTo(most: number): readonly number[] {
  * The same seeds, but one first. A run depends on its seed alone, so a search from 1 sees whatever this one sees. The
  * others are only tried when plans or locks have changed so much that the seed shows it no more.
  */
-export function seedsBeginningWith(first: number): readonly number[] {
-  return seedsUpTo(MOST_SEEDS).toSorted((a, b) => Number(b === first) - Number(a === first));
+export function seedsBeginningWith(first: number, most = MOST_SEEDS): readonly number[] {
+  return seedsUpTo(most).toSorted((a, b) => Number(b === first) - Number(a === first));
 }
