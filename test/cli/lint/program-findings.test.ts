@@ -67,6 +67,26 @@ describe('a syntax error is reported', () => {
   });
 
   it.each([
+    ['&&', "if ARGV[1] && ARGV[2] then redis.call('DEL', KEYS[1]) end"],
+    ['||', "local n = redis.call('GET', 'n') || 0\nreturn n"],
+    ['===', "if redis.call('GET', KEYS[1]) === ARGV[1] then return 1 end"],
+    ['!==', "if redis.call('GET', KEYS[1]) !== ARGV[1] then return 0 end"],
+    ['const', "const n = redis.call('INCR', KEYS[1])\nreturn n"],
+    ['a comment', "// Counts.\nlocal n = redis.call('INCR', KEYS[1])\nreturn n"],
+  ])('for %s of JavaScript, in a constant that nothing runs', (_title, script) => {
+    expect(lint(`export const TAKE = \`${script}\`;`).found).toEqual([expect.stringMatching(/syntax$/)]);
+  });
+
+  it.each([
+    ['JavaScript that calls a client', "const SAMPLE = `const n = redis.call('get', key);\nreturn n || 0;`;"],
+    [
+      'JavaScript with a script in it',
+      "const SAMPLE = `const lua = \\`\nlocal n = redis.call('INCR', KEYS[1])\nreturn n\n\\`;\nrun(lua);`;",
+    ],
+    [
+      'a shell with variables',
+      'const START_SCRIPT = `local port=1\nif true; then redis-server && return 0; fi`;',
+    ],
     ['help', `const help = "call redis.call('GET') first";`],
     ['an error message', `throw new Error("redis.call('GET') needs a key");`],
     ['a comment about Lua', "// redis.call('GET'\nconst a = 1;"],

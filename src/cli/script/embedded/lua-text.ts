@@ -1,9 +1,9 @@
 /** Tells Lua from other texts that mention it, such as help and messages. It need not compile. */
 
-/** How lines of Lua begin or end, and those of prose and JavaScript do not. */
+/** How lines of Lua begin or end, and those of prose do not. `const` is a slip for `local`. */
 const LINES: readonly RegExp[] = [
   /^(?:--|[{}()\]]|['"])/,
-  /^(?:local\s+\w|return\b|break\b|end\b|else\s*$|repeat\b|until\b)/,
+  /^(?:(?:local|const|let|var)\s+\w|return\b|break\b|end\b|else\s*$|repeat\b|until\b)/,
   /^(?:else)?if\b.*(?:[(=~<>]|\b(?:then|not|and|or)\b)/,
   /^for\s+\w+(?:\s*,\s*\w+)*\s*(?:=|in\b)/,
   /^while\b.*\bdo\b/,
@@ -17,6 +17,10 @@ const LINES: readonly RegExp[] = [
 const SHARE = 0.6;
 /** JavaScript has these, and Lua does not. */
 const NO_LUA = /(?:^|[;{}\n])\s*(?:const|let|var|import|export|await)\s|=>|===|!==|\/\/ |&&|\|\||\{\s*\w+: /;
+/** Only scripts have these. Beside them, `&&` and `const` are slips of somebody who writes JavaScript all day. */
+const ONLY_LUA = /\b(?:KEYS|ARGV)\b|\b(?:local|then)\s[^;]{0,200}\bredis\.p?call\(/;
+/** A program with a script in it has these. */
+const PROGRAM = /\b(?:import|export|await)\s|`/;
 
 export function looksLikeLua(text: string): boolean {
   const lines = text
@@ -30,5 +34,6 @@ export function looksLikeLua(text: string): boolean {
 }
 
 export function isJavaScript(text: string): boolean {
-  return NO_LUA.test(text.replace(/(['"])(?:\\.|(?!\1)[^\\\n])*\1|--.*/g, "''"));
+  const code = text.replace(/(['"])(?:\\.|(?!\1)[^\\\n])*\1|--\[\[[\s\S]*?\]\]|--.*/g, "''");
+  return NO_LUA.test(code) && (PROGRAM.test(code) || !ONLY_LUA.test(code));
 }
