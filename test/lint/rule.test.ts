@@ -15,6 +15,14 @@ const limit = "local n = redis.call('INCR', KEYS[1])\nif n > 10 then return 0 en
 const all =
   "local list = {}\nfor _, id in ipairs(redis.call('SMEMBERS', KEYS[1])) do list[#list + 1] = id end\n";
 const counted = "local n = redis.pcall('INCR', KEYS[1])\n";
+const byScore = "local old = redis.call('ZRANGE', KEYS[1], 0, ARGV[1], 'BYSCORE')\n";
+const read = 'local function read(text) return cjson.decode(text) end\nlocal job = read(ARGV[1])\n';
+const has = "local function has(key) return redis.call('EXISTS', key) == 1 end\n";
+const each = 'local list = {}\nfor i, id in ipairs(ARGV) do list[i] = id end\n';
+const batches =
+  "local batch = {}\nfor _, id in ipairs(redis.call('LRANGE', KEYS[2], 0, 999)) do\n  table.insert(batch, id)\n  if #batch == 100 then redis.call('SADD', KEYS[1], unpack(batch)) batch = {} end\nend\n";
+const some = (add: string): string =>
+  `${old}if #old > 0 then\n  local list = {}\n  for _, id in ipairs(old) do ${add} end\n  redis.call('SADD', KEYS[2], unpack(list))\nend`;
 
 describe('a mistake is found, and what is right is not', () => {
   /** A title, a script with a mistake, what is found in it, and the same script as it should be. */
@@ -278,6 +286,90 @@ describe('a mistake is found, and what is right is not', () => {
       '2:13 slow-command',
       "local call = redis.call\nreturn call('SCAN', 0)",
     ],
+    [
+      'the remainder of a quotient',
+      "local bits = ARGV[1] / ARGV[2]\nredis.call('SETBIT', KEYS[1], ARGV[3] % bits, 1)",
+      '2:31 fraction-argument',
+      "local bits = math.floor(ARGV[1] / ARGV[2])\nredis.call('SETBIT', KEYS[1], ARGV[3] % bits, 1)",
+    ],
+    [
+      'a time to live that may be refused',
+      "redis.pcall('EXPIRE', KEYS[1], ARGV[1])",
+      '1:1 lost-error',
+      "redis.pcall('EXPIRE', KEYS[1], 60)",
+    ],
+    [
+      'a field of JSON that pcall has decoded',
+      "local ok, job = pcall(cjson.decode, ARGV[1])\nreturn ok and type(job) == 'table' and job.due ~= nil",
+      '2:48 json-null',
+      "local ok, job = pcall(cjson.decode, ARGV[1])\nreturn ok and job.due ~= nil and type(job.due) == 'number'",
+    ],
+    [
+      'a field of JSON that a function has decoded',
+      `${read}return job.due == nil`,
+      '3:16 json-null',
+      `${read}return job.due == nil or job.due == cjson.null`,
+    ],
+    [
+      'a reply that is only compared with the empty text',
+      "local group = redis.call('GET', KEYS[1])\nif group ~= '' then return 'group:' .. group end",
+      '2:37 missing-key',
+      "local group = redis.call('GET', KEYS[1])\nif group and group ~= '' then return 'group:' .. group end",
+    ],
+    [
+      'a key that has the name of one in another function',
+      `${has}local function after(key) return redis.call('GET', key) + 1 end\nreturn { has(KEYS[1]), after(KEYS[2]) }`,
+      '2:57 missing-key',
+      `${has}if has(KEYS[1]) and redis.call('EXISTS', KEYS[2]) == 1 then return redis.call('GET', KEYS[2]) + 1 end`,
+    ],
+    [
+      'a batch as an argument',
+      `${batches}if #batch > 0 then redis.call('SADD', KEYS[1], batch) end`,
+      '6:48 type-error',
+      `${batches}if #batch > 0 then redis.call('SADD', KEYS[1], unpack(batch)) end`,
+    ],
+    [
+      'the last batch',
+      `${batches}redis.call('SADD', KEYS[1], unpack(batch))`,
+      '6:36 empty-list',
+      `${batches}if #batch < 2 then return end\nredis.call('SADD', KEYS[1], unpack(batch))`,
+    ],
+    [
+      'a list that a loop has gone through',
+      `${old}for i = 1, #old do redis.call('PUBLISH', old[i], #old) end\n${remove}`,
+      '3:36 empty-list',
+      `${old}for i = 1, #old do redis.call('PUBLISH', i, #old) redis.call('ZREM', KEYS[1], unpack(old)) end`,
+    ],
+    [
+      'a list whose length is only passed on',
+      `${old}redis.call('INCRBY', KEYS[2], #old)\n${remove}`,
+      '3:36 empty-list',
+      `${old}assert(#old > 0)\n${remove}`,
+    ],
+    [
+      'some elements of a list that has some',
+      some('if id ~= ARGV[1] then list[#list + 1] = id end'),
+      '5:38 empty-list',
+      some('list[#list + 1] = id'),
+    ],
+    [
+      'a range of scores of a set that is counted',
+      `if redis.call('ZCARD', KEYS[1]) == 0 then return end\n${byScore}${remove}`,
+      '3:36 empty-list',
+      `if redis.call('ZCOUNT', KEYS[1], 0, ARGV[1]) == 0 then return end\n${byScore}${remove}`,
+    ],
+    [
+      'a list of JSON',
+      `local old = cjson.decode(ARGV[1])\n${remove}`,
+      '2:36 empty-list',
+      `local old = cjson.decode(ARGV[1])\nif #old == 0 then return end\n${remove}`,
+    ],
+    [
+      'an element for each argument',
+      `${each}return cjson.encode(list)`,
+      '3:21 empty-object',
+      `${each}return #list == 0 and '[]' or cjson.encode(list)`,
+    ],
     ['KEYS', "return redis.call('KEYS', ARGV[1])", '1:19 slow-command', "return redis.call('SCAN', 0)"],
   ];
   for (const [title, wrong, finding, right] of mistakes)
@@ -312,6 +404,18 @@ it('has one finding for one cause', () => {
     "1 the key 'a:1' stands in the script, not in KEYS: it may be on another node of a cluster (as 2 more)",
     "3 the key 'b' stands in the script, not in KEYS: it may be on another node of a cluster",
   ]);
+});
+
+it.each([
+  ["'ZRANGEBYSCORE', KEYS[1], '-inf', ARGV[1]", ['1:19 whole-collection']],
+  ["'ZRANGE', KEYS[1], '-', '+', 'BYLEX'", ['1:19 whole-collection']],
+  ["'ZRANGEBYSCORE', KEYS[1], '-inf', ARGV[1], 'LIMIT', 0, 100", []],
+  ["'ZRANGEBYSCORE', KEYS[1], '-inf', unpack(ARGV)", []],
+  ["'ZRANGE', KEYS[1], 0, ARGV[1]", []],
+])('a range by scores or texts without LIMIT has any length: %s', (request, findings) => {
+  expect(found(`return redis.call(${request})`, { rules: { 'whole-collection': 'warning' } })).toEqual(
+    findings,
+  );
 });
 
 it('takes rules with their severity, also those that are off by default', () => {

@@ -8,6 +8,7 @@ import { reportPositionZero } from '../rule/position-zero.ts';
 import { reportUnknownFunction } from '../rule/unknown-function.ts';
 import { reportWriteInReadonly } from '../rule/write-in-readonly.ts';
 import { HOLE } from '../syntax/hole.ts';
+import { fixedValue, isDecoded } from '../syntax/json.ts';
 import {
   type Call,
   type Expression,
@@ -61,7 +62,7 @@ export class ExpressionAnalyzer {
   /** Tests that others complete, so that they are no mistakes. */
   readonly #careful = new Set<Expression>();
   /** Lists whose length the script has looked at. */
-  readonly #measured = new Set<Variable>();
+  #measured = new Set<Variable>();
   /** What the script knows of keys. */
   readonly absences: Absences;
   environment: Environment = new Map();
@@ -187,7 +188,9 @@ export class ExpressionAnalyzer {
 
   #call(e: Call): Value {
     const callee = this.evaluate(e.callee);
-    const args = this.list(e.args);
+    // A length that is only passed on has not been looked at.
+    const hasLength = e.args.some((arg) => arg.kind === 'unary' && arg.operator === '#');
+    const args = hasLength ? this.measuredWithin(() => this.list(e.args)) : this.list(e.args);
     const wrong = refusedTypes(callee, TYPE.function | TYPE.table, TYPE.true | TYPE.number | TYPE.string);
     if (wrong !== 0) {
       if (callee.name !== undefined) reportUnknownFunction(callee.name, e.at, this.#settings);
@@ -214,26 +217,29 @@ export class ExpressionAnalyzer {
   #checkEncoded(e: Expression | undefined, value: Value | undefined): void {
     if (e?.kind === 'table')
       for (const item of e.items) this.#checkEncoded(item.value, this.values.get(item.value));
-    else if (e !== undefined && this.#mayBeEmpty([e], value))
+    else if (e !== undefined && value?.table !== undefined && this.#mayBeEmpty([e], value))
       reportEmptyObject(startOf(e), this.#settings.report);
   }
 
-  /** Whether a reply is unpacked that may be empty, and nobody has looked. */
+  /** Whether a reply or a list of JSON may be empty, and nobody has looked. */
   #mayBeEmpty([list, second]: readonly Expression[], value: Value = UNKNOWN): boolean {
     const { table } = value;
-    if (
-      second !== undefined ||
-      table?.kind !== 'list' ||
-      table.length === 'given' ||
-      this.absences.isCounted(value)
-    )
-      return false;
+    const isOpen = table?.kind === 'list' ? table.length !== 'given' : isDecoded(fixedValue(list));
+    if (second !== undefined || !isOpen || this.absences.isCounted(value)) return false;
     return list?.kind !== 'name' || list.variable === undefined || !this.#measured.has(list.variable);
   }
 
   /** The script looks at the length of a list, or at its first element. */
   #measure(list: Expression | undefined): void {
     if (list?.kind === 'name' && list.variable !== undefined) this.#measured.add(list.variable);
+  }
+
+  /** After `for i = 1, #list do … end`, the list may still be empty. */
+  measuredWithin<Result>(part: () => Result): Result {
+    const before = new Set(this.#measured);
+    const result = part();
+    this.#measured = before;
+    return result;
   }
 
   #callDefined({ returns, writes }: Definition, at: number): Value {

@@ -96,7 +96,7 @@ function calculate(e: Operation, left: Value, right: Value, report: Report): Val
     ...NUMBER,
     sources: left.sources | right.sources,
     size: sizeOf(e.operator, left, right),
-    fraction: e.operator === '%' ? undefined : fraction,
+    fraction,
   };
 }
 

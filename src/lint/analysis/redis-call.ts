@@ -66,7 +66,7 @@ export function checkRequest(request: Words, at: number, around: CommandSurround
     else around.portability.command(command, request, keys, around.isCaught === true);
   }
   const reply = pageOf(fullName) ?? replyOf(command, request);
-  checkWholeCollection(reply, command, name.at, around.report);
+  checkWholeCollection(reply, command, request, around.report);
   return reply;
 }
 

@@ -95,6 +95,8 @@ export class StatementAnalyzer {
         if (loop !== undefined) loop.hasBreak = true;
         return false;
       }
+      case 'numbers':
+        return this.#expressions.measuredWithin(() => this.#loop(statement));
       default:
         return this.#loop(statement);
     }
@@ -284,7 +286,7 @@ export class StatementAnalyzer {
     this.#loops = [];
     if (callback !== undefined) this.#setWords(body);
     else if (this.#settings.portability !== undefined) this.#followParameters(body);
-    const isOpen = this.block(body.block);
+    const isOpen = expressions.absences.inFunction(() => this.block(body.block));
     expressions.frame = outer;
     expressions.environment = before;
     this.#loops = loops;

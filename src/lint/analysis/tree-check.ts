@@ -13,7 +13,7 @@ import { checkOneReply } from '../rule/one-reply.ts';
 import { checkSlowCommand } from '../rule/slow-command.ts';
 import { checkUnusedResult } from '../rule/unused-result.ts';
 import { madeLists } from '../syntax/made-list.ts';
-import { isRequest, type Request, requestIn } from '../syntax/request.ts';
+import { areDifferent, isRequest, type Request, requestIn } from '../syntax/request.ts';
 import type { Block, Call } from '../syntax/tree.ts';
 import { Uses } from '../syntax/variable-use.ts';
 
@@ -26,11 +26,13 @@ export function checkTree(block: Block, report: Report): void {
     else if (node.kind === 'call' && 'call' in node) checkUnusedResult(node, report);
     else if (node.kind === 'call' && 'callee' in node) calls.push(node);
   }
-  const requests = calls.filter(isRequest).map(requestIn);
+  const requestCalls = calls.filter(isRequest);
+  const requests = requestCalls.map(requestIn);
   for (const request of requests) {
     if (request === undefined) continue;
     checkEmptyRange(request, report);
     checkSlowCommand(request, report);
+    checkTableArguments(request, uses, report);
   }
   checkIdAsNumber(calls, uses, report);
   checkLostError(calls, uses, report);
@@ -38,10 +40,22 @@ export function checkTree(block: Block, report: Report): void {
   const lists = madeLists(uses);
   checkEmptyObject(lists, report);
   checkEmptyList(lists, uses, report);
-  // A command that is not known, perhaps misspelt, may be the one that gives a key its end.
-  const isKnown = (request: Request | undefined): request is Request =>
-    request !== undefined && commandTable.get(request.name) !== undefined;
-  if (!requests.every(isKnown)) return;
-  checkNoExpiry(requests, uses, report);
-  checkLostExpiry(requests, uses, report);
+  // A command that is not known, perhaps misspelt, may be the one that gives its key an end.
+  const unknown = requestCalls.filter((_, i) => commandTable.get(requests[i]?.name ?? '') === undefined);
+  const known = requests
+    .filter((request) => request !== undefined)
+    .filter(({ args }) => unknown.every((other) => areDifferent(args[0], other.args[1])));
+  checkNoExpiry(known, uses, report);
+  checkLostExpiry(known, uses, report);
+}
+
+/** A batch that a loop begins anew: the analysis of values forgets what it is, but it only ever gets tables. */
+function checkTableArguments({ args }: Request, uses: Uses, report: Report): void {
+  for (const arg of args) {
+    const variable = arg.kind === 'name' ? arg.variable : undefined;
+    if (variable?.initial?.kind !== 'table') continue;
+    const tables = uses.valuesOf(variable).filter(({ kind }) => kind === 'table');
+    if (tables.length > variable.assignments.length)
+      report('type-error', arg.at, 'redis.call takes only strings and numbers, not a table value');
+  }
 }

@@ -59,9 +59,9 @@ export const RULES = {
   'flat-list': warning('a field of a reply that is a flat list, such as that of HGETALL'),
   'unpack-limit': warning('`unpack` of a reply of any length: it fails with 8000 elements'),
   'empty-list': warning(
-    '`unpack` of a reply that may be empty: the command then has too few arguments, and fails',
+    '`unpack` of a list that may be empty: the command then has too few arguments, and fails',
   ),
-  'empty-range': warning('a range that is always empty, such as `ZREVRANGEBYSCORE key -inf +inf`'),
+  'empty-range': warning('a range the wrong way round, such as `ZREVRANGEBYSCORE key -inf +inf`'),
   'unused-result': warning('a result that nothing uses, such as `redis.error_reply(...)` without `return`'),
   'missing-key': warning(
     'a reply that is false if the key does not exist, where that fails: `redis.call("GET", key) + 1`',

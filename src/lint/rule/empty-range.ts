@@ -1,42 +1,43 @@
-/** Finds ranges that are always empty, because their end is before their beginning. */
+/** Finds ranges whose end is before their beginning: by their values, and where those are not known, by how they are written. */
 import type { Report } from '../finding/rule.ts';
-import { type Request, textOf } from '../syntax/request.ts';
+import { lastName } from '../syntax/json.ts';
+import { endOf, isSame, type Request, resolved, textOf } from '../syntax/request.ts';
+import type { Expression } from '../syntax/tree.ts';
 
-/** Commands with a range of scores: the index of its beginning, and whether it goes from high to low. */
-const SCORES: Readonly<Record<string, readonly [index: number, isDown: boolean]>> = {
-  zrangebyscore: [1, false],
-  zrevrangebyscore: [1, true],
-  zcount: [1, false],
-  zremrangebyscore: [1, false],
-};
+/** Commands with a range of scores or of texts behind the key. */
+const ORDERED = /^z(?:(?:rev|rem)?rangeby(?:score|lex)|(?:lex)?count)$/;
 /** Commands with a range of positions, from the first one. */
 const POSITIONS = new Set(['lrange', 'ltrim', 'zrange', 'zrevrange', 'zremrangebyrank', 'getrange']);
 
-export function checkEmptyRange({ name, args, at }: Request, report: Report): void {
-  const by = args.map((arg) => textOf(arg)?.toUpperCase());
-  const scores =
-    name === 'zrange' && by.includes('BYSCORE') ? ([1, by.includes('REV')] as const) : SCORES[name];
-  if (scores !== undefined) {
-    const [index, isDown] = scores;
-    const [first, last] = [scoreOf(textOf(args[index])), scoreOf(textOf(args[index + 1]))];
-    if (isDown ? isEmpty(last, first) : isEmpty(first, last))
-      report(
-        'empty-range',
-        args[index]?.at ?? at,
-        `nothing is in this range: ${name.toUpperCase()} takes the ${isDown ? 'highest' : 'lowest'} score first`,
-      );
-  } else if (POSITIONS.has(name) && !by.includes('BYLEX')) {
-    const [first, last] = [Number(textOf(args[1])), Number(textOf(args[2]))];
-    // A negative position counts from the end, so only those of one kind can be compared.
-    if (first > last && first < 0 === last < 0)
-      report('empty-range', args[1]?.at ?? at, 'nothing is in this range: its end is before its beginning');
-    else if (first === -1 && last === 0)
-      report(
-        'empty-range',
-        args[1]?.at ?? at,
-        'nothing is in this range if there are several elements: it goes from the last one to the first one',
-      );
+export function checkEmptyRange({ name, args }: Request, report: Report): void {
+  const [, first, last] = args;
+  if (first === undefined || last === undefined) return;
+  const options = name === 'zrange' ? args.slice(3).map((arg) => textOf(arg)?.toUpperCase()) : [];
+  if (ORDERED.test(name) || options.includes('BYSCORE') || options.includes('BYLEX')) {
+    const isDown = name.startsWith('zrev') || options.includes('REV');
+    const isLex = name.includes('lex') || options.includes('BYLEX');
+    const [low, high] = isDown ? [last, first] : [first, last];
+    const advice = `${name.toUpperCase()} takes the ${isDown ? 'highest' : 'lowest'} ${isLex ? 'text' : 'score'} first`;
+    if (isLex ? areTextsTurned(low, high) : isEmpty(scoreOf(low), scoreOf(high)))
+      report('empty-range', first.at, `nothing is in this range: ${advice}`);
+    else if (looksTurned(low, high) || isNamedTurned(low, high))
+      report('empty-range', first.at, `this range seems to be the wrong way round: ${advice}`);
+  } else if (POSITIONS.has(name) && !options.includes(undefined)) {
+    const message = positionsFault(first, last);
+    if (message !== undefined) report('empty-range', first.at, message);
   }
+}
+
+function positionsFault(first: Expression, last: Expression): string | undefined {
+  const [from, to] = [Number(textOf(first)), Number(textOf(last))];
+  // A negative position counts from the end, so only those of one kind can be compared.
+  if (from > to && from < 0 === to < 0) return 'nothing is in this range: its end is before its beginning';
+  if (from === -1 && to === 0)
+    return 'nothing is in this range if there are several elements: it goes from the last one to the first one';
+  const isTurned = Number.isNaN(from) ? to === 0 : from === -1 && Number.isNaN(to);
+  return isTurned || looksTurned(first, last) || isNamedTurned(first, last)
+    ? 'this range seems to be the wrong way round: it begins with the position that is nearer to the first element'
+    : undefined;
 }
 
 /** Whether no score is between two, of which one may be unknown: nothing but itself is above +inf or below -inf. */
@@ -44,7 +45,37 @@ const isEmpty = (low: number, high: number): boolean =>
   low > high || (low !== high && (low === Number.POSITIVE_INFINITY || high === Number.NEGATIVE_INFINITY));
 
 /** NaN for what is no constant score. */
-function scoreOf(text = ''): number {
-  const plain = text.replace(/^\(/, '').replace(/^([-+]?)inf$/i, '$1Infinity');
+function scoreOf(e: Expression): number {
+  const plain = (textOf(e) ?? '').replace(/^\(/, '').replace(/^([-+]?)inf$/i, '$1Infinity');
   return plain === '' ? Number.NaN : Number(plain);
+}
+
+/** `+` is behind all texts and `-` before them; a byte 255 ends all those that begin with something. */
+function areTextsTurned(low: Expression, high: Expression): boolean {
+  const endsAll = (e: Expression): boolean => /(?:\xff|xff)$/.test(endOf(e) ?? '');
+  return (
+    textOf(low) === '+' || textOf(high) === '-' || (endsAll(low) && !endsAll(high) && textOf(high) !== '+')
+  );
+}
+
+/** `now, 0`, `now, now - window`, and `first + count, first`: what is not known is taken to be above 0. */
+function looksTurned(low: Expression, high: Expression): boolean {
+  const isNegated = low.kind === 'unary' && low.operator === '-';
+  if (textOf(high) === '0') return textOf(low) === undefined && !isNegated;
+  return stepFrom(high, low) === '+' || stepFrom(low, high) === '-';
+}
+
+/** In which direction a sum first goes from a value: `-` for `now - window + 1`. */
+function stepFrom(start: Expression, sum: Expression): string | undefined {
+  const e = resolved(sum);
+  if (e.kind !== 'binary' || !/^[-+]$/.test(e.operator) || textOf(start) !== undefined) return undefined;
+  return isSame(e.left, start) ? e.operator : stepFrom(start, e.left);
+}
+
+/** `maxScore, minScore`, and `rangeEnd, rangeStart`. A script that sets them anew may count from the other end. */
+function isNamedTurned(low: Expression, high: Expression): boolean {
+  const has = (e: Expression, word: RegExp): boolean =>
+    !(e.kind === 'name' && e.variable?.assignments.length) &&
+    (lastName(e) ?? '').split(/_|(?=[A-Z][a-z])/).some((each) => word.test(each));
+  return has(low, /^(?:max|end|stop|until|to)$/i) && has(high, /^(?:min|start|from)$/i);
 }

@@ -1,19 +1,21 @@
 /** Finds a null of JSON that is taken for nil. */
 import type { Report } from '../finding/rule.ts';
-import { fixedValue, isDecoded, isDecodedField, lastName } from '../syntax/json.ts';
-import type { Operation } from '../syntax/tree.ts';
+import { decodedVariables, fixedValue, isDecoded, isDecodedField, lastName } from '../syntax/json.ts';
+import { isSame } from '../syntax/request.ts';
+import type { Call, Operation } from '../syntax/tree.ts';
 import { calledName, memberName, type Uses } from '../syntax/variable-use.ts';
 import { type Around, walk } from '../syntax/walk.ts';
 
 /** Comparisons with nil that a null passes. */
 export function checkJsonNull(uses: Uses, report: Report): void {
+  const decoded = decodedVariables(uses);
   for (const comparison of uses.nodes.filter(isEquality)) {
     const { at, left, operator, right } = comparison;
     const name = lastName(left);
     if (right.kind !== 'nil' || name === undefined || isLookedAt(comparison, name, uses)) continue;
     if (left.kind === 'name' && operator === '==' && isDecoded(fixedValue(left)))
       report('json-null', at, 'cjson.decode never returns nil: a null is cjson.null');
-    else if (isDecodedField(left))
+    else if (isDecodedField(left, decoded))
       report('json-null', at, `a null in JSON is not nil, but cjson.null: compare '${name}' with that, too`);
   }
 }
@@ -30,12 +32,13 @@ function isLookedAt(comparison: Operation, name: string, uses: Uses): boolean {
   }
   let isFound = false;
   walk(condition, (node) => {
-    isFound ||= calledName(node) === 'type' || (isEquality(node) && memberName(node.right) === 'cjson.null');
+    const isType = calledName(node) === 'type' && lastName((node as Call).args[0]) === name;
+    isFound ||= isType || (isEquality(node) && memberName(node.right) === 'cjson.null');
   });
   return (
     isFound ||
     uses.nodes.some(
-      (node) => node.kind === 'assignment' && node.targets.some((each) => lastName(each) === name),
+      (node) => node.kind === 'assignment' && node.targets.some((each) => isSame(each, comparison.left)),
     )
   );
 }

@@ -2,7 +2,7 @@
 import { commandTable } from '../../commands/table.ts';
 import { mayWrite } from '../../core/command/request.ts';
 import type { Report } from '../finding/rule.ts';
-import { isRequest, requestIn } from '../syntax/request.ts';
+import { isRequest, type Request, requestIn, textOf } from '../syntax/request.ts';
 import type { Call, Expression, Variable } from '../syntax/tree.ts';
 import { calledName, type Uses } from '../syntax/variable-use.ts';
 
@@ -17,12 +17,18 @@ export function checkLostError(calls: readonly Call[], uses: Uses, report: Repor
   for (const call of calls) {
     const name = calledName(call);
     if (name === 'pcall') checkProtected(call, uses, report);
-    else if (/\.pcall$/.test(name ?? '') && isRequest(call) && !isHarmless(requestIn(call)?.name))
+    else if (/\.pcall$/.test(name ?? '') && isRequest(call) && !isHarmless(requestIn(call)))
       checkReply(call, uses, report);
   }
 }
 
-const isHarmless = (command: string | undefined): boolean => command === undefined || HARMLESS.test(command);
+/** EXPIRE refuses a time that is no integer, and the key then stays for ever. */
+function isHarmless(request: Request | undefined): boolean {
+  if (request === undefined) return true;
+  return (
+    HARMLESS.test(request.name) && (!request.name.includes('expire') || textOf(request.args[1]) !== undefined)
+  );
+}
 
 function checkReply(call: Call, uses: Uses, report: Report): void {
   const command = commandTable.get(requestIn(call)?.name ?? '');

@@ -63,11 +63,14 @@ function isChoice({ name, args, call }: Request, plain: Request, uses: Uses): bo
   const isTime = (e: Expression): boolean =>
     partsOf(e).some((part) => times.some((time) => isSame(part, time)));
   const isWithout = ({ statement, clause }: Branch): boolean =>
-    statement.clauses.some(
-      (each) =>
-        isTime(each.condition) &&
-        outcomeOf(each.condition, (e) => presenceOf(e, isTime)) !== (each === clause),
-    );
+    statement.clauses.some((each) => {
+      const outcome = outcomeOf(each.condition, (e) => presenceOf(e, isTime));
+      if (outcome !== undefined) return outcome !== (each === clause);
+      // A condition that is not understood may be such a choice, if the request with the end depends on it, too.
+      return (
+        isTime(each.condition) && branchesAround(call, uses).some((other) => other.statement === statement)
+      );
+    });
   const isInstead = ({ statement, block }: Branch): boolean =>
     returns(block) && statement.clauses.some(({ condition }) => isTime(condition));
   return branchesAround(plain.call, uses).some(isWithout) || branchesAround(call, uses).some(isInstead);

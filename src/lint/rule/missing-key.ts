@@ -5,7 +5,7 @@
 
 import type { Report } from '../finding/rule.ts';
 import { NEEDED_BY } from '../sandbox/argument-type.ts';
-import { isSame, type Request, requestIn } from '../syntax/request.ts';
+import { isSame, type Request, requestIn, textOf } from '../syntax/request.ts';
 import { type Call, type Expression, startOf } from '../syntax/tree.ts';
 import { FALSY, TYPE, type Value } from '../value/value.ts';
 
@@ -30,6 +30,8 @@ export class Absences {
   readonly #keyAt = new Map<number, Key>();
   /** Places of commands whose reply is there. */
   readonly #present = new Set<number>();
+  /** Places of ZRANGE with BYSCORE. */
+  readonly #byScore = new Set<number | undefined>();
 
   constructor(report: Report) {
     this.#report = report;
@@ -47,13 +49,24 @@ export class Absences {
     return result;
   }
 
+  /** What a function knows of its keys says nothing about keys of the same name outside of it. */
+  inFunction<Result>(body: () => Result): Result {
+    const count = this.#keys.length;
+    const result = body();
+    this.#keys.push(...this.#keys.splice(count).filter(({ key }) => key.kind !== 'name'));
+    return result;
+  }
+
   /** The script has looked at this value. */
   look({ repliedAt }: Value): void {
     const key = this.#keyOf(repliedAt);
     if (key !== undefined) key.isKnown = true;
   }
 
-  /** It has compared these values. A text that is the same is there, but that says nothing about other fields of the key. */
+  /**
+   * It has compared these values. A text that is the same is there, but that says nothing about other fields of the key.
+   * `v ~= ''` is also true for false.
+   */
   compare(left: Value, right: Value): void {
     for (const [value, other] of [
       [left, right],
@@ -61,7 +74,7 @@ export class Absences {
     ] as const) {
       const isOfList = this.#keyOf(value.repliedAt)?.commands.includes('hmget') === true;
       if ((other.types & ~FALSY) === 0 || isOfList) this.look(value);
-      else if ((other.types & TYPE.number) === 0 && value.repliedAt !== undefined)
+      else if ((other.types & TYPE.number) === 0 && other.constant !== '' && value.repliedAt !== undefined)
         this.#present.add(value.repliedAt);
     }
   }
@@ -81,7 +94,7 @@ export class Absences {
    * those between two scores.
    */
   isCounted({ repliedAt, command = '' }: Value): boolean {
-    const counts = command.endsWith('byscore') ? /^zcount$/ : COUNTS;
+    const counts = command.endsWith('byscore') || this.#byScore.has(repliedAt) ? /^zcount$/ : COUNTS;
     return this.#keyOf(repliedAt)?.commands.some((name) => counts.test(name)) === true;
   }
 
@@ -110,6 +123,7 @@ export class Absences {
       this.#keys.push(known);
     }
     this.#keyAt.set(at, known);
+    if (args.some((arg) => textOf(arg)?.toUpperCase() === 'BYSCORE')) this.#byScore.add(at);
     if (known.commands.some((other) => other !== name)) this.#present.add(at);
     const done = name === 'set' && args.length > 2 ? 'setnx' : name;
     if (!known.commands.includes(done)) known.commands = [...known.commands, done];

@@ -1,6 +1,6 @@
 /** Finds what comes from JSON in a syntax tree, and what becomes JSON. */
-import type { Expression, Name, Variable } from './tree.ts';
-import { calledName, type Uses } from './variable-use.ts';
+import type { Call, Expression, Name, Variable } from './tree.ts';
+import { calledName, memberName, type Uses } from './variable-use.ts';
 import type { Around } from './walk.ts';
 
 export const isDecoded = (e: Expression | undefined): boolean => calledName(e) === 'cjson.decode';
@@ -22,11 +22,35 @@ export const fixedValue = (e: Expression | undefined): Expression | undefined =>
   e?.kind === 'name' && e.variable?.assignments.length === 0 ? e.variable.initial : undefined;
 
 /** `job.id` after `local job = cjson.decode(text)`, and a variable with such a field. */
-export function isDecodedField(e: Expression | undefined): boolean {
-  if (e?.kind === 'name') return isDecodedField(fixedValue(e));
+export function isDecodedField(e: Expression | undefined, decoded?: ReadonlySet<unknown>): boolean {
+  if (e?.kind === 'name') return isDecodedField(fixedValue(e), decoded);
   if (e?.kind !== 'index') return false;
+  if (e.object.kind === 'name' && decoded?.has(e.object.variable)) return true;
   const object = e.object.kind === 'name' ? fixedValue(e.object) : e.object;
-  return isDecoded(object) || isDecodedField(object);
+  return isDecoded(object) || isDecodedField(object, decoded);
+}
+
+/** Variables that get decoded JSON, also by `pcall(cjson.decode, text)`, and from a function of the script. */
+export function decodedVariables(uses: Uses): ReadonlySet<unknown> {
+  const [decoded, decoders] = [new Set<unknown>(), new Set<unknown>()];
+  const isJson = (e: Expression | undefined): boolean =>
+    isDecoded(e) ||
+    (e?.kind === 'name' && decoded.has(e.variable)) ||
+    (e?.kind === 'call' && e.callee.kind === 'name' && decoders.has(e.callee.variable));
+  for (const node of uses.nodes) {
+    if (node.kind !== 'local' && node.kind !== 'return') continue;
+    const [value] = node.values;
+    const isCaught = calledName(value) === 'pcall' && memberName((value as Call).args[0]) === 'cjson.decode';
+    if (!isCaught && !isJson(value)) continue;
+    if (node.kind === 'local') {
+      const variable = node.variables[isCaught ? 1 : 0];
+      if (variable?.assignments.length === 0) decoded.add(variable);
+    } else {
+      const around = uses.functionAround(node);
+      if (around !== undefined && 'variable' in around) decoders.add(around.variable);
+    }
+  }
+  return decoded;
 }
 
 /** How many tables are followed, from one that is put into another. */

@@ -1,9 +1,9 @@
 /** Finds lists that a script makes, and that may still be empty where it uses them. */
 import { isEncoded } from './json.ts';
-import { isRequest } from './request.ts';
+import { isRequest, isSame, textOf } from './request.ts';
 import type { Expression, Name } from './tree.ts';
 import { calledName, isCallOfOwn, type Uses } from './variable-use.ts';
-import { walk } from './walk.ts';
+import { type Around, walk } from './walk.ts';
 
 /** Where a list is used that has elements only if a loop or a condition has added some. */
 export interface MadeList {
@@ -16,15 +16,16 @@ export interface MadeList {
 export function madeLists(uses: Uses): readonly MadeList[] {
   const lists: MadeList[] = [];
   for (const variable of uses.variables) {
-    const { initial, assignments } = variable;
-    if (initial?.kind !== 'table' || initial.items.length > 0 || assignments.length > 0) continue;
+    if (!isEmptyTable(variable.initial)) continue;
     const roles = uses.of(variable).map((name) => ({ name, ...roleOf(name, uses) }));
     const added = roles.filter(({ role }) => role === 'added');
     if (added.length === 0 || roles.some(({ role }) => role === 'unknown')) continue;
+    const isFiltered = (used: Name): boolean =>
+      added.every(({ name }) => aroundOnly(name, used, uses).some(isFilter));
     const mayBeEmpty = roles.filter(
       ({ name: used, role }) =>
-        (role === 'encoded' || (role === 'unpacked' && !isGuarded(used, uses))) &&
-        added.every(({ name }) => mayBeLeftOut(name, used, uses)),
+        (role === 'encoded' || (role === 'unpacked' && !isGuarded(used, isFiltered(used), uses))) &&
+        added.every(({ name }) => mayBeLeftOut(aroundOnly(name, used, uses), role)),
     );
     lists.push({
       encoded: mayBeEmpty.find(({ role }) => role === 'encoded')?.name,
@@ -32,6 +33,15 @@ export function madeLists(uses: Uses): readonly MadeList[] {
     });
   }
   return lists;
+}
+
+const isEmptyTable = (e: Expression | undefined): boolean => e?.kind === 'table' && e.items.length === 0;
+
+/** A condition that may hold for no element, unlike `i % 2 == 1`. */
+function isFilter(part: Around): boolean {
+  const condition = part.kind === 'if' ? part.clauses[0]?.condition : undefined;
+  const left = condition?.kind === 'binary' ? condition.left : undefined;
+  return condition !== undefined && !(left?.kind === 'binary' && left.operator === '%');
 }
 
 type Role = 'added' | 'encoded' | 'unpacked' | 'read' | 'unknown';
@@ -48,16 +58,31 @@ function roleOf(name: Name, uses: Uses): { readonly role: Role } {
   if (isCallOfOwn(around)) return { role: 'added' };
   if (around.kind === 'return' || /^(?:ipairs|table\.(?:sort|concat))$/.test(called ?? ''))
     return { role: 'read' };
-  if (around.kind === 'unary' && around.operator === '#') {
-    const sum = uses.around(around);
-    const isNext = sum?.kind === 'binary' && sum.operator === '+' && uses.around(sum)?.kind === 'index';
-    return { role: isNext ? 'read' : 'unknown' };
-  }
+  if (around.kind === 'assignment' && around.targets.includes(name))
+    return { role: isEmptyTable(around.values[around.targets.indexOf(name)]) ? 'read' : 'unknown' };
+  if (around.kind === 'unary' && around.operator === '#')
+    return { role: mayAskForNone(around, uses) ? 'unknown' : 'read' };
   if (around.kind === 'index' && around.object === name) {
     const outer = uses.around(around);
-    return { role: isPosition(around.key) && outer?.kind === 'assignment' ? 'added' : 'unknown' };
+    if (outer?.kind === 'assignment' && outer.targets.includes(around))
+      return { role: isPosition(around.key) ? 'added' : 'unknown' };
+    // `list[1]` tells whether there is something, unless it is compared with a text.
+    const isText = outer?.kind === 'binary' && outer.right.kind === 'string';
+    return { role: textOf(around.key) === '1' && !isText ? 'unknown' : 'read' };
   }
   return { role: isEncoded(name, uses) ? 'encoded' : 'unknown' };
+}
+
+/** A length that is compared with this or more is that of a batch. */
+const MIN_BATCH = 10;
+
+/** Whether a length may be used to tell an empty list: not as a position, the end of a loop, or against the size of a batch. */
+function mayAskForNone(length: Expression, uses: Uses): boolean {
+  const around = uses.around(length);
+  if (around?.kind !== 'binary') return !/^(?:index|numbers|return|call)$/.test(around?.kind ?? '');
+  return /^[-+]$/.test(around.operator)
+    ? mayAskForNone(around, uses)
+    : !(Number(textOf(around.right)) >= MIN_BATCH);
 }
 
 /** `#list + 1`, or the variable of a loop that counts. */
@@ -68,25 +93,35 @@ function isPosition(key: Expression): boolean {
   );
 }
 
-/** Whether a part is in a loop or a condition that another is not in. Lists of KEYS and ARGV have elements. */
-function mayBeLeftOut(part: Name, other: Name, uses: Uses): boolean {
-  const shared = new Set(uses.allAround(other));
-  for (const around of uses.allAround(part)) {
-    if (shared.has(around)) return false;
+/** Whether one of these is a loop or a condition. A script that unpacks what is made of KEYS or ARGV is taken to get some. */
+function mayBeLeftOut(parts: readonly Around[], role: Role): boolean {
+  for (const around of parts) {
     if (around.kind === 'if' || around.kind === 'while') return true;
-    if (around.kind === 'each' || around.kind === 'numbers') return !around.values.some(isGiven);
+    if (around.kind === 'each' || around.kind === 'numbers')
+      return role === 'encoded' || !around.values.some(isGiven);
   }
   return false;
 }
 
-/** Whether a condition around it has looked at the length of a list: this one, or one that it is made of. */
-function isGuarded(part: Name, uses: Uses): boolean {
+/** What stands around a part, but not around another one; the nearest first. */
+function aroundOnly(part: Name, other: Name, uses: Uses): readonly Around[] {
+  const shared = new Set(uses.allAround(other));
+  return [...uses.allAround(part)].filter((around) => !shared.has(around));
+}
+
+/**
+ * Whether something around it has looked at the length of a list: this one, or one that it is made of. That says nothing if only some
+ * elements are taken over, nor does an upper limit.
+ */
+function isGuarded(part: Name, isFiltered: boolean, uses: Uses): boolean {
   for (const around of uses.allAround(part)) {
-    if (around.kind !== undefined || !('condition' in around)) continue;
+    if (around.kind === 'repeat' || !('condition' in around || around.kind === 'numbers')) continue;
     let isMeasured = false;
-    walk(around.condition, (node) => {
+    walk('condition' in around ? around.condition : around.values, (node, outer) => {
+      const isLimit = outer?.kind === 'binary' && outer.operator.startsWith('<') && outer.left === node;
+      const list = node.kind === 'unary' && node.operator === '#' && !isLimit ? node.operand : undefined;
       isMeasured ||=
-        (node.kind === 'unary' && node.operator === '#') ||
+        (list !== undefined && (!isFiltered || isSame(list, part))) ||
         /^(?:next|table\.getn)$/.test(calledName(node) ?? '');
     });
     if (isMeasured) return true;

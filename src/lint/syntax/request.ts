@@ -34,7 +34,7 @@ export function textOf(e: Expression | undefined): string | undefined {
 }
 
 /** What a variable stands for that never gets another value: `KEYS[1]` after `local key = KEYS[1]`. */
-function resolved(e: Expression): Expression {
+export function resolved(e: Expression): Expression {
   const { initial, assignments = [] } = (e.kind === 'name' && e.variable) || {};
   const isSimple = initial?.kind === 'name' || initial?.kind === 'index' || initial?.kind === 'binary';
   return isSimple && assignments.length === 0 ? resolved(initial) : e;
@@ -65,5 +65,5 @@ export function areDifferent(a: Expression | undefined, b: Expression | undefine
 }
 
 /** `:lock` in `KEYS[1] .. ':lock'` */
-const endOf = (e: Expression): string | undefined =>
-  textOf(e.kind === 'binary' && e.operator === '..' ? e.right : e);
+export const endOf = (e: Expression): string | undefined =>
+  e.kind === 'binary' && e.operator === '..' ? endOf(e.right) : textOf(e);

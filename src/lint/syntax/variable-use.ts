@@ -51,6 +51,11 @@ export class Uses {
     for (let at = this.#around.get(part); at !== undefined; at = this.#around.get(at)) yield at;
   }
 
+  /** The function that a part stands in; undefined for the script itself. */
+  functionAround(part: unknown): Around | undefined {
+    return [...this.allAround(part)].find(({ kind }) => kind === 'function');
+  }
+
   /** The local variable that a value is given to, if it never gets another one. */
   variableFor(value: Expression): Variable | undefined {
     const variable = this.variableWith(value);

@@ -18,12 +18,37 @@ const RANGES: readonly (readonly [wrong: string, right: string])[] = [
   ["'ZRANGE', KEYS[1], -1, 0", "'ZRANGE', KEYS[1], 0, -1"],
   ["'LRANGE', KEYS[1], -1, 0", "'LRANGE', KEYS[1], 0, -1"],
   ["'LRANGE', KEYS[1], 2, 1", "'LRANGE', KEYS[1], 1, 2"],
+  ["'ZRANGEBYSCORE', KEYS[1], ARGV[1], 0", "'ZRANGEBYSCORE', KEYS[1], 0, ARGV[1]"],
+  ["'ZREVRANGEBYSCORE', KEYS[1], '0', ARGV[1]", "'ZREVRANGEBYSCORE', KEYS[1], ARGV[1], '0'"],
+  [
+    "'ZRANGEBYSCORE', KEYS[1], ARGV[1], ARGV[1] - 2 + 1",
+    "'ZRANGEBYSCORE', KEYS[1], ARGV[1] - 2 + 1, ARGV[1]",
+  ],
+  ["'LRANGE', KEYS[1], ARGV[1] - 1, 0", "'LRANGE', KEYS[1], 0, ARGV[1] - 1"],
+  ["'LRANGE', KEYS[1], -1, -ARGV[1]", "'LRANGE', KEYS[1], -ARGV[1], -1"],
+  ["'ZRANGE', KEYS[1], ARGV[1] + 5 - 1, ARGV[1]", "'ZRANGE', KEYS[1], ARGV[1], ARGV[1] + 5 - 1"],
+  ["'ZRANGEBYLEX', KEYS[1], '+', '-'", "'ZRANGEBYLEX', KEYS[1], '-', '+'"],
+  [
+    "'ZRANGE', KEYS[1], '[' .. 'a' .. '\\255', '[a', 'BYLEX'",
+    "'ZRANGE', KEYS[1], '[a', '[' .. 'a' .. '\\255', 'BYLEX'",
+  ],
 ];
 
 describe('a range the wrong way round is found', () => {
   it.each(RANGES)('%s', (wrong, right) => {
     expect(found(`return redis.call(${wrong})`)).toEqual([expect.stringMatching(/^1:\d+ empty-range$/)]);
     expect(found(`return redis.call(${right})`)).toEqual([]);
+  });
+
+  it('by the names of its ends, unless the script sets them anew', () => {
+    const given = 'local rangeStart, rangeEnd = ARGV[1], ARGV[2]\n';
+    const request = "return redis.call('LRANGE', KEYS[1], rangeEnd, rangeStart)";
+    expect(found(given + request)).toEqual(['2:38 empty-range']);
+    expect(found(`${given}rangeStart, rangeEnd = -1 - rangeStart, -1 - rangeEnd\n${request}`)).toEqual([]);
+  });
+
+  it('but not in scores below 0', () => {
+    expect(found("return redis.call('ZCOUNT', KEYS[1], -ARGV[1], 0)")).toEqual([]);
   });
 });
 

@@ -31,6 +31,18 @@ const SETS: readonly Row[] = [
     "redis.call('DEL', KEYS[1])\nif redis.call('SET', KEYS[1], 1, 'NX', 'PX', ARGV[1]) then return 1 end\nif not redis.call('GET', KEYS[1]) then redis.call('SET', KEYS[1], 1, 'PX', ARGV[1]) end",
   ],
   [
+    'SET beside a command for another key that only the caller knows',
+    "if #ARGV > 1 then redis.call(ARGV[2], KEYS[2], 1) end\nredis.call('PEXPIRE', KEYS[1], ARGV[1])\nredis.call('SET', KEYS[1], 1)",
+    '3:12 lost-expiry',
+    "redis.call('PEXPIRE', KEYS[1], ARGV[1])\nredis.call('SET', KEYS[1], 1)\nredis.call(ARGV[2] or 'PEXPIRE', KEYS[1], ARGV[1])",
+  ],
+  [
+    'SET after another look at the time to live',
+    "local ttl = tonumber(ARGV[1])\nif ttl < 1e6 then redis.call('SET', KEYS[1], 0) end\nif #KEYS > 2 then redis.call('SET', KEYS[1], 1, 'PX', ttl) end",
+    '2:30 no-expiry',
+    "local ttl = tonumber(ARGV[1])\nif ttl > 1e6 then redis.call('SET', KEYS[1], 0) else redis.call('SET', KEYS[1], 1, 'PX', ttl) end",
+  ],
+  [
     'SET by another name for the key',
     "local key = KEYS[1]\nredis.call('PEXPIRE', KEYS[1], ARGV[1])\nredis.call('SET', key, 1)",
     '3:12 lost-expiry',
