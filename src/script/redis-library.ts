@@ -7,8 +7,8 @@ import { untilNul } from '../base/error-reply.ts';
 import { formatG } from '../base/number/number.ts';
 import { formatShortest } from '../base/number/shortest-double.ts';
 import { ErrorReply, type Reply } from '../base/reply.ts';
+import { sha1 } from '../base/sha1.ts';
 import { versionNumber } from '../base/version.ts';
-import { crypto } from '../platform/node.ts';
 import {
   fieldTable,
   givesValue,
@@ -128,11 +128,7 @@ function versionMembers({ product, version, redisVersion }: ScriptHost['compat']
 
 /** The SHA1 in lower-case hex. */
 export function sha1Hex(content: ByteString): ByteString {
-  // `hash` came with Node 20.12, and takes half the time.
-  const digest = crypto.hash
-    ? crypto.hash('sha1', Buffer.from(content, 'latin1'))
-    : crypto.createHash('sha1').update(content, 'latin1').digest('hex');
-  return bytes(digest);
+  return sha1(Buffer.from(content, 'latin1'), 'hex');
 }
 
 /** The Lua table of an error reply. Its second field says that the error is in the statistics already. */

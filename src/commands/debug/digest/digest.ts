@@ -3,18 +3,18 @@
  */
 
 import { type ByteString, bytes } from '../../../base/bytes.ts';
-import { crypto } from '../../../platform/node.ts';
+import { sha1 } from '../../../base/sha1.ts';
 
 const DIGEST_BYTES = 20;
 
 /** A running digest: `mix` depends on order, `add` does not. */
 export class Digest {
-  #state: Buffer = Buffer.alloc(DIGEST_BYTES);
+  readonly #state = Buffer.alloc(DIGEST_BYTES);
 
   /** Adds content whose place in the order matters. */
   mix(content: string): void {
     this.add(content);
-    this.#state = sha1(this.#state);
+    this.#state.write(sha1(this.#state, 'binary'), 'latin1');
   }
 
   /** Adds content whose place does not matter. */
@@ -28,17 +28,11 @@ export class Digest {
   }
 
   addBytes(content: Buffer): void {
-    const hash = sha1(content);
-    for (let i = 0; i < DIGEST_BYTES; i++) this.#state[i] = (this.#state[i] as number) ^ (hash[i] as number);
+    const hash = sha1(content, 'binary');
+    for (let i = 0; i < DIGEST_BYTES; i++) this.#state[i] = (this.#state[i] as number) ^ hash.charCodeAt(i);
   }
 
   hex(): ByteString {
     return bytes(this.#state.toString('hex'));
   }
-}
-
-function sha1(content: Buffer): Buffer {
-  return crypto.hash
-    ? crypto.hash('sha1', content, 'buffer')
-    : crypto.createHash('sha1').update(content).digest();
 }
