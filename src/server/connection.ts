@@ -161,12 +161,17 @@ export class Connection implements Peer {
   }
 
   /** The request is the last one that was decoded: while its client waits, there is no other. */
-  #noteSizes(call: Pick<SizedCall, 'reply' | 'transaction' | 'replyBytes'>): void {
+  #noteSizes({
+    reply,
+    transaction,
+    replyBytes,
+  }: Pick<SizedCall, 'reply' | 'transaction' | 'replyBytes'>): void {
     const { argv } = this.#decoder;
     const found = this.#core.commands.find(argv[0] as ByteString);
     const command = found?.subcommandNamed?.get(argv[1]?.toLowerCase() ?? '') ?? found;
-    if (command !== undefined)
-      noteSizes(this.#core, this.session, { ...call, command, argv, requestBytes: encodedBytes(argv) });
+    if (command === undefined) return;
+    const requestBytes = encodedBytes(argv);
+    noteSizes(this.#core, this.session, { command, argv, reply, transaction, requestBytes, replyBytes });
   }
 
   send(bytes: Buffer, sent?: () => void): void {

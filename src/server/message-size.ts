@@ -41,11 +41,17 @@ function note(
   { command, argv }: Pick<SizedCall, 'command' | 'argv'>,
   { requestBytes, replyBytes }: Pick<SizedCall, 'requestBytes' | 'replyBytes'>,
 ): void {
-  const facts = { atMs: world.nowMs(), addr: peer.describe().addr, clientName: name };
   const amounts = [
     [observer.logs['large-request'], requestBytes],
     [observer.logs['large-reply'], replyBytes],
   ] as const;
   for (const [log, amount] of amounts)
-    if (amount >= log.least) log.add({ ...facts, argv: withoutSecrets(command, argv), amount });
+    if (amount >= log.least)
+      log.add({
+        atMs: world.nowMs(),
+        addr: peer.describe().addr,
+        clientName: name,
+        argv: withoutSecrets(command, argv),
+        amount,
+      });
 }
