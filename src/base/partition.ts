@@ -11,7 +11,7 @@ export class CutLinks {
   }
 
   isCut(a: string, b: string): boolean {
-    return this.#pairs.has(pairOf(a, b));
+    return this.#pairs.size > 0 && this.#pairs.has(pairOf(a, b));
   }
 }
 

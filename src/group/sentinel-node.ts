@@ -1,6 +1,7 @@
 /** SentinelNode: one sentinel of a ReplicaSet: a server that clients ask for the master, with its own view of it. */
 import { bytes } from '../base/bytes.ts';
 import type { World } from '../base/world.ts';
+import type { CommandTable } from '../core/command/command-table.ts';
 import { Core } from '../core/core.ts';
 import { Config } from '../core/parameter/config.ts';
 import type { ServerAddress } from '../core/port/replication.ts';
@@ -19,6 +20,7 @@ export class SentinelNode implements Peer {
   /** For the other sentinels. */
   readonly monitor: Monitor;
   readonly #world: World;
+  readonly #commands: CommandTable;
   #core: Core;
   #server: Listener | undefined;
   readonly #runsOn: Host;
@@ -48,6 +50,7 @@ export class SentinelNode implements Peer {
       config,
       publish: (channel, message) => this.#core.pubsub.publish(bytes(channel), bytes(message)),
     });
+    this.#commands = sentinelTable(this.monitor);
     this.#core = this.#newCore();
   }
 
@@ -76,7 +79,7 @@ export class SentinelNode implements Peer {
   }
 
   #newCore(): Core {
-    const core = new Core(this.#world, sentinelTable(this.monitor), new Config());
+    const core = new Core(this.#world, this.#commands, new Config());
     core.isSentinel = true;
     return core;
   }
