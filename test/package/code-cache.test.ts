@@ -4,6 +4,7 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, utimesSync, w
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
+import { withoutCertificates } from '../support/environment.ts';
 import { APP } from './run.ts';
 
 const ENGINE = join(APP, 'node_modules/tidelock/dist/part/engine.cjs');
@@ -22,7 +23,7 @@ beforeEach(() => {
 afterEach(() => rmSync(folder, { recursive: true }));
 
 function run(program = PROGRAM, env: NodeJS.ProcessEnv = { NODE_COMPILE_CACHE: folder }): string {
-  const options = { cwd: APP, encoding: 'utf8', env: { ...process.env, ...env } } as const;
+  const options = { cwd: APP, encoding: 'utf8', env: { ...withoutCertificates(), ...env } } as const;
   return execFileSync(process.execPath, ['-e', program], options).trim();
 }
 
@@ -66,12 +67,14 @@ it.each([
 ])('is kept apart for %s, whose code others cannot use', (_, env) => {
   run();
   const plain = keptPaths();
-  const whole = plain.map((path) => readFileSync(path));
+  // As text: `toEqual` takes seconds for Buffers of this size.
+  const contents = () => plain.map((path) => readFileSync(path, 'latin1'));
+  const whole = contents();
   const others = { ...env, NODE_COMPILE_CACHE: folder };
   if ('NODE_V8_COVERAGE' in others) others.NODE_V8_COVERAGE = join(folder, 'coverage');
   run(PROGRAM, others);
   expect(keptPaths()).toHaveLength(2 * plain.length);
-  expect(plain.map((path) => readFileSync(path))).toEqual(whole);
+  expect(contents()).toEqual(whole);
 });
 
 it('is replaced when the package is installed again, so that the folder does not grow', () => {

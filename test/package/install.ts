@@ -2,19 +2,13 @@
  * Packs what was built and installs it as its users do: in `bare` with nothing but TypeScript, in `app` with the clients
  * and tools that it is used with. Nothing of the checkout is in reach of either.
  */
-import { execFileSync } from 'node:child_process';
-import {
-  copyFileSync,
-  existsSync,
-  mkdirSync,
-  mkdtempSync,
-  readFileSync,
-  rmSync,
-  writeFileSync,
-} from 'node:fs';
+import { execFile } from 'node:child_process';
+import { copyFileSync, existsSync, mkdirSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
+import { rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { promisify } from 'node:util';
 import type { TestProject } from 'vitest/node';
 
 declare module 'vitest' {
@@ -33,23 +27,25 @@ const TOOLS = ['esbuild', 'vitest'];
 /** Of this suite alone; vite comes with vitest. */
 const OTHERS = ['jest@30', 'rollup@4', '@rollup/plugin-commonjs@29', '@rollup/plugin-node-resolve@16'];
 
-export default function install(project: TestProject): () => void {
+export default async function install(project: TestProject): Promise<() => Promise<void>> {
   if (!existsSync(join(ROOT, 'dist/index.d.cts'))) throw new Error('there is no dist: npm run build');
   const folder = mkdtempSync(join(tmpdir(), 'tidelock-package-'));
-  const [{ filename }] = JSON.parse(npm(ROOT, 'pack', '--json', '--pack-destination', folder)) as [
+  const [{ filename }] = JSON.parse(await npm(ROOT, 'pack', '--json', '--pack-destination', folder)) as [
     { filename: string },
   ];
   const tarball = join(folder, filename);
-  installIn(join(folder, 'bare'), [tarball, ...TYPES.map(asHere)]);
-  installIn(join(folder, 'app'), [tarball, ...OTHERS, ...[...TYPES, ...CLIENTS, ...TOOLS].map(asHere)]);
+  await Promise.all([
+    installIn(join(folder, 'bare'), [tarball, ...TYPES.map(asHere)]),
+    installIn(join(folder, 'app'), [tarball, ...OTHERS, ...[...TYPES, ...CLIENTS, ...TOOLS].map(asHere)]),
+  ]);
   project.provide('folder', folder);
-  return () => rmSync(folder, { recursive: true, force: true });
+  return () => rm(folder, { recursive: true, force: true });
 }
 
-function installIn(folder: string, packages: readonly string[]): void {
+async function installIn(folder: string, packages: readonly string[]): Promise<void> {
   mkdirSync(folder);
   writeFileSync(join(folder, 'package.json'), '{ "private": true }');
-  npm(folder, 'install', '--no-audit', '--no-fund', '--prefer-offline', ...packages);
+  await npm(folder, 'install', '--no-audit', '--no-fund', '--prefer-offline', ...packages);
   const job = readFileSync(join(APP, 'job.js'), 'utf8');
   writeFileSync(join(folder, 'job.mjs'), job);
   const commonJs = job
@@ -67,6 +63,7 @@ function asHere(name: string): string {
   return `${name}@${version}`;
 }
 
-function npm(folder: string, ...args: readonly string[]): string {
-  return execFileSync('npm', args, { cwd: folder, encoding: 'utf8', shell: process.platform === 'win32' });
+async function npm(folder: string, ...args: readonly string[]): Promise<string> {
+  return (await promisify(execFile)('npm', args, { cwd: folder, shell: process.platform === 'win32' }))
+    .stdout;
 }

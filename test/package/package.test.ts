@@ -127,7 +127,7 @@ describe('TypeScript understands it, strictly and without the optional peers', (
   it.each(ways)('module %s, moduleResolution %s', async (module, moduleResolution) => {
     const options = { module, moduleResolution, target: 'es2022', lib: 'es2023' };
     const flags = Object.entries(options).flatMap(([name, value]) => [`--${name}`, value]);
-    const types = ['--types', 'node', '--strict', '--noEmit'];
+    const types = ['--types', 'node', '--strict', '--noEmit', '--skipDefaultLibCheck'];
     expect(await run(BARE, process.execPath, compiler, ...types, ...flags, 'user.ts')).toBe('');
   });
 });

@@ -16,7 +16,7 @@ describe('a program of a released version', () => {
   beforeAll(async () => {
     for (const name of names) copyFileSync(join(PROGRAMS, name), join(APP, name));
     const types = '--strict --exactOptionalPropertyTypes --types node --lib es2023,esnext.disposable';
-    const flags = `${types} --target es2022 --module node16`.split(' ');
+    const flags = `${types} --target es2022 --module node16 --skipDefaultLibCheck`.split(' ');
     expect(await node('node_modules/typescript/bin/tsc', ...flags, ...names)).toBe('');
   });
 

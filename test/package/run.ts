@@ -4,6 +4,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { inject } from 'vitest';
+import { withoutCertificates } from '../support/environment.ts';
 
 /** With the clients, test runners and bundlers that users have. */
 export const APP = join(inject('folder'), 'app');
@@ -21,7 +22,11 @@ export function write(name: string, text: string): string {
 
 /** Runs a program and gives its output. @throws with all that it has printed */
 export async function run(folder: string, command: string, ...args: readonly string[]): Promise<string> {
-  const env = { ...process.env, NODE_OPTIONS: '', NO_COLOR: '1' };
+  const env = {
+    ...(command === 'npm' ? process.env : withoutCertificates()),
+    NODE_OPTIONS: '',
+    NO_COLOR: '1',
+  };
   const done = promisify(execFile)(command, args, { cwd: folder, env });
   const { stdout, stderr } = await done.catch((error: { stdout: string; stderr: string }) => {
     throw new Error(`${command} ${args.join(' ')}\n${error.stdout}\n${error.stderr}`);

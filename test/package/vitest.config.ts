@@ -7,6 +7,7 @@ export default defineConfig({
     globalSetup: ['test/package/install.ts'],
     testTimeout: 300_000,
     hookTimeout: 300_000,
-    maxWorkers: 2,
+    // Examples and npm often wait.
+    maxWorkers: 3,
   },
 });
