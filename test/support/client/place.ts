@@ -22,10 +22,13 @@ export interface Places {
   readonly close: () => Promise<void>;
 }
 
+/** µs. On a busy machine any command may take the usual 10 ms, and would then be in one slow log only. */
+const NEVER_SLOW = '60000000';
+
 /** Starts all three. The engines do not save by themselves, as redis-server here. */
 export async function openPlaces(): Promise<Places> {
   const settings = ['--hz', '100', '--enable-debug-command', 'yes', '--appendonly', 'yes'];
-  const oracle = await requireOracle(settings);
+  const oracle = await requireOracle([...settings, '--slowlog-log-slower-than', NEVER_SLOW]);
   const engines = await openEngines({ compat: COMPARED });
   return {
     ...engines,
@@ -44,6 +47,7 @@ export async function openEngines(
   const open = (name: string) =>
     Engine.open({ ...options, dir: join(dir, name), appendonly: true, save: '' });
   const [first, second] = await Promise.all([open('1'), open('2')]);
+  for (const engine of [first, second]) engine.call('CONFIG', 'SET', 'slowlog-log-slower-than', NEVER_SLOW);
   const { port } = await first.listen();
   return {
     overPort: { port },
