@@ -25,14 +25,17 @@ const FILLINGS: readonly (readonly [title: string, write: string])[] = [
 const PROGRAM = `
   import { Engine } from 'tidelock';
   const text = (i, length) => Buffer.from(String(i).padStart(length, '0')).latin1Slice();
-  function grown(write, calls) {
+  function filler(write) {
     const engine = new Engine();
     engine.call('CONFIG', 'SET', 'maxmemory', '100gb');
     const call = (...words) => engine.call(...words);
+    return { engine, fill: (calls) => { for (let i = 0; i < calls; i++) write(call, i); } };
+  }
+  function grown({ engine, fill }) {
     gc();
     gc();
     const before = process.memoryUsage();
-    for (let i = 0; i < calls; i++) write(call, i);
+    fill(50_000);
     gc();
     gc();
     const after = process.memoryUsage();
@@ -40,8 +43,8 @@ const PROGRAM = `
     return engine.core.limits.eviction.dataBytes / heap;
   }
   const writes = [${FILLINGS.map(([, write]) => `(call, i) => ${write}`).join(',')}];
-  for (const write of writes) grown(write, 3000);
-  console.log(JSON.stringify(writes.map((write) => grown(write, 50_000))));
+  for (const write of writes) filler(write).fill(3000);
+  console.log(JSON.stringify(writes.map((write) => grown(filler(write)))));
 `;
 
 describe('the size of the data', () => {

@@ -10,6 +10,7 @@ import { tidelockAdapter } from '../../src/lab/adapter/tidelock.ts';
 import type { SpaceChanges } from '../../src/lab/search/space.ts';
 import { readToken } from '../../src/lab/search/token.ts';
 import { BrokenPromise, lockSafetySuite } from '../../src/lab/suite.ts';
+import { buildCommandLine } from '../support/cli/command-line.ts';
 import { plainLock } from '../support/lab/plain-lock.ts';
 import { FROM_SOURCE } from '../support/source/option.ts';
 
@@ -174,6 +175,7 @@ const CROWDED: SpaceChanges = {
 };
 
 const ROOT = fileURLToPath(new URL('../..', import.meta.url));
+const BUILT = dirname((await buildCommandLine()).path);
 
 /** Writes a file of tests, and does something with it. */
 function testWith<Result>(body: string, act: (file: string) => Result): Result {
@@ -183,8 +185,7 @@ function testWith<Result>(body: string, act: (file: string) => Result): Result {
     writeFileSync(
       file,
       `import { describe, it } from 'node:test';
-import { tidelockAdapter } from '${ROOT}src/lab/adapter/tidelock.ts';
-import { lockSafetySuite } from '${ROOT}src/lab/suite.ts';
+import { lockSafetySuite, tidelockAdapter } from '${join(BUILT, 'lab.js')}';
 import { plainLock } from '${ROOT}test/support/lab/plain-lock.ts';
 ${body}\n`,
     );

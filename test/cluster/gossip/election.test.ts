@@ -94,8 +94,10 @@ describe('whatever fails', () => {
         const simulation = new Simulation({ masters: MASTERS, replicas: NODES / MASTERS - 1, seed });
         const served = new Map<number, string>();
         simulation.onChange(() => {
-          for (const slot of SLOTS)
-            for (const { id, epoch } of simulation.claimsOf(slot)) {
+          for (const { state } of simulation.nodes)
+            for (const slot of SLOTS) {
+              if (state.owners.of(slot) !== state.myself) continue;
+              const { id, configEpoch: epoch } = state.myself;
               if ((served.get(epoch) ?? id) !== id) throw new Error(`epoch ${epoch} has two masters`);
               served.set(epoch, id);
             }

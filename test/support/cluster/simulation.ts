@@ -33,9 +33,9 @@ interface SimulationOptions {
 export class Simulation {
   readonly nodes: readonly SimulatedNode[];
   readonly world: ManualWorld;
-  readonly #cuts = new Set<string>();
+  readonly #cuts = new Set<number>();
   /** When the last message on a link arrives: later ones must not overtake it. */
-  readonly #lastArrivals = new Map<string, number>();
+  readonly #lastArrivals = new Map<number, number>();
   /** Called after everything that may change a node. */
   #watch: () => void = () => {};
 
@@ -104,17 +104,9 @@ export class Simulation {
 
   /** The nodes that serve a slot now. */
   serversOf(slot: number): readonly string[] {
-    return this.#claimantsOf(slot)
-      .filter(({ state, isUp }) => isUp && state.isOk)
+    return this.nodes
+      .filter(({ state, isUp }) => isUp && state.isOk && state.owners.of(slot) === state.myself)
       .map(({ state }) => state.myself.id);
-  }
-
-  /** The nodes that take themselves for the master of a slot, each with its epoch. */
-  claimsOf(slot: number): readonly { readonly id: string; readonly epoch: number }[] {
-    return this.#claimantsOf(slot).map(({ state }) => ({
-      id: state.myself.id,
-      epoch: state.myself.configEpoch,
-    }));
   }
 
   /** What a node thinks of the cluster, as text: equal where nodes agree. */
@@ -122,17 +114,14 @@ export class Simulation {
     const { state } = this.#at(index);
     const owners: string[] = [];
     for (let slot = 0; slot < SLOT_COUNT; slot++) {
-      const owner = state.owners.of(slot)?.id.slice(0, 6) ?? '-';
-      if (owners.at(-1)?.endsWith(owner) !== true) owners.push(`${slot}:${owner}`);
+      const owner = state.owners.of(slot);
+      if (slot === 0 || owner !== state.owners.of(slot - 1))
+        owners.push(`${slot}:${owner?.id.slice(0, 6) ?? '-'}`);
     }
     const roles = [...state.members.values()]
       .map(({ id, master, health }) => `${id.slice(0, 6)} ${master?.id.slice(0, 6) ?? 'master'} ${health}`)
       .sort();
     return [state.isOk ? 'ok' : 'fail', ...owners, ...roles].join('\n');
-  }
-
-  #claimantsOf(slot: number): readonly SimulatedNode[] {
-    return this.nodes.filter(({ state }) => state.owners.of(slot) === state.myself);
   }
 
   #at(index: number): SimulatedNode {
@@ -163,6 +152,6 @@ export class Simulation {
   }
 }
 
-function linkOf(from: number, to: number): string {
-  return `${from} ${to}`;
+function linkOf(from: number, to: number): number {
+  return from * 2 ** 16 + to;
 }

@@ -27,15 +27,17 @@ function oursIn(source: string): ReadonlyMap<number, string> {
   );
 }
 
+const PARSING = { languageVersion: ts.ScriptTarget.ESNext, jsDocParsingMode: ts.JSDocParsingMode.ParseNone };
+
 function theirsIn(source: string): ReadonlyMap<number, string> {
   const found = new Map<number, string>();
-  const file = ts.createSourceFile('file.ts', source, ts.ScriptTarget.ESNext, true);
+  const file = ts.createSourceFile('file.ts', source, PARSING);
   const visit = (node: ts.Node): void => {
     if (ts.isStringLiteral(node) || ts.isNoSubstitutionTemplateLiteral(node))
-      found.set(node.getStart(), node.text);
+      found.set(node.getStart(file), node.text);
     if (ts.isTemplateExpression(node) || ts.isTemplateLiteralTypeNode(node))
       found.set(
-        node.getStart(),
+        node.getStart(file),
         node.head.text + node.templateSpans.map(({ literal }) => `HOLE${literal.text}`).join(''),
       );
     ts.forEachChild(node, visit);
