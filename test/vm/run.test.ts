@@ -1,42 +1,10 @@
-import { basename } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { LuaError, LuaVm, Unwind } from '../../src/vm/index.ts';
+import { LuaVm, Unwind } from '../../src/vm/index.ts';
 import { ENDLESS } from './endless.ts';
 import { makeVm } from './library.ts';
-import { isAtLimits, readPrograms } from './program.ts';
-
-/** Runs to the end in slices; each has as much fuel as the next of `fuels`, in turn. */
-function inSlices(
-  vm: LuaVm,
-  source: string,
-  fuels: readonly number[],
-  name = '@user_script',
-): { values: readonly unknown[]; slices: number } {
-  vm.onFuel = () => 0;
-  vm.fuel = fuels[0] ?? 0;
-  const run = vm.begin(vm.compile(source, name));
-  for (let slices = 1; ; slices++) {
-    const values = run.step();
-    if (values !== undefined) return { values, slices };
-    vm.fuel = fuels[slices % fuels.length] ?? 0;
-  }
-}
+import { inSlices } from './slices.ts';
 
 describe('a run that stands still between slices', () => {
-  it('prints what it prints in one go, with one step a slice for a while, and then with more', () => {
-    const fuels = [...Array.from({ length: 50 }, () => 0), 7, 100, 1_000, 30_000];
-    for (const program of readPrograms('vm').filter((each) => !isAtLimits(each))) {
-      const { vm, output } = makeVm();
-      try {
-        inSlices(vm, program.source, fuels, `@${basename(program.path)}`);
-      } catch (error) {
-        if (!(error instanceof LuaError)) throw error;
-        output.push(`error: ${error.message}\n`);
-      }
-      expect(output.join(''), program.name).toBe(program.expected);
-    }
-  });
-
   it('gives its results, and the VM can be used again', () => {
     const vm = new LuaVm();
     const { values, slices } = inSlices(
