@@ -4,6 +4,7 @@ import { Command as Command6, Redis as Redis6 } from 'ioredis6';
 import { Redis as Valkey, Command as ValkeyCommand } from 'iovalkey';
 import { describe, expect, it } from 'vitest';
 import { commandClassOf, evalshaMaker } from '../../src/client/evalsha-command.ts';
+import { codePoint } from '../support/code-point.ts';
 
 const SHA1 = 'e0e1f9fabfc9d4800c877a703b823ac0578ff8db';
 
@@ -24,7 +25,7 @@ describe.each([
 
   it('say what the client would have said', () => {
     const evalsha = evalshaMaker(Class as never);
-    const words = fc.array(fc.string({ unit: 'binary', maxLength: 12 }), { maxLength: 6 });
+    const words = fc.array(fc.string({ unit: codePoint, maxLength: 12 }), { maxLength: 6 });
     fc.assert(
       fc.property(words, words, (keys, args) => {
         const ours = evalsha(SHA1, keys, args) as Sent;

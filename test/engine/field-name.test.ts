@@ -3,11 +3,12 @@ import { describe, expect, it } from 'vitest';
 import { bytes, toText } from '../../src/base/bytes.ts';
 import { fromName, nameOf } from '../../src/engine/field-name.ts';
 import { Engine } from '../../src/index.ts';
+import { codePoint } from '../support/code-point.ts';
 
 describe('the name of a field', () => {
   it('is its text, and leads to the same bytes also where they are no text', () => {
     fc.assert(
-      fc.property(fc.oneof(fc.string({ unit: 'binary' }), fc.uint8Array()), (value) => {
+      fc.property(fc.oneof(fc.string({ unit: codePoint }), fc.uint8Array()), (value) => {
         const name = bytes(Buffer.from(value as string).toString('latin1'));
         if (typeof value === 'string') expect(nameOf(name)).toBe(toText(name));
         expect(fromName(nameOf(name))).toBe(name);

@@ -13,6 +13,7 @@ import { matrixOf } from '../../../src/lab/report/matrix.ts';
 import { matrixHtml } from '../../../src/lab/report/matrix-html.ts';
 import { matrixMarkdown } from '../../../src/lab/report/matrix-markdown.ts';
 import { type Outcome, reportJson, Tally } from '../../../src/lab/report/tally.ts';
+import { codePoint } from '../../support/code-point.ts';
 import { header } from '../../support/lab/history.ts';
 import { twoHolders } from '../../support/lab/history-example.ts';
 
@@ -141,7 +142,7 @@ describe('JUnit', () => {
 });
 
 describe('what comes from outside', () => {
-  const hostile = fc.string({ unit: 'binary', maxLength: 40 });
+  const hostile = fc.string({ unit: codePoint, maxLength: 40 });
 
   it('stays text in every form', () => {
     fc.assert(

@@ -6,6 +6,7 @@ import { JsonEncoder } from '../../../src/script/lib/cjson-encode.ts';
 import { NOT_PLAIN, PlainDecoder } from '../../../src/script/lib/cjson-fast.ts';
 import { defaultOptions, JSON_NULL } from '../../../src/script/lib/cjson-option.ts';
 import { LuaError, LuaTable, type LuaValue, LuaVm } from '../../../src/vm/index.ts';
+import { codePoint } from '../../support/code-point.ts';
 
 const { host } = new LuaVm();
 const fast = new PlainDecoder(host);
@@ -20,7 +21,7 @@ function toJs(value: LuaValue): unknown {
   return pairs;
 }
 
-const document = fc.json({ stringUnit: 'binary', maxDepth: 4 }).map((text) => fromText(text));
+const document = fc.json({ stringUnit: codePoint, maxDepth: 4 }).map((text) => fromText(text));
 
 describe('cjson', () => {
   it('writes again what it has read', () => {

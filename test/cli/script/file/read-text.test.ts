@@ -5,6 +5,7 @@ import fc from 'fast-check';
 import { afterAll, describe, expect, it, vi } from 'vitest';
 import { bytes, fromText } from '../../../../src/base/bytes.ts';
 import { decodeText, readText } from '../../../../src/cli/script/file/read-text.ts';
+import { codePoint } from '../../../support/code-point.ts';
 
 const TEXT = "return 'é \u{1f512}'\r\n";
 const utf16 = (text: string, { swapped = false } = {}): Buffer => {
@@ -29,7 +30,7 @@ describe('a file that the command line reads', () => {
 
   it('is the same text in UTF-16, whatever it says', () => {
     fc.assert(
-      fc.property(fc.string({ unit: 'binary' }), (text) => {
+      fc.property(fc.string({ unit: codePoint }), (text) => {
         expect(decodeText(utf16(`\ufeffx${text}`))).toBe(fromText(`x${text}`));
       }),
     );
