@@ -12,11 +12,17 @@ export function checkJsonNull(uses: Uses, report: Report): void {
   for (const comparison of uses.nodes.filter(isEquality)) {
     const { at, left, operator, right } = comparison;
     const name = lastName(left);
-    if (right.kind !== 'nil' || name === undefined || isLookedAt(comparison, name, uses)) continue;
+    const shown = name === undefined ? 'the field' : `'${name}'`;
+    if (
+      right.kind !== 'nil' ||
+      (left.kind !== 'name' && left.kind !== 'index') ||
+      isLookedAt(comparison, uses)
+    )
+      continue;
     if (left.kind === 'name' && operator === '==' && isDecoded(fixedValue(left)))
       report('json-null', at, 'cjson.decode never returns nil: a null is cjson.null');
     else if (isDecodedField(left, decoded))
-      report('json-null', at, `a null in JSON is not nil, but cjson.null: compare '${name}' with that, too`);
+      report('json-null', at, `a null in JSON is not nil, but cjson.null: compare ${shown} with that, too`);
   }
 }
 
@@ -24,7 +30,7 @@ const isEquality = (node: Around): node is Operation =>
   node.kind === 'binary' && (node.operator === '==' || node.operator === '~=');
 
 /** Whether the same condition also looks for a null, or at the type. A field that the script sets is no longer that of the JSON. */
-function isLookedAt(comparison: Operation, name: string, uses: Uses): boolean {
+function isLookedAt(comparison: Operation, uses: Uses): boolean {
   let condition: Around = comparison;
   for (const around of uses.allAround(comparison)) {
     if (around.kind !== 'binary' && around.kind !== 'group') break;
@@ -32,7 +38,8 @@ function isLookedAt(comparison: Operation, name: string, uses: Uses): boolean {
   }
   let isFound = false;
   walk(condition, (node) => {
-    const isType = calledName(node) === 'type' && lastName((node as Call).args[0]) === name;
+    const isType =
+      calledName(node) === 'type' && lastName((node as Call).args[0]) === lastName(comparison.left);
     isFound ||= isType || (isEquality(node) && memberName(node.right) === 'cjson.null');
   });
   return (

@@ -1,11 +1,12 @@
 /**
  * Finds uses of replies that are false where nothing exists: `redis.call('GET', key) + 1` fails until somebody has written the key. A
- * script that has looked at one reply for a key, or has used the key in another way before, is taken to know that it is there.
+ * script that has looked at one reply for a key, or has used the key in another way before, is taken to know that it is there. Such
+ * a use says nothing about a field with a name, unless the script writes that or asks for it.
  */
 
 import type { Report } from '../finding/rule.ts';
 import { NEEDED_BY } from '../sandbox/argument-type.ts';
-import { isSame, type Request, requestIn, textOf } from '../syntax/request.ts';
+import { COUNTS, isSame, type Request, requestIn, textOf } from '../syntax/request.ts';
 import { type Call, type Expression, startOf } from '../syntax/tree.ts';
 import { FALSY, TYPE, type Value } from '../value/value.ts';
 
@@ -16,12 +17,14 @@ interface Key {
   /** The script has looked whether it is there. */
   isKnown: boolean;
   isReported: boolean;
+  /** Fields have been written whose names are computed. */
+  hasAnyField: boolean;
 }
 
 /** Commands whose reply says whether the key was there. */
 const ASKS = /exists$|nx$|ttl$|^type$|len$|card$/;
-/** Commands that say how many elements there are. */
-const COUNTS = /^(?:exists|llen|scard|hlen|xlen|zcard|zcount)$/;
+/** Commands that write fields, or ask for one. */
+const NAMES_FIELDS = /^h(?:m?set|setnx|incrby(?:float)?|exists)$/;
 
 export class Absences {
   readonly #report: Report;
@@ -32,6 +35,10 @@ export class Absences {
   readonly #present = new Set<number>();
   /** Places of ZRANGE with BYSCORE. */
   readonly #byScore = new Set<number | undefined>();
+  /** Places of ranges whose LIMIT leaves out the first elements. */
+  readonly #laterPages = new Set<number | undefined>();
+  /** Fields that the script has written or asked for, in any key: a function may have another name for it. */
+  readonly #fields = new Set<string>();
 
   constructor(report: Report) {
     this.#report = report;
@@ -91,9 +98,10 @@ export class Absences {
 
   /**
    * Whether the script has asked how many elements the key has from which this comes, or whether it is there. That says nothing about
-   * those between two scores.
+   * those between two scores, nor about a later page.
    */
   isCounted({ repliedAt, command = '' }: Value): boolean {
+    if (this.#laterPages.has(repliedAt)) return false;
     const counts = command.endsWith('byscore') || this.#byScore.has(repliedAt) ? /^zcount$/ : COUNTS;
     return this.#keyOf(repliedAt)?.commands.some((name) => counts.test(name)) === true;
   }
@@ -119,13 +127,26 @@ export class Absences {
     if (key === undefined) return;
     let known = this.#keys.find((each) => isSame(each.key, key));
     if (known === undefined) {
-      known = { key, commands: [], isKnown: false, isReported: false };
+      known = { key, commands: [], isKnown: false, isReported: false, hasAnyField: false };
       this.#keys.push(known);
     }
     this.#keyAt.set(at, known);
-    if (args.some((arg) => textOf(arg)?.toUpperCase() === 'BYSCORE')) this.#byScore.add(at);
-    if (known.commands.some((other) => other !== name)) this.#present.add(at);
+    const words = args.map((arg) => textOf(arg)?.toUpperCase());
+    if (words.includes('BYSCORE')) this.#byScore.add(at);
+    if (words.includes('LIMIT') && words[words.indexOf('LIMIT') + 1] !== '0') this.#laterPages.add(at);
+    if (NAMES_FIELDS.test(name)) this.#noteFields(known, args);
+    const field = name === 'hget' ? textOf(args[1]) : undefined;
+    const hasField = field === undefined || known.hasAnyField || this.#fields.has(field);
+    if (hasField && known.commands.some((other) => other !== name)) this.#present.add(at);
     const done = name === 'set' && args.length > 2 ? 'setnx' : name;
     if (!known.commands.includes(done)) known.commands = [...known.commands, done];
+  }
+
+  /** `args`: a key, and fields with their values. */
+  #noteFields(key: Key, args: readonly Expression[]): void {
+    for (const field of args.filter((_, i) => i % 2 === 1).map(textOf)) {
+      if (field === undefined) key.hasAnyField = true;
+      else this.#fields.add(field);
+    }
   }
 }

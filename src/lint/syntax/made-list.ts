@@ -1,7 +1,7 @@
-/** Finds lists that a script makes, and that may still be empty where it uses them. */
-import { isEncoded } from './json.ts';
-import { isRequest, isSame, textOf } from './request.ts';
-import type { Expression, Name } from './tree.ts';
+/** Finds lists that a script makes or passes to its functions, and that may still be empty where it uses them. */
+import { fixedValue, isDecoded, isEncoded } from './json.ts';
+import { COUNTS, isRequest, isSame, LISTS, type Request, requestIn, textOf } from './request.ts';
+import type { Expression, Name, Variable } from './tree.ts';
 import { calledName, isCallOfOwn, type Uses } from './variable-use.ts';
 import { type Around, walk } from './walk.ts';
 
@@ -16,6 +16,8 @@ export interface MadeList {
 export function madeLists(uses: Uses): readonly MadeList[] {
   const lists: MadeList[] = [];
   for (const variable of uses.variables) {
+    if (variable.kind === 'parameter')
+      lists.push({ encoded: undefined, unpacked: unpackedParameter(variable, uses) });
     if (!isEmptyTable(variable.initial)) continue;
     const roles = uses.of(variable).map((name) => ({ name, ...roleOf(name, uses) }));
     const added = roles.filter(({ role }) => role === 'added');
@@ -33,6 +35,34 @@ export function madeLists(uses: Uses): readonly MadeList[] {
     });
   }
   return lists;
+}
+
+/** Where a parameter is unpacked that gets a list of JSON or a reply, and neither the function nor its caller looks at the length. */
+function unpackedParameter(parameter: Variable, uses: Uses): readonly Name[] {
+  const names = uses.of(parameter);
+  const unpacked = names.filter(
+    (name) => roleOf(name, uses).role === 'unpacked' && !isGuarded(name, false, uses),
+  );
+  const isOnlyRead = (name: Name): boolean => /^(?:read|unpacked)$/.test(roleOf(name, uses).role);
+  const mayBeEmpty = (arg: Expression | undefined): boolean => {
+    if (arg?.kind !== 'name') return isOpenList(arg, uses);
+    const others = arg.variable === undefined ? [] : uses.of(arg.variable).filter((name) => name !== arg);
+    return isOpenList(fixedValue(arg), uses) && others.every(isOnlyRead) && !isGuarded(arg, false, uses);
+  };
+  if (unpacked.length === 0 || !names.every(isOnlyRead)) return [];
+  const calls = uses.callsAround(unpacked[0]);
+  return calls.some(({ call, parameters }) => mayBeEmpty(call.args[parameters.indexOf(parameter)]))
+    ? unpacked
+    : [];
+}
+
+/** JSON, or elements of a key that the script does not count. */
+function isOpenList(e: Expression | undefined, uses: Uses): boolean {
+  const request = requestIn(e);
+  if (request === undefined) return isDecoded(e);
+  const counts = (other: Request | undefined): boolean =>
+    other !== undefined && COUNTS.test(other.name) && isSame(other.args[0], request.args[0]);
+  return LISTS.test(request.name) && !uses.nodes.map(requestIn).some(counts);
 }
 
 const isEmptyTable = (e: Expression | undefined): boolean => e?.kind === 'table' && e.items.length === 0;

@@ -13,6 +13,11 @@ export interface Request {
   readonly at: number;
 }
 
+/** Commands that reply with elements of their key, or with an empty list. */
+export const LISTS = /^(?:[lz](?:rev)?range(?:by\w+)?|smembers|hkeys|hvals|hgetall)$/;
+/** Commands that say how many elements there are. */
+export const COUNTS = /^(?:exists|llen|scard|hlen|xlen|zcard|zcount)$/;
+
 /** Whether an expression is `redis.call(…)` or `redis.pcall(…)`, also by another name. */
 export function isRequest(e: unknown): e is Call {
   return /^(?:redis|server)\.p?call$/.test(calledName(e) ?? '');
@@ -49,6 +54,8 @@ export function isSame(a: Expression | undefined, b: Expression | undefined): bo
 function isAlike(a: Expression, b: Expression): boolean {
   if (a.kind === 'name' && b.kind === 'name') return a.name === b.name;
   if (a.kind === 'index' && b.kind === 'index') return isAlike(a.object, b.object) && isAlike(a.key, b.key);
+  if (a.kind === 'unary' && b.kind === 'unary' && a.operator === '#')
+    return b.operator === '#' && isAlike(a.operand, b.operand);
   if (a.kind === 'binary' && b.kind === 'binary')
     return a.operator === b.operator && isAlike(a.left, b.left) && isAlike(a.right, b.right);
   return textOf(a) !== undefined && textOf(a) === textOf(b);

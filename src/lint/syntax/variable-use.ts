@@ -56,6 +56,22 @@ export class Uses {
     return [...this.allAround(part)].find(({ kind }) => kind === 'function');
   }
 
+  /** The calls of the function that a part stands in, if it has a local name; not those in itself. */
+  callsAround(part: unknown): readonly { readonly call: Call; readonly parameters: readonly Variable[] }[] {
+    const around = this.functionAround(part);
+    if (around?.kind !== 'function') return [];
+    const variable = 'variable' in around ? around.variable : this.variableFor(around);
+    return (variable === undefined ? [] : this.of(variable)).flatMap((name) => {
+      const call = this.around(name);
+      const isCalled =
+        call?.kind === 'call' &&
+        'callee' in call &&
+        call.callee === name &&
+        this.functionAround(call) !== around;
+      return isCalled ? [{ call, parameters: around.body.parameters }] : [];
+    });
+  }
+
   /** The local variable that a value is given to, if it never gets another one. */
   variableFor(value: Expression): Variable | undefined {
     const variable = this.variableWith(value);
@@ -86,14 +102,24 @@ export function calledName(e: unknown): string | undefined {
   const call = e as Expression | undefined;
   if (call?.kind !== 'call' || !('callee' in call)) return undefined;
   const { callee } = call;
-  if (callee.kind === 'name') return callee.variable === undefined ? callee.name : calledAs(callee.variable);
+  if (callee.kind === 'name') return globalName(callee) ?? (callee.variable && calledAs(callee.variable));
   return memberName(callee);
 }
 
 /** `cjson.null` */
 export function memberName(e: Expression | undefined): string | undefined {
-  if (e?.kind !== 'index' || e.object.kind !== 'name' || e.object.variable !== undefined) return undefined;
-  return e.key.kind === 'string' ? `${e.object.name}.${e.key.value}` : undefined;
+  if (e?.kind !== 'index' || e.key.kind !== 'string') return undefined;
+  const library = globalName(e.object);
+  return library === undefined ? undefined : `${library}.${e.key.value}`;
+}
+
+/** The global variable that a name stands for, also after `local json = cjson`. */
+function globalName(e: Expression | undefined): string | undefined {
+  if (e?.kind !== 'name') return undefined;
+  if (e.variable === undefined) return e.name;
+  return e.variable.kind === 'local' && e.variable.assignments.length === 0
+    ? globalName(e.variable.initial)
+    : undefined;
 }
 
 /** `local call = redis.call` */
