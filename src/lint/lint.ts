@@ -134,6 +134,12 @@ function usualSeverity(name: RuleName): Severity | 'off' {
 /** In UTF-8. Programs that read a file as text keep it, and redis-server takes it for a wrong character. */
 export const BYTE_ORDER_MARK = '\xef\xbb\xbf';
 
+/** Rules that are silent where one of these others has a finding at the same place. */
+const SAID_BETTER_BY: Partial<Record<RuleName, readonly RuleName[]>> = {
+  'never-equal': ['endless-loop'],
+  'persistent-key': ['lost-expiry', 'no-expiry'],
+};
+
 /** The check of one script. */
 class Linter {
   readonly #hasMark: boolean;
@@ -236,7 +242,7 @@ class Linter {
     portability?.end({ isLibrary, keys: analyzer.usages[0] });
     for (const usage of analyzer.usages) checkUnusedPosition(usage, report);
     checkUnusedLocal(chunk, report);
-    checkTree(chunk.block, report);
+    checkTree(chunk.block, report, (rule) => this.#setup.severities.get(rule) !== 'off');
   }
 
   /** Loads a library, as FUNCTION LOAD does: then its main part runs, which cannot call commands. */
@@ -270,12 +276,12 @@ class Linter {
     const shown = [...this.#found.values()]
       .filter(({ rule, line }) => !isIgnored(rule, line))
       .sort((a, b) => a.at - b.at);
-    const endless = new Set(shown.filter(({ rule }) => rule === 'endless-loop').map(({ at }) => at));
+    const places = new Set(shown.map(({ at, rule }) => `${at} ${rule}`));
     const counts = new Map<string, number>();
     for (const { rule, cause } of shown)
       if (cause !== undefined) counts.set(`${rule} ${cause}`, 1 + (counts.get(`${rule} ${cause}`) ?? 0));
     return shown.flatMap(({ at, cause, ...finding }) => {
-      if (finding.rule === 'never-equal' && endless.has(at)) return [];
+      if (SAID_BETTER_BY[finding.rule]?.some((rule) => places.has(`${at} ${rule}`))) return [];
       const key = `${finding.rule} ${cause}`;
       const count = cause === undefined ? 1 : counts.get(key);
       // Of several with one cause, the first one tells of the others.

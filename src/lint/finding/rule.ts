@@ -79,6 +79,9 @@ export const RULES = {
   'no-expiry': warning(
     'a limit without an end, such as INCR without EXPIRE; SETNX with EXPIRE after it; SET without an end for a key that gets one elsewhere',
   ),
+  'persistent-key': optional(
+    'a key that may be left without a time to live, such as by `INCR` or `HSET` without `EXPIRE`',
+  ),
   'slow-command': warning('a command that keeps all clients waiting: KEYS'),
   'unfamiliar-command': warning('a command that may be of a newer server or a module'),
   'whole-collection': optional('a reply of unknown length, such as `SMEMBERS` or `LRANGE key 0 -1`'),

@@ -1,13 +1,13 @@
 /** Finds keys that SET leaves without the time to live that the script gives them elsewhere. */
 import type { Report } from '../finding/rule.ts';
-import { type Branch, branchesAround, outcomeOf, returns } from '../syntax/branch.ts';
+import { areApart, type Branch, branchesAround, outcomeOf, returns } from '../syntax/branch.ts';
 import { isSame, type Request, requestIn, textOf } from '../syntax/request.ts';
-import type { Block, Call, Expression } from '../syntax/tree.ts';
+import type { Block, Expression } from '../syntax/tree.ts';
 import { calledName, type Uses } from '../syntax/variable-use.ts';
 
 const GIVES_END = /^(?:p?expire(?:at)?|p?setex|getex)$/;
 const READS_END = /^p?(?:ttl|expiretime)$/;
-const REMOVES = /^(?:del|unlink|getdel|rename)$/;
+export const REMOVES = /^(?:del|unlink|getdel|rename)$/;
 const END_OPTIONS = new Set(['EX', 'PX', 'EXAT', 'PXAT', 'KEEPTTL']);
 
 /** Whether SET removes the time to live; undefined if only the running script knows. */
@@ -58,7 +58,7 @@ function endsLater(end: Request, { call }: Request, uses: Uses): boolean {
 }
 
 /** Whether the script decides by the time to live itself if there is one: `if ttl == 0 then SET … else SET … EX ttl end`. */
-function isChoice({ name, args, call }: Request, plain: Request, uses: Uses): boolean {
+export function isChoice({ name, args, call }: Request, plain: Request, uses: Uses): boolean {
   const times = (name === 'set' ? args.slice(2) : args.slice(1, 2)).flatMap(partsOf);
   const isTime = (e: Expression): boolean =>
     partsOf(e).some((part) => times.some((time) => isSame(part, time)));
@@ -101,16 +101,6 @@ function partsOf(value: Expression): readonly Expression[] {
     default:
       return [];
   }
-}
-
-/** Whether the second part never runs after the first: they are in branches of one `if`, or the script returns between them. */
-function areApart(first: Call, second: Call, uses: Uses): boolean {
-  const shared = new Set(uses.allAround(second));
-  for (const around of uses.allAround(first)) {
-    if (shared.has(around)) return around.kind === 'if';
-    if (returns(around)) return true;
-  }
-  return false;
 }
 
 /** Whether a key is written without an end where it is there, but gets one where it is not. */

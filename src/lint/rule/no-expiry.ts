@@ -6,7 +6,7 @@ import { calledName, isCallOfOwn, type Uses } from '../syntax/variable-use.ts';
 import { givesEnd } from './lost-expiry.ts';
 
 /** Commands that give a key an end, or count down. */
-const ENDS = /^(?:decr|decrby|p?expire(?:at)?|p?setex|getex|getdel|del|unlink|rename|restore|set)$/;
+export const ENDS = /^(?:decr|decrby|p?expire(?:at)?|p?setex|getex|getdel|del|unlink|rename|restore|set)$/;
 
 const isNegative = (e: Expression | undefined): boolean =>
   (e?.kind === 'unary' && e.operator === '-') || textOf(e)?.startsWith('-') === true;

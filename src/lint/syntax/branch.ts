@@ -1,6 +1,6 @@
 /** Which branches of an `if` a part of a script is in, and what their conditions say. */
-import type { Block, Expression, If } from './tree.ts';
-import type { Uses } from './variable-use.ts';
+import type { Block, Call, Expression, If, Statement } from './tree.ts';
+import { calledName, type Uses } from './variable-use.ts';
 import type { Around } from './walk.ts';
 
 export interface Branch {
@@ -22,6 +22,41 @@ export function branchesAround(part: unknown, uses: Uses): readonly Branch[] {
 
 export const returns = (part: Around): boolean =>
   'statements' in part && part.statements.at(-1)?.kind === 'return';
+
+/** Whether the second part never runs after the first: they are in branches of one `if`, or the script returns between them. */
+export function areApart(first: Call, second: Call, uses: Uses): boolean {
+  const shared = new Set(uses.allAround(second));
+  let isInBlock = false;
+  for (const around of uses.allAround(first)) {
+    if (shared.has(around)) return around.kind === 'if' && isInBlock;
+    isInBlock ||= 'statements' in around;
+    if (returns(around)) return true;
+  }
+  return false;
+}
+
+/**
+ * Whether the conditions on the way to a part say something: those of the branches around it, of branches before it that return, and of `assert`.
+ * `ofPart` knows with which outcome a comparison or a value says it.
+ */
+export function holdsAt(part: Call, ofPart: (part: Expression) => boolean | undefined, uses: Uses): boolean {
+  const says = ({ condition }: If['clauses'][number]): boolean | undefined => outcomeOf(condition, ofPart);
+  const isInBranch = ({ statement: { clauses }, clause }: Branch): boolean =>
+    clauses.slice(0, clause && clauses.indexOf(clause) + 1).some((each) => says(each) === (each === clause));
+  const around = [...uses.allAround(part)];
+  const isExit = (each: Statement): boolean => {
+    if (each.at > part.at || around.includes(each)) return false;
+    const [claim] =
+      each.kind === 'call' && calledName(each.call) === 'assert' ? (each.call as Call).args : [];
+    if (each.kind !== 'if') return claim !== undefined && outcomeOf(claim, ofPart) === true;
+    const open = each.clauses.findIndex(({ block }) => !returns(block));
+    return each.clauses.slice(0, open < 0 ? undefined : open).some((clause) => says(clause) === false);
+  };
+  return (
+    branchesAround(part, uses).some(isInBranch) ||
+    around.some((block) => 'statements' in block && block.statements.some(isExit))
+  );
+}
 
 /** With which outcome a condition says something; `ofPart` knows that of a comparison or a value. */
 export function outcomeOf(

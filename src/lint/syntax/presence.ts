@@ -1,0 +1,69 @@
+/** Finds out whether a script has seen that a key is there, by the conditions on its way. */
+import { branchesAround, holdsAt } from './branch.ts';
+import { isSame, LISTS, requestIn, textOf } from './request.ts';
+import type { Call, Expression } from './tree.ts';
+import { calledName, type Uses } from './variable-use.ts';
+import type { Around } from './walk.ts';
+
+export function isPresent(call: Call, key: Expression, uses: Uses): boolean {
+  // `<` and `>` fail with the reply for a missing key, so it is there in all branches.
+  const isRead = (e: Expression): boolean =>
+    READS.test(commandFor(e, key)) && !(e.kind === 'name' && e.variable?.assignments.some((at) => at < e.at));
+  const isOrdered = (e: Expression | undefined): boolean =>
+    e?.kind === 'binary' && /^[<>]/.test(e.operator) && [e.left, e.right].some(isRead);
+  return (
+    holdsAt(call, (e) => presenceOf(e, key), uses) ||
+    [...uses.allAround(call)].some((part) => goesThrough(part, key)) ||
+    branchesAround(call, uses).some(({ statement }) => isOrdered(statement.clauses[0]?.condition))
+  );
+}
+
+/** Whether a part is a loop over elements of the key. */
+function goesThrough(part: Around, key: Expression): boolean {
+  const limit = part.kind === 'numbers' ? part.values[1] : undefined;
+  const iterator = part.kind === 'each' ? part.values[0] : undefined;
+  const list = limit?.kind === 'unary' ? limit.operand : iterator?.kind === 'call' && iterator.args[0];
+  return list ? LISTS.test(commandFor(list, key)) : false;
+}
+
+/** Replies that are false without the key, and those that are 0 or less. */
+const READS = /^(?:h?get|hmget|hgetall|getex|zscore|zrank|lindex)$/;
+const NUMBERS = /^(?:h?exists|sismember|p?ttl|p?expire|[hlx]len|[sz]card|zcount|[szl]rem|hdel)$/;
+
+/** With which outcome of a comparison or a value the key is there. */
+function presenceOf(e: Expression, key: Expression): boolean | undefined {
+  if (e.kind !== 'binary') return READS.test(commandFor(e, key)) ? true : undefined;
+  const { left, operator, right } = e;
+  const isEquality = operator === '==' || operator === '~=';
+  if (isEquality && [left, right].some((side) => READS.test(commandFor(side, key))))
+    return (operator === '==') !== (right.kind === 'false' || right.kind === 'nil');
+  const value = unwrapped(left);
+  const isDefault = value.kind === 'binary' && value.operator === 'or' && textOf(value.right) === '0';
+  const command = commandFor(isDefault ? value.left : value, key);
+  const limit = Number(textOf(right));
+  if (!(NUMBERS.test(command) || READS.test(command)) || Number.isNaN(limit)) return undefined;
+  const none = command.endsWith('ttl') ? -2 : 0;
+  const outcomes: Partial<Record<string, boolean>> = {
+    '==': none === limit,
+    '~=': none !== limit,
+    '<': none < limit,
+    '<=': none <= limit,
+    '>': none > limit,
+    '>=': none >= limit,
+  };
+  return operator in outcomes ? !outcomes[operator] : undefined;
+}
+
+/** The command for this key whose reply a value is, or an element of that. */
+function commandFor(e: Expression, key: Expression): string {
+  const value = unwrapped(e);
+  const request = requestIn(value.kind === 'index' ? unwrapped(value.object) : value);
+  return request !== undefined && isSame(request.args[0], key) ? request.name : '';
+}
+
+/** Without variables, brackets and `tonumber`. */
+function unwrapped(e: Expression): Expression {
+  if (e.kind === 'group') return unwrapped(e.inner);
+  const inner = e.kind === 'name' ? e.variable?.initial : calledName(e) === 'tonumber' && (e as Call).args[0];
+  return inner ? unwrapped(inner) : e;
+}
