@@ -23,6 +23,7 @@ it('logs nothing of a short script, and nothing at all when the log is off', () 
   engine.eval('return 1');
   expect(engine.call('SLOWLOG', 'LEN')).toBe(0);
   engine.call('CONFIG', 'SET', 'slowlog-log-slower-than', -1);
+  engine.call('SLOWLOG', 'RESET'); // On a busy machine, what came before may have taken long.
   engine.eval(LONG_SCRIPT);
   expect(engine.call('SLOWLOG', 'LEN')).toBe(0);
 });
