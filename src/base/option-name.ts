@@ -82,8 +82,10 @@ function plain(name: string): string {
 function distanceOf(given: string, known: string): number {
   const [short, long] = given.length < known.length ? [given, known] : [known, given];
   if (short.length >= 3 && long.startsWith(short)) return (long.length - short.length) / long.length;
+  const most = Math.max(1, long.length * MISSPELT);
+  if (long.length - short.length > most) return Number.POSITIVE_INFINITY;
   const distance = editDistance(given, known);
-  return distance <= Math.max(1, long.length * MISSPELT) ? distance / long.length : Number.POSITIVE_INFINITY;
+  return distance <= most ? distance / long.length : Number.POSITIVE_INFINITY;
 }
 
 /** How many letters must be inserted, removed, replaced, or swapped with a neighbour (optimal string alignment). */

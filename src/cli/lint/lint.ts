@@ -31,7 +31,9 @@ export async function lint(paths: readonly string[], words: LintWords): Promise<
     });
     const errors = findings.filter(({ severity }) => severity === 'error');
     const warnings = findings.length - errors.length;
-    process.stdout.write(formatFindings(words.format, words.quiet === true ? errors : findings));
+    const report = formatFindings(words.format, words.quiet === true ? errors : findings);
+    // Where both outputs go into one pipe, as in CI, what follows would else land in the middle of a long report.
+    await new Promise((resolve) => process.stdout.write(report, resolve));
     for (const failure of failures) fail(failure);
     if (words.format === 'text' && words.quiet !== true)
       for (const text of shownOnce(unjudged)) console.error(text);

@@ -66,6 +66,8 @@ export class ExpressionAnalyzer {
   /** What the script knows of keys. */
   readonly absences: Absences;
   environment: Environment = new Map();
+  /** Local functions that keep their value. The environment is copied at each change, and large scripts have dozens of them. */
+  readonly functions = new Map<Variable, Value>();
   frame: Frame;
 
   /** `define` goes through the body of a function. */
@@ -123,7 +125,9 @@ export class ExpressionAnalyzer {
     const places: number[] = [];
     let isOpen = false;
     expressions.forEach((each, i) => {
-      const { rest, ...value } = this.evaluate(each);
+      const all = this.evaluate(each);
+      const { rest } = all;
+      const value = single(all);
       mayBeNothing = value.mayBeNothing === true ? startOf(each) : undefined;
       const isLast = i === expressions.length - 1;
       const others = isLast && rest !== undefined ? rest : [];
@@ -139,9 +143,13 @@ export class ExpressionAnalyzer {
 
   #lookUp({ variable, name, at }: Name): Value {
     if (variable === undefined) return this.#names.find(name, at, this.frame.globals);
-    const value = this.environment.get(variable) ?? UNKNOWN;
+    const value = this.#valueOf(variable);
     this.#settings.onVariable?.(at, value);
     return value;
+  }
+
+  #valueOf(variable: Variable): Value {
+    return this.functions.get(variable) ?? this.environment.get(variable) ?? UNKNOWN;
   }
 
   /** KEYS as a whole, so that all its elements may be used. */
@@ -342,8 +350,7 @@ export class ExpressionAnalyzer {
 
   /** The value of a simple expression, without looking for mistakes again. */
   #peek(e: Expression): Value {
-    if (e.kind === 'name')
-      return e.variable === undefined ? UNKNOWN : (this.environment.get(e.variable) ?? UNKNOWN);
+    if (e.kind === 'name') return e.variable === undefined ? UNKNOWN : this.#valueOf(e.variable);
     if (e.kind === 'string' || e.kind === 'number') return constant(e.value);
     if (e.kind === 'nil') return NIL;
     return e.kind === 'true' || e.kind === 'false' ? ofType(TYPE[e.kind]) : UNKNOWN;

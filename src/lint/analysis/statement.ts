@@ -105,7 +105,10 @@ export class StatementAnalyzer {
   #set(variable: Variable, value: Value, at = variable.at): void {
     const known = variable.isChangedInside ? UNKNOWN : single(value);
     this.#settings.onVariable?.(at, known);
-    this.#expressions.environment = new Map(this.#expressions.environment).set(variable, known);
+    const expressions = this.#expressions;
+    if (known.types === TYPE.function && variable.assignments.length === 0)
+      expressions.functions.set(variable, known);
+    else expressions.environment = new Map(expressions.environment).set(variable, known);
   }
 
   #setAll(variables: readonly Variable[], values: readonly Value[]): void {

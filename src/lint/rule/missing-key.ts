@@ -46,13 +46,14 @@ export class Absences {
 
   /** What is written or looked at in a block may not be there after it. */
   within<Result>(block: () => Result): Result {
-    const before = new Map(this.#keys.map((key) => [key, { ...key }]));
+    const before = this.#keys.map(({ commands, isKnown }) => ({ commands, isKnown }));
     const result = block();
-    for (const key of this.#keys) {
-      const { commands = [], isKnown = false } = before.get(key) ?? {};
-      key.commands = key.commands.filter((name, i) => i < commands.length || ASKS.test(name));
+    this.#keys.forEach((key, position) => {
+      const { commands = [], isKnown = false } = before[position] ?? {};
+      if (key.commands !== commands)
+        key.commands = key.commands.filter((name, i) => i < commands.length || ASKS.test(name));
       key.isKnown = isKnown;
-    }
+    });
     return result;
   }
 

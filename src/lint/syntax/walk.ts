@@ -21,7 +21,9 @@ export function walk(part: unknown, see: (node: Node, around?: Around) => void, 
   if (Array.isArray(part)) for (const each of part) walk(each, see, around);
   else if (typeof part === 'object' && part !== null) {
     see(part as Node, around);
-    for (const [name, inner] of Object.entries(part))
+    for (const name in part) {
+      const inner = (part as Record<string, unknown>)[name];
       if (typeof inner === 'object' && !name.startsWith('variable')) walk(inner, see, part as Around);
+    }
   }
 }

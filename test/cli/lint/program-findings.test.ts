@@ -210,3 +210,23 @@ describe('a comment of the program silences', () => {
     expect(lint(source).found).toEqual(expected);
   });
 });
+
+it('a text after other arguments of `evalWrite` is a whole script, although another has its missing variable', () => {
+  const other = `const other = "local start = redis.call('GET', KEYS[1]) return start";\n`;
+  const call = (name: string) =>
+    `${other}executor.${name}(nameOf(key), codec,\n"return redis.call('LINDEX', KEYS[1], start)", keys);`;
+  expect(lint(call('evalWrite'))).toEqual({ found: ['3:39 unknown-global'], unjudged: [] });
+  expect(lint(call('remember')).found).toEqual([]);
+});
+
+it('a file is searched for scripts if it imports a part of one, not a file of the same name', () => {
+  const user = "import { READ } from './types.js';\nexport const whole = READ + ' return nothing';";
+  const files = new Map([
+    ['queue/types.ts', `export const READ = "local count = redis.call('GET', KEYS[1])";`],
+    ['queue/user.ts', user],
+    ['mail/types.ts', "export const READ = 'read';"],
+    ['mail/user.ts', user],
+  ]);
+  const texts = readPrograms(files, new Programs('.')).map(({ text }) => text);
+  expect(texts).toEqual(["local count = redis.call('GET', KEYS[1]) return nothing"]);
+});

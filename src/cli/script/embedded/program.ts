@@ -16,6 +16,7 @@ export class Program {
   readonly #language: string | undefined;
   #tokens: readonly Token[] | undefined;
   #declarations: Declarations | undefined;
+  #mayHaveScript: boolean | undefined;
 
   /** @param language one of LANGUAGES; else the ending of the file says it */
   constructor(file: SourceFile, language = languageOf(file.path)) {
@@ -36,7 +37,8 @@ export class Program {
 
   get mayHaveScript(): boolean {
     const { source } = this.file;
-    return WORDS.some((word) => source.includes(word)) && MAY_HAVE_SCRIPT.test(source);
+    this.#mayHaveScript ??= WORDS.some((word) => source.includes(word)) && MAY_HAVE_SCRIPT.test(source);
+    return this.#mayHaveScript;
   }
 }
 

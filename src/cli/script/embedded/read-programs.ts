@@ -1,7 +1,7 @@
 /** Reads the scripts that are in the strings of programs. */
 import { basename, dirname } from 'node:path';
 import { languageOf } from './host-language.ts';
-import type { Programs } from './program.ts';
+import { Program, type Programs } from './program.ts';
 import { type ProgramScript, programScripts } from './program-script.ts';
 import { scriptFinder } from './script-text.ts';
 
@@ -28,16 +28,22 @@ export function readPrograms(
   );
   const withScripts = read.filter((program) => program.mayHaveScript);
   const imports = importOf(withScripts.map(({ file }) => file.path));
-  const users = read.filter((program) => !program.mayHaveScript && imports.test(program.file.source));
+  // Many files have one name, such as types.ts: only the path tells which is meant.
+  const isUser = ({ file }: Program): boolean =>
+    [...file.source.matchAll(imports)].some(({ 1: path }) => {
+      const imported = programs.imported(file, path as string);
+      return imported instanceof Program && imported.mayHaveScript;
+    }) || /\.lua\b/.test(file.source);
+  const users = read.filter((program) => !program.mayHaveScript && isUser(program));
   const scripts = programScripts([...withScripts, ...users].flatMap(scriptFinder(programs)));
   return scripts.filter(({ pieces }) => pieces.some(({ file }) => files.has(file.path)));
 }
 
-/** Finds an import of one of these files, by the last part of its name, or of a Lua file. */
+/** Finds the paths in imports that may be of one of these files, by the last part of their names. */
 function importOf(paths: readonly string[]): RegExp {
   const names = paths.map((path) => {
     const name = basename(path).replace(/\.\w+$/, '');
     return (name === 'index' ? basename(dirname(path)) : name).replace(/[^\w-]/g, '.');
   });
-  return new RegExp(`${names.map((name) => `/${name}(?:\\.\\w+)?['"]|`).join('')}\\.lua\\b`);
+  return new RegExp(`['"](\\.[^'"\\n]{0,500}(?<=/(?:${names.join('|')})(?:/index)?(?:\\.\\w+)?))['"]`, 'g');
 }

@@ -27,6 +27,10 @@ const MENTIONS = /\b(?:redis|KEYS|ARGV)\b/;
 const OPENS = /^(?:[([,:?{;=]|=>|\+=|&&|\|\||\?\?|return|default|await|yield)$/;
 /** Functions whose argument is run: `eval`, `scriptLoad`, `functionLoad`, `createScript`. */
 const RUNS = /^eval(?:_?ro)?$|script$|(?:script|function)_?load$/i;
+/** Those that take other arguments first; `evaluate` is of browsers. */
+const EVALS = /^eval[A-Z_]/;
+/** How many tokens these others may have. */
+const ARGUMENT_TOKENS = 40;
 /** Words before a script in a request, such as `sendCommand(['SCRIPT', 'LOAD', text])`. */
 const REQUEST = /^(?:eval|eval_ro|load)$/i;
 /** Fields of `defineCommand` and `defineScript`. */
@@ -92,11 +96,12 @@ function textAt(
     constants.withAdditions(program, name, tokens[index]?.start ?? 0) ?? inLines(first.value, program, index);
   if (value.kind !== 'text' || next === index || !value.pieces.some(({ kind }) => kind === 'known'))
     return undefined;
-  const evidence = isRun(program, tokens, index)
-    ? 'run'
-    : isCalledLua(program, tokens, index)
-      ? 'name'
-      : undefined;
+  const evidence =
+    isRun(program, tokens, index) || isLaterArgument(tokens, index)
+      ? 'run'
+      : isCalledLua(program, tokens, index)
+        ? 'name'
+        : undefined;
   const owner = FIELD.test(name) ? ownerOf(program, tokens, index) : '';
   return { script: { program, pieces: value.pieces, name: owner || name, evidence }, next };
 }
@@ -150,6 +155,17 @@ function isRun({ file: { source } }: Program, tokens: readonly Token[], index: n
       if (REQUEST.test(source.slice(token.start + 1, token.end - 1))) return true;
     } else if (token.text === '(') return i === index - 1 && RUNS.test(textOf(tokens[i - 1]) ?? '');
     else if (token.text !== ',' && token.text !== '[') return false;
+  }
+  return false;
+}
+
+/** After other arguments, as in Redisson's `evalWriteAsync(name, codec, command, text, keys)`. */
+function isLaterArgument(tokens: readonly Token[], index: number): boolean {
+  if (textOf(tokens[index - 1]) !== ',') return false;
+  for (let i = index - 1; i >= Math.max(1, index - ARGUMENT_TOKENS); i--) {
+    const token = tokens[i] as Token;
+    const isAround = token.kind === 'mark' && (token.after ?? 0) > index;
+    if (isAround) return token.text === '(' && EVALS.test(textOf(tokens[i - 1]) ?? '');
   }
   return false;
 }
