@@ -51,6 +51,10 @@ export function findMismatch(
   texts: Texts,
   matching: Matching,
 ): Mismatch | undefined {
+  // Most requests have no options, and trying those takes most of the time.
+  const required = syntax.filter((argument) => !isOptional(argument));
+  if (required.length < syntax.length && new Matcher(texts, matching).match(required) === undefined)
+    return undefined;
   return new Matcher(texts, matching).match(syntax);
 }
 
@@ -91,7 +95,8 @@ export function findConflict(
   const start = syntax.findIndex(isOptional);
   const words = texts.map((text, i) => (i < start ? undefined : text?.toUpperCase()));
   for (const { taken, parts = [] } of syntax) {
-    const tokens = taken === 'one' ? parts.map(({ token }) => token) : [];
+    if (taken !== 'one') continue;
+    const tokens = parts.map(({ token }) => token);
     const places = words.flatMap((word, i) => (word !== undefined && tokens.includes(word) ? [i] : []));
     const [first = ''] = places.map((i) => words[i] as string);
     const index = places.find((i) => words[i] !== first);
@@ -262,8 +267,7 @@ function beginsWithToken({ token, type, parts }: Argument): boolean {
 }
 
 function merged(all: readonly Positions[]): Positions {
-  const [first = [], ...others] = all.filter(({ length }) => length > 0);
-  return others.length === 0 ? first : sorted(new Set([first, ...others].flat()));
+  return all.reduce((a, b) => (a.length === 0 ? b : b.length === 0 ? a : sorted(new Set(a.concat(b)))), []);
 }
 
 function sorted(positions: ReadonlySet<number>): Positions {

@@ -126,12 +126,11 @@ export const STRING = ofType(TYPE.string);
 export const TABLE = ofType(TYPE.table);
 
 export function constant(value: string | number): Value {
-  return ofType(typeof value === 'string' ? TYPE.string : TYPE.number, {
-    constant: value,
-    size: typeof value === 'number' ? Math.abs(value) : undefined,
-    fraction:
-      typeof value === 'number' && Number.isFinite(value) && !Number.isInteger(value) ? 'likely' : undefined,
-  });
+  const isNumber = typeof value === 'number';
+  const types = isNumber ? TYPE.number : TYPE.string;
+  const size = isNumber ? Math.abs(value) : undefined;
+  const fraction = isNumber && Number.isFinite(value) && !Number.isInteger(value) ? 'likely' : undefined;
+  return { types, likely: types, sources: 0, constant: value, size, fraction };
 }
 
 /** Whether a number has a fraction that is made of these. */
