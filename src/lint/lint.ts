@@ -179,8 +179,8 @@ class Linter {
     const severity = this.#setup.severities.get(rule) ?? 'off';
     const id = `${at} ${rule}`;
     if (severity === 'off' || this.#found.has(id)) return;
-    const finding = { ...this.#places.of(at), severity, rule, message: toText(bytes(message)), at, cause };
-    this.#found.set(id, finding);
+    const { line, column } = this.#places.of(at);
+    this.#found.set(id, { line, column, severity, rule, message: toText(bytes(message)), at, cause });
   }
 
   /** Reads the first line. Returns the rest, which begins with the line break. */

@@ -10,12 +10,16 @@ export interface Place {
 
 export class Places {
   readonly #source: ByteString;
-  /** The offset of each line's beginning. */
-  readonly #lines: readonly number[];
+  #starts: readonly number[] | undefined;
 
   constructor(source: ByteString) {
     this.#source = source;
-    this.#lines = [0, ...[...source.matchAll(LINE_BREAK)].map((found) => found.index + found[0].length)];
+  }
+
+  /** The offset of each line's beginning. Of a script without findings, nobody asks. */
+  get #lines(): readonly number[] {
+    this.#starts ??= [0, ...[...this.#source.matchAll(LINE_BREAK)].map((end) => end.index + end[0].length)];
+    return this.#starts;
   }
 
   of(offset: number): Place {

@@ -59,6 +59,7 @@ export class Parts {
 
   /** The finding that shows a text to be a part of others, and why; undefined for a whole script. */
   reasonIn<Each extends Finding>(text: string, findings: readonly Each[]): PartReason<Each> | undefined {
+    if (findings.length === 0) return undefined;
     const fault = findings.find(({ rule }) => rule === 'syntax');
     if (fault !== undefined && (TEMPLATE.test(text) || PLACEHOLDER.test(fault.message)))
       return { finding: fault, reason: FILLED };

@@ -11,7 +11,7 @@ import type { Call } from '../syntax/tree.ts';
 import { iteratedBy, type Passed } from '../value/builtin.ts';
 import type { Frame, Settings } from '../value/frame.ts';
 import { orError } from '../value/reply.ts';
-import { refusedTypes, TYPE, typeName, UNKNOWN, type Value } from '../value/value.ts';
+import { changed, refusedTypes, TYPE, typeName, UNKNOWN, type Value } from '../value/value.ts';
 import { wordOf } from '../value/word.ts';
 import { checkRequest } from './redis-call.ts';
 
@@ -99,11 +99,11 @@ function unpacked({ values }: Passed, { at }: Call, { settings }: Surroundings):
   checkUnpackLimit(values, at, settings.report);
   const [list] = values;
   const sources = list?.table === undefined ? UNKNOWN.sources : list.sources;
-  return { ...UNKNOWN, sources, rest: 'unknown' };
+  return changed(UNKNOWN, { sources, rest: 'unknown' });
 }
 
 function iterate(name: string, { values: [value] }: Passed): Value {
-  return { ...UNKNOWN, rest: 'unknown', elements: iteratedBy(name, value) };
+  return changed(UNKNOWN, { rest: 'unknown', elements: iteratedBy(name, value) });
 }
 
 /** It takes a level, and then the message. */

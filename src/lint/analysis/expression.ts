@@ -25,6 +25,7 @@ import { elementAt, memberOf, type Passed, resultOf, sourceOf } from '../value/b
 import type { Environment, Frame, Settings } from '../value/frame.ts';
 import {
   BOOLEAN,
+  changed,
   constant,
   type Definition,
   FALSY,
@@ -93,10 +94,10 @@ export class ExpressionAnalyzer {
       case 'number':
         return constant(e.value);
       case 'string':
-        return e.value.includes(HOLE) ? { ...STRING, sources: SOURCE.unknown } : constant(e.value);
+        return e.value.includes(HOLE) ? changed(STRING, { sources: SOURCE.unknown }) : constant(e.value);
       case 'varargs':
       case 'opaque':
-        return { ...UNKNOWN, rest: 'unknown' };
+        return changed(UNKNOWN, { rest: 'unknown' });
       case 'function':
         return ofType(TYPE.function, { definition: this.#define(e.body) });
       case 'name':
@@ -209,7 +210,7 @@ export class ExpressionAnalyzer {
       this.#settings.portability?.pass(definition.parameters, args.values);
       return this.#callDefined(definition, e.at);
     }
-    if (name === undefined) return { ...UNKNOWN, rest: 'unknown' };
+    if (name === undefined) return changed(UNKNOWN, { rest: 'unknown' });
     if (name === 'next' || name === 'table.getn') this.#measure(e.args[0]);
     if (name === 'cjson.encode') this.#checkEncoded(e.args[0], args.values[0]);
     this.absences.pass(name, e, args.values);
@@ -217,7 +218,7 @@ export class ExpressionAnalyzer {
       checkBuiltinCall(name, args, e, { settings: this.#settings, frame: this.frame }) ??
       resultOf(name, args);
     return name === 'unpack' && this.#mayBeEmpty(e.args, args.values[0])
-      ? { ...result, mayBeNothing: true }
+      ? changed(result, { mayBeNothing: true })
       : result;
   }
 
@@ -267,7 +268,7 @@ export class ExpressionAnalyzer {
       const advice = `write ${name}.${e.name}(...) with a dot`;
       this.#settings.report('type-error', startOf(e), `${name} is no object: ${advice}`);
     }
-    if (object.likely !== TYPE.string) return { ...UNKNOWN, rest: 'unknown' };
+    if (object.likely !== TYPE.string) return changed(UNKNOWN, { rest: 'unknown' });
     const strings = this.#names.stringLibrary;
     const method = this.#names.member(strings, e.name, e.at);
     if (method.types === TYPE.nil) reportUnknownFunction(`string.${e.name}`, e.at, this.#settings);
@@ -284,7 +285,7 @@ export class ExpressionAnalyzer {
     if (wrong !== 0)
       this.#settings.report('type-error', e.at, `attempt to ${what} a ${typeName(wrong)} value`);
     if (e.operator === '-' && typeof value.constant === 'number') return constant(-value.constant);
-    return e.operator === '-' ? { ...NUMBER, fraction: value.fraction } : NUMBER;
+    return e.operator === '-' ? changed(NUMBER, { fraction: value.fraction }) : NUMBER;
   }
 
   #binary(e: Operation): Value {
@@ -373,6 +374,6 @@ export class ExpressionAnalyzer {
       sources |= sourceOf(item);
       this.values.set(value, item);
     }
-    return { ...TABLE, sources: sources | SOURCE.unknown, form: this.#formOf(e) };
+    return changed(TABLE, { sources: sources | SOURCE.unknown, form: this.#formOf(e) });
   }
 }

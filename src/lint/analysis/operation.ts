@@ -9,6 +9,7 @@ import type { Binary, Expression, Operation } from '../syntax/tree.ts';
 import { sourceOf } from '../value/builtin.ts';
 import {
   BOOLEAN,
+  changed,
   constant,
   fractionOf,
   NUMBER,
@@ -62,8 +63,8 @@ function concatenate(e: Operation, left: Value, right: Value, report: Report): V
   const sources = sourceOf(left) | sourceOf(right);
   const isShort = typeof left.constant === 'string' && typeof right.constant === 'string';
   const text = isShort ? `${left.constant}${right.constant}` : undefined;
-  if (text === undefined || text.length > MAX_TEXT) return { ...STRING, sources, isMade: true };
-  return { ...constant(text), sources };
+  if (text === undefined || text.length > MAX_TEXT) return changed(STRING, { sources, isMade: true });
+  return changed(constant(text), { sources });
 }
 
 /** About how large the result is. */
@@ -92,12 +93,11 @@ function calculate(e: Operation, left: Value, right: Value, report: Report): Val
   // To divide by a constant changes the unit, and then the fraction is often meant to be lost.
   if (e.operator === '/' && !isPairCount(e.left, right))
     fraction = right.constant === undefined ? 'likely' : (fraction ?? 'possible');
-  return {
-    ...NUMBER,
+  return changed(NUMBER, {
     sources: left.sources | right.sources,
     size: sizeOf(e.operator, left, right),
     fraction,
-  };
+  });
 }
 
 /** `#ARGV / 2`, `(#ARGV - 1) / 2`: callers give pairs. */

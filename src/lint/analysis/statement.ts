@@ -20,6 +20,7 @@ import type {
 } from '../syntax/tree.ts';
 import type { Environment, Frame, Settings } from '../value/frame.ts';
 import {
+  changed,
   type Definition,
   formOf,
   fractionOf,
@@ -115,14 +116,14 @@ export class StatementAnalyzer {
     for (const [i, variable] of variables.entries()) this.#set(variable, values[i] ?? UNKNOWN);
   }
 
-  /** The values of a list for this many variables: those that are missing are nil, or unknown after an open end. */
-  #spread(expressions: readonly Expression[], count: number): readonly Value[] {
+  /** The values of a list for these variables: those that are missing are nil, or unknown after an open end. */
+  #spread(expressions: readonly Expression[], targets: readonly unknown[]): readonly Value[] {
     const { values, isOpen } = this.#expressions.list(expressions);
-    return Array.from({ length: count }, (_, i) => values[i] ?? (isOpen ? UNKNOWN : NIL));
+    return targets.map((_, i) => values[i] ?? (isOpen ? UNKNOWN : NIL));
   }
 
   #local({ variables, values }: Local): boolean {
-    this.#setAll(variables, this.#spread(values, variables.length));
+    this.#setAll(variables, this.#spread(values, variables));
     return true;
   }
 
@@ -133,7 +134,7 @@ export class StatementAnalyzer {
   }
 
   #assign({ targets, values }: Assignment): boolean {
-    const spread = this.#spread(values, targets.length);
+    const spread = this.#spread(values, targets);
     targets.forEach((target, i) => {
       if (target.kind === 'name') this.#assignName(target, spread[i] as Value);
       else if (target.kind === 'index') this.#assignField(target, spread[i] as Value);
@@ -154,13 +155,13 @@ export class StatementAnalyzer {
     else if (key.kind === 'string' && REPLY_FIELDS.has(key.value))
       this.#set(
         object.variable,
-        { ...table, table: undefined, form: REPLY_FIELDS.get(key.value) },
+        changed(table, { table: undefined, form: REPLY_FIELDS.get(key.value) }),
         object.at,
       );
     else if (table.table !== undefined)
-      this.#set(object.variable, { ...TABLE, form: formOf(table) }, object.at);
+      this.#set(object.variable, changed(TABLE, { form: formOf(table) }), object.at);
     else if ((table.isMade === true || table.parameter !== undefined) && !isMade(value))
-      this.#set(object.variable, { ...table, isMade: undefined, parameter: undefined }, object.at);
+      this.#set(object.variable, changed(table, { isMade: undefined, parameter: undefined }), object.at);
   }
 
   /** After a call of `error`, nothing follows. */
@@ -234,7 +235,7 @@ export class StatementAnalyzer {
     const { values, places } = this.#expressions.list(loop.values);
     if (loop.kind === 'numbers') {
       for (const [i, value] of values.entries()) this.#expressions.absences.use(value, places[i] ?? loop.at);
-      return [{ ...NUMBER, fraction: fractionOf(values) }];
+      return [changed(NUMBER, { fraction: fractionOf(values) })];
     }
     const [iterator] = values;
     if (iterator?.table !== undefined) {
@@ -262,7 +263,7 @@ export class StatementAnalyzer {
     const { values, isOpen } = this.#expressions.list(expressions);
     const [first = isOpen ? UNKNOWN : NIL] = values;
     const isSingle = values.length === 1 && !isOpen;
-    const returned: Value = isSingle ? first : { ...first, rest: 'unknown' };
+    const returned: Value = isSingle ? first : changed(first, { rest: 'unknown' });
     frame.returns = frame.returns === undefined ? returned : union(frame.returns, returned);
     if (!frame.isReply) return false;
     this.#settings.onReply?.(expressions[0], first, known);
@@ -295,7 +296,7 @@ export class StatementAnalyzer {
     this.#loops = loops;
     const { returns, writes } = frame;
     const { parameters } = body;
-    const nothing: Value = { ...NIL, rest: 'unknown' };
+    const nothing: Value = changed(NIL, { rest: 'unknown' });
     if (returns === undefined) return { parameters, returns: nothing, writes };
     return { parameters, returns: isOpen ? union(returns, nothing) : returns, writes };
   }
@@ -304,7 +305,7 @@ export class StatementAnalyzer {
   #followParameters({ parameters }: FunctionBody): void {
     const environment = new Map(this.#expressions.environment);
     for (const parameter of parameters)
-      if (!parameter.isChangedInside) environment.set(parameter, { ...UNKNOWN, parameter });
+      if (!parameter.isChangedInside) environment.set(parameter, changed(UNKNOWN, { parameter }));
     this.#expressions.environment = environment;
   }
 

@@ -1,7 +1,7 @@
 /** Finds ranges whose end is before their beginning: by their values, and where those are not known, by how they are written. */
 import type { Report } from '../finding/rule.ts';
 import { lastName } from '../syntax/json.ts';
-import { endOf, isSame, type Request, resolved, textOf } from '../syntax/request.ts';
+import { endOf, isSame, type Request, rangeOptions, resolved, textOf } from '../syntax/request.ts';
 import type { Expression } from '../syntax/tree.ts';
 
 /** Commands with a range of scores or of texts behind the key. */
@@ -12,7 +12,7 @@ const POSITIONS = new Set(['lrange', 'ltrim', 'zrange', 'zrevrange', 'zremrangeb
 export function checkEmptyRange({ name, args }: Request, report: Report): void {
   const [, first, last] = args;
   if (first === undefined || last === undefined) return;
-  const options = name === 'zrange' ? args.slice(3).map((arg) => textOf(arg)?.toUpperCase()) : [];
+  const options = name === 'zrange' ? rangeOptions(args) : [];
   if (ORDERED.test(name) || options.includes('BYSCORE') || options.includes('BYLEX')) {
     const isDown = name.startsWith('zrev') || options.includes('REV');
     const isLex = name.includes('lex') || options.includes('BYLEX');

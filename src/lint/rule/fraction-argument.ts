@@ -17,6 +17,7 @@ export function checkFractionArgument(
   matching: Matching,
   report: Report,
 ): void {
+  if (args.every(({ value }) => value.fraction === undefined)) return;
   const samples = args.map(({ text, value }) => text ?? (value.fraction && SOME_FRACTION));
   const mismatch = findMismatch(readSyntax(syntax), samples, matching);
   const isWhole = mismatch?.wanted.type === 'integer' || mismatch?.wanted.type === 'positive';

@@ -11,17 +11,13 @@ export function checkJsonNull(uses: Uses, report: Report): void {
   const decoded = decodedVariables(uses);
   for (const comparison of uses.nodes.filter(isEquality)) {
     const { at, left, operator, right } = comparison;
+    if (right.kind !== 'nil') continue;
+    const isWhole = operator === '==' && isDecoded(fixedValue(left));
+    if (!(isWhole || isDecodedField(left, decoded)) || isLookedAt(comparison, uses)) continue;
     const name = lastName(left);
     const shown = name === undefined ? 'the field' : `'${name}'`;
-    if (
-      right.kind !== 'nil' ||
-      (left.kind !== 'name' && left.kind !== 'index') ||
-      isLookedAt(comparison, uses)
-    )
-      continue;
-    if (left.kind === 'name' && operator === '==' && isDecoded(fixedValue(left)))
-      report('json-null', at, 'cjson.decode never returns nil: a null is cjson.null');
-    else if (isDecodedField(left, decoded))
+    if (isWhole) report('json-null', at, 'cjson.decode never returns nil: a null is cjson.null');
+    else
       report('json-null', at, `a null in JSON is not nil, but cjson.null: compare ${shown} with that, too`);
   }
 }

@@ -6,7 +6,7 @@
 
 import type { Report } from '../finding/rule.ts';
 import { NEEDED_BY } from '../sandbox/argument-type.ts';
-import { COUNTS, isSame, type Request, requestIn, textOf } from '../syntax/request.ts';
+import { COUNTS, isSame, LISTS, type Request, rangeOptions, requestIn, textOf } from '../syntax/request.ts';
 import { type Call, type Expression, startOf } from '../syntax/tree.ts';
 import { FALSY, TYPE, type Value } from '../value/value.ts';
 
@@ -132,9 +132,9 @@ export class Absences {
       this.#keys.push(known);
     }
     this.#keyAt.set(at, known);
-    const words = args.map((arg) => textOf(arg)?.toUpperCase());
-    if (words.includes('BYSCORE')) this.#byScore.add(at);
-    if (words.includes('LIMIT') && words[words.indexOf('LIMIT') + 1] !== '0') this.#laterPages.add(at);
+    const options = LISTS.test(name) ? rangeOptions(args) : [];
+    if (options.includes('BYSCORE')) this.#byScore.add(at);
+    if (options.includes('LIMIT') && options[options.indexOf('LIMIT') + 1] !== '0') this.#laterPages.add(at);
     if (NAMES_FIELDS.test(name)) this.#noteFields(known, args);
     const field = name === 'hget' ? textOf(args[1]) : undefined;
     const hasField = field === undefined || known.hasAnyField || this.#fields.has(field);

@@ -7,7 +7,7 @@ import { logMembers, type RunState, redisLibrary, SCRIPT_MEMBERS } from '../../s
 import { loadGlobals, makeSandbox } from '../../script/sandbox.ts';
 import { LuaTable, type LuaValue, type LuaVm } from '../../vm/index.ts';
 import { Random } from '../../vm/stdlib/random.ts';
-import { constant, NIL, ofType, TYPE, type Value } from '../value/value.ts';
+import { changed, constant, NIL, ofType, TYPE, type Value } from '../value/value.ts';
 
 /** No script runs here, so nothing is asked of it. */
 export const NO_HOST: ScriptHost = {
@@ -58,7 +58,7 @@ export function memberOf(table: LuaTable, name: string, owner: string): Value | 
   const path = owner === '' || owner === '_G' ? name : `${owner}.${name}`;
   const value = table.get(bytes(name));
   if (value !== undefined) return describe(value, path);
-  return table.metatable === undefined ? { ...NIL, name: path } : undefined;
+  return table.metatable === undefined ? changed(NIL, { name: path }) : undefined;
 }
 
 function describe(value: LuaValue, name: string): Value {

@@ -38,9 +38,15 @@ export function textOf(e: Expression | undefined): string | undefined {
   return isNegative ? `-${textOf(e.operand)}` : undefined;
 }
 
+/** The words behind the range of a ZRANGE and its like, in upper case; undefined for those that are not constant. */
+export function rangeOptions(args: readonly Expression[]): readonly (string | undefined)[] {
+  return args.slice(3).map((arg) => textOf(arg)?.toUpperCase());
+}
+
 /** What a variable stands for that never gets another value: `KEYS[1]` after `local key = KEYS[1]`. */
 export function resolved(e: Expression): Expression {
-  const { initial, assignments = [] } = (e.kind === 'name' && e.variable) || {};
+  if (e.kind !== 'name' || e.variable === undefined) return e;
+  const { initial, assignments } = e.variable;
   const isSimple = initial?.kind === 'name' || initial?.kind === 'index' || initial?.kind === 'binary';
   return isSimple && assignments.length === 0 ? resolved(initial) : e;
 }

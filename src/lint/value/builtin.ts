@@ -1,5 +1,6 @@
 /** What the functions of the sandbox return, as far as a rule needs it. */
 import {
+  changed,
   FALSY,
   FORM,
   fractionOf,
@@ -27,8 +28,8 @@ export interface Passed extends Arguments {
 
 type Result = (args: Arguments) => Value;
 
-const MAYBE_NUMBER: Value = { types: TYPE.number | TYPE.nil, likely: TYPE.number, sources: 0 };
-const MAYBE_STRING: Value = { types: TYPE.string | TYPE.nil, likely: TYPE.string, sources: 0 };
+const MAYBE_NUMBER = ofType(TYPE.number | TYPE.nil, { likely: TYPE.number });
+const MAYBE_STRING = ofType(TYPE.string | TYPE.nil, { likely: TYPE.string });
 const STATUS = ofType(TYPE.table, { table: { kind: 'status' } });
 const BOOLEAN = ofType(TYPE.true | TYPE.false);
 const FRACTION = ofType(TYPE.number, { fraction: 'likely' });
@@ -47,15 +48,16 @@ export function sourceOf({ sources, table, types }: Value): number {
 
 const always =
   (value: Value): Result =>
-  (args) => ({ ...value, sources: sourcesOf(args), isMade: true });
+  (args) =>
+    changed(value, { sources: sourcesOf(args), isMade: true });
 
 /** A number with a fraction only if an argument has one. */
-const likeArguments: Result = (args) => ({
-  ...NUMBER,
-  sources: sourcesOf(args),
-  size: args.values.length === 1 ? args.values[0]?.size : undefined,
-  fraction: fractionOf(args.values),
-});
+const likeArguments: Result = (args) =>
+  changed(NUMBER, {
+    sources: sourcesOf(args),
+    size: args.values.length === 1 ? args.values[0]?.size : undefined,
+    fraction: fractionOf(args.values),
+  });
 
 const toNumber: Result = (args) => {
   const {
@@ -63,21 +65,19 @@ const toNumber: Result = (args) => {
     repliedAt,
     types = 0,
   }: Partial<Value> = args.values.length === 1 ? (args.values[0] ?? {}) : {};
-  return {
-    ...MAYBE_NUMBER,
-    ...pick(likeArguments(args)),
+  const { sources, fraction, size } = likeArguments(args);
+  return changed(MAYBE_NUMBER, {
+    sources,
+    fraction,
+    size,
     word: word && { ...word, isNumber: true },
     repliedAt: (types & FALSY) === 0 ? undefined : repliedAt,
-  };
+  });
 };
 
 function toText(args: Arguments): Value {
   const [{ isMade, parameter } = UNKNOWN] = args.values;
-  return { ...STRING, sources: sourcesOf(args), isMade, parameter, fraction: fractionOf(args.values) };
-}
-
-function pick({ sources, fraction, size }: Value): Partial<Value> {
-  return { sources, fraction, size };
+  return changed(STRING, { sources: sourcesOf(args), isMade, parameter, fraction: fractionOf(args.values) });
 }
 
 /** By the names of the functions. All others return something unknown. */
@@ -94,22 +94,22 @@ const RESULTS: readonly (readonly [Result, string])[] = [
     bit.rshift bit.arshift bit.rol bit.ror bit.tobit bit.bswap struct.size`,
   ],
   [likeArguments, 'math.max math.min math.abs'],
-  [(args) => ({ ...likeArguments(args), fraction: undefined }), 'math.floor math.ceil'],
+  [(args) => changed(likeArguments(args), { fraction: undefined }), 'math.floor math.ceil'],
   [always(FRACTION), 'math.sqrt math.exp math.log math.log10 math.sin math.cos math.tan'],
   [toNumber, 'tonumber'],
   [always(STATUS), 'redis.status_reply'],
   [always(ofType(TYPE.table, { form: FORM.error })), 'redis.error_reply'],
   [always(BOOLEAN), 'rawequal redis.acl_check_cmd'],
-  [always({ ...MAYBE_STRING, rest: 'unknown' }), 'string.match'],
+  [always(changed(MAYBE_STRING, { rest: 'unknown' })), 'string.match'],
   // The number of replacements is a second result, which is easily passed on by mistake.
-  [always({ ...STRING, rest: [NUMBER] }), 'string.gsub'],
+  [always(changed(STRING, { rest: [NUMBER] })), 'string.gsub'],
 ];
 export const RESULT_OF: ReadonlyMap<string, Result> = new Map(
   RESULTS.flatMap(([result, names]) => names.split(/\s+/).map((name): [string, Result] => [name, result])),
 );
-const OPEN_RESULT: Value = { ...UNKNOWN, rest: 'unknown' };
+const OPEN_RESULT: Value = changed(UNKNOWN, { rest: 'unknown' });
 /** Data, as they were packed. */
-const DECODED: Value = { ...OPEN_RESULT, isMade: true };
+const DECODED: Value = changed(OPEN_RESULT, { isMade: true });
 const DECODES = /^(?:cjson\.decode|cmsgpack\.unpack\w*|struct\.unpack)$/;
 
 /** What is known of the result of a function with this name. */
@@ -127,13 +127,13 @@ export function iteratedBy(name: string | undefined, value: Value | undefined): 
 /** What is in a table of which only its origin is known. */
 export function memberOf(table: Value): Value {
   const { isMade, parameter } = table;
-  return { ...UNKNOWN, sources: sourceOf(table), isMade, parameter };
+  return changed(UNKNOWN, { sources: sourceOf(table), isMade, parameter });
 }
 
 /** An element of KEYS, ARGV or a reply that is there. */
 export function elementOf({ table }: Value): Value {
   if (table?.kind === 'list') return table.element;
-  return table?.kind === 'words' ? { ...STRING, sources: SOURCE[table.usage.source] } : UNKNOWN;
+  return table?.kind === 'words' ? changed(STRING, { sources: SOURCE[table.usage.source] }) : UNKNOWN;
 }
 
 /** The first element of the reply to TIME, in the years of this program. */
@@ -141,16 +141,15 @@ const SECONDS_NOW = 1.8e9;
 
 /** The same for a position, where there may be none. */
 export function elementAt(value: Value, position?: number): Value {
-  if (value.command === 'time' && position === 1) return { ...elementOf(value), size: SECONDS_NOW };
+  if (value.command === 'time' && position === 1) return changed(elementOf(value), { size: SECONDS_NOW });
   const item = value.table?.kind === 'list' ? value.table.items?.[(position ?? 0) - 1] : undefined;
   if (item !== undefined) return item;
   const element = elementOf(value);
   const isThere = value.table?.kind === 'list' && value.table.length === 'given';
   if (isThere || element === UNKNOWN) return element;
   const isWord = value.table?.kind === 'words' && position !== undefined;
-  return {
-    ...element,
+  return changed(element, {
     types: element.types | TYPE.nil,
     word: isWord ? { position, isNumber: false } : undefined,
-  };
+  });
 }

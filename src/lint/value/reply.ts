@@ -3,25 +3,30 @@
  * as strings, and the elements of inner lists one after another.
  */
 import type { Command } from '../../core/command/command.ts';
-import { type ListLength, type ReplyForm, readReply } from '../../core/command/reply-form.ts';
+import { type ListLength, type ReplyCase, type ReplyForm, readReply } from '../../core/command/reply-form.ts';
 import { type Argument, readSyntax } from '../../core/command/syntax.ts';
 import { isOptional } from './syntax-match.ts';
-import { FORM, formOf, NUMBER, ofType, SOURCE, STRING, TYPE, UNKNOWN, type Value } from './value.ts';
+import { changed, FORM, formOf, NUMBER, ofType, SOURCE, STRING, TYPE, UNKNOWN, type Value } from './value.ts';
 import type { Words } from './word.ts';
 
 const { reply } = SOURCE;
-const TEXT = { ...STRING, sources: reply };
+const TEXT = changed(STRING, { sources: reply });
 
 /** What is known of the reply to a request. */
 export function replyOf(command: Command, request: Words): Value {
   const cases = readReply(command.reply ?? 'other');
   const values = cases.map(({ form }) => luaValue(form, request));
-  const { isKnown, has } = optionsOf(command, request);
-  const at = cases.findLastIndex(({ options }) => options.length === 0 || options.some(has));
-  const value = isKnown || cases.length === 1 ? (values[at] as Value) : whatever(values);
+  const value =
+    cases.length === 1 ? (values[0] as Value) : chosen(values, cases, optionsOf(command, request));
   if (value === UNKNOWN) return value;
   const repliedAt = value.table?.kind === 'list' ? request.words[0]?.at : value.repliedAt;
-  return { ...value, command: command.fullName, repliedAt };
+  return changed(value, { command: command.fullName, repliedAt });
+}
+
+/** `values`: one for each of the cases. */
+function chosen(values: readonly Value[], cases: readonly ReplyCase[], { isKnown, has }: Options): Value {
+  if (!isKnown) return whatever(values);
+  return values[cases.findLastIndex(({ options }) => options.length === 0 || options.some(has))] as Value;
 }
 
 /** All that a command may reply, whatever its options are. */
@@ -40,7 +45,7 @@ function luaValue(form: ReplyForm, request: Words): Value {
     case 'choice':
       return TEXT;
     case 'decimal':
-      return { ...TEXT, fraction: 'likely' };
+      return changed(TEXT, { fraction: 'likely' });
     case 'status':
       return ofType(TYPE.table, { table: { kind: 'status' } });
     case 'map':
@@ -56,7 +61,12 @@ function luaValue(form: ReplyForm, request: Words): Value {
       const value = luaValue(form.form, request);
       const { types, likely } = value;
       const repliedAt = request.words[0]?.at;
-      return { ...value, types: types | TYPE.false, likely: likely | TYPE.false, sources: reply, repliedAt };
+      return changed(value, {
+        types: types | TYPE.false,
+        likely: likely | TYPE.false,
+        sources: reply,
+        repliedAt,
+      });
     }
     case 'other':
       return UNKNOWN;
@@ -113,7 +123,11 @@ function whatever(values: readonly Value[]): Value {
 /** The same from redis.pcall, which returns errors as tables. Whoever calls it looks at them, so they are not likely. */
 export function orError(value: Value): Value {
   if (value === UNKNOWN) return value;
-  return { ...value, types: value.types | TYPE.table, table: undefined, form: formOf(value) | FORM.error };
+  return changed(value, {
+    types: value.types | TYPE.table,
+    table: undefined,
+    form: formOf(value) | FORM.error,
+  });
 }
 
 const ELEMENTS = ofType(TYPE.table, { table: { kind: 'list', element: TEXT, length: 'any' } });
@@ -124,5 +138,5 @@ const PAGE = ofType(TYPE.table, {
 
 /** The reply of a command that goes through a collection page by page. */
 export function pageOf(name: string): Value | undefined {
-  return /^[hsz]?scan$/.test(name) ? { ...PAGE, command: name } : undefined;
+  return /^[hsz]?scan$/.test(name) ? changed(PAGE, { command: name }) : undefined;
 }

@@ -36,6 +36,8 @@ const EXPECTED: Readonly<Record<string, Expected>> = {
   double: 'double',
   positive: 'positive',
 };
+/** Arguments that say how many of the next one there are. */
+const COUNT = /^num(keys|fields|values)$/;
 /** `(1` is a score, too. */
 const SCORE_LIMITS = new Set(['min', 'max']);
 
@@ -51,11 +53,22 @@ export function findMismatch(
   texts: Texts,
   matching: Matching,
 ): Mismatch | undefined {
-  // Most requests have no options, and trying those takes most of the time.
-  const required = syntax.filter((argument) => !isOptional(argument));
-  if (required.length < syntax.length && new Matcher(texts, matching).match(required) === undefined)
-    return undefined;
-  return new Matcher(texts, matching).match(syntax);
+  return isPlainRequest(syntax, texts, matching) ? undefined : new Matcher(texts, matching).match(syntax);
+}
+
+/** Whether there is one fitting word for each argument that must be there, as in most requests: then nothing is to be tried. */
+function isPlainRequest(syntax: readonly Argument[], texts: Texts, { target }: Matching): boolean {
+  let at = 0;
+  const fits = (argument: Argument): boolean => {
+    if (isOptional(argument)) return true;
+    const { name, type, token, parts } = argument;
+    if (token !== undefined || type === 'oneof' || COUNT.test(name)) return false;
+    if (target !== undefined && !isIn(target.release, argument)) return false;
+    if (parts !== undefined) return parts.every(fits);
+    const text = texts[at++];
+    return text === undefined || isOfType(text, wantedBy(argument));
+  };
+  return syntax.every(fits) && at === texts.length;
 }
 
 /** The options that may follow these words. */
@@ -92,6 +105,7 @@ export function findConflict(
   syntax: readonly Argument[],
   texts: Texts,
 ): { readonly index: number; readonly first: string } | undefined {
+  if (syntax.every(({ taken }) => taken !== 'one')) return undefined;
   const start = syntax.findIndex(isOptional);
   const words = texts.map((text, i) => (i < start ? undefined : text?.toUpperCase()));
   for (const { taken, parts = [] } of syntax) {
@@ -161,7 +175,7 @@ class Matcher {
         positions = this.#options(parts.slice(i, i + count), positions);
         i += count;
       } else {
-        const counted = /^num(keys|fields|values)$/.test(parts[i]?.name ?? '') ? parts[i + 1] : undefined;
+        const counted = COUNT.test(parts[i]?.name ?? '') ? parts[i + 1] : undefined;
         positions =
           counted?.flags?.includes('multiple') === true
             ? this.#counted(parts[i] as Argument, counted, positions)
@@ -227,14 +241,19 @@ class Matcher {
   }
 
   /** What comes after the token: nothing, a value, or parts. */
-  #value({ name, type, taken, parts }: Argument, from: Positions): Positions {
+  #value(argument: Argument, from: Positions): Positions {
+    const { type, parts } = argument;
     if (type === 'pure-token') return from;
     if (type === 'oneof' && parts !== undefined)
       return merged(parts.map((part) => this.#argument(part, from)));
     if (parts !== undefined) return this.#sequence(parts, from);
-    const wanted = { type: EXPECTED[taken ?? type] ?? 'text', name };
+    const wanted = wantedBy(argument);
     return merged(from.map((at) => this.#word(at, wanted, (text) => isOfType(text, wanted))));
   }
+}
+
+function wantedBy({ name, type, taken }: Argument): Wanted {
+  return { type: EXPECTED[taken ?? type] ?? 'text', name };
 }
 
 function isOfType(text: ByteString, { type, name }: Wanted): boolean {

@@ -113,11 +113,39 @@ export interface Definition {
   readonly writes: string | undefined;
 }
 
-export const UNKNOWN: Value = { types: ANY, likely: 0, sources: SOURCE.unknown };
+/**
+ * The same value but for these facts. It is no spread, so that all values have one shape: V8 gives each place of a spread a
+ * shape of its own, and every rule that reads a value is slower for it.
+ */
+export function changed(value: Value, facts?: Partial<Value>): Value {
+  const copy: Required<Value> = {
+    types: value.types,
+    likely: value.likely,
+    sources: value.sources,
+    isMade: value.isMade,
+    parameter: value.parameter,
+    constant: value.constant,
+    table: value.table,
+    form: value.form,
+    word: value.word,
+    name: value.name,
+    definition: value.definition,
+    command: value.command,
+    repliedAt: value.repliedAt,
+    size: value.size,
+    fraction: value.fraction,
+    elements: value.elements,
+    mayBeNothing: value.mayBeNothing,
+    rest: value.rest,
+  };
+  return Object.assign(copy, facts);
+}
+
+export const UNKNOWN = changed({ types: ANY, likely: 0, sources: SOURCE.unknown });
 
 /** A value of certain types, all of which are likely. */
 export function ofType(types: number, more?: Partial<Value>): Value {
-  return { types, likely: types, sources: 0, ...more };
+  return changed({ types, likely: types, sources: 0 }, more);
 }
 
 export const NIL = ofType(TYPE.nil);
@@ -130,7 +158,7 @@ export function constant(value: string | number): Value {
   const types = isNumber ? TYPE.number : TYPE.string;
   const size = isNumber ? Math.abs(value) : undefined;
   const fraction = isNumber && Number.isFinite(value) && !Number.isInteger(value) ? 'likely' : undefined;
-  return { types, likely: types, sources: 0, constant: value, size, fraction };
+  return ofType(types, { constant: value, size, fraction });
 }
 
 /** Whether a number has a fraction that is made of these. */
@@ -167,6 +195,7 @@ export function union(a: Value, b: Value): Value {
     size: same('size'),
     fraction: fractionOf([a, b]),
     elements: same('elements'),
+    mayBeNothing: undefined,
     rest: a.rest === undefined && b.rest === undefined ? undefined : 'unknown',
   };
 }
@@ -195,12 +224,12 @@ export function narrow(value: Value, types: number): Value {
   if ((value.types & types) === 0) return UNKNOWN;
   if ((value.types & ~types) === 0) return value;
   const repliedAt = (types & FALSY) === 0 ? undefined : value.repliedAt;
-  return { ...value, types: value.types & types, likely: value.likely & types, repliedAt };
+  return changed(value, { types: value.types & types, likely: value.likely & types, repliedAt });
 }
 
 /** A value in an expression that takes only one. */
 export function single(value: Value): Value {
-  return value.rest === undefined ? value : { ...value, rest: undefined };
+  return value.rest === undefined ? value : changed(value, { rest: undefined });
 }
 
 const TYPE_NAMES: readonly (readonly [number, string])[] = [

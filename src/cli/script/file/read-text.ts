@@ -2,7 +2,7 @@
  * Reads text files for the command line, in any encoding that an editor may have used. The result is bytes without a
  * byte-order mark; a file without such a mark is returned unchanged.
  */
-import { readFile } from 'node:fs/promises';
+import { readFileSync } from 'node:fs';
 import { type ByteString, fromBuffer, fromText, isAscii, toText } from '../../../base/bytes.ts';
 import { reasonOf } from '../../terminal/system-error.ts';
 
@@ -25,10 +25,9 @@ export async function readEncoded(
   file: string,
   what: string,
 ): Promise<{ readonly text: ByteString; readonly isEncoded: boolean }> {
-  const content = await (file === '-' ? readStandardInput() : readFile(file)).catch((error: unknown) => {
-    throw new Error(`cannot read ${what} ${file}: ${reasonOf(error)}`);
-  });
   try {
+    // Scripts are small and many: to wait for Node's threads takes several times as long as to read one.
+    const content = file === '-' ? await readStandardInput() : readFileSync(file);
     const text = decodeText(content);
     if (!isUtf8(text))
       console.error(`Warning: ${what} ${file} is not saved as UTF-8: its bytes are used unchanged.`);
