@@ -1,7 +1,16 @@
 /** The tidelock command as users run it: built once, then a process of its own for each run. */
 import { type ChildProcess, execFile, spawn } from 'node:child_process';
 import { createHash } from 'node:crypto';
-import { existsSync, readdirSync, readFileSync, renameSync, rmSync, statSync, utimesSync } from 'node:fs';
+import {
+  copyFileSync,
+  existsSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  statSync,
+  utimesSync,
+} from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
@@ -41,7 +50,7 @@ let building: Promise<string> | undefined;
 /** The command as the package has it. Its folder has the modules, too: `index.js` and so on. */
 export async function buildCommandLine(): Promise<CommandLine> {
   building ??= buildPackage();
-  const path = join(await building, 'cli.js');
+  const path = join(await building, PACKAGE, 'dist/cli.js');
   const start: CommandLine['start'] = (args, stdin, env, cwd) =>
     follow(spawn(process.execPath, [path, ...args], { env: { ...process.env, ...env }, cwd }), stdin);
   return { path, start, run: (...words) => start(...words).ended() };
@@ -51,6 +60,8 @@ export async function buildCommandLine(): Promise<CommandLine> {
 const INPUTS = ['src', 'lua/fence', '.ci/build', 'tsup.config.ts', 'package.json', 'package-lock.json'];
 /** Builds are below node_modules, where they find their packages. */
 const BUILDS = join(ROOT, 'node_modules/.cache/tidelock-built');
+/** Where a build has the package. Only in such a place does it keep what V8 has compiled, as it does for users. */
+const PACKAGE = 'node_modules/tidelock';
 const DAY_MS = 86_400_000;
 
 /** Builds only what no run of tests has built before, and removes what none has used for a day. */
@@ -58,9 +69,9 @@ async function buildPackage(): Promise<string> {
   const folder = join(BUILDS, digestOf(INPUTS));
   if (!existsSync(folder)) {
     const unfinished = `${folder}-${process.pid}`;
-    await promisify(execFile)(process.execPath, ['--import', 'tsx', '.ci/build/node.ts', unfinished], {
-      cwd: ROOT,
-    });
+    const build = ['--import', 'tsx', '.ci/build/node.ts', join(unfinished, PACKAGE, 'dist')];
+    await promisify(execFile)(process.execPath, build, { cwd: ROOT });
+    copyFileSync(join(ROOT, 'package.json'), join(unfinished, PACKAGE, 'package.json'));
     try {
       renameSync(unfinished, folder);
     } catch (error) {
