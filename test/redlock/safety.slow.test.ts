@@ -16,7 +16,7 @@ const SEEDS = 6;
 const MAX_SEEDS = 60;
 
 /** Answers may come when the TTL is over. */
-const SLOW: World = { slowMs: 330, options: { instanceTimeoutMs: 290 } };
+const SLOW: World = { slowMs: [240, 330], options: { instanceTimeoutMs: 290 } };
 /** Keys outlive the run, so that one that was left behind is found. */
 const LONG: World = { options: { ttlMs: 4_000 } };
 const QUORUM_FIRST: World = { options: { spareAfterMs: 2 } };

@@ -5,11 +5,20 @@
  * a key that nobody asked for any more.
  */
 
+import type { Engine } from '../../../src/engine/engine.ts';
+import { EnginePool } from '../../../src/lab/instance/engine-pool.ts';
 import type { Lock } from '../../../src/redlock/lock.ts';
 import type { RedlockOptions } from '../../../src/redlock/quorum/option.ts';
 import type { Safeguards } from '../../../src/redlock/quorum/quorum-context.ts';
 import type { QuorumLocks } from '../../../src/redlock/quorum-locks.ts';
-import { DriftingWorld, type Node, type Passage, type QuorumFixture, quorumFixture } from './quorum.ts';
+import {
+  DriftingWorld,
+  type EngineSource,
+  type Node,
+  type Passage,
+  type QuorumFixture,
+  quorumFixture,
+} from './quorum.ts';
 
 /** One thing that clients compete for: a mutex, or another kind of lock. */
 export interface Contest {
@@ -38,8 +47,8 @@ export interface SimulationPlan {
   readonly strayRate?: number;
   /** Instances come back empty, one at a time. Default false. */
   readonly restarts?: boolean;
-  /** How slow a slow request or answer is, ms. Default 60. */
-  readonly slowMs?: number;
+  /** How slow a slow request or answer is, ms. Default from 0 to 60. */
+  readonly slowMs?: readonly [least: number, most: number];
   /** Wall clocks of clients are stepped. Default false. */
   readonly steps?: boolean;
   readonly options?: RedlockOptions;
@@ -56,9 +65,22 @@ const PATIENCE_MS = 12_000;
 /** Long enough for what is under way to arrive, short of a TTL. */
 const QUIET_MS = 200;
 
+/** New engines would compile the scripts of the locks for each run, which takes as long as the run. */
+const pool = new EnginePool();
+
 /** Runs one plan; the violations it saw, in words. */
 export async function simulate(plan: SimulationPlan): Promise<readonly string[]> {
-  return new Simulation(plan).run();
+  const taken: Engine[] = [];
+  const take: EngineSource = (world, before) => {
+    const engine = pool.take(world, before);
+    taken.push(engine);
+    return engine;
+  };
+  try {
+    return await new Simulation(plan, take).run();
+  } finally {
+    for (const engine of taken) pool.giveBack(engine);
+  }
 }
 
 class Simulation {
@@ -74,13 +96,13 @@ class Simulation {
   readonly #tokens = new Map<string, number>();
   #hasRestarted = false;
 
-  constructor(plan: SimulationPlan) {
+  constructor(plan: SimulationPlan, engineIn: EngineSource) {
     this.#plan = plan;
     this.#contest = plan.contest ?? MUTEX;
     const stray = plan.strayRate ?? RATE_BOUND;
     const instances = plan.instances ?? 3;
     const rates = Array.from({ length: instances }, (_, i) => 1 + stray * (((plan.seed + i) % 3) - 1));
-    this.#quorum = quorumFixture(instances, plan.seed, rates);
+    this.#quorum = quorumFixture(instances, plan.seed, rates, engineIn);
     for (const node of this.#quorum.nodes) node.passage = (script) => this.#passage(script);
   }
 
@@ -131,16 +153,17 @@ class Simulation {
   /** Requests for a lock suffer; what gives it back arrives, so that an orphan is nobody's bad luck. */
   #passage(script: string): Passage {
     const { truth } = this.#quorum;
-    const { slowMs = 60 } = this.#plan;
+    const [least, most] = this.#plan.slowMs ?? [0, 60];
+    const slowMs = (): number => least + truth.random() * (most - least);
     const chance = truth.random();
     const quick = { thereMs: truth.random() * 3, backMs: truth.random() * 3 };
     if (script === 'release') return quick;
     if (script !== 'acquire') return chance < 0.1 ? { ...quick, fault: 'request-lost' } : quick;
     if (chance < 0.12) return { ...quick, fault: 'request-lost' };
     if (chance < 0.2) return { ...quick, fault: 'answer-lost' };
-    if (chance < 0.24) return { thereMs: 20 + truth.random() * slowMs, fault: 'answer-lost' };
-    if (chance < 0.28) return { thereMs: 20 + truth.random() * slowMs, backMs: 1 };
-    if (chance < 0.34) return { thereMs: 1, backMs: truth.random() * slowMs };
+    if (chance < 0.24) return { thereMs: 20 + slowMs(), fault: 'answer-lost' };
+    if (chance < 0.28) return { thereMs: 20 + slowMs(), backMs: 1 };
+    if (chance < 0.34) return { thereMs: 1, backMs: slowMs() };
     return quick;
   }
 

@@ -67,6 +67,11 @@ export interface Passage {
   readonly fault?: 'request-lost' | 'answer-lost' | 'refused';
 }
 
+/** Gives an empty engine in a world; another one than `before`. */
+export type EngineSource = (world: World, before?: Engine) => Engine;
+
+const newEngine: EngineSource = (world) => new Engine({ world });
+
 /** One engine and the link to it. */
 export class Node {
   engine: Engine;
@@ -76,11 +81,13 @@ export class Node {
   readonly arrived: string[] = [];
   passage: (script: string) => Passage = () => ({});
   readonly #truth: ManualWorld;
+  readonly #engineIn: EngineSource;
 
-  constructor(truth: ManualWorld, name: string, rate = 1) {
+  constructor(truth: ManualWorld, name: string, rate = 1, engineIn = newEngine) {
     this.#truth = truth;
+    this.#engineIn = engineIn;
     this.world = new DriftingWorld(truth, rate);
-    this.engine = new Engine({ world: this.world });
+    this.engine = engineIn(this.world);
     this.instance = {
       name,
       evaluate: (script, keys, args, signal) =>
@@ -95,7 +102,7 @@ export class Node {
 
   /** Comes back without its memory. */
   restartEmpty(): void {
-    this.engine = new Engine({ world: this.world });
+    this.engine = this.#engineIn(this.world, this.engine);
   }
 
   /** Comes back with the memory of an earlier moment, as another process. */
@@ -137,9 +144,17 @@ export interface QuorumFixture {
   client(options?: RedlockOptions, without?: Partial<Safeguards>): QuorumLocks;
 }
 
-export function quorumFixture(instances: number, seed = 1, rates: readonly number[] = []): QuorumFixture {
+export function quorumFixture(
+  instances: number,
+  seed = 1,
+  rates: readonly number[] = [],
+  engineIn = newEngine,
+): QuorumFixture {
   const truth = new ManualWorld({ seed });
-  const nodes = Array.from({ length: instances }, (_, i) => new Node(truth, `node-${i + 1}`, rates[i]));
+  const nodes = Array.from(
+    { length: instances },
+    (_, i) => new Node(truth, `node-${i + 1}`, rates[i], engineIn),
+  );
   return {
     truth,
     nodes,
