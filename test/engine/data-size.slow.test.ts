@@ -40,7 +40,10 @@ const PROGRAM = `
     gc();
     const after = process.memoryUsage();
     const heap = after.heapUsed - before.heapUsed + after.arrayBuffers - before.arrayBuffers;
-    return engine.core.limits.eviction.dataBytes / heap;
+    const ratio = engine.core.limits.eviction.dataBytes / heap;
+    // Else each later collection would go through these data again.
+    engine.call('FLUSHALL');
+    return ratio;
   }
   const writes = [${FILLINGS.map(([, write]) => `(call, i) => ${write}`).join(',')}];
   for (const write of writes) filler(write).fill(3000);

@@ -35,7 +35,7 @@ const PARTS = `local t = {}
 
 // On a busy machine the collector may be late, and a script that doubles a text then finds the heap full: seen once in ten runs.
 it('scripts that grow without end are stopped before the heap is full', { retry: 2 }, async () => {
-  const answers = [...(await evalInSmallHeap(256, [PARTS, ...SCRIPTS, "return 'goes on'"]))];
+  const answers = [...(await evalInSmallHeap(128, [PARTS, ...SCRIPTS, "return 'goes on'"]))];
   expect([answers.shift(), answers.pop()]).toEqual(['parts are small', 'goes on']);
   const messages = answers.map((answer) => String(answer).replace(/ script: .*/, ''));
   expect(messages).toEqual(messages.map(() => 'ERR not enough memory'));

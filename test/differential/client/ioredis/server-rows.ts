@@ -1,7 +1,9 @@
 /** Calls of ioredis on keys, connections, scripts and the server, and its own methods. */
+
 import type { Redis, ScanStream } from 'ioredis6';
 import type { Rows } from '../../../support/client/call-row.ts';
 import { after, namesIn, shapeOf, sorted } from '../../../support/client/reply.ts';
+import { until } from '../../../support/until.ts';
 
 const keys: Rows<Redis> = {
   copy: (r) => [r.copy('text', 'to'), r.copy('text', 'to'), r.copy('text', 'to', 'DB', 1, 'REPLACE')],
@@ -153,7 +155,10 @@ const scripts: Rows<Redis> = {
 
 /** Resolves when no file of data is being written. */
 async function whenIdle(r: Redis): Promise<void> {
-  while (/(in_progress|scheduled):1/.test(await r.info('persistence')));
+  await until(
+    'the end of the saving',
+    async () => !/(in_progress|scheduled):1/.test(await r.info('persistence')),
+  );
 }
 
 /** With a log and without replicas, newer servers count their writes as an offset. */

@@ -1,6 +1,8 @@
 /** Calls of node-redis on keys, connections, scripts and the server, and its own methods. */
+
 import type { Rows } from '../../../support/client/call-row.ts';
 import { after, namesIn, shapeOf, sorted } from '../../../support/client/reply.ts';
+import { until } from '../../../support/until.ts';
 import type { Client } from './client.ts';
 
 const LATER_S = 4_000_000_000;
@@ -129,7 +131,10 @@ const scripts: Rows<Client> = {
 
 /** Resolves when no file of data is being written. */
 async function whenIdle(c: Client): Promise<void> {
-  while (/(in_progress|scheduled):1/.test(String(await c.info('persistence'))));
+  await until(
+    'the end of the saving',
+    async () => !/(in_progress|scheduled):1/.test(String(await c.info('persistence'))),
+  );
 }
 
 /** Valkey 9 also lists databases that are empty again. */
