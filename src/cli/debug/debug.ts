@@ -7,11 +7,11 @@ import { namedScript } from '../script/project.ts';
 import { splitWords } from '../script/script-words.ts';
 import { serveEditor } from './dap/transport.ts';
 import { debugProgram, type ProgramOptions } from './program/debug-program.ts';
-import { isScript } from './session/script-word.ts';
-import { openTarget } from './session/target.ts';
-import { TypedLines } from './session/typed-lines.ts';
-import { TypedSession } from './session/typed-session.ts';
-import { View } from './session/view.ts';
+import { isScript } from './target/script-word.ts';
+import { openTarget } from './target/target.ts';
+import { TypedLines } from './terminal/typed-lines.ts';
+import { TypedSession } from './terminal/typed-session.ts';
+import { View } from './terminal/view.ts';
 
 interface DebugOptions extends DataOptions, ProgramOptions {
   /** The port; true for standard input and output. */

@@ -11,7 +11,7 @@ import type { ScriptDebugger } from '../../script/debug/script-debugger.ts';
 import type { WaitingCall } from '../debug/program/call-queue.ts';
 import type { CallTalk, CallUser } from '../debug/program/call-sessions.ts';
 import { runDebugged } from '../debug/program/debug-program.ts';
-import { Breakpoints } from '../debug/session/breakpoints.ts';
+import { Breakpoints } from '../debug/target/breakpoints.ts';
 import { datasetOf } from './dataset.ts';
 import { typedWords } from './quoted-word.ts';
 

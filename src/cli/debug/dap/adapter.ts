@@ -13,12 +13,12 @@ import { namedScript } from '../../script/project.ts';
 import { runCommand } from '../../terminal/run-command.ts';
 import type { CallUser } from '../program/call-sessions.ts';
 import { runDebugged } from '../program/debug-program.ts';
-import { type Breakpoint, Breakpoints, type Opened, type Placed } from '../session/breakpoints.ts';
-import { realPath } from '../session/code-line.ts';
-import { INTERRUPTED, moveForward } from '../session/move-forward.ts';
-import { type OpenedScript, openTarget } from '../session/target.ts';
-import type { Ending } from '../session/typed-session.ts';
-import { calledText } from '../session/view.ts';
+import { type Breakpoint, Breakpoints, type Opened, type Placed } from '../target/breakpoints.ts';
+import { realPath } from '../target/code-line.ts';
+import { INTERRUPTED, moveForward } from '../target/move-forward.ts';
+import { type OpenedScript, openTarget } from '../target/target.ts';
+import type { Ending } from '../terminal/typed-session.ts';
+import { calledText } from '../terminal/view.ts';
 import { Inspector } from './inspector.ts';
 import {
   type Configuration,

@@ -1,7 +1,7 @@
 /** The configuration of an editor (`launch.json` in VS Code): what a session debugs. People write it by hand. */
 import { splitQuotedWords } from '../../../base/quoted-words.ts';
 import { COMPAT_SERVERS, type CompatServer } from '../../../compat/compat.ts';
-import { isScript } from '../session/script-word.ts';
+import { isScript } from '../target/script-word.ts';
 
 export interface Configuration {
   /** The path of a Lua file, or with `args` a program whose scripts are debugged. */

@@ -1,9 +1,9 @@
 /** CallSessions: what is debugged of the calls of a program, one after another. Watched keys go from one to the next. */
 import { openHandedCall, outcomeOf } from '../../../engine/debug/open-handed-call.ts';
 import type { ScriptDebugger } from '../../../script/debug/script-debugger.ts';
-import type { Breakpoints } from '../session/breakpoints.ts';
-import { moveForward } from '../session/move-forward.ts';
-import type { Ending } from '../session/typed-session.ts';
+import type { Breakpoints } from '../target/breakpoints.ts';
+import { moveForward } from '../target/move-forward.ts';
+import type { Ending } from '../terminal/typed-session.ts';
 import type { CallQueue, WaitingCall } from './call-queue.ts';
 import { type CallSource, CallSources } from './call-source.ts';
 import { StopRule } from './stop-rule.ts';

@@ -3,7 +3,7 @@
  * meanwhile, and goes on with the reply and the writes that the user has seen.
  */
 import { type CommandOptions, NOTHING_RAN, runCommand } from '../../terminal/run-command.ts';
-import { TypedLines } from '../session/typed-lines.ts';
+import { TypedLines } from '../terminal/typed-lines.ts';
 import { BufferedOutput } from './buffered-output.ts';
 import { CallQueue } from './call-queue.ts';
 import { CallSessions, type CallUser } from './call-sessions.ts';

@@ -5,8 +5,8 @@
 import { basename } from 'node:path';
 import type { ByteString } from '../../../base/bytes.ts';
 import type { HandedCall } from '../../../engine/script/handed-call.ts';
-import type { Breakpoints } from '../session/breakpoints.ts';
-import { fileNamed } from '../session/code-line.ts';
+import type { Breakpoints } from '../target/breakpoints.ts';
+import { fileNamed } from '../target/code-line.ts';
 import type { CallSource } from './call-source.ts';
 
 /** `stop`: before its first line; `run`: it may reach a place to stop; `pass`: it cannot. */

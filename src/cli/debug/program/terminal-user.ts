@@ -1,8 +1,8 @@
 /** TerminalUser: debugs the calls of a program with what is typed, or comes from a pipe. */
-import { Breakpoints } from '../session/breakpoints.ts';
-import type { TypedLines } from '../session/typed-lines.ts';
-import { type Ending, TypedSession } from '../session/typed-session.ts';
-import { View } from '../session/view.ts';
+import { Breakpoints } from '../target/breakpoints.ts';
+import type { TypedLines } from '../terminal/typed-lines.ts';
+import { type Ending, TypedSession } from '../terminal/typed-session.ts';
+import { View } from '../terminal/view.ts';
 import type { BufferedOutput } from './buffered-output.ts';
 import type { WaitingCall } from './call-queue.ts';
 import { type CallTalk, type CallUser, isRunning } from './call-sessions.ts';

@@ -5,7 +5,7 @@
  */
 import { raise } from '../../error/error.ts';
 import { longestRun, SearchCost } from './cost.ts';
-import type { MatchState } from './match.ts';
+import type { MatchState } from './matcher.ts';
 import { Memo } from './memo.ts';
 import type { Item } from './parse.ts';
 

@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 import { bytes } from '../../../../src/base/bytes.ts';
 import type { CallSource } from '../../../../src/cli/debug/program/call-source.ts';
 import { StopRule } from '../../../../src/cli/debug/program/stop-rule.ts';
-import { type Breakpoint, Breakpoints } from '../../../../src/cli/debug/session/breakpoints.ts';
+import { type Breakpoint, Breakpoints } from '../../../../src/cli/debug/target/breakpoints.ts';
 import type { HandedCall } from '../../../../src/engine/script/handed-call.ts';
 
 function sourceIn(file: string | undefined, text = 'return 1'): CallSource {

@@ -4,7 +4,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { LuaError } from '../../../../src/vm/index.ts';
 import { longestRun, SearchCost } from '../../../../src/vm/stdlib/pattern/cost.ts';
-import { buildMatcher, type MatchState } from '../../../../src/vm/stdlib/pattern/match.ts';
+import { buildMatcher, type MatchState } from '../../../../src/vm/stdlib/pattern/matcher.ts';
 import { Memo } from '../../../../src/vm/stdlib/pattern/memo.ts';
 import { parsePattern } from '../../../../src/vm/stdlib/pattern/parse.ts';
 import { Pattern } from '../../../../src/vm/stdlib/pattern/pattern.ts';

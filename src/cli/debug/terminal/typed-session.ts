@@ -3,9 +3,9 @@ import { fromText } from '../../../base/bytes.ts';
 import type { Direction, Move } from '../../../script/debug/navigator.ts';
 import type { ScriptDebugger } from '../../../script/debug/script-debugger.ts';
 import type { WholeScript } from '../../../script/include/include.ts';
-import { Breakpoints } from './breakpoints.ts';
+import { Breakpoints } from '../target/breakpoints.ts';
+import { hearInput, INTERRUPTED, moveForward } from '../target/move-forward.ts';
 import { COMMANDS, findCommand, type Session } from './commands.ts';
-import { hearInput, INTERRUPTED, moveForward } from './move-forward.ts';
 import type { TypedLines, Typist } from './typed-lines.ts';
 import type { View } from './view.ts';
 

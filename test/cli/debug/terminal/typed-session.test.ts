@@ -2,10 +2,10 @@
 import { PassThrough } from 'node:stream';
 import { expect, it } from 'vitest';
 import { bytes } from '../../../../src/base/bytes.ts';
-import { COMMANDS } from '../../../../src/cli/debug/session/commands.ts';
-import { TypedLines } from '../../../../src/cli/debug/session/typed-lines.ts';
-import { TypedSession } from '../../../../src/cli/debug/session/typed-session.ts';
-import { View } from '../../../../src/cli/debug/session/view.ts';
+import { COMMANDS } from '../../../../src/cli/debug/terminal/commands.ts';
+import { TypedLines } from '../../../../src/cli/debug/terminal/typed-lines.ts';
+import { TypedSession } from '../../../../src/cli/debug/terminal/typed-session.ts';
+import { View } from '../../../../src/cli/debug/terminal/view.ts';
 import { openDebugger } from '../../../../src/engine/debug/open-debugger.ts';
 import { Engine } from '../../../../src/engine/engine.ts';
 import { readWhole } from '../../../../src/script/include/include.ts';

@@ -5,8 +5,8 @@ import { splitQuotedWords } from '../../../base/quoted-words.ts';
 import type { Direction, Move } from '../../../script/debug/navigator.ts';
 import type { ScriptDebugger, ShownResult } from '../../../script/debug/script-debugger.ts';
 import type { WholeScript } from '../../../script/include/include.ts';
-import { type Breakpoint, type Breakpoints, placeOf } from './breakpoints.ts';
-import { fileNamed } from './code-line.ts';
+import { type Breakpoint, type Breakpoints, placeOf } from '../target/breakpoints.ts';
+import { fileNamed } from '../target/code-line.ts';
 import type { View } from './view.ts';
 
 /** What the commands work on. */
