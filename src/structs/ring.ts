@@ -146,11 +146,11 @@ export class Ring<T> {
     this.removeRange(0, start);
   }
 
-  /** Keeps the values for which `keep` returns true, in order. Returns how many were removed. */
-  filter(keep: (value: T, at: number) => boolean): number {
+  /** Keeps the values before `from`, and those for which `keep` returns true, in order. Returns how many were removed. */
+  filter(keep: (value: T, at: number) => boolean, from = 0): number {
     this.#leaveWalk();
-    let kept = 0;
-    for (let at = 0; at < this.#length; at++) {
+    let kept = from;
+    for (let at = from; at < this.#length; at++) {
       if (!keep(this.get(at) as T, at)) continue;
       if (kept !== at) this.#move(at, kept);
       kept++;

@@ -72,10 +72,10 @@ export class ListValue implements Held {
       const at = count === 1 ? items.indexOf(element) : items.lastIndexOf(element);
       return items.removeAt(at) === undefined ? 0 : 1;
     }
-    if (count === 0) return items.filter((each) => each !== element);
+    const first = count < 0 ? this.#reachBack(element, -count) : items.indexOf(element);
+    if (first < 0) return 0;
     const last = count > 0 ? this.#reach(element, count) : items.length - 1;
-    const first = count < 0 ? this.#reachBack(element, -count) : 0;
-    return items.filter((each, at) => each !== element || at < first || at > last);
+    return items.filter((each, at) => each !== element || at > last, first);
   }
 
   encoding(): string {
