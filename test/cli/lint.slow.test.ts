@@ -1,8 +1,9 @@
+import { spawn } from 'node:child_process';
 import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { buildCommandLine, type CommandLine } from '../support/cli/command-line.ts';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { buildCommandLine, type CommandLine, follow } from '../support/cli/command-line.ts';
 
 const FILES: Readonly<Record<string, string>> = {
   'good.lua': "return redis.call('GET', KEYS[1])",
@@ -42,6 +43,18 @@ afterAll(() => {
 
 describe('tidelock lint', () => {
   const comparison = 'attempt to compare number with string: use tonumber() first';
+
+  it('prints its summary after a long report, where both outputs go into one pipe', async () => {
+    const file = join(mkdtempSync(join(tmpdir(), 'tidelock-lint-long-')), 'long.lua');
+    onTestFinished(() => rmSync(dirname(file), { recursive: true }));
+    writeFileSync(file, 'redis.call("GET", ARGV[1] > 5)\n'.repeat(2000));
+    const command = '"$0" "$1" lint "$2" 2>&1';
+    const { stdout } = await follow(
+      spawn('sh', ['-c', command, process.execPath, tidelock.path, file]),
+    ).ended();
+    expect(stdout.length).toBeGreaterThan(400_000);
+    expect(stdout.trimEnd().split('\n').at(-1)).toMatch(/^1 file: \d+ errors, \d+ warnings?$/);
+  });
 
   it.concurrent('prints a line for each finding, and ends with code 1 if one is an error', async () => {
     expect(await tidelock.run(['lint', at('bad.lua'), at('good.lua')])).toEqual({

@@ -44,9 +44,10 @@ describe('a profile', () => {
   it('tells commands from the lines that call them, also where they fail', () => {
     const { engine, profiler } = profiled();
     engine.call('RPUSH', 'list', ...Array.from({ length: 20_000 }, (_, i) => `item ${i}`));
+    // A long reply would take time of the line itself, and with a collection of garbage in it most of all.
     const source = `for i = 1, 20 do redis.pcall('LPOS', KEYS[1], 'none') end
 redis.pcall('INCR', KEYS[1])
-local t = redis.pcall('sort', KEYS[1], 'ALPHA')
+local t = redis.pcall('sort', KEYS[1], 'ALPHA', 'LIMIT', 0, 100)
 return #t`;
     const shares = sharesOf(profiler, () => engine.eval(source, ['list']));
     expect((shares.get('1 LPOS') ?? 0) + (shares.get('3 SORT') ?? 0)).toBeGreaterThan(0.5);
