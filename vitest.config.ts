@@ -12,11 +12,11 @@ const COMPARING = ['test/differential/**/*.test.ts', 'test/commands/**/*.test.ts
 
 const ALWAYS_LEFT_OUT = [...configDefaults.exclude, PACKAGE];
 
-function testsOf(mode: string): Pick<InlineConfig, 'include' | 'exclude' | 'env'> {
+function testsOf(mode: string): Pick<InlineConfig, 'include' | 'exclude' | 'env' | 'globalSetup'> {
   const exclude = [...ALWAYS_LEFT_OUT, SLOW];
   if (/^(redis|valkey)-/.test(mode)) return { include: COMPARING, exclude, env: { COMPARE_WITH: mode } };
   if (mode !== 'slow') return { include: ['test/**/*.test.ts'], exclude };
-  return { include: [SLOW], exclude: ALWAYS_LEFT_OUT };
+  return { include: [SLOW], exclude: ALWAYS_LEFT_OUT, globalSetup: 'test/support/cli/build-first.mjs' };
 }
 
 export default defineConfig(({ mode }) => ({

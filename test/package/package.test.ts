@@ -5,7 +5,7 @@ import { copyFileSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { APP, BARE, run, tool, write } from './run.ts';
+import { APP, BARE, run, runTool, tool, write } from './run.ts';
 
 const ES_MODULE = `
 import * as index from 'tidelock';
@@ -102,7 +102,7 @@ describe('the main job runs', () => {
   it('in one file that Rollup has made of CommonJS, which it indents', async () => {
     const rollup = `${tool('rollup/dist/bin/rollup')} ${write('to-rollup.cjs', COMMON_JS)}`;
     const options = '-p node-resolve -p commonjs --external ioredis,fast-check -f cjs -o rollup.cjs';
-    await run(APP, process.execPath, ...`${rollup} ${options}`.split(' '));
+    await runTool(APP, ...`${rollup} ${options}`.split(' '));
     expect(await run(APP, process.execPath, 'rollup.cjs')).toContain('the job is done');
   });
 
@@ -128,7 +128,7 @@ describe('TypeScript understands it, strictly and without the optional peers', (
     const options = { module, moduleResolution, target: 'es2022', lib: 'es2023' };
     const flags = Object.entries(options).flatMap(([name, value]) => [`--${name}`, value]);
     const types = ['--types', 'node', '--strict', '--noEmit', '--skipDefaultLibCheck'];
-    expect(await run(BARE, process.execPath, compiler, ...types, ...flags, 'user.ts')).toBe('');
+    expect(await runTool(BARE, compiler, ...types, ...flags, 'user.ts')).toBe('');
   });
 });
 

@@ -1,7 +1,7 @@
 /** The package beside the oldest and the newest versions of its optional packages. */
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, inject, it } from 'vitest';
+import { beforeAll, describe, expect, inject, it } from 'vitest';
 import { run } from './run.ts';
 
 const FOLDER = inject('folder');
@@ -29,32 +29,25 @@ it('npm installs it beside the newest version of each', async () => {
   await expect(beside('newest', newest, '--dry-run')).resolves.toContain('newest');
 });
 
-// fast-check 5 is for Node 22; core-js gives older ones the iterators that it needs.
-it.each([
-  ['4.0.0', []],
-  ['5', ['--import', 'core-js/actual/iterator/index.js']],
-])('the lab draws its plans with fast-check %s', async (version, flags) => {
-  const folder = await beside(`fast-check-${version}`, [`fast-check@${version}`, 'core-js@3']);
-  const command = 'node_modules/tidelock/dist/cli.js lab run -l tidelock -n 2 --rounds 2 --ttl 200';
-  expect(await run(folder, process.execPath, ...flags, ...command.split(' '))).toMatch(/ exclusion +kept\n/);
-});
+const LAB = 'node_modules/tidelock/dist/cli.js lab run -l tidelock -n 2 --rounds 2 --ttl 200'.split(' ');
 
-it('the lab says which fast-check an old version of Node takes', async () => {
-  const folder = await beside('fast-check-of-others', ['fast-check@5']);
-  const old = ['--import', 'data:text/javascript,delete globalThis.Iterator'];
-  const lab = run(
-    folder,
-    process.execPath,
-    ...old,
-    'node_modules/tidelock/dist/cli.js',
-    'lab',
-    'run',
-    '-l',
-    'tidelock',
-  );
-  await expect(lab).rejects.toThrow(
-    /Iterator is not defined in this version of Node, which fast-check@4 supports/,
-  );
+describe('with fast-check 5, which is for Node 22', () => {
+  let folder: string;
+  beforeAll(async () => {
+    folder = await beside('fast-check-5', ['fast-check@5', 'core-js@3']);
+  });
+
+  it('the lab draws its plans, where core-js gives older versions of Node their iterators', async () => {
+    const iterators = ['--import', 'core-js/actual/iterator/index.js'];
+    expect(await run(folder, process.execPath, ...iterators, ...LAB)).toMatch(/ exclusion +kept\n/);
+  });
+
+  it('the lab says which fast-check an old version of Node takes', async () => {
+    const old = ['--import', 'data:text/javascript,delete globalThis.Iterator'];
+    await expect(run(folder, process.execPath, ...old, ...LAB)).rejects.toThrow(
+      /Iterator is not defined in this version of Node, which fast-check@4 supports/,
+    );
+  });
 });
 
 it('node-redis 3 is refused where it would reach a real server', async () => {
@@ -69,13 +62,23 @@ it('node-redis 3 is refused where it would reach a real server', async () => {
   expect(await run(folder, process.execPath, ...flags)).toBe(refusal.repeat(3));
 });
 
-it('races are found with the oldest clients', async () => {
-  const folder = await beside('oldest', ['ioredis@5.0.0', 'redis@4.0.0']);
-  const program = `
+describe('with the oldest version of each', () => {
+  let folder: string;
+  beforeAll(async () => {
+    folder = await beside('oldest', ['ioredis@5.0.0', 'redis@4.0.0', 'fast-check@4.0.0']);
+  });
+
+  it('the lab draws its plans', async () => {
+    expect(await run(folder, process.execPath, ...LAB)).toMatch(/ exclusion +kept\n/);
+  });
+
+  it('races are found', async () => {
+    const program = `
     import { explore } from 'tidelock/race';
     const count = async (redis) => redis.set('total', Number(await redis.get('total')) + 1);
     for (const client of ['ioredis', 'redis'])
       await explore({ client, clients: [count, count] }).catch(({ order }) => console.log(client, order));`;
-  const output = await run(folder, process.execPath, '--input-type=module', '-e', program);
-  expect(output).toBe('ioredis abba\nredis abba\n');
+    const output = await run(folder, process.execPath, '--input-type=module', '-e', program);
+    expect(output).toBe('ioredis abba\nredis abba\n');
+  });
 });

@@ -6,9 +6,10 @@ import { copyFileSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { beforeAll, describe, expect, it } from 'vitest';
-import { APP, run } from './run.ts';
+import { APP, run, runTool } from './run.ts';
 
 const PROGRAMS = fileURLToPath(new URL('released', import.meta.url));
+const TYPESCRIPT_7 = fileURLToPath(new URL('../../node_modules/typescript7/bin/tsc', import.meta.url));
 const names = readdirSync(PROGRAMS);
 const node = (...words: readonly string[]) => run(APP, process.execPath, ...words);
 
@@ -16,8 +17,10 @@ describe('a program of a released version', () => {
   beforeAll(async () => {
     for (const name of names) copyFileSync(join(PROGRAMS, name), join(APP, name));
     const types = '--strict --exactOptionalPropertyTypes --types node --lib es2023,esnext.disposable';
-    const flags = `${types} --target es2022 --module node16 --skipDefaultLibCheck`.split(' ');
-    expect(await node('node_modules/typescript/bin/tsc', ...flags, ...names)).toBe('');
+    const flags = [...`${types} --target es2022 --module node16`.split(' '), ...names];
+    // The declarations of all packages are left to TypeScript 7, which needs a fifth of the time for them.
+    expect(await node(TYPESCRIPT_7, '--noEmit', '--skipDefaultLibCheck', ...flags)).toBe('');
+    expect(await runTool(APP, 'node_modules/typescript/bin/tsc', '--skipLibCheck', ...flags)).toBe('');
   });
 
   it.each(names)('%s', async (name) => {

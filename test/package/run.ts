@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { inject } from 'vitest';
 import { withoutCertificates } from '../support/environment.ts';
+import { SHORT_LIVED } from '../support/source/option.ts';
 
 /** With the clients, test runners and bundlers that users have. */
 export const APP = join(inject('folder'), 'app');
@@ -18,6 +19,11 @@ export const tool = (name: string): string => join(APP, 'node_modules', name);
 export function write(name: string, text: string): string {
   writeFileSync(join(APP, name), text);
   return name;
+}
+
+/** Runs a compiler or a bundler, in which nothing of ours runs. */
+export function runTool(folder: string, ...args: readonly string[]): Promise<string> {
+  return run(folder, process.execPath, ...SHORT_LIVED, ...args);
 }
 
 /** Runs a program and gives its output. @throws with all that it has printed */

@@ -40,8 +40,8 @@ async function job({ index, redlock, lab, Redis }) {
   await others.close();
 
   const runs = [];
-  for (const seed of [1, 2, 3])
-    runs.push(await lab.run({ adapter: lab.tidelockAdapter(), plan: lab.planOf(), seed }));
+  const plan = lab.planOf({ workload: { rounds: 2 } });
+  for (const seed of [1, 2, 3]) runs.push(await lab.run({ adapter: lab.tidelockAdapter(), plan, seed }));
 
   return {
     incremented,

@@ -10,10 +10,12 @@ const LATE_OPTIMISING = process.versions.node.startsWith('20.')
   ? ['--ticks-before-optimization=25', '--max-bytecode-size-for-early-opt=0']
   : [];
 
+/** For programs that run for some seconds. */
+export const SHORT_LIVED: readonly string[] = [YOUNG_HEAP, ...LATE_OPTIMISING];
+
 /** With these it runs the sources as they stand. */
 export const FROM_SOURCE: readonly string[] = [
-  YOUNG_HEAP,
-  ...LATE_OPTIMISING,
+  ...SHORT_LIVED,
   '--import',
   new URL('./register.mjs', import.meta.url).href,
 ];
