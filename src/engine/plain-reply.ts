@@ -76,17 +76,16 @@ export function toWord(word: Word): ByteString {
 export function toPlainText(reply: Reply): Plain<string> {
   if (typeof reply === 'string') return toText(reply);
   if (typeof reply === 'number') return reply;
-  return reply === OK ? 'OK' : toPlain(reply, toText);
+  if (reply === OK) return 'OK';
+  // Not in a function for both kinds: the stack is most of what an error costs, frame by frame.
+  if (reply instanceof ErrorReply) throw new CommandError(reply);
+  return convert(reply, toText);
 }
 
 /** As `toPlainText`, with Buffers for bulk strings. */
 export function toPlainBuffer(reply: Reply): Plain<Buffer> {
-  return toPlain(reply, toBuffer);
-}
-
-function toPlain<Text>(reply: Reply, decode: (value: ByteString) => Text): Plain<Text> {
   if (reply instanceof ErrorReply) throw new CommandError(reply);
-  return convert(reply, decode);
+  return convert(reply, toBuffer);
 }
 
 function convert<Text>(reply: Reply, decode: (value: ByteString) => Text): Plain<Text> {
