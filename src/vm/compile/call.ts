@@ -3,8 +3,12 @@
  * before each call, for errors of builtins. The result of a call is a single value or an array; if the next
  * instruction uses all results, they are in `m`.
  */
+
 import { argA, argB, argC } from '../code/proto.ts';
 import { MAX_DEPTH } from '../runtime/state.ts';
+import { PART_SIZE } from '../value/array-tail.ts';
+import { VALUE } from '../value/lua-table.ts';
+import { STRIDE } from '../value/slots.ts';
 import {
   argumentsOf,
   directCall,
@@ -172,8 +176,13 @@ export function writeIteratorCall(writer: Writer, word: number): void {
   writer.emit(
     `if(${iterator}===NEXT&&${state} instanceof T&&${mayCall}){${cursor}=advance(${state},${control},${cursor},${site});`,
   );
-  writer.emit(`if(${cursor}<0){${pad(0)}}else{${key}=${state}.keyAt(${cursor});`);
-  if (count > 1) writer.emit(`${value}=${state}.valueAt(${cursor});`);
+  const pair = (keyText: string, valueText: string): string =>
+    `{${key}=${keyText};${count > 1 ? `${value}=${valueText};` : ''}}`;
+  // Key and value of a node are found together; a long array part has other cursors.
+  const isNode = `${cursor}>=(i=${state}.array.length)&&i<=${PART_SIZE}`;
+  const ofNode = pair(`(n=${state}.nodes)[i=(${cursor}-i)*${STRIDE}]`, `n[i+${VALUE}]`);
+  const ofOther = pair(`${state}.keyAt(${cursor})`, `${state}.valueAt(${cursor})`);
+  writer.emit(`if(${cursor}<0){${pad(0)}}else{if(${isNode})${ofNode}else${ofOther}`);
   writer.emit(
     `${pad(2)}}}else if(${iterator}===INEXT&&${state} instanceof T&&typeof ${control}==='number'&&${mayCall}){`,
   );
