@@ -80,13 +80,15 @@ function plain(name: string): string {
  * similar.
  */
 function distanceOf(given: string, known: string): number {
-  const [short, long] = given.length < known.length ? [given, known] : [known, given];
+  const short = given.length < known.length ? given : known;
+  const long = given.length < known.length ? known : given;
   if (short.length >= 3 && long.startsWith(short)) return (long.length - short.length) / long.length;
   const most = Math.max(1, long.length * MISSPELT);
+  if (long.length - short.length > most) return Number.POSITIVE_INFINITY;
   // Each letter that the other name lacks takes an edit, and counting those is much cheaper.
   let lacking = 0;
-  for (const letter of long) if (!short.includes(letter)) lacking++;
-  if (Math.max(lacking, long.length - short.length) > most) return Number.POSITIVE_INFINITY;
+  for (let i = 0; i < long.length; i++)
+    if (!short.includes(long.charAt(i)) && ++lacking > most) return Number.POSITIVE_INFINITY;
   const distance = editDistance(given, known);
   return distance <= most ? distance / long.length : Number.POSITIVE_INFINITY;
 }

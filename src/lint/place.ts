@@ -18,8 +18,10 @@ export class Places {
 
   /** The offset of each line's beginning. Of a script without findings, nobody asks. */
   get #lines(): readonly number[] {
-    this.#starts ??= [0, ...[...this.#source.matchAll(LINE_BREAK)].map((end) => end.index + end[0].length)];
-    return this.#starts;
+    if (this.#starts !== undefined) return this.#starts;
+    const [starts, breaks] = [[0], new RegExp(LINE_BREAK)];
+    while (breaks.test(this.#source)) starts.push(breaks.lastIndex);
+    return (this.#starts = starts);
   }
 
   of(offset: number): Place {

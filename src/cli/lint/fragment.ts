@@ -39,7 +39,8 @@ export function declaredIn(text: string): readonly string[] {
 const MANY_NAMES = 3;
 
 export class Parts {
-  readonly #declared: ReadonlySet<string>;
+  readonly #texts: readonly string[];
+  #declared: ReadonlySet<string> | undefined;
   readonly #programs: readonly string[];
   readonly #isAround: (name: string) => boolean;
 
@@ -48,11 +49,11 @@ export class Parts {
    * @param isAround whether other scripts of the project declare a name
    */
   constructor(
-    texts: Iterable<string>,
+    texts: readonly string[],
     programs: readonly string[] = [],
     isAround: (name: string) => boolean = () => false,
   ) {
-    this.#declared = new Set([...texts].flatMap(declaredIn));
+    this.#texts = texts;
     this.#programs = programs;
     this.#isAround = isAround;
   }
@@ -70,7 +71,7 @@ export class Parts {
     for (const finding of findings) {
       const name = /'([^']*)'|no (\w+\.\w+)/.exec(finding.message)?.find((each, i) => i > 0 && each) ?? '';
       const isMissing = finding.rule === 'unknown-global' || finding.rule === 'unknown-function';
-      if (isMissing && (this.#declared.has(name) || this.#isAround(name)) && !own.has(name))
+      if (isMissing && this.#isDeclared(name) && !own.has(name))
         return { finding, reason: `a part of other scripts, which have the variable '${name}'` };
       if (finding.rule === 'unknown-global' && this.#isAdded(name, text))
         return { finding, reason: `a program here mentions the function '${name}', and may add it` };
@@ -81,6 +82,11 @@ export class Parts {
     return global !== undefined && [...names].filter((name) => !own.has(name)).length >= MANY_NAMES
       ? { finding: global, reason: `a part of a script, whose other parts declare ${[...names].join(', ')}` }
       : undefined;
+  }
+
+  #isDeclared(name: string): boolean {
+    this.#declared ??= new Set(this.#texts.flatMap(declaredIn));
+    return this.#declared.has(name) || this.#isAround(name);
   }
 
   /** Whether a function with a long name, which the text calls, is named in a program. */

@@ -110,6 +110,11 @@ export class CommandTable {
     return this.#all().size;
   }
 
+  /** The names that the families declare, in lower case. None is loaded for them. */
+  get declaredNames(): readonly string[] {
+    return this.#families.flatMap(({ names }) => names.split(' '));
+  }
+
   /** All commands, family by family. */
   values(): IterableIterator<Command> {
     return this.#all().values();

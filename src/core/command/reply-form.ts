@@ -37,6 +37,8 @@ export function readReply(text: string): readonly ReplyCase[] {
 }
 
 function readForm(text: string): ReplyForm {
+  const kind = SIMPLE.find((known) => known === text);
+  if (kind !== undefined) return { kind };
   if (text.endsWith('?')) return { kind: 'optional', form: readForm(text.slice(0, -1)) };
   const list = /^(.+)(\[[n*]?\])$/.exec(text);
   if (list !== null)
@@ -49,7 +51,5 @@ function readForm(text: string): ReplyForm {
   const status = text === 'OK' ? text : /^status\((.+)\)$/.exec(text)?.[1];
   if (status !== undefined) return { kind: 'status', words: status.split('|') };
   if (text.includes('|')) return { kind: 'choice', forms: text.split('|').map(readForm) };
-  const kind = SIMPLE.find((known) => known === text);
-  if (kind === undefined) throw new Error(`the form of a reply is unknown: ${text}`);
-  return { kind };
+  throw new Error(`the form of a reply is unknown: ${text}`);
 }

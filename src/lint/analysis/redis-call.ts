@@ -104,5 +104,7 @@ function keysIn({ keys }: Command, { words, isOpen }: Words): readonly Word[] {
   const isSplit = keys.some(({ find }) => find.kind === 'range' && find.limit > 1);
   if (isOpen && isSplit) return [];
   const argv = words.map(({ text }) => text ?? ANY_WORD);
-  return (keyPositions(keys, argv) ?? []).flatMap((position) => words[position] ?? []);
+  return (keyPositions(keys, argv) ?? [])
+    .map((position) => words[position])
+    .filter((word) => word !== undefined);
 }

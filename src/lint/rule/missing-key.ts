@@ -76,15 +76,15 @@ export class Absences {
    * `v ~= ''` is also true for false.
    */
   compare(left: Value, right: Value): void {
-    for (const [value, other] of [
-      [left, right],
-      [right, left],
-    ] as const) {
-      const isOfList = this.#keyOf(value.repliedAt)?.commands.includes('hmget') === true;
-      if ((other.types & ~FALSY) === 0 || isOfList) this.look(value);
-      else if ((other.types & TYPE.number) === 0 && other.constant !== '' && value.repliedAt !== undefined)
-        this.#present.add(value.repliedAt);
-    }
+    this.#compareWith(left, right);
+    this.#compareWith(right, left);
+  }
+
+  #compareWith(value: Value, other: Value): void {
+    if (value.repliedAt === undefined) return;
+    const isOfList = this.#keyOf(value.repliedAt)?.commands.includes('hmget') === true;
+    if ((other.types & ~FALSY) === 0 || isOfList) this.look(value);
+    else if ((other.types & TYPE.number) === 0 && other.constant !== '') this.#present.add(value.repliedAt);
   }
 
   /** This value is used where false and nil fail. */

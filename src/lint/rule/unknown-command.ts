@@ -21,10 +21,7 @@ export function reportUnknownCommand(
   at: number,
   { report, target }: Pick<Settings, 'report' | 'target'>,
 ): void {
-  const nearest = nearestName(
-    name,
-    [...commandTable.values()].map((each) => each.name.toUpperCase()),
-  );
+  const nearest = nearestName(name, commandTable.declaredNames)?.toUpperCase();
   const isSlip = nearest !== undefined && isMisspelt(name.toUpperCase(), nearest);
   const isNewer = target === undefined || isIn(target.release, KNOWN[target.release.product] ?? {});
   const text = withAdvice(`there is no command '${name}'`, isSlip ? nearest : undefined);

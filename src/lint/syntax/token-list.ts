@@ -52,7 +52,7 @@ export function readTokens(source: string): TokenList {
       faultAt = lexer.start;
     }
     const { start, text, number } = lexer;
-    const between = source.slice(end, start);
+    const between = start - end < '--'.length ? '' : source.slice(end, start);
     if (between.includes('--')) remarks.push({ text: between, start: end });
     end = lexer.end;
     tokens.push({ kind, text, number, start, end, line: lexer.line });

@@ -23,7 +23,8 @@ export function walk(part: unknown, see: (node: Node, around?: Around) => void, 
     see(part as Node, around);
     for (const name in part) {
       const inner = (part as Record<string, unknown>)[name];
-      if (typeof inner === 'object' && !name.startsWith('variable')) walk(inner, see, part as Around);
+      if (typeof inner === 'object' && name !== 'variable' && name !== 'variables')
+        walk(inner, see, part as Around);
     }
   }
 }
