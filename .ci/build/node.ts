@@ -181,10 +181,15 @@ mkdirSync(join(OUT, 'part'), { recursive: true });
 writeChunks();
 if (ELSEWHERE === undefined) await writeScripts();
 for (const name of Object.keys({ ...ENTRIES, ...CALLED })) writeEntry(name);
+/**
+ * `lint` is over before V8 has optimised much, and on two cores V8's threads take its time: without inlining, a sixth less.
+ * The flag comes first, since compiled code is kept for the flags that hold when its folder is chosen.
+ */
+const FOR_LINT = 'if(process.argv[2]==="lint")require("node:v8").setFlagsFromString("--no-turbo-inlining");';
 // From Node 22 on, Node has a folder for what V8 has compiled.
 writeFileSync(
   join(OUT, 'cli.js'),
-  `#!/usr/bin/env node\n${LOADER}require("node:module").enableCompileCache?.();load.keepCode();load("cli");\n`,
+  `#!/usr/bin/env node\n${LOADER}${FOR_LINT}require("node:module").enableCompileCache?.();load.keepCode();load("cli");\n`,
   { mode: 0o755 },
 );
 writeFileSync(
