@@ -65,8 +65,10 @@ function cacheIn(parent) {
     if (process.listenerCount('exit') < MOST_LISTENERS) process.once('exit', finish);
     // A test may have replaced the timers already, and count its own.
     const startTimeout = setTimeout.clock?._setTimeout ?? setTimeout;
-    startTimeout(write, SOON_MS).unref?.();
-    startTimeout(finish, LATER_MS).unref?.();
+    asOwnWork(() => {
+      startTimeout(write, SOON_MS).unref?.();
+      startTimeout(finish, LATER_MS).unref?.();
+    });
   }
 
   /** What a file of the package exports, or nothing if it cannot be read. */
@@ -94,6 +96,14 @@ function cacheIn(parent) {
   }
 
   return { run };
+}
+
+/** A file may first be needed in a process of the lab, which must not take these timers for those of the library that it judges. */
+function asOwnWork(work) {
+  const { AsyncResource } = require('node:async_hooks');
+  Object.assign(new AsyncResource('tidelock'), { [Symbol.for('tidelock.ownWork')]: true }).runInAsyncScope(
+    work,
+  );
 }
 
 /**

@@ -1,5 +1,5 @@
 /** The `lab` subcommands as users run them. */
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
@@ -104,6 +104,22 @@ describe('tidelock lab run', () => {
   ])('says what is wrong with %s', async (_title, args, text) => {
     const { code, stderr } = await tidelock.run(['lab', 'run', ...args]);
     expect([code, stderr]).toEqual([1, expect.stringMatching(text)]);
+  });
+
+  it('does not blame a library for the timers by which the package keeps its compiled code', async () => {
+    const cache = file('compiled');
+    const args = ['lab', 'run', '-l', 'redlock@4', '-n', '1', '--rounds', '1', '--faults', 'drift'];
+    await tidelock.run(args, '', { NODE_COMPILE_CACHE: cache });
+    const paths = readdirSync(cache, { recursive: true, encoding: 'utf8' });
+    const kept = paths.filter((path) => /tidelock-.+[/\\]/.test(path)).map((path) => join(cache, path));
+    // As after many processes, of which none has needed Lua: its file alone is written, in a turn of the library.
+    for (const path of kept) {
+      const stored = readFileSync(path);
+      writeFileSync(path, stored.fill(4, stored.length - 1));
+    }
+    rmSync(kept.find((path) => /[/\\]lua-\w+$/.test(path)) as string);
+    const { code, stdout } = await tidelock.run(args, '', { NODE_COMPILE_CACHE: cache });
+    expect([code, stdout]).toEqual([0, expect.stringMatching(/clean +kept\n/)]);
   });
 
   it('says which file it cannot write', async () => {

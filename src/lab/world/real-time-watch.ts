@@ -2,12 +2,15 @@
  * Detects a process that uses real time, real randomness or a real network: waiting for any of these creates an
  * asynchronous resource, which Node reports to async hooks.
  */
-import { AsyncLocalStorage, AsyncResource, createHook } from 'node:async_hooks';
+import { AsyncLocalStorage, AsyncResource, createHook, executionAsyncResource } from 'node:async_hooks';
 import { forgetPromiseHooks, needPromiseHooks, withoutPromiseHooks } from './promise-hook.ts';
 import type { Timeline } from './timeline.ts';
 
 /** Resources that only exist within a turn. */
 const HARMLESS: ReadonlySet<string> = new Set(['PROMISE', 'TickObject']);
+
+/** Marks the scope in which the package's loader starts its timers (package-loader/code-cache.cjs). */
+const OWN_WORK = Symbol.for('tidelock.ownWork');
 
 /** Called once for each process and kind. @param kind Node's own name, such as `Timeout` or `TCPWRAP` */
 export type RealTimeListener = (process: string, kind: string) => void;
@@ -28,6 +31,7 @@ const hook = createHook({
   init(_, kind, __, resource) {
     // An AsyncResource of the code itself only carries a context, and does not wait for anything.
     if (HARMLESS.has(kind) || resource instanceof AsyncResource) return;
+    if (OWN_WORK in executionAsyncResource()) return;
     for (const watch of watches) look(watch, kind);
   },
 });
