@@ -5,6 +5,7 @@ import { wrongArity } from '../../base/error-reply.ts';
 import { ErrorReply, OK } from '../../base/reply.ts';
 import { slotArg, slotList, slotRanges } from '../../core/command/slot-argument.ts';
 import { follow, takeNewestEpoch } from '../gossip/claim.ts';
+import { updateHealth } from '../gossip/health.ts';
 import { isMaster, type Member } from '../state/member.ts';
 import type { Step } from '../state/step.ts';
 import type { ClusterHandler, ClusterRequest } from './request.ts';
@@ -129,6 +130,8 @@ function giveTo({ step }: ClusterRequest, slot: number, id: ByteString): void {
   const isLeftEmpty = wasMine && owner !== state.myself && state.myself.slots.size === 0;
   if (isLeftEmpty && state.settings.allowsReplicaMigration) follow(step, owner);
   if (owner === state.myself && state.importing.delete(slot)) announceImport(step);
+  // `redis-cli --cluster fix` takes a slot away, gives it back and moves keys at once: a tick in between must not stop it.
+  if (!state.isOk) updateHealth(step);
 }
 
 /** The new owner takes a new epoch, so that the others believe it. */
