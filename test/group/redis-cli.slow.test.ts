@@ -103,15 +103,18 @@ describe.skipIf(findOnPath('redis-cli') === undefined)('redis-cli --cluster (nee
     expect(cluster.masterOf('a').engine.call('MGET', ...keys)).toEqual(keys);
   });
 
-  it('finds a node working at once when it has given back the slot that it took from it', async () => {
-    const cluster = await start({ masters: 3 });
-    const owner = cluster.masterOf(5);
-    const info = () => owner.engine.call('CLUSTER', 'INFO');
-    owner.engine.call('CLUSTER', 'DELSLOTS', 5);
-    await expect.poll(info, { timeout: TIMEOUT_MS }).toContain('cluster_state:fail');
-    owner.engine.call('CLUSTER', 'SETSLOT', 5, 'NODE', owner.id);
-    expect(info()).toContain('cluster_state:ok');
-  });
+  it.each(['SETSLOT', 'ADDSLOTS'])(
+    'finds a node working at once when %s has given back its slot',
+    async (way) => {
+      const cluster = await start({ masters: 3 });
+      const owner = cluster.masterOf(5);
+      const info = () => owner.engine.call('CLUSTER', 'INFO');
+      owner.engine.call('CLUSTER', 'DELSLOTS', 5);
+      await expect.poll(info, { timeout: TIMEOUT_MS }).toContain('cluster_state:fail');
+      owner.engine.call('CLUSTER', way, 5, ...(way === 'SETSLOT' ? ['NODE', owner.id] : []));
+      expect(info()).toContain('cluster_state:ok');
+    },
+  );
 
   it('repairs a slot that nobody has', { timeout: TIMEOUT_MS }, async () => {
     const cluster = await start({ masters: 3 });

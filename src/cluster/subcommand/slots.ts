@@ -31,6 +31,7 @@ const adding =
       state.assign(slot, state.myself);
     }
     step.mustAnnounce = true;
+    recover(step);
     return OK;
   };
 
@@ -130,8 +131,12 @@ function giveTo({ step }: ClusterRequest, slot: number, id: ByteString): void {
   const isLeftEmpty = wasMine && owner !== state.myself && state.myself.slots.size === 0;
   if (isLeftEmpty && state.settings.allowsReplicaMigration) follow(step, owner);
   if (owner === state.myself && state.importing.delete(slot)) announceImport(step);
-  // `redis-cli --cluster fix` takes a slot away, gives it back and moves keys at once: a tick in between must not stop it.
-  if (!state.isOk) updateHealth(step);
+  recover(step);
+}
+
+/** `redis-cli --cluster fix` takes a slot away, gives it back and moves keys at once: a tick in between must not stop it. */
+function recover(step: Step): void {
+  if (!step.state.isOk) updateHealth(step);
 }
 
 /** The new owner takes a new epoch, so that the others believe it. */
