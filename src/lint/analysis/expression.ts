@@ -21,7 +21,7 @@ import {
   type TableConstructor,
   type Variable,
 } from '../syntax/tree.ts';
-import { elementAt, memberOf, type Passed, resultOf, sourceOf } from '../value/builtin.ts';
+import { elementAt, memberOf, OPEN_RESULT, type Passed, resultOf, sourceOf } from '../value/builtin.ts';
 import type { Environment, Frame, Settings } from '../value/frame.ts';
 import {
   BOOLEAN,
@@ -97,7 +97,7 @@ export class ExpressionAnalyzer {
         return e.value.includes(HOLE) ? changed(STRING, { sources: SOURCE.unknown }) : constant(e.value);
       case 'varargs':
       case 'opaque':
-        return changed(UNKNOWN, { rest: 'unknown' });
+        return OPEN_RESULT;
       case 'function':
         return ofType(TYPE.function, { definition: this.#define(e.body) });
       case 'name':
@@ -210,7 +210,7 @@ export class ExpressionAnalyzer {
       this.#settings.portability?.pass(definition.parameters, args.values);
       return this.#callDefined(definition, e.at);
     }
-    if (name === undefined) return changed(UNKNOWN, { rest: 'unknown' });
+    if (name === undefined) return OPEN_RESULT;
     if (name === 'next' || name === 'table.getn') this.#measure(e.args[0]);
     if (name === 'cjson.encode') this.#checkEncoded(e.args[0], args.values[0]);
     this.absences.pass(name, e, args.values);
@@ -268,7 +268,7 @@ export class ExpressionAnalyzer {
       const advice = `write ${name}.${e.name}(...) with a dot`;
       this.#settings.report('type-error', startOf(e), `${name} is no object: ${advice}`);
     }
-    if (object.likely !== TYPE.string) return changed(UNKNOWN, { rest: 'unknown' });
+    if (object.likely !== TYPE.string) return OPEN_RESULT;
     const strings = this.#names.stringLibrary;
     const method = this.#names.member(strings, e.name, e.at);
     if (method.types === TYPE.nil) reportUnknownFunction(`string.${e.name}`, e.at, this.#settings);

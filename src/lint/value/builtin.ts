@@ -107,7 +107,7 @@ const RESULTS: readonly (readonly [Result, string])[] = [
 export const RESULT_OF: ReadonlyMap<string, Result> = new Map(
   RESULTS.flatMap(([result, names]) => names.split(/\s+/).map((name): [string, Result] => [name, result])),
 );
-const OPEN_RESULT: Value = changed(UNKNOWN, { rest: 'unknown' });
+export const OPEN_RESULT: Value = changed(UNKNOWN, { rest: 'unknown' });
 /** Data, as they were packed. */
 const DECODED: Value = changed(OPEN_RESULT, { isMade: true });
 const DECODES = /^(?:cjson\.decode|cmsgpack\.unpack\w*|struct\.unpack)$/;

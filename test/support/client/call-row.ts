@@ -1,5 +1,6 @@
 /** Rows of calls on a client library: one for each of its methods, whose replies are the same over every server. */
 import { expect } from 'vitest';
+import { until } from '../until.ts';
 import type { Place, Places } from './place.ts';
 import { described, describeError } from './reply.ts';
 
@@ -31,6 +32,14 @@ export type Sharing =
   | 'in turn'
   /** Each row has a client of its own, which it may leave in any state. */
   | 'apart';
+
+/** Resolves when the client's server writes no file of data. */
+export async function whenIdle(client: { info(section: string): Promise<unknown> }): Promise<void> {
+  await until(
+    'the end of the saving',
+    async () => !/(in_progress|scheduled):1/.test(String(await client.info('persistence'))),
+  );
+}
 
 /** A key of each type, named after it. */
 const DATA = [

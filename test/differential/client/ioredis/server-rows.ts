@@ -1,9 +1,8 @@
 /** Calls of ioredis on keys, connections, scripts and the server, and its own methods. */
 
 import type { Redis, ScanStream } from 'ioredis6';
-import type { Rows } from '../../../support/client/call-row.ts';
+import { type Rows, whenIdle } from '../../../support/client/call-row.ts';
 import { after, namesIn, shapeOf, sorted } from '../../../support/client/reply.ts';
-import { until } from '../../../support/until.ts';
 
 const keys: Rows<Redis> = {
   copy: (r) => [r.copy('text', 'to'), r.copy('text', 'to'), r.copy('text', 'to', 'DB', 1, 'REPLACE')],
@@ -152,14 +151,6 @@ const scripts: Rows<Redis> = {
     shapeOf(r.script('HELP') as Promise<unknown>),
   ],
 };
-
-/** Resolves when no file of data is being written. */
-async function whenIdle(r: Redis): Promise<void> {
-  await until(
-    'the end of the saving',
-    async () => !/(in_progress|scheduled):1/.test(await r.info('persistence')),
-  );
-}
 
 /** With a log and without replicas, newer servers count their writes as an offset. */
 const withoutOffset = async (role: Promise<unknown>) => (await (role as Promise<unknown[]>)).with(1, 0);

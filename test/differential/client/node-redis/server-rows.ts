@@ -1,8 +1,7 @@
 /** Calls of node-redis on keys, connections, scripts and the server, and its own methods. */
 
-import type { Rows } from '../../../support/client/call-row.ts';
+import { type Rows, whenIdle } from '../../../support/client/call-row.ts';
 import { after, namesIn, shapeOf, sorted } from '../../../support/client/reply.ts';
-import { until } from '../../../support/until.ts';
 import type { Client } from './client.ts';
 
 const LATER_S = 4_000_000_000;
@@ -128,14 +127,6 @@ const scripts: Rows<Client> = {
   scriptKill: (c) => [c.scriptKill()],
   scriptLoad: (c) => [c.scriptLoad('return 1'), c.scriptLoad('return (')],
 };
-
-/** Resolves when no file of data is being written. */
-async function whenIdle(c: Client): Promise<void> {
-  await until(
-    'the end of the saving',
-    async () => !/(in_progress|scheduled):1/.test(String(await c.info('persistence'))),
-  );
-}
 
 /** Valkey 9 also lists databases that are empty again. */
 const withoutDatabases = (stats: object) =>
