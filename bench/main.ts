@@ -25,6 +25,7 @@ const SCRIPTS = [
   'wire',
   'lab',
   'editor',
+  'tools',
 ];
 const wanted = process.argv.slice(2);
 const unknown = wanted.filter((name) => !SCRIPTS.includes(name));

@@ -1,0 +1,184 @@
+/**
+ * Claim: `tidelock lint` of a large project takes seconds, and `tidelock coverage` adds little to a run of tests. Whole processes
+ * of an installed copy, since only that keeps compiled code; its first run has none. With CORPUS=FOLDER the files are those of
+ * public repositories (test/lint/judged-findings.md), else ours and those of packages. Needs the built package.
+ * Run: npx tsx bench/tools.ts
+ */
+import { spawnSync } from 'node:child_process';
+import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { basename, join, relative } from 'node:path';
+import { isOfRedis } from '../src/cli/lint/check-files.ts';
+import { EXCLUDE, findFiles } from '../src/cli/script/file/find-files.ts';
+import { readText } from '../src/cli/script/file/read-text.ts';
+import { readWhole } from '../src/script/include/include.ts';
+import { repositoriesIn } from '../test/lint/corpus/repository.ts';
+import { TOKEN_BUCKET } from './part/script-source.ts';
+import { median, printTable, type Row } from './part/table.ts';
+
+/** After the first. */
+const RUNS = 7;
+const TIDELOCK = 'node_modules/tidelock/dist/cli.js';
+const VITEST = ['node_modules/vitest/vitest.mjs', 'run'];
+const PACKAGES = ['bullmq', 'ioredis', 'vitest'];
+
+/** Without a socket, and with hardly anything but scripts, so that counting their lines weighs most. */
+const TEST = `import 'tidelock/register';
+import { readFileSync } from 'node:fs';
+import { Queue, Worker } from 'bullmq';
+import { Redis } from 'ioredis';
+import { test } from 'vitest';
+
+test('20,000 scripts', async () => {
+  const redis = new Redis();
+  redis.defineCommand('take', { numberOfKeys: 1, lua: readFileSync('bucket.lua', 'utf8') });
+  for (let i = 0; i < 20_000; i++) await redis.take('bucket:' + (i % 100), 100, 10, 1000, 1);
+  redis.disconnect();
+}, 60_000);
+
+test('1,000 jobs', async () => {
+  const connection = new Redis({ maxRetriesPerRequest: null });
+  const queue = new Queue('mail', { connection });
+  for (let n = 0; n < 1_000; n++) await queue.add('letter', { n });
+  const worker = new Worker('mail', async () => {}, { connection });
+  let done = 0;
+  await new Promise((resolve) => worker.on('completed', () => ++done === 1_000 && resolve()));
+  await worker.close();
+  await queue.close();
+  connection.disconnect();
+}, 60_000);
+`;
+
+/** A file to lint, and the parts that it includes. */
+interface Source {
+  readonly root: string;
+  readonly paths: readonly string[];
+}
+
+const { CORPUS } = process.env;
+const roots =
+  CORPUS === undefined
+    ? ['src', 'lua', 'node_modules/bullmq', 'node_modules/bull', 'node_modules/bee-queue']
+    : repositoriesIn(CORPUS).map(({ root }) => root);
+const folder = mkdtempSync(join(tmpdir(), 'tidelock-tools-'));
+
+/** A new project that has the package as npm installs it. */
+function newProject(): string {
+  const project = mkdtempSync(join(folder, 'project-'));
+  const packages = join(project, 'node_modules');
+  mkdirSync(packages);
+  for (const name of ['package.json', 'dist', 'lua'])
+    cpSync(name, join(packages, 'tidelock', name), { recursive: true });
+  const { dependencies } = JSON.parse(readFileSync('package.json', 'utf8'));
+  for (const name of [...Object.keys(dependencies), ...PACKAGES])
+    symlinkSync(join(process.cwd(), 'node_modules', name), join(packages, name), 'junction');
+  return project;
+}
+
+/** The Lua files that lint takes for scripts of Redis, except those that it cannot put together, and those that others include. */
+async function luaSources(root: string): Promise<Source[]> {
+  const sources: Source[] = [];
+  for (const file of findFiles(['**/*.lua'], { root })) {
+    const script = await readWhole(join(root, file), (path) => readText(path, 'the script'));
+    if (script.missing.length > 0 || !isOfRedis(script.text)) continue;
+    sources.push({ root, paths: [file, ...[...script.included].map((part) => relative(root, part))] });
+  }
+  const parts = new Set(sources.flatMap(({ paths }) => paths.slice(1)));
+  return sources.filter(({ paths: [file = ''] }) => !parts.has(file));
+}
+
+/** The TypeScript files that lint reads: no tests, and nothing that was built. */
+function typeScriptSources(root: string): Source[] {
+  return findFiles(['**/*.ts'], { root, exclude: EXCLUDE }).map((file) => ({ root, paths: [file] }));
+}
+
+/** A project with so many of the sources, at even steps through all. Where they are too few, they repeat in further folders. */
+function projectOf(sources: readonly Source[], count: number): string {
+  const project = newProject();
+  const drawn = Array.from(
+    { length: count },
+    (_, i) => sources[Math.floor((i * sources.length) / count)] as Source,
+  );
+  for (const [i, source] of drawn.entries()) {
+    const to = join(project, `${basename(source.root)}-${i - drawn.indexOf(source)}`);
+    for (const path of source.paths) cpSync(join(source.root, path), join(to, path));
+  }
+  return project;
+}
+
+/** @throws Error unless the output shows that the work was done */
+function run(project: string, args: readonly string[], done: RegExp): { seconds: number; said: string } {
+  const { NODE_COMPILE_CACHE, NODE_DISABLE_COMPILE_CACHE, ...env } = process.env;
+  const startMs = performance.now();
+  const { stdout, stderr, status } = spawnSync(process.execPath, args, {
+    cwd: project,
+    env: { ...env, NO_COLOR: '1' },
+    encoding: 'utf8',
+    maxBuffer: Number.POSITIVE_INFINITY,
+  });
+  const seconds = (performance.now() - startMs) / 1000;
+  const [said] = done.exec(stdout + stderr) ?? [];
+  // Lint ends with 1 when it has found errors.
+  if (said === undefined || (status !== 0 && status !== 1))
+    throw new Error(`${args.join(' ')} has failed with ${status}:\n${stdout}${stderr}`);
+  return { seconds, said };
+}
+
+/** The first run, and the median of the others. */
+function rowsOf(
+  what: string,
+  ours: readonly number[],
+  peer: readonly number[],
+  goal: Pick<Row, 'against' | 'reach'>,
+): Row[] {
+  const kind = { unit: 's', better: 'lower', ...goal } as const;
+  return [
+    { what, ours: median(ours.slice(1)), peer: median(peer.slice(1)), ...kind },
+    { what: '  its first run', ours: ours[0] as number, peer: peer[0] as number, ...kind },
+  ];
+}
+
+function lintRows(what: string, project: string, limitSeconds: number): Row[] {
+  const runs = Array.from({ length: RUNS + 1 }, () => run(project, [TIDELOCK, 'lint'], /^\d+ files?: .*/m));
+  console.log(`${what}; with scripts are ${runs[0]?.said}`);
+  const times = runs.map(({ seconds }) => seconds);
+  return rowsOf(
+    what,
+    times,
+    times.map(() => limitSeconds),
+    { against: 'the aim', reach: 1 },
+  );
+}
+
+/** By turns, each in a project of its own, so that neither finds what the other has compiled. */
+function coverageRows(): Row[] {
+  const [plain, covered] = [newProject(), newProject()];
+  for (const project of [plain, covered]) {
+    writeFileSync(join(project, 'bucket.lua'), TOKEN_BUCKET);
+    writeFileSync(join(project, 'work.test.mjs'), TEST);
+  }
+  const [alone, ours]: [number[], number[]] = [[], []];
+  for (let i = 0; i <= RUNS; i++) {
+    alone.push(run(plain, VITEST, /Tests +2 passed/).seconds);
+    const args = [TIDELOCK, 'coverage', process.execPath, ...VITEST];
+    ours.push(run(covered, args, /Tests +2 passed.*bucket\.lua +\| +[1-9]/s).seconds);
+  }
+  return rowsOf('coverage of a vitest run', ours, alone, { against: 'the run alone', reach: 1.5 });
+}
+
+try {
+  const lua: Source[] = [];
+  for (const root of roots) lua.push(...(await luaSources(root)));
+  const typeScript = roots.flatMap(typeScriptSources);
+  console.log(`Drawn from ${lua.length} Lua scripts and ${typeScript.length} TypeScript files`);
+  printTable(
+    `The tools for scripts, on ${CORPUS === undefined ? 'the sources and packages' : 'public files'}`,
+    [
+      ...lintRows('lint of 300 Lua scripts', projectOf(lua, 300), 2),
+      ...lintRows('lint of 4,000 TypeScript files', projectOf(typeScript, 4_000), 4),
+      ...coverageRows(),
+    ],
+  );
+} finally {
+  rmSync(folder, { recursive: true });
+}
