@@ -20,6 +20,8 @@ const OF_REDIS =
 const OF_OTHERS = /\brequire\s*\(?\s*['"]|\b(?:ngx|kong|vim|love|box)\s*\.\s*\w/;
 /** Notes have lines for `redis-cli`. */
 const NOTES = /^[ \t]*(?:redis-cli|eval)\s+["'\w-]/im;
+/** Definitions for lua-language-server, such as those of `tidelock definitions`, never run. */
+const DEFINITIONS = /^---\s*@meta\b/;
 const COMMENT = /--(?:\[\[[\s\S]*?\]\]|.*)/g;
 
 export interface Checked {
@@ -90,7 +92,7 @@ export function isOfRedis(text: string): boolean {
 
 function isOfOthers(text: string): boolean {
   const code = text.replace(COMMENT, '');
-  return OF_OTHERS.test(code) || NOTES.test(code);
+  return OF_OTHERS.test(code) || NOTES.test(code) || DEFINITIONS.test(text);
 }
 
 interface ReadFiles {
