@@ -92,6 +92,10 @@ describe('a syntax error is reported', () => {
     ['a comment about Lua', "// redis.call('GET'\nconst a = 1;"],
     ['a script for a shell', 'const START_SCRIPT = `#!/bin/sh\nredis-server &\nreturn 0`;'],
     ['a script for a browser', "const PAGE_SCRIPT = `'use strict';\nconst KEYS = { a: 1 };`;"],
+    [
+      'one that reads like Lua',
+      "const PAGE_SCRIPT = `const tip = document.getElementById('tip');\nconst run = KEYS[tip.id];`;",
+    ],
     ['one that is added to a page', 'page.addScript(`window.redis = { up: true };\nstart();`);'],
     ['a script for a database', 'const script = "CREATE TABLE redis (\\n  id int\\n)";'],
     ['a program that is evaluated', 'eval("var KEYS = 1;\\nKEYS++");'],

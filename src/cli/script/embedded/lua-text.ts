@@ -19,8 +19,8 @@ const SHARE = 0.6;
 const NO_LUA = /(?:^|[;{}\n])\s*(?:const|let|var|import|export|await)\s|=>|===|!==|\/\/ |&&|\|\||\{\s*\w+: /;
 /** Only scripts have these. Beside them, `&&` and `const` are slips of somebody who writes JavaScript all day. */
 const ONLY_LUA = /\b(?:KEYS|ARGV)\b|\b(?:local|then)\s[^;]{0,200}\bredis\.p?call\(/;
-/** A program with a script in it has these. */
-const PROGRAM = /\b(?:import|export|await)\s|`/;
+/** A program with a script in it has these, and so has one for a browser, whose KEYS are those of a keyboard. */
+const PROGRAM = /\b(?:import|export|await)\s|`|\bdocument\.\w+\(/;
 
 export function looksLikeLua(text: string): boolean {
   const lines = text
