@@ -29,7 +29,7 @@ export class ScriptData implements DebugData {
   readonly #print: (text: string) => void;
   #copy: Engine;
   host: ScriptHost;
-  #effects: Effect[] = [];
+  effects: readonly Effect[] = [];
 
   /** @param original must have a manual clock @param print gets the texts of redis.log */
   constructor(original: Engine, terms: ScriptTerms, print: (text: string) => void) {
@@ -40,10 +40,6 @@ export class ScriptData implements DebugData {
     this.host = this.#newHost();
   }
 
-  get effects(): readonly Effect[] {
-    return this.#effects;
-  }
-
   readonly reset = (): void => {
     void this.#copy.close();
     this.#copy = this.#original.fork();
@@ -52,7 +48,7 @@ export class ScriptData implements DebugData {
 
   #newHost(): ScriptHost {
     const effects: Effect[] = [];
-    this.#effects = effects;
+    this.effects = effects;
     this.#copy.on('effect', (group) => void effects.push(...group));
     return new UnitHost(this.#copy.core, this.#terms, this.#print);
   }

@@ -47,6 +47,7 @@ const NO_COMMANDS = new ErrorReply('ERR an expression runs no commands here');
 export class CallRecord implements ScriptHost {
   readonly #data: DebugData;
   readonly #listener: CallListener;
+  readonly compat: ScriptHost['compat'];
   #calls: RecordedCall[] = [];
   /** How many calls this run of the script has made. */
   #made = 0;
@@ -63,10 +64,7 @@ export class CallRecord implements ScriptHost {
   constructor(data: DebugData, listener: CallListener) {
     this.#data = data;
     this.#listener = listener;
-  }
-
-  get compat(): ScriptHost['compat'] {
-    return this.#data.host.compat;
+    this.compat = data.host.compat;
   }
 
   /** The calls up to the current line, from a certain one on. */
