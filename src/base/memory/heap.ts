@@ -38,10 +38,10 @@ function uncollectedRoom(): number {
   return pages < limit * FEW_PAGES ? room : Math.min(room, oldPagesRoom(limit - YOUNG_BYTES));
 }
 
+/** New values count, too: the next collection may move all of them to the old pages. */
 function oldPagesRoom(limit: number): number {
   let pages = 0;
-  for (const { space_name: name, space_size: size } of v8.getHeapSpaceStatistics())
-    if (!YOUNG_SPACES.has(name)) pages += size;
+  for (const { name, size, used } of heapSpaces()) pages += YOUNG_SPACES.has(name) ? used : size;
   return limit * (1 - RESERVED_PAGES) - pages;
 }
 

@@ -33,8 +33,7 @@ const PARTS = `local t = {}
   for i = 1, 1e4 do t[i] = string.sub(string.rep('x', 1e5) .. i, 1, 50) end
   return 'parts are small'`;
 
-// On a busy machine the collector may be late, and a script that doubles a text then finds the heap full: seen once in ten runs.
-it('scripts that grow without end are stopped before the heap is full', { retry: 2 }, async () => {
+it('scripts that grow without end are stopped before the heap is full', async () => {
   const answers = [...(await evalInSmallHeap(128, [PARTS, ...SCRIPTS, "return 'goes on'"]))];
   expect([answers.shift(), answers.pop()]).toEqual(['parts are small', 'goes on']);
   const messages = answers.map((answer) => String(answer).replace(/ script: .*/, ''));
