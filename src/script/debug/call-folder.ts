@@ -10,7 +10,7 @@ import { existsSync, readFileSync, renameSync, rmSync, writeFileSync } from 'nod
 import { rest, skipTime } from '../../base/event-loop.ts';
 import { RealWorld } from '../../base/world.ts';
 
-/** In the folder: the id of the debugger's process. */
+/** In the folder: the id of the debugger's process, as long as it takes calls. */
 export const DEBUGGER = 'debugger.pid';
 
 /** The files of a call by its name. A call is complete when its words are there, which are written last. */
@@ -41,7 +41,7 @@ export class CallFolder {
 
   /** Whether the debugger wants the calls of a script, which is known by its digest or the name of a function. */
   wants(script: string): boolean {
-    return !existsSync(passFile(this.#path, script)) && existsSync(this.#path);
+    return !existsSync(passFile(this.#path, script)) && existsSync(`${this.#path}/${DEBUGGER}`);
   }
 
   /** Hands a call over, and waits for its outcome. Undefined: it is to run here. */
@@ -74,7 +74,7 @@ export class CallFolder {
     return undefined;
   }
 
-  /** It removes the folder at its end, unless it is killed. */
+  /** It removes its id when it wants no more calls, unless it is killed. */
   get #hasDebugger(): boolean {
     try {
       return process.kill(Number(readFileSync(`${this.#path}/${DEBUGGER}`, 'utf8')), 0);

@@ -98,6 +98,7 @@ export class CallQueue {
   }
 
   wantAll(): void {
+    if (!this.#isOpen) return;
     for (const name of readdirSync(this.#folder))
       if (name.endsWith('.pass')) rmSync(join(this.#folder, name));
   }
@@ -105,6 +106,11 @@ export class CallQueue {
   /** The program runs all calls itself, also those that wait. */
   close(): void {
     this.#isOpen = false;
+    for (const file of [join(this.#folder, DEBUGGER), this.#heldFile]) rmSync(file, { force: true });
+  }
+
+  /** Only when the program is over: each process that it starts loads the clock from the folder, and a call may be on its way there. */
+  remove(): void {
     rmSync(this.#folder, { recursive: true, force: true });
   }
 }

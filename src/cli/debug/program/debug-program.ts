@@ -55,13 +55,14 @@ export async function runDebugged(
   const all = { ...queue.environment, ...environment };
   const ended = runCommand(words, all, { ...options, cwd, signal: signals });
   const closed = ended.finally(() => queue.close());
-  closed.catch(() => undefined); // It is awaited below.
+  const over = closed.catch(() => undefined); // Its error is thrown below.
   try {
     if ((await sessions.run()) === 'quit') ending.abort();
     const code = await closed;
     return { code, remark: sessions.hasOpened ? undefined : whyNone(sessions, script) };
   } finally {
     queue.close();
+    void over.then(() => queue.remove());
   }
 }
 

@@ -122,9 +122,16 @@ it('lets the clock of the program stand still meanwhile', async () => {
   await running.printed(/step 1\n/);
   await thinkForLonger();
   running.process.stdin?.end('detach\n');
-  const { code, stdout } = await running.ended();
-  expect(stdout).toMatch(/^ok 1 - limit.test.ts/m);
-  expect(code).toBe(0);
+  const { code, stdout, stderr } = await running.ended();
+  expect(stdout, stderr).toMatch(/^ok 1 - limit.test.ts/m);
+  expect(code, stderr).toBe(0);
+});
+
+it('lets the program start further processes after detach', async () => {
+  const twice = `${process.execPath} take.mjs && ${process.execPath} take.mjs`;
+  const { code, stdout, stderr } = await debug(['sh', '-c', twice], ['detach']).ended();
+  expect(stdout.match(/^# pass 1$/gm), stderr).toHaveLength(2);
+  expect(code, stderr).toBe(0);
 });
 
 it('lets it stand still in the client of another process, too', async () => {
