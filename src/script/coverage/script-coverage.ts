@@ -144,7 +144,8 @@ function nameOf({ code, constants, locals, upvalues }: Proto, pc: number): strin
   // `local f, g = function …, function …`: both begin to be variables after the last value.
   const begins = (at: number): boolean => locals.some(({ start }) => start === at);
   while (!begins(next) && isFurtherValue(code[next] as number, register)) next++;
-  const active = locals.filter(({ start, end }) => start <= next && next < end);
+  // After the last statement of a block, its variables have ended at `next`.
+  const active = locals.filter(({ start, end }) => start <= next && pc < end);
   return begins(next) ? active[register]?.name : undefined;
 }
 

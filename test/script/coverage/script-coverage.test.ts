@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { Engine } from '../../../src/engine/engine.ts';
+import { unrunScript } from '../../../src/script/coverage/unrun-script.ts';
 
 /** The coverage of a script after it ran once with each of these arguments. */
 function coverageOf(source: string, ...args: readonly string[]) {
@@ -116,6 +117,11 @@ return a()`,
       '7 f 0',
     ]);
   });
+});
+
+it('a file that ends with a function, and never ran, has its name for merging with other runs', () => {
+  const { functions } = unrunScript('local function a() end\nlocal function b() end');
+  expect(functions.map(({ name }) => name)).toEqual(['a', 'b']);
 });
 
 describe('branches', () => {
