@@ -14,8 +14,15 @@
 import { readFileSync, statSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { LINE_BREAK, toText } from '../../base/bytes.ts';
-import type { WholeScript } from '../../script/include/include.ts';
-import { type LineMap, type Lines, linesOf, placeFile } from '../../script/include/source-text.ts';
+import { includedFiles, type WholeScript } from '../../script/include/include.ts';
+import {
+  hasAllCode,
+  type LineMap,
+  type Lines,
+  linesOf,
+  placeFile,
+  placeFiles,
+} from '../../script/include/source-text.ts';
 import { reasonOf } from '../terminal/system-error.ts';
 import { Programs } from './embedded/program.ts';
 import type { ProgramScript } from './embedded/program-script.ts';
@@ -82,7 +89,9 @@ export class Project {
   readonly luaFiles: readonly LuaFile[];
   /** The scripts in strings. */
   readonly scripts: readonly ProgramScript[];
-  readonly #lines: readonly (readonly [path: string, lines: Lines])[];
+  readonly #lines: ReadonlyMap<string, Lines>;
+  /** Of each Lua file, those that it includes itself. */
+  readonly #includes: ReadonlyMap<string, readonly string[]>;
   readonly #patterns: readonly Pattern[];
   readonly #programs: Programs;
   readonly #sources: ReadonlyMap<string, string>;
@@ -91,7 +100,8 @@ export class Project {
   constructor(files: ReadonlyMap<string, string>, root: string) {
     const ofKind = (isWanted: (path: string) => boolean) => [...files].filter(([path]) => isWanted(path));
     this.luaFiles = ofKind((path) => !isProgram(path)).map(([path, source]) => ({ path, source }));
-    this.#lines = this.luaFiles.map(({ path, source }) => [path, linesOf(source)] as const);
+    this.#lines = new Map(this.luaFiles.map(({ path, source }) => [path, linesOf(source)]));
+    this.#includes = new Map(this.luaFiles.map(({ path, source }) => [path, includedFiles(path, source)]));
     this.#sources = new Map(ofKind(isProgram));
     this.#programs = new Programs(root);
     this.scripts = readPrograms(this.#sources, this.#programs);
@@ -101,13 +111,32 @@ export class Project {
   /** The files in which a text stands that a server got. Empty for that of somebody else. */
   sent(text: string): readonly SentFile[] {
     const lines = linesOf(text);
-    const inLua = this.#lines.flatMap(([path, own]) => {
+    const inLua = [...this.#lines].flatMap(([path, own]) => {
       const map = placeFile(own, lines);
       return map === undefined ? [] : [{ path, lines: map }];
     });
-    if (inLua.length > 0) return inLua;
-    const inScripts = inPrograms(text, this.#patterns);
-    return inScripts.length > 0 ? inScripts : inPrograms(text, this.#otherPatterns(text));
+    const maps = inLua.map((file) => file.lines);
+    if (maps.length > 0 && hasAllCode(maps, lines)) return inLua;
+    // The rest may be in a file that is too short to be known alone, or in a string that takes in the Lua files.
+    const rest = this.#withIncluded(lines) ?? inPrograms(text, this.#patterns);
+    const all = [...inLua, ...rest.filter(({ path }) => !inLua.some((file) => file.path === path))];
+    return all.length > 0 ? all : inPrograms(text, this.#otherPatterns(text));
+  }
+
+  /** A Lua file and all that it includes, if the script is made of them. */
+  #withIncluded(script: Lines): readonly SentFile[] | undefined {
+    for (const [main, included] of this.#includes) {
+      if (included.length === 0) continue;
+      const all = new Set([main]);
+      for (const path of all) for (const part of this.#includes.get(path) ?? []) all.add(part);
+      const files = [...this.#lines].filter(([path]) => all.has(path));
+      const maps = placeFiles(
+        files.map(([, lines]) => lines),
+        script,
+      );
+      if (maps !== undefined) return files.map(([path], i) => ({ path, lines: maps[i] as LineMap }));
+    }
+    return undefined;
   }
 
   /** A line of one of the files, from 1. */

@@ -56,6 +56,25 @@ function partsOf({ all }: Lines): readonly Part[] {
 
 /** Where a file is in a script: as a whole, or in parts between which others are included. */
 export function placeFile(file: Lines, script: Lines): LineMap | undefined {
+  const map = findFile(file, script);
+  if (map === undefined) return undefined;
+  const own = file.all.filter(isCode);
+  const isSure = own.length >= FEW_LINES || own.some((line) => /\bfunction\b/.test(line));
+  return isSure || hasAllCode([map], script) ? map : undefined;
+}
+
+/** Where files are that make the whole script together. Then even the shortest is there by no chance. */
+export function placeFiles(files: readonly Lines[], script: Lines): readonly LineMap[] | undefined {
+  const maps = files.flatMap((file) => findFile(file, script) ?? []);
+  return maps.length === files.length && hasAllCode(maps, script) ? maps : undefined;
+}
+
+/** Whether each line with code has a place. */
+export function hasAllCode(maps: readonly LineMap[], script: Lines): boolean {
+  return script.all.every((line, i) => !isCode(line) || maps.some((map) => map.has(i + 1)));
+}
+
+function findFile(file: Lines, script: Lines): LineMap | undefined {
   const parts = partsOf(file);
   if (parts.length === 0) return undefined;
   const map = new Map<number, number>();
@@ -68,11 +87,7 @@ export function placeFile(file: Lines, script: Lines): LineMap | undefined {
     });
     from = at + lines.length;
   }
-  const own = parts.flatMap(({ lines }) => lines.filter(isCode));
-  const isWhole = own.length === script.all.filter(isCode).length;
-  return isWhole || own.length >= FEW_LINES || own.some((line) => /\bfunction\b/.test(line))
-    ? map
-    : undefined;
+  return map;
 }
 
 /** The index from which on these lines are in a text. */

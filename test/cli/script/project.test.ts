@@ -110,6 +110,8 @@ describe('a script is found in several files', () => {
       ['lua/now.lua', "local function now()\n  return redis.call('TIME')[1]\nend"],
       ['a.ts', "import { PART } from './b';\nrun(`local a = KEYS[1]\n${PART}\nreturn a`);"],
       ['b.ts', "export const PART = `redis.call('DEL', a)`;"],
+      ['lua/later.lua', '--- @include "now"\nreturn now() + 1'],
+      ['c.ts', "const stamp = (now) => `${now}\nreturn redis.call('SET', KEYS[1], now())`;"],
     ]),
     '.',
   );
@@ -128,6 +130,16 @@ describe('a script is found in several files', () => {
       'that are Lua files',
       "local function now()\n  return redis.call('TIME')[1]\nend\nreturn now()",
       ['lua/now.lua 1:1 2:2 3:3'],
+    ],
+    [
+      'of which one includes the other, and is short',
+      "local function now()\n  return redis.call('TIME')[1]\nend\nreturn now() + 1",
+      ['lua/now.lua 1:1 2:2 3:3', 'lua/later.lua 4:2'],
+    ],
+    [
+      'that are a Lua file, and a string that takes it in',
+      "local function now()\n  return redis.call('TIME')[1]\nend\nreturn redis.call('SET', KEYS[1], now())",
+      ['lua/now.lua 1:1 2:2 3:3', 'c.ts 4:2'],
     ],
     ['but not one of somebody else', "return redis.call('TIME')", []],
   ])('%s', (_title, text, expected) => {
