@@ -175,9 +175,11 @@ export async function namedScript(word: string): Promise<WholeScript> {
   const [, file = word, name] = IN_PROGRAM.exec(word) ?? [];
   if (!isProgram(file)) return readScript(word);
   const scripts = await scriptsIn(file);
-  const named = scripts.filter((script) => name === undefined || script.name === name);
-  const [script, another] = named;
-  const names = scripts.map((each) => `${file}:${each.name || each.origins[0]?.line}`);
+  const shownName = (script: ProgramScript): string => script.name || `${script.origins[0]?.line}`;
+  const named = scripts.filter((script) => name === undefined || shownName(script) === name);
+  const [script, another] =
+    named.length > 0 ? named : scripts.filter((each) => each.names.includes(name ?? ''));
+  const names = scripts.map((each) => `${file}:${shownName(each)}`);
   if (scripts.length === 0) throw new Error(`${file} has no script`);
   if (script === undefined) throw new Error(`${file} has no script ${name}: there are ${names.join(', ')}`);
   if (another !== undefined) throw new Error(`${file} has several scripts: name one of ${names.join(', ')}`);

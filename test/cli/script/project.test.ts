@@ -153,8 +153,14 @@ describe('a script that the user names', () => {
   const file = join(folder, 'limit.ts');
   writeFileSync(
     file,
-    "const TAKE = `\nlocal n = KEYS[1]\nreturn redis.call('INCR', n)`;\nconst give = (a) => `return redis.call('${a}', KEYS[1])`;",
+    "const TAKE = `\nlocal n = KEYS[1]\nreturn redis.call('INCR', n)`;\nconst give = (a) => `return redis.call('${a}', KEYS[1])`;" +
+      "\nredis.defineCommand('take', { lua: TAKE });\nredis.eval(`return redis.call('DBSIZE')`, 0);",
   );
+
+  it('may be named by its command, or by its line if it has no name', async () => {
+    expect((await namedScript(`${file}:take`)).text).toContain('INCR');
+    expect((await namedScript(`${file}:6`)).text).toContain('DBSIZE');
+  });
 
   it('knows the places of its lines, and their lines', async () => {
     const script = await namedScript(`${file}:TAKE`);

@@ -69,5 +69,5 @@ function namesIn({ scripts }: Project, files: readonly SentFile[]): readonly str
       const lines = text.split('\n');
       return origins.every(({ file, line }, i) => lines[i]?.trim() === '' || sent.has(`${file}:${line}`));
     })
-    .map(({ name }) => name);
+    .flatMap(({ names }) => names);
 }

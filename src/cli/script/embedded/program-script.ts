@@ -12,6 +12,8 @@ export interface ProgramScript extends WholeScript {
   readonly file: string;
   /** The variable or the field that holds it; '' if it has no name. */
   readonly name: string;
+  /** That name, and those of commands and other variables that hold it. */
+  readonly names: readonly string[];
   readonly pieces: readonly Piece[];
   /** What only the running program knows; its text has `${…}` there. */
   readonly unknown: readonly Unknown[];
@@ -44,7 +46,7 @@ function idsOf(pieces: readonly Piece[]): readonly string[] {
 
 function merged(a: ScriptText, b: ScriptText): ScriptText {
   const evidence = [a, b].find((each) => each.evidence === 'run')?.evidence ?? a.evidence ?? b.evidence;
-  return { ...a, name: a.name === '' ? b.name : a.name, evidence };
+  return { ...a, name: a.name === '' ? b.name : a.name, aliases: [...(a.aliases ?? []), b.name], evidence };
 }
 
 const ownText = ({ pieces }: ScriptText): string =>
@@ -77,13 +79,14 @@ function isMention(text: ScriptText, users: ReadonlyMap<string, readonly ScriptT
 
 const asWritten: Fill = ({ expression }) => `\${${expression}}`;
 
-function scriptOf({ program, pieces, name, evidence }: ScriptText): ProgramScript {
+function scriptOf({ program, pieces, name, aliases = [], evidence }: ScriptText): ProgramScript {
   const { path } = program.file;
   const assembled = assemble(pieces, asWritten);
   const origins = originsOf(assembled);
   return {
     file: path,
     name,
+    names: [...new Set([name, ...aliases])].filter((each) => each !== ''),
     pieces,
     unknown: pieces.filter((piece) => piece.kind === 'unknown'),
     isCertain: evidence !== undefined || looksLikeLua(ownText({ program, pieces, name, evidence })),

@@ -15,6 +15,8 @@ export interface ScriptText {
   readonly pieces: readonly Piece[];
   /** The variable, the field or the command that holds it; '' if it has no name. */
   readonly name: string;
+  /** Others that hold it, too, such as the command that is defined with a constant. */
+  readonly aliases?: readonly string[];
   /** What says that it is Lua: a call or an option that runs it, or only its name. */
   readonly evidence: 'run' | 'name' | undefined;
 }

@@ -12,7 +12,7 @@ afterAll(() => rmSync(folder, { recursive: true }));
 
 const TIME = "local now = redis.call('TIME')[1]";
 
-it('knows a script by the name of its variable, also if it shares lines with others', () => {
+it('knows a script by the name of its variable and its command, also if it shares lines with others', () => {
   mkdirSync(join(folder, 'src'));
   writeFileSync(
     join(folder, 'src/limit.ts'),
@@ -25,9 +25,10 @@ export const LOOK = \`
   \${TIME}
   return now
 \`;
+redis.defineCommand('look', { lua: LOOK });
 `,
   );
   const source = bytes(`\n  ${TIME}\n  return now\n`);
   const call = { kind: 'script', name: 'a'.repeat(40), source } as HandedCall;
-  expect(new CallSources(folder).sourceOf(call).names).toEqual(['LOOK']);
+  expect(new CallSources(folder).sourceOf(call).names).toEqual(['LOOK', 'look']);
 });
