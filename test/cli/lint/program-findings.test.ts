@@ -200,6 +200,21 @@ describe('a comment of the program silences', () => {
       ['2:15 unknown-command'],
     ],
     [
+      'all joined strings, before their statement',
+      `// tidelock: ignore\nconst A = "redis.call('GETT') " +\n  B + "redis.call('SETT')";`,
+      [],
+    ],
+    [
+      'all lines of a list',
+      `// tidelock: ignore\nconst A = [\n  "redis.call('GETT')",\n  "redis.call('SETT')",\n].join('\\n');`,
+      [],
+    ],
+    [
+      'one line of a list',
+      `const A = [\n  // tidelock: ignore\n  "redis.call('GETT')",\n  "redis.call('SETT')",\n].join('\\n');`,
+      ['4:15 unknown-command'],
+    ],
+    [
       'only the rule that it names',
       `// tidelock: ignore syntax\nconst A = "redis.call('GETT')";`,
       ['2:23 unknown-command'],
