@@ -9,15 +9,18 @@ import { readAsText, readEncoded, readOpen, type TextOf } from '../script/file/r
 import type { FoundFile } from '../script/find-scripts.ts';
 import { reasonOf } from '../terminal/system-error.ts';
 import type { Linters } from './config-file.ts';
-import type { FileFinding } from './format.ts';
-import { Parts } from './fragment.ts';
+import { type FileFinding, withLineIn } from './format.ts';
+import { declaredIn, Parts } from './fragment.ts';
 import { ProgramLinter, type Unjudged } from './program-findings.ts';
 
 /** A Lua file without any of these is no Redis script, but belongs to another program. */
 const OF_REDIS =
   /\b(?:redis|server)\s*\.\s*\w+\s*\(|\b(?:KEYS|ARGV)\s*\[|\b(?:KEYS|ARGV)\b(?=\s*[),])|^#!lua\b/;
 /** So does one with any of these, such as those for nginx, which may use a client called `redis`. */
-const OF_OTHERS = /\brequire\s*\(?\s*['"]|\b(?:ngx|kong|vim|love|box)\s*\.\s*\w/;
+const REQUIRE = /\brequire\s*\(?\s*['"]/;
+const SERVER = /\b(ngx|kong)\s*\.\s*\w/;
+/** The globals of further programs, which are also words that a script may use for its own variables. */
+const HOST = /\b(vim|love|box)\s*\.\s*\w/g;
 /** Notes have lines for `redis-cli`. */
 const NOTES = /^[ \t]*(?:redis-cli|eval)\s+["'\w-]/im;
 /** Definitions for lua-language-server, such as those of `tidelock definitions`, never run. */
@@ -63,6 +66,11 @@ export async function checkFiles(
   const whole = [...scripts].filter(([, { missing }]) => missing.length === 0);
   for (const [file, script] of whole) {
     if (parts.has(file)) continue;
+    const foreign = ofOtherServer(file, script);
+    if (foreign !== undefined) {
+      unjudged.push(foreign);
+      continue;
+    }
     const found = linters.for(file)(script.text);
     const part = named.has(file) ? undefined : partsOfAll.reasonIn(script.text, found);
     if (part !== undefined) {
@@ -78,11 +86,18 @@ export async function checkFiles(
   const checked = new Set(whole.flatMap(([file, { included }]) => [file, ...included]));
   for (const { file } of embedded) checked.add(file);
   return {
-    findings: [...findings.values()],
+    findings: inOrder([...findings.values()]),
     unjudged,
     count: checked.size,
     failures,
   };
+}
+
+/** File by file, from the top: scripts that are put together have their findings in the order of their pieces. */
+function inOrder(findings: readonly FileFinding[]): readonly FileFinding[] {
+  const ranks = new Map([...new Set(findings.map(({ file }) => file))].map((file, i) => [file, i]));
+  const rankOf = ({ file }: FileFinding): number => ranks.get(file) ?? 0;
+  return findings.toSorted((a, b) => rankOf(a) - rankOf(b) || a.line - b.line || a.column - b.column);
 }
 
 /** Whether Lua is a script of Redis, and not that of another program. */
@@ -92,7 +107,19 @@ export function isOfRedis(text: string): boolean {
 
 function isOfOthers(text: string): boolean {
   const code = text.replace(COMMENT, '');
-  return OF_OTHERS.test(code) || NOTES.test(code) || DEFINITIONS.test(text);
+  const hasHost = [...code.matchAll(HOST)].some(([, name = '']) => !declaredIn(code).includes(name));
+  return hasHost || DEFINITIONS.test(text) || [REQUIRE, SERVER, NOTES].some((pattern) => pattern.test(code));
+}
+
+/**
+ * Hooks of git name every Lua file that has changed, so that one for nginx or Kong is not judged even then. A script that only
+ * uses `require` or `ngx` by mistake is.
+ */
+function ofOtherServer(file: string, { text }: WholeScript): Unjudged | undefined {
+  const code = text.replace(COMMENT, '');
+  const name = SERVER.exec(code)?.[1];
+  if (name === undefined || (OF_REDIS.test(code) && !REQUIRE.test(code))) return undefined;
+  return { file: shownFile(file), line: 1, column: 1, reason: `Lua of another program, which has '${name}'` };
 }
 
 interface ReadFiles {
@@ -156,5 +183,12 @@ async function readMarked(file: string): Promise<ByteString> {
 function placeIn({ origins }: WholeScript, script: string, finding: Finding): FileFinding | undefined {
   const { file, line } = origins[finding.line - 1] ?? { file: script, line: finding.line };
   if (file !== script && finding.rule === 'unused-local') return undefined;
-  return { file: file === '-' ? '<stdin>' : file, ...finding, line };
+  return withLineIn({ file: shownFile(file), ...finding, line }, (other) => {
+    const origin = origins[other - 1] ?? { file: script, line: other };
+    return { ...origin, file: shownFile(origin.file) };
+  });
+}
+
+function shownFile(file: string): string {
+  return file === '-' ? '<stdin>' : file;
 }

@@ -6,11 +6,12 @@ import { fromText, LINE_BREAK } from '../../base/bytes.ts';
 import type { RuleName } from '../../lint/finding/rule.ts';
 import type { Finding, ScriptLinter } from '../../lint/lint.ts';
 import { asLua, HOLE } from '../../lint/syntax/hole.ts';
+import { originOf } from '../../script/include/include.ts';
 import { type Assembled, assemble } from '../script/embedded/assembled.ts';
 import type { Programs } from '../script/embedded/program.ts';
 import type { ProgramScript } from '../script/embedded/program-script.ts';
 import type { FilePlace, SourceFile, Unknown } from '../script/embedded/text.ts';
-import type { FileFinding } from './format.ts';
+import { type FileFinding, withLineIn } from './format.ts';
 import { type Parts, templateIn } from './fragment.ts';
 import { ProgramComments } from './program-comment.ts';
 
@@ -82,7 +83,8 @@ export class ProgramLinter {
     return {
       findings: found
         .filter(({ rule }) => !hasUnknownLines || !ABOUT_NAMES.has(rule))
-        .flatMap((finding) => this.#placed(finding, assembled)),
+        .flatMap((finding) => this.#placed(finding, assembled))
+        .map((finding) => withLineIn(finding, (line) => originOf(script, line))),
     };
   }
 
