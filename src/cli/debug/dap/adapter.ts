@@ -6,19 +6,20 @@ import { bytes, fromText, toText } from '../../../base/bytes.ts';
 import { ErrorReply } from '../../../base/reply.ts';
 import type { HandedCall } from '../../../engine/script/handed-call.ts';
 import type { Direction, Move } from '../../../script/debug/navigator.ts';
-import { mentionedLines, originOf } from '../../../script/include/include.ts';
+import { mentionedLines } from '../../../script/include/include.ts';
 import { isLibrary } from '../../../script/shebang.ts';
 import { formatReply } from '../../../wire/reply-text.ts';
 import { namedScript } from '../../script/project.ts';
 import { runCommand } from '../../terminal/run-command.ts';
 import type { CallUser } from '../program/call-sessions.ts';
 import { runDebugged } from '../program/debug-program.ts';
-import { type Breakpoint, Breakpoints, type Opened, type Placed } from '../target/breakpoints.ts';
+import { Breakpoints, type Opened } from '../target/breakpoints.ts';
 import { realPath } from '../target/code-line.ts';
 import { INTERRUPTED, moveForward } from '../target/move-forward.ts';
 import { type OpenedScript, openTarget } from '../target/target.ts';
 import type { Ending } from '../terminal/typed-session.ts';
 import { calledText } from '../terminal/view.ts';
+import { type EditorBreakpoint, pendingBreakpoint, placedBreakpoint } from './editor-breakpoint.ts';
 import { Inspector } from './inspector.ts';
 import {
   type Configuration,
@@ -38,13 +39,7 @@ interface Session extends Opened, OpenedScript {
   readonly inspector: Inspector;
 }
 
-interface EditorBreakpoint extends Breakpoint {
-  readonly id: number;
-}
-
 const THREAD = 1;
-/** Of a breakpoint while no script is open. */
-const LATER = 'when the program calls a script there';
 
 const CAPABILITIES = {
   supportsConfigurationDoneRequest: true,
@@ -271,21 +266,18 @@ export class Adapter {
     this.#user.changed?.();
     const shown =
       this.#session === undefined && this.#program !== undefined
-        ? this.#breakpoints.all.map(({ id, line }) => ({ id, line, verified: false, message: LATER }))
+        ? this.#breakpoints.all.map(pendingBreakpoint)
         : this.#shownBreakpoints(this.#opened);
     return { breakpoints: shown.slice(others.length) };
   }
 
   /** Sets all breakpoints in the script. Returns them as the editor shows them. */
   #shownBreakpoints(session: Session): readonly object[] {
-    const show = (placed: Placed, i: number): object => ({
-      id: this.#breakpoints.all[i]?.id,
-      verified: 'line' in placed,
-      ...('line' in placed
-        ? { line: originOf(session.whole, placed.line).line }
-        : { message: placed.mistake }),
+    const shown = this.#breakpoints.applyTo(session).map((placed, i) => {
+      const wanted = this.#breakpoints.all[i] as EditorBreakpoint;
+      const isLater = this.#program !== undefined && 'cause' in placed && placed.cause === 'elsewhere';
+      return isLater ? pendingBreakpoint(wanted) : placedBreakpoint(wanted, placed, session.whole);
     });
-    const shown = this.#breakpoints.applyTo(session).map(show);
     if (session.configuration.noDebug === true) session.script.navigator.breakpoints.clear();
     return shown;
   }

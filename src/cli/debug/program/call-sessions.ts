@@ -1,7 +1,14 @@
 /** CallSessions: what is debugged of the calls of a program, one after another. Watched keys go from one to the next. */
+import { fromText } from '../../../base/bytes.ts';
 import { openHandedCall, outcomeOf } from '../../../engine/debug/open-handed-call.ts';
 import type { ScriptDebugger } from '../../../script/debug/script-debugger.ts';
-import type { Breakpoints } from '../target/breakpoints.ts';
+import {
+  type Breakpoint,
+  type Breakpoints,
+  type Opened,
+  type Placed,
+  placeOf,
+} from '../target/breakpoints.ts';
 import { moveForward } from '../target/move-forward.ts';
 import type { Ending } from '../terminal/typed-session.ts';
 import type { CallQueue, WaitingCall } from './call-queue.ts';
@@ -40,6 +47,8 @@ export class CallSessions {
   /** The places of scripts that were called without a session. */
   readonly passed = new Set<string>();
   hasOpened = false;
+  /** The places of breakpoints that a script has had. */
+  readonly #met = new Set<string>();
 
   constructor({ queue, user, root, script }: Surroundings) {
     this.#queue = queue;
@@ -62,6 +71,11 @@ export class CallSessions {
     return 'go on';
   }
 
+  /** The places of the breakpoints that were in the code of no script that was called. */
+  get unmet(): readonly string[] {
+    return this.#user.breakpoints.all.map(shownPlace).filter((place) => !this.#met.has(place));
+  }
+
   async #handle(call: WaitingCall): Promise<Ending> {
     const source = this.#sources.sourceOf(call);
     const decision = this.#rule.decide(call, source);
@@ -75,16 +89,33 @@ export class CallSessions {
     const talk = this.#user.open(call, source);
     const { script, close } = await openHandedCall(call, call.data, (text) => talk.print(text));
     try {
-      this.#user.breakpoints.applyTo({ script, whole: source });
+      const opened = { script, whole: source };
+      const mistake = this.#wrongCondition(this.#user.breakpoints.applyTo(opened));
       for (const key of this.#rule.watchedKeys) script.navigator.watches.addKey(key);
-      const reason = decision === 'run' ? await toFirstStop(script) : undefined;
+      const reason = mistake ?? (decision === 'run' ? await toFirstStop(script) : undefined);
       const ending = script.reply === undefined ? await this.#stop(talk, script, reason) : 'go on';
+      this.#noteMet(opened);
       // A script that the user has left in its middle is run by the program.
       this.#queue.answer(call, script.reply === undefined ? undefined : outcomeOf(script));
       return ending;
     } finally {
       await close();
     }
+  }
+
+  /** A condition that was typed before its script was known would never stop it. So that is the reason for a stop at once. */
+  #wrongCondition(all: readonly Placed[]): string | undefined {
+    for (const [i, placed] of all.entries())
+      if ('mistake' in placed && placed.cause === 'condition')
+        return fromText(
+          `breakpoint ${shownPlace(this.#user.breakpoints.all[i] as Breakpoint)}: ${placed.mistake}`,
+        );
+    return undefined;
+  }
+
+  #noteMet(opened: Opened): void {
+    for (const each of this.#user.breakpoints.all)
+      if ('line' in placeOf({ ...each, condition: undefined }, opened)) this.#met.add(shownPlace(each));
   }
 
   async #stop(talk: CallTalk, script: ScriptDebugger, reason: string | undefined): Promise<Ending> {
@@ -96,6 +127,8 @@ export class CallSessions {
     return ending;
   }
 }
+
+const shownPlace = ({ file, line }: Breakpoint): string => `${file}:${line}`;
 
 /** Whether there is a process with this id. */
 export function isRunning(id: number): boolean {

@@ -38,7 +38,7 @@ interface RunOptions extends ProgramOptions, CommandOptions {
 
 interface ProgramEnd {
   readonly code: number;
-  /** Why no script has stopped, if none has. */
+  /** Why no script has stopped, or not at some breakpoints. */
   readonly remark: string | undefined;
 }
 
@@ -57,18 +57,28 @@ export async function runDebugged(
   const closed = ended.finally(() => queue.close());
   const over = closed.catch(() => undefined); // Its error is thrown below.
   try {
-    if ((await sessions.run()) === 'quit') ending.abort();
+    const how = await sessions.run();
+    if (how === 'quit') ending.abort();
     const code = await closed;
-    return { code, remark: sessions.hasOpened ? undefined : whyNone(sessions, script) };
+    if (!sessions.hasOpened) return { code, remark: whyNone(sessions, script) };
+    return { code, remark: how === 'go on' ? whyUnmet(sessions, script) : undefined };
   } finally {
     queue.close();
     void over.then(() => queue.remove());
   }
 }
 
-function whyNone({ passed }: CallSessions, script: string | undefined): string {
+function whyUnmet({ unmet }: CallSessions, script?: string): string | undefined {
+  const none = script === undefined ? 'No script' : `No script with ${script}`;
+  return unmet.length === 0 ? undefined : `${none} was called that has code at ${unmet.join(', ')}.`;
+}
+
+function whyNone(sessions: CallSessions, script: string | undefined): string {
+  const { passed } = sessions;
   if (passed.size === 0) return NOTHING_RAN;
   const called = `These were called: ${[...passed].join(', ')}`;
+  const unmet = script === undefined ? whyUnmet(sessions) : undefined;
+  if (unmet !== undefined) return `${unmet} ${called}`;
   return script === undefined
     ? `No script of a file here was called: --script chooses others. ${called}`
     : `No script with ${script} was called. ${called}`;

@@ -2,10 +2,13 @@
  * Breakpoints: where the user wants scripts to stop, by file and line. They outlive a run: a script that is opened again, or
  * the next one, gets those of its files.
  */
+import { existsSync } from 'node:fs';
 import { bytes, fromText, toText } from '../../../base/bytes.ts';
 import { Expression } from '../../../script/debug/expression.ts';
+import { syntaxMistake } from '../../../script/debug/expression-check.ts';
 import type { ScriptDebugger } from '../../../script/debug/script-debugger.ts';
-import type { Origin, WholeScript } from '../../../script/include/include.ts';
+import { lineOf, type Origin, type WholeScript } from '../../../script/include/include.ts';
+import { isProgram } from '../../script/embedded/read-programs.ts';
 import { codeLineAt, fileNamed, filesOf } from './code-line.ts';
 
 export interface Breakpoint extends Origin {
@@ -14,7 +17,16 @@ export interface Breakpoint extends Origin {
 }
 
 /** The line of the whole script where a breakpoint is, or why it cannot be there. */
-export type Placed = { readonly line: number } | { readonly mistake: string };
+export type Placed = { readonly line: number } | Misplaced;
+
+interface Misplaced {
+  readonly mistake: string;
+  /** `elsewhere`: its place is not in this script, but may be in another one. */
+  readonly cause: 'condition' | 'place' | 'elsewhere';
+}
+
+/** Of a breakpoint that is in no script that is open. */
+export const LATER = 'when the program calls a script there';
 
 /** A script that is open, with its files. */
 export interface Opened {
@@ -47,11 +59,27 @@ export function placeOf(
   { script, whole }: Opened,
 ): Placed {
   const file = fileNamed(whole, name);
-  if (file === undefined) return { mistake: `${filesOf(whole)[0]} does not include ${name}` };
-  const line = codeLineAt(script, whole, { file, line: wanted });
-  if (line === undefined) return { mistake: `${file} has no code from line ${wanted} on` };
+  if (file === undefined) {
+    const cause = existsSync(name) ? 'elsewhere' : 'place';
+    return { mistake: `${filesOf(whole)[0]} does not include ${name}`, cause };
+  }
+  const place = { file, line: wanted };
+  const line = codeLineAt(script, whole, place);
+  if (line === undefined)
+    return isProgram(file) && lineOf(whole, place) === undefined
+      ? { mistake: `line ${wanted} of ${file} is not in this script`, cause: 'elsewhere' }
+      : { mistake: `${file} has no code from line ${wanted} on`, cause: 'place' };
   const mistake = condition === undefined ? undefined : script.mistakeIn(fromText(condition), line);
-  return mistake === undefined
-    ? { line }
-    : { mistake: `the condition cannot hold: ${toText(bytes(mistake))}` };
+  return mistake === undefined ? { line } : { mistake: cannotHold(mistake), cause: 'condition' };
+}
+
+/** What can be said against a breakpoint before its script is known. */
+export function earlyMistake({ file, condition }: Breakpoint): string | undefined {
+  if (!existsSync(file)) return `there is no file ${file}`;
+  const mistake = condition === undefined ? undefined : syntaxMistake(fromText(condition));
+  return mistake === undefined ? undefined : cannotHold(mistake);
+}
+
+function cannotHold(mistake: string): string {
+  return `the condition cannot hold: ${toText(bytes(mistake))}`;
 }

@@ -25,10 +25,16 @@ export function realPath(file: string): string {
   }
 }
 
-/** The first line with code in this file, from a line of it on. */
+/** The first line with code in this file, from a line of it on; of a line that only takes in a piece, the first of that. */
 export function codeLineAt(script: ScriptDebugger, whole: WholeScript, place: Origin): number | undefined {
   const start = lineOf(whole, place);
-  let line = start === undefined ? undefined : script.codeLineFrom(start);
+  if (start === undefined) {
+    const before = lineOf(whole, { ...place, line: place.line - 1 });
+    const after = lineOf(whole, { ...place, line: place.line + 1 });
+    const isBetween = before !== undefined && after !== undefined && before < after;
+    return isBetween ? script.codeLineFrom(before + 1) : undefined;
+  }
+  let line = script.codeLineFrom(start);
   while (line !== undefined && whole.origins[line - 1]?.file !== place.file)
     line = script.codeLineFrom(line + 1);
   return line;

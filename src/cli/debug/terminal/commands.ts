@@ -1,11 +1,10 @@
 /** The commands of `tidelock debug`. Names and short forms are those of redis-server's debugger and of gdb. */
-import { existsSync } from 'node:fs';
 import { fromText } from '../../../base/bytes.ts';
 import { splitQuotedWords } from '../../../base/quoted-words.ts';
 import type { Direction, Move } from '../../../script/debug/navigator.ts';
 import type { ScriptDebugger, ShownResult } from '../../../script/debug/script-debugger.ts';
 import type { WholeScript } from '../../../script/include/include.ts';
-import { type Breakpoint, type Breakpoints, placeOf } from '../target/breakpoints.ts';
+import { type Breakpoint, type Breakpoints, earlyMistake, LATER, placeOf } from '../target/breakpoints.ts';
 import { fileNamed } from '../target/code-line.ts';
 import type { View } from './view.ts';
 
@@ -215,27 +214,38 @@ function changeBreakpoints(session: Session, text: string): void {
   for (const [i, placed] of breakpoints.applyTo(session).entries()) {
     const { file, line, condition } = breakpoints.all[i] as Breakpoint;
     if ('line' in placed) view.breakpoint(placed.line, condition);
-    else view.print(fromText(`  #${file}:${line}, when the program calls a script there`));
+    else view.print(fromText(`  #${file}:${line}, ${placed.cause === 'elsewhere' ? LATER : placed.mistake}`));
   }
 }
 
 /** Sets or removes one. Returns why that is not possible. */
 function changeBreakpoint(session: Session, wanted: Breakpoint, isRemoved: boolean): string | undefined {
   const { breakpoints } = session;
-  const isSame = ({ file, line }: Breakpoint): boolean => file === wanted.file && line === wanted.line;
-  if (session.isCalled && fileNamed(session.whole, wanted.file) === undefined && existsSync(wanted.file)) {
-    const others = breakpoints.all.filter((each) => !isSame(each));
-    breakpoints.all = isRemoved ? others : [...others, wanted];
-    return undefined;
-  }
   const placed = placeOf(isRemoved ? { ...wanted, condition: undefined } : wanted, session);
-  if ('mistake' in placed) return placed.mistake;
+  if ('mistake' in placed)
+    return session.isCalled && placed.cause === 'elsewhere'
+      ? changeLater(session, wanted, isRemoved)
+      : placed.mistake;
   const others = breakpoints.all.filter((each) => {
-    const other = placeOf(each, session);
+    const other = placeOf({ ...each, condition: undefined }, session);
     return !('line' in other && other.line === placed.line);
   });
   if (isRemoved && others.length === breakpoints.all.length)
     return `there is no breakpoint at line ${wanted.line} of ${wanted.file}`;
+  breakpoints.all = isRemoved ? others : [...others, wanted];
+  return undefined;
+}
+
+/** The same in a script that the program has still to call. */
+function changeLater(
+  { breakpoints, whole }: Session,
+  given: Breakpoint,
+  isRemoved: boolean,
+): string | undefined {
+  const wanted = { ...given, file: fileNamed(whole, given.file) ?? given.file };
+  const mistake = earlyMistake(wanted);
+  if (mistake !== undefined) return mistake;
+  const others = breakpoints.all.filter(({ file, line }) => file !== wanted.file || line !== wanted.line);
   breakpoints.all = isRemoved ? others : [...others, wanted];
   return undefined;
 }

@@ -183,6 +183,29 @@ it('stops only at breakpoints when there are some, also in scripts that come lat
   expect(code).toBe(0);
 });
 
+it('takes breakpoints for another script of the same file, and says which cannot work', async () => {
+  write(
+    'two.mjs',
+    `import { Engine } from '${dirname(tidelock.path)}/index.js';
+const COUNT = "local n = redis.call('INCR', 'n')";
+const engine = new Engine();
+engine.eval("return redis.call('PING')");
+engine.eval(\`local step = 1
+\${COUNT}
+return n + step\`);
+`,
+  );
+  const first = ['break 7 if n >', 'break 7 if m > 1', 'break 3', 'c', 'c'];
+  const second = ['break -7', 'break 6', 'c', 'c', 'c'];
+  const { stdout, stderr } = await debug([process.execPath, 'two.mjs'], [...first, ...second]).ended();
+  expect(stdout).toContain('the condition cannot hold: n > is no expression');
+  expect(stdout).toContain(
+    'Stopped: breakpoint two.mjs:7: the condition cannot hold: there is no variable m\n',
+  );
+  expect(stdout).toContain('Stopped: breakpoint\ntwo.mjs:2, step 2\n');
+  expect(stderr).toBe('No script was called that has code at two.mjs:3.\n');
+});
+
 it('stops in the scripts that are wanted, and says when none was', async () => {
   const chosen = await debug(['--script', 'limit', ...VITEST], ['detach']).ended();
   expect(chosen.stdout).toContain('src/limit.ts:3, step 1\n');
