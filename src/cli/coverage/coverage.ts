@@ -94,7 +94,21 @@ function filesOf(
     if (coverage === undefined) continue;
     for (const [path, map] of lines) fileAt(path).addUnrun(coverage, map);
   }
+  for (const script of project.scripts) tellUncounted(script, files);
   return { files: [...files.values()].sort((a, b) => (a.path < b.path ? -1 : 1)), strangers: [...strangers] };
+}
+
+/** A script that cannot be put together has no lines unless it runs. Without a word, 100 % would seem to include it. */
+function tellUncounted(
+  { isRun, unknown: [unknown], origins }: ProgramScript,
+  files: ReadonlyMap<string, FileCoverage>,
+): void {
+  if (!isRun || unknown === undefined) return;
+  const own = origins.filter(({ file }) => file === unknown.file.path);
+  const counted = new Set(files.get(unknown.file.path)?.lines.map(([line]) => line));
+  if (own.some(({ line }) => counted.has(line))) return;
+  const { file, line } = unknown.file.placeOf(unknown.offset);
+  console.error(`${file}:${line} is left out: it never ran, and only the running program knows a part of it`);
 }
 
 /** A script that may never have run, and which of its lines are which of the user's files. */

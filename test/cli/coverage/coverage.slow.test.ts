@@ -9,6 +9,7 @@ mkdirSync(join(folder, 'lua'));
 writeFileSync(join(folder, 'lua/run.lua'), 'if KEYS[1] then\n  return 1\nend\nreturn 2\n');
 writeFileSync(join(folder, 'lua/never.lua'), 'return 1\n');
 writeFileSync(join(folder, 'lua/broken.lua'), 'return (\n');
+writeFileSync(join(folder, 'open.js'), `redis.eval("if redis.call('GET', KEYS[1]) " + rest(), 1, 'a');`);
 
 let tidelock: CommandLine;
 beforeAll(async () => {
@@ -36,6 +37,7 @@ it('runs a command, and reports what its engines ran', async () => {
     code: 1,
     stdout: `2\n${table}`,
     stderr: `lua/broken.lua is left out: it never ran, and does not compile (script:2: unexpected symbol near '<eof>')
+open.js:1 is left out: it never ran, and only the running program knows a part of it
 Coverage of lines is 50 % in all files, and should be 60 %.\n`,
   });
   expect(readFileSync(join(folder, 'out/lcov.info'), 'utf8')).toContain(
