@@ -6,7 +6,7 @@ import { expect, it, onTestFinished } from 'vitest';
 import { Cluster } from '../../../src/group/cluster.ts';
 import type { ClusterNode } from '../../../src/group/cluster-node.ts';
 import { findOnPath } from '../../support/redis/guarded-server.ts';
-import { versionOf } from '../../support/redis/oracle.ts';
+import { VALKEY_9 } from '../../support/redis/newer-server.ts';
 import { until } from '../../support/until.ts';
 
 async function start() {
@@ -42,7 +42,9 @@ it('takes the keys along, with their expiry and replicas, and clients follow', a
   expect(cluster.replicasOf(to)[0]?.engine.call('HGET', '{a}hash', 'field')).toBe('value');
 });
 
-it.skipIf(!versionOf('valkey-server').startsWith('9.') || findOnPath('valkey-cli') === undefined)(
+const VALKEY_CLI = VALKEY_9.replace('server', 'cli');
+
+it.skipIf(findOnPath(VALKEY_CLI) === undefined)(
   'is how valkey-cli reshards (needs valkey-cli 9.1)',
   async () => {
     const { cluster, from, to } = await start();
@@ -57,7 +59,7 @@ it.skipIf(!versionOf('valkey-server').startsWith('9.') || findOnPath('valkey-cli
       '--cluster-yes',
     ];
     const args = ['--cluster', 'reshard', `${from.host}:${from.port}`, ...plan];
-    await promisify(execFile)('valkey-cli', [...args, '--cluster-use-atomic-slot-migration']);
+    await promisify(execFile)(VALKEY_CLI, [...args, '--cluster-use-atomic-slot-migration']);
     expect(statesOf(to)).toHaveLength(1);
     expect(to.engine.call('CLUSTER', 'SLOTS')).toEqual(from.engine.call('CLUSTER', 'SLOTS'));
     expect(Number(from.engine.call('DBSIZE')) + Number(to.engine.call('DBSIZE'))).toBe(300);

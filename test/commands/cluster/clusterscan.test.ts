@@ -4,7 +4,8 @@ import { expect, it, onTestFinished } from 'vitest';
 import { Cluster } from '../../../src/group/cluster.ts';
 import { OurConnection } from '../../support/commands/differential.ts';
 import { freePort } from '../../support/redis/guarded-server.ts';
-import { isInstalled, RawConnection, requireOracle, versionOf } from '../../support/redis/oracle.ts';
+import { VALKEY_9 } from '../../support/redis/newer-server.ts';
+import { isInstalled, RawConnection, requireOracle } from '../../support/redis/oracle.ts';
 import { until } from '../../support/until.ts';
 
 async function start(masters: number): Promise<Cluster> {
@@ -39,27 +40,22 @@ const REQUESTS =
     /[|\n]/,
   );
 
-it.skipIf(!versionOf('valkey-server').startsWith('9.') || !isInstalled('valkey-server'))(
-  'answers as Valkey does (needs valkey-server 9.1)',
-  async () => {
-    const settings = ['--cluster-enabled', 'yes', '--cluster-port', String(await freePort())];
-    const oracle = await requireOracle(settings, { server: 'valkey-server' });
-    onTestFinished(() => oracle.stop());
-    const theirs = await RawConnection.connect(oracle.port);
-    onTestFinished(() => theirs.close());
-    await theirs.call('CLUSTER', 'ADDSLOTSRANGE', '0', '16383');
-    await until('the cluster', async () =>
-      (await theirs.call('CLUSTER', 'INFO')).includes('cluster_state:ok'),
-    );
-    const ours = new OurConnection(((await start(1)).nodes[0] as Cluster['nodes'][number]).engine);
-    for (const key of ['a', 'b', ...[0, 1, 2, 3, 4].map((i) => `{a}${i}`)]) {
-      ours.call(['SET', key, '1']);
-      await theirs.call('SET', key, '1');
-    }
-    const inOrder = (reply: string): string => reply.split('\r\n').toSorted().join(' ');
-    for (const request of REQUESTS) {
-      const words = ['CLUSTERSCAN', ...request.split(' ')];
-      expect(inOrder(ours.call(words)), request).toBe(inOrder(await theirs.call(...words)));
-    }
-  },
-);
+it.skipIf(!isInstalled(VALKEY_9))('answers as Valkey does (needs valkey-server 9.1)', async () => {
+  const settings = ['--cluster-enabled', 'yes', '--cluster-port', String(await freePort())];
+  const oracle = await requireOracle(settings, { server: VALKEY_9 });
+  onTestFinished(() => oracle.stop());
+  const theirs = await RawConnection.connect(oracle.port);
+  onTestFinished(() => theirs.close());
+  await theirs.call('CLUSTER', 'ADDSLOTSRANGE', '0', '16383');
+  await until('the cluster', async () => (await theirs.call('CLUSTER', 'INFO')).includes('cluster_state:ok'));
+  const ours = new OurConnection(((await start(1)).nodes[0] as Cluster['nodes'][number]).engine);
+  for (const key of ['a', 'b', ...[0, 1, 2, 3, 4].map((i) => `{a}${i}`)]) {
+    ours.call(['SET', key, '1']);
+    await theirs.call('SET', key, '1');
+  }
+  const inOrder = (reply: string): string => reply.split('\r\n').toSorted().join(' ');
+  for (const request of REQUESTS) {
+    const words = ['CLUSTERSCAN', ...request.split(' ')];
+    expect(inOrder(ours.call(words)), request).toBe(inOrder(await theirs.call(...words)));
+  }
+});

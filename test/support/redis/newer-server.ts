@@ -1,8 +1,6 @@
 /** The servers newer than 7.0 that are installed, for what 7.0 does not have: rows that all of them are compared with. */
-import { execFileSync } from 'node:child_process';
 import type { CompatServer } from '../../../src/compat/compat.ts';
-import { findOnPath } from './guarded-server.ts';
-import type { ServerName } from './oracle.ts';
+import { type ServerName, versionOf } from './oracle.ts';
 
 /** Without it, its tests say that it is missing, and are skipped. */
 export interface NewerServer {
@@ -11,13 +9,12 @@ export interface NewerServer {
   readonly compat: CompatServer;
 }
 
+const VALKEY_VERSION = versionOf('valkey-server');
+
+/** For what only Valkey 9 has: the machine's own, or the one that `.ci/newer-servers` puts beside Valkey 8. */
+export const VALKEY_9: ServerName = VALKEY_VERSION.startsWith('9.') ? 'valkey-server' : 'valkey-server-9';
+
 export const NEWER_SERVERS: readonly NewerServer[] = [
   { server: 'redis-server-8', compat: 'redis-8.0' },
-  { server: 'valkey-server', compat: installedValkey() },
+  { server: 'valkey-server', compat: VALKEY_VERSION.startsWith('8.') ? 'valkey-8.1' : 'valkey-9.1' },
 ];
-
-function installedValkey(): CompatServer {
-  const path = findOnPath('valkey-server');
-  const text = path === undefined ? '' : execFileSync(path, ['--version'], { encoding: 'utf8' });
-  return /v=8\./.test(text) ? 'valkey-8.1' : 'valkey-9.1';
-}
