@@ -92,6 +92,8 @@ export class Parts {
   /** Whether a function with a long name, which the text calls, is named in a program. */
   #isAdded(name: string, text: string): boolean {
     const isCalled = /[a-z]_[a-z]/.test(name) && new RegExp(`\\b${name}\\s*\\(`).test(text);
-    return isCalled && this.#programs.some((program) => program.includes(name));
+    // The program that has the text calls the function, too, in that very text.
+    const named = new RegExp(`\\b(?:function|def)\\s+${name}\\b|${name}\\b(?!\\s*\\()`);
+    return isCalled && this.#programs.some((program) => program.includes(name) && named.test(program));
   }
 }

@@ -151,6 +151,7 @@ describe('what only the running program knows is no error', () => {
       "a program here mentions the function 'add_job', and may add it",
     );
     expect(reasonWith('')).toBeUndefined();
+    expect(reasonWith(`const TAKE = \`${text}\`;`)).toBeUndefined();
   });
 
   it('nor names of the scripts to which a part belongs', () => {
