@@ -1,6 +1,6 @@
 /** Finds ids that became numbers and become text again: a number has 53 bits, and its text in JSON 14 digits. */
 import type { Report } from '../finding/rule.ts';
-import { isDecodedField, isEncoded, lastName } from '../syntax/json.ts';
+import { isDecoded, isDecodedField, isEncoded, lastName } from '../syntax/json.ts';
 import { isRequest } from '../syntax/request.ts';
 import type { Call, Expression, Name, Variable } from '../syntax/tree.ts';
 import { calledName, type Uses } from '../syntax/variable-use.ts';
@@ -14,13 +14,14 @@ export function checkIdAsNumber(calls: readonly Call[], uses: Uses, report: Repo
     const called = calledName(call);
     const [from] = call.args;
     const isText = called === 'tostring' && isDecodedField(from);
-    if (call.args.length !== 1 || (called !== 'tonumber' && !isText)) continue;
+    if (call.args.length !== 1 || (called !== 'tonumber' && !isText && !isDecoded(call))) continue;
     const variable = uses.variableWith(call);
     const isWritten =
       variable === undefined
         ? [lastName(from), uses.fieldFor(call)].some(isId) && becomesText(call, uses)
         : isId(variable.name) &&
           !isCounted(variable, uses) &&
+          !(isDecoded(call) && isTable(variable, uses)) &&
           uses.of(variable).some((name) => becomesText(name, uses));
     if (isWritten)
       report(
@@ -42,5 +43,13 @@ function isCounted(variable: Variable, uses: Uses): boolean {
   return uses.of(variable).some((name: Name) => {
     const around = uses.around(name);
     return around?.kind === 'binary' && /^[-+*/%<>]/.test(around.operator);
+  });
+}
+
+/** JSON with a name such as `byId` is a record, if the script looks into it or goes through it. */
+function isTable(variable: Variable, uses: Uses): boolean {
+  return uses.of(variable).some((name) => {
+    const around = uses.around(name);
+    return (around?.kind === 'index' && around.object === name) || /^i?pairs$/.test(calledName(around) ?? '');
   });
 }
