@@ -2,7 +2,8 @@
 import type { Report } from '../finding/rule.ts';
 import { lastName } from '../syntax/json.ts';
 import { endOf, isSame, type Request, rangeOptions, resolved, textOf } from '../syntax/request.ts';
-import type { Expression } from '../syntax/tree.ts';
+import type { Call, Expression } from '../syntax/tree.ts';
+import { calledName } from '../syntax/variable-use.ts';
 
 /** Commands with a range of scores or of texts behind the key. */
 const ORDERED = /^z(?:(?:rev|rem)?rangeby(?:score|lex)|(?:lex)?count)$/;
@@ -22,6 +23,11 @@ export function checkEmptyRange({ name, args }: Request, report: Report): void {
       report('empty-range', first.at, `nothing is in this range: ${advice}`);
     else if (looksTurned(low, high) || isNamedTurned(low, high))
       report('empty-range', first.at, `this range seems to be the wrong way round: ${advice}`);
+  } else if (name === 'xrange' || name === 'xrevrange') {
+    const [low, high] = name === 'xrange' ? [first, last] : [last, first];
+    const advice = `${name.toUpperCase()} takes the ${low === first ? 'lowest' : 'highest'} id first`;
+    if (textOf(low) === '+' || textOf(high) === '-')
+      report('empty-range', first.at, `nothing is in this range: ${advice}`);
   } else if (POSITIONS.has(name) && !options.includes(undefined)) {
     const message = positionsFault(first, last);
     if (message !== undefined) report('empty-range', first.at, message);
@@ -62,12 +68,26 @@ function areTextsTurned(low: Expression, high: Expression): boolean {
 function looksTurned(low: Expression, high: Expression): boolean {
   const isNegated = low.kind === 'unary' && low.operator === '-';
   if (textOf(high) === '0') return textOf(low) === undefined && !isNegated;
-  return stepFrom(high, low) === '+' || stepFrom(low, high) === '-';
+  return (
+    stepFrom(high, low) === '+' ||
+    stepFrom(low, high) === '-' ||
+    isShiftedTurned(resolved(low), resolved(high))
+  );
+}
+
+/** `0 - offset, -1 - offset` */
+function isShiftedTurned(low: Expression, high: Expression): boolean {
+  if (low.kind !== 'binary' || high.kind !== 'binary' || low.operator !== '-' || high.operator !== '-')
+    return false;
+  return isSame(low.right, high.right) && Number(textOf(low.left)) > Number(textOf(high.left));
 }
 
 /** In which direction a sum first goes from a value: `-` for `now - window + 1`. */
 function stepFrom(start: Expression, sum: Expression): string | undefined {
   const e = resolved(sum);
+  // The end of a page: `math.min(first + 99, last)`.
+  if (calledName(e) === 'math.min')
+    return (e as Call).args.some((arg) => stepFrom(start, arg) === '+') ? '+' : undefined;
   if (e.kind !== 'binary' || !/^[-+]$/.test(e.operator) || textOf(start) !== undefined) return undefined;
   return isSame(e.left, start) ? e.operator : stepFrom(start, e.left);
 }
@@ -77,5 +97,5 @@ function isNamedTurned(low: Expression, high: Expression): boolean {
   const has = (e: Expression, word: RegExp): boolean =>
     !(e.kind === 'name' && e.variable?.assignments.length) &&
     (lastName(e) ?? '').split(/_|(?=[A-Z][a-z])/).some((each) => word.test(each));
-  return has(low, /^(?:max|end|stop|until|to)$/i) && has(high, /^(?:min|start|from)$/i);
+  return has(low, /^(?:max|high|upper|end|stop|until|to)$/i) && has(high, /^(?:min|low|lower|start|from)$/i);
 }

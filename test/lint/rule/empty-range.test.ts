@@ -8,7 +8,7 @@ function found(source: string): readonly string[] {
   return lintScript(source).map(({ line, column, rule }) => `${line}:${column} ${rule}`);
 }
 
-/** Requests for a list or a sorted set of three elements; the scores are 1, 2 and 3. */
+/** Requests for a list, a sorted set or a stream of three elements; the scores and ids are 1, 2 and 3. */
 const RANGES: readonly (readonly [wrong: string, right: string])[] = [
   ["'ZRANGEBYSCORE', KEYS[1], ARGV[1], '-inf'", "'ZRANGEBYSCORE', KEYS[1], '-inf', ARGV[1]"],
   ["'ZRANGEBYSCORE', KEYS[1], '+inf', ARGV[1]", "'ZRANGEBYSCORE', KEYS[1], ARGV[1], '+inf'"],
@@ -27,6 +27,13 @@ const RANGES: readonly (readonly [wrong: string, right: string])[] = [
   ["'LRANGE', KEYS[1], ARGV[1] - 1, 0", "'LRANGE', KEYS[1], 0, ARGV[1] - 1"],
   ["'LRANGE', KEYS[1], -1, -ARGV[1]", "'LRANGE', KEYS[1], -ARGV[1], -1"],
   ["'ZRANGE', KEYS[1], ARGV[1] + 5 - 1, ARGV[1]", "'ZRANGE', KEYS[1], ARGV[1], ARGV[1] + 5 - 1"],
+  ["'LRANGE', KEYS[1], 0 - ARGV[1], -1 - ARGV[1]", "'LRANGE', KEYS[1], -1 - ARGV[1], 0 - ARGV[1]"],
+  [
+    "'ZRANGE', KEYS[1], math.min(ARGV[1] + 9, 5), ARGV[1]",
+    "'ZRANGE', KEYS[1], ARGV[1], math.min(ARGV[1] + 9, 5)",
+  ],
+  ["'XRANGE', KEYS[1], '+', ARGV[1]", "'XRANGE', KEYS[1], ARGV[1], '+'"],
+  ["'XREVRANGE', KEYS[1], '-', ARGV[1]", "'XREVRANGE', KEYS[1], ARGV[1], '-'"],
   ["'ZRANGEBYLEX', KEYS[1], '+', '-'", "'ZRANGEBYLEX', KEYS[1], '-', '+'"],
   [
     "'ZRANGE', KEYS[1], '[' .. 'a' .. '\\255', '[a', 'BYLEX'",
@@ -47,6 +54,12 @@ describe('a range the wrong way round is found', () => {
     expect(found(`${given}rangeStart, rangeEnd = -1 - rangeStart, -1 - rangeEnd\n${request}`)).toEqual([]);
   });
 
+  it('by the names low and high', () => {
+    expect(
+      found("local low, high = ARGV[1], ARGV[2]\nreturn redis.call('ZCOUNT', KEYS[1], high, low)"),
+    ).toEqual(['2:38 empty-range']);
+  });
+
   it('but not in scores below 0', () => {
     expect(found("return redis.call('ZCOUNT', KEYS[1], -ARGV[1], 0)")).toEqual([]);
   });
@@ -58,12 +71,13 @@ describe.skipIf(!oracleAvailable)('on redis-server (needs redis-server)', () => 
   it('nothing is in these ranges, and something in the right ones', async () => {
     await client.call('ZADD', 'set', '1', 'a', '2', 'b', '3', 'c');
     await client.call('RPUSH', 'list', 'a', 'b', 'c');
+    for (const id of ['1', '2', '3']) await client.call('XADD', 'stream', id, 'field', 'value');
     const lengthOf = (request: string): Promise<string> =>
       client.call(
         'EVAL',
         `return #redis.call(${request})`,
         '1',
-        /LRANGE/.test(request) ? 'list' : 'set',
+        /LRANGE/.test(request) ? 'list' : /^'X/.test(request) ? 'stream' : 'set',
         '2',
       );
     for (const [wrong, right] of RANGES) {
