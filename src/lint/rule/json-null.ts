@@ -2,7 +2,7 @@
 import type { Report } from '../finding/rule.ts';
 import { decodedVariables, fixedValue, isDecoded, isDecodedField, lastName } from '../syntax/json.ts';
 import { isSame } from '../syntax/request.ts';
-import type { Call, Operation } from '../syntax/tree.ts';
+import type { Call, Expression, Operation } from '../syntax/tree.ts';
 import { calledName, memberName, type Uses } from '../syntax/variable-use.ts';
 import { type Around, walk } from '../syntax/walk.ts';
 
@@ -10,9 +10,9 @@ import { type Around, walk } from '../syntax/walk.ts';
 export function checkJsonNull(uses: Uses, report: Report): void {
   const decoded = decodedVariables(uses);
   for (const comparison of uses.nodes.filter(isEquality)) {
-    const { at, left, operator, right } = comparison;
+    const { at, left, right } = comparison;
     if (right.kind !== 'nil') continue;
-    const isWhole = operator === '==' && isDecoded(fixedValue(left));
+    const isWhole = isDecoded(fixedValue(left)) || isCaught(left, decoded);
     if (!(isWhole || isDecodedField(left, decoded)) || isLookedAt(comparison, uses)) continue;
     const name = lastName(left);
     const shown = name === undefined ? 'the field' : `'${name}'`;
@@ -21,6 +21,10 @@ export function checkJsonNull(uses: Uses, report: Report): void {
       report('json-null', at, `a null in JSON is not nil, but cjson.null: compare ${shown} with that, too`);
   }
 }
+
+/** `job` after `local ok, job = pcall(cjson.decode, text)`. A function of the script that decodes may also return nil. */
+const isCaught = (e: Expression, decoded: ReadonlySet<unknown>): boolean =>
+  e.kind === 'name' && decoded.has(e.variable) && e.variable?.initial === undefined;
 
 const isEquality = (node: Around): node is Operation =>
   node.kind === 'binary' && (node.operator === '==' || node.operator === '~=');
