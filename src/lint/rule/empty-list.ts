@@ -4,7 +4,7 @@ import { type Command, fitsArity } from '../../core/command/command.ts';
 import type { Report } from '../finding/rule.ts';
 import { shownName } from '../finding/usage.ts';
 import type { MadeList } from '../syntax/made-list.ts';
-import { requestIn } from '../syntax/request.ts';
+import { isRequest, requestIn } from '../syntax/request.ts';
 import type { Uses } from '../syntax/variable-use.ts';
 
 /** `redis.call('DEL', unpack(list))` */
@@ -13,8 +13,11 @@ export function checkEmptyList(lists: readonly MadeList[], uses: Uses, report: R
     const unpack = uses.around(list);
     const request = requestIn(uses.around(unpack));
     const command = commandTable.get(request?.name ?? '');
-    if (request !== undefined && command !== undefined && request.args.at(-1) === unpack)
-      checkUnpacked(command, { at: list.at, count: request.args.length }, report);
+    const last = request?.args.at(-1);
+    if (request === undefined || command === undefined || last === undefined || last !== unpack) continue;
+    // The analysis of values may report a reply, too: at one place, that is one finding.
+    const at = isRequest(list.variable?.initial) ? last.at : list.at;
+    checkUnpacked(command, { at, count: request.args.length }, report);
   }
 }
 

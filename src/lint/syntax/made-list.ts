@@ -18,6 +18,8 @@ export function madeLists(uses: Uses): readonly MadeList[] {
   for (const variable of uses.variables) {
     if (variable.kind === 'parameter')
       lists.push({ encoded: undefined, unpacked: unpackedParameter(variable, uses) });
+    else if (isRequest(variable.initial))
+      lists.push({ encoded: undefined, unpacked: unpackedReply(variable, uses) });
     if (!isEmptyTable(variable.initial)) continue;
     const roles = uses.of(variable).map((name) => ({ name, ...roleOf(name, uses) }));
     const added = roles.filter(({ role }) => role === 'added');
@@ -56,13 +58,22 @@ function unpackedParameter(parameter: Variable, uses: Uses): readonly Name[] {
     : [];
 }
 
+/** Where a reply is unpacked of which the analysis of values knows too little: that of `redis.pcall`, or one whose length is only added up. */
+function unpackedReply(variable: Variable, uses: Uses): readonly Name[] {
+  const names = uses.of(variable);
+  const unpacked = names.filter((name) => calledName(uses.around(name)) === 'unpack');
+  const isOpen = unpacked.length > 0 && isOpenList(variable.initial, uses);
+  if (!isOpen || !names.every((name) => /^(?:read|unpacked)$/.test(roleOf(name, uses).role))) return [];
+  return unpacked.filter((name) => roleOf(name, uses).role === 'unpacked' && !isGuarded(name, false, uses));
+}
+
 /** JSON, or elements of a key that the script does not count. */
 function isOpenList(e: Expression | undefined, uses: Uses): boolean {
   const request = requestIn(e);
   if (request === undefined) return isDecoded(e);
   const counts = (other: Request | undefined): boolean =>
     other !== undefined && COUNTS.test(other.name) && isSame(other.args[0], request.args[0]);
-  return LISTS.test(request.name) && !uses.nodes.map(requestIn).some(counts);
+  return (LISTS.test(request.name) || request.name === 'keys') && !uses.nodes.map(requestIn).some(counts);
 }
 
 const isEmptyTable = (e: Expression | undefined): boolean => e?.kind === 'table' && e.items.length === 0;
@@ -88,8 +99,10 @@ function roleOf(name: Name, uses: Uses): { readonly role: Role } {
   if (isCallOfOwn(around)) return { role: 'added' };
   if (around.kind === 'return' || /^(?:ipairs|table\.(?:sort|concat))$/.test(called ?? ''))
     return { role: 'read' };
-  if (around.kind === 'assignment' && around.targets.includes(name))
-    return { role: isEmptyTable(around.values[around.targets.indexOf(name)]) ? 'read' : 'unknown' };
+  if (around.kind === 'assignment' && around.targets.includes(name)) {
+    const value = around.values[around.targets.indexOf(name)];
+    return { role: isEmptyTable(value) ? 'read' : isEmptyTable(fixedValue(value)) ? 'added' : 'unknown' };
+  }
   if (around.kind === 'unary' && around.operator === '#')
     return { role: mayAskForNone(around, uses) ? 'unknown' : 'read' };
   if (around.kind === 'index' && around.object === name) {
@@ -100,16 +113,28 @@ function roleOf(name: Name, uses: Uses): { readonly role: Role } {
     const isText = outer?.kind === 'binary' && outer.right.kind === 'string';
     return { role: textOf(around.key) === '1' && !isText ? 'unknown' : 'read' };
   }
+  // As a part of the reply.
+  if (uses.around(uses.around(around))?.kind === 'return' && 'value' in around && around.kind === undefined)
+    return { role: 'read' };
   return { role: isEncoded(name, uses) ? 'encoded' : 'unknown' };
 }
 
 /** A length that is compared with this or more is that of a batch. */
 const MIN_BATCH = 10;
 
-/** Whether a length may be used to tell an empty list: not as a position, the end of a loop, or against the size of a batch. */
+/**
+ * Whether a length may be used to tell an empty list, also through a variable: not as a position, the end of a loop, against the size of a
+ * batch, or as in `total + #list`, `limit - #list` and `#list > limit`.
+ */
 function mayAskForNone(length: Expression, uses: Uses): boolean {
   const around = uses.around(length);
+  const variable = uses.variableWith(length);
+  if (variable !== undefined) return uses.of(variable).some((name) => mayAskForNone(name, uses));
+  if (around?.kind === 'assignment') return !around.targets.includes(length);
   if (around?.kind !== 'binary') return !/^(?:index|numbers|return|call)$/.test(around?.kind ?? '');
+  const isLeft = around.left === length;
+  const isWithUnknown = textOf(isLeft ? around.right : around.left) === undefined;
+  if (isWithUnknown && (isLeft ? /^[+>]$/ : /^[-+]$/).test(around.operator)) return false;
   return /^[-+]$/.test(around.operator)
     ? mayAskForNone(around, uses)
     : !(Number(textOf(around.right)) >= MIN_BATCH);
@@ -149,7 +174,9 @@ function isGuarded(part: Name, isFiltered: boolean, uses: Uses): boolean {
     let isMeasured = false;
     walk('condition' in around ? around.condition : around.values, (node, outer) => {
       const isLimit = outer?.kind === 'binary' && outer.operator.startsWith('<') && outer.left === node;
-      const list = node.kind === 'unary' && node.operator === '#' && !isLimit ? node.operand : undefined;
+      const length = node.kind === 'name' ? node.variable?.initial : node;
+      const list =
+        length?.kind === 'unary' && length.operator === '#' && !isLimit ? length.operand : undefined;
       isMeasured ||=
         (list !== undefined && (!isFiltered || isSame(list, part))) ||
         /^(?:next|table\.getn)$/.test(calledName(node) ?? '');
