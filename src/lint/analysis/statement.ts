@@ -183,16 +183,19 @@ export class StatementAnalyzer {
       this.#expressions.environment = environment;
       if (this.block(block)) ends.push(this.#expressions.environment);
     };
-    for (const { condition, block } of clauses) {
-      const before = this.#expressions.environment;
-      const { whenTrue, whenFalse } = this.#expressions.branches(condition);
-      if (whenTrue !== undefined) through(block, whenTrue);
-      // After `if true`, it is not said that what follows is never reached: such a line is meant to be changed.
-      this.#expressions.environment = whenFalse ?? before;
-    }
-    const rest = this.#expressions.environment;
-    if (otherwise === undefined) ends.push(rest);
-    else through(otherwise, rest);
+    this.#expressions.absences.inChoice(() => {
+      for (const { condition, block } of clauses) {
+        const before = this.#expressions.environment;
+        const { whenTrue, whenFalse } = this.#expressions.branches(condition);
+        if (whenTrue !== undefined) through(block, whenTrue);
+        // After `if true`, it is not said that what follows is never reached: such a line is meant to be changed.
+        this.#expressions.environment = whenFalse ?? before;
+      }
+      const rest = this.#expressions.environment;
+      if (otherwise === undefined) ends.push(rest);
+      else through(otherwise, rest);
+      return { hasExit: ends.length <= clauses.length };
+    });
     if (ends.length === 0) return false;
     this.#expressions.environment = ends.reduce((a, b) => joined(a, b) as Environment);
     return true;

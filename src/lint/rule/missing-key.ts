@@ -14,9 +14,12 @@ interface Key {
   readonly key: Expression;
   /** What has been done with it before this place of the script; each command once. */
   commands: readonly string[];
+  requestCount: number;
   /** The script has looked whether it is there. */
   isKnown: boolean;
   isReported: boolean;
+  /** Those of its fields that the script has looked for, each by an HGET of its own. */
+  readonly lookedFor: Set<string>;
   /** Fields have been written whose names are computed. */
   hasAnyField: boolean;
 }
@@ -33,6 +36,8 @@ export class Absences {
   readonly #keyAt = new Map<number, Key>();
   /** Places of commands whose reply is there. */
   readonly #present = new Set<number>();
+  /** The fields of HGET by its places, if they are constants. */
+  readonly #fieldAt = new Map<number | undefined, string>();
   /** Places of ZRANGE with BYSCORE. */
   readonly #byScore = new Set<number | undefined>();
   /** Places of ranges whose LIMIT leaves out the first elements. */
@@ -57,6 +62,19 @@ export class Absences {
     return result;
   }
 
+  /**
+   * After an `if` that neither leaves nor uses a hash, the script goes on with and without the field that it has looked for:
+   * `if mode == false or mode == 'LRU'` says nothing about the others. `choice` goes through it.
+   */
+  inChoice(choice: () => { readonly hasExit: boolean }): void {
+    const unknown = this.#keys
+      .filter(({ isKnown }) => !isKnown)
+      .map((key) => ({ key, before: key.requestCount }));
+    if (choice().hasExit) return;
+    for (const { key, before } of unknown)
+      if (key.lookedFor.size > 0 && key.requestCount === before) key.isKnown = false;
+  }
+
   /** What a function knows of its keys says nothing about keys of the same name outside of it. */
   inFunction<Result>(body: () => Result): Result {
     const count = this.#keys.length;
@@ -69,6 +87,8 @@ export class Absences {
   look({ repliedAt }: Value): void {
     const key = this.#keyOf(repliedAt);
     if (key !== undefined) key.isKnown = true;
+    const field = this.#fieldAt.get(repliedAt);
+    if (field !== undefined) key?.lookedFor.add(field);
   }
 
   /**
@@ -91,7 +111,11 @@ export class Absences {
   use({ repliedAt, types }: Value, at: number): void {
     const isEither = (types & FALSY) !== 0 && (types & ~FALSY) !== 0;
     const key = this.#keyOf(repliedAt);
-    if (key === undefined || !isEither || key.isKnown || this.#present.has(repliedAt as number)) return;
+    if (key === undefined || !isEither || this.#present.has(repliedAt as number)) return;
+    const field = this.#fieldAt.get(repliedAt);
+    if (field !== undefined && key.lookedFor.has(field)) return;
+    // A script that looks for several fields one by one does not take one of them as a sign of all.
+    if (key.isKnown && (field === undefined || key.lookedFor.size < 2)) return;
     if (key.isReported) return;
     key.isReported = true;
     this.#report('missing-key', at, 'this fails if there is no such key or field: the reply is false then');
@@ -128,15 +152,25 @@ export class Absences {
     if (key === undefined) return;
     let known = this.#keys.find((each) => isSame(each.key, key));
     if (known === undefined) {
-      known = { key, commands: [], isKnown: false, isReported: false, hasAnyField: false };
+      known = {
+        key,
+        commands: [],
+        requestCount: 0,
+        isKnown: false,
+        isReported: false,
+        lookedFor: new Set(),
+        hasAnyField: false,
+      };
       this.#keys.push(known);
     }
     this.#keyAt.set(at, known);
+    known.requestCount++;
     const options = LISTS.test(name) ? rangeOptions(args) : [];
     if (options.includes('BYSCORE')) this.#byScore.add(at);
     if (options.includes('LIMIT') && options[options.indexOf('LIMIT') + 1] !== '0') this.#laterPages.add(at);
     if (NAMES_FIELDS.test(name)) this.#noteFields(known, args);
     const field = name === 'hget' ? textOf(args[1]) : undefined;
+    if (field !== undefined) this.#fieldAt.set(at, field);
     const hasField = field === undefined || known.hasAnyField || this.#fields.has(field);
     if (hasField && known.commands.some((other) => other !== name)) this.#present.add(at);
     const done = name === 'set' && args.length > 2 ? 'setnx' : name;

@@ -5,6 +5,8 @@ import { lintScript } from '../../../src/lint.ts';
 const found = (source: string): readonly string[] =>
   lintScript(source).map(({ line, column, rule }) => `${line}:${column} ${rule}`);
 
+const fields = `local mode, kind, size = ${['mode', 'kind', 'size'].map((field) => `redis.call('HGET', KEYS[1], '${field}')`).join(', ')}\n`;
+
 it.each([
   [
     'a field of a key that is there',
@@ -17,6 +19,18 @@ it.each([
     "redis.call('HSET', KEYS[1], 'at', 0)\nreturn redis.call('HGET', KEYS[1], 'n') + 1",
     '2:41 missing-key',
     "redis.call('HSET', KEYS[1], 'at', 0, 'n', 0)\nreturn redis.call('HGET', KEYS[1], 'n') + 1",
+  ],
+  [
+    'a field beside two that are looked for',
+    `${fields}if not mode or not kind then return end\nreturn size + 1`,
+    '3:13 missing-key',
+    `${fields}if not mode then return kind end\nreturn size + 1`,
+  ],
+  [
+    'a field beside one that may be missing',
+    `${fields}if mode == false then kind = 'plain' end\nreturn { kind, size + 1 }`,
+    '3:21 missing-key',
+    `${fields}if mode == false then redis.call('HSET', KEYS[1], 'mode', kind) end\nreturn (size or 0) + 1`,
   ],
 ])('a mistake is found, and what is right is not: %s', (_title, wrong, finding, right) => {
   expect(found(wrong)).toEqual([finding]);
