@@ -2,7 +2,7 @@
 
 import { checkAlwaysTrue } from '../rule/always-true.ts';
 import { reportEmptyObject } from '../rule/empty-object.ts';
-import { reportFlatList } from '../rule/flat-list.ts';
+import { checkCaughtList, reportFlatList } from '../rule/flat-list.ts';
 import { Absences } from '../rule/missing-key.ts';
 import { reportPositionZero } from '../rule/position-zero.ts';
 import { reportUnknownFunction } from '../rule/unknown-function.ts';
@@ -175,7 +175,10 @@ export class ExpressionAnalyzer {
     if (table?.kind === 'library')
       return typeof key.constant === 'string' ? this.#names.member(table, key.constant, e.at) : UNKNOWN;
     if (table?.kind === 'status') return key.constant === 'ok' ? STRING : UNKNOWN;
-    if (table === undefined) return memberOf(object);
+    if (table === undefined) {
+      checkCaughtList(object, key, e.at, report);
+      return memberOf(object);
+    }
     return this.#element(e, object, key);
   }
 

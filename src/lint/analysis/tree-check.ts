@@ -13,11 +13,17 @@ import { checkOneReply } from '../rule/one-reply.ts';
 import { checkPersistentKey } from '../rule/persistent-key.ts';
 import { checkSlowCommand } from '../rule/slow-command.ts';
 import { checkUnusedResult } from '../rule/unused-result.ts';
+import { NEEDED_BY } from '../sandbox/argument-type.ts';
 import { fixedValue } from '../syntax/json.ts';
 import { madeLists } from '../syntax/made-list.ts';
-import { areDifferent, isRequest, type Request, requestIn, textOf } from '../syntax/request.ts';
-import type { Block, Call } from '../syntax/tree.ts';
+import { areDifferent, isRequest, type Request, requestIn } from '../syntax/request.ts';
+import type { Block, Call, Expression, Name, Variable } from '../syntax/tree.ts';
 import { calledName, Uses } from '../syntax/variable-use.ts';
+import type { Around } from '../syntax/walk.ts';
+
+/** How far a command is followed back through variables and calls. */
+const MAX_STEPS = 6;
+const NO_TABLE = 'redis.call takes only strings and numbers, not a table value';
 
 /** `isOn` spares the time of a rule that few projects use. */
 export function checkTree(block: Block, report: Report, isOn: (rule: RuleName) => boolean): void {
@@ -37,6 +43,7 @@ export function checkTree(block: Block, report: Report, isOn: (rule: RuleName) =
     checkSlowCommand(request, report);
     checkTableArguments(request, uses, report);
   }
+  checkUsedAsTables(calls, uses, report);
   checkIdAsNumber(calls, uses, report);
   checkLostError(calls, uses, report);
   checkJsonNull(uses, report);
@@ -44,9 +51,13 @@ export function checkTree(block: Block, report: Report, isOn: (rule: RuleName) =
   checkEmptyObject(lists, report);
   checkEmptyList(lists, uses, report);
   // A command that is not known, perhaps misspelt, may be the one that gives its key an end.
-  const unknown = requestCalls.filter(
-    (call, i) => commandTable.get(requests[i]?.name ?? listedCommand(call)) === undefined,
-  );
+  const isUnknown = (name: string): boolean => commandTable.get(name) === undefined;
+  const unknown = requestCalls.filter(({ args }, i) => {
+    const request = requests[i];
+    return request
+      ? isUnknown(request.name)
+      : possibleCommands(args[0], uses).some((name) => isUnknown(name) || ENDS.test(name));
+  });
   const known = requests
     .filter((request) => request !== undefined)
     .filter(({ args }) => unknown.every((other) => areDifferent(args[0], other.args[1])));
@@ -55,11 +66,20 @@ export function checkTree(block: Block, report: Report, isOn: (rule: RuleName) =
   if (isOn('persistent-key')) checkPersistentKey(known, uses, report);
 }
 
-/** XADD in `redis.call(unpack(words))` after `local words = { 'XADD', key }`. Empty if it is not known, or may give a key its end. */
-function listedCommand({ args: [first] }: Call): string {
-  const list = calledName(first) === 'unpack' ? fixedValue((first as Call).args[0]) : undefined;
-  const name = (list?.kind === 'table' && textOf(list.items[0]?.value)?.toLowerCase()) || '';
-  return ENDS.test(name) ? '' : name;
+/** The commands that a request may have if its own is not a constant; an empty name for one that is not known. */
+function possibleCommands(e: Expression | undefined, uses: Uses, steps = MAX_STEPS): readonly string[] {
+  const ofAll = (all: readonly (Expression | undefined)[]): readonly string[] =>
+    all.length === 0 || steps === 0 ? [''] : all.flatMap((each) => possibleCommands(each, uses, steps - 1));
+  if (e?.kind === 'string') return [e.value.toLowerCase()];
+  // `isLifo and 'RPUSH' or 'LPUSH'`
+  if (e?.kind === 'binary' && e.operator === 'or') return ofAll([e.left, e.right]);
+  if (e?.kind === 'binary' && e.operator === 'and') return ofAll([e.right]);
+  const variable = e?.kind === 'name' && e.variable?.assignments.length === 0 ? e.variable : undefined;
+  if (variable?.kind === 'parameter')
+    return ofAll(uses.callsAround(e).map(({ call, parameters }) => call.args[parameters.indexOf(variable)]));
+  // `redis.call(unpack(words))` after `local words = { 'XADD', key }`
+  const list = calledName(e) === 'unpack' ? fixedValue((e as Call).args[0]) : undefined;
+  return ofAll(list?.kind === 'table' ? [list.items[0]?.value] : variable ? [variable.initial] : []);
 }
 
 /** A batch that a loop begins anew: the analysis of values forgets what it is, but it only ever gets tables. */
@@ -68,7 +88,26 @@ function checkTableArguments({ args }: Request, uses: Uses, report: Report): voi
     const variable = arg.kind === 'name' ? arg.variable : undefined;
     if (variable?.initial?.kind !== 'table') continue;
     const tables = uses.valuesOf(variable).filter(({ kind }) => kind === 'table');
-    if (tables.length > variable.assignments.length)
-      report('type-error', arg.at, 'redis.call takes only strings and numbers, not a table value');
+    if (tables.length > variable.assignments.length) report('type-error', arg.at, NO_TABLE);
   }
+}
+
+/** A value of unknown type that one block gives to `unpack` or the like, and to a command: one of the two fails, whatever it is. */
+function checkUsedAsTables(calls: readonly Call[], uses: Uses, report: Report): void {
+  // A branch, and the right side of `and` or `or`, may be only for tables.
+  const placeOf = (name: Name): Around | undefined =>
+    [...uses.allAround(name)].find((around) => 'statements' in around || around.kind === 'binary');
+  const tables = new Map<Variable, Name[]>();
+  for (const call of calls) {
+    const [name] = call.args;
+    if (name?.kind !== 'name' || name.variable?.assignments.length !== 0) continue;
+    if (NEEDED_BY.get(calledName(call) ?? '') === 'table')
+      tables.set(name.variable, [...(tables.get(name.variable) ?? []), name]);
+  }
+  for (const [variable, names] of tables)
+    for (const arg of uses.of(variable)) {
+      const place = isRequest(uses.around(arg)) ? placeOf(arg) : undefined;
+      if (place !== undefined && names.some((name) => placeOf(name) === place))
+        report('type-error', arg.at, NO_TABLE);
+    }
 }

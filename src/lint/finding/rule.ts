@@ -77,7 +77,7 @@ export const RULES = {
   'lost-error': warning('an error of `pcall` or `redis.pcall` that nobody looks at'),
   'lost-expiry': warning('SET of a key whose time to live the script has set or read: it removes that'),
   'no-expiry': warning(
-    'a limit without an end, such as INCR without EXPIRE; SETNX with EXPIRE after it; SET without an end for a key that gets one elsewhere',
+    'a limit or a lock without an end, such as INCR without EXPIRE; SETNX with EXPIRE after it; SET without an end for a key that gets one elsewhere',
   ),
   'persistent-key': optional(
     'a key that may be left without a time to live, such as by `INCR` or `HSET` without `EXPIRE`',

@@ -1,5 +1,6 @@
 /** A field of a reply that is a flat list, such as that of HGETALL. */
 import type { Report } from '../finding/rule.ts';
+import { FORM, REPLY_FIELDS, type Value } from '../value/value.ts';
 
 export function reportFlatList(
   { list, field }: { readonly list: string; readonly field: string },
@@ -7,4 +8,16 @@ export function reportFlatList(
   report: Report,
 ): void {
   report('flat-list', at, `${list} is a flat list, and has no field '${field}'`);
+}
+
+/** A list from `redis.pcall` may be an error instead, which has the field `err`. */
+export function checkCaughtList(
+  { command, form }: Value,
+  { constant: field }: Value,
+  at: number,
+  report: Report,
+): void {
+  const isList = command !== undefined && form === (FORM.list | FORM.error);
+  if (isList && typeof field === 'string' && !REPLY_FIELDS.has(field))
+    reportFlatList({ list: 'this reply', field }, at, report);
 }

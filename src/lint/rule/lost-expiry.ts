@@ -33,7 +33,7 @@ export function checkLostExpiry(requests: readonly Request[], uses: Uses, report
     const after = ofKey.slice(place + 1).filter(({ call }) => !areApart(request.call, call, uses));
     const ends = ofKey.filter(givesEnd);
     if (after.some((end) => endsLater(end, request, uses))) continue;
-    if (ends.some((end) => isChoice(end, request, uses))) continue;
+    if (ends.some((end) => isChoice(end, request, uses)) || isOption(request, uses)) continue;
     const isNew = before.some(({ name }) => REMOVES.test(name));
     const isLost =
       before.some(givesEnd) ||
@@ -48,6 +48,15 @@ export function checkLostExpiry(requests: readonly Request[], uses: Uses, report
     else if (isLost || ends.length > 0)
       report('no-expiry', request.at, 'here this key gets no end, but elsewhere in the script it has one');
   }
+}
+
+/** Whether the caller asks for this SET instead of another one: `if options.keep then SET … else … end`. */
+function isOption({ call }: Request, uses: Uses): boolean {
+  const [branch] = branchesAround(call, uses);
+  const test = branch?.clause?.condition;
+  const condition = test?.kind === 'binary' && test.operator === 'and' ? test.right : test;
+  const isAll = branch?.block.statements.length === 1 && branch.statement.otherwise !== undefined;
+  return isAll && condition?.kind === 'index' && condition.key.kind === 'string';
 }
 
 /** Whether a later request gives the key its end. Another SET is no help where it may not run. */

@@ -1,5 +1,7 @@
 /** Finds counters and locks that never end. */
 import type { Report } from '../finding/rule.ts';
+import { fixedValue, lastName } from '../syntax/json.ts';
+import { isPresent } from '../syntax/presence.ts';
 import { areDifferent, isRequest, isSame, type Request, requestIn, textOf } from '../syntax/request.ts';
 import type { Call, Expression } from '../syntax/tree.ts';
 import { calledName, isCallOfOwn, type Uses } from '../syntax/variable-use.ts';
@@ -33,13 +35,48 @@ export function checkNoExpiry(requests: readonly Request[], uses: Uses, report: 
         `if ${next.name.toUpperCase()} is refused, this key stays for ever: SET with NX and ${next.name === 'expire' ? 'EX' : 'PX'} does both`,
       );
   }
-  const counter = requests.find((request) => counts(request) && !hasEnd(request) && isLimited(request, uses));
+  const lock = requests.find((request) => takesLock(request) && !hasLockEnd(request, requests));
+  if (lock !== undefined)
+    report('no-expiry', lock.at, 'this lock stays for ever if its holder dies: use SET with NX and PX');
+  const counter = requests.find(
+    (request) =>
+      counts(request) && !hasEnd(request) && (isWindow(request, requests, uses) || isLimited(request, uses)),
+  );
   if (counter === undefined) return;
   report('no-expiry', counter.at, 'this counts up to a limit, and never begins again: the key has no EXPIRE');
 }
 
 /** How far a value is followed back through variables. */
 const MAX_STEPS = 4;
+/** Words in the names of keys that are meant to end, and of limits. */
+const [LIMIT, LOCK] = [/^(?:rate|(?:rate)?limit(?:er)?|throttle|window)$/i, /^(?:lock|mutex)$/i];
+
+/** Whether a variable has such a word in its name, or a text of which it is made: `rateKey`, `'rate:' .. user`. */
+function isNamed(e: Expression | undefined, word: RegExp, steps = MAX_STEPS): boolean {
+  if (e?.kind === 'binary')
+    return e.operator === '..' && [e.left, e.right].some((side) => isNamed(side, word, steps));
+  const words = (lastName(e) ?? textOf(e) ?? '').split(/[\W_]|(?=[A-Z][a-z])/);
+  return (
+    words.some((each) => word.test(each)) ||
+    (e?.kind === 'name' && steps > 0 && isNamed(fixedValue(e), word, steps - 1))
+  );
+}
+
+/** Whether a key is meant to end: by its name, or since the script reads its time to live. One that is there has got it elsewhere. */
+function isWindow({ call, args: [key] }: Request, requests: readonly Request[], uses: Uses): boolean {
+  const readsEnd = ({ name, args }: Request): boolean => /^p?ttl$/.test(name) && isSame(args[0], key);
+  return key !== undefined && (isNamed(key, LIMIT) || requests.some(readsEnd)) && !isPresent(call, key, uses);
+}
+
+function takesLock(request: Request): boolean {
+  const { name, args } = request;
+  const isOnlyNew =
+    name === 'setnx' || (name === 'set' && args.slice(2).some((arg) => textOf(arg)?.toUpperCase() === 'NX'));
+  return isOnlyNew && isNamed(args[0], LOCK);
+}
+
+const hasLockEnd = ({ args: [key] }: Request, requests: readonly Request[]): boolean =>
+  requests.some((other) => givesEnd(other) && !areDifferent(key, other.args[0]));
 
 /** Whether a number comes from such an expression, through variables and sums. */
 function comesFrom(
@@ -60,7 +97,7 @@ function comesFrom(
 
 /**
  * Whether the count is compared with a limit: what INCR replies, or what GET has read before. What is stored is an id, and what is
- * compared with another key counts a stock.
+ * compared with another key counts a stock, unless that is called a limit.
  */
 function isLimited({ call, args: [key] }: Request, uses: Uses): boolean {
   const variable = uses.variableFor(call);
@@ -80,7 +117,7 @@ function isLimited({ call, args: [key] }: Request, uses: Uses): boolean {
     // To look for less than 0, or for 0, is no limit for what counts up.
     return (
       (isLeft || comesFrom(count, isCount, { uses })) &&
-      !comesFrom(limit, isStored, { uses }) &&
+      (isNamed(limit, LIMIT) || !comesFrom(limit, isStored, { uses })) &&
       !(Number(textOf(limit)) <= 0)
     );
   });

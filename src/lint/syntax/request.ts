@@ -67,15 +67,23 @@ function isAlike(a: Expression, b: Expression): boolean {
   return textOf(a) !== undefined && textOf(a) === textOf(b);
 }
 
-/** Whether two keys are sure to be different: other elements of KEYS, or names with another end. */
+/** Whether two keys are sure to be different: other elements of KEYS, one and a name made of another, or names with another end. */
 export function areDifferent(a: Expression | undefined, b: Expression | undefined): boolean {
   if (a === undefined || b === undefined) return false;
   const [left, right] = [resolved(a), resolved(b)];
-  if (left.kind === 'index' && right.kind === 'index' && isAlike(left.object, right.object))
-    return [left.key, right.key].every((key) => textOf(key) !== undefined) && !isAlike(left.key, right.key);
+  if (areOtherElements(headOf(left), right) || areOtherElements(left, headOf(right))) return true;
   const [end, other] = [endOf(left), endOf(right)];
   return end !== undefined && other !== undefined && !end.endsWith(other) && !other.endsWith(end);
 }
+
+function areOtherElements(a: Expression, b: Expression): boolean {
+  if (a.kind !== 'index' || b.kind !== 'index' || !isAlike(a.object, b.object)) return false;
+  return [a.key, b.key].every((key) => textOf(key) !== undefined) && !isAlike(a.key, b.key);
+}
+
+/** `KEYS[1]` in `KEYS[1] .. ':lock'` */
+const headOf = (e: Expression): Expression =>
+  e.kind === 'binary' && e.operator === '..' ? resolved(e.left) : e;
 
 /** `:lock` in `KEYS[1] .. ':lock'` */
 export const endOf = (e: Expression): string | undefined =>

@@ -10,6 +10,10 @@ function found(source: string): readonly string[] {
 
 type Row = readonly [title: string, wrong: string, finding: string, right: string];
 
+const push =
+  "local function push(command, list) redis.call(command, list, 1) end\npush(#ARGV > 1 and 'LPUSH' or 'RPUSH', KEYS[2])\n";
+const publish = "redis.call(ARGV[2] or 'PUBLISH', KEYS[2] .. ':done', 1)\n";
+
 /** Scripts that leave a key without the time to live that it had, and the same with one. */
 const SETS: readonly Row[] = [
   [
@@ -37,6 +41,18 @@ const SETS: readonly Row[] = [
     "redis.call('PEXPIRE', KEYS[1], ARGV[1])\nredis.call('SET', KEYS[1], 1)\nredis.call(ARGV[2] or 'PEXPIRE', KEYS[1], ARGV[1])",
   ],
   [
+    'SET beside a command that is one of two',
+    `${push}redis.call('PEXPIRE', KEYS[1], ARGV[1])\nredis.call('SET', KEYS[1], 1)`,
+    '4:12 lost-expiry',
+    `${push}redis.call('SET', KEYS[1], 1, 'PX', ARGV[1])`,
+  ],
+  [
+    'SET beside an unknown command for a name made of another key',
+    `${publish}redis.call('PEXPIRE', KEYS[1], ARGV[1])\nredis.call('SET', KEYS[1], 1)`,
+    '3:12 lost-expiry',
+    `${publish}redis.call('SET', KEYS[1], 1, 'PX', ARGV[1])`,
+  ],
+  [
     'SET after another look at the time to live',
     "local ttl = tonumber(ARGV[1])\nif ttl < 1e6 then redis.call('SET', KEYS[1], 0) end\nif #KEYS > 2 then redis.call('SET', KEYS[1], 1, 'PX', ttl) end",
     '2:30 no-expiry',
@@ -50,13 +66,37 @@ const SETS: readonly Row[] = [
   ],
 ];
 
-/** Limits that never begin again, and the same with an end. */
+/** Limits that never begin again and locks that stay, and the same with an end. */
 const LIMITS: readonly Row[] = [
   [
     'beside a key with an end',
     "if redis.call('INCR', KEYS[1]) > 5 then return 0 end\nredis.call('SET', KEYS[2], 1, 'PX', ARGV[1])",
     '1:15 no-expiry',
     "if redis.call('INCR', KEYS[1]) > 5 then return 0 end\nredis.call('PEXPIRE', KEYS[1], ARGV[1])",
+  ],
+  [
+    'by the name of its key',
+    "local rateKey = KEYS[1]\nreturn redis.call('INCR', rateKey)",
+    '2:19 no-expiry',
+    "local rateKey = KEYS[1]\nredis.call('INCR', rateKey)\nredis.call('PEXPIRE', rateKey, ARGV[1])",
+  ],
+  [
+    'whose time to live is read',
+    "return { redis.call('INCR', KEYS[1]), redis.call('PTTL', KEYS[1]) }",
+    '1:21 no-expiry',
+    "redis.call('INCR', KEYS[1])\nif redis.call('PTTL', KEYS[1]) < 0 then redis.call('PEXPIRE', KEYS[1], ARGV[1]) end",
+  ],
+  [
+    'with a limit that is stored',
+    "local limit = tonumber(redis.call('GET', KEYS[2]) or 5)\nreturn redis.call('INCR', KEYS[1]) > limit",
+    '2:19 no-expiry',
+    "local limit = tonumber(redis.call('GET', KEYS[2]) or 5)\nif redis.call('INCR', KEYS[1]) <= limit then redis.call('PEXPIRE', KEYS[1], ARGV[1]) end",
+  ],
+  [
+    'a lock',
+    "local lockKey = KEYS[1]\nreturn redis.call('SET', lockKey, ARGV[1], 'NX')",
+    '2:19 no-expiry',
+    "local lockKey = KEYS[1]\nreturn redis.call('SET', lockKey, 1, 'NX', 'PX', ARGV[1])",
   ],
   [
     'read by a function of the script',
@@ -76,6 +116,22 @@ describe('a key without an end is found', () => {
     expect(
       found(
         "local stock, sold = redis.call('GET', KEYS[1]), redis.call('GET', KEYS[2])\nif tonumber(sold or 0) >= tonumber(stock or 0) then return 0 end\nreturn redis.call('INCR', KEYS[2])",
+      ),
+    ).toEqual([]);
+  });
+
+  it('but not in a key whose name only has the letters of such a word', () => {
+    expect(
+      found(
+        "local generated, block = KEYS[1], KEYS[2]\nredis.call('INCR', generated)\nredis.call('SETNX', block, 1)",
+      ),
+    ).toEqual([]);
+  });
+
+  it('but not where an option of the caller asks for none', () => {
+    expect(
+      found(
+        "local options = cjson.decode(ARGV[1])\nif options.keep then redis.call('SET', KEYS[1], 1) else redis.call('SET', KEYS[1], 1, 'PX', 500) end",
       ),
     ).toEqual([]);
   });
