@@ -32,7 +32,7 @@ export interface Checked {
 }
 
 export interface CheckOptions {
-  readonly linters: Linters;
+  readonly linters: Pick<Linters, 'for'>;
   readonly language?: string | undefined;
   readonly textOf?: TextOf | undefined;
   /** Whether other Lua of the project, which may have these files as parts, declares a name. */
