@@ -14,7 +14,7 @@ export function checkIdAsNumber(calls: readonly Call[], uses: Uses, report: Repo
     const called = calledName(call);
     const [from] = call.args;
     const isText = called === 'tostring' && isDecodedField(from);
-    if (call.args.length !== 1 || (called !== 'tonumber' && !isText && !isDecoded(call))) continue;
+    if (call.args.length !== 1 || (called !== 'tonumber' && called !== 'cjson.decode' && !isText)) continue;
     const variable = uses.variableWith(call);
     const isWritten =
       variable === undefined

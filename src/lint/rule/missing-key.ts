@@ -32,6 +32,8 @@ const NAMES_FIELDS = /^h(?:m?set|setnx|incrby(?:float)?|exists)$/;
 export class Absences {
   readonly #report: Report;
   readonly #keys: Key[] = [];
+  /** Those of which HGET has read a field with a name. */
+  readonly #hashes: Key[] = [];
   /** By the places of the commands that use it. */
   readonly #keyAt = new Map<number, Key>();
   /** Places of commands whose reply is there. */
@@ -67,7 +69,7 @@ export class Absences {
    * `if mode == false or mode == 'LRU'` says nothing about the others. `choice` goes through it.
    */
   inChoice(choice: () => { readonly hasExit: boolean }): void {
-    const unknown = this.#keys
+    const unknown = this.#hashes
       .filter(({ isKnown }) => !isKnown)
       .map((key) => ({ key, before: key.requestCount }));
     if (choice().hasExit) return;
@@ -171,6 +173,7 @@ export class Absences {
     if (NAMES_FIELDS.test(name)) this.#noteFields(known, args);
     const field = name === 'hget' ? textOf(args[1]) : undefined;
     if (field !== undefined) this.#fieldAt.set(at, field);
+    if (field !== undefined && !this.#hashes.includes(known)) this.#hashes.push(known);
     const hasField = field === undefined || known.hasAnyField || this.#fields.has(field);
     if (hasField && known.commands.some((other) => other !== name)) this.#present.add(at);
     const done = name === 'set' && args.length > 2 ? 'setnx' : name;
