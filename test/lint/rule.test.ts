@@ -412,6 +412,7 @@ it.each([
   ["'ZRANGEBYSCORE', KEYS[1], '-inf', ARGV[1], 'LIMIT', 0, 100", []],
   ["'ZRANGEBYSCORE', KEYS[1], '-inf', unpack(ARGV)", []],
   ["'ZRANGE', KEYS[1], 0, ARGV[1]", []],
+  ["'KEYS', ARGV[1]", ['1:19 slow-command']],
 ])('a range by scores or texts without LIMIT has any length: %s', (request, findings) => {
   expect(found(`return redis.call(${request})`, { rules: { 'whole-collection': 'warning' } })).toEqual(
     findings,

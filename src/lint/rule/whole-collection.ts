@@ -11,6 +11,8 @@ export function checkWholeCollection(
   request: Words,
   report: Report,
 ): void {
+  // KEYS is the matter of `slow-command`.
+  if (fullName === 'keys') return;
   const at = request.words[0]?.at ?? 0;
   const name = shownName(fullName);
   if (table?.kind === 'list' && table.length === 'unbounded')
