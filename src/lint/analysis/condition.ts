@@ -35,7 +35,7 @@ export function refined(
   if (variable === undefined || types === undefined)
     return { value, whenTrue: environment, whenFalse: environment };
   const isNegated = e.kind === 'binary' && e.operator === '~=';
-  const whenTrue = withTypes(environment, variable, types);
+  const whenTrue = withTypes(withRightOf(e, environment, peek), variable, types);
   const whenFalse = withTypes(environment, variable, excludedBy(e, types));
   return isNegated ? { value, whenTrue: whenFalse, whenFalse: whenTrue } : { value, whenTrue, whenFalse };
 }
@@ -53,6 +53,13 @@ function claimOf(e: Expression, peek: (e: Expression) => Value): readonly [Varia
   if (left.kind === 'name' && left.variable !== undefined) return [left.variable, peek(right).types];
   if (right.kind === 'name' && right.variable !== undefined) return [right.variable, peek(left).types];
   return typeClaim(left, right) ?? typeClaim(right, left);
+}
+
+/** Of two variables that are equal, the right one has a type of the left one, too. */
+function withRightOf(e: Expression, environment: Environment, peek: (e: Expression) => Value): Environment {
+  if (e.kind !== 'binary' || e.left.kind !== 'name' || e.right.kind !== 'name') return environment;
+  const { variable } = e.right;
+  return variable === undefined ? environment : withTypes(environment, variable, peek(e.left).types);
 }
 
 /** `type(v) == 'string'` */

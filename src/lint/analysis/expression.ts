@@ -296,7 +296,7 @@ export class ExpressionAnalyzer {
     const left = single(this.evaluate(e.left));
     const right = single(this.evaluate(e.right));
     if ((left.types & right.types) === 0) this.settled.add(e);
-    if (e.operator === '==' || e.operator === '~=') this.absences.compare(left, right);
+    if (e.operator === '==' || e.operator === '~=') this.absences.compare(e, left, right);
     else if (!/[<>]/.test(e.operator) || (left.types & right.types & ~FALSY) !== 0)
       for (const value of [left, right]) this.absences.use(value, e.at);
     return operate(e, left, right, this.#careful.has(e) ? () => {} : this.#settings.report);

@@ -7,7 +7,7 @@
 import type { Report } from '../finding/rule.ts';
 import { NEEDED_BY } from '../sandbox/argument-type.ts';
 import { COUNTS, isSame, LISTS, type Request, rangeOptions, requestIn, textOf } from '../syntax/request.ts';
-import { type Call, type Expression, startOf } from '../syntax/tree.ts';
+import { type Call, type Expression, type Operation, startOf } from '../syntax/tree.ts';
 import { FALSY, TYPE, type Value } from '../value/value.ts';
 
 interface Key {
@@ -97,16 +97,19 @@ export class Absences {
    * It has compared these values. A text that is the same is there, but that says nothing about other fields of the key.
    * `v ~= ''` is also true for false.
    */
-  compare(left: Value, right: Value): void {
-    this.#compareWith(left, right);
-    this.#compareWith(right, left);
+  compare(e: Operation, left: Value, right: Value): void {
+    this.#compareWith(e.left, left, right);
+    this.#compareWith(e.right, right, left);
   }
 
-  #compareWith(value: Value, other: Value): void {
+  #compareWith(e: Expression, value: Value, other: Value): void {
+    // The type of a variable says more: it is a text only where the two are the same.
+    const isNarrowed = e.kind === 'name' && (other.types & TYPE.false) === 0;
     if (value.repliedAt === undefined) return;
     const isOfList = this.#keyOf(value.repliedAt)?.commands.includes('hmget') === true;
     if ((other.types & ~FALSY) === 0 || isOfList) this.look(value);
-    else if ((other.types & TYPE.number) === 0 && other.constant !== '') this.#present.add(value.repliedAt);
+    else if (!isNarrowed && (other.types & TYPE.number) === 0 && other.constant !== '')
+      this.#present.add(value.repliedAt);
   }
 
   /** This value is used where false and nil fail. */

@@ -79,7 +79,8 @@ export function untested(s: ParsedScript, e: Expression): readonly Replacement[]
   if ('condition' in around || operatorAt(s, e) === 'not') return [assumed(s, e, true)];
   if (around.kind !== 'binary' || around.left !== e) return operatorAt(s, e) === 'and' ? [[e, 'true']] : [];
   if (around.operator === 'and') return [[e, 'true']];
-  if (around.operator === 'or') return [[around, s.of(e)]];
+  // Only the default goes, because what stands before it may have one, too.
+  if (around.operator === 'or') return [[{ start: s.span(e).end, end: s.span(around).end }, '']];
   return /^(?:nil|false)$/.test(around.right.kind) ? [assumed(s, around, around.operator === '~=')] : [];
 }
 

@@ -6,6 +6,7 @@ const found = (source: string): readonly string[] =>
   lintScript(source).map(({ line, column, rule }) => `${line}:${column} ${rule}`);
 
 const fields = `local mode, kind, size = ${['mode', 'kind', 'size'].map((field) => `redis.call('HGET', KEYS[1], '${field}')`).join(', ')}\n`;
+const owner = "local token, owner = ARGV[1], redis.call('GET', KEYS[1])\n";
 
 it.each([
   [
@@ -31,6 +32,12 @@ it.each([
     `${fields}if mode == false then kind = 'plain' end\nreturn { kind, size + 1 }`,
     '3:21 missing-key',
     `${fields}if mode == false then redis.call('HSET', KEYS[1], 'mode', kind) end\nreturn (size or 0) + 1`,
+  ],
+  [
+    'a value that is not the same as a text',
+    `${owner}if token ~= owner then return 'held by ' .. owner end`,
+    '2:42 missing-key',
+    `${owner}if token ~= owner then return end\nreturn 'held by ' .. owner`,
   ],
 ])('a mistake is found, and what is right is not: %s', (_title, wrong, finding, right) => {
   expect(found(wrong)).toEqual([finding]);
