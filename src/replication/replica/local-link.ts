@@ -4,6 +4,7 @@
  * the last writes had not arrived yet.
  */
 import type { Timer } from '../../base/world.ts';
+import { SILENT_PEER } from '../../core/client/session.ts';
 import type { Core } from '../../core/core.ts';
 import type { ReplicaLink, ServerAddress } from '../../core/port/replication.ts';
 import type { LinkState, MasterSource } from '../state/master-source.ts';
@@ -211,6 +212,9 @@ export class LocalLink implements ReplicaLink<Core>, MasterSource, LocalFollower
       if (from?.id !== id) replica.rename(id);
       this.#keep([...new StreamReader().read(missing, this.#nowMs)]);
     }
+    // A monitor of the replica shows where a write comes from.
+    const addr = `${this.address.host}:${this.address.port}`;
+    replica.connected({ ...SILENT_PEER, describe: () => ({ ...SILENT_PEER.describe(), addr }) });
     this.#state = 'connected';
     master.replicas.join(this);
     const kind = missing === undefined ? 'all data' : `${missing.length} bytes`;

@@ -35,6 +35,9 @@ describe('a replica in the process, which nobody asks for anything,', () => {
     await monitor.call('MONITOR');
     master.call('SET', 'k', 'v');
     expect(await linesUntil(monitor, 'SET')).toEqual(['0 "SELECT" "0"', '0 "SET" "k" "v"']);
+    master.call('DEL', 'k');
+    const [, host, port] = replica.call('ROLE') as unknown[];
+    expect(await monitor.read()).toContain(`[0 ${host}:${port}] "DEL" "k"`);
   });
 });
 
