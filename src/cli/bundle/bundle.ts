@@ -22,7 +22,7 @@ export interface BundleWords {
 /** A program, whose scripts are in strings. */
 const PROGRAM = /\.[cm]?[jt]sx?$/;
 /** One of them: `src/limit.ts:TAKE`. */
-const NAMED = /\.[cm]?[jt]sx?:([\w$#]+)$/;
+const NAMED = /\.[cm]?[jt]sx?:([\w$#-]+)$/;
 
 const KINDS: ReadonlyMap<string, ModuleKind | 'lua'> = new Map([
   ['.ts', 'types'],

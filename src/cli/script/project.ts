@@ -187,7 +187,7 @@ export async function namedScript(word: string): Promise<WholeScript> {
 }
 
 /** `src/limit.ts`, and `src/limit.ts:TAKE` */
-const IN_PROGRAM = /^(.+\.[cm]?[jt]sx?)(?::([\w$#]+))?$/;
+const IN_PROGRAM = /^(.+\.[cm]?[jt]sx?)(?::([\w$#-]+))?$/;
 
 /** The scripts in the strings of a program. */
 export async function scriptsIn(file: string): Promise<readonly ProgramScript[]> {

@@ -68,6 +68,15 @@ function addTo<Key, Value>(lists: Map<Key, Value[]>, key: Key, value: Value): vo
   else known.push(value);
 }
 
+/** The word that gets the value after an `=` or `:` at this index: of `name: string =` the name, not its type. */
+export function nameIndex(tokens: readonly Token[], mark: number): number {
+  if (textOf(tokens[mark]) !== '=' || textOf(tokens[mark - 2]) !== ':') return mark - 1;
+  // In Python, a colon also ends the line before.
+  const isType =
+    /^(?:string|str)$/.test(textOf(tokens[mark - 1]) ?? '') || DECLARES.test(textOf(tokens[mark - 4]) ?? '');
+  return isType ? mark - 3 : mark - 1;
+}
+
 export function findDeclarations(tokens: readonly Token[], source: string): Declarations {
   const reader = new DeclarationReader(tokens, source);
   reader.read();
@@ -150,10 +159,10 @@ class DeclarationReader implements Declarations {
     if (this.#block.bracket !== '{') return;
     const next = this.#text(i + 1);
     const before = this.#text(i - 1);
-    if (next === '=') this.#declare(name, i + 2, { at });
+    if (next === '=' && nameIndex(this.#tokens, i + 1) === i) this.#declare(name, i + 2, { at });
     else if (next === '+=') this.#add(name, i + 2);
     else if (next === '.') this.#append(name, i + 1);
-    else if (next === ':' && before !== undefined && DECLARES.test(before)) {
+    else if (next === ':' && (DECLARES.test(before ?? '') || nameIndex(this.#tokens, i + 3) === i)) {
       const value = this.#afterType(i + 2);
       if (value !== undefined) this.#declare(name, value, { at });
     } else if (DECLARES.test(name) && next === '{') this.#destructure(i + 1);

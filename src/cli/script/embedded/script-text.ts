@@ -3,7 +3,7 @@
  * part of them.
  */
 import { Constants } from './constant.ts';
-import { type Position, textOf } from './declaration.ts';
+import { nameIndex, type Position, textOf } from './declaration.ts';
 import { isJavaScript, looksLikeLua } from './lua-text.ts';
 import type { Program, Programs } from './program.ts';
 import type { Known, Piece } from './text.ts';
@@ -91,7 +91,7 @@ function textAt(
   const before = tokens[index - 1];
   const isBeginning = before === undefined || (before.kind !== 'string' && OPENS.test(before.text));
   if (!isBeginning && tokens[index]?.kind !== 'string') return undefined;
-  const name = nameBefore(tokens, index);
+  const name = nameBefore(program.file.source, tokens, index);
   const first = constants.at(program, position);
   const { next } = first;
   const value =
@@ -126,19 +126,24 @@ function ownerOf({ file: { source } }: Program, tokens: readonly Token[], index:
     open = /^[)}\]]$/.test(textOf(tokens[open]) ?? '') ? openingOf(tokens, open) - 1 : open - 1;
   const [call, before] = [textOf(tokens[open - 1]), tokens[open - 2]];
   if (call === ',' && before?.kind === 'string') return source.slice(before.start + 1, before.end - 1);
-  return nameBefore(tokens, call === '(' ? open - 2 : open);
+  return nameBefore(source, tokens, call === '(' ? open - 2 : open);
 }
 
 /** The variable or the field that gets the value at this token, or a function that returns it. */
-function nameBefore(tokens: readonly Token[], index: number): string {
+function nameBefore(source: string, tokens: readonly Token[], index: number): string {
   const before = textOf(tokens[index - 1]);
   if (before === '=>') {
     const isList = textOf(tokens[index - 2]) === ')';
-    return nameBefore(tokens, isList ? openingOf(tokens, index - 2) : index - 2);
+    return nameBefore(source, tokens, isList ? openingOf(tokens, index - 2) : index - 2);
   }
   if (before !== '=' && before !== ':') return '';
-  const name = tokens[index - 2];
-  return name?.kind === 'word' ? name.text : '';
+  const at = nameIndex(tokens, index - 1);
+  const name = tokens[at];
+  // The colon of `a ? b : c` names nothing.
+  if (textOf(tokens[at - 1]) === '?') return '';
+  if (name?.kind === 'word') return name.text;
+  const isKey = name?.kind === 'string' && before === ':' && /^[{,]$/.test(textOf(tokens[at - 1]) ?? '');
+  return (isKey && /^.([\w$-]+).$/.exec(source.slice(name.start, name.end))?.[1]) || '';
 }
 
 /** The index of the bracket that the one at this index closes. */
@@ -176,7 +181,7 @@ function isLaterArgument(tokens: readonly Token[], index: number): boolean {
 function isCalledLua({ file: { source } }: Program, tokens: readonly Token[], index: number): boolean {
   const start = tokens[index]?.start ?? 0;
   return (
-    LUA_NAME.test(nameBefore(tokens, index)) ||
+    LUA_NAME.test(nameBefore(source, tokens, index)) ||
     /\/\*\s*lua\s*\*\/\s*$/i.test(source.slice(Math.max(0, start - 20), start)) ||
     (LUA_NAME.test(textOf(tokens[index]) ?? '') && tokens[index + 1]?.kind === 'string')
   );

@@ -128,3 +128,17 @@ it('takes a script that is shown in a message for a script', () => {
     `return ${CALL}`,
   ]);
 });
+
+it.each([
+  ['types', 'const a: string = ONE; const b: Lua = TWO; class C { c: string = THREE; }'],
+  ['keys in quotes', `const all = { 'a': ONE, "b": TWO, c: THREE };`],
+  ['a choice', 'const a = ONE, b = TWO, c = THREE; run(isFast ? a : b);'],
+])('each script has its own name, also with %s', (_title, program) => {
+  const source = program.replace(/ONE|TWO|THREE/g, `"return redis.call('$&')"`);
+  const scripts = readPrograms(new Map([['main.ts', source]]), new Programs(folder));
+  expect(scripts.map(({ names, text }) => `${names} ${text.split("'")[1]}`)).toEqual([
+    'a ONE',
+    'b TWO',
+    'c THREE',
+  ]);
+});
