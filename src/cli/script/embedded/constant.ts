@@ -3,11 +3,23 @@
  * in them, `+`, `join`, functions that return a template. What depends on anything else is unknown.
  */
 import { type Declaration, type Position, textOf } from './declaration.ts';
+import { languageOf } from './host-language.ts';
 import { Program, type Programs } from './program.ts';
 import { type Known, type Piece, readSpan, type SourceFile } from './text.ts';
 import type { StringToken, Token } from './token.ts';
 import { afterType, endOf, nextAfter, parametersIn, questionFrom } from './token-range.ts';
-import { asLine, either, joined, plainText, type Scope, UNKNOWN, type Value, wholeOf } from './value.ts';
+import {
+  asLine,
+  either,
+  endedBy,
+  joined,
+  plainText,
+  replaced,
+  type Scope,
+  UNKNOWN,
+  type Value,
+  wholeOf,
+} from './value.ts';
 
 /** Where names are looked up: `scripts` only in files that may have a script, which are few. */
 export type Reach = 'scripts' | 'all';
@@ -23,15 +35,19 @@ const NO_VALUES: ReadonlyMap<string, Value> = new Map();
 const MAX_DEPTH = 30;
 /** An expression in which more are nested, or that needs more of them in all, is left unknown, too. */
 const [MAX_NESTING, MAX_TERMS] = [200, 20_000];
+/** Lists that take in each other twice would double each time. */
+const MAX_SPREAD = 1000;
 
 /** Methods after which a text is the same to Lua. */
 const HARMLESS =
   /^(?:trim(?:Start|End|Left|Right|Indent)?|toString|valueOf|normalize|dedent|strip(?:Indent|_heredoc)?|freeze|squish|chomp|replace(?:All)?)$/;
+/** A regular expression that finds only one text. */
+const PLAIN_PATTERN = /^\s*\/((?:[\w%@<>{}:#-]|\\\W)+)\/(g?)\s*$/;
 /** A text to which others are added; what it gets may be its size. */
 const BUILDS_TEXT = /^String(?:Builder|Buffer)$/;
 /** Functions that only move the text, or mark it. */
-const PASSES_ON = /(?:dedent|indent|trim|lua|^String|minif)/i;
-/** Functions that make the path of a file, whose last text is its name. */
+const PASSES_ON = /(?:dedent|indent|trim|lua|^String|^freeze$|minif)/i;
+/** Functions that make the path of a file, from a folder and names. */
 const MAKES_PATH = /^(?:join|resolve|URL|fileURLToPath)$/;
 const READS_FILE = /^(?:readFileSync|readFile|readLua\w*|loadLua\w*)$/;
 
@@ -121,6 +137,9 @@ export class Constants {
     if (token === undefined) return { value: UNKNOWN, next: start };
     if (token.kind === 'string') return { value: this.#string(token, scope), next };
     if (token.kind === 'number') return { value: { kind: 'text', pieces: [wordOf(token, scope)] }, next };
+    const number = token.text === '-' ? tokens[next] : undefined;
+    if (number?.kind === 'number')
+      return { value: joined([[wordOf(token, scope), wordOf(number, scope)]]), next: next + 1 };
     if (token.text === '(') {
       const inner = this.#choice(tokens, next, scope);
       return textOf(tokens[inner.next]) === ')'
@@ -166,9 +185,13 @@ export class Constants {
     const end = endOf(tokens, start);
     const items: Value[] = [];
     for (let i = start + 1; i < end - 1; ) {
-      const { value, next } = this.#choice(tokens, i, scope);
+      const isSpread = textOf(tokens[i]) === '...';
+      const { value, next } = this.#choice(tokens, isSpread ? i + 1 : i, scope);
       const after = nextAfter(tokens, i, end - 1);
-      items.push(next === after ? value : UNKNOWN);
+      if (next !== after) items.push(UNKNOWN);
+      else if (!isSpread) items.push(value);
+      else
+        items.push(...(value.kind === 'list' && value.items.length <= MAX_SPREAD ? value.items : [UNKNOWN]));
       i = after + 1;
     }
     return { value: { kind: 'list', items }, next: end };
@@ -196,8 +219,11 @@ export class Constants {
       case '.':
       case '?.':
         return this.#member(tokens, at + 1, value, scope);
-      case '[':
-        return { value: UNKNOWN, next: endOf(tokens, at) };
+      case '[': {
+        const key = value.kind === 'members' ? plainText(this.#sum(tokens, at + 1, scope).value) : undefined;
+        const isKnown = value.kind === 'members' && key !== undefined;
+        return { value: isKnown ? value.member(key) : UNKNOWN, next: endOf(tokens, at) };
+      }
       case '(':
         return { value: this.#call(tokens, at, { value, name }, scope), next: endOf(tokens, at) };
       default:
@@ -210,7 +236,11 @@ export class Constants {
     if (name === undefined) return undefined;
     if (textOf(tokens[at + 1]) === '(') {
       const next = endOf(tokens, at + 1);
+      if (value.kind === 'text' && /^replace(?:All)?$/.test(name))
+        return { value: this.#replace(value.pieces, { tokens, index: at }, scope), next };
       if (value.kind === 'text' && HARMLESS.test(name)) return { value, next };
+      if (value.kind === 'list' && name === 'filter' && textOf(tokens[at + 2]) === 'Boolean')
+        return { value: { kind: 'list', items: value.items.filter((item) => plainText(item) !== '') }, next };
       if (value.kind === 'list' && name === 'join')
         return { value: this.#join(value.items, tokens, at + 1, scope), next };
       if (value.kind === 'text' && name === 'concat') {
@@ -235,6 +265,23 @@ export class Constants {
     const [only, another] = found;
     const isOwn = value.kind === 'unknown' && only !== undefined && another === undefined;
     return { value: isOwn ? this.#declared(only, { ...scope, given: NO_VALUES }) : UNKNOWN, next: at + 1 };
+  }
+
+  /** `replace('__TTL__', ttl)` fills in a placeholder. What other patterns replace is taken for blanks and comments. */
+  #replace(pieces: readonly Piece[], { tokens, index }: Position, scope: Scope): Value {
+    const { path, source } = scope.program.file;
+    const end = endOf(tokens, index + 1) - 1;
+    const comma = nextAfter(tokens, index + 2, end);
+    // A regular expression is no token.
+    const [, word, flags] =
+      PLAIN_PATTERN.exec(source.slice(tokens[index + 1]?.end, tokens[comma]?.start)) ?? [];
+    const sought = word?.replaceAll('\\', '') ?? plainText(this.#sum(tokens, index + 2, scope).value) ?? '';
+    if (!/\w/.test(sought)) return { kind: 'text', pieces };
+    const last = nextAfter(tokens, comma + 1, end);
+    const { value, next } = this.#choice(tokens, comma + 1, scope);
+    const by = this.#pieces(next === last ? value : UNKNOWN, [tokens[comma + 1], tokens[last - 1]], scope);
+    const isAll = flags === 'g' || textOf(tokens[index]) === 'replaceAll' || languageOf(path) !== undefined;
+    return replaced(pieces, { sought, by, isAll });
   }
 
   #join(items: readonly Value[], tokens: readonly Token[], open: number | undefined, scope: Scope): Value {
@@ -264,7 +311,7 @@ export class Constants {
     if (BUILDS_TEXT.test(name)) return /\D/.test(plainText(first) ?? '') ? first : joined([]);
     if (name === 'require' || name === 'import') return this.#file(plainText(first), scope.program);
     if (READS_FILE.test(name)) return this.#readFile(items, scope.program);
-    if (MAKES_PATH.test(name)) return items.findLast(({ kind }) => kind === 'text') ?? UNKNOWN;
+    if (MAKES_PATH.test(name)) return pathOf(items);
     return items.length === 1 && PASSES_ON.test(name) ? first : UNKNOWN;
   }
 
@@ -406,6 +453,16 @@ export class Constants {
     const body = { tokens, index: start + 2 };
     return { value: returns ? { kind: 'function', parameters, body, around } : UNKNOWN, next };
   }
+}
+
+/** The constant names at the end of a path: `join(__dirname, 'lua', 'take.lua')`. */
+function pathOf(parts: readonly Value[]): Value {
+  const texts = parts.map((part) => (part.kind === 'text' ? part.pieces : undefined));
+  const known = texts.slice(0, texts.findLastIndex(Boolean) + 1);
+  const names = known.slice(known.lastIndexOf(undefined) + 1).flatMap((pieces) => (pieces ? [pieces] : []));
+  return names.length === 0
+    ? UNKNOWN
+    : joined(names.map((name, i) => (i < names.length - 1 ? endedBy(name, '/') : name)));
 }
 
 function isTokens(part: unknown): part is readonly Token[] {

@@ -1,7 +1,7 @@
 /** What is known of an expression in a program. */
 import type { Position } from './declaration.ts';
 import type { Program } from './program.ts';
-import { type Piece, readSpan, type SourceFile } from './text.ts';
+import { type Known, offsetIn, type Piece, readSpan, type SourceFile } from './text.ts';
 
 export type Value =
   | { readonly kind: 'text'; readonly pieces: readonly Piece[] }
@@ -35,8 +35,51 @@ export function joined(parts: readonly (readonly Piece[])[]): Value {
 
 /** The same text with a line break at its end. */
 export function asLine(pieces: readonly Piece[]): readonly Piece[] {
+  return endedBy(pieces, '\n');
+}
+
+export function endedBy(pieces: readonly Piece[], end: string): readonly Piece[] {
   const last = pieces.at(-1);
-  return last?.kind === 'known' ? [...pieces.slice(0, -1), { ...last, value: `${last.value}\n` }] : pieces;
+  return last?.kind === 'known'
+    ? [...pieces.slice(0, -1), { ...last, value: `${last.value}${end}` }]
+    : pieces;
+}
+
+interface Replacement {
+  readonly sought: string;
+  readonly by: readonly Piece[];
+  /** Else only the first. */
+  readonly isAll: boolean;
+}
+
+/** A text in which other pieces stand for a placeholder. */
+export function replaced(pieces: readonly Piece[], { sought, by, isAll }: Replacement): Value {
+  const parts: (readonly Piece[])[] = [];
+  let isWanted = true;
+  for (const piece of pieces) {
+    if (piece.kind === 'unknown') {
+      parts.push([piece]);
+      continue;
+    }
+    let from = 0;
+    for (let at = piece.value.indexOf(sought); isWanted && at >= 0; at = piece.value.indexOf(sought, from)) {
+      parts.push([partOf(piece, from, at)], by);
+      from = at + sought.length;
+      isWanted = isAll;
+    }
+    parts.push([partOf(piece, from, piece.value.length)]);
+  }
+  return joined(parts);
+}
+
+function partOf(piece: Known, from: number, to: number): Known {
+  const offsets = piece.offsets?.slice(from, to + 1);
+  return {
+    ...piece,
+    value: piece.value.slice(from, to),
+    start: offsetIn(piece, from),
+    ...(offsets && { offsets }),
+  };
 }
 
 function isBlank(pieces: readonly Piece[]): boolean {

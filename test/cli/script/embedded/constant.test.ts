@@ -1,8 +1,8 @@
 /** Each program puts a script together; the expected text is what it would send. */
 // biome-ignore-all lint/suspicious/noTemplateCurlyInString: these are programs in strings
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import { Programs } from '../../../../src/cli/script/embedded/program.ts';
 import { readPrograms } from '../../../../src/cli/script/embedded/read-programs.ts';
@@ -12,7 +12,10 @@ afterAll(() => rmSync(folder, { recursive: true }));
 
 /** The scripts of a program. */
 function textsOf(source: string, others: Readonly<Record<string, string>> = {}): readonly string[] {
-  for (const [name, text] of Object.entries(others)) writeFileSync(join(folder, name), text);
+  for (const [name, text] of Object.entries(others)) {
+    mkdirSync(dirname(join(folder, name)), { recursive: true });
+    writeFileSync(join(folder, name), text);
+  }
   const files = new Map([
     ['main.ts', source],
     ...Object.entries(others).filter(([name]) => name.endsWith('.ts')),
@@ -47,6 +50,11 @@ describe('a script is put together as the program does it', () => {
     ],
     ['a declared function', `function get(a) { return \`return \${a}\`; }\nrun(get("${CALL}"));`],
     ['+= in the same block', `let a = 'return '; a += "${CALL}";`],
+    ['a frozen object', `const a = Object.freeze({ b: "${CALL}" }); run(\`return \${a.b}\`);`],
+    ['a key in brackets', `const a = { b: "${CALL}" }; run(\`return \${a['b']}\`);`],
+    ['a list in a list', `const a = ['return']; run([...a, '', "${CALL}"].filter(Boolean).join(' '));`],
+    ['a placeholder', `const a = "return redis.call('_C_', KEYS[1])"; run(a.replace('_C_', 'GET'));`],
+    ['placeholders', `run("r%E%turn r%E%dis.call('GET', KEYS[1])".replace(/%E%/g, 'e'));`],
     ['a type that follows', `const a = \`return ${CALL}\` satisfies string;`],
   ])('%s', (_title, program) => {
     expect(textsOf(program)).toEqual([`return ${CALL}`]);
@@ -91,6 +99,12 @@ describe('a script is put together as the program does it', () => {
       CALL,
     ],
     [
+      'a Lua file in a folder',
+      "run(`return ${readFileSync(join(__dirname, 'lua', 'own.lua'), 'utf8')}`);",
+      'lua/own.lua',
+      CALL,
+    ],
+    [
       'a program without a call of its own',
       "import { CALL } from './part';\nrun('return ' + CALL);",
       'part.ts',
@@ -109,12 +123,17 @@ describe('what is not constant', () => {
       "run(`return redis.call('GET', '${nameOf(a)}')`);",
       "return redis.call('GET', '${nameOf(a)}')",
     ],
+    ['what replaces a placeholder', "run('redis.call(X, X)'.replace('X', name));", 'redis.call(${name}, X)'],
     ['a field that needs itself', 'const a = { b: a.b }; run(`redis.call(${a.b})`);', 'redis.call(${a.b})'],
     ['a name that needs itself', 'const a = `redis.call(${a})`;', 'redis.call(redis.call(${a}))'],
     ['what only some runs add', `let a = "${CALL} "; if (b) { a += 'x'; }`, `${CALL} \${'x'}`],
   ])('stays as it is written: %s', (_title, program, text) => {
     expect(textsOf(program)).toEqual([text]);
   });
+});
+
+it('knows a negative number', () => {
+  expect(textsOf('const none = -1; run(`redis.call(${none})`);')).toEqual(['redis.call(-1)']);
 });
 
 it('takes a part for a script only if it is also run alone', () => {
