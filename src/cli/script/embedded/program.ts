@@ -1,9 +1,10 @@
 /** Programs of the user, each read once, and the files that they import. */
 import { existsSync, readFileSync } from 'node:fs';
-import { dirname, join, resolve } from 'node:path';
+import { dirname, isAbsolute, join, resolve } from 'node:path';
 import { readAsText, type TextOf } from '../file/read-text.ts';
 import { type Declarations, findDeclarations } from './declaration.ts';
 import { languageOf, readForeignTokens } from './host-language.ts';
+import { ImportAliases } from './import-alias.ts';
 import { SourceFile } from './text.ts';
 import { readTokens, type Token } from './token.ts';
 
@@ -48,6 +49,7 @@ const ENDINGS = ['', '.ts', '.tsx', '.js', '.mjs', '.cjs', '.mts', '.cts', '/ind
 export class Programs {
   readonly #root: string;
   readonly #textOf: TextOf;
+  readonly #aliases: ImportAliases;
   readonly #read = new Map<string, Program | SourceFile | undefined>();
   readonly #imported = new Map<string, Program | SourceFile | undefined>();
 
@@ -55,6 +57,7 @@ export class Programs {
   constructor(root: string, textOf: TextOf = () => undefined) {
     this.#root = root;
     this.#textOf = textOf;
+    this.#aliases = new ImportAliases(root);
   }
 
   /** A program whose text is known. */
@@ -70,11 +73,24 @@ export class Programs {
     return known instanceof Program ? known : undefined;
   }
 
-  /** The file that an `import` means: a program, or a Lua file as text. Packages are not looked into. */
+  /** The file that an `import` means: a program, or a Lua file as text. Installed packages are not looked into. */
   imported(from: SourceFile, name: string): Program | SourceFile | undefined {
     const path = name.replace(/\?.*$/, '');
-    if (!path.startsWith('.')) return undefined;
-    const wanted = join(dirname(from.path), path).replaceAll('\\', '/');
+    const folder = dirname(from.path);
+    if (path.startsWith('.')) return this.#fileAt(join(folder, path));
+    const key = `${folder}\0${path}`;
+    if (!this.#imported.has(key)) {
+      // A file has one path here, or its scripts would count twice.
+      const paths = this.#aliases
+        .pathsOf(path, folder)
+        .map((each) => (isAbsolute(folder) ? resolve(this.#root, each) : each));
+      this.#imported.set(key, paths.map((each) => this.#fileAt(each)).find(Boolean));
+    }
+    return this.#imported.get(key);
+  }
+
+  #fileAt(path: string): Program | SourceFile | undefined {
+    const wanted = path.replaceAll('\\', '/');
     if (!this.#imported.has(wanted)) this.#imported.set(wanted, this.#find(wanted));
     return this.#imported.get(wanted);
   }

@@ -45,5 +45,8 @@ function importOf(paths: readonly string[]): RegExp {
     const name = basename(path).replace(/\.\w+$/, '');
     return (name === 'index' ? basename(dirname(path)) : name).replace(/[^\w-]/g, '.');
   });
-  return new RegExp(`['"](\\.[^'"\\n]{0,500}(?<=/(?:${names.join('|')})(?:/index)?(?:\\.\\w+)?))['"]`, 'g');
+  return new RegExp(
+    `['"]([.@~#][^'"\\n]{0,500}(?<=/(?:${names.join('|')})(?:/index)?(?:\\.\\w+)?))['"]`,
+    'g',
+  );
 }

@@ -1,6 +1,6 @@
 /** Each program puts a script together; the expected text is what it would send. */
 // biome-ignore-all lint/suspicious/noTemplateCurlyInString: these are programs in strings
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
@@ -112,6 +112,29 @@ describe('a script is put together as the program does it', () => {
     ],
   ])('with what it imports: %s', (_title, program, name, text) => {
     expect(textsOf(program, { [name]: text })).toEqual([`return ${CALL}`]);
+  });
+});
+
+describe('an import without a relative path', () => {
+  const part = `export const CALL = "${CALL}";`;
+  const user = (name: string): string => `import { CALL } from '${name}';\nrun(\`return \${CALL}, ARGV\`);`;
+
+  it('is found by the paths of tsconfig.json', () => {
+    const others = {
+      'tsconfig.json': '{ "extends": "./base" } // shared',
+      'base.json': '{ "compilerOptions": { "baseUrl": "src", "paths": { "@/*": ["none/*", "./*"], } } }',
+      'src/lua/index.ts': "export * from './part.js';",
+      'src/lua/part.ts': part,
+    };
+    expect(textsOf(user('@/lua'), others)).toEqual([`return ${CALL}, ARGV`]);
+  });
+
+  it('is found in a workspace, but not in an installed package', () => {
+    const installed = textsOf(user('other'), { 'node_modules/other/index.js': part });
+    expect(installed).not.toContain(`return ${CALL}, ARGV`);
+    mkdirSync(join(folder, 'own'));
+    symlinkSync(join(folder, 'own'), join(folder, 'node_modules/own'), 'junction');
+    expect(textsOf(user('own'), { 'own/src/index.ts': part })).toEqual([`return ${CALL}, ARGV`]);
   });
 });
 
