@@ -14,6 +14,7 @@ import { unrunScript } from '../../script/coverage/unrun-script.ts';
 import type { LineMap } from '../../script/include/source-text.ts';
 import { assemble } from '../script/embedded/assembled.ts';
 import type { ProgramScript } from '../script/embedded/program-script.ts';
+import type { Piece } from '../script/embedded/text.ts';
 import { type FileOptions, type LuaFile, type Project, projectReader } from '../script/project.ts';
 import { NOTHING_RAN, runWithFolder } from '../terminal/run-command.ts';
 import { tableOf } from './table.ts';
@@ -127,14 +128,22 @@ function wholeFile({ path, source }: LuaFile): Unrun {
   };
 }
 
-function inProgram({ file, origins, isCertain, unknown, pieces }: ProgramScript): Unrun {
+export function inProgram({ file, origins, isCertain, unknown, pieces }: ProgramScript): Unrun {
   const lines = new Map<string, Map<number, number>>();
-  origins.forEach((origin, i) => {
+  const { text, pieceAt, placeOf } = assemble(pieces, asLua);
+  const isSure = (piece: Piece): boolean => piece.kind === 'known' && piece.mayDiffer !== true;
+  let start = 0;
+  text.split('\n').forEach((code, i) => {
+    const [first, last] = [start + Math.max(0, code.search(/\S/)), start + code.trimEnd().length - 1];
+    start += code.length + 1;
+    // No run is ever counted for a line that the program fills in, so it would keep every test from 100 %.
+    if (![first, last].map(pieceAt).some(isSure)) return;
+    const origin = placeOf(first);
     const own = lines.get(origin.file) ?? new Map<number, number>();
     lines.set(origin.file, own.set(i + 1, origin.line));
   });
   const place = isCertain && unknown.length === 0 ? `${file}:${origins[0]?.line}` : undefined;
-  return { place, source: assemble(pieces, asLua).text.replace(/^\s*#!.*/, ''), lines };
+  return { place, source: text.replace(/^\s*#!.*/, ''), lines };
 }
 
 /** The lines, functions and branches of a script that no engine has run; undefined if it cannot be compiled. */

@@ -1,5 +1,7 @@
 import { expect, it } from 'vitest';
+import { inProgram } from '../../../src/cli/coverage/coverage.ts';
 import { tableOf } from '../../../src/cli/coverage/table.ts';
+import { Project } from '../../../src/cli/script/project.ts';
 import { FileCoverage } from '../../../src/script/coverage/file-coverage.ts';
 import { istanbulOf } from '../../../src/script/coverage/istanbul.ts';
 import { lcovOf } from '../../../src/script/coverage/lcov.ts';
@@ -100,4 +102,12 @@ it("Istanbul's JSON has the counts by number", () => {
     b: { 0: [2, 0] },
     path: '/home/lua/half.lua',
   });
+});
+
+it('a line that the program fills in is not waited for', () => {
+  const source = `run(\`redis.call('PING')\n  \${more}\n  \${isSlow ? 'wait()' : ''}\nreturn 1\`);`;
+  const { scripts } = new Project(new Map([['a.ts', source]]), '.');
+  expect(scripts.map((script) => [...(inProgram(script).lines.get('a.ts')?.values() ?? [])])).toEqual([
+    [1, 4],
+  ]);
 });
