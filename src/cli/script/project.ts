@@ -123,6 +123,12 @@ export class Project {
     return all.length > 0 ? all : inPrograms(text, this.#otherPatterns(text));
   }
 
+  /** The scripts in strings that this text, which a server got, may be. */
+  scriptsOf(text: string): readonly ProgramScript[] {
+    const sent = compact(text);
+    return this.scripts.filter((_, i) => matchSent(this.#patterns[i] as Pattern, text, sent) !== undefined);
+  }
+
   /** A Lua file and all that it includes, if the script is made of them. */
   #withIncluded(script: Lines): readonly SentFile[] | undefined {
     for (const [main, included] of this.#includes) {

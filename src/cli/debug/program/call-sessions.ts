@@ -80,7 +80,7 @@ export class CallSessions {
     const source = this.#sources.sourceOf(call);
     const decision = this.#rule.decide(call, source);
     if (decision === 'pass') {
-      this.passed.add(`${source.origins[0]?.file}`);
+      this.passed.add(source.label);
       this.#queue.pass(call);
       this.#queue.answer(call);
       return 'go on';

@@ -10,7 +10,9 @@ import { type Project, readProject, type SentFile } from '../../script/project.t
 const EXCLUDE = ['**/{coverage,dist,build,out}/**', '**/*.d.{ts,cts,mts}'];
 
 export interface CallSource extends WholeScript {
-  /** The variables that hold it in the program. */
+  /** Its own file, not that of a piece; or its name here and its first words. */
+  readonly label: string;
+  /** The variables that hold it in the program; or its name here, if it is in no file. */
   readonly names: readonly string[];
   /** It is in no file of the project, as those of packages. */
   readonly isForeign: boolean;
@@ -31,13 +33,19 @@ export class CallSources {
     const files = sent.map((file) => ({ ...file, path: join(this.#root, file.path) }));
     const count = source.split('\n').length;
     const unknown = kind === 'script' ? `script-${name.slice(0, 8)}` : `library-of-${name}`;
+    const scripts = this.#project.scriptsOf(toText(source));
+    const isForeign = files.length === 0;
+    const origins = isForeign ? linesOf(unknown, count) : extended(files, count);
+    // What a Lua file includes stands before its own code.
+    const own = scripts[0] === undefined ? origins.at(-1)?.file : join(this.#root, scripts[0].file);
     return {
       text: source,
-      origins: files.length === 0 ? linesOf(unknown, count) : extended(files, count),
+      origins,
+      label: isForeign ? `${unknown} (${firstWords(source)})` : `${own}`,
       included: new Set(files.map(({ path }) => path)),
       missing: [],
-      names: namesIn(this.#project, sent),
-      isForeign: files.length === 0,
+      names: isForeign ? [unknown] : scripts.flatMap(({ names }) => names),
+      isForeign,
     };
   }
 }
@@ -59,15 +67,7 @@ function extended(files: readonly SentFile[], count: number): readonly Origin[] 
   });
 }
 
-/** Those of the scripts whose lines have all been sent. Blank lines are not looked for. */
-function namesIn({ scripts }: Project, files: readonly SentFile[]): readonly string[] {
-  const sent = new Set(
-    files.flatMap(({ path, lines }) => [...lines.values()].map((line) => `${path}:${line}`)),
-  );
-  return scripts
-    .filter(({ origins, text }) => {
-      const lines = text.split('\n');
-      return origins.every(({ file, line }, i) => lines[i]?.trim() === '' || sent.has(`${file}:${line}`));
-    })
-    .flatMap(({ names }) => names);
+/** The beginning of the first comment or line of code: a digest does not tell which script of a package this is. */
+function firstWords(text: string): string {
+  return /[A-Za-z][ -~]{0,49}/.exec(text.replace(/^#!.*/, ''))?.[0].trim() ?? '';
 }

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
 import { bytes } from '../../../../src/base/bytes.ts';
-import { CallSources } from '../../../../src/cli/debug/program/call-source.ts';
+import { type CallSource, CallSources } from '../../../../src/cli/debug/program/call-source.ts';
 import type { HandedCall } from '../../../../src/engine/script/handed-call.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'tidelock-source-'));
@@ -31,4 +31,29 @@ redis.defineCommand('look', { lua: LOOK });
   const source = bytes(`\n  ${TIME}\n  return now\n`);
   const call = { kind: 'script', name: 'a'.repeat(40), source } as HandedCall;
   expect(new CallSources(folder).sourceOf(call).names).toEqual(['LOOK', 'look']);
+});
+
+function sourceOf(text: string): CallSource {
+  return new CallSources(folder).sourceOf({
+    kind: 'script',
+    name: 'a'.repeat(40),
+    source: bytes(text),
+  } as HandedCall);
+}
+
+it('knows the name and the own file of a script that begins with pieces', () => {
+  writeFileSync(join(folder, 'piece.ts'), 'export const HEAD = "local own = KEYS[1]";');
+  writeFileSync(
+    join(folder, 'main.ts'),
+    `import { HEAD } from './piece';\nconst READ = \`\${HEAD}\n\${more()}\nreturn redis.call('GET', own)\`;`,
+  );
+  const source = sourceOf("local own = KEYS[1]\nlocal a\nlocal b\nreturn redis.call('GET', own)");
+  expect(source).toMatchObject({ names: ['READ'], label: join(folder, 'main.ts') });
+});
+
+it('shows the first words of the script of a package, and a name by which it can be chosen', () => {
+  expect(sourceOf('--[[\n  Adds a job\n]]\nreturn 1')).toMatchObject({
+    names: ['script-aaaaaaaa'],
+    label: 'script-aaaaaaaa (Adds a job)',
+  });
 });

@@ -12,6 +12,7 @@ function sourceIn(file: string | undefined, text = 'return 1'): CallSource {
     origins: [{ file: file ?? 'script-1', line: 1 }],
     included: new Set(file === undefined ? [] : [file]),
     missing: [],
+    label: '',
     names: file === undefined ? [] : ['LIMIT'],
     isForeign: file === undefined,
   };
