@@ -1,4 +1,5 @@
 /** What the debugger shows: the source around a line, variables, commands and replies. Colours only on a terminal. */
+import { existsSync, readFileSync } from 'node:fs';
 import { type ByteString, bytes, fromText } from '../../../base/bytes.ts';
 import { quoteWord } from '../../../base/quoted-words.ts';
 import { ErrorReply, type Reply } from '../../../base/reply.ts';
@@ -100,14 +101,18 @@ export class View {
 
   /** Lines of a file around one of them, with an arrow at the current one and a mark at each breakpoint. */
   source(script: ScriptDebugger, { file, line: around }: Origin, context: number): void {
-    this.#lines.forEach((source, i) => {
+    const own = this.#lines.flatMap((source, i) => {
       const origin = originOf(this.whole, i + 1);
-      if (origin.file !== file || Math.abs(origin.line - around) > context) return;
-      const isCurrent = i + 1 === script.line;
-      const mark = script.navigator.breakpoints.has(i + 1) ? '#' : ' ';
-      const text = `${isCurrent ? '->' : '  '}${mark}${`${origin.line}`.padEnd(NUMBER_WIDTH)}${source}`;
-      this.print(text.trimEnd(), isCurrent ? 'current' : 'quiet');
+      return origin.file === file ? [{ line: origin.line, source, inScript: i + 1 }] : [];
     });
+    const all = [...own, ...pieceLines(file, new Set(own.map(({ line }) => line)))];
+    for (const { line, source, inScript } of all.sort((a, b) => a.line - b.line)) {
+      if (Math.abs(line - around) > context) continue;
+      const isCurrent = inScript === script.line;
+      const mark = script.navigator.breakpoints.has(inScript) ? '#' : ' ';
+      const text = `${isCurrent ? '->' : '  '}${mark}${`${line}`.padEnd(NUMBER_WIDTH)}${source}`;
+      this.print(text.trimEnd(), isCurrent ? 'current' : 'quiet');
+    }
   }
 
   commands(commands: readonly ShownCommand[]): void {
@@ -149,6 +154,32 @@ export class View {
     const width = this.#output.columns || DEFAULT_WIDTH;
     return bytes(text.length <= width ? text : `${text.slice(0, width - 3)}...`);
   }
+}
+
+/** Lines in a row that begin with `${PIECE}`, the first perhaps after the beginning of its template. */
+const PIECE_LINES = /(?:^(?:[^`\n]*`)?[ \t]*\$\{.*\n)+/gm;
+
+/** The lines of a program that take in pieces, beside these lines of a script. The script has only what they stand for. */
+function pieceLines(file: string, known: ReadonlySet<number>): readonly ListedLine[] {
+  const isThere = /\.[cm]?[jt]sx?$/.test(file) && existsSync(file);
+  const text = isThere ? readFileSync(file, 'latin1').replaceAll('\r', '') : '';
+  return [...text.matchAll(PIECE_LINES)].flatMap(({ 0: rows, index }) => {
+    const first = text.slice(0, index).split('\n').length;
+    const lines = rows
+      .split('\n')
+      .slice(0, -1)
+      .map((source, i) => ({ line: first + i, source, inScript: 0 }));
+    const isOwn = known.has(first - 1) || known.has(first + lines.length);
+    return isOwn ? lines.filter(({ line }) => !known.has(line)) : [];
+  });
+}
+
+interface ListedLine {
+  /** In its file. */
+  readonly line: number;
+  readonly source: string;
+  /** 0 if the script does not have it. */
+  readonly inScript: number;
 }
 
 type CalledWith = Pick<HandedCall, 'kind' | 'name' | 'keys' | 'args'>;

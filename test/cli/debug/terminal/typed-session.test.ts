@@ -1,11 +1,15 @@
 /** The commands of `tidelock debug`, typed into a pipe. */
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { PassThrough } from 'node:stream';
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished } from 'vitest';
 import { bytes } from '../../../../src/base/bytes.ts';
 import { COMMANDS } from '../../../../src/cli/debug/terminal/commands.ts';
 import { TypedLines } from '../../../../src/cli/debug/terminal/typed-lines.ts';
 import { TypedSession } from '../../../../src/cli/debug/terminal/typed-session.ts';
 import { View } from '../../../../src/cli/debug/terminal/view.ts';
+import { namedScript } from '../../../../src/cli/script/project.ts';
 import { openDebugger } from '../../../../src/engine/debug/open-debugger.ts';
 import { Engine } from '../../../../src/engine/engine.ts';
 import { readWhole } from '../../../../src/script/include/include.ts';
@@ -167,4 +171,22 @@ it('stops a script at Ctrl-C, and ends at the next one', async () => {
   await ended;
   expect(shown).toMatch(/Stopped: interrupted.*\n.*loop\.lua:2, step \d{4}/);
   await engine.close();
+});
+
+it('lists a line that only takes in a piece', async () => {
+  const folder = mkdtempSync(join(tmpdir(), 'tidelock-listing-'));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const file = join(folder, 'a.ts');
+  writeFileSync(file, `const A = \`local a\n\${B}\nreturn redis.call(b)\`;\n\n\nconst B = 'local b';`);
+  const whole = await namedScript(file);
+  const engine = new Engine({ clock: 'manual' });
+  let shown = '';
+  const view = new View(whole, { write: (text: Buffer) => (shown += text.toString()) });
+  view.source(
+    openDebugger(engine, { source: whole.text, keys: [], args: [] }, () => {}),
+    { file, line: 2 },
+    1,
+  );
+  await engine.close();
+  expect(shown).toBe(`   1   local a\n   2   \${B}\n   3   return redis.call(b)\n`);
 });
