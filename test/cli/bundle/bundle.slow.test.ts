@@ -64,7 +64,7 @@ it('writes a typed function for each script', async () => {
   expect(await run('lua', '--out', 'scripts.ts')).toEqual({ code: 0, stdout: '', stderr: '' });
   expect(
     written('scripts.ts').replace(/[0-9a-f]{40}/, 'DIGEST'),
-  ).toBe(`// Written by tidelock bundle DIGEST from Lua files: change those.
+  ).toBe(`// Written by tidelock bundle DIGEST from the scripts named below: change those.
 /* eslint-disable */
 import { defineScript } from 'tidelock/scripts';
 
