@@ -1,6 +1,6 @@
 /** Reads `tidelock.lint.json`: the target, the rules and the global variables of a project, and of folders in it. */
 import { existsSync, readFileSync } from 'node:fs';
-import { dirname, join, relative, resolve } from 'node:path';
+import { dirname, join, posix, relative, resolve } from 'node:path';
 import { checkOptions } from '../../base/option-name.ts';
 import { type LintOptions, type ScriptLinter, scriptLinter } from '../../lint/lint.ts';
 import { reasonOf } from '../terminal/system-error.ts';
@@ -45,7 +45,7 @@ export class Linters {
     const { folders = {}, ...own } = this.#configuration;
     const place = relative(this.#root, resolve(path)).replaceAll('\\', '/');
     const around = Object.entries(folders)
-      .filter(([folder]) => `${place}/`.startsWith(`${folder.replace(/^\.\/|\/+$/g, '')}/`))
+      .filter(([folder]) => `/${place}/`.startsWith(posix.join('/', folder, '/')))
       .sort(([a], [b]) => a.length - b.length)
       .map(([, settings]) => settings);
     return this.#linterWith(optionsOf([own, ...around], this.#words));
@@ -69,12 +69,36 @@ function read(file: string): Configuration {
   try {
     const configuration: Configuration = JSON.parse(readFileSync(file, 'utf8').replace(/^\uFEFF/, ''));
     checkOptions(configuration, ['$schema', ...SETTINGS, 'folders'], { what: FILE });
-    for (const [folder, settings] of Object.entries(configuration.folders ?? {}))
+    checkTypes(configuration);
+    for (const [folder, settings] of Object.entries(configuration.folders ?? {})) {
+      if (folder.includes('*')) throw new Error(`${folder} is a pattern: name a folder or a file`);
       checkOptions(settings, SETTINGS, { what: `the folder ${folder}` });
+      checkTypes(settings);
+    }
     return configuration;
   } catch (error) {
     throw new Error(`${file}: ${reasonOf(error)}`);
   }
+}
+
+const isText = (value: unknown): boolean => typeof value === 'string';
+const isObject = (value: unknown): boolean =>
+  typeof value === 'object' && value !== null && !Array.isArray(value);
+
+const TYPES = [
+  ['target', isText, 'a string, such as "cluster,redis7.2"'],
+  ['rules', isObject, 'an object, such as { "undeclared-key": "off" }'],
+  [
+    'globals',
+    (value: unknown) => Array.isArray(value) && value.every(isText),
+    'a list of names, such as ["shared"]',
+  ],
+  ['folders', isObject, 'an object, such as { "src/queue": { "target": "valkey8" } }'],
+] as const;
+
+function checkTypes(settings: Configuration): void {
+  for (const [name, isRight, wanted] of TYPES)
+    if (name in settings && !isRight(settings[name])) throw new Error(`'${name}' must be ${wanted}`);
 }
 
 /** Later settings win; rules and globals are added up. */

@@ -32,6 +32,11 @@ it('has what holds for a project, and for folders in it', () => {
   expect(found('src/queue2/a.lua')).toEqual(found('src/a.lua'));
 });
 
+it('takes . for the folder of the file', () => {
+  write('{ "folders": { ".": { "globals": ["shared"] } } }');
+  expect(found('src/a.lua')).not.toContain('error unknown-global');
+});
+
 it('comes after the command line', () => {
   write('{ "target": "redis7.0", "rules": { "unused-local": "error" } }');
   expect(found('a.lua', { target: 'redis7.4', globals: ['shared'], ignore: ['unused-local'] })).toEqual([
@@ -48,6 +53,11 @@ it.each([
     "the folder a has no option 'taget'",
   ],
   ['a rule that does not exist', '{ "rules": { "unused": "off" } }', "there is no rule 'unused'"],
+  ['a list of targets', '{ "target": ["cluster"] }', "'target' must be a string"],
+  ['a list of rules', '{ "rules": [] }', "'rules' must be an object"],
+  ['globals that are no list', '{ "folders": { "a": { "globals": "b" } } }', "'globals' must be a list"],
+  ['no folders', '{ "folders": null }', "'folders' must be an object"],
+  ['a pattern', '{ "folders": { "src/**": {} } }', 'src/** is a pattern'],
   ['a target of a folder', '{ "folders": { "a": { "target": "mysql" } } }', "there is no target 'mysql'"],
 ])('says what is wrong: %s', (_title, text, message) => {
   write(text);
