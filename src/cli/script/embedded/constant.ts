@@ -1,6 +1,7 @@
 /**
  * Evaluates expressions of a program that are constant texts, as the program does it: strings, templates with other constants
  * in them, `+`, `join`, functions that return a template. What depends on anything else is unknown.
+ * It is long because it is one recursive descent, in which each kind of expression needs all others.
  */
 import { type Declaration, type Position, textOf } from './declaration.ts';
 import { languageOf } from './host-language.ts';

@@ -62,8 +62,7 @@ function textsOf(program: Program, [near, all]: readonly [Constants, Constants])
     for (let i = 0; i < tokens.length; ) {
       const position = { tokens, index: i };
       const first = textAt(program, position, near);
-      const isOpen =
-        near !== all && first !== undefined && isScript(first.script) && first.script.pieces.some(isUnknown);
+      const isOpen = near !== all && first !== undefined && mayBeMore(first.script);
       const text = isOpen ? textAt(program, position, all) : first;
       if (text === undefined) {
         const token = tokens[i++] as Token;
@@ -76,6 +75,12 @@ function textsOf(program: Program, [near, all]: readonly [Constants, Constants])
   };
   search(program.tokens);
   return found;
+}
+
+/** All its calls may be in a piece that comes through a file without scripts, such as an index.ts. */
+function mayBeMore(script: ScriptText): boolean {
+  const hasArguments = ({ value }: Known): boolean => /\b(?:KEYS|ARGV)\b/.test(value);
+  return script.pieces.some(isUnknown) && (isScript(script) || known(script.pieces).some(hasArguments));
 }
 
 function holesOf({ parts }: StringToken): readonly (readonly Token[])[] {

@@ -54,7 +54,7 @@ describe('a script is put together as the program does it', () => {
     ['a key in brackets', `const a = { b: "${CALL}" }; run(\`return \${a['b']}\`);`],
     ['a list in a list', `const a = ['return']; run([...a, '', "${CALL}"].filter(Boolean).join(' '));`],
     ['a placeholder', `const a = "return redis.call('_C_', KEYS[1])"; run(a.replace('_C_', 'GET'));`],
-    ['placeholders', `run("r%E%turn r%E%dis.call('GET', KEYS[1])".replace(/%E%/g, 'e'));`],
+    ['placeholders', `run("return redis.call('G%X%T', K%X%YS[1])".replace(/%X%/g, 'E'));`],
     ['a type that follows', `const a = \`return ${CALL}\` satisfies string;`],
   ])('%s', (_title, program) => {
     expect(textsOf(program)).toEqual([`return ${CALL}`]);
