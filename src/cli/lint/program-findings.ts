@@ -77,9 +77,11 @@ export class ProgramLinter {
     if (fault !== undefined && !script.isCertain) return { findings: [] };
     const unknown = fault === undefined ? undefined : unknownBefore(script, assembled, fault.at);
     if (unknown !== undefined) return unjudged(unknown);
-    const part = script.isRun ? templateIn(found) : this.#parts.reasonIn(assembled.text, found);
-    if (part !== undefined) return { ...assembled.placeOf(part.finding.at), reason: part.reason };
     const hasUnknownLines = assembled.text.includes(`${HOLE}()`);
+    // Names that nobody declares are no sign of a part if unknown lines may declare them.
+    const isWhole = script.isRun || (hasUnknownLines && fault === undefined);
+    const part = isWhole ? templateIn(found) : this.#parts.reasonIn(assembled.text, found);
+    if (part !== undefined) return { ...assembled.placeOf(part.finding.at), reason: part.reason };
     return {
       findings: found
         .filter(({ rule }) => !hasUnknownLines || !ABOUT_NAMES.has(rule))

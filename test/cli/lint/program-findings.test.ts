@@ -250,3 +250,9 @@ it('a file is searched for scripts if it imports a part of one, not a file of th
   const texts = readPrograms(files, new Programs('.')).map(({ text }) => text);
   expect(texts).toEqual(["local count = redis.call('GET', KEYS[1]) return nothing"]);
 });
+
+it('judges a script whose unknown lines may declare what other scripts have, too', () => {
+  const other = "const A = `local now = 1 return redis.call('ECHO', now)`;";
+  const program = `${other}\nconst B = \`\${head()}\nreturn redis.call('GETT', now)\`;`;
+  expect(lint(program)).toEqual({ found: ['3:19 unknown-command'], unjudged: [] });
+});
