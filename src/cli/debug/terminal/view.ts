@@ -103,7 +103,9 @@ export class View {
   source(script: ScriptDebugger, { file, line: around }: Origin, context: number): void {
     const own = this.#lines.flatMap((source, i) => {
       const origin = originOf(this.whole, i + 1);
-      return origin.file === file ? [{ line: origin.line, source, inScript: i + 1 }] : [];
+      // A blank line before a piece that begins its file has no line of its own there.
+      const isDouble = source.trim() === '' && this.whole.origins[i + 1]?.line === origin.line;
+      return origin.file === file && !isDouble ? [{ line: origin.line, source, inScript: i + 1 }] : [];
     });
     const all = [...own, ...pieceLines(file, new Set(own.map(({ line }) => line)))];
     for (const { line, source, inScript } of all.sort((a, b) => a.line - b.line)) {

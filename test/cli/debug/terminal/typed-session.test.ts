@@ -190,3 +190,21 @@ it('lists a line that only takes in a piece', async () => {
   await engine.close();
   expect(shown).toBe(`   1   local a\n   2   \${B}\n   3   return redis.call(b)\n`);
 });
+
+it('lists a line once if a blank one has got its number, too', async () => {
+  const read = await readWhole('a.lua', async () => bytes('\nreturn 1'));
+  const place = { file: 'a.lua', line: 1 };
+  const engine = new Engine({ clock: 'manual' });
+  let shown = '';
+  const view = new View(
+    { ...read, origins: [place, place] },
+    { write: (text: Buffer) => (shown += text.toString()) },
+  );
+  view.source(
+    openDebugger(engine, { source: read.text, keys: [], args: [] }, () => {}),
+    place,
+    1,
+  );
+  await engine.close();
+  expect(shown).toMatch(/^.{3}1 +return 1\n$/);
+});
