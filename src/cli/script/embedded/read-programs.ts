@@ -45,8 +45,9 @@ function importOf(paths: readonly string[]): RegExp {
     const name = basename(path).replace(/\.\w+$/, '');
     return (name === 'index' ? basename(dirname(path)) : name).replace(/[^\w-]/g, '.');
   });
+  // The quote is looked for first: else all names would be tried at each character of each path.
   return new RegExp(
-    `['"]([.@~#][^'"\\n]{0,500}(?<=/(?:${names.join('|')})(?:/index)?(?:\\.\\w+)?))['"]`,
+    `['"]([.@~#][^'"\\n]{0,500}(?=['"])(?<=/(?:${names.join('|')})(?:/index)?(?:\\.\\w+)?))['"]`,
     'g',
   );
 }
