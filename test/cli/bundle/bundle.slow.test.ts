@@ -49,8 +49,9 @@ it('leaves scripts without a name out, and says so', async () => {
 it('takes scripts in strings, which are called as their constants', async () => {
   const take = "export const TAKE = `return redis.call('DECR', KEYS[1])`;\n";
   const drop = "export const dropAll = `return redis.call('DEL', KEYS[1])`;\n";
-  await write({ 'src/limit.ts': take + drop });
+  await write({ 'src/limit.ts': take + drop, 'src/windows.ts': take.replace('return ', 'return\r\n') });
   expect((await run('src/limit.ts:TAKE')).stdout).toBe("return redis.call('DECR', KEYS[1])");
+  expect((await run('src/windows.ts')).stdout).toBe("return\nredis.call('DECR', KEYS[1])");
   expect(await run('src/limit.ts', '--out', 'scripts.ts')).toMatchObject({ code: 0, stderr: '' });
   expect(written('scripts.ts')).toContain(
     "export const take = defineScript<[key: string], number>({\n  name: 'src/limit.ts:TAKE',",
