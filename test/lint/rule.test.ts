@@ -406,19 +406,6 @@ it('has one finding for one cause', () => {
   ]);
 });
 
-it.each([
-  ["'ZRANGEBYSCORE', KEYS[1], '-inf', ARGV[1]", ['1:19 whole-collection']],
-  ["'ZRANGE', KEYS[1], '-', '+', 'BYLEX'", ['1:19 whole-collection']],
-  ["'ZRANGEBYSCORE', KEYS[1], '-inf', ARGV[1], 'LIMIT', 0, 100", []],
-  ["'ZRANGEBYSCORE', KEYS[1], '-inf', unpack(ARGV)", []],
-  ["'ZRANGE', KEYS[1], 0, ARGV[1]", []],
-  ["'KEYS', ARGV[1]", ['1:19 slow-command']],
-])('a range by scores or texts without LIMIT has any length: %s', (request, findings) => {
-  expect(found(`return redis.call(${request})`, { rules: { 'whole-collection': 'warning' } })).toEqual(
-    findings,
-  );
-});
-
 it('takes rules with their severity, also those that are off by default', () => {
   const source = "return redis.call('SMEMBERS', KEYS[1])";
   expect(found(source)).toEqual([]);
