@@ -9,6 +9,9 @@ const PART_BITS = 13;
 export const PART_SIZE = 1 << PART_BITS;
 const IN_PART = PART_SIZE - 1;
 
+/** How many keys there are before the array that has the key after this one. */
+export const partStart = (key: number): number => key & ~IN_PART;
+
 export class ArrayTail<Value> {
   /** Index 0 is not used, as in the first part. */
   readonly #parts: (Value | undefined)[][];
@@ -37,6 +40,11 @@ export class ArrayTail<Value> {
       else parts.push(resized(kept, size));
     }
     return new ArrayTail(parts, last);
+  }
+
+  /** The array with the keys after `start`, a multiple of PART_SIZE. */
+  partAfter(start: number): readonly (Value | undefined)[] {
+    return this.#parts[(start >> PART_BITS) - 1] as Value[];
   }
 
   /** The value of a key in this tail. */

@@ -6,7 +6,7 @@
  * makes it a part of its callers.
  */
 import { type Census, ceilLog2, chooseArraySize, countKey, newCensus } from './array-size.ts';
-import { ArrayTail, PART_SIZE } from './array-tail.ts';
+import { ArrayTail, PART_SIZE, partStart } from './array-tail.ts';
 import { hashNumber, hashString } from './hash.ts';
 import { countNamed, END, extendedArray, newArray, newNodes, type Slot, STRIDE } from './slots.ts';
 
@@ -29,6 +29,18 @@ export const INVALID_KEY = -2;
 export function mainPosition(key: unknown, hash: number, mask: number): number {
   if (typeof key === 'string' || typeof key === 'boolean') return (hash & mask) * STRIDE;
   return ((hash >>> 0) % (mask | 1)) * STRIDE;
+}
+
+/** The binary search of luaH_getn: `to` has no value, and `from` has one or is 0. */
+function borderIn(array: readonly unknown[], from: number, to: number): number {
+  let low = from;
+  let high = to;
+  while (high - low > 1) {
+    const middle = (low + high) >> 1;
+    if (array[middle] === undefined) high = middle;
+    else low = middle;
+  }
+  return low;
 }
 
 /**
@@ -158,14 +170,23 @@ export class LuaTable<Value> {
   length(): number {
     const { array } = this;
     const size = array.length - 1;
-    if (this.#tail !== undefined) return this.#longLength();
-    if (size > 0 && array[size] === undefined) return this.#borderInArray(size);
+    if (this.#tail !== undefined) return this.#longLength(this.#tail);
+    if (size > 0 && array[size] === undefined) return borderIn(array, 0, size);
     return this.nodes === NO_NODES ? size : this.#borderBeyond(size);
   }
 
-  #longLength(): number {
-    const size = this.#arraySize();
-    return this.getNumber(size) === undefined ? this.#borderInArray(size) : this.#borderBeyond(size);
+  /** As soon as the keys in question are in one array, the search goes on in that. */
+  #longLength(tail: ArrayTail<Value>): number {
+    let low = 0;
+    let high = tail.last;
+    if (tail.get(high) !== undefined) return this.#borderBeyond(high);
+    while (high - partStart(low) > PART_SIZE) {
+      const middle = (low + high) >> 1;
+      if ((middle > PART_SIZE ? tail.get(middle) : this.array[middle]) === undefined) high = middle;
+      else low = middle;
+    }
+    const start = partStart(low);
+    return start + borderIn(start === 0 ? this.array : tail.partAfter(start), low - start, high - start);
   }
 
   /**
@@ -255,23 +276,6 @@ export class LuaTable<Value> {
   /** Makes the array part at least this long; never shorter. For SETLIST with many values. */
   reserveArray(size: number): void {
     if (size > this.#arraySize()) this.#resize(size, this.nodes === NO_NODES ? 0 : this.mask + 1);
-  }
-
-  #borderInArray(size: number): number {
-    const { array } = this;
-    let low = 0;
-    let high = size;
-    while (high > PART_SIZE && high - low > 1) {
-      const middle = (low + high) >> 1;
-      if (this.getNumber(middle) === undefined) high = middle;
-      else low = middle;
-    }
-    while (high - low > 1) {
-      const middle = (low + high) >> 1;
-      if (array[middle] === undefined) high = middle;
-      else low = middle;
-    }
-    return low;
   }
 
   #borderBeyond(size: number): number {
