@@ -46,25 +46,28 @@ function checkFunction(position: number, value: LuaValue, count: number): LuaFun
 /** lua_rawseti. For a read-only table it is an error, without a position. */
 function store(table: LuaTable, index: number, value: LuaValue): void {
   if (table.readonly) throw new LuaError(READONLY);
-  table.setNumber(index, value);
+  const { array } = table;
+  // V8 makes only so much code a part of a script's loop, and `setNumber` is long.
+  if (index > 0 && index < array.length) array[index] = value;
+  else table.setNumber(index, value);
 }
 
 function makeInsert(host: LuaHost): (t?: LuaValue, ...rest: LuaValue[]) => LuaResult {
   return function insert(t, ...rest) {
     const table = checkTable(1, t, arguments.length);
-    let end = table.length() + 1;
-    if (rest.length === 1) {
-      store(table, end, rest[0]);
-      return NONE;
-    }
-    if (rest.length !== 2) raise("wrong number of arguments to 'insert'");
-    const position = checkInteger(2, rest[0]) | 0;
-    if (position > end) end = position;
-    host.charge((end - position) >> 2);
-    for (let i = end; i > position; i--) store(table, i, table.getNumber(i - 1));
-    store(table, position, rest[1]);
+    if (rest.length === 1) store(table, table.length() + 1, rest[0]);
+    else if (rest.length === 2) store(table, openGap(host, table, checkInteger(2, rest[0]) | 0), rest[1]);
+    else raise("wrong number of arguments to 'insert'");
     return NONE;
   };
+}
+
+/** Moves the values from a position on up by one, and returns it. A function of its own, so that V8 makes `insert` a part of its callers. */
+function openGap(host: LuaHost, table: LuaTable, position: number): number {
+  const end = Math.max(table.length() + 1, position);
+  host.charge((end - position) >> 2);
+  for (let i = end; i > position; i--) store(table, i, table.getNumber(i - 1));
+  return position;
 }
 
 function makeRemove(host: LuaHost): (t?: LuaValue, at?: LuaValue) => LuaResult {
@@ -73,15 +76,21 @@ function makeRemove(host: LuaHost): (t?: LuaValue, at?: LuaValue) => LuaResult {
     const end = table.length();
     const position = at === undefined ? end : checkInteger(2, at) | 0;
     if (position < 1 || position > end) return NONE;
-    host.charge((end - position) >> 2);
-    const removed = table.getNumber(position);
-    const { array } = table;
-    // The usual queue: all of it is in the array part.
-    if (end < array.length && !table.readonly) for (let i = position; i < end; i++) array[i] = array[i + 1];
-    else for (let i = position; i < end; i++) store(table, i, table.getNumber(i + 1));
+    const removed = position < table.array.length ? table.array[position] : table.getNumber(position);
+    if (position < end) closeGap(host, table, position);
     store(table, end, undefined);
     return removed;
   };
+}
+
+/** The reverse of `openGap`; the last value is there twice afterwards. */
+function closeGap(host: LuaHost, table: LuaTable, position: number): void {
+  const end = table.length();
+  host.charge((end - position) >> 2);
+  const { array } = table;
+  // The usual queue: all of it is in the array part.
+  if (end < array.length && !table.readonly) for (let i = position; i < end; i++) array[i] = array[i + 1];
+  else for (let i = position; i < end; i++) store(table, i, table.getNumber(i + 1));
 }
 
 function makeMaxn(host: LuaHost): (t?: LuaValue) => LuaResult {
