@@ -6,7 +6,7 @@ import { type ByteString, bytes } from '../base/bytes.ts';
 import { untilNul } from '../base/error-reply.ts';
 import { formatG } from '../base/number/number.ts';
 import { formatShortest } from '../base/number/shortest-double.ts';
-import { ErrorReply, type Reply } from '../base/reply.ts';
+import { ErrorReply, OK, type Reply } from '../base/reply.ts';
 import { sha1 } from '../base/sha1.ts';
 import { versionNumber } from '../base/version.ts';
 import {
@@ -79,7 +79,9 @@ function redisCall(host: ScriptHost, run: RunState): LuaFunction {
   const callOf = (known?: HostCommand): LuaFunction =>
     givesValue((...args) => {
       const reply = host.call(readArguments(args, compat), run.resp, known);
-      if (typeof reply === 'string') return reply;
+      // The commonest replies, without a look at their class.
+      if (typeof reply === 'string' || typeof reply === 'number') return reply;
+      if (reply === OK) return fieldTable('ok', OK.text);
       if (reply instanceof ErrorReply) throw new LuaError(commandError(reply));
       return convert(reply, run.resp);
     });

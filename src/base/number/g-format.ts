@@ -66,10 +66,12 @@ function fraction(digits: number, places: number): string {
 }
 
 function padded(digits: number, length: number): string {
-  return `${digits}`.padStart(length, '0');
+  const text = `${digits}`;
+  return text.length < length ? text.padStart(length, '0') : text;
 }
 
 function exponentText(exponent: number): string {
   const size = Math.abs(exponent);
-  return `e${exponent < 0 ? '-' : '+'}${size < 10 ? '0' : ''}${size}`;
+  if (size < 10) return `${exponent < 0 ? 'e-0' : 'e+0'}${size}`;
+  return `${exponent < 0 ? 'e-' : 'e+'}${size}`;
 }

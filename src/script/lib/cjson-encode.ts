@@ -30,6 +30,7 @@ const PIECE_BYTES = 4_096;
 const SHORT_TEXT = 100;
 /** Escapes of longer strings do not surely fit into a piece. */
 const MIDDLE_TEXT = 600;
+const FEW_BYTES = 24;
 const MOST_DIGITS = 9;
 /** A number as `-0.00012345678901234`. */
 const LONGEST_NUMBER = 32;
@@ -61,6 +62,7 @@ export class JsonEncoder {
     this.#text = '';
     this.#end = 0;
     this.#value(value, 0);
+    if (this.#end <= FEW_BYTES && this.#text === '') return firstBytes(this.#piece).slice(0, this.#end);
     const text = this.#text + this.#piece.latin1Slice(0, this.#end);
     this.#text = '';
     return this.#host.joined(text);
@@ -170,6 +172,16 @@ export class JsonEncoder {
     this.#byte(QUOTE);
     return true;
   }
+}
+
+/** FEW_BYTES as a text, in half the time that the way into Node's C++ takes. */
+function firstBytes(piece: Buffer): string {
+  const at = (index: number): number => piece[index] as number;
+  // biome-ignore format: one argument a line would fill a page
+  return String.fromCharCode(
+    at(0), at(1), at(2), at(3), at(4), at(5), at(6), at(7), at(8), at(9), at(10), at(11),
+    at(12), at(13), at(14), at(15), at(16), at(17), at(18), at(19), at(20), at(21), at(22), at(23),
+  );
 }
 
 function refuse(value: LuaValue, reason: string): never {
