@@ -164,8 +164,9 @@ function readArguments(args: LuaValue[], compat: ScriptCompat): readonly ByteStr
     const arg = args[i];
     if (typeof arg === 'string') continue;
     if (typeof arg !== 'number') throw failure(WORDS[compat.product].badArgument);
+    if (arg > 0 && (arg | 0) === arg) args[i] = `${arg}`;
     // Adding 0 makes 0 of -0, as a conversion to an integer does.
-    args[i] = compat.shortensDoubles ? formatShortest(arg + 0) : formatG(arg, 17);
+    else args[i] = compat.shortensDoubles ? formatShortest(arg + 0) : formatG(arg, 17);
   }
   return args as ByteString[];
 }
