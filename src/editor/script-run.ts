@@ -9,7 +9,7 @@ import { MISSING } from './language-server.ts';
 
 const TYPE = 'tidelock';
 /** `limit.lua`, and `limit.ts:TAKE` for a script in a string. */
-const SCRIPT = /\.(?:lua|[cm]?[jt]sx?)(?::[\w$#]+)?$/;
+const SCRIPT = /\.(?:lua|[cm]?[jt]sx?)(?::[\w$#-]+)?$/;
 
 /** What the questions for keys and arguments need. */
 export interface Answers {

@@ -152,6 +152,12 @@ describe('F5', () => {
     expect((await resolve({ program: '/a.lua' }, {})).offered).toBeUndefined();
   });
 
+  it('takes a script whose name is a key in quotes', async () => {
+    text = 'return 1';
+    const program = '/limit.ts:take-one';
+    expect((await resolve({ program }, {})).configuration).toMatchObject({ program });
+  });
+
   it('says so calmly when the open file is no script, or the user gives up', async () => {
     expect(await resolve({}, { file: '/notes.md' })).toMatchObject({
       configuration: undefined,
