@@ -107,7 +107,9 @@ export function isOfRedis(text: string): boolean {
 
 function isOfOthers(text: string): boolean {
   const code = text.replace(COMMENT, '');
-  const hasHost = [...code.matchAll(HOST)].some(([, name = '']) => !declaredIn(code).includes(name));
+  const hosts = [...code.matchAll(HOST)].map(([, name = '']) => name);
+  const declared = hosts.length === 0 ? [] : declaredIn(code);
+  const hasHost = hosts.some((name) => !declared.includes(name));
   return hasHost || DEFINITIONS.test(text) || [REQUIRE, SERVER, NOTES].some((pattern) => pattern.test(code));
 }
 

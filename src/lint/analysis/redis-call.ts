@@ -75,7 +75,11 @@ function checkType({ value, at }: Word, report: Report): void {
     (value.types & ACCEPTED) === 0 || (value.likely & (TYPE.true | TYPE.table | TYPE.function)) !== 0;
   if (!isWrong) return;
   const wrong = (value.likely === 0 ? value.types : value.likely) & ~ACCEPTED;
-  report('type-error', at, `redis.call takes only strings and numbers, not a ${typeName(wrong)} value`);
+  reportWrongArgument(typeName(wrong), at, report);
+}
+
+export function reportWrongArgument(type: string, at: number, report: Report): void {
+  report('type-error', at, `redis.call takes only strings and numbers, not a ${type} value`);
 }
 
 /** The command of a request, or its subcommand. */

@@ -20,10 +20,10 @@ import { areDifferent, isRequest, type Request, requestIn } from '../syntax/requ
 import type { Block, Call, Expression, Name, Variable } from '../syntax/tree.ts';
 import { calledName, Uses } from '../syntax/variable-use.ts';
 import type { Around } from '../syntax/walk.ts';
+import { reportWrongArgument } from './redis-call.ts';
 
 /** How far a command is followed back through variables and calls. */
 const MAX_STEPS = 6;
-const NO_TABLE = 'redis.call takes only strings and numbers, not a table value';
 
 /** `isOn` spares the time of a rule that few projects use. */
 export function checkTree(block: Block, report: Report, isOn: (rule: RuleName) => boolean): void {
@@ -88,7 +88,7 @@ function checkTableArguments({ args }: Request, uses: Uses, report: Report): voi
     const variable = arg.kind === 'name' ? arg.variable : undefined;
     if (variable?.initial?.kind !== 'table') continue;
     const tables = uses.valuesOf(variable).filter(({ kind }) => kind === 'table');
-    if (tables.length > variable.assignments.length) report('type-error', arg.at, NO_TABLE);
+    if (tables.length > variable.assignments.length) reportWrongArgument('table', arg.at, report);
   }
 }
 
@@ -108,6 +108,6 @@ function checkUsedAsTables(calls: readonly Call[], uses: Uses, report: Report): 
     for (const arg of uses.of(variable)) {
       const place = isRequest(uses.around(arg)) ? placeOf(arg) : undefined;
       if (place !== undefined && names.some((name) => placeOf(name) === place))
-        report('type-error', arg.at, NO_TABLE);
+        reportWrongArgument('table', arg.at, report);
     }
 }
