@@ -6,6 +6,7 @@ import { scriptLinter } from '../../lint/lint.ts';
 import { originOf, readWhole, type WholeScript } from '../../script/include/include.ts';
 import { toCamelCase } from '../../typed-script/signature/camel-case.ts';
 import { signatureReader } from '../../typed-script/signature/signature.ts';
+import { isJavaScriptFile } from '../script/embedded/host-language.ts';
 import type { ProgramScript } from '../script/embedded/program-script.ts';
 import { readText } from '../script/file/read-text.ts';
 import { findScripts } from '../script/find-scripts.ts';
@@ -19,9 +20,7 @@ export interface BundleWords {
   readonly check?: boolean;
 }
 
-/** A program, whose scripts are in strings. */
-const PROGRAM = /\.[cm]?[jt]sx?$/;
-/** One of them: `src/limit.ts:TAKE`. */
+/** A script in a string of a program: `src/limit.ts:TAKE`. */
 const NAMED = /\.[cm]?[jt]sx?:([\w$#-]+)$/;
 
 const KINDS: ReadonlyMap<string, ModuleKind | 'lua'> = new Map([
@@ -89,9 +88,9 @@ async function readScripts(files: readonly string[]): Promise<Scripts> {
   const scripts = new Map<string, WholeScript>();
   for (const file of files) {
     if (NAMED.test(file)) scripts.set(file, await namedScript(file));
-    if (PROGRAM.test(file))
+    if (isJavaScriptFile(file))
       for (const script of await namedIn(file)) scripts.set(`${file}:${script.name}`, checkWhole(script));
-    if (NAMED.test(file) || PROGRAM.test(file)) continue;
+    if (NAMED.test(file) || isJavaScriptFile(file)) continue;
     const script = await readWhole(file, (each) => readText(each, 'the script'));
     if (script.missing.length > 0) throw new Error(script.missing.join('\n'));
     scripts.set(file, script);

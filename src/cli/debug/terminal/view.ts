@@ -13,6 +13,7 @@ import {
   type WholeScript,
 } from '../../../script/include/include.ts';
 import { formatReply } from '../../../wire/reply-text.ts';
+import { isJavaScriptFile } from '../../script/embedded/host-language.ts';
 
 /** Lines shown before and after the current one. */
 const CONTEXT = 2;
@@ -163,7 +164,7 @@ const PIECE_LINES = /(?:^(?:[^`\n]*`)?[ \t]*\$\{.*\n)+/gm;
 
 /** The lines of a program that take in pieces, beside these lines of a script. The script has only what they stand for. */
 function pieceLines(file: string, known: ReadonlySet<number>): readonly ListedLine[] {
-  const isThere = /\.[cm]?[jt]sx?$/.test(file) && existsSync(file);
+  const isThere = isJavaScriptFile(file) && existsSync(file);
   const text = isThere ? readFileSync(file, 'latin1').replaceAll('\r', '') : '';
   return [...text.matchAll(PIECE_LINES)].flatMap(({ 0: rows, index }) => {
     const first = text.slice(0, index).split('\n').length;

@@ -3,7 +3,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { dirname, isAbsolute, join, resolve } from 'node:path';
 import { readAsText, type TextOf } from '../file/read-text.ts';
 import { type Declarations, findDeclarations } from './declaration.ts';
-import { languageOf, readForeignTokens } from './host-language.ts';
+import { isJavaScriptFile, languageOf, readForeignTokens } from './host-language.ts';
 import { ImportAliases } from './import-alias.ts';
 import { SourceFile } from './text.ts';
 import { readTokens, type Token } from './token.ts';
@@ -114,7 +114,7 @@ export class Programs {
     let read: Program | SourceFile | undefined;
     try {
       const source = this.#textOf(path) ?? readAsText(readFileSync(resolve(this.#root, path)));
-      read = /\.[cm]?[jt]sx?$/.test(path)
+      read = isJavaScriptFile(path)
         ? new Program(new SourceFile(path, source))
         : new SourceFile(path, source);
     } catch {

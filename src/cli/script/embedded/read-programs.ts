@@ -1,13 +1,13 @@
 /** Reads the scripts that are in the strings of programs. */
 import { basename, dirname } from 'node:path';
-import { languageOf } from './host-language.ts';
+import { isJavaScriptFile, languageOf } from './host-language.ts';
 import { Program, type Programs } from './program.ts';
 import { type ProgramScript, programScripts } from './program-script.ts';
 import { scriptFinder } from './script-text.ts';
 
 /** Whether a file is a program by its name. */
 export function isProgram(file: string): boolean {
-  return /\.[cm]?[jt]sx?$/.test(file) || languageOf(file) !== undefined;
+  return isJavaScriptFile(file) || languageOf(file) !== undefined;
 }
 
 /** `tidelock bundle` has written these; their scripts are in Lua files. */
