@@ -5,7 +5,7 @@ import { type Argv, arg, type Command, type CommandSpec } from '../../core/comma
 import { type KeySpec, keyAt, keysAfter } from '../../core/command/key-spec.ts';
 import type { Context } from '../../core/run/context.ts';
 import { command } from '../../core/run/handler.ts';
-import { readZSet, ZSetValue } from '../../keyspace/value/zset.ts';
+import { fitsList, readZSet, ZSetValue } from '../../keyspace/value/zset.ts';
 import { pointArg } from './argument.ts';
 import { numberOf, type Point, pointOf } from './geohash.ts';
 import { distanceText, pointReply } from './member.ts';
@@ -202,6 +202,9 @@ function store(
     return 0;
   }
   const stored = new ZSetValue();
+  // A list that became a tree later would have made 0 of a score of -0.
+  const members = found.map(({ member }) => member);
+  if (!fitsList(members, ctx.config)) stored.becomeTree();
   for (const { member, score, distanceM } of found)
     stored.add(storesDistance ? distanceM / outline.unitM : score, member, ctx.config);
   ctx.db.replace(key, stored);

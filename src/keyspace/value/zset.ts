@@ -31,6 +31,14 @@ export interface ScoreRange {
   readonly maxExclusive: boolean;
 }
 
+/** Whether a new sorted set with these members is a list. */
+export function fitsList(members: readonly ByteString[], config: SizeLimits): boolean {
+  return (
+    members.length <= config['zset-max-listpack-entries'] &&
+    members.every((member) => member.length <= config['zset-max-listpack-value'])
+  );
+}
+
 export class ZSetValue implements Held {
   readonly type = 'zset';
   #list: ZSetList | undefined = new ZSetList();
@@ -42,9 +50,7 @@ export class ZSetValue implements Held {
     members: readonly ByteString[],
     config: SizeLimits,
   ): ZSetValue {
-    const fits =
-      members.length <= config['zset-max-listpack-entries'] &&
-      members.every((member) => member.length <= config['zset-max-listpack-value']);
+    const fits = fitsList(members, config);
     return ZSetValue.#in(fits ? ZSetList.fromSorted(scores, members) : ZSetTree.fromSorted(scores, members));
   }
 

@@ -77,6 +77,13 @@ const options: readonly Scenario[] = [
     `),
   ],
   [
+    'STORE keeps a score of -0 that comes before a member too long for a listpack',
+    ...inTurn(`
+      ZADD d 0 ${'y'.repeat(70)} -0 3 | GEORADIUSBYMEMBER d 3 0 FT DESC STORE a | ZRANGE a 0 -1 WITHSCORES
+      GEORADIUSBYMEMBER d 3 0 FT ASC STORE a | ZRANGE a 0 -1 WITHSCORES | OBJECT ENCODING a
+    `),
+  ],
+  [
     'COMMAND INFO of each',
     ...[
       'geoadd',
