@@ -2,11 +2,9 @@
 
 export const HEAD = `# Commands
 
-The tests compare each reply with redis-server 7.0.15, byte by byte, in RESP2 and RESP3; those of later commands with Redis 8.0 and
-Valkey 8.1 and 9.1. An engine has all of these commands, unless \`compat\` names a server: then it refuses what that server does not have.
-[Scripting](scripting.md) has the differences in scripts.
-
-This page is generated from the command table by \`npm run docs\`.
+The tests compare each reply with redis-server 7.0.15, byte by byte, in RESP2 and RESP3; later commands with Redis 8.0 and Valkey 8.1
+and 9.1. An engine has all of these, unless [\`compat\`](compatibility.md) names a server. \`COMMAND DOCS name\` explains each.
+\`npm run docs\` writes this page.
 
 Two differences concern all commands. After \`CLIENT REPLY OFF\`, QUIT and protocol errors close the connection at once. Inside EXEC,
 a message that a client publishes to itself arrives before the reply, and a client that kills itself still gets the remaining
@@ -16,7 +14,7 @@ export const DIFFERENCES: Readonly<Record<string, string>> = {
   client: '`REPLY` inside EXEC takes effect for the whole of it',
   cluster: 'for nodes of a [cluster](cluster.md); other engines answer that cluster support is disabled',
   command:
-    'what is said of commands, their complexity and their history, and every `HELP`, are in our own words; arguments have their names of 7.0 with every `compat`',
+    'its texts, and every `HELP`, are in our own words; arguments have their names of 7.0 with every `compat`',
   config:
     'some settings [have no effect](cli.md#settings); `key-load-delay` and `rdb-key-save-delay` delay nothing',
   debug:

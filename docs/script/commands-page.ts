@@ -29,15 +29,21 @@ export function renderCommandsPage(): string {
     ([group, commands]) => `| ${group} | ${Object.keys(commands).filter(isThere).map(titleOf).join(' ')} |`,
   );
   const missing = [...known].filter((name) => !isThere(name));
-  const notes = ofRedis7.flatMap(([name, subcommands]) =>
-    noteRow(commandTable.get(name), words(subcommands)),
+  const later = groupBy(newer, versionsOf).map(
+    ([since, commands]) => `| ${since} | ${commands.map(({ name }) => titleOf(name)).join(' ')} |`,
   );
+  const notes = [
+    ...ofRedis7.flatMap(([name, subcommands]) => noteRow(commandTable.get(name), words(subcommands))),
+    ...newer.flatMap(({ name }) =>
+      name in DIFFERENCES ? [`| ${titleOf(name)} | ${DIFFERENCES[name]} |`] : [],
+    ),
+  ];
   return `${[
     HEAD,
     table('Commands of Redis 7.0', '| group | commands |', groups),
     ...(missing.length === 0 ? [] : [`Not there: ${missing.map(titleOf).join(' ')}`]),
-    table('Later commands', '| command | since | |', newer.map(newerRow)),
-    table('Later options, and what differs', '| command | |', notes),
+    table('Later commands', '| since | commands |', later.toSorted()),
+    table('Later options, and what differs', '| command | notes |', notes),
   ].join('\n\n')}\n`;
 }
 
@@ -56,10 +62,9 @@ function versionsOf({ since = '', valkeySince = '' }: Origin): string {
   return [...(since === '' ? [] : [short(since)]), ...ofValkey].join(', ');
 }
 
-function newerRow(command: Command): string {
-  const note = DIFFERENCES[command.name];
-  const text = note === undefined ? command.summary : `${command.summary} Here, ${note}`;
-  return `| ${titleOf(command.name)} | ${versionsOf(command)} | ${text} |`;
+function groupBy<Item>(items: readonly Item[], keyOf: (item: Item) => string): [string, Item[]][] {
+  const keys = [...new Set(items.map(keyOf))];
+  return keys.map((key) => [key, items.filter((item) => keyOf(item) === key)]);
 }
 
 /** What a command has that 7.0 lacks, and how it differs; none where it is all the same. `known`: its subcommands in 7.0. */
@@ -74,23 +79,29 @@ function noteRow(command: Command | undefined, known: readonly string[]): readon
   return notes.length === 0 ? [] : [`| ${titleOf(command.name)} | ${notes.join('; ')} |`];
 }
 
-/** Subcommands and options that 7.0 does not have, by the versions that brought them: `7.2: SETINFO, NO-TOUCH`. */
+/** Subcommands and options that 7.0 does not have, by the versions that brought them: `since 7.2: SETINFO, KILL with MAXAGE`. */
 function additions(command: Command, known: readonly string[]): readonly string[] {
-  const byVersion = new Map<string, string[]>();
-  const add = (name: string, origin: Origin): void => {
-    const version = versionsOf(origin);
-    const names = byVersion.get(version) ?? [];
-    byVersion.set(version, names);
-    if (!names.includes(name)) names.push(name);
-  };
-  for (const { token, name, ...origin } of laterOptions(readSyntax(command.syntax)))
-    add(`\`${token ?? name}\``, origin);
-  for (const each of command.subcommands ?? [])
-    if (!known.includes(each.name)) add(titleOf(each.name), each);
-    else
-      for (const { token, name, ...origin } of laterOptions(readSyntax(each.syntax)))
-        add(`\`${each.name.toUpperCase()} ${token ?? name}\``, origin);
-  return [...byVersion].map(([version, names]) => `since ${version}: ${names.join(', ')}`);
+  const optionsOf = ({ syntax }: Pick<Command, 'syntax'>, subcommand: string) =>
+    laterOptions(readSyntax(syntax)).map(({ token, name, ...origin }) => ({
+      since: versionsOf(origin),
+      subcommand,
+      word: `\`${token ?? name}\``,
+    }));
+  const added = [
+    ...optionsOf(command, ''),
+    ...(command.subcommands ?? []).flatMap((each) =>
+      known.includes(each.name)
+        ? optionsOf(each, each.name)
+        : [{ since: versionsOf(each), subcommand: '', word: titleOf(each.name) }],
+    ),
+  ];
+  return groupBy(added, ({ since }) => since).map(([since, ofVersion]) => {
+    const lists = groupBy(ofVersion, ({ subcommand }) => subcommand).map(([subcommand, all]) => {
+      const list = [...new Set(all.map(({ word }) => word))].join(' ');
+      return subcommand === '' ? list : `${titleOf(subcommand)} with ${list}`;
+    });
+    return `since ${since}: ${lists.join(', ')}`;
+  });
 }
 
 /** The outermost arguments that 7.0 lacks. */

@@ -81,5 +81,5 @@ it('lint knows its reply', () => {
 
 it('the page of commands and the types of engine.call have it', () => {
   expect(renderReplyTypes()).toContain('  VOWELS: number;');
-  expect(renderCommandsPage()).toContain('| `VOWELS` | 7.0 | Counts the vowels of a string. |');
+  expect(renderCommandsPage()).toContain('| 7.0 | `VOWELS` |');
 });
