@@ -115,9 +115,7 @@ function onlyText(scripts: Scripts): string {
   const [script, another] = scripts.values();
   if (script === undefined || another !== undefined)
     throw new Error(`these are ${scripts.size} scripts: name one, or write a module with --out scripts.ts`);
-  const [name = ''] = scripts.keys();
-  // JavaScript makes \n of the line ends in a template, so that is what the program sends.
-  return NAMED.test(name) ? toText(script.text).replaceAll('\r\n', '\n') : toText(script.text);
+  return toText(script.text);
 }
 
 /**

@@ -169,6 +169,18 @@ describe('a script that the user names', () => {
     expect(lineOf(script, { file, line: 3 })).toBe(3);
   });
 
+  const CALL = 'return redis.call("GET", KEYS[1])';
+  it.each([
+    ['a template', `\`\r\n${CALL}\``, '\n'],
+    ['a raw template', `String.raw\`--\\n\r\n${CALL}\``, '--\\n\n'],
+    ['escapes', `'\\r\\n${CALL}'`, '\r\n'],
+    ['a Lua file', `readFileSync(join(__dirname, 'head.lua'), 'utf8') + '${CALL}'`, 'local a\r\n'],
+  ])('has the line ends that a program with CRLF sends of %s', async (_title, written, head) => {
+    writeFileSync(join(folder, 'head.lua'), 'local a\r\n');
+    writeFileSync(join(folder, 'windows.ts'), `const TAKE = ${written};\r\n`);
+    expect((await namedScript(join(folder, 'windows.ts:TAKE'))).text).toBe(head + CALL);
+  });
+
   it.each([
     ['a name that is not there', `${file}:GIVE`, `has no script GIVE: there are ${file}:TAKE, ${file}:`],
     ['several scripts', file, 'has several scripts: name one of'],

@@ -61,7 +61,7 @@ export interface Known {
   readonly file: SourceFile;
   /** The offset in the file of its first character. */
   readonly start: number;
-  /** The offsets of all characters and of the end, where escapes keep them from following each other. */
+  /** The offsets of all characters and of the end, where escapes or CRLF keep them from following each other. */
   readonly offsets?: readonly number[];
   /** Another text may stand here, as in `${isFast ? 'a' : 'b'}`. */
   readonly mayDiffer?: boolean;
@@ -81,18 +81,22 @@ export type Piece = Known | Unknown;
 const ESCAPE = /\\(?:x([\da-fA-F]{2})|u([\da-fA-F]{4})|u\{([\da-fA-F]+)\}|(\r?\n)|([0-7]{1,3})|([\s\S]))/y;
 const LETTERS: Readonly<Record<string, string>> = { n: '\n', t: '\t', r: '\r', b: '\b', f: '\f', v: '\v' };
 
-/** The text of a part of a file that stands between quotes. */
+/**
+ * The text of a part of a file that stands between quotes. JavaScript makes LF of a CRLF in it, also in a raw string. So do most
+ * other languages, and to Lua both are the same.
+ */
 export function readSpan(
   file: SourceFile,
   { start, end }: { readonly start: number; readonly end: number },
   isRaw: boolean,
 ): Known {
   const raw = file.source.slice(start, end);
-  if (isRaw || !raw.includes('\\')) return { kind: 'known', value: raw, file, start };
+  if (!raw.includes('\r\n') && (isRaw || !raw.includes('\\')))
+    return { kind: 'known', value: raw, file, start };
   const value: string[] = [];
   const offsets: number[] = [];
   for (let at = start; at < end; ) {
-    const text = characterAt(file.source, at);
+    const text = characterAt(file.source, at, isRaw);
     for (let i = 0; i < text.value.length; i++) {
       value.push(text.value[i] as string);
       offsets.push(at);
@@ -117,9 +121,14 @@ export function indexIn({ file, start, offsets, value }: Known, place: FilePlace
 }
 
 /** A character of a string, which may be an escape, and how long that is. */
-function characterAt(source: string, at: number): { readonly value: string; readonly length: number } {
+function characterAt(
+  source: string,
+  at: number,
+  isRaw: boolean,
+): { readonly value: string; readonly length: number } {
+  if (source.startsWith('\r\n', at)) return { value: '\n', length: 2 };
   ESCAPE.lastIndex = at;
-  const found = source[at] === '\\' ? ESCAPE.exec(source) : null;
+  const found = !isRaw && source[at] === '\\' ? ESCAPE.exec(source) : null;
   if (found === null) return { value: source[at] as string, length: 1 };
   const [{ length }, byte, unit, point, lineEnd, octal, letter = ''] = found;
   if (lineEnd !== undefined) return { value: '', length };

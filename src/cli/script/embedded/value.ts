@@ -1,7 +1,7 @@
 /** What is known of an expression in a program. */
 import type { Position } from './declaration.ts';
 import type { Program } from './program.ts';
-import { type Known, offsetIn, type Piece, readSpan, type SourceFile } from './text.ts';
+import { type Known, offsetIn, type Piece, type SourceFile } from './text.ts';
 
 export type Value =
   | { readonly kind: 'text'; readonly pieces: readonly Piece[] }
@@ -105,5 +105,5 @@ export function plainText(value: Value): string | undefined {
 }
 
 export function wholeOf(file: SourceFile): Value {
-  return { kind: 'text', pieces: [readSpan(file, { start: 0, end: file.source.length }, true)] };
+  return { kind: 'text', pieces: [{ kind: 'known', value: file.source, file, start: 0 }] };
 }

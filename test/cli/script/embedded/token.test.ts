@@ -63,6 +63,7 @@ it('finds the strings that TypeScript finds, and no others', () => {
 it.each<[title: string, source: string, value: string, offsets: readonly number[]]>([
   ['escapes', String.raw`'a\n\x41\u{1F600}'`, 'a\nA😀', [1, 2, 4, 8, 8, 17]],
   ['a line that goes on', "'a\\\nb'", 'ab', [1, 4, 5]],
+  ['a line that ends with CRLF', '`a\r\nb`', 'a\nb', [1, 2, 4, 5]],
 ])('knows where each character of %s comes from', (_title, source, value, offsets) => {
   const span = { start: 1, end: source.length - 1 };
   expect(readSpan(new SourceFile('a.ts', source), span, false)).toMatchObject({ value, offsets });
