@@ -2,14 +2,13 @@
 import { dirname } from 'node:path';
 import type { DebugConfiguration, DebugSession, Disposable, Memento, WorkspaceFolder } from 'vscode';
 import { splitQuotedWords } from '../base/quoted-words.ts';
+import { splitProgramWord } from '../script/program-word.ts';
 import { isLibrary } from '../script/shebang.ts';
 import type { Code } from './code.ts';
 import { AS_NODE, findTidelock } from './installed-tidelock.ts';
 import { MISSING } from './language-server.ts';
 
 const TYPE = 'tidelock';
-/** `limit.lua`, and `limit.ts:TAKE` for a script in a string. */
-const SCRIPT = /\.(?:lua|[cm]?[jt]sx?)(?::[\w$#-]+)?$/;
 
 /** What the questions for keys and arguments need. */
 export interface Answers {
@@ -78,13 +77,14 @@ async function withWords(
   { memory, namesOf }: Answers,
 ): Promise<DebugConfiguration | undefined> {
   const { program } = given;
-  if (!SCRIPT.test(program)) {
+  const file = program.endsWith('.lua') ? program : splitProgramWord(program)?.file;
+  if (file === undefined) {
     void window.showInformationMessage(
       `${program} is no script: open a Lua file, or a program that has one in a string`,
     );
     return undefined;
   }
-  const document = await workspace.openTextDocument(program.replace(/(\.\w+):[\w$#]+$/, '$1'));
+  const document = await workspace.openTextDocument(file);
   const text = document.getText();
   const isOfFunctions = isLibrary(text);
   if (!isOfFunctions && !/\b(?:KEYS|ARGV)\b/.test(text)) return given;

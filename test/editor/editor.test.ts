@@ -88,9 +88,11 @@ describe('F5', () => {
     readonly configuration: unknown;
     readonly said: readonly string[];
     readonly offered: unknown;
+    readonly opened: string | undefined;
   }> {
     let provider: DebugConfigurationProvider | undefined;
     let offered: unknown;
+    let opened: string | undefined;
     const said: string[] = [];
     const code = {
       commands: { registerCommand: event },
@@ -109,7 +111,12 @@ describe('F5', () => {
         },
         showInformationMessage: async (message: string) => said.push(message),
       },
-      workspace: { openTextDocument: async () => ({ getText: () => text }) },
+      workspace: {
+        openTextDocument: async (path: string) => {
+          opened = path;
+          return { getText: () => text };
+        },
+      },
     } as unknown as Code;
     const namesOf = async () => 'stock , count';
     registerDebugger(code, { memory: memory as unknown as Memento, namesOf });
@@ -118,7 +125,7 @@ describe('F5', () => {
       undefined,
       first as DebugConfiguration,
     );
-    return { configuration, said, offered };
+    return { configuration, said, offered, opened };
   }
   let text = '';
 
@@ -155,7 +162,7 @@ describe('F5', () => {
   it('takes a script whose name is a key in quotes', async () => {
     text = 'return 1';
     const program = '/limit.ts:take-one';
-    expect((await resolve({ program }, {})).configuration).toMatchObject({ program });
+    expect(await resolve({ program }, {})).toMatchObject({ configuration: { program }, opened: '/limit.ts' });
   });
 
   it('says so calmly when the open file is no script, or the user gives up', async () => {

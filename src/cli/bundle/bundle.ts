@@ -4,6 +4,7 @@ import { basename, dirname, extname, join, normalize, relative, resolve } from '
 import { fromText, toText } from '../../base/bytes.ts';
 import { scriptLinter } from '../../lint/lint.ts';
 import { originOf, readWhole, type WholeScript } from '../../script/include/include.ts';
+import { splitProgramWord } from '../../script/program-word.ts';
 import { toCamelCase } from '../../typed-script/signature/camel-case.ts';
 import { signatureReader } from '../../typed-script/signature/signature.ts';
 import { isJavaScriptFile } from '../script/embedded/host-language.ts';
@@ -21,7 +22,7 @@ export interface BundleWords {
 }
 
 /** A script in a string of a program: `src/limit.ts:TAKE`. */
-const NAMED = /\.[cm]?[jt]sx?:([\w$#-]+)$/;
+const isNamed = (word: string): boolean => splitProgramWord(word)?.name !== undefined;
 
 const KINDS: ReadonlyMap<string, ModuleKind | 'lua'> = new Map([
   ['.ts', 'types'],
@@ -36,8 +37,8 @@ export async function bundle(paths: readonly string[], { out, check = false }: B
     if (check && out === undefined) throw new Error('--check compares a file: name it with --out');
     const kind = out === undefined ? 'lua' : await kindOf(out);
     if (kind === undefined) throw new Error(`${out} is no .ts, .mts, .js, .mjs, .cjs or .lua file`);
-    const named = paths.filter((path) => NAMED.test(path));
-    const others = paths.filter((path) => !NAMED.test(path));
+    const named = paths.filter(isNamed);
+    const others = paths.filter((path) => !isNamed(path));
     const found =
       paths.length > 0 && others.length === 0 ? [] : await findScripts(others.length === 0 ? ['.'] : others);
     // `./lua/a.lua` and `lua/a.lua` are one file.
@@ -87,10 +88,10 @@ type Scripts = ReadonlyMap<string, WholeScript>;
 async function readScripts(files: readonly string[]): Promise<Scripts> {
   const scripts = new Map<string, WholeScript>();
   for (const file of files) {
-    if (NAMED.test(file)) scripts.set(file, await namedScript(file));
+    if (isNamed(file)) scripts.set(file, await namedScript(file));
     if (isJavaScriptFile(file))
       for (const script of await namedIn(file)) scripts.set(`${file}:${script.name}`, checkWhole(script));
-    if (NAMED.test(file) || isJavaScriptFile(file)) continue;
+    if (isNamed(file) || isJavaScriptFile(file)) continue;
     const script = await readWhole(file, (each) => readText(each, 'the script'));
     if (script.missing.length > 0) throw new Error(script.missing.join('\n'));
     scripts.set(file, script);
@@ -123,7 +124,7 @@ function onlyText(scripts: Scripts): string {
  * at least in a comment, and `sha-256.lua` does not.
  */
 function nameAndKeys(file: string, text: string): readonly [name: string, keys: number] {
-  const whole = NAMED.exec(file)?.[1] ?? basename(file, '.lua');
+  const whole = splitProgramWord(file)?.name ?? basename(file, '.lua');
   const [, name, keys] = /^(.+)-(\d{1,3})$/s.exec(whole) ?? [];
   const isCount = name !== undefined && (Number(keys) === 0 || text.includes(`KEYS[${Number(keys)}]`));
   return isCount ? [name, Number(keys)] : [whole, 0];

@@ -23,6 +23,7 @@ import {
   placeFile,
   placeFiles,
 } from '../../script/include/source-text.ts';
+import { splitProgramWord } from '../../script/program-word.ts';
 import { reasonOf } from '../terminal/system-error.ts';
 import { Programs } from './embedded/program.ts';
 import type { ProgramScript } from './embedded/program-script.ts';
@@ -178,7 +179,7 @@ function inPrograms(text: string, patterns: readonly Pattern[]): readonly SentFi
  * one. @throws Error with one line
  */
 export async function namedScript(word: string): Promise<WholeScript> {
-  const [, file = word, name] = IN_PROGRAM.exec(word) ?? [];
+  const { file = word, name } = splitProgramWord(word) ?? {};
   if (!isProgram(file)) return readScript(word);
   const scripts = await scriptsIn(file);
   const shownName = (script: ProgramScript): string => script.name || `${script.origins[0]?.line}`;
@@ -191,9 +192,6 @@ export async function namedScript(word: string): Promise<WholeScript> {
   if (another !== undefined) throw new Error(`${file} has several scripts: name one of ${names.join(', ')}`);
   return checkWhole(script);
 }
-
-/** `src/limit.ts`, and `src/limit.ts:TAKE` */
-const IN_PROGRAM = /^(.+\.[cm]?[jt]sx?)(?::([\w$#-]+))?$/;
 
 /** The scripts in the strings of a program. */
 export async function scriptsIn(file: string): Promise<readonly ProgramScript[]> {
