@@ -1,6 +1,7 @@
 /** Finds ranges whose end is before their beginning: by their values, and where those are not known, by how they are written. */
 import type { Report } from '../finding/rule.ts';
 import { lastName } from '../syntax/json.ts';
+import { hasWord } from '../syntax/name-word.ts';
 import { endOf, isSame, type Request, rangeOptions, resolved, textOf } from '../syntax/request.ts';
 import type { Call, Expression } from '../syntax/tree.ts';
 import { calledName } from '../syntax/variable-use.ts';
@@ -95,7 +96,6 @@ function stepFrom(start: Expression, sum: Expression): string | undefined {
 /** `maxScore, minScore`, and `rangeEnd, rangeStart`. A script that sets them anew may count from the other end. */
 function isNamedTurned(low: Expression, high: Expression): boolean {
   const has = (e: Expression, word: RegExp): boolean =>
-    !(e.kind === 'name' && e.variable?.assignments.length) &&
-    (lastName(e) ?? '').split(/_|(?=[A-Z][a-z])/).some((each) => word.test(each));
+    !(e.kind === 'name' && e.variable?.assignments.length) && hasWord(lastName(e), word);
   return has(low, /^(?:max|high|upper|end|stop|until|to)$/i) && has(high, /^(?:min|low|lower|start|from)$/i);
 }

@@ -1,6 +1,7 @@
 /** Finds counters and locks that never end. */
 import type { Report } from '../finding/rule.ts';
 import { fixedValue, lastName } from '../syntax/json.ts';
+import { hasWord } from '../syntax/name-word.ts';
 import { isPresent } from '../syntax/presence.ts';
 import { areDifferent, isRequest, isSame, type Request, requestIn, textOf } from '../syntax/request.ts';
 import type { Call, Expression } from '../syntax/tree.ts';
@@ -55,9 +56,8 @@ const [LIMIT, LOCK] = [/^(?:rate|(?:rate)?limit(?:er)?|throttle|window)$/i, /^(?
 function isNamed(e: Expression | undefined, word: RegExp, steps = MAX_STEPS): boolean {
   if (e?.kind === 'binary')
     return e.operator === '..' && [e.left, e.right].some((side) => isNamed(side, word, steps));
-  const words = (lastName(e) ?? textOf(e) ?? '').split(/[\W_]|(?=[A-Z][a-z])/);
   return (
-    words.some((each) => word.test(each)) ||
+    hasWord(lastName(e) ?? textOf(e), word) ||
     (e?.kind === 'name' && steps > 0 && isNamed(fixedValue(e), word, steps - 1))
   );
 }

@@ -54,6 +54,11 @@ describe('a range the wrong way round is found', () => {
     expect(found(`${given}rangeStart, rangeEnd = -1 - rangeStart, -1 - rangeEnd\n${request}`)).toEqual([]);
   });
 
+  it('by the words of fields in quotes', () => {
+    const request = "return redis.call('ZCOUNT', KEYS[1], range['max-score'], range['min-score'])";
+    expect(found(`local range = cjson.decode(ARGV[1])\n${request}`)).toEqual(['2:38 empty-range']);
+  });
+
   it('by the names low and high', () => {
     expect(
       found("local low, high = ARGV[1], ARGV[2]\nreturn redis.call('ZCOUNT', KEYS[1], high, low)"),
