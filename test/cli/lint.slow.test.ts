@@ -90,6 +90,16 @@ ${at('bad.lua')}:2:16 error ${comparison} (type-error)
     expect(piped).toMatchObject({ code: 0, stdout: '' });
   });
 
+  it.concurrent('warns of a configured folder that is not there, beside a clean report', async () => {
+    const project = at('configured');
+    mkdirSync(project);
+    writeFileSync(join(project, 'tidelock.lint.json'), '{ "folders": { "qeue": {} } }');
+    const words = ['lint', '--format', 'json', '--max-warnings', '0', at('good.lua')];
+    const { code, stdout, stderr } = await tidelock.run(words, '', {}, project);
+    expect([code, JSON.parse(stdout)]).toEqual([0, []]);
+    expect(stderr).toMatch(/^Warning: .*tidelock\.lint\.json: there is no folder or file 'qeue'.*\n$/);
+  });
+
   it.concurrent('checks a script together with what it includes', async () => {
     const { stdout, stderr } = await tidelock.run(['lint', at('parts')]);
     expect(

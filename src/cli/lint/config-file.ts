@@ -41,6 +41,14 @@ export class Linters {
     }
   }
 
+  /** A line for each folder that is not there. That is no error: it may be one that a build makes. */
+  warnings(): readonly string[] {
+    const file = join(this.#root, FILE);
+    return Object.keys(this.#configuration.folders ?? {})
+      .filter((folder) => !existsSync(join(this.#root, folder)))
+      .map((folder) => `${file}: there is no folder or file '${folder}', so its settings are not used`);
+  }
+
   for(path: string): ScriptLinter {
     const { folders = {}, ...own } = this.#configuration;
     const place = relative(this.#root, resolve(path)).replaceAll('\\', '/');

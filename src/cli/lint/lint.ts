@@ -25,8 +25,10 @@ const INCOMPLETE = 2;
 export async function lint(paths: readonly string[], words: LintWords): Promise<void> {
   try {
     const files = await findScripts(paths.length === 0 ? ['.'] : paths, 'all');
+    const linters = new Linters(optionsOf(words), '.');
+    for (const warning of linters.warnings()) console.error(`Warning: ${warning}`);
     const { findings, unjudged, count, failures } = await checkFiles(files, {
-      linters: new Linters(optionsOf(words), '.'),
+      linters,
       language: words.language,
     });
     const errors = findings.filter(({ severity }) => severity === 'error');

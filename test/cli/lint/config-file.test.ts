@@ -37,6 +37,14 @@ it('takes . for the folder of the file', () => {
   expect(found('src/a.lua')).not.toContain('error unknown-global');
 });
 
+it('warns of folders that are not there', () => {
+  const there = ['.', 'src/queue/', './src', '/src', 'tidelock.lint.json'];
+  write(JSON.stringify({ folders: Object.fromEntries([...there, 'src/qeue'].map((name) => [name, {}])) }));
+  expect(new Linters({}, join(folder, 'src')).warnings()).toEqual([
+    `${join(folder, 'tidelock.lint.json')}: there is no folder or file 'src/qeue', so its settings are not used`,
+  ]);
+});
+
 it('comes after the command line', () => {
   write('{ "target": "redis7.0", "rules": { "unused-local": "error" } }');
   expect(found('a.lua', { target: 'redis7.4', globals: ['shared'], ignore: ['unused-local'] })).toEqual([
