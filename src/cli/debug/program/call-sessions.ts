@@ -55,7 +55,7 @@ export class CallSessions {
     this.#user = user;
     user.changed = () => queue.wantAll();
     this.#rule = new StopRule(user.breakpoints, script);
-    this.#sources = new CallSources(root);
+    this.#sources = new CallSources(root, script);
   }
 
   /** Resolves when the program is over, or when the user wants no more of its calls. */

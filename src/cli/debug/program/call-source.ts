@@ -5,6 +5,7 @@ import type { HandedCall } from '../../../engine/script/handed-call.ts';
 import type { Origin, WholeScript } from '../../../script/include/include.ts';
 import { PROGRAMS } from '../../script/file/find-files.ts';
 import { type Project, readProject, type SentFile } from '../../script/project.ts';
+import { packageScript } from './package-script.ts';
 
 /** What was built, or has no code. Scripts of tests count: they are debugged as others. */
 const EXCLUDE = ['**/{coverage,dist,build,out}/**', '**/*.d.{ts,cts,mts}'];
@@ -12,7 +13,7 @@ const EXCLUDE = ['**/{coverage,dist,build,out}/**', '**/*.d.{ts,cts,mts}'];
 export interface CallSource extends WholeScript {
   /** Its own file, not that of a piece; or its name here and its first words. */
   readonly label: string;
-  /** The variables that hold it in the program; or its name here, if it is in no file. */
+  /** The variables that hold it in the program; if it is in no file, its name here, and the wanted one if its package calls it so. */
   readonly names: readonly string[];
   /** It is in no file of the project, as those of packages. */
   readonly isForeign: boolean;
@@ -21,10 +22,16 @@ export interface CallSource extends WholeScript {
 export class CallSources {
   #project: Project | undefined;
   readonly #root: string;
+  readonly #wanted: string | undefined;
+  #isOfWanted: ((text: string) => boolean) | undefined;
 
-  /** @param root the folder of the project */
-  constructor(root: string) {
+  /**
+   * @param root the folder of the project
+   * @param wanted the name of a script, which is also looked for in packages
+   */
+  constructor(root: string, wanted?: string) {
     this.#root = root;
+    this.#wanted = wanted;
   }
 
   sourceOf({ source, name, kind }: HandedCall): CallSource {
@@ -44,9 +51,17 @@ export class CallSources {
       label: isForeign ? `${unknown} (${firstWords(source)})` : `${own}`,
       included: new Set(files.map(({ path }) => path)),
       missing: [],
-      names: isForeign ? [unknown] : scripts.flatMap(({ names }) => names),
+      names: isForeign
+        ? [unknown, ...this.#namesInPackages(toText(source))]
+        : scripts.flatMap(({ names }) => names),
       isForeign,
     };
+  }
+
+  #namesInPackages(text: string): readonly string[] {
+    if (this.#wanted === undefined) return [];
+    this.#isOfWanted ??= packageScript(this.#wanted, this.#root);
+    return this.#isOfWanted(text) ? [this.#wanted] : [];
   }
 }
 

@@ -51,6 +51,22 @@ it('knows the name and the own file of a script that begins with pieces', () => 
   expect(source).toMatchObject({ names: ['READ'], label: join(folder, 'main.ts') });
 });
 
+it.each([
+  ['npm', 'node_modules/queue/lua', 'addJob'],
+  ['pnpm', 'node_modules/.pnpm/queue@1/node_modules/queue/lua', 'putJob'],
+])('knows the script of a package of %s by the name of its Lua file', (_title, path, name) => {
+  const own = "local id = next()\n\nredis.call('SADD', KEYS[1], id)\nreturn id\n";
+  mkdirSync(join(folder, path), { recursive: true });
+  writeFileSync(join(folder, path, `${name}-1.lua`), `--- @include "next"\n${own}`);
+  // In a workspace, packages are in a folder above.
+  const sources = new CallSources(join(folder, 'packages/shop'), name);
+  const namesOf = (text: string): readonly string[] =>
+    sources.sourceOf({ kind: 'script', name: 'a'.repeat(40), source: bytes(text) } as HandedCall).names;
+  const sent = `local function next() return 1 end\n${own.replace('\n\n', '\n')}`;
+  expect(namesOf(sent)).toContain(name);
+  expect(namesOf(sent.replace('SADD', 'SREM'))).not.toContain(name);
+});
+
 it('shows the first words of the script of a package, and a name by which it can be chosen', () => {
   expect(sourceOf('--[[\n  Adds a job\n]]\nreturn 1')).toMatchObject({
     names: ['script-aaaaaaaa'],

@@ -216,6 +216,27 @@ it('stops in the scripts that are wanted, and says when none was', async () => {
   });
 });
 
+it('stops in a script of BullMQ that is wanted by its name', async () => {
+  write(
+    'queue.mjs',
+    `import { Queue } from 'bullmq';
+import { Engine } from '${dirname(tidelock.path)}/index.js';
+const engine = new Engine();
+const { port } = await engine.listen({ port: 0 });
+const queue = new Queue('mail', { connection: { host: '127.0.0.1', port } });
+await queue.getJobCounts();
+await queue.add('welcome', {});
+await queue.close();
+await engine.close();
+`,
+  );
+  const words = ['--script', 'addStandardJob', process.execPath, 'queue.mjs'];
+  const { code, stdout, stderr } = await debug(words, ['continue', 'continue']).ended();
+  expect([code, stderr]).toEqual([0, '']);
+  expect(stdout.match(/The program calls this script/g)).toHaveLength(1);
+  expect(stdout).toContain('Its reply: "1"');
+});
+
 it('ends the program at quit', async () => {
   const { code, stdout } = await debug(VITEST, ['quit']).ended();
   expect(stdout).not.toMatch(/ok 1/);
