@@ -359,7 +359,9 @@ export class Engine {
 
   /** An engine in memory only has them when a command or `save` has asked for them. */
   get #snapshots(): Snapshots {
-    return this.#core.persistence.get() as Snapshots;
+    const persistence = this.#core.persistence.get();
+    if (persistence instanceof Snapshots) return persistence;
+    throw new TypeError('the persistence of an engine must be Snapshots');
   }
 
   async #end(): Promise<void> {
