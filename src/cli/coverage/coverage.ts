@@ -6,9 +6,6 @@ import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import type { COVERAGE_FOLDER } from '../../engine/option/coverage-option.ts';
 import { asLua } from '../../lint/syntax/hole.ts';
-import { FileCoverage, type Measure, percentOf, shareOf } from '../../script/coverage/file-coverage.ts';
-import { istanbulOf } from '../../script/coverage/istanbul.ts';
-import { lcovOf } from '../../script/coverage/lcov.ts';
 import type { ScriptCoverage } from '../../script/coverage/script-coverage.ts';
 import { unrunScript } from '../../script/coverage/unrun-script.ts';
 import type { LineMap } from '../../script/include/source-text.ts';
@@ -17,6 +14,9 @@ import type { ProgramScript } from '../script/embedded/program-script.ts';
 import type { Piece } from '../script/embedded/text.ts';
 import { type FileOptions, type LuaFile, type Project, projectReader } from '../script/project.ts';
 import { NOTHING_RAN, runWithFolder } from '../terminal/run-command.ts';
+import { FileCoverage, type Measure, percentOf, shareOf } from './file-coverage.ts';
+import { istanbulOf } from './istanbul.ts';
+import { lcovOf } from './lcov.ts';
 import { tableOf } from './table.ts';
 
 interface CoverageOptions extends FileOptions {

@@ -1,5 +1,5 @@
 /** The coverage of files as a table, for people. */
-import { type FileCoverage, percentOf, shareOf } from '../../script/coverage/file-coverage.ts';
+import { type FileCoverage, percentOf, shareOf } from './file-coverage.ts';
 
 const COLUMNS = ['lines', 'branches', 'functions'] as const;
 const TITLES = ['File', '% Lines', '% Branch', '% Funcs', 'Uncovered Line #s'];

@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest';
 import { inProgram } from '../../../src/cli/coverage/coverage.ts';
+import { FileCoverage } from '../../../src/cli/coverage/file-coverage.ts';
+import { istanbulOf } from '../../../src/cli/coverage/istanbul.ts';
+import { lcovOf } from '../../../src/cli/coverage/lcov.ts';
 import { tableOf } from '../../../src/cli/coverage/table.ts';
 import { Project } from '../../../src/cli/script/project.ts';
-import { FileCoverage } from '../../../src/script/coverage/file-coverage.ts';
-import { istanbulOf } from '../../../src/script/coverage/istanbul.ts';
-import { lcovOf } from '../../../src/script/coverage/lcov.ts';
 
 function example(): readonly FileCoverage[] {
   const half = new FileCoverage('lua/half.lua');

@@ -1,7 +1,7 @@
 /** The coverage of files as `lcov.info`, which editors and services for coverage read. */
-import type { BranchHits } from './condition.ts';
+import type { BranchHits } from '../../script/coverage/condition.ts';
+import type { FunctionHits } from '../../script/coverage/script-coverage.ts';
 import { type FileCoverage, shareOf } from './file-coverage.ts';
-import type { FunctionHits } from './script-coverage.ts';
 
 export function lcovOf(files: readonly FileCoverage[]): string {
   return files.map(recordOf).join('');

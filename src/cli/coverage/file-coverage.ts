@@ -1,8 +1,8 @@
 /** FileCoverage: what ran of a file of the user, added up over all scripts that have its text. */
 
-import type { LineMap } from '../include/source-text.ts';
-import type { BranchHits } from './condition.ts';
-import type { FunctionHits, ScriptCoverage } from './script-coverage.ts';
+import type { BranchHits } from '../../script/coverage/condition.ts';
+import type { FunctionHits, ScriptCoverage } from '../../script/coverage/script-coverage.ts';
+import type { LineMap } from '../../script/include/source-text.ts';
 
 export class FileCoverage {
   /** From the project's folder, with `/`. */
