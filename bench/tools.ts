@@ -11,7 +11,7 @@ import { basename, join, relative } from 'node:path';
 import { isOfRedis } from '../src/cli/lint/check-files.ts';
 import { EXCLUDE, findFiles } from '../src/cli/script/file/find-files.ts';
 import { readText } from '../src/cli/script/file/read-text.ts';
-import { readWhole } from '../src/script/include/include.ts';
+import { readWhole } from '../src/script/include/expand.ts';
 import { repositoriesIn } from '../test/lint/corpus/repository.ts';
 import { TOKEN_BUCKET } from './part/script-source.ts';
 import { median, printTable, type Row } from './part/table.ts';

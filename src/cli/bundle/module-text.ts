@@ -1,6 +1,6 @@
 /** The text of a module with a function for each script. */
 import { createHash } from 'node:crypto';
-import type { Origin } from '../../script/include/include.ts';
+import type { Origin } from '../../script/include/whole-script.ts';
 import type { Parameter } from '../../typed-script/signature/parameter.ts';
 import type { Signature } from '../../typed-script/signature/signature.ts';
 

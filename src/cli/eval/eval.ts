@@ -7,7 +7,7 @@ import { ErrorReply, type Reply } from '../../base/reply.ts';
 import type { CompatServer } from '../../compat/compat.ts';
 import { Engine } from '../../engine/engine.ts';
 import { SYNCHRONOUS_PEER } from '../../engine/plain-reply.ts';
-import { mentionedLines } from '../../script/include/include.ts';
+import { mentionedLines } from '../../script/include/whole-script.ts';
 import { isLibrary } from '../../script/shebang.ts';
 import { asReceived, formatReply } from '../../wire/reply-text.ts';
 import { connect, type TlsOptions } from '../data/connection.ts';

@@ -2,7 +2,8 @@
 import { readFileSync } from 'node:fs';
 import { type ByteString, bytes, toText } from '../../base/bytes.ts';
 import { BYTE_ORDER_MARK, type Finding } from '../../lint/lint.ts';
-import { originOf, readWhole, type WholeScript } from '../../script/include/include.ts';
+import { readWhole } from '../../script/include/expand.ts';
+import { originOf, type WholeScript } from '../../script/include/whole-script.ts';
 import { Programs } from '../script/embedded/program.ts';
 import { isProgram, readPrograms } from '../script/embedded/read-programs.ts';
 import { readAsText, readEncoded, readOpen, type TextOf } from '../script/file/read-text.ts';

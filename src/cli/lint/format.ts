@@ -2,7 +2,7 @@
 
 import { RULES, type RuleName } from '../../lint/finding/rule.ts';
 import type { Finding } from '../../lint/lint.ts';
-import type { Origin } from '../../script/include/include.ts';
+import type { Origin } from '../../script/include/whole-script.ts';
 import { annotationOf } from './github.ts';
 import { sarifOf } from './sarif.ts';
 

@@ -6,7 +6,7 @@ import { fromText, LINE_BREAK } from '../../base/bytes.ts';
 import type { RuleName } from '../../lint/finding/rule.ts';
 import type { Finding, ScriptLinter } from '../../lint/lint.ts';
 import { asLua, HOLE } from '../../lint/syntax/hole.ts';
-import { originOf } from '../../script/include/include.ts';
+import { originOf } from '../../script/include/whole-script.ts';
 import { type Assembled, assemble } from '../script/embedded/assembled.ts';
 import type { Programs } from '../script/embedded/program.ts';
 import type { ProgramScript } from '../script/embedded/program-script.ts';

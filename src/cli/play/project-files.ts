@@ -5,7 +5,7 @@
 import { createHash } from 'node:crypto';
 import { writeFile } from 'node:fs/promises';
 import { fromText, toText } from '../../base/bytes.ts';
-import { readWhole } from '../../script/include/include.ts';
+import { readWhole } from '../../script/include/expand.ts';
 import { readEncoded, readText } from '../script/file/read-text.ts';
 import { findScripts } from '../script/find-scripts.ts';
 import { type Answer, type Asked, refusal } from './page-server.ts';

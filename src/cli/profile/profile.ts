@@ -6,7 +6,7 @@ import { OriginalData } from '../../engine/debug/original-data.ts';
 import type { Engine } from '../../engine/engine.ts';
 import { profiledScripts } from '../../engine/script/profiled-scripts.ts';
 import { PROFILE_FOLDER } from '../../engine/script/watched-scripts.ts';
-import { mentionedLines, originOf } from '../../script/include/include.ts';
+import { mentionedLines, originOf } from '../../script/include/whole-script.ts';
 import { type ScriptProfile, ScriptProfiler } from '../../script/profile/script-profiler.ts';
 import { isLibrary } from '../../script/shebang.ts';
 import type { DataOptions } from '../data/source.ts';

@@ -14,7 +14,7 @@
 import { readFileSync, statSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { LINE_BREAK, toText } from '../../base/bytes.ts';
-import { includedFiles, type WholeScript } from '../../script/include/include.ts';
+import { includedFiles } from '../../script/include/expand.ts';
 import {
   hasAllCode,
   type LineMap,
@@ -23,6 +23,7 @@ import {
   placeFile,
   placeFiles,
 } from '../../script/include/source-text.ts';
+import type { WholeScript } from '../../script/include/whole-script.ts';
 import { splitProgramWord } from '../../script/program-word.ts';
 import { reasonOf } from '../terminal/system-error.ts';
 import { Programs } from './embedded/program.ts';

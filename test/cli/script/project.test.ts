@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import { namedScript, Project, projectReader } from '../../../src/cli/script/project.ts';
-import { lineOf, originOf } from '../../../src/script/include/include.ts';
+import { lineOf, originOf } from '../../../src/script/include/whole-script.ts';
 
 const FILE = `-- Adds, and says so.
 local n = redis.call('INCRBY', KEYS[1], ARGV[1])

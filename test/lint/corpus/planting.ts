@@ -11,7 +11,7 @@ import type { Chance } from '../../../src/lab/world/chance.ts';
 import { RULES, type Rule, type RuleName } from '../../../src/lint/finding/rule.ts';
 import { type ScriptLinter, scriptLinter } from '../../../src/lint/lint.ts';
 import { makeSandboxes } from '../../../src/lint/sandbox/globals.ts';
-import { includedBy, readWhole } from '../../../src/script/include/include.ts';
+import { includedBy, readWhole } from '../../../src/script/include/expand.ts';
 import { LuaError } from '../../../src/vm/index.ts';
 import type { Change, Kind } from './change.ts';
 import { EXPIRIES } from './expiry.ts';

@@ -1,5 +1,5 @@
 /** Breakpoints as an editor shows them: where they are drawn, or why they do not work yet. */
-import { originOf, type WholeScript } from '../../../script/include/include.ts';
+import { originOf, type WholeScript } from '../../../script/include/whole-script.ts';
 import { type Breakpoint, earlyMistake, LATER, type Placed } from '../target/breakpoints.ts';
 import { fileNamed } from '../target/code-line.ts';
 

@@ -2,7 +2,7 @@
 import { join } from 'node:path';
 import { toText } from '../../../base/bytes.ts';
 import type { HandedCall } from '../../../engine/script/handed-call.ts';
-import type { Origin, WholeScript } from '../../../script/include/include.ts';
+import type { Origin, WholeScript } from '../../../script/include/whole-script.ts';
 import { PROGRAMS } from '../../script/file/find-files.ts';
 import { type Project, readProject, type SentFile } from '../../script/project.ts';
 import { packageScript } from './package-script.ts';

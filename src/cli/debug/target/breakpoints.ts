@@ -7,7 +7,7 @@ import { bytes, fromText, toText } from '../../../base/bytes.ts';
 import { Expression } from '../../../script/debug/expression.ts';
 import { syntaxMistake } from '../../../script/debug/expression-check.ts';
 import type { ScriptDebugger } from '../../../script/debug/script-debugger.ts';
-import { lineOf, type Origin, type WholeScript } from '../../../script/include/include.ts';
+import { lineOf, type Origin, type WholeScript } from '../../../script/include/whole-script.ts';
 import { isProgram } from '../../script/embedded/read-programs.ts';
 import { codeLineAt, fileNamed, filesOf } from './code-line.ts';
 

@@ -2,7 +2,7 @@
 import { realpathSync } from 'node:fs';
 import { resolve } from 'node:path';
 import type { ScriptDebugger } from '../../../script/debug/script-debugger.ts';
-import { lineOf, type Origin, type WholeScript } from '../../../script/include/include.ts';
+import { lineOf, type Origin, type WholeScript } from '../../../script/include/whole-script.ts';
 
 /** The files of a script, the first one first. */
 export function filesOf({ origins }: WholeScript): readonly string[] {

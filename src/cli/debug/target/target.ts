@@ -4,7 +4,7 @@ import { ErrorReply } from '../../../base/reply.ts';
 import { openDebugger } from '../../../engine/debug/open-debugger.ts';
 import { Engine } from '../../../engine/engine.ts';
 import type { ScriptDebugger } from '../../../script/debug/script-debugger.ts';
-import { mentionedLines, type WholeScript } from '../../../script/include/include.ts';
+import { mentionedLines, type WholeScript } from '../../../script/include/whole-script.ts';
 import { type DataOptions, fillEngine } from '../../data/source.ts';
 
 export interface Target extends DataOptions {

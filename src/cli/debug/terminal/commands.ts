@@ -3,7 +3,7 @@ import { fromText } from '../../../base/bytes.ts';
 import { splitQuotedWords } from '../../../base/quoted-words.ts';
 import type { Direction, Move } from '../../../script/debug/navigator.ts';
 import type { ScriptDebugger, ShownResult } from '../../../script/debug/script-debugger.ts';
-import type { WholeScript } from '../../../script/include/include.ts';
+import type { WholeScript } from '../../../script/include/whole-script.ts';
 import { type Breakpoint, type Breakpoints, earlyMistake, LATER, placeOf } from '../target/breakpoints.ts';
 import { fileNamed } from '../target/code-line.ts';
 import type { View } from './view.ts';

@@ -2,7 +2,7 @@
 import { fromText } from '../../../base/bytes.ts';
 import type { Direction, Move } from '../../../script/debug/navigator.ts';
 import type { ScriptDebugger } from '../../../script/debug/script-debugger.ts';
-import type { WholeScript } from '../../../script/include/include.ts';
+import type { WholeScript } from '../../../script/include/whole-script.ts';
 import { Breakpoints } from '../target/breakpoints.ts';
 import { hearInput, INTERRUPTED, moveForward } from '../target/move-forward.ts';
 import { COMMANDS, findCommand, type Session } from './commands.ts';

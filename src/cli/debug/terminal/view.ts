@@ -11,7 +11,7 @@ import {
   originOf,
   shownLine,
   type WholeScript,
-} from '../../../script/include/include.ts';
+} from '../../../script/include/whole-script.ts';
 import { formatReply } from '../../../wire/reply-text.ts';
 import { isJavaScriptFile } from '../../script/embedded/host-language.ts';
 

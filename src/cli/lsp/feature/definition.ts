@@ -1,7 +1,7 @@
 /** Where a local variable is declared, and which file a line includes. */
 import type { Location } from 'vscode-languageserver/node';
 import { type NameUse, nameAt } from '../../../lint/editor/outline.ts';
-import { includedBy } from '../../../script/include/include.ts';
+import { includedBy } from '../../../script/include/expand.ts';
 import type { FilePlace } from '../../script/embedded/text.ts';
 import { locationOf, type Span } from '../project/location.ts';
 import type { Project } from '../project/project.ts';

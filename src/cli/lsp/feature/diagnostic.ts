@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs';
 import { type Diagnostic, DiagnosticSeverity, DiagnosticTag } from 'vscode-languageserver/node';
 import type { RuleName } from '../../../lint/finding/rule.ts';
-import { includedBy } from '../../../script/include/include.ts';
+import { includedBy } from '../../../script/include/expand.ts';
 import { checkFiles } from '../../lint/check-files.ts';
 import { isProgram } from '../../script/embedded/read-programs.ts';
 import type { FilePlace } from '../../script/embedded/text.ts';

@@ -2,7 +2,7 @@
 import { readFileSync, statSync } from 'node:fs';
 import { dirname, isAbsolute, join } from 'node:path';
 import { makeSandboxes, type Sandboxes } from '../../../lint/sandbox/globals.ts';
-import { includedFiles, readWhole } from '../../../script/include/include.ts';
+import { includedFiles, readWhole } from '../../../script/include/expand.ts';
 import { Linters } from '../../lint/config-file.ts';
 import { declaredIn } from '../../lint/fragment.ts';
 import { Programs } from '../../script/embedded/program.ts';

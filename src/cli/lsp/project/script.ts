@@ -1,7 +1,7 @@
 /** A script as the server gets it, and where each of its characters stands in the user's files. */
 import { toText } from '../../../base/bytes.ts';
 import { asLua } from '../../../lint/syntax/hole.ts';
-import { lineOf, originOf, type WholeScript } from '../../../script/include/include.ts';
+import { lineOf, originOf, type WholeScript } from '../../../script/include/whole-script.ts';
 import { assemble } from '../../script/embedded/assembled.ts';
 import type { ProgramScript } from '../../script/embedded/program-script.ts';
 import type { FilePlace } from '../../script/embedded/text.ts';

@@ -1,6 +1,6 @@
 /** The scripts of programs, each once: a text that others take in is a part of them, not a script of its own. */
 import { bytes, fromText } from '../../../base/bytes.ts';
-import type { Origin, WholeScript } from '../../../script/include/include.ts';
+import type { Origin, WholeScript } from '../../../script/include/whole-script.ts';
 import { type Assembled, assemble, type Fill } from './assembled.ts';
 import { looksLikeLua } from './lua-text.ts';
 import type { ScriptText } from './script-text.ts';

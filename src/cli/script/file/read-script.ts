@@ -1,5 +1,6 @@
 /** Reads a script that a user names, with what it includes. */
-import { readWhole, type WholeScript } from '../../../script/include/include.ts';
+import { readWhole } from '../../../script/include/expand.ts';
+import type { WholeScript } from '../../../script/include/whole-script.ts';
 import { readText } from './read-text.ts';
 
 /**

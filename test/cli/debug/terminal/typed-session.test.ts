@@ -12,7 +12,7 @@ import { View } from '../../../../src/cli/debug/terminal/view.ts';
 import { namedScript } from '../../../../src/cli/script/project.ts';
 import { openDebugger } from '../../../../src/engine/debug/open-debugger.ts';
 import { Engine } from '../../../../src/engine/engine.ts';
-import { readWhole } from '../../../../src/script/include/include.ts';
+import { readWhole } from '../../../../src/script/include/expand.ts';
 
 const SCRIPT = `local stock = tonumber(redis.call('GET', KEYS[1]))
 if stock < tonumber(ARGV[1]) then
