@@ -1,7 +1,7 @@
 /** The text of a module with a function for each script. */
 import { createHash } from 'node:crypto';
 import type { Origin } from '../../script/include/whole-script.ts';
-import type { Parameter } from '../../typed-script/signature/parameter.ts';
+import type { Parameter } from '../../typed-script/signature/parameter-name.ts';
 import type { Signature } from '../../typed-script/signature/signature.ts';
 
 /** `types`: TypeScript; the others have their types in comments. */

@@ -22,8 +22,8 @@ import {
 import { cannotVote, readVote } from '../round/vote.ts';
 import type { ExtensionEvent } from '../telemetry/event.ts';
 import type { Turn } from '../wait/local-queue.ts';
+import { Ending, newSignal } from './ending.ts';
 import { type Release, releaseClaim } from './release.ts';
-import { Ending, newSignal } from './signal.ts';
 
 /** The deadline is checked at least this often, because a timer does not notice when the wall clock jumps. */
 const CHECK_EVERY_MS = 1_000;

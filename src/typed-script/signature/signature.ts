@@ -7,9 +7,9 @@ import { Misread, readTokens } from '../../lint/syntax/token-list.ts';
 import type { Block, Chunk, Expression } from '../../lint/syntax/tree.ts';
 import type { Frame, Settings } from '../../lint/value/frame.ts';
 import { NIL, SOURCE, type Value, type WordUsage } from '../../lint/value/value.ts';
+import { type List, WordUses } from './infer.ts';
 import { numberVariables } from './number-variable.ts';
-import { type Parameter, parametersOf } from './parameter.ts';
-import { type List, WordUses } from './parameter-type.ts';
+import { type Parameter, parametersOf } from './parameter-name.ts';
 import { type Returned, replyTypeOf } from './reply-type.ts';
 
 export interface Signature {

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { fromText } from '../../../src/base/bytes.ts';
-import type { Parameter } from '../../../src/typed-script/signature/parameter.ts';
+import type { Parameter } from '../../../src/typed-script/signature/parameter-name.ts';
 import { signatureReader } from '../../../src/typed-script/signature/signature.ts';
 
 const read = signatureReader();

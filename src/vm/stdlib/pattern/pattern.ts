@@ -5,8 +5,8 @@
 import { raise } from '../../error/error.ts';
 import { detached } from '../../runtime/long-text.ts';
 import type { LuaValue } from '../../value/value.ts';
+import { buildMatcher, type MatchState } from './compile.ts';
 import { takesAll } from './cost.ts';
-import { buildMatcher, type MatchState } from './matcher.ts';
 import { type CaptureKind, type Item, type ParsedPattern, parsePattern } from './parse.ts';
 import { regexpSource } from './regexp.ts';
 import { type Charge, SearchBudget } from './search-budget.ts';

@@ -4,8 +4,8 @@
  * steps gets a Memo, which makes it faster.
  */
 import { raise } from '../../error/error.ts';
+import type { MatchState } from './compile.ts';
 import { longestRun, SearchCost } from './cost.ts';
-import type { MatchState } from './matcher.ts';
 import { Memo } from './memo.ts';
 import type { Item } from './parse.ts';
 

@@ -1,6 +1,6 @@
 /**
- * The signal of a lock. It aborts when the lock ends, at the latest at its deadline; its reason is the error that whoever goes on to
- * use the lock gets, too.
+ * Ending: when and why a lock ended. Its error is the reason of the lock's signal, and what whoever goes on to use the lock gets.
+ * HeldLock watches the deadline.
  */
 import { LockLost, type LossReason, type Verdict } from '../round/error.ts';
 import type { Moment } from '../round/validity.ts';

@@ -1,5 +1,5 @@
 /**
- * A backtracking matcher for all patterns. Each item of the pattern is a closure that calls the next one, and they try
+ * Compiles any pattern to a backtracking matcher. Each item of the pattern is a closure that calls the next one, and they try
  * matches in the same order as lstrlib.c. It counts its steps; a search that takes many remembers where items have
  * failed (memo.ts). For many patterns there is a RegExp, which is faster (regexp.ts).
  */

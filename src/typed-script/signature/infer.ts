@@ -1,4 +1,4 @@
-/** Finds out how a script uses the elements of KEYS and ARGV: how it calls them, and what it does without them. */
+/** Infers the parameters of a script from how it uses KEYS and ARGV: their names, their types, and which may be missing. */
 import type { Assignment, Block, Expression, Local, Operation, Variable } from '../../lint/syntax/tree.ts';
 import { type Node, walk } from '../../lint/syntax/walk.ts';
 

@@ -4,7 +4,7 @@
  */
 import { toCamelCase } from './camel-case.ts';
 import { nameInComments } from './comment-name.ts';
-import type { List, WordUses } from './parameter-type.ts';
+import type { List, WordUses } from './infer.ts';
 
 export interface Parameter {
   /** In camel case, unique within the script. */
