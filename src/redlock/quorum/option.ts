@@ -52,8 +52,8 @@ export interface LockOptions {
    */
   readonly permits?: number;
   /**
-   * In the routine of a `using` with this option, the lock that it holds is entered again, with the same token; this
-   * also works after an `await`. Default false.
+   * In the routine of a `using` with this option, a request that has it, too, enters the held lock again, with the
+   * same token; this also works after an `await`. Default false.
    */
   readonly reentrant?: boolean;
   /**
