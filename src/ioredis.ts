@@ -6,9 +6,9 @@
  * vi.mock('ioredis', () => import('tidelock/ioredis'));
  */
 import type * as ioredis from 'ioredis';
-import { installed } from './drop-in/installed-client.ts';
-import { type ExtraOptions, embedIoredis } from './drop-in/ioredis-client.ts';
-import { servers } from './drop-in/servers.ts';
+import { installed } from './testing/installed-client.ts';
+import { type ExtraOptions, embedIoredis } from './testing/ioredis-client.ts';
+import { servers } from './testing/servers.ts';
 
 export type * from 'ioredis';
 export { type ExtraOptions, servers };

@@ -4,9 +4,9 @@
  * @example
  * module.exports = { setupFilesAfterEnv: ['tidelock/jest'] };
  */
-import { installed } from './drop-in/installed-client.ts';
-import { servers } from './drop-in/servers.ts';
-import { engineOfTests, type Hooks, serveTests } from './drop-in/test-server.ts';
+import { installed } from './testing/installed-client.ts';
+import { servers } from './testing/servers.ts';
+import { engineOfTests, type Hooks, serveTests } from './testing/test-server.ts';
 
 /** The engine behind `REDIS_URL`. */
 export const engine = engineOfTests(servers);

@@ -6,9 +6,9 @@
  * vi.mock('redis', () => import('tidelock/redis'));
  */
 import type * as redis from 'redis';
-import { installed } from './drop-in/installed-client.ts';
-import { embedNodeRedis } from './drop-in/node-redis-client.ts';
-import { servers } from './drop-in/servers.ts';
+import { installed } from './testing/installed-client.ts';
+import { embedNodeRedis } from './testing/node-redis-client.ts';
+import { servers } from './testing/servers.ts';
 
 export type * from 'redis';
 export { servers };

@@ -5,10 +5,10 @@
  * node --import tidelock/register --test
  * mocha --require tidelock/register
  */
-import { replaceInJest, replaceLibraries } from './drop-in/client-libraries.ts';
-import { importJest, type JestModules } from './drop-in/jest-modules.ts';
-import { servers } from './drop-in/servers.ts';
-import { replaceInThreads, replaceThreadsInJest, shareWithThreads } from './drop-in/worker-thread.ts';
+import { replaceInJest, replaceLibraries } from './testing/client-libraries.ts';
+import { importJest, type JestModules } from './testing/jest-modules.ts';
+import { servers } from './testing/servers.ts';
+import { replaceInThreads, replaceThreadsInJest, shareWithThreads } from './testing/worker-thread.ts';
 
 export { servers };
 

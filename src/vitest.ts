@@ -5,8 +5,8 @@
  * export default defineConfig({ test: { setupFiles: ['tidelock/vitest'] } });
  */
 import { afterEach, beforeEach } from 'vitest';
-import { servers } from './drop-in/servers.ts';
-import { engineOfTests, serveTests } from './drop-in/test-server.ts';
+import { servers } from './testing/servers.ts';
+import { engineOfTests, serveTests } from './testing/test-server.ts';
 
 /** The engine behind `REDIS_URL`. */
 export const engine = engineOfTests(servers);

@@ -31,12 +31,12 @@ const OF_ONE_KIND = new Set(['commands', 'lint/rule']);
 
 /** For each folder of src, and each file directly in it: from which others it may import. */
 const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
-  'drop-in': ['base', 'core', 'server', 'engine', 'cluster', 'group'],
-  'ioredis.ts': ['drop-in'],
-  'redis.ts': ['drop-in'],
-  'jest.ts': ['drop-in'],
-  'vitest.ts': ['drop-in'],
-  'register.ts': ['drop-in'],
+  testing: ['base', 'core', 'server', 'engine', 'cluster', 'group'],
+  'ioredis.ts': ['testing'],
+  'redis.ts': ['testing'],
+  'jest.ts': ['testing'],
+  'vitest.ts': ['testing'],
+  'register.ts': ['testing'],
   platform: [],
   base: ['platform'],
   structs: ['platform', 'base'],
@@ -88,7 +88,7 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   'scripts.ts': ['typed-script', 'engine'],
   lab: ['base', 'wire', 'core', 'server', 'engine', 'group', 'client', 'redlock'],
   'lab.ts': ['lab'],
-  race: ['base', 'wire', 'core', 'server', 'engine', 'drop-in', 'lab'],
+  race: ['base', 'wire', 'core', 'server', 'engine', 'testing', 'lab'],
   'race.ts': ['race'],
   portable: ['base', 'compat', 'core', 'commands', 'vm', 'script'],
   // The command table and the sandbox say what there is.
@@ -189,7 +189,7 @@ const REPLACED_PACKAGES: Readonly<Record<string, readonly string[]>> = {
     '@codemirror/view',
     '@lezer/highlight',
   ],
-  'drop-in': [
+  testing: [
     'ioredis',
     'redis',
     'node:module',
@@ -208,18 +208,18 @@ const REPLACED_PACKAGES: Readonly<Record<string, readonly string[]>> = {
 const RESTRICTED: readonly (readonly [RegExp, RegExp, string])[] = [
   [
     /\bDate\.now\b|\bnew Date\b(?!\([^)])|\bperformance\.now\b|\bprocess\.hrtime\b/,
-    /^(base\/event-loop|drop-in\/fake-timer|cli\/|playground\/page\/)/,
+    /^(base\/event-loop|testing\/fake-timer|cli\/|playground\/page\/)/,
     'use the clock of a World',
   ],
   [/\bMath\.random\b/, /^base\/world/, 'use the random numbers of a World'],
   [
     /(?<!\.)\bset(Timeout|Interval)\((?!\))/,
-    /^(base\/event-loop|drop-in\/fake-timer|cli\/|lab\/process\/virtual-|playground\/page\/)/,
+    /^(base\/event-loop|testing\/fake-timer|cli\/|lab\/process\/virtual-|playground\/page\/)/,
     'use a timer of a World',
   ],
   [
     /\bprocess\.env\b/,
-    /^(cli\/|editor\/|lab\/suite\/environment|race\/environment|engine\/(option\/(coverage-option|environment)|script\/watched-scripts)|(jest|vitest|drop-in\/worker-thread)\.ts$|package-loader\/)/,
+    /^(cli\/|editor\/|lab\/suite\/environment|race\/environment|engine\/(option\/(coverage-option|environment)|script\/watched-scripts)|(jest|vitest|testing\/worker-thread)\.ts$|package-loader\/)/,
     'make it an option: only the command line, the set-up of tests and coverage read environment variables',
   ],
   [

@@ -1,6 +1,6 @@
 /** The client that a caller gets: of the installed library, or made by a function of the user. */
 import type { World } from '../../base/world.ts';
-import { clientClassOf, installed } from '../../drop-in/installed-client.ts';
+import { clientClassOf, installed } from '../../testing/installed-client.ts';
 
 /** `ioredis`, `redis`, or a function that returns a client, or a promise of one. */
 export type ClientChoice = 'ioredis' | 'redis' | (() => unknown);

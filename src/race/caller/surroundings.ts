@@ -25,7 +25,7 @@ import type { Stage } from './run.ts';
 /** Client libraries, by the files that their code is in. */
 const CLIENT_LIBRARY = /[\\/]node_modules[\\/][^:]*(redis|valkey)/i;
 const NS_PER_MS = 1_000_000;
-/** drop-in/servers.ts */
+/** testing/servers.ts */
 const SERVERS = Symbol.for('tidelock.servers');
 
 type Names = Readonly<Record<string, unknown>>;

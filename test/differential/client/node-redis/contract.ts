@@ -1,10 +1,10 @@
 /** The rows for node-redis, for any version of it and either protocol. */
 import { EventEmitter } from 'node:events';
 import * as redis from 'redis';
-import { embedNodeRedis, type Factories } from '../../../../src/drop-in/node-redis-client.ts';
-import type { Servers } from '../../../../src/drop-in/servers.ts';
-import { localSocket } from '../../../../src/drop-in/unix-socket.ts';
 import type { Engine } from '../../../../src/engine/engine.ts';
+import { embedNodeRedis, type Factories } from '../../../../src/testing/node-redis-client.ts';
+import type { Servers } from '../../../../src/testing/servers.ts';
+import { localSocket } from '../../../../src/testing/unix-socket.ts';
 import type { Open } from '../../../support/client/call-row.ts';
 import { clientContract } from '../../../support/client/contract.ts';
 import type { Place } from '../../../support/client/place.ts';

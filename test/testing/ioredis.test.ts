@@ -4,9 +4,9 @@ import * as ioredis5 from 'ioredis';
 import * as ioredis50 from 'ioredis-5.0';
 import * as ioredis6 from 'ioredis6';
 import { afterEach, describe, expect, it } from 'vitest';
-import { embedIoredis } from '../../src/drop-in/ioredis-client.ts';
-import { Servers } from '../../src/drop-in/servers.ts';
 import { Cluster as StartedCluster } from '../../src/group/cluster.ts';
+import { embedIoredis } from '../../src/testing/ioredis-client.ts';
+import { Servers } from '../../src/testing/servers.ts';
 
 const MAJORS = [
   ['ioredis 5.0', ioredis50 as unknown as typeof ioredis5],

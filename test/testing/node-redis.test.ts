@@ -2,10 +2,10 @@
 import * as redis6 from 'redis';
 import * as redis5 from 'redis5';
 import { afterAll, afterEach, describe, expect, it } from 'vitest';
-import { embedNodeRedis } from '../../src/drop-in/node-redis-client.ts';
-import { Servers } from '../../src/drop-in/servers.ts';
 import { Cluster } from '../../src/group/cluster.ts';
 import * as replacement from '../../src/redis.ts';
+import { embedNodeRedis } from '../../src/testing/node-redis-client.ts';
+import { Servers } from '../../src/testing/servers.ts';
 
 const MAJORS = [
   ['node-redis 6', redis6],

@@ -5,10 +5,10 @@ import * as ioredis6 from 'ioredis6';
 import * as redis6 from 'redis';
 import * as redis5 from 'redis5';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { embedIoredis } from '../../src/drop-in/ioredis-client.ts';
-import { embedNodeRedis } from '../../src/drop-in/node-redis-client.ts';
-import { Servers } from '../../src/drop-in/servers.ts';
 import { ReplicaSet } from '../../src/group/replica-set.ts';
+import { embedIoredis } from '../../src/testing/ioredis-client.ts';
+import { embedNodeRedis } from '../../src/testing/node-redis-client.ts';
+import { Servers } from '../../src/testing/servers.ts';
 
 /** Of servers that do not exist. */
 const SENTINELS = [{ host: 'sentinel.invalid', port: 26_379 }];

@@ -2,8 +2,8 @@ import { getEnvironmentData, setEnvironmentData } from 'node:worker_threads';
 import { Cluster, Redis } from 'ioredis';
 import { createClient } from 'redis';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { Servers } from '../../src/drop-in/servers.ts';
-import { shareWithThreads, ThreadGate } from '../../src/drop-in/worker-thread.ts';
+import { Servers } from '../../src/testing/servers.ts';
+import { shareWithThreads, ThreadGate } from '../../src/testing/worker-thread.ts';
 
 const KEY = 'tidelock.servers';
 const servers = new Servers();

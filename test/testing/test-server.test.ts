@@ -1,8 +1,8 @@
 /** The server of a test file, with hooks that the test calls in a runner's place. */
 import { Redis } from 'ioredis';
 import { expect, it, vi } from 'vitest';
-import { Servers } from '../../src/drop-in/servers.ts';
-import { engineOfTests, serveTests } from '../../src/drop-in/test-server.ts';
+import { Servers } from '../../src/testing/servers.ts';
+import { engineOfTests, serveTests } from '../../src/testing/test-server.ts';
 import { handlesLeftBy } from '../support/open-handles.ts';
 
 interface Runner {

@@ -2,9 +2,9 @@
 import { once } from 'node:events';
 import { Redis as RealRedis } from 'ioredis';
 import { afterEach, expect, it } from 'vitest';
-import { serveTests } from '../../src/drop-in/test-server.ts';
 import { Cluster, Redis, servers } from '../../src/ioredis.ts';
 import { createClient } from '../../src/redis.ts';
+import { serveTests } from '../../src/testing/test-server.ts';
 
 const HOST = 'stopped-server';
 const REFUSED = { code: 'ECONNREFUSED', message: `connect ECONNREFUSED ${HOST}:6379` };
