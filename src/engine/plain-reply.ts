@@ -4,7 +4,6 @@
  */
 
 import { type ByteString, bytes, fromBuffer, isAscii, toBuffer, toText } from '../base/bytes.ts';
-import { recogniseCopies } from '../base/error.ts';
 import {
   Attributed,
   BigNumber,
@@ -21,6 +20,7 @@ import {
   Verbatim,
 } from '../base/reply.ts';
 import { type Peer, SILENT_PEER } from '../core/client/session.ts';
+import { CommandError } from './command-error.ts';
 import { fromName, nameOf } from './field-name.ts';
 
 /** One argument of a command. Numbers are converted to decimal text. */
@@ -40,23 +40,6 @@ export type Plain<Text> =
   | CommandError
   | readonly Plain<Text>[]
   | { readonly [key: string]: Plain<Text> };
-
-/**
- * An error reply of the engine. `message` is the server's text, `code` its first word (`ERR`,
- * `WRONGTYPE`, `NOSCRIPT`, …). Thrown by calls; in the array that EXEC returns, it is an element.
- */
-export class CommandError extends Error {
-  static {
-    recogniseCopies(CommandError, 'CommandError');
-  }
-  readonly code: string;
-
-  constructor(reply: ErrorReply) {
-    super(toText(reply.text));
-    this.name = 'CommandError';
-    this.code = reply.code;
-  }
-}
 
 /** The peer of synchronous callers, which cannot receive messages. */
 export const SYNCHRONOUS_PEER: Peer = {

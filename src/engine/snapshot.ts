@@ -2,7 +2,7 @@
 import { ErrorReply } from '../base/reply.ts';
 import { Core } from '../core/core.ts';
 import { Config } from '../core/parameter/config.ts';
-import { CommandError } from './plain-reply.ts';
+import { CommandError } from './command-error.ts';
 import { luaScriptRunner } from './script/lua-script-runner.ts';
 
 /** The data, parameters and scripts of an engine at one moment, for `engine.restore`. It never changes. */

@@ -11,7 +11,8 @@ import {
   SetReply,
   Verbatim,
 } from '../../src/base/reply.ts';
-import { CommandError, toPlainBuffer, toPlainText, toWord } from '../../src/engine/plain-reply.ts';
+import { CommandError } from '../../src/engine/command-error.ts';
+import { toPlainBuffer, toPlainText, toWord } from '../../src/engine/plain-reply.ts';
 
 const rows: readonly [title: string, reply: Reply, plain: unknown][] = [
   ['a bulk string', bytes('\xc3\xa9'), 'é'],
