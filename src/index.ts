@@ -31,7 +31,7 @@ export type { LoadOptions } from './persistence/load/load.ts';
 export { LogFileError } from './persistence/log/file/log-file-error.ts';
 export type { TargetName } from './portable/target/row.ts';
 export { RdbFileError } from './rdb/file/rdb-file-error.ts';
-export type { BranchHits } from './script/coverage/condition.ts';
+export type { BranchHits } from './script/coverage/branch.ts';
 export type {
   FunctionHits,
   LineHits,

@@ -189,7 +189,7 @@ export const PARTS: Parts = {
     'core/key/expire-condition.ts': ['commands/key/expire.ts', 'commands/hash/expire.ts'],
   },
   'past-expiry': {
-    'core/run/past-expiry.ts': ['string/set', 'string/take', 'key/expire'].map(
+    'core/run/past-expiry.ts': ['string/set', 'string/delete', 'key/expire'].map(
       (name) => `commands/${name}.ts`,
     ),
   },

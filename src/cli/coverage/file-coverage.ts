@@ -1,6 +1,6 @@
 /** FileCoverage: what ran of a file of the user, added up over all scripts that have its text. */
 
-import type { BranchHits } from '../../script/coverage/condition.ts';
+import type { BranchHits } from '../../script/coverage/branch.ts';
 import type { FunctionHits, ScriptCoverage } from '../../script/coverage/script-coverage.ts';
 import type { LineMap } from '../../script/include/source-text.ts';
 

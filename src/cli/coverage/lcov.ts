@@ -1,5 +1,5 @@
 /** The coverage of files as `lcov.info`, which editors and services for coverage read. */
-import type { BranchHits } from '../../script/coverage/condition.ts';
+import type { BranchHits } from '../../script/coverage/branch.ts';
 import type { FunctionHits } from '../../script/coverage/script-coverage.ts';
 import { type FileCoverage, shareOf } from './file-coverage.ts';
 

@@ -1,6 +1,6 @@
 /** MEMORY DOCTOR and MALLOC-STATS: text about the memory of this engine and of the process around it. */
 import { heapLimitBytes, heapRoomBytes, heapSpaces } from '../../base/memory/heap.ts';
-import { type MemoryUsage, memoryUsage } from '../../core/memory/usage.ts';
+import { type MemoryUsage, memoryUsage } from '../../core/memory/used-memory.ts';
 import type { Server } from '../../core/run/server.ts';
 
 const MIB = 2 ** 20;

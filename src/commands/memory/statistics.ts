@@ -4,7 +4,7 @@
  */
 import { Double, MapReply, type Reply } from '../../base/reply.ts';
 import { isSince, NEVER, releaseOf, type Since } from '../../compat/release.ts';
-import { memoryUsage, processMemory } from '../../core/memory/usage.ts';
+import { memoryUsage, processMemory } from '../../core/memory/used-memory.ts';
 import type { Server } from '../../core/run/server.ts';
 import type { Database } from '../../keyspace/database.ts';
 import { EXPIRY_BYTES, KEY_BYTES } from '../../keyspace/usage/key-sizes.ts';

@@ -3,7 +3,7 @@
  * which belongs to the whole process.
  */
 
-import { type MemoryUsage, memoryUsage, processMemory } from '../../core/memory/usage.ts';
+import { type MemoryUsage, memoryUsage, processMemory } from '../../core/memory/used-memory.ts';
 import type { Context } from '../../core/run/context.ts';
 import type { Server } from '../../core/run/server.ts';
 import type { Fields } from './newer-info.ts';

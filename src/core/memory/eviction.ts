@@ -12,7 +12,7 @@ import type { Keyspace } from '../key/keyspace.ts';
 import type { Config } from '../parameter/config.ts';
 import type { Place } from './candidate-pool.ts';
 import { EvictionPolicy } from './eviction-policy.ts';
-import { bytesBesideData, type MemoryUsers } from './usage.ts';
+import { bytesBesideData, type MemoryUsers } from './used-memory.ts';
 
 /** The time is looked at after this many evictions. */
 const TIMED_EVERY = 16;

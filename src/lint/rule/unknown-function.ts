@@ -1,6 +1,6 @@
 /** A function that a library does not have, such as `table.unpack`. */
 import { memberOf, namesIn } from '../sandbox/globals.ts';
-import { withAdvice } from '../sandbox/instead.ts';
+import { withAdvice } from '../sandbox/replacement.ts';
 import type { Settings } from '../value/frame.ts';
 
 export function reportUnknownFunction(path: string, at: number, { globals, report }: Settings): void {

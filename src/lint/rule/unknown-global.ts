@@ -1,7 +1,7 @@
 /** A global variable that scripts do not have, such as `os` or `print`. */
 import type { LuaTable } from '../../vm/index.ts';
 import { memberOf, namesIn } from '../sandbox/globals.ts';
-import { withAdvice } from '../sandbox/instead.ts';
+import { withAdvice } from '../sandbox/replacement.ts';
 import type { Settings } from '../value/frame.ts';
 
 /** `globals`: those at this place. */

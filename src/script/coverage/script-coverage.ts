@@ -7,7 +7,7 @@ import { LINE_BREAK } from '../../base/bytes.ts';
 import { isBeginning } from '../../vm/code/probe.ts';
 import { argA, argB, argBx, argC, CONSTANT_BIT, OP, opOf, type Proto } from '../../vm/code/proto.ts';
 import { findBlocks, lastOf } from '../../vm/compile/flow/block.ts';
-import { type BranchHits, branchesOf, isTest } from './condition.ts';
+import { type BranchHits, branchesOf, isTest } from './branch.ts';
 
 /** A line with code, and how often it ran. */
 export interface LineHits {

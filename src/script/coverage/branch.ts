@@ -1,4 +1,4 @@
-/** Conditions: how often each came out as true and as false. `if a and b` has two. */
+/** Branches: how often each condition came out as true and as false. `if a and b` has two conditions. */
 import { argC, argSBx, OP, opOf, type Proto } from '../../vm/code/proto.ts';
 
 /** A condition, and how often each of its two outcomes occurred. Of `a and b`, each part is a condition. */
