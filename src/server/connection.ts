@@ -16,9 +16,16 @@ import { RequestDecoder } from '../wire/decoder.ts';
 import { ReplyWriter } from '../wire/encoder.ts';
 import type { NameTable } from '../wire/name-table.ts';
 import { ProtocolError } from '../wire/protocol-error.ts';
-import { leavesTooMuch, sendsTooMuch } from './backpressure.ts';
 import { noteSizes, type SizedCall } from './message-size.ts';
 import { Prefetch } from './prefetch.ts';
+
+/**
+ * When a client has this many unread bytes, nothing more is read from it until it has read them. redis-server goes on without
+ * end: many clients write a whole pipeline before they read the first reply, and would wait for ever if it stopped early.
+ */
+const MAX_UNREAD_BYTES = 256 * 1024 * 1024;
+/** While a client waits for a reply, this many bytes of further input are read; the rest stays in the socket. */
+const MAX_WAITING_INPUT_BYTES = 1024 * 1024;
 
 /** What a connection needs of a socket, or of its replacement inside the process. */
 export interface Transport {
@@ -369,4 +376,14 @@ function encodedBytes(argv: readonly ByteString[]): number {
 
 function isPushed(reply: Reply): boolean {
   return reply instanceof Push || (reply instanceof Sequence && reply.replies[0] instanceof Push);
+}
+
+/** Whether a client has left so much unread that none of its requests runs. */
+function leavesTooMuch({ pendingBytes }: Transport): boolean {
+  return pendingBytes > MAX_UNREAD_BYTES;
+}
+
+/** Whether so much has come from a client that waits for a reply that the rest can wait, too. */
+function sendsTooMuch({ isWaiting }: { readonly isWaiting: boolean }, inputBytes: number): boolean {
+  return isWaiting && inputBytes > MAX_WAITING_INPUT_BYTES;
 }
