@@ -6,7 +6,7 @@
  */
 import { installed } from './testing/installed-client.ts';
 import { servers } from './testing/servers.ts';
-import { engineOfTests, type Hooks, serveTests } from './testing/test-server.ts';
+import { engineOfTests, type Hooks, serveTests } from './testing/setup.ts';
 
 /** The engine behind `REDIS_URL`. */
 export const engine = engineOfTests(servers);

@@ -6,7 +6,7 @@
  */
 import { afterEach, beforeEach } from 'vitest';
 import { servers } from './testing/servers.ts';
-import { engineOfTests, serveTests } from './testing/test-server.ts';
+import { engineOfTests, serveTests } from './testing/setup.ts';
 
 /** The engine behind `REDIS_URL`. */
 export const engine = engineOfTests(servers);

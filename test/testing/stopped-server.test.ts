@@ -4,7 +4,7 @@ import { Redis as RealRedis } from 'ioredis';
 import { afterEach, expect, it } from 'vitest';
 import { Cluster, Redis, servers } from '../../src/ioredis.ts';
 import { createClient } from '../../src/redis.ts';
-import { serveTests } from '../../src/testing/test-server.ts';
+import { serveTests } from '../../src/testing/setup.ts';
 
 const HOST = 'stopped-server';
 const REFUSED = { code: 'ECONNREFUSED', message: `connect ECONNREFUSED ${HOST}:6379` };

@@ -2,7 +2,7 @@
 import { Redis } from 'ioredis';
 import { expect, it, vi } from 'vitest';
 import { Servers } from '../../src/testing/servers.ts';
-import { engineOfTests, serveTests } from '../../src/testing/test-server.ts';
+import { engineOfTests, serveTests } from '../../src/testing/setup.ts';
 import { handlesLeftBy } from '../support/open-handles.ts';
 
 interface Runner {

@@ -1,6 +1,6 @@
 /**
- * A server for the tests in one file, for vitest and Jest: the code under test finds it by `REDIS_URL`, and each
- * test's changes are undone after it.
+ * What the set-up files of vitest and Jest do: each test file gets a server, which the code under test finds by `REDIS_URL`,
+ * and each test's changes are undone after it.
  */
 import type { Engine } from '../engine/engine.ts';
 import type { Snapshot } from '../engine/snapshot.ts';
