@@ -7,7 +7,7 @@ import { Engine } from '../../engine/engine.ts';
 import type { HandedCall } from '../../engine/script/handed-call.ts';
 import { loadInto } from '../../persistence/load/load.ts';
 import type { Project } from '../../playground/protocol.ts';
-import type { ScriptDebugger } from '../../script/debug/script-debugger.ts';
+import type { ScriptDebugger } from '../../script/debugger/script-debugger.ts';
 import type { WaitingCall } from '../debug/program/call-queue.ts';
 import type { CallTalk, CallUser } from '../debug/program/call-sessions.ts';
 import { runDebugged } from '../debug/program/debug-program.ts';

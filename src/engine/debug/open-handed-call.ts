@@ -1,7 +1,7 @@
 /** Opens a call that another process has handed over (handed-call.ts), on a copy of the data of its engine. */
 import { fromBuffer } from '../../base/bytes.ts';
 import { loadInto } from '../../persistence/load/load.ts';
-import type { ScriptDebugger } from '../../script/debug/script-debugger.ts';
+import type { ScriptDebugger } from '../../script/debugger/script-debugger.ts';
 import { ReplyWriter } from '../../wire/encoder.ts';
 import { Engine } from '../engine.ts';
 import type { CallOutcome, HandedCall } from '../script/handed-call.ts';

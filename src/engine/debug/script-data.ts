@@ -9,7 +9,7 @@ import type { Effect } from '../../core/command/effect.ts';
 import type { Core } from '../../core/core.ts';
 import type { ScriptMode } from '../../core/port/function-runner.ts';
 import { ScriptCaller } from '../../core/run/script-caller.ts';
-import type { DebugData } from '../../script/debug/replay.ts';
+import type { DebugData } from '../../script/debugger/replay.ts';
 import type { HostCommand, ScriptHost } from '../../script/host.ts';
 import type { Engine } from '../engine.ts';
 import { SYNCHRONOUS_PEER } from '../plain-reply.ts';

@@ -1,6 +1,6 @@
 /**
  * HandedCall: the call of a script or function that an engine hands to `tidelock debug`, which has started the process
- * (script/debug/call-folder.ts). It has all that the debugger needs to run it on a copy. What comes back are the reply and the
+ * (script/debugger/call-folder.ts). It has all that the debugger needs to run it on a copy. What comes back are the reply and the
  * effects, which the engine applies: so its clients, replicas and logs get what the user has seen, also if he has changed something.
  */
 import { type ByteString, EMPTY } from '../../base/bytes.ts';
@@ -11,7 +11,7 @@ import type { Core } from '../../core/core.ts';
 import type { Config } from '../../core/parameter/config.ts';
 import { functionNamed } from '../../core/port/function-runner.ts';
 import { writeAtOnce } from '../../persistence/snapshot/dataset-writer.ts';
-import { CallFolder } from '../../script/debug/call-folder.ts';
+import { CallFolder } from '../../script/debugger/call-folder.ts';
 import { ReplyDecoder } from '../../wire/reply-decoder.ts';
 import { applyEffects } from './apply-effects.ts';
 import type { CalledScript, RunnerOptions } from './lua-script-runner.ts';

@@ -7,8 +7,8 @@ import { ErrorReply, type Reply, Status } from '../../base/reply.ts';
 import type { Dialog, Session } from '../../core/client/session.ts';
 import { type Outcome, type RunningScript, UnfinishedCommand } from '../../core/command/outcome.ts';
 import type { ScriptCaller } from '../../core/run/script-caller.ts';
-import { Ldb } from '../../script/debug/ldb/ldb.ts';
-import { type Invocation, scriptProgram } from '../../script/debug/program.ts';
+import { Ldb } from '../../script/debugger/ldb/ldb.ts';
+import { type Invocation, scriptProgram } from '../../script/debugger/program.ts';
 
 /** A script without a stop for longer than `busy-reply-threshold` is stopped; this is the limit where that is 0. */
 const DEFAULT_LIMIT_MS = 5000;

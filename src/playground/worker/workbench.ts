@@ -14,7 +14,7 @@ import { ScriptData } from '../../engine/debug/script-data.ts';
 import { Engine } from '../../engine/engine.ts';
 import { SYNCHRONOUS_PEER } from '../../engine/plain-reply.ts';
 import { applyEffects } from '../../engine/script/apply-effects.ts';
-import { ScriptDebugger } from '../../script/debug/script-debugger.ts';
+import { ScriptDebugger } from '../../script/debugger/script-debugger.ts';
 import { isLibrary } from '../../script/shebang.ts';
 import { asReceived, formatReply } from '../../wire/reply-text.ts';
 import type { Command, Dataset, Input, Key, Moment, Run, Timing } from '../protocol.ts';

@@ -5,9 +5,9 @@ import { bytes } from '../../../src/base/bytes.ts';
 import { ErrorReply } from '../../../src/base/reply.ts';
 import { openDebugger } from '../../../src/engine/debug/open-debugger.ts';
 import { Engine } from '../../../src/engine/engine.ts';
-import { Expression } from '../../../src/script/debug/expression.ts';
-import type { Direction, Move } from '../../../src/script/debug/navigator.ts';
-import type { ScriptDebugger } from '../../../src/script/debug/script-debugger.ts';
+import { Expression } from '../../../src/script/debugger/expression.ts';
+import type { Direction, Move } from '../../../src/script/debugger/navigator.ts';
+import type { ScriptDebugger } from '../../../src/script/debugger/script-debugger.ts';
 
 const SCRIPT = `local function add(key, n)
   local sum = redis.call('INCRBY', key, n)

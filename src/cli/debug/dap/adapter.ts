@@ -5,7 +5,7 @@
 import { bytes, fromText, toText } from '../../../base/bytes.ts';
 import { ErrorReply } from '../../../base/reply.ts';
 import type { HandedCall } from '../../../engine/script/handed-call.ts';
-import type { Direction, Move } from '../../../script/debug/navigator.ts';
+import type { Direction, Move } from '../../../script/debugger/navigator.ts';
 import { mentionedLines } from '../../../script/include/whole-script.ts';
 import { isLibrary } from '../../../script/shebang.ts';
 import { formatReply } from '../../../wire/reply-text.ts';

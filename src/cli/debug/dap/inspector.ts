@@ -2,7 +2,7 @@
 import { basename, resolve } from 'node:path';
 import { bytes, fromText, toText } from '../../../base/bytes.ts';
 import { splitQuotedWords } from '../../../base/quoted-words.ts';
-import type { ScriptDebugger, ShownResult, ShownVariable } from '../../../script/debug/script-debugger.ts';
+import type { ScriptDebugger, ShownResult, ShownVariable } from '../../../script/debugger/script-debugger.ts';
 import { originOf, shownLine, type WholeScript } from '../../../script/include/whole-script.ts';
 import type { RequestArguments } from './request.ts';
 

@@ -1,4 +1,4 @@
-/** CallQueue: the calls that wait in all processes of a program for the debugger, one after another (script/debug/call-folder.ts). */
+/** CallQueue: the calls that wait in all processes of a program for the debugger, one after another (script/debugger/call-folder.ts). */
 import {
   existsSync,
   mkdtempSync,
@@ -12,7 +12,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { CallOutcome, HandedCall } from '../../../engine/script/handed-call.ts';
 import { CALL_FOLDER } from '../../../engine/script/watched-scripts.ts';
-import { callFiles, DEBUGGER, passFile } from '../../../script/debug/call-folder.ts';
+import { callFiles, DEBUGGER, passFile } from '../../../script/debugger/call-folder.ts';
 import { steadyClockModule } from './steady-clock.ts';
 
 /** How often it looks for the next call, ms. */

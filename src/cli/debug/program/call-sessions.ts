@@ -1,7 +1,7 @@
 /** CallSessions: what is debugged of the calls of a program, one after another. Watched keys go from one to the next. */
 import { fromText } from '../../../base/bytes.ts';
 import { openHandedCall, outcomeOf } from '../../../engine/debug/open-handed-call.ts';
-import type { ScriptDebugger } from '../../../script/debug/script-debugger.ts';
+import type { ScriptDebugger } from '../../../script/debugger/script-debugger.ts';
 import {
   type Breakpoint,
   type Breakpoints,

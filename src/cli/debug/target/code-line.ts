@@ -1,7 +1,7 @@
 /** Finds lines of a whole script by those of its files, for breakpoints. */
 import { realpathSync } from 'node:fs';
 import { resolve } from 'node:path';
-import type { ScriptDebugger } from '../../../script/debug/script-debugger.ts';
+import type { ScriptDebugger } from '../../../script/debugger/script-debugger.ts';
 import { lineOf, type Origin, type WholeScript } from '../../../script/include/whole-script.ts';
 
 /** The files of a script, the first one first. */

@@ -1,6 +1,6 @@
 /** Moves a script forward. The event loop runs meanwhile, so that the user can stop it. */
-import type { Move } from '../../../script/debug/navigator.ts';
-import type { ScriptDebugger } from '../../../script/debug/script-debugger.ts';
+import type { Move } from '../../../script/debugger/navigator.ts';
+import type { ScriptDebugger } from '../../../script/debugger/script-debugger.ts';
 
 /** The reason of the stop, if the user wanted it. */
 export const INTERRUPTED = 'interrupted';

@@ -3,7 +3,7 @@ import type { ByteString } from '../../../base/bytes.ts';
 import { ErrorReply } from '../../../base/reply.ts';
 import { openDebugger } from '../../../engine/debug/open-debugger.ts';
 import { Engine } from '../../../engine/engine.ts';
-import type { ScriptDebugger } from '../../../script/debug/script-debugger.ts';
+import type { ScriptDebugger } from '../../../script/debugger/script-debugger.ts';
 import { mentionedLines, type WholeScript } from '../../../script/include/whole-script.ts';
 import { type DataOptions, fillEngine } from '../../data/source.ts';
 

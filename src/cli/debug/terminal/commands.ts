@@ -1,8 +1,8 @@
 /** The commands of `tidelock debug`. Names and short forms are those of redis-server's debugger and of gdb. */
 import { fromText } from '../../../base/bytes.ts';
 import { splitQuotedWords } from '../../../base/quoted-words.ts';
-import type { Direction, Move } from '../../../script/debug/navigator.ts';
-import type { ScriptDebugger, ShownResult } from '../../../script/debug/script-debugger.ts';
+import type { Direction, Move } from '../../../script/debugger/navigator.ts';
+import type { ScriptDebugger, ShownResult } from '../../../script/debugger/script-debugger.ts';
 import type { WholeScript } from '../../../script/include/whole-script.ts';
 import { type Breakpoint, type Breakpoints, earlyMistake, LATER, placeOf } from '../target/breakpoints.ts';
 import { fileNamed } from '../target/code-line.ts';

@@ -1,7 +1,7 @@
 /** TypedSession: carries out the commands of the debugger for one run of a script. */
 import { fromText } from '../../../base/bytes.ts';
-import type { Direction, Move } from '../../../script/debug/navigator.ts';
-import type { ScriptDebugger } from '../../../script/debug/script-debugger.ts';
+import type { Direction, Move } from '../../../script/debugger/navigator.ts';
+import type { ScriptDebugger } from '../../../script/debugger/script-debugger.ts';
 import type { WholeScript } from '../../../script/include/whole-script.ts';
 import { Breakpoints } from '../target/breakpoints.ts';
 import { hearInput, INTERRUPTED, moveForward } from '../target/move-forward.ts';

@@ -4,7 +4,11 @@ import { type ByteString, bytes, fromText } from '../../../base/bytes.ts';
 import { quoteWord } from '../../../base/quoted-words.ts';
 import { ErrorReply, type Reply } from '../../../base/reply.ts';
 import type { HandedCall } from '../../../engine/script/handed-call.ts';
-import type { ScriptDebugger, ShownCommand, ShownVariable } from '../../../script/debug/script-debugger.ts';
+import type {
+  ScriptDebugger,
+  ShownCommand,
+  ShownVariable,
+} from '../../../script/debugger/script-debugger.ts';
 import {
   mentionedLines,
   type Origin,
