@@ -55,6 +55,12 @@ it('is small', () => {
   expect(files.reduce((sum, file) => sum + statSync(join(folder, file)).size, 0)).toBeLessThan(MOST_BYTES);
 });
 
+it('lists every page of the manual in its sidebar', () => {
+  const sidebar = /<nav aria-label="Pages">.*?<\/nav>/s.exec(read('index.html'))?.[0] ?? '';
+  const pages = files.filter((file) => /^docs\/[^/]+\.html$/.test(file));
+  expect(pages.filter((page) => !sidebar.includes(`href="${page}"`))).toEqual([]);
+});
+
 it('has no link that leads nowhere', () => {
   const wrong = files
     .filter((file) => file.endsWith('.html') && !file.startsWith('play/'))

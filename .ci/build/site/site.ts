@@ -33,8 +33,8 @@ function pathOf(file: string): string {
 
 /** The pages that README names in its table, in its order. */
 function pagesOf(readme: string): readonly Entry[] {
-  const rows = readme.split('\n').filter((line) => line.startsWith('| ['));
-  const links = rows.flatMap((row) => [...(row.split(' | ')[0] ?? '').matchAll(/\[([^\]]+)\]\(([^)]+)\)/g)]);
+  const rows = readme.split('\n').filter((line) => line.startsWith('| '));
+  const links = rows.flatMap((row) => [...row.matchAll(/\[([^\]]+)\]\(([^)]+)\)/g)]);
   return [
     { title: 'Start', path: 'index.html' },
     ...links.map(([, title = '', file = '']) => ({ title, path: pathOf(file) })),
