@@ -169,6 +169,13 @@ describe.skipIf(chromiumPath === undefined)('the page', () => {
     await page.getByText('the end · step').waitFor();
   });
 
+  it('opens a new link although it writes its own address at the same moment', async () => {
+    await page.evaluate(
+      "{ const own = location.href; location.hash = '#1.abc'; history.replaceState(null, '', own); }",
+    );
+    await page.getByText('This link is broken').waitFor();
+  });
+
   it('has clients that wait for each other', async () => {
     await page.getByRole('button', { name: 'Another client' }).click();
     const say = async (client: number, line: string): Promise<void> => {

@@ -51,7 +51,8 @@ export class Playground {
   async start(): Promise<void> {
     this.#examples.append(...EXAMPLES.map(({ id, title }) => element('option', { value: id }, title)));
     this.#examples.addEventListener('change', () => this.openExample(this.#examples.value));
-    window.addEventListener('hashchange', () => void this.openAddress());
+    // The event comes later than the change: by then, `location` may have the link of the last run again.
+    window.addEventListener('hashchange', ({ newURL }) => void this.openAddress(new URL(newURL).hash));
     found('time', HTMLButtonElement).addEventListener('click', () => this.#client.time(this.#form.input));
     found('download', HTMLButtonElement).addEventListener('click', () => void this.#download());
     found('share', HTMLButtonElement).addEventListener('click', () => void this.#share());
@@ -59,7 +60,7 @@ export class Playground {
     found('download', HTMLButtonElement).hidden = kept !== undefined;
     if (kept !== undefined && location.hash === '') history.replaceState(null, '', kept);
     if (location.search === '?project') await this.#openProject();
-    else if (location.hash.length > 1) await this.openAddress();
+    else if (location.hash.length > 1) await this.openAddress(location.hash);
     else this.openExample(EXAMPLES[0]?.id);
   }
 
@@ -78,8 +79,8 @@ export class Playground {
   }
 
   /** Opens what the address holds; if that is nothing, the first example. */
-  async openAddress(): Promise<void> {
-    const { saved, problem = '' } = await openLink(location.hash, this.#form.servers);
+  async openAddress(hash: string): Promise<void> {
+    const { saved, problem = '' } = await openLink(hash, this.#form.servers);
     if (saved === undefined) this.openExample(EXAMPLES[0]?.id);
     else {
       this.#teach(saved.example);
