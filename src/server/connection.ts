@@ -384,6 +384,6 @@ function leavesTooMuch({ pendingBytes }: Transport): boolean {
 }
 
 /** Whether so much has come from a client that waits for a reply that the rest can wait, too. */
-function sendsTooMuch({ isWaiting }: { readonly isWaiting: boolean }, inputBytes: number): boolean {
+function sendsTooMuch({ isWaiting }: Session, inputBytes: number): boolean {
   return isWaiting && inputBytes > MAX_WAITING_INPUT_BYTES;
 }

@@ -7,7 +7,6 @@ import type { ByteString } from '../../base/bytes.ts';
 import type { Timer, World } from '../../base/world.ts';
 import type { Database } from '../../keyspace/database.ts';
 import type { DataSize } from '../../keyspace/usage/key-sizes.ts';
-import type { UseClock } from '../../keyspace/usage/key-use.ts';
 import { deletionCommand, type EffectStream } from '../command/effect.ts';
 import type { Keyspace } from '../key/keyspace.ts';
 import type { Config } from '../parameter/config.ts';
@@ -141,23 +140,17 @@ function timeLimitMs(tenacity: number): number {
   return tenacity < 100 ? 0.5 * 1.15 ** (tenacity - 10) : Number.POSITIVE_INFINITY;
 }
 
-/** What the policy depends on. */
-interface PolicyTerms {
-  readonly config: { readonly 'maxmemory-policy': string; readonly 'maxmemory-samples': number };
-  readonly world: Pick<World, 'random'>;
-}
-
 /** Which key goes first, by `maxmemory-policy`: the one that was used longest ago or least, the first to expire, or any. */
 class EvictionPolicy {
-  readonly #keyspace: UseClock & { readonly databases: readonly Database[] };
-  readonly #terms: PolicyTerms;
+  readonly #keyspace: Keyspace;
+  readonly #terms: Pick<FullEngine, 'config' | 'world'>;
   readonly #pool: CandidatePool<Database>;
   /** How many more evictions the last draw is for. */
   #drawnFor = 0;
   /** The database from which a key is taken next under the random policies. */
   #turn = 0;
 
-  constructor(keyspace: UseClock & { readonly databases: readonly Database[] }, terms: PolicyTerms) {
+  constructor(keyspace: Keyspace, terms: Pick<FullEngine, 'config' | 'world'>) {
     this.#keyspace = keyspace;
     this.#terms = terms;
     this.#pool = new CandidatePool(keyspace);
