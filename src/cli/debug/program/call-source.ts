@@ -36,11 +36,12 @@ export class CallSources {
 
   sourceOf({ source, name, kind }: HandedCall): CallSource {
     this.#project ??= readProject({ root: this.#root, include: ['**/*.lua', PROGRAMS], exclude: EXCLUDE });
-    const sent = this.#project.sent(toText(source));
+    const text = toText(source);
+    const sent = this.#project.sent(text);
     const files = sent.map((file) => ({ ...file, path: join(this.#root, file.path) }));
     const count = source.split('\n').length;
     const unknown = kind === 'script' ? `script-${name.slice(0, 8)}` : `library-of-${name}`;
-    const scripts = this.#project.scriptsOf(toText(source));
+    const scripts = this.#project.scriptsOf(text);
     const isForeign = files.length === 0;
     const origins = isForeign ? linesOf(unknown, count) : extended(files, count);
     // What a Lua file includes stands before its own code.
@@ -51,9 +52,7 @@ export class CallSources {
       label: isForeign ? `${unknown} (${firstWords(source)})` : `${own}`,
       included: new Set(files.map(({ path }) => path)),
       missing: [],
-      names: isForeign
-        ? [unknown, ...this.#namesInPackages(toText(source))]
-        : scripts.flatMap(({ names }) => names),
+      names: isForeign ? [unknown, ...this.#namesInPackages(text)] : scripts.flatMap(({ names }) => names),
       isForeign,
     };
   }
