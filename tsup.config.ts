@@ -1,6 +1,6 @@
 import { copyFileSync, readFileSync } from 'node:fs';
 import { defineConfig, type Options } from 'tsup';
-import { luaAsText } from './.ci/build/lua-text.ts';
+import { luaAsText } from './build/lua-text.ts';
 import { familyContents } from './src/commands/table.ts';
 
 /** What users import, by the names that package.json exports: `tidelock/NAME`, and `tidelock` itself. */
@@ -52,7 +52,7 @@ const DECLARATIONS = Object.fromEntries(
   ]),
 );
 
-/** What bundlers read, and the types. `.ci/build/node.ts` makes what Node runs. */
+/** What bundlers read, and the types. `build/node.ts` makes what Node runs. */
 export default defineConfig([
   {
     ...code,

@@ -1,7 +1,7 @@
 /** Where the build puts the chunks of the package. */
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { type Chunk, Files } from '../../.ci/build/files.ts';
+import { type Chunk, Files } from '../../build/files.ts';
 
 const chunk = (needs: readonly string[] = [], bytes = 100): Chunk => ({
   text: '.'.repeat(bytes),

@@ -4,7 +4,7 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { buildExtension } from '../../.ci/build/extension.ts';
+import { buildExtension } from '../../build/extension.ts';
 import { hasSubcommand } from '../../src/editor/installed-tidelock.ts';
 import { buildCommandLine } from '../support/cli/command-line.ts';
 

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { fileURLToPath } from 'node:url';
 import { expect, it } from 'vitest';
-import { asFunction, withLoader } from '../../.ci/build/chunk.ts';
+import { asFunction, withLoader } from '../../build/chunk.ts';
 
 const LOADER = fileURLToPath(new URL('../../src/package-loader/loader.cjs', import.meta.url));
 

@@ -2,7 +2,7 @@
 import { fileURLToPath } from 'node:url';
 import { build } from 'esbuild';
 import { beforeAll, describe, expect, it } from 'vitest';
-import { forBrowsers } from '../../.ci/build/browser.ts';
+import { forBrowsers } from '../../build/browser.ts';
 import { chromiumPath, launchChromium } from '../support/lab/browser.ts';
 
 async function bundle(): Promise<string> {

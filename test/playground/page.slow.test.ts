@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { brotliCompressSync, constants } from 'node:zlib';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
-import { buildPlayground } from '../../.ci/build/playground.ts';
+import { buildPlayground } from '../../build/playground.ts';
 import { type PageServer, servePage } from '../../src/cli/play/page-server.ts';
 import { answerFor } from '../../src/cli/play/play.ts';
 import { EXAMPLES } from '../../src/playground/example/all.ts';

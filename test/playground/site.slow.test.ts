@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os';
 import { dirname, extname, join, normalize, relative } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { buildSite } from '../../.ci/build/site/site.ts';
+import { buildSite } from '../../build/site/site.ts';
 import { chromiumPath, launchChromium } from '../support/lab/browser.ts';
 
 /** Of a page with all that it loads, compressed; and of the whole site. */

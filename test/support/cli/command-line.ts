@@ -57,7 +57,7 @@ export async function buildCommandLine(): Promise<CommandLine> {
 }
 
 /** What the build is made of. */
-const INPUTS = ['src', 'lua/fence', '.ci/build', 'tsup.config.ts', 'package.json', 'package-lock.json'];
+const INPUTS = ['src', 'lua/fence', 'build', 'tsup.config.ts', 'package.json', 'package-lock.json'];
 /** Builds are below node_modules, where they find their packages. */
 const BUILDS = join(ROOT, 'node_modules/.cache/tidelock-built');
 /** Where a build has the package. Only in such a place does it keep what V8 has compiled, as it does for users. */
@@ -69,7 +69,7 @@ async function buildPackage(): Promise<string> {
   const folder = join(BUILDS, digestOf(INPUTS));
   if (!existsSync(folder)) {
     const unfinished = `${folder}-${process.pid}`;
-    const build = ['--import', 'tsx', '.ci/build/node.ts', join(unfinished, PACKAGE, 'dist')];
+    const build = ['--import', 'tsx', 'build/node.ts', join(unfinished, PACKAGE, 'dist')];
     await promisify(execFile)(process.execPath, build, { cwd: ROOT });
     copyFileSync(join(ROOT, 'package.json'), join(unfinished, PACKAGE, 'package.json'));
     try {

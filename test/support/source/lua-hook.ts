@@ -1,7 +1,7 @@
 /** A shipped script is imported as its text, as in the build. */
 import type { LoadHook } from 'node:module';
 import { fileURLToPath } from 'node:url';
-import { wholeLua } from '../../../.ci/build/lua-text.ts';
+import { wholeLua } from '../../../build/lua-text.ts';
 
 export const load: LoadHook = async (url, context, next) => {
   if (!url.endsWith('.lua')) return next(url, context);

@@ -3,12 +3,12 @@ import { copyFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { build, transform } from 'esbuild';
-import { COMPAT_SERVERS } from '../../src/compat/compat.ts';
-import { THEME } from '../../src/lab/picture/style.ts';
+import { COMPAT_SERVERS } from '../src/compat/compat.ts';
+import { THEME } from '../src/lab/picture/style.ts';
 import { forBrowsers } from './browser.ts';
 import { licencesOf } from './licence.ts';
 
-const ROOT = fileURLToPath(new URL('../..', import.meta.url));
+const ROOT = fileURLToPath(new URL('..', import.meta.url));
 const SOURCE = join(ROOT, 'src/playground');
 
 /** @param home the address of the manual, if the page stands beside it */

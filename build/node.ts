@@ -8,13 +8,13 @@ import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { basename, join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { build, type Plugin, transformSync } from 'esbuild';
-import { CALLED, code, ENTRIES, PROGRAMS } from '../../tsup.config.ts';
+import { CALLED, code, ENTRIES, PROGRAMS } from '../tsup.config.ts';
 import { asFunction, LATER, withLoader } from './chunk.ts';
 import { type Chunk, Files } from './files.ts';
 import { PACKAGES, PARTS } from './first-use.ts';
 import { luaAsText, wholeLua } from './lua-text.ts';
 
-const ROOT = fileURLToPath(new URL('../..', import.meta.url));
+const ROOT = fileURLToPath(new URL('..', import.meta.url));
 const SRC = join(ROOT, 'src');
 /** Tests of the command line have a folder of their own. */
 const [, , ELSEWHERE] = process.argv;

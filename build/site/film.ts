@@ -1,14 +1,14 @@
 /** The page with the run that the manual's picture of the lab shows: a slider goes through its events. */
 import { readFileSync } from 'node:fs';
-import { openLibrary } from '../../../src/cli/lab/installed-library.ts';
-import { judge } from '../../../src/lab/check/judge.ts';
-import { escapeMarkup } from '../../../src/lab/picture/escape.ts';
-import { GUTTER, RIGHT, WIDTH } from '../../../src/lab/picture/layout.ts';
-import { buildScene } from '../../../src/lab/picture/scene/scene.ts';
-import { renderSvg } from '../../../src/lab/picture/svg.ts';
-import { repeat } from '../../../src/lab/search/search.ts';
-import { readToken } from '../../../src/lab/search/token.ts';
-import { tellStory } from '../../../src/lab/story/story.ts';
+import { openLibrary } from '../../src/cli/lab/installed-library.ts';
+import { judge } from '../../src/lab/check/judge.ts';
+import { escapeMarkup } from '../../src/lab/picture/escape.ts';
+import { GUTTER, RIGHT, WIDTH } from '../../src/lab/picture/layout.ts';
+import { buildScene } from '../../src/lab/picture/scene/scene.ts';
+import { renderSvg } from '../../src/lab/picture/svg.ts';
+import { repeat } from '../../src/lab/search/search.ts';
+import { readToken } from '../../src/lab/search/token.ts';
+import { tellStory } from '../../src/lab/story/story.ts';
 
 export interface Film {
   readonly svg: string;

@@ -28,7 +28,7 @@ const CLUSTER = 'group/cluster.ts';
 const REPLICA_SET = 'group/replica-set.ts';
 
 /** The families of commands: `hash.ts`, `hash-expiry.ts` and so on. */
-const FAMILIES = readdirSync(new URL('../../src/commands', import.meta.url)).filter(
+const FAMILIES = readdirSync(new URL('../src/commands', import.meta.url)).filter(
   (name) => name.endsWith('.ts') && name !== 'table.ts',
 );
 

@@ -6,7 +6,7 @@ import { lua } from '@codemirror/legacy-modes/mode/lua';
 import { shell } from '@codemirror/legacy-modes/mode/shell';
 import { classHighlighter, highlightCode, tags } from '@lezer/highlight';
 import MarkdownIt from 'markdown-it';
-import { linkOf } from '../../../src/playground/page/address.ts';
+import { linkOf } from '../../src/playground/page/address.ts';
 
 /** A part of a page, for the search. */
 export interface Section {

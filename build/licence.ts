@@ -3,7 +3,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
-const ROOT = fileURLToPath(new URL('../..', import.meta.url));
+const ROOT = fileURLToPath(new URL('..', import.meta.url));
 const NAMES = ['LICENSE', 'LICENSE.md', 'LICENSE.txt', 'License.txt'];
 
 /** The texts for the packages that these files are from. */

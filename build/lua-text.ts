@@ -3,8 +3,8 @@
  * programs that run the sources.
  */
 import type { Plugin } from 'esbuild';
-import { readText } from '../../src/cli/script/file/read-text.ts';
-import { readWhole } from '../../src/script/include/expand.ts';
+import { readText } from '../src/cli/script/file/read-text.ts';
+import { readWhole } from '../src/script/include/expand.ts';
 
 /** A script with its parts, whose lines `--- @include` then only name them. @throws Error if one is missing */
 export async function wholeLua(file: string): Promise<string> {

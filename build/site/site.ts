@@ -6,13 +6,13 @@ import { copyFileSync, existsSync, mkdirSync, readFileSync, rmSync, statSync, wr
 import { dirname, extname, join, normalize, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { build, transform } from 'esbuild';
-import { THEME } from '../../../src/lab/picture/style.ts';
+import { THEME } from '../../src/lab/picture/style.ts';
 import { buildPlayground } from '../playground.ts';
 import { makeFilm } from './film.ts';
 import { type Entry, layout } from './layout.ts';
 import { highlighted, render, type Section } from './markdown.ts';
 
-const ROOT = fileURLToPath(new URL('../../..', import.meta.url));
+const ROOT = fileURLToPath(new URL('../..', import.meta.url));
 const SOURCE = join(ROOT, 'src/playground/site');
 const PICTURES = new Set(['.svg', '.png']);
 
