@@ -10,7 +10,7 @@ import { build } from 'esbuild';
 import { licencesOf } from './licence.ts';
 
 const ROOT = fileURLToPath(new URL('..', import.meta.url));
-const SOURCE = join(ROOT, 'src/editor');
+const SOURCE = join(ROOT, 'src/editor/vscode');
 const VSCE = '@vscode/vsce@3';
 
 /** Puts the files of the extension into a folder. */

@@ -3,7 +3,7 @@
  * programs that run the sources.
  */
 import type { Plugin } from 'esbuild';
-import { readText } from '../src/cli/script/file/read-text.ts';
+import { readText } from '../src/project/file/read-text.ts';
 import { readWhole } from '../src/script/include/expand.ts';
 
 /** A script with its parts, whose lines `--- @include` then only name them. @throws Error if one is missing */

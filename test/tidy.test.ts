@@ -1,7 +1,7 @@
 /**
  * Checks the rules of the source code that a program can check: which folder may import which, how long files and
  * functions may be, where functions such as Date.now may be used, and that every file has a header comment and a test.
- * Each message says what to do instead.
+ * Each message says what to do instead. It is long because the tables of rules are kept next to their checks.
  */
 import { readFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
@@ -98,8 +98,12 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   'typed-script': ['base', 'client', 'engine', 'lint'],
   // Its page is bundled for browsers; the worker beside it has the engine.
   playground: ['base', 'wire', 'compat', 'core', 'commands', 'vm', 'script', 'engine', 'lint'],
-  editor: ['base', 'script'],
+  // Finds and checks the scripts of a project. Neither this nor `editor` may depend on the command line.
+  project: ['base', 'vm', 'script', 'lint'],
+  editor: ['base', 'core', 'vm', 'script', 'lint', 'typed-script', 'project'],
   cli: [
+    'project',
+    'editor',
     'playground',
     'base',
     'structs',
@@ -136,16 +140,16 @@ const PACKAGES: Readonly<Record<string, readonly string[]>> = {
   'node:module': ['lab', 'race', 'cli'],
   'node:net': ['server', 'persistence', 'replication', 'cli', 'lab', 'race'],
   'node:tls': ['server', 'replication', 'race', 'cli'],
-  'node:fs': ['script', 'server', 'persistence', 'replication', 'cli', 'lab', 'race', 'editor'],
-  'node:fs/promises': ['persistence', 'cli'],
+  'node:fs': ['script', 'server', 'persistence', 'replication', 'cli', 'lab', 'race', 'editor', 'project'],
+  'node:fs/promises': ['persistence', 'cli', 'project'],
   'node:http': ['cli'],
   'node:events': ['server', 'group', 'client', 'lab'],
   'node:stream': ['server', 'persistence', 'lab'],
-  'node:path': ['script', 'persistence', 'cli', 'lab', 'race', 'editor'],
+  'node:path': ['script', 'persistence', 'cli', 'lab', 'race', 'editor', 'project'],
   'node:os': ['platform', 'persistence', 'cli'],
   'node:child_process': ['cli', 'editor'],
   'node:worker_threads': ['script'],
-  'node:url': ['cli', 'lab', 'race'],
+  'node:url': ['cli', 'editor', 'lab', 'race'],
   // Nobody: importing it opens process.stdin, and then reading stdin synchronously fails. Use the global `process`.
   'node:process': [],
   'node:readline': ['cli'],
@@ -155,11 +159,11 @@ const PACKAGES: Readonly<Record<string, readonly string[]>> = {
   'node:v8': ['platform', 'cli', 'lab'],
   commander: ['cli'],
   'cli-progress': ['cli'],
-  tinyglobby: ['cli'],
-  'vscode-languageserver/node': ['cli'],
+  tinyglobby: ['cli', 'project'],
+  'vscode-languageserver/node': ['cli', 'editor'],
   vscode: ['editor'],
   'vscode-languageclient/node': ['editor'],
-  'vscode-languageserver-textdocument': ['cli'],
+  'vscode-languageserver-textdocument': ['editor'],
   // Node's own modules that programs in a simulated process may use unchanged.
   'node:assert': ['lab'],
   'node:buffer': ['lab'],
@@ -224,12 +228,12 @@ const RESTRICTED: readonly (readonly [RegExp, RegExp, string])[] = [
   ],
   [
     /(?<!\.)\b(setImmediate|queueMicrotask)\((?!\))|\bprocess\.nextTick\(/,
-    /^(base\/event-loop|platform\/|cli\/|lab\/)/,
+    /^(base\/event-loop|platform\/|cli\/|editor\/|lab\/)/,
     'use src/base/event-loop.ts, whose functions fake timers do not replace',
   ],
   [
-    /\bconsole\.\w+\(/,
-    /^(cli\/|engine\/at-exit\.)/,
+    /(?<!\.)\bconsole\.\w+\(/,
+    /^(cli\/|project\/(project|file\/read-\w+)\.|engine\/at-exit\.)/,
     'return it or call back: only the command line prints, and what nobody else can tell any more',
   ],
   [/['`]fengari[/'`]/, /^vm\/fengari\//, 'use src/vm/fengari, the only folder that knows fengari'],

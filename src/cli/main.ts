@@ -1,6 +1,7 @@
 #!/usr/bin/env node
 /** The `tidelock` command: defines the subcommands, each of which has a folder or file of its own. */
 import { Command } from 'commander';
+import { VERSION } from '../base/package-version.ts';
 import { addBundle } from './bundle/command.ts';
 import { addCluster } from './cluster/command.ts';
 import { addCoverage } from './coverage/command.ts';
@@ -18,7 +19,6 @@ import { addRace } from './race/command.ts';
 import { addSentinel } from './sentinel/command.ts';
 import { addServe } from './serve/command.ts';
 import { endWithReader, fail, hideSecrets } from './terminal/output.ts';
-import { VERSION } from './terminal/version.ts';
 
 const program = new Command('tidelock')
   .description('Redis Lua scripting and distributed locks for Node, with the server in the box.')

@@ -2,19 +2,19 @@
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { basename, dirname, extname, join, normalize, relative, resolve } from 'node:path';
 import { fromText, toText } from '../../base/bytes.ts';
+import { reasonOf } from '../../base/system-error.ts';
 import { scriptLinter } from '../../lint/lint.ts';
+import { isJavaScriptFile } from '../../project/embedded/host-language.ts';
+import type { ProgramScript } from '../../project/embedded/program-script.ts';
+import { readText } from '../../project/file/read-text.ts';
+import { findScripts } from '../../project/find-scripts.ts';
+import { checkWhole, namedScript, scriptsIn } from '../../project/project.ts';
 import { readWhole } from '../../script/include/expand.ts';
 import { originOf, type WholeScript } from '../../script/include/whole-script.ts';
 import { splitProgramWord } from '../../script/program-word.ts';
 import { toCamelCase } from '../../typed-script/signature/camel-case.ts';
 import { signatureReader } from '../../typed-script/signature/signature.ts';
-import { isJavaScriptFile } from '../script/embedded/host-language.ts';
-import type { ProgramScript } from '../script/embedded/program-script.ts';
-import { readText } from '../script/file/read-text.ts';
-import { findScripts } from '../script/find-scripts.ts';
-import { checkWhole, namedScript, scriptsIn } from '../script/project.ts';
 import { fail } from '../terminal/output.ts';
-import { reasonOf } from '../terminal/system-error.ts';
 import { digestIn, type ModuleKind, moduleText, type NamedScript } from './module-text.ts';
 
 export interface BundleWords {

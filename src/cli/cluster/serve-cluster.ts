@@ -1,8 +1,8 @@
 /** `tidelock cluster`: nodes until a signal ends them, or until none is left. */
 
+import { reasonOf } from '../../base/system-error.ts';
 import type { CompatServer } from '../../compat/compat.ts';
 import { Cluster } from '../../group/cluster.ts';
-import { reasonOf } from '../terminal/system-error.ts';
 
 export interface ClusterCommandOptions {
   readonly masters: number;

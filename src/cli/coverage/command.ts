@@ -1,6 +1,6 @@
 /** The `coverage` subcommand and its options, named as c8 and nyc name them. */
 import { type Command, InvalidArgumentError, Option } from 'commander';
-import { EXCLUDE, PROGRAMS } from '../script/file/find-files.ts';
+import { EXCLUDE, PROGRAMS } from '../../project/file/find-files.ts';
 import { cover } from './coverage.ts';
 
 const INCLUDE = ['**/*.lua', PROGRAMS];

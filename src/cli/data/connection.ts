@@ -3,10 +3,10 @@ import { connect as dial, type Socket } from 'node:net';
 import { type ConnectionOptions, connect as dialSecurely } from 'node:tls';
 import { type ByteString, fromText } from '../../base/bytes.ts';
 import { ErrorReply, type Reply } from '../../base/reply.ts';
+import { reasonOf } from '../../base/system-error.ts';
+import { readText } from '../../project/file/read-text.ts';
 import { ReplyDecoder } from '../../wire/reply-decoder.ts';
 import { encodeRequest } from '../../wire/request.ts';
-import { readText } from '../script/file/read-text.ts';
-import { reasonOf } from '../terminal/system-error.ts';
 import type { ServerUrl } from './server-url.ts';
 
 export interface Remote {

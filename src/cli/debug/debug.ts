@@ -1,10 +1,10 @@
 /** `tidelock debug`: on a terminal or in a pipe, or for an editor. */
 import { fromText } from '../../base/bytes.ts';
 import { ErrorReply } from '../../base/reply.ts';
+import { namedScript } from '../../project/project.ts';
 import { isLibrary } from '../../script/shebang.ts';
 import type { DataOptions } from '../data/source.ts';
-import { namedScript } from '../script/project.ts';
-import { splitWords } from '../script/script-words.ts';
+import { splitWords } from '../terminal/script-words.ts';
 import { serveEditor } from './dap/transport.ts';
 import { debugProgram, type ProgramOptions } from './program/debug-program.ts';
 import { isScript } from './target/script-word.ts';

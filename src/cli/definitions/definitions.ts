@@ -2,7 +2,7 @@
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { bytes, toText } from '../../base/bytes.ts';
-import { reasonOf } from '../terminal/system-error.ts';
+import { reasonOf } from '../../base/system-error.ts';
 import bit from './library/bit.lua';
 import encoding from './library/encoding.lua';
 import redis from './library/redis.lua';

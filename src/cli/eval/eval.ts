@@ -7,15 +7,15 @@ import { ErrorReply, type Reply } from '../../base/reply.ts';
 import type { CompatServer } from '../../compat/compat.ts';
 import { Engine } from '../../engine/engine.ts';
 import { SYNCHRONOUS_PEER } from '../../engine/plain-reply.ts';
+import { readScript } from '../../project/file/read-script.ts';
 import { mentionedLines } from '../../script/include/whole-script.ts';
 import { isLibrary } from '../../script/shebang.ts';
 import { asReceived, formatReply } from '../../wire/reply-text.ts';
 import { connect, type TlsOptions } from '../data/connection.ts';
 import { type ServerUrl, serverOf } from '../data/server-url.ts';
 import { fillEngine } from '../data/source.ts';
-import { readScript } from '../script/file/read-script.ts';
-import { splitWords } from '../script/script-words.ts';
 import { formatLogLine } from '../terminal/log-line.ts';
+import { splitWords } from '../terminal/script-words.ts';
 
 export interface EvalOptions extends TlsOptions {
   readonly url?: string;

@@ -1,6 +1,6 @@
 /** Writes a report to a file, and reports that on standard error. */
 import { writeFile } from 'node:fs/promises';
-import { reasonOf } from '../terminal/system-error.ts';
+import { reasonOf } from '../../base/system-error.ts';
 
 /** Does nothing if no file is given. @throws Error with the name of the file */
 export async function writeReport(file: string | undefined, text: () => string): Promise<void> {

@@ -1,6 +1,6 @@
 /** The `lint` subcommand and its options. Errors in scripts end with code 1, wrong use with code 2. */
 import { type Command, InvalidArgumentError, Option } from 'commander';
-import { LANGUAGES } from '../script/embedded/host-language.ts';
+import { LANGUAGES } from '../../project/embedded/host-language.ts';
 import { FORMATS } from './format.ts';
 import { lint } from './lint.ts';
 

@@ -2,12 +2,12 @@
 
 import type { RuleName } from '../../lint/finding/rule.ts';
 import type { LintOptions } from '../../lint/lint.ts';
-import { findScripts } from '../script/find-scripts.ts';
+import { checkFiles } from '../../project/check/check-files.ts';
+import { Linters } from '../../project/check/config-file.ts';
+import type { Unjudged } from '../../project/check/program-findings.ts';
+import { findScripts } from '../../project/find-scripts.ts';
 import { fail } from '../terminal/output.ts';
-import { checkFiles } from './check-files.ts';
-import { Linters } from './config-file.ts';
 import { type FormatName, formatFindings } from './format.ts';
-import type { Unjudged } from './program-findings.ts';
 
 export interface LintWords {
   readonly format: FormatName;

@@ -1,5 +1,5 @@
 /** SARIF 2.1.0, which code scanning of GitHub and others read: what a tool has found, and the rules that it has. */
-import { VERSION } from '../terminal/version.ts';
+import { VERSION } from '../../base/package-version.ts';
 
 type Severity = 'error' | 'warning';
 

@@ -1,7 +1,7 @@
 /** Connects the language server with the editor that has started this process. */
 import { createConnection } from 'vscode-languageserver/node';
+import { startServer } from '../../editor/server/server.ts';
 import { boundYoungGeneration } from '../serve/young-generation.ts';
-import { startServer } from './server.ts';
 
 /** Resolves at once: the connection keeps the process alive until the editor ends it. @throws Error in a terminal */
 export async function serveLanguage(): Promise<void> {

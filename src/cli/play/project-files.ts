@@ -5,9 +5,9 @@
 import { createHash } from 'node:crypto';
 import { writeFile } from 'node:fs/promises';
 import { fromText, toText } from '../../base/bytes.ts';
+import { readEncoded, readText } from '../../project/file/read-text.ts';
+import { findScripts } from '../../project/find-scripts.ts';
 import { readWhole } from '../../script/include/expand.ts';
-import { readEncoded, readText } from '../script/file/read-text.ts';
-import { findScripts } from '../script/find-scripts.ts';
 import { type Answer, type Asked, refusal } from './page-server.ts';
 
 export class ProjectFiles {

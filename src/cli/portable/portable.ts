@@ -4,16 +4,16 @@
  */
 import { existsSync, writeFileSync } from 'node:fs';
 import { toText } from '../../base/bytes.ts';
+import { reasonOf } from '../../base/system-error.ts';
 import type { USE_FOLDER } from '../../engine/script/watched-scripts.ts';
 import { worstOf } from '../../portable/judge.ts';
 import type { RecordedScript } from '../../portable/record/use-recorder.ts';
 import type { Target } from '../../portable/target/row.ts';
+import { EXCLUDE, PROGRAMS } from '../../project/file/find-files.ts';
+import { type Project, projectReader } from '../../project/project.ts';
 import type { TlsOptions } from '../data/connection.ts';
 import { serverOf } from '../data/server-url.ts';
-import { EXCLUDE, PROGRAMS } from '../script/file/find-files.ts';
-import { type Project, projectReader } from '../script/project.ts';
 import { NOTHING_RAN, runWithFolder } from '../terminal/run-command.ts';
-import { reasonOf } from '../terminal/system-error.ts';
 import { findingsOf, judgeScripts, type PlacesOf, resultsOf, type ScriptPlace } from './finding.ts';
 import { packagesOf } from './installed-package.ts';
 import { watchServer } from './monitor.ts';

@@ -1,9 +1,9 @@
 /** The `sentinel` subcommand: a master, its replicas and their sentinels in one process, until a signal ends it. */
 import { type Command, InvalidArgumentError } from 'commander';
+import { reasonOf } from '../../base/system-error.ts';
 import type { CompatServer } from '../../compat/compat.ts';
 import { ReplicaSet } from '../../group/replica-set.ts';
 import { compatOption } from '../terminal/compat-option.ts';
-import { reasonOf } from '../terminal/system-error.ts';
 
 interface SentinelOptions {
   readonly name: string;

@@ -1,9 +1,9 @@
 /** `cluster-enabled yes`: the server as a node of a cluster, with its slots in `cluster-config-file` where it has a folder. */
 import { existsSync, readFileSync } from 'node:fs';
 import { bytes } from '../../base/bytes.ts';
+import { reasonOf } from '../../base/system-error.ts';
 import type { Core } from '../../core/core.ts';
 import { isOfLoneNode, startLoneNode } from '../../group/lone-node.ts';
-import { reasonOf } from '../terminal/system-error.ts';
 import { replaceFile } from './replace-file.ts';
 import { pathOf } from './server-files.ts';
 

@@ -3,8 +3,8 @@ import { existsSync, readdirSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { type ByteString, fromText, toLower, toText } from '../../base/bytes.ts';
 import { splitQuotedWords } from '../../base/quoted-words.ts';
+import { readText } from '../../project/file/read-text.ts';
 import { compileGlob } from '../../structs/glob.ts';
-import { readText } from '../script/file/read-text.ts';
 
 /** One line: a setting, or one of the few words that are none. */
 export interface Directive {

@@ -1,8 +1,9 @@
 /** Where `tidelock serve` listens: on a port, on one for TLS, and on a unix socket. */
+
+import { reasonOf } from '../../base/system-error.ts';
 import { CANNOT_LISTEN, type MovePort, WRONG_TLS } from '../../core/port/listening.ts';
 import type { Engine } from '../../engine/engine.ts';
 import type { ListenOptions, Server } from '../../server/server.ts';
-import { reasonOf } from '../terminal/system-error.ts';
 import { type Setting, settingText } from './setting.ts';
 
 const DEFAULT_PORT = 6379;

@@ -1,6 +1,8 @@
 /** `tidelock serve`: runs a server until a signal ends it, with a log like that of redis-server. */
 import { appendFileSync, rmSync, writeFileSync } from 'node:fs';
 import { bytes, toText } from '../../base/bytes.ts';
+import { VERSION } from '../../base/package-version.ts';
+import { reasonOf } from '../../base/system-error.ts';
 import type { CompatServer } from '../../compat/compat.ts';
 import type { Core } from '../../core/core.ts';
 import type { Config } from '../../core/parameter/config.ts';
@@ -8,8 +10,6 @@ import type { LogLine } from '../../core/parameter/log.ts';
 import type { ServerAddress } from '../../core/port/replication.ts';
 import type { Server } from '../../server/server.ts';
 import { formatLogLine } from '../terminal/log-line.ts';
-import { reasonOf } from '../terminal/system-error.ts';
-import { VERSION } from '../terminal/version.ts';
 import { type Directive, readConfigurationFile, withIncluded } from './config-file.ts';
 import { listen } from './listen.ts';
 import { openEngine, USED_BY_ENGINE } from './open-engine.ts';

@@ -2,14 +2,14 @@
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { isAbsolute, join, resolve } from 'node:path';
 import { type ByteString, bytes, toText } from '../../base/bytes.ts';
+import { reasonOf } from '../../base/system-error.ts';
 import { MESSAGES } from '../../core/acl/rule-error.ts';
 import type { User } from '../../core/acl/user.ts';
 import { applyRules, formatUsers, parseUsers } from '../../core/acl/user-list.ts';
 import type { Core } from '../../core/core.ts';
 import type { ServerFiles } from '../../core/port/server-files.ts';
 import { LogFolder } from '../../persistence/log/log-folder.ts';
-import { decodeText } from '../script/file/read-text.ts';
-import { reasonOf } from '../terminal/system-error.ts';
+import { decodeText } from '../../project/file/read-text.ts';
 import type { Directive } from './config-file.ts';
 import { rewriteConfiguration } from './config-rewrite.ts';
 import { replaceFile } from './replace-file.ts';

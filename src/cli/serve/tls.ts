@@ -2,9 +2,9 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { SecureVersion, TlsOptions } from 'node:tls';
+import { reasonOf } from '../../base/system-error.ts';
 import type { Core } from '../../core/core.ts';
 import { findParameter, formatParameter, type Parameter } from '../../core/parameter/parameter.ts';
-import { reasonOf } from '../terminal/system-error.ts';
 import { pathOf } from './server-files.ts';
 
 /** @throws Error that says which file is missing or cannot be read */

@@ -1,7 +1,7 @@
 /** Prints errors without passwords, and ends quietly when the reader of the output has gone. */
 
+import { reasonOf } from '../../base/system-error.ts';
 import { secretsIn, withoutSecrets } from './redaction.ts';
-import { reasonOf } from './system-error.ts';
 
 /** Hides the passwords of the command line and the environment, and the value of an unknown option. */
 export function hideSecrets(text: string): string {

@@ -3,7 +3,7 @@ import { type StdioOptions, spawn } from 'node:child_process';
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { constants, tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { reasonOf } from './system-error.ts';
+import { reasonOf } from '../../base/system-error.ts';
 
 /** The code of a process that a signal has ended is this and the signal's number, as in a shell. */
 const SIGNALLED = 128;

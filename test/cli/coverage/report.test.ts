@@ -4,7 +4,7 @@ import { FileCoverage } from '../../../src/cli/coverage/file-coverage.ts';
 import { istanbulOf } from '../../../src/cli/coverage/istanbul.ts';
 import { lcovOf } from '../../../src/cli/coverage/lcov.ts';
 import { tableOf } from '../../../src/cli/coverage/table.ts';
-import { Project } from '../../../src/cli/script/project.ts';
+import { Project } from '../../../src/project/project.ts';
 
 function example(): readonly FileCoverage[] {
   const half = new FileCoverage('lua/half.lua');

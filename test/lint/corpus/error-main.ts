@@ -4,9 +4,9 @@
  */
 import { readFileSync } from 'node:fs';
 import { relative } from 'node:path';
-import { checkFiles } from '../../../src/cli/lint/check-files.ts';
-import { Linters } from '../../../src/cli/lint/config-file.ts';
-import { findScripts } from '../../../src/cli/script/find-scripts.ts';
+import { checkFiles } from '../../../src/project/check/check-files.ts';
+import { Linters } from '../../../src/project/check/config-file.ts';
+import { findScripts } from '../../../src/project/find-scripts.ts';
 import { type Repository, repositoriesIn } from './repository.ts';
 
 const MAX_FALSE_PERCENT = 5;

@@ -1,7 +1,7 @@
 /** The files in which a script is checked: a Lua file, the program that it comes from, or one that is written for it. */
 
-import type { ProgramScript } from '../../../src/cli/script/embedded/program-script.ts';
-import { offsetIn } from '../../../src/cli/script/embedded/text.ts';
+import type { ProgramScript } from '../../../src/project/embedded/program-script.ts';
+import { offsetIn } from '../../../src/project/embedded/text.ts';
 import type { Edit, Span } from './parsed-script.ts';
 
 export interface Host {

@@ -4,8 +4,8 @@
  */
 import { relative } from 'node:path';
 import { parseArgs } from 'node:util';
-import { findScripts } from '../../../src/cli/script/find-scripts.ts';
 import { Chance } from '../../../src/lab/world/chance.ts';
+import { findScripts } from '../../../src/project/find-scripts.ts';
 import { isOptIn, KINDS, Planter, scriptsIn, type Trial } from './planting.ts';
 import { repositoriesIn } from './repository.ts';
 

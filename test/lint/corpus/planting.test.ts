@@ -1,8 +1,8 @@
 /** The program that puts mistakes into public scripts, on scripts of ours: each kind has a place there, and lint finds it. */
 import { describe, expect, it } from 'vitest';
-import { Programs } from '../../../src/cli/script/embedded/program.ts';
-import { readPrograms } from '../../../src/cli/script/embedded/read-programs.ts';
 import { Chance } from '../../../src/lab/world/chance.ts';
+import { Programs } from '../../../src/project/embedded/program.ts';
+import { readPrograms } from '../../../src/project/embedded/read-programs.ts';
 import { ownHost } from './host.ts';
 import { KINDS, Planter, type Script } from './planting.ts';
 

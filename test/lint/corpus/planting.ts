@@ -1,16 +1,16 @@
 /** Finds the whole scripts of a repository, puts one mistake at a time into them, and asks lint's own code for its findings. */
 import { readFileSync } from 'node:fs';
 import { fromText, toText } from '../../../src/base/bytes.ts';
-import { checkFiles } from '../../../src/cli/lint/check-files.ts';
-import { declaredIn } from '../../../src/cli/lint/fragment.ts';
-import { Programs } from '../../../src/cli/script/embedded/program.ts';
-import { isProgram, readPrograms } from '../../../src/cli/script/embedded/read-programs.ts';
-import { SourceFile } from '../../../src/cli/script/embedded/text.ts';
-import { decodeText, readAsText } from '../../../src/cli/script/file/read-text.ts';
 import type { Chance } from '../../../src/lab/world/chance.ts';
 import { RULES, type Rule, type RuleName } from '../../../src/lint/finding/rule.ts';
 import { type ScriptLinter, scriptLinter } from '../../../src/lint/lint.ts';
 import { makeSandboxes } from '../../../src/lint/sandbox/globals.ts';
+import { checkFiles } from '../../../src/project/check/check-files.ts';
+import { declaredIn } from '../../../src/project/check/fragment.ts';
+import { Programs } from '../../../src/project/embedded/program.ts';
+import { isProgram, readPrograms } from '../../../src/project/embedded/read-programs.ts';
+import { SourceFile } from '../../../src/project/embedded/text.ts';
+import { decodeText, readAsText } from '../../../src/project/file/read-text.ts';
 import { includedBy, readWhole } from '../../../src/script/include/expand.ts';
 import { LuaError } from '../../../src/vm/index.ts';
 import type { Change, Kind } from './change.ts';

@@ -5,11 +5,11 @@
 import { bytes, fromText, toText } from '../../../base/bytes.ts';
 import { ErrorReply } from '../../../base/reply.ts';
 import type { HandedCall } from '../../../engine/script/handed-call.ts';
+import { namedScript } from '../../../project/project.ts';
 import type { Direction, Move } from '../../../script/debugger/navigator.ts';
 import { mentionedLines } from '../../../script/include/whole-script.ts';
 import { isLibrary } from '../../../script/shebang.ts';
 import { formatReply } from '../../../wire/reply-text.ts';
-import { namedScript } from '../../script/project.ts';
 import { runCommand } from '../../terminal/run-command.ts';
 import type { CallUser } from '../program/call-sessions.ts';
 import { runDebugged } from '../program/debug-program.ts';

@@ -1,6 +1,6 @@
 /** Lets an editor debug scripts: over standard input and output, or over a port that only this machine can reach. */
 import { createServer, type Socket } from 'node:net';
-import { reasonOf } from '../../terminal/system-error.ts';
+import { reasonOf } from '../../../base/system-error.ts';
 import { Adapter } from './adapter.ts';
 import { encodeMessage, MessageReader, type Request } from './message-stream.ts';
 

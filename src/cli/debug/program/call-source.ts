@@ -2,9 +2,9 @@
 import { join } from 'node:path';
 import { toText } from '../../../base/bytes.ts';
 import type { HandedCall } from '../../../engine/script/handed-call.ts';
+import { PROGRAMS } from '../../../project/file/find-files.ts';
+import { type Project, readProject, type SentFile } from '../../../project/project.ts';
 import type { Origin, WholeScript } from '../../../script/include/whole-script.ts';
-import { PROGRAMS } from '../../script/file/find-files.ts';
-import { type Project, readProject, type SentFile } from '../../script/project.ts';
 import { packageScript } from './package-script.ts';
 
 /** What was built, or has no code. Scripts of tests count: they are debugged as others. */

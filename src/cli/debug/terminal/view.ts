@@ -4,6 +4,7 @@ import { type ByteString, bytes, fromText } from '../../../base/bytes.ts';
 import { quoteWord } from '../../../base/quoted-words.ts';
 import { ErrorReply, type Reply } from '../../../base/reply.ts';
 import type { HandedCall } from '../../../engine/script/handed-call.ts';
+import { isJavaScriptFile } from '../../../project/embedded/host-language.ts';
 import type {
   ScriptDebugger,
   ShownCommand,
@@ -17,7 +18,6 @@ import {
   type WholeScript,
 } from '../../../script/include/whole-script.ts';
 import { formatReply } from '../../../wire/reply-text.ts';
-import { isJavaScriptFile } from '../../script/embedded/host-language.ts';
 
 /** Lines shown before and after the current one. */
 const CONTEXT = 2;

@@ -9,9 +9,9 @@ import { COMMANDS } from '../../../../src/cli/debug/terminal/commands.ts';
 import { TypedLines } from '../../../../src/cli/debug/terminal/typed-lines.ts';
 import { TypedSession } from '../../../../src/cli/debug/terminal/typed-session.ts';
 import { View } from '../../../../src/cli/debug/terminal/view.ts';
-import { namedScript } from '../../../../src/cli/script/project.ts';
 import { openDebugger } from '../../../../src/engine/debug/open-debugger.ts';
 import { Engine } from '../../../../src/engine/engine.ts';
+import { namedScript } from '../../../../src/project/project.ts';
 import { readWhole } from '../../../../src/script/include/expand.ts';
 
 const SCRIPT = `local stock = tonumber(redis.call('GET', KEYS[1]))

@@ -1,0 +1,75 @@
+/** What `tidelock lint` finds, as an editor shows it. */
+import { existsSync } from 'node:fs';
+import { type Diagnostic, DiagnosticSeverity, DiagnosticTag } from 'vscode-languageserver/node';
+import type { RuleName } from '../../../lint/finding/rule.ts';
+import { checkFiles } from '../../../project/check/check-files.ts';
+import { isProgram } from '../../../project/embedded/read-programs.ts';
+import type { FilePlace } from '../../../project/embedded/text.ts';
+import { includedBy } from '../../../script/include/expand.ts';
+import { rangeOf } from '../project/location.ts';
+import type { Project } from '../project/project.ts';
+
+/** A part that many scripts include is checked in so many of them. */
+const MAX_WHOLES = 5;
+/** Rules about code that could be left out, which editors show in grey. */
+const UNNECESSARY = new Set<RuleName>(['unused-local', 'unreachable']);
+
+/** What is wrong in a file that the editor has open. */
+export async function diagnosticsOf(path: string, project: Project): Promise<readonly Diagnostic[]> {
+  const files = isProgram(path) ? [path] : project.wholesWith(path).slice(0, MAX_WHOLES);
+  const { findings, unjudged } = await checkFiles(
+    files.map((file) => ({ path: file, isNamed: false })),
+    {
+      linters: project.lintersFor(path),
+      textOf: (file) => project.files.textOf(file),
+      isAround: (name) => project.isDeclaredAround(path, name),
+    },
+  );
+  const lines = project.files.linesOf(path);
+  const at = (place: Pick<FilePlace, 'line' | 'column'>) =>
+    rangeOf({ start: { file: path, ...place }, end: { file: path, ...endOf(place, lines) } });
+  const isHere = ({ file }: FilePlace): boolean => file === path;
+  return [
+    ...missingParts(path, lines).map(({ line, part }) => ({
+      range: { start: { line, character: 0 }, end: { line, character: lines[line]?.length ?? 0 } },
+      severity: DiagnosticSeverity.Error,
+      source: 'tidelock',
+      message: `there is no file ${part}`,
+    })),
+    ...findings.filter(isHere).map(({ rule, severity, message, ...place }) => ({
+      range: at(place),
+      severity: severity === 'error' ? DiagnosticSeverity.Error : DiagnosticSeverity.Warning,
+      source: 'tidelock',
+      code: rule,
+      message,
+      ...(UNNECESSARY.has(rule) && { tags: [DiagnosticTag.Unnecessary] }),
+    })),
+    ...unjudged.filter(isHere).map(({ reason, ...place }) => ({
+      range: at(place),
+      severity: DiagnosticSeverity.Information,
+      source: 'tidelock',
+      message: `not judged: ${reason}`,
+    })),
+  ];
+}
+
+/** Lines that include what is not there: such a script is not checked. */
+function missingParts(
+  path: string,
+  lines: readonly string[],
+): readonly { readonly line: number; readonly part: string }[] {
+  return lines.flatMap((text, line) => {
+    const part = text.includes('@include') ? includedBy(path, text) : undefined;
+    return part === undefined || existsSync(part) ? [] : [{ line, part }];
+  });
+}
+
+/** The end of the name, the string or the operator at a place. */
+function endOf(
+  { line, column }: Pick<FilePlace, 'line' | 'column'>,
+  lines: readonly string[],
+): Pick<FilePlace, 'line' | 'column'> {
+  const rest = lines[line - 1]?.slice(column - 1) ?? '';
+  const [word = ''] = /^(?:(['"]).*?\1|[\w.]+|[=~<>.]+|\S)/.exec(rest) ?? [];
+  return { line, column: column + word.length };
+}

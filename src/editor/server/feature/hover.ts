@@ -1,0 +1,41 @@
+/** Says what a command does, and what a variable is. */
+import type { Hover } from 'vscode-languageserver/node';
+import { commandOf } from '../../../lint/editor/command.ts';
+import { nameAt } from '../../../lint/editor/outline.ts';
+import { requestAt } from '../../../lint/editor/request.ts';
+import { shownName } from '../../../lint/finding/usage.ts';
+import { typeText } from '../../../lint/value/type-text.ts';
+import type { FilePlace } from '../../../project/embedded/text.ts';
+import { rangeOf } from '../project/location.ts';
+import type { Project } from '../project/project.ts';
+import { type Script, spanOf } from '../project/script.ts';
+import { commandText } from './command-text.ts';
+
+export async function hover(place: FilePlace, project: Project): Promise<Hover | undefined> {
+  const found = await project.at(place);
+  if (found === undefined) return undefined;
+  const { script, offset } = found;
+  return variableAt(script, offset, project) ?? commandAt(script, offset);
+}
+
+function variableAt(script: Script, offset: number, { sandboxes }: Project): Hover | undefined {
+  const use = nameAt(script.text, offset, sandboxes);
+  if (use === undefined) return undefined;
+  const { at, variable, value } = use;
+  const from = value.command === undefined ? '' : `\n\nthe reply of ${shownName(value.command)}`;
+  const code = `${variable.kind === 'parameter' ? '' : 'local '}${variable.name}: ${typeText(value)}`;
+  return {
+    contents: { kind: 'markdown', value: `\`\`\`lua\n${code}\n\`\`\`${from}` },
+    range: rangeOf(spanOf(script, { start: at, end: at + variable.name.length })),
+  };
+}
+
+/** The command, if this is a constant word of a request: its name, or an option. */
+function commandAt(script: Script, offset: number): Hover | undefined {
+  const request = requestAt(script.text, offset);
+  const word = request?.words[request.index];
+  if (request === undefined || word?.text === undefined) return undefined;
+  const words = request.words.map(({ text }) => text);
+  const command = commandOf(words);
+  return command && { contents: commandText(command, words), range: rangeOf(spanOf(script, word)) };
+}

@@ -1,0 +1,49 @@
+/** Renames a local variable wherever it is used, unless a name would then mean another variable. */
+import { ErrorCodes, ResponseError, type TextEdit, type WorkspaceEdit } from 'vscode-languageserver/node';
+import { type NameUse, outlineOf } from '../../../lint/editor/outline.ts';
+import type { FilePlace } from '../../../project/embedded/text.ts';
+import { RESERVED } from '../../../vm/code/token.ts';
+import { rangeOf } from '../project/location.ts';
+import type { Project } from '../project/project.ts';
+import { type Occurrence, occurrences, spansOf } from './reference.ts';
+
+/** @throws ResponseError for a name that is none, or that is another variable's there */
+export async function rename(
+  place: FilePlace,
+  name: string,
+  project: Project,
+): Promise<WorkspaceEdit | undefined> {
+  if (!/^[A-Za-z_]\w*$/.test(name) || RESERVED.has(name)) throw refusal(`'${name}' is no name in Lua`);
+  const found = await occurrences(place, project);
+  if (found.length === 0) throw refusal('there is no local variable here');
+  for (const each of found)
+    if (!staysSame(each, name, project)) throw refusal(`'${name}' has another meaning where this is used`);
+  const changes: Record<string, TextEdit[]> = {};
+  for (const span of spansOf(found)) {
+    const uri = project.files.uriOf(span.start.file);
+    changes[uri] = [...(changes[uri] ?? []), { range: rangeOf(span), newText: name }];
+  }
+  return { changes };
+}
+
+function refusal(message: string): ResponseError<void> {
+  return new ResponseError(ErrorCodes.InvalidRequest, message);
+}
+
+/** Whether each name means the same variable as before once this one has its new name. */
+function staysSame(
+  { script: { text }, names, own }: Occurrence,
+  name: string,
+  { sandboxes }: Project,
+): boolean {
+  let renamed = '';
+  let from = 0;
+  for (const { at, variable } of own) {
+    renamed += text.slice(from, at) + name;
+    from = at + variable.name.length;
+  }
+  const after = outlineOf(renamed + text.slice(from), sandboxes);
+  const declarations = (uses: readonly NameUse[]): string =>
+    uses.map(({ variable }) => uses.findIndex(({ at }) => at === variable.at)).join();
+  return declarations(names) === declarations(after);
+}

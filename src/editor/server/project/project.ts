@@ -1,0 +1,156 @@
+/** The user's files as an editor has them: which scripts there are at a place, and how they are checked. */
+import { readFileSync, statSync } from 'node:fs';
+import { dirname, isAbsolute, join } from 'node:path';
+import { reasonOf } from '../../../base/system-error.ts';
+import { makeSandboxes, type Sandboxes } from '../../../lint/sandbox/globals.ts';
+import { Linters } from '../../../project/check/config-file.ts';
+import { declaredIn } from '../../../project/check/fragment.ts';
+import { Programs } from '../../../project/embedded/program.ts';
+import type { ProgramScript } from '../../../project/embedded/program-script.ts';
+import { isProgram, readPrograms } from '../../../project/embedded/read-programs.ts';
+import type { FilePlace } from '../../../project/embedded/text.ts';
+import { findFiles } from '../../../project/file/find-files.ts';
+import { readAsText, readOpen, type TextOf } from '../../../project/file/read-text.ts';
+import { includedFiles, readWhole } from '../../../script/include/expand.ts';
+import type { OpenFiles } from './open-files.ts';
+import { type Script, scriptInProgram, scriptOfFiles } from './script.ts';
+
+/** The Lua files of a folder: what they include, and the names that they declare. */
+type LuaFiles = ReadonlyMap<
+  string,
+  { readonly includes: readonly string[]; readonly declared: ReadonlySet<string> }
+>;
+
+export class Project {
+  readonly files: OpenFiles;
+  #sandboxes: Sandboxes | undefined;
+  readonly #textOf: TextOf;
+  readonly #warn: (message: string) => void;
+  /** What was said of the configuration: it is read again whenever a file is saved. */
+  #warning: string | undefined;
+  #folders: readonly string[] = [];
+  readonly #linters = new Map<string, Linters>();
+  readonly #luaFiles = new Map<string, LuaFiles>();
+
+  constructor(files: OpenFiles, warn: (message: string) => void) {
+    this.files = files;
+    this.#textOf = (path) => files.textOf(path);
+    this.#warn = warn;
+  }
+
+  /** What scripts have; made when it is first needed, so that an editor gets its first answer sooner. */
+  get sandboxes(): Sandboxes {
+    return (this.#sandboxes ??= makeSandboxes());
+  }
+
+  /** The folders that the editor has opened. */
+  open(folders: readonly string[]): void {
+    this.#folders = [...folders].sort((a, b) => b.length - a.length);
+    this.refresh();
+  }
+
+  /** Files have changed on the disk: they are read again when they are needed. */
+  refresh(): void {
+    this.#linters.clear();
+    this.#luaFiles.clear();
+  }
+
+  lintersFor(path: string): Linters {
+    const folder = this.#folderOf(path);
+    let linters = this.#linters.get(folder);
+    if (linters === undefined) {
+      linters = this.#readLinters(folder);
+      this.#linters.set(folder, linters);
+    }
+    return linters;
+  }
+
+  #readLinters(folder: string): Linters {
+    try {
+      const linters = new Linters({}, folder);
+      this.#warning = undefined;
+      return linters;
+    } catch (error) {
+      const warning = `${reasonOf(error)}. Until that is right, scripts are checked without it.`;
+      if (this.#warning !== warning) this.#warn(warning);
+      this.#warning = warning;
+      return new Linters({}, '/');
+    }
+  }
+
+  /** Whether another Lua file around this one declares a name. */
+  isDeclaredAround(path: string, name: string): boolean {
+    return [...this.#luaFilesAround(path)].some(
+      ([file, { declared }]) => file !== path && declared.has(name),
+    );
+  }
+
+  /** The files that are scripts with this one in them: those that include it, or itself. */
+  wholesWith(path: string): readonly string[] {
+    const files = this.#luaFilesAround(path);
+    const found = new Set([path]);
+    // A set also gives what is added while it is gone through.
+    for (const part of found)
+      for (const [file, { includes }] of files) if (includes.includes(part)) found.add(file);
+    const included = new Set([...files.values()].flatMap(({ includes }) => includes));
+    const wholes = [...found].filter((file) => !included.has(file));
+    return wholes.length === 0 ? [path] : wholes;
+  }
+
+  /** All scripts that a file has or is a part of. */
+  async scriptsWith(path: string): Promise<readonly Script[]> {
+    if (isProgram(path)) return this.programScripts(path).map(scriptInProgram);
+    const read = (file: string) => readOpen(file, this.#textOf);
+    return Promise.all(this.wholesWith(path).map(async (file) => scriptOfFiles(await readWhole(file, read))));
+  }
+
+  /** Those in the strings of a program. */
+  programScripts(path: string): readonly ProgramScript[] {
+    const source = this.#textOf(path) ?? '';
+    return readPrograms(new Map([[path, source]]), new Programs('.', this.#textOf));
+  }
+
+  /** The script at a place, and the offset there. */
+  async at(place: FilePlace): Promise<{ readonly script: Script; readonly offset: number } | undefined> {
+    for (const script of await this.scriptsWith(place.file)) {
+      const offset = script.offsetAt(place);
+      if (offset !== undefined) return { script, offset };
+    }
+    return undefined;
+  }
+
+  #folderOf(path: string): string {
+    return this.#folders.find((folder) => path.startsWith(`${folder}/`)) ?? dirname(path);
+  }
+
+  #luaFilesAround(path: string): LuaFiles {
+    const folder = this.#folderOf(path);
+    let files = this.#luaFiles.get(folder);
+    if (files === undefined) {
+      files = this.#readLuaFiles(folder);
+      this.#luaFiles.set(folder, files);
+    }
+    return files;
+  }
+
+  #readLuaFiles(folder: string): LuaFiles {
+    // A text without a name is in no folder.
+    if (!isAbsolute(folder) || statSync(folder, { throwIfNoEntry: false })?.isDirectory() !== true)
+      return new Map();
+    const isOfProject = this.#folders.includes(folder);
+    const names = findFiles([isOfProject ? '**/*.lua' : '*.lua'], { root: folder });
+    return new Map(
+      names.flatMap((name) => {
+        const path = join(folder, name).replaceAll('\\', '/');
+        try {
+          const text = this.#textOf(path) ?? readAsText(readFileSync(path));
+          return [
+            [path, { includes: includedFiles(path, text), declared: new Set(declaredIn(text)) }] as const,
+          ];
+        } catch {
+          return []; // It has just been removed, or belongs to somebody else.
+        }
+      }),
+    );
+  }
+}

@@ -1,0 +1,132 @@
+/** The language server: answers an editor's requests, and tells it what is wrong whenever a text has changed. */
+import {
+  CodeActionKind,
+  type Connection,
+  DidChangeWatchedFilesNotification,
+  type InitializeParams,
+  type InitializeResult,
+  MessageType,
+  ShowMessageNotification,
+  type TextDocumentPositionParams,
+  TextDocumentSyncKind,
+  TextDocuments,
+} from 'vscode-languageserver/node';
+import { TextDocument } from 'vscode-languageserver-textdocument';
+import { VERSION } from '../../base/package-version.ts';
+import { reasonOf } from '../../base/system-error.ts';
+import { FILE } from '../../project/check/config-file.ts';
+import { isProgram } from '../../project/embedded/read-programs.ts';
+import type { FilePlace } from '../../project/embedded/text.ts';
+import { CheckQueue } from './check-queue.ts';
+import { codeLenses } from './feature/code-lens.ts';
+import { completions, explained } from './feature/completion.ts';
+import { definition } from './feature/definition.ts';
+import { diagnosticsOf } from './feature/diagnostic.ts';
+import { hover } from './feature/hover.ts';
+import { LastFindings } from './feature/last-finding.ts';
+import { codeActions } from './feature/quick-fix.ts';
+import { references } from './feature/reference.ts';
+import { rename } from './feature/rename.ts';
+import { wordNames } from './feature/script-argument.ts';
+import { signatureHelp } from './feature/signature-help.ts';
+import { pathOf, placeOf } from './project/location.ts';
+import { OpenFiles } from './project/open-files.ts';
+import { Project } from './project/project.ts';
+
+const CAPABILITIES: InitializeResult['capabilities'] = {
+  textDocumentSync: { openClose: true, change: TextDocumentSyncKind.Incremental, save: true },
+  completionProvider: { triggerCharacters: ["'", '"', '.', ':'], resolveProvider: true },
+  signatureHelpProvider: { triggerCharacters: ['(', ','] },
+  codeActionProvider: { codeActionKinds: [CodeActionKind.QuickFix] },
+  hoverProvider: true,
+  definitionProvider: true,
+  referencesProvider: true,
+  renameProvider: true,
+  workspace: { workspaceFolders: { supported: true } },
+};
+
+export function startServer(connection: Connection): void {
+  const documents = new TextDocuments(TextDocument);
+  const files = new OpenFiles(documents);
+  // `connection.window` would send a request, which waits for an answer.
+  const project = new Project(files, (message) =>
+    connection.sendNotification(ShowMessageNotification.type, { type: MessageType.Warning, message }),
+  );
+  const last = new LastFindings();
+  const checks = new CheckQueue(publish, (error) => connection.console.error(reasonOf(error)));
+
+  async function publish(path: string): Promise<void> {
+    const document = files.documentOf(path);
+    if (document === undefined) return;
+    const { uri, version } = document;
+    const lines = files.linesOf(path);
+    const found = await diagnosticsOf(path, project);
+    // Otherwise the text has changed meanwhile, and is checked again.
+    if (files.documentOf(path)?.version !== version) return;
+    const diagnostics = isProgram(path) ? found : last.with(path, { lines, diagnostics: found });
+    connection.sendDiagnostics({ uri, version, diagnostics: [...diagnostics] });
+  }
+
+  /** Files have changed on the disk: open ones that are parts of the same scripts are checked again. */
+  function readAgain(changed: readonly string[]): void {
+    project.refresh();
+    const isConfiguration = changed.some((path) => path.endsWith(`/${FILE}`));
+    const wholes = new Set(changed.flatMap((path) => project.wholesWith(path)));
+    for (const path of files.paths)
+      if (isConfiguration || project.wholesWith(path).some((whole) => wholes.has(whole))) checks.add(path);
+  }
+
+  initialize(connection, project);
+  answerRequests(connection, project);
+  connection.onDidChangeWatchedFiles(({ changes }) => readAgain(changes.map(({ uri }) => pathOf(uri))));
+  documents.onDidSave(({ document }) => readAgain([files.pathOf(document.uri)]));
+  documents.onDidOpen(({ document }) => files.add(document));
+  documents.onDidChangeContent(({ document }) => checks.add(files.pathOf(document.uri)));
+  documents.onDidClose(({ document }) => {
+    last.forget(files.pathOf(document.uri));
+    files.remove(document);
+    connection.sendDiagnostics({ uri: document.uri, diagnostics: [] });
+  });
+  documents.listen(connection);
+  connection.listen();
+}
+
+function initialize(connection: Connection, project: Project): void {
+  let canWatch = false;
+  connection.onInitialize((params) => {
+    canWatch = params.capabilities.workspace?.didChangeWatchedFiles?.dynamicRegistration === true;
+    project.open(foldersOf(params));
+    // Our own extension says that it has commands to run and debug scripts.
+    const canRun = params.initializationOptions?.canRun === true;
+    const capabilities = { ...CAPABILITIES, ...(canRun && { codeLensProvider: {} }) };
+    return { capabilities, serverInfo: { name: 'tidelock', version: VERSION } };
+  });
+  connection.onInitialized(() => {
+    const watchers = [{ globPattern: '**/*.lua' }, { globPattern: `**/${FILE}` }];
+    if (canWatch) connection.client.register(DidChangeWatchedFilesNotification.type, { watchers });
+  });
+}
+
+function foldersOf({ workspaceFolders, rootUri }: InitializeParams): readonly string[] {
+  const uris = workspaceFolders?.map(({ uri }) => uri) ?? (rootUri ? [rootUri] : []);
+  return uris.map((uri) => pathOf(uri).replace(/\/$/, ''));
+}
+
+function answerRequests(connection: Connection, project: Project): void {
+  const at = ({ textDocument, position }: TextDocumentPositionParams): FilePlace =>
+    placeOf(project.files.pathOf(textDocument.uri), position);
+  connection.onCompletion(async (params) => [...(await completions(at(params), project))]);
+  connection.onCompletionResolve((item) => explained(item));
+  connection.onSignatureHelp((params) => signatureHelp(at(params), project));
+  connection.onHover((params) => hover(at(params), project));
+  connection.onDefinition((params) => definition(at(params), project));
+  connection.onReferences(async (params) => [...(await references(at(params), project))]);
+  connection.onRenameRequest((params) => rename(at(params), params.newName, project));
+  connection.onCodeAction(async ({ textDocument, context }) => [
+    ...(await codeActions(project.files.pathOf(textDocument.uri), context.diagnostics, project)),
+  ]);
+  connection.onRequest('tidelock/words', ({ program }: { readonly program: string }) => wordNames(program));
+  connection.onCodeLens(({ textDocument }) => [
+    ...codeLenses(project.files.pathOf(textDocument.uri), project),
+  ]);
+}

@@ -1,0 +1,120 @@
+/** Runs and debugs scripts with the debugger of the project's tidelock: asks for keys and arguments, and remembers them. */
+import { dirname } from 'node:path';
+import type { DebugConfiguration, DebugSession, Disposable, Memento, WorkspaceFolder } from 'vscode';
+import { splitQuotedWords } from '../../base/quoted-words.ts';
+import { splitProgramWord } from '../../script/program-word.ts';
+import { isLibrary } from '../../script/shebang.ts';
+import type { Code } from './code.ts';
+import { AS_NODE, findTidelock } from './installed-tidelock.ts';
+import { MISSING } from './language-server.ts';
+
+const TYPE = 'tidelock';
+
+/** What the questions for keys and arguments need. */
+export interface Answers {
+  /** Keeps them for the next time. */
+  readonly memory: Memento;
+  /** How the script calls them. */
+  readonly namesOf: (program: string) => Promise<string | undefined>;
+}
+
+export function registerDebugger(code: Code, answers: Answers): readonly Disposable[] {
+  const { commands, debug, window, workspace } = code;
+  const start = (noDebug: boolean) => (program?: string) => {
+    const folder = workspace.workspaceFolders?.[0];
+    const configuration = {
+      type: TYPE,
+      request: 'launch',
+      name: 'Redis script',
+      ...(program && { program }),
+    };
+    return debug.startDebugging(folder, configuration, { noDebug });
+  };
+  return [
+    commands.registerCommand('tidelock.run', start(true)),
+    commands.registerCommand('tidelock.debug', start(false)),
+    debug.registerDebugConfigurationProvider(TYPE, {
+      resolveDebugConfiguration: (_folder, given) =>
+        withProgram(given, window.activeTextEditor?.document.fileName),
+      resolveDebugConfigurationWithSubstitutedVariables: (_folder, given) =>
+        isScriptToAsk(given) ? withWords(code, given, answers) : given,
+    }),
+    debug.registerDebugAdapterDescriptorFactory(TYPE, {
+      createDebugAdapterDescriptor: ({ workspaceFolder, configuration }: DebugSession) => {
+        const command = findTidelock(folderOf(workspaceFolder, configuration));
+        if (command === undefined) throw new Error(MISSING);
+        const env = { ...(process.env as Record<string, string>), ...AS_NODE };
+        return new code.DebugAdapterExecutable(process.execPath, [command, 'debug', '--dap'], { env });
+      },
+    }),
+  ];
+}
+
+function folderOf(folder: WorkspaceFolder | undefined, { program = '.' }: DebugConfiguration): string {
+  return folder?.uri.fsPath ?? dirname(program);
+}
+
+/** F5 without a launch.json means the open file. */
+function withProgram(given: DebugConfiguration, file: string | undefined): DebugConfiguration {
+  const configuration = {
+    ...given,
+    type: TYPE,
+    request: given.request || 'launch',
+    name: given.name || 'Redis script',
+  };
+  const isOpen = given.program === undefined && given.command === undefined && file !== undefined;
+  return isOpen ? { ...configuration, program: file } : configuration;
+}
+
+function isScriptToAsk({ program, command, keys, args }: DebugConfiguration): boolean {
+  return program !== undefined && command === undefined && keys === undefined && args === undefined;
+}
+
+/** Asks for the words of the script, in the form of redis-cli --eval. Undefined if the user has thought better of it. */
+async function withWords(
+  { window, workspace }: Code,
+  given: DebugConfiguration,
+  { memory, namesOf }: Answers,
+): Promise<DebugConfiguration | undefined> {
+  const { program } = given;
+  const file = program.endsWith('.lua') ? program : splitProgramWord(program)?.file;
+  if (file === undefined) {
+    void window.showInformationMessage(
+      `${program} is no script: open a Lua file, or a program that has one in a string`,
+    );
+    return undefined;
+  }
+  const document = await workspace.openTextDocument(file);
+  const text = document.getText();
+  const isOfFunctions = isLibrary(text);
+  if (!isOfFunctions && !/\b(?:KEYS|ARGV)\b/.test(text)) return given;
+  const id = `words of ${program}`;
+  const line = await window.showInputBox({
+    title: isOfFunctions
+      ? 'The function, its keys, a comma, its arguments'
+      : 'The keys, a comma, the arguments',
+    placeHolder: isOfFunctions ? 'my_function stock , 2' : ((await namesOf(program)) ?? 'stock , 2'),
+    value: memory.get(id, ''),
+    validateInput: (text) => (splitQuotedWords(text) === undefined ? 'a quote is open' : undefined),
+  });
+  if (line === undefined) return undefined;
+  await memory.update(id, line);
+  return { ...given, ...wordsIn(line, isOfFunctions) };
+}
+
+/** `stock , 2`; a comma right behind a key is taken as one, too. */
+export function wordsIn(
+  line: string,
+  isOfFunctions: boolean,
+): { readonly function?: string; readonly keys: readonly string[]; readonly args: readonly string[] } {
+  const all: readonly string[] = splitQuotedWords(line.replace(/([^\s'"]),(?=\s|$)/, '$1 ,')) ?? [];
+  const [name, ...others] = isOfFunctions ? all : [undefined, ...all];
+  const words = others as readonly string[];
+  const comma = words.indexOf(',');
+  const keys = comma < 0 ? words : words.slice(0, comma);
+  return {
+    ...(name !== undefined && { function: name }),
+    keys,
+    args: comma < 0 ? [] : words.slice(comma + 1),
+  };
+}

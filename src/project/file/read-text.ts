@@ -1,0 +1,89 @@
+/**
+ * Reads text files for the command line, in any encoding that an editor may have used. The result is bytes without a
+ * byte-order mark; a file without such a mark is returned unchanged.
+ */
+import { readFileSync } from 'node:fs';
+import { type ByteString, fromBuffer, fromText, isAscii, toText } from '../../base/bytes.ts';
+import { reasonOf } from '../../base/system-error.ts';
+
+/** The text of a file that an editor has open, saved or not; undefined for others. */
+export type TextOf = (file: string) => string | undefined;
+
+/** Reads a file, or standard input for `-`; `what` says in messages what the file is. @throws Error with one line */
+export async function readText(file: string, what: string): Promise<ByteString> {
+  return (await readEncoded(file, what)).text;
+}
+
+/** The same for a script that an editor may have open. */
+export async function readOpen(file: string, textOf: TextOf): Promise<ByteString> {
+  const open = textOf(file);
+  return open === undefined ? readText(file, 'the script') : fromText(open);
+}
+
+/** The same, and whether the file has other bytes than its text: a mark, or UTF-16. */
+export async function readEncoded(
+  file: string,
+  what: string,
+): Promise<{ readonly text: ByteString; readonly isEncoded: boolean }> {
+  try {
+    // Scripts are small and many: to wait for Node's threads takes several times as long as to read one.
+    const content = file === '-' ? await readStandardInput() : readFileSync(file);
+    const text = decodeText(content);
+    if (!isUtf8(text))
+      console.error(`Warning: ${what} ${file} is not saved as UTF-8: its bytes are used unchanged.`);
+    return { text, isEncoded: fromBuffer(content) !== text };
+  } catch (error) {
+    throw new Error(`cannot read ${what} ${file}: ${reasonOf(error)}`);
+  }
+}
+
+/** Text in an old code page looks like binary data in a script, so it is only a warning. */
+function isUtf8(text: ByteString): boolean {
+  return isAscii(text) || fromText(toText(text)) === text;
+}
+
+async function readStandardInput(): Promise<Buffer> {
+  const chunks: Buffer[] = [];
+  for await (const chunk of process.stdin) chunks.push(chunk as Buffer);
+  return Buffer.concat(chunks);
+}
+
+type Encoding = 'utf-8' | 'utf-16le' | 'utf-16be' | 'utf-32';
+
+/** Byte-order marks, the longer ones first, because that of UTF-32LE begins like that of UTF-16LE. */
+const MARKS: readonly (readonly [mark: string, encoding: Encoding])[] = [
+  ['\xff\xfe\0\0', 'utf-32'],
+  ['\0\0\xfe\xff', 'utf-32'],
+  ['\xef\xbb\xbf', 'utf-8'],
+  ['\xff\xfe', 'utf-16le'],
+  ['\xfe\xff', 'utf-16be'],
+];
+
+/**
+ * Converts UTF-16 to UTF-8 and removes the byte-order mark; other bytes are not changed. @throws Error if the file
+ * cannot be read
+ */
+export function decodeText(content: Buffer): ByteString {
+  const head = fromBuffer(content.subarray(0, 4));
+  const [mark, encoding] = MARKS.find(([each]) => head.startsWith(each)) ?? ['', unmarkedEncoding(head)];
+  const body = content.subarray(mark.length);
+  if (encoding === 'utf-8') return fromBuffer(body);
+  if (encoding === 'utf-32') throw new Error('it is saved as UTF-32: save it as UTF-8');
+  if (body.length % 2 !== 0) throw new Error('it is saved as UTF-16 and ends within a character');
+  return fromText((encoding === 'utf-16be' ? Buffer.from(body).swap16() : body).toString('utf16le'));
+}
+
+/** The same as text. Most files are UTF-8 without a mark, and need no step between. */
+export function readAsText(content: Buffer): string {
+  const [first = 0, second = 0] = content;
+  return first > 0 && first < 0x80 && second > 0 ? content.utf8Slice() : toText(decodeText(content));
+}
+
+/**
+ * UTF-16 without a mark is recognised by a letter and a NUL at the beginning, in either order, which other text never
+ * has.
+ */
+function unmarkedEncoding(head: ByteString): Encoding {
+  if (/^[\t\n\r -~]\0(?!\0)/.test(head)) return 'utf-16le';
+  return /^\0[\t\n\r -~]/.test(head) ? 'utf-16be' : 'utf-8';
+}

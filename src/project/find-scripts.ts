@@ -1,0 +1,69 @@
+/** Finds files with scripts: by name, in folders, and by patterns. */
+import { access, constants, stat } from 'node:fs/promises';
+import { join } from 'node:path';
+import { isDynamicPattern } from 'tinyglobby';
+import { reasonOf } from '../base/system-error.ts';
+import { EXCLUDE, FOREIGN, findFiles, PROGRAMS } from './file/find-files.ts';
+
+export interface FoundFile {
+  readonly path: string;
+  /** The user has named the file itself, not a folder or a pattern. */
+  readonly isNamed: boolean;
+}
+
+/** What is looked for in folders: only Lua files, or also the programs in which scripts may be strings. */
+export type Sought = 'lua' | 'all';
+
+/**
+ * The files that these words mean, in the order of the words.
+ * @throws Error if a word means none
+ */
+export async function findScripts(
+  words: readonly string[],
+  sought: Sought = 'lua',
+): Promise<readonly FoundFile[]> {
+  const found = new Map<string, FoundFile>();
+  for (const word of words) {
+    const paths = await filesOf(word, sought);
+    if (paths.length === 0)
+      throw new Error(`there are no Lua files${sought === 'all' ? ' and no programs' : ''} in ${word}`);
+    for (const path of paths) {
+      const isNamed = paths.length === 1 && path === withSlashes(word);
+      if (isNamed || !found.has(path)) found.set(path, { path, isNamed });
+    }
+  }
+  return [...found.values()];
+}
+
+async function filesOf(word: string, sought: Sought): Promise<readonly string[]> {
+  if (word === '-') return [word];
+  const found = await stat(word).catch(() => undefined);
+  if (found?.isDirectory()) {
+    await access(word, constants.R_OK).catch((error: unknown) => {
+      throw new Error(`cannot read ${word}: ${reasonOf(error)}`);
+    });
+    const programs = sought === 'all' ? filesBelow(word, [PROGRAMS, FOREIGN], EXCLUDE) : [];
+    return [...filesBelow(word, ['**/*.lua']), ...programs];
+  }
+  const path = withSlashes(word);
+  if (found !== undefined) return [path];
+  if (!isDynamicPattern(path)) throw new Error(`there is no file ${word}`);
+  // Folders that are named are looked into, whatever they are called.
+  const parts = path.split('/');
+  const named = parts.findIndex((part) => isDynamicPattern(part));
+  return filesBelow(parts.slice(0, named).join('/') || (named === 0 ? '.' : '/'), [
+    parts.slice(named).join('/'),
+  ]);
+}
+
+function filesBelow(
+  folder: string,
+  patterns: readonly string[],
+  exclude: readonly string[] = [],
+): readonly string[] {
+  return findFiles(patterns, { root: folder, exclude }).map((path) => withSlashes(join(folder, path)));
+}
+
+function withSlashes(path: string): string {
+  return process.platform === 'win32' ? path.replaceAll('\\', '/') : path;
+}

@@ -1,0 +1,211 @@
+/**
+ * The scripts of a project, in Lua files and in the strings of its programs: every tool reads them here.
+ *
+ * ```ts
+ * const project = readProject({ root: '.', include: ['lua', 'src'], exclude: [] });
+ * project.sent(text); // what a server got: [{ path: 'src/limit.ts', lines: Map { 1 => 12, 2 => 13 } }]
+ *
+ * const script = await namedScript('src/limit.ts:TAKE'); // or lua/take.lua; a WholeScript, with the text to run
+ * originOf(script, 2); // { file: 'src/limit.ts', line: 13 }
+ * lineOf(script, { file: 'src/limit.ts', line: 13 }); // 2
+ * ```
+ */
+
+import { readFileSync, statSync } from 'node:fs';
+import { resolve } from 'node:path';
+import { LINE_BREAK, toText } from '../base/bytes.ts';
+import { reasonOf } from '../base/system-error.ts';
+import { includedFiles } from '../script/include/expand.ts';
+import {
+  hasAllCode,
+  type LineMap,
+  type Lines,
+  linesOf,
+  placeFile,
+  placeFiles,
+} from '../script/include/source-text.ts';
+import type { WholeScript } from '../script/include/whole-script.ts';
+import { splitProgramWord } from '../script/program-word.ts';
+import { Programs } from './embedded/program.ts';
+import type { ProgramScript } from './embedded/program-script.ts';
+import { isProgram, readPrograms } from './embedded/read-programs.ts';
+import { allTexts } from './embedded/script-text.ts';
+import { compact, matchSent, type Pattern, patternOf } from './embedded/sent-text.ts';
+import { findFiles } from './file/find-files.ts';
+import { readScript } from './file/read-script.ts';
+import { readAsText, readText } from './file/read-text.ts';
+
+export interface FileOptions {
+  readonly root: string;
+  /** Patterns of files. */
+  readonly include: readonly string[];
+  readonly exclude: readonly string[];
+}
+
+/** A Lua file. */
+export interface LuaFile {
+  /** From the project's folder, with `/`. */
+  readonly path: string;
+  readonly source: string;
+}
+
+/** A file that has lines of a script, and which of them are which. */
+export interface SentFile {
+  readonly path: string;
+  readonly lines: LineMap;
+}
+
+export function readProject(options: FileOptions): Project {
+  return projectReader(options)();
+}
+
+/** Reads a project each time that it is called, unless no file has changed since. */
+export function projectReader(options: FileOptions): () => Project {
+  let last: { readonly state: string; readonly project: Project } | undefined;
+  return () => {
+    const paths = findFiles(options.include, options);
+    const state = paths.map((path) => stateOf(resolve(options.root, path))).join();
+    if (last?.state !== state) last = { state, project: readFiles(paths, options.root) };
+    return last.project;
+  };
+}
+
+function stateOf(file: string): string {
+  const { mtimeMs, size } = statSync(file, { throwIfNoEntry: false }) ?? {};
+  return `${file}:${mtimeMs}:${size}`;
+}
+
+function readFiles(paths: readonly string[], root: string): Project {
+  const files = new Map<string, string>();
+  for (const path of paths) {
+    try {
+      files.set(path, readAsText(readFileSync(resolve(root, path))));
+    } catch (error) {
+      if (!isProgram(path)) console.error(`${path} is left out: ${reasonOf(error)}`);
+    }
+  }
+  return new Project(files, root);
+}
+
+export class Project {
+  readonly luaFiles: readonly LuaFile[];
+  /** The scripts in strings. */
+  readonly scripts: readonly ProgramScript[];
+  readonly #lines: ReadonlyMap<string, Lines>;
+  /** Of each Lua file, those that it includes itself. */
+  readonly #includes: ReadonlyMap<string, readonly string[]>;
+  readonly #patterns: readonly Pattern[];
+  readonly #programs: Programs;
+  readonly #sources: ReadonlyMap<string, string>;
+
+  /** @param files their texts, by their paths from the root */
+  constructor(files: ReadonlyMap<string, string>, root: string) {
+    const ofKind = (isWanted: (path: string) => boolean) => [...files].filter(([path]) => isWanted(path));
+    this.luaFiles = ofKind((path) => !isProgram(path)).map(([path, source]) => ({ path, source }));
+    this.#lines = new Map(this.luaFiles.map(({ path, source }) => [path, linesOf(source)]));
+    this.#includes = new Map(this.luaFiles.map(({ path, source }) => [path, includedFiles(path, source)]));
+    this.#sources = new Map(ofKind(isProgram));
+    this.#programs = new Programs(root);
+    this.scripts = readPrograms(this.#sources, this.#programs);
+    this.#patterns = this.scripts.map(({ pieces }) => patternOf(pieces));
+  }
+
+  /** The files in which a text stands that a server got. Empty for that of somebody else. */
+  sent(text: string): readonly SentFile[] {
+    const lines = linesOf(text);
+    const inLua = [...this.#lines].flatMap(([path, own]) => {
+      const map = placeFile(own, lines);
+      return map === undefined ? [] : [{ path, lines: map }];
+    });
+    const maps = inLua.map((file) => file.lines);
+    if (maps.length > 0 && hasAllCode(maps, lines)) return inLua;
+    // The rest may be in a file that is too short to be known alone, or in a string that takes in the Lua files.
+    const rest = this.#withIncluded(lines) ?? inPrograms(text, this.#patterns);
+    const all = [...inLua, ...rest.filter(({ path }) => !inLua.some((file) => file.path === path))];
+    return all.length > 0 ? all : inPrograms(text, this.#otherPatterns(text));
+  }
+
+  /** The scripts in strings that this text, which a server got, may be. */
+  scriptsOf(text: string): readonly ProgramScript[] {
+    const sent = compact(text);
+    return this.scripts.filter((_, i) => matchSent(this.#patterns[i] as Pattern, text, sent) !== undefined);
+  }
+
+  /** A Lua file and all that it includes, if the script is made of them. */
+  #withIncluded(script: Lines): readonly SentFile[] | undefined {
+    for (const [main, included] of this.#includes) {
+      if (included.length === 0) continue;
+      const all = new Set([main]);
+      for (const path of all) for (const part of this.#includes.get(path) ?? []) all.add(part);
+      const files = [...this.#lines].filter(([path]) => all.has(path));
+      const maps = placeFiles(
+        files.map(([, lines]) => lines),
+        script,
+      );
+      if (maps !== undefined) return files.map(([path], i) => ({ path, lines: maps[i] as LineMap }));
+    }
+    return undefined;
+  }
+
+  /** A line of one of the files, from 1. */
+  textOf(path: string, line: number): string {
+    const source = this.#sources.get(path) ?? this.luaFiles.find((file) => file.path === path)?.source;
+    return source?.split(LINE_BREAK)[line - 1] ?? '';
+  }
+
+  /** Strings that do not look like scripts, in the programs that have something of this text. */
+  #otherPatterns(text: string): readonly Pattern[] {
+    const longest = text.split(/[\n\r\\'"`]/).sort((a, b) => b.length - a.length)[0] ?? '';
+    return [...this.#sources].flatMap(([path, source]) => {
+      if (!source.includes(longest.trim())) return [];
+      const program = this.#programs.add(path, source);
+      return allTexts(program, this.#programs).map(({ pieces }) => patternOf(pieces));
+    });
+  }
+}
+
+function inPrograms(text: string, patterns: readonly Pattern[]): readonly SentFile[] {
+  const sent = compact(text);
+  const files = new Map<string, Map<number, number>>();
+  for (const pattern of patterns)
+    for (const [line, { file, line: own }] of matchSent(pattern, text, sent) ?? []) {
+      const lines = files.get(file) ?? new Map<number, number>();
+      files.set(file, lines.set(line, own));
+    }
+  return [...files].map(([path, lines]) => ({ path, lines }));
+}
+
+/**
+ * The script that a user names: a Lua file, or `FILE:NAME` for one in a string of a program; the file is enough if it has only
+ * one. @throws Error with one line
+ */
+export async function namedScript(word: string): Promise<WholeScript> {
+  const { file = word, name } = splitProgramWord(word) ?? {};
+  if (!isProgram(file)) return readScript(word);
+  const scripts = await scriptsIn(file);
+  const shownName = (script: ProgramScript): string => script.name || `${script.origins[0]?.line}`;
+  const named = scripts.filter((script) => name === undefined || shownName(script) === name);
+  const [script, another] =
+    named.length > 0 ? named : scripts.filter((each) => each.names.includes(name ?? ''));
+  const names = scripts.map((each) => `${file}:${shownName(each)}`);
+  if (scripts.length === 0) throw new Error(`${file} has no script`);
+  if (script === undefined) throw new Error(`${file} has no script ${name}: there are ${names.join(', ')}`);
+  if (another !== undefined) throw new Error(`${file} has several scripts: name one of ${names.join(', ')}`);
+  return checkWhole(script);
+}
+
+/** The scripts in the strings of a program. */
+export async function scriptsIn(file: string): Promise<readonly ProgramScript[]> {
+  const source = toText(await readText(file, 'the program'));
+  return readPrograms(new Map([[file, source]]), new Programs('.'));
+}
+
+/** @throws Error with one line for a script that only the running program knows */
+export function checkWhole(script: ProgramScript): ProgramScript {
+  const [unknown] = script.unknown;
+  if (unknown === undefined) return script;
+  const { line } = unknown.file.placeOf(unknown.offset);
+  throw new Error(
+    `${unknown.file.path}:${line}: only the running program knows ${unknown.expression}, which is a part of the script`,
+  );
+}

@@ -1,0 +1,49 @@
+/** Which Lua files are scripts of Redis, and where their findings are. */
+import { expect, it } from 'vitest';
+import { type Checked, checkFiles, isOfRedis } from '../../../src/project/check/check-files.ts';
+import { Linters } from '../../../src/project/check/config-file.ts';
+
+it.each([
+  ['a script', "return redis.call('GET', KEYS[1])", true],
+  [
+    'one that says how to run it',
+    "--[[\nredis-cli --eval a.lua key\n]]\nreturn redis.call('GET', KEYS[1])",
+    true,
+  ],
+  ['notes for redis-cli', 'SET name "Tim"\nEVAL "return redis.call(\'GET\', KEYS[1])" 1 name', false],
+  ['Lua for nginx', "local redis = require 'resty.redis'\nreturn redis.call('GET', 'a')", false],
+  ['definitions for an editor', '---@meta\nredis = {}\nfunction redis.call(command, ...) end', false],
+  ['Lua for Tarantool', 'return box.space.users:get(KEYS[1])', false],
+  ['a script with a box of its own', 'local box = cjson.decode(ARGV[1])\nreturn box.width', true],
+  ['Lua without Redis', 'return 1', false],
+])('tells %s', (_title, text, expected) => {
+  expect(isOfRedis(text)).toBe(expected);
+});
+
+/** The first of the files is named. */
+function check(files: Readonly<Record<string, string>>): Promise<Checked> {
+  const linters = new Linters({}, '.');
+  const [path = ''] = Object.keys(files);
+  return checkFiles([{ path, isNamed: true }], { linters, textOf: (file) => files[file] });
+}
+
+it.each([
+  ['Lua for nginx is not judged', "local redis = require 'resty.redis'\nngx.say(redis.new())", 0],
+  ['nor is a plugin of Kong', 'return kong.response.exit(429)', 0],
+  ['a script that uses nginx by mistake is', "return redis.call('SET', KEYS[1], ngx.now())", 1],
+])('even if it is named, %s', async (_title, text, errors) => {
+  const { findings, unjudged } = await check({ 'a.lua': text });
+  expect([findings.length, unjudged.length]).toEqual([errors, 1 - errors]);
+});
+
+it.each([
+  ['a string', { 'a.ts': "\n\nconst A = `\nif KEYS[1] then\nredis.call('PING')`;" }, 'at line 4'],
+  ['an included file', { 'a.lua': '--- @include "b"\nreturn 1', 'b.lua': 'if KEYS[1] then' }, 'at b.lua:1'],
+])('says where a block that is not closed begins in %s', async (_title, files, place) => {
+  expect((await check(files)).findings[0]?.message).toContain(`(to close 'if' ${place})`);
+});
+
+it('has findings in the order of the file, not in that of the pieces', async () => {
+  const source = `const B = "redis.call('GETT') ";\nconst A = "redis.call('SETT') " + B;`;
+  expect((await check({ 'a.ts': source })).findings.map(({ line }) => line)).toEqual([1, 2]);
+});
