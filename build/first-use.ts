@@ -128,7 +128,7 @@ export const PARTS: Parts = {
     'portable/record/use-folder.ts': ['engine/script/watched-scripts.ts'],
   },
   like: { 'engine/script/scripts-like.ts': ['engine/script/watched-scripts.ts'] },
-  bytecode: { 'vm/bytecode/dump.ts': ['vm/runtime/host.ts'] },
+  bytecode: { 'vm/dump/dump.ts': ['vm/runtime/host.ts'] },
   encodings: {
     'script/lib/cjson-decode.ts': ['script/lib/cjson.ts'],
     'script/lib/cjson-encode.ts': ['script/lib/cjson.ts'],

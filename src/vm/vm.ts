@@ -4,10 +4,10 @@
  */
 import { isRangeError } from '../base/error.ts';
 import { checkHeapRoom } from '../base/memory/heap.ts';
-import { parsePlain } from './bytecode/plain-parser.ts';
 import { bothOf, type Probe } from './code/probe.ts';
 import { OP, opOf, type Proto } from './code/proto.ts';
 import { compileChunk } from './compile/chunk.ts';
+import { parsePlain } from './dump/plain-parser.ts';
 import { enterRecorder, LuaError, type LuaPosition, type Unwind } from './error/error.ts';
 import { Parser, type Reading } from './fengari/parser.ts';
 import { InterpretedChunk } from './interpret/chunk.ts';

@@ -5,8 +5,8 @@ import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
 import { parseChunk } from '../../src/lint/syntax/parser.ts';
 import { Misread, readTokens } from '../../src/lint/syntax/token-list.ts';
-import { compileFunctions } from '../../src/vm/bytecode/statement-reader.ts';
-import { Lexer } from '../../src/vm/fengari/lexer.ts';
+import { Lexer } from '../../src/vm/code/lexer.ts';
+import { compileFunctions } from '../../src/vm/dump/statement-reader.ts';
 import { writeBlock } from '../support/lint/write-tree.ts';
 
 const PROGRAMS = fileURLToPath(new URL('../lua-programs', import.meta.url));

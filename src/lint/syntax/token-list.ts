@@ -1,7 +1,7 @@
 /** The tokens of a source, each with its place, and the comments between them. */
 
+import { Lexer, SyntaxFault } from '../../vm/code/lexer.ts';
 import { TOKEN } from '../../vm/code/token.ts';
-import { Lexer, SyntaxFault } from '../../vm/fengari/lexer.ts';
 
 export interface Token {
   /** Its number, as in vm/code/token.ts. */

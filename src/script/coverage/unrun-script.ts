@@ -1,5 +1,5 @@
 /** The coverage of a script that never ran: its lines, functions and branches, with no hits. */
-import { parsePlain } from '../../vm/bytecode/plain-parser.ts';
+import { parsePlain } from '../../vm/dump/plain-parser.ts';
 import { Parser } from '../../vm/fengari/parser.ts';
 import { coverageOf, type ScriptCoverage } from './script-coverage.ts';
 

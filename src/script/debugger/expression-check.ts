@@ -2,9 +2,10 @@
  * Mistakes in an expression that a debugger is to evaluate again and again, as the condition of a breakpoint: found when it is
  * typed, because an expression that always fails would never stop the script, and nobody would know why.
  */
-import { parsePlain } from '../../vm/bytecode/plain-parser.ts';
+
 import { OP, opOf, type Proto } from '../../vm/code/proto.ts';
 import { globalName } from '../../vm/compile/flow/register-flow.ts';
+import { parsePlain } from '../../vm/dump/plain-parser.ts';
 import { Parser } from '../../vm/fengari/parser.ts';
 import { LuaError } from '../../vm/index.ts';
 import { withoutPlace } from './evaluate.ts';

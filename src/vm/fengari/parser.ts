@@ -6,6 +6,7 @@ import { untilNul } from '../../base/error-reply.ts';
 import { checkHeapRoom } from '../../base/memory/heap.ts';
 import { COMPILE_ROOM, RUN_ROOM, showChunkName } from '../code/chunk-name.ts';
 import { FOLD, type Fold } from '../code/folding.ts';
+import { Lexer, type Payment, SyntaxFault } from '../code/lexer.ts';
 import { type Chunk, type Constant, ENVIRONMENT, OP, opOf, type Proto } from '../code/proto.ts';
 import { TOKEN, tokenText } from '../code/token.ts';
 import { LuaError } from '../error/error.ts';
@@ -18,7 +19,6 @@ import type {
   FengariToken,
   FengariValue,
 } from './fengari-shape.ts';
-import { Lexer, type Payment, SyntaxFault } from './lexer.ts';
 import { TOO_DEEP, TokenRules, targetsFault, translateMessage } from './token-rule.ts';
 
 /** Options for reading a text. */

@@ -2,8 +2,8 @@
  * The implementation of LuaHost, which is what builtins can use of the VM.
  */
 import { checkHeapRoom } from '../../base/memory/heap.ts';
-import { dumpFunction } from '../bytecode/dump.ts';
-import type { Payment } from '../fengari/lexer.ts';
+import type { Payment } from '../code/lexer.ts';
+import { dumpFunction } from '../dump/dump.ts';
 import { numberToString } from '../value/number.ts';
 import {
   Coroutine,

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { parsePlain } from '../../../src/vm/bytecode/plain-parser.ts';
+import { parsePlain } from '../../../src/vm/dump/plain-parser.ts';
 import { LuaError, Unwind } from '../../../src/vm/index.ts';
 import { setHook } from '../../../src/vm/trace/hook.ts';
 import { luaProgram } from '../../fuzz/lua/program.ts';

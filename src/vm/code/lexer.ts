@@ -3,8 +3,8 @@
  * `[[` inside `[[` has no meaning. `goto`, `//`, `::` and the bit operators of 5.3 do not exist.
  */
 import { untilNul } from '../../base/error-reply.ts';
-import { ESCAPES, FOREIGN, RESERVED, TOKEN, tokenText } from '../code/token.ts';
 import { stringToNumber } from '../value/number.ts';
+import { ESCAPES, FOREIGN, RESERVED, TOKEN, tokenText } from './token.ts';
 
 /** Thrown for a syntax error. `near` is the token that the message shows. */
 export class SyntaxFault {

@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
 import { ManualWorld } from '../../../src/base/world.ts';
-import { NotPlain, PlainLexer } from '../../../src/vm/bytecode/plain-lexer.ts';
-import type { TokenSource } from '../../../src/vm/bytecode/token-reader.ts';
+import { Lexer } from '../../../src/vm/code/lexer.ts';
 import { TOKEN } from '../../../src/vm/code/token.ts';
-import { Lexer } from '../../../src/vm/fengari/lexer.ts';
+import { NotPlain, PlainLexer } from '../../../src/vm/dump/plain-lexer.ts';
+import type { TokenSource } from '../../../src/vm/dump/token-reader.ts';
 import { SEED } from '../../support/seed.ts';
 
 const COUNT = 50_000;

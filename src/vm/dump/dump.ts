@@ -2,8 +2,8 @@
  * Writes functions as bytecode, as string.dump of Lua 5.1 does (ldump.c) on a 64-bit little-endian machine.
  */
 
+import { Lexer, type Payment } from '../code/lexer.ts';
 import type { Constant, Proto } from '../code/proto.ts';
-import { Lexer, type Payment } from '../fengari/lexer.ts';
 import type { FunctionCode } from './function-code.ts';
 import { compileFunctions } from './statement-reader.ts';
 

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { ManualWorld } from '../../../src/base/world.ts';
-import { parsePlain } from '../../../src/vm/bytecode/plain-parser.ts';
+import { parsePlain } from '../../../src/vm/dump/plain-parser.ts';
 import { Parser } from '../../../src/vm/fengari/parser.ts';
 import { LuaError } from '../../../src/vm/index.ts';
 import { hostileSources } from '../../fuzz/compile/hostile-source.ts';

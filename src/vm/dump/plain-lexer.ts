@@ -1,5 +1,5 @@
 /**
- * PlainLexer: reads the same tokens as the lexer (fengari/lexer.ts) in a tenth of the time that a young process needs for
+ * PlainLexer: reads the same tokens as the lexer (code/lexer.ts) in a tenth of the time that a young process needs for
  * it, because one regular expression finds them all. Only what scripts usually have is read here; for anything else,
  * errors included, it throws NotPlain.
  */
