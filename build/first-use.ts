@@ -41,6 +41,7 @@ const SUBCOMMANDS = [
   'definitions',
   'dump',
   'eval',
+  'exec',
   'lab',
   'lint',
   'lsp',
@@ -67,6 +68,7 @@ export const PARTS: Parts = {
   'cli-coverage-unrun': { 'script/coverage/unrun-script.ts': ['cli/coverage/coverage.ts'] },
   'cli-data': { 'cli/data/source.ts': ['cli/eval/eval.ts'] },
   'cli-definitions-action': { 'cli/definitions/definitions.ts': ['cli/definitions/command.ts'] },
+  'cli-exec-action': { 'cli/exec/exec.ts': ['cli/exec/command.ts'] },
   'cli-lsp-action': { 'cli/lsp/serve.ts': ['cli/lsp/command.ts'] },
   // An editor waits for the first answer, which does not need to know scripts.
   'cli-lsp-scripts': {

@@ -9,6 +9,7 @@ import { addDebug } from './debug/command.ts';
 import { addDefinitions } from './definitions/command.ts';
 import { addDump } from './dump/command.ts';
 import { addEval } from './eval/command.ts';
+import { addExec } from './exec/command.ts';
 import { addLab } from './lab/command.ts';
 import { addLint } from './lint/command.ts';
 import { addLsp } from './lsp/command.ts';
@@ -32,6 +33,7 @@ const program = new Command('tidelock')
 Examples:
   tidelock serve                                   a server on 127.0.0.1:6379, in memory
   tidelock serve --port 7000 --requirepass secret  with a password
+  tidelock exec -- npm test                        run a command with a temporary server in REDIS_URL
   tidelock cluster --replicas 1                    a Redis Cluster of six nodes, from port 7000 on
   tidelock eval script.lua key1 key2 , arg1        a script on an engine of its own
   tidelock eval --url redis://127.0.0.1:6379 script.lua key1 , arg1
@@ -51,6 +53,7 @@ Examples:
 /** Only the subcommand that is called is loaded: some need much of the engine. For help and wrong names, all are. */
 const SUBCOMMANDS: Readonly<Record<string, () => void>> = {
   serve: () => addServe(program),
+  exec: () => addExec(program),
   cluster: () => addCluster(program),
   debug: () => addDebug(program),
   eval: () => addEval(program),

@@ -1,4 +1,4 @@
-/** Runs a command of the user with more environment variables. */
+/** Runs a child command with extra environment variables, passes signals on to it, and returns its exit code. */
 import { type StdioOptions, spawn } from 'node:child_process';
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { constants, tmpdir } from 'node:os';
@@ -7,6 +7,10 @@ import { reasonOf } from '../../base/system-error.ts';
 
 /** The code of a process that a signal has ended is this and the signal's number, as in a shell. */
 const SIGNALLED = 128;
+
+const FORWARDED_SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGQUIT'] as const;
+/** A terminal sends these to the child as well, and many test runners skip their clean-up if they get one twice. */
+const KEYBOARD_SIGNALS: ReadonlySet<string> = new Set(['SIGINT', 'SIGQUIT']);
 
 export interface CommandOptions {
   /** Gets what the command prints, and the command has no input then. Default: it has the terminal. */
@@ -17,7 +21,10 @@ export interface CommandOptions {
   readonly cwd?: string;
 }
 
-/** Resolves to its exit code. SIGINT and SIGTERM are left to the command. @throws Error when it cannot be started */
+/**
+ * Resolves to the command's exit code. While it runs, signals go to the command and don't stop this process.
+ * @throws Error if the command cannot be started
+ */
 export function runCommand(
   [command = '', ...args]: readonly string[],
   environment: Readonly<Record<string, string>>,
@@ -38,11 +45,12 @@ export function runCommand(
     if (isGroup && child.pid !== undefined) process.kill(-child.pid, name);
     else child.kill(name);
   };
-  // In a terminal, the command gets it, too.
-  const interrupt = (): void => (isGroup ? send('SIGINT') : undefined);
+  const sharesTerminal = !isGroup && (process.stdout.isTTY || process.stderr.isTTY);
+  const forward = (name: NodeJS.Signals): void => {
+    if (!(sharesTerminal && KEYBOARD_SIGNALS.has(name))) send(name);
+  };
   const end = (): void => send('SIGTERM');
-  process.on('SIGINT', interrupt);
-  process.on('SIGTERM', end);
+  for (const name of FORWARDED_SIGNALS) process.on(name, forward);
   signal?.addEventListener('abort', end);
   return new Promise<number>((resolve, reject) => {
     child.on('error', (error) => {
@@ -53,8 +61,7 @@ export function runCommand(
       resolve(code ?? SIGNALLED + (signal === null ? 0 : constants.signals[signal])),
     );
   }).finally(() => {
-    process.off('SIGINT', interrupt);
-    process.off('SIGTERM', end);
+    for (const name of FORWARDED_SIGNALS) process.off(name, forward);
     signal?.removeEventListener('abort', end);
   });
 }

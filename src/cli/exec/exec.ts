@@ -1,0 +1,21 @@
+/** `tidelock exec`: runs a command while TCP servers are up, in place of `docker compose up` and `down`. */
+import { runCommand } from '../terminal/run-command.ts';
+import { checkPortsAreFree } from './free-port.ts';
+import { type ExecOptions, fixedPorts, planServices } from './plan.ts';
+import { type Service, startCluster, startSentinels, startServers } from './service.ts';
+
+export async function exec(words: readonly string[], options: ExecOptions): Promise<void> {
+  const plan = planServices(options);
+  await checkPortsAreFree(fixedPorts(plan));
+  const services: Service[] = [];
+  try {
+    // Later services override the variables of earlier ones, so REDIS_URL prefers a server that any client can use.
+    if (plan.cluster !== undefined) services.push(await startCluster(plan.cluster, plan.settings));
+    if (plan.sentinel !== undefined) services.push(await startSentinels(plan.sentinel, plan.settings));
+    if (plan.servers !== undefined) services.push(await startServers(plan.servers, plan.settings));
+    const environment = Object.fromEntries(services.flatMap((each) => Object.entries(each.environment)));
+    process.exitCode = await runCommand(words, environment);
+  } finally {
+    await Promise.all(services.map((service) => service.close()));
+  }
+}

@@ -1,0 +1,76 @@
+/** Starts the servers of `tidelock exec`, and describes them in environment variables. */
+import { Engine } from '../../engine/engine.ts';
+import { optionsOfTests } from '../../engine/option/environment.ts';
+import { Cluster } from '../../group/cluster.ts';
+import { ReplicaSet } from '../../group/replica-set.ts';
+import type { ClusterPlan, SentinelPlan, ServersPlan, Settings } from './plan.ts';
+
+const HOST = '127.0.0.1';
+/** Some clients resolve `localhost` to `::1` only. The `-` skips that address on machines without IPv6. */
+const FIXED_PORT_HOSTS = [HOST, '-::1'];
+/** The servers share one process, so a test's slow command stalls all of them. That must not start a failover. */
+const FAILURE_TIMEOUT_MS = 1_000;
+
+type Environment = Readonly<Record<string, string>>;
+
+export interface Service {
+  readonly environment: Environment;
+  close(): Promise<unknown>;
+}
+
+export async function startServers({ ports, databases }: ServersPlan, settings: Settings): Promise<Service> {
+  const engines: Engine[] = [];
+  const close = () => Promise.all(engines.map((engine) => engine.close()));
+  const opened: number[] = [];
+  try {
+    for (const port of ports) {
+      const engine = new Engine({ ...optionsOfTests(), ...settings, ...(databases && { databases }) });
+      engines.push(engine);
+      opened.push((await engine.listen({ port, host: port === 0 ? HOST : FIXED_PORT_HOSTS })).port);
+    }
+  } catch (error) {
+    await close();
+    throw error;
+  }
+  const REDIS_URLS = opened.map((port) => urlOf(port, settings)).join();
+  return { environment: { ...describeServer(opened[0] ?? 0, settings), REDIS_URLS }, close };
+}
+
+export async function startCluster(plan: ClusterPlan, settings: Settings): Promise<Service> {
+  const cluster = await Cluster.start({ ...plan, ...settings, nodeTimeoutMs: FAILURE_TIMEOUT_MS });
+  const first = describeServer(cluster.masterOf(0).port, settings);
+  return {
+    environment: { ...first, REDIS_CLUSTER_NODES: listAddresses(cluster.nodes) },
+    close: () => cluster.close(),
+  };
+}
+
+export async function startSentinels(plan: SentinelPlan, settings: Settings): Promise<Service> {
+  const group = await ReplicaSet.start({ ...plan, ...settings, downAfterMs: FAILURE_TIMEOUT_MS });
+  return {
+    environment: {
+      ...describeServer(group.master.port, settings),
+      REDIS_SENTINELS: listAddresses(group.sentinels),
+      REDIS_SENTINEL_NAME: group.name,
+    },
+    close: () => group.close(),
+  };
+}
+
+function describeServer(port: number, settings: Settings): Environment {
+  return {
+    REDIS_URL: urlOf(port, settings),
+    REDIS_HOST: HOST,
+    REDIS_PORT: String(port),
+    ...(settings.password !== undefined && { REDIS_PASSWORD: settings.password }),
+  };
+}
+
+function urlOf(port: number, { password }: Settings): string {
+  const credentials = password === undefined ? '' : `default:${encodeURIComponent(password)}@`;
+  return `redis://${credentials}${HOST}:${port}`;
+}
+
+function listAddresses(nodes: readonly { readonly port: number }[]): string {
+  return nodes.map(({ port }) => `${HOST}:${port}`).join();
+}

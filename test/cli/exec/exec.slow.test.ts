@@ -1,0 +1,88 @@
+/** `tidelock exec` as users run it. */
+import { once } from 'node:events';
+import { type AddressInfo, createServer } from 'node:net';
+import { expect, it } from 'vitest';
+import { buildCommandLine } from '../../support/cli/command-line.ts';
+
+const cli = await buildCommandLine();
+
+/** The arguments that run `body` as an async function with `Redis` and `env` in scope. */
+const node = (body: string): string[] => [
+  '--',
+  process.execPath,
+  '-e',
+  `const Redis = require('ioredis'), { env } = process; (async () => { ${body}; process.exit(); })()`,
+];
+
+async function listen(): Promise<{ readonly port: number; close(): Promise<unknown> }> {
+  const server = createServer((socket) => socket.destroy()).listen(0, '127.0.0.1');
+  await once(server, 'listening');
+  return { port: (server.address() as AddressInfo).port, close: () => once(server.close(), 'close') };
+}
+
+it('sets REDIS_URL, and exits with the code of the command', async () => {
+  const body = 'console.log(await new Redis(env.REDIS_URL).ping()); process.exitCode = 7';
+  expect(await cli.run(['exec', ...node(body)])).toEqual({ code: 7, stdout: 'PONG\n', stderr: '' });
+});
+
+it('starts independent servers with a password, databases and settings', async () => {
+  const options = '--servers 2 -a p@ss/word --databases 32 --config maxmemory=1mb'.split(' ');
+  const body = `
+    const [one, other] = env.REDIS_URLS.split(',').map((url) => new Redis(url, { db: 31 }));
+    await one.set('key', 1);
+    const stranger = new Redis(env.REDIS_PORT, env.REDIS_HOST, { enableReadyCheck: false });
+    console.log(await other.get('key'), (await one.config('GET', 'maxmemory'))[1], env.REDIS_PASSWORD);
+    console.log(await stranger.get('key').catch((error) => error.message))`;
+  const { stdout } = await cli.run(['exec', ...options, ...node(body)]);
+  expect(stdout).toBe('null 1048576 p@ss/word\nNOAUTH Authentication required.\n');
+});
+
+it('starts a cluster and a Sentinel group side by side', async () => {
+  const body = `
+    const cluster = new Redis.Cluster(env.REDIS_CLUSTER_NODES.split(','));
+    await cluster.set('key', 1);
+    const sentinels = env.REDIS_SENTINELS.split(',').map((each) => ({ port: each.split(':')[1] }));
+    await new Redis({ sentinels, name: env.REDIS_SENTINEL_NAME }).set('key', 'at the master');
+    console.log(cluster.nodes().length, sentinels.length, await new Redis(env.REDIS_URL).get('key'))`;
+  const { stdout } = await cli.run(['exec', '--cluster', '--sentinel', '--replicas', '1', ...node(body)]);
+  expect(stdout).toBe('6 3 at the master\n');
+});
+
+it('refuses a port that is in use, and takes it once it is free', async () => {
+  const { port, close } = await listen();
+  const command = node(`console.log(await new Redis(${port}).ping())`);
+  for (const flag of ['--port', '--cluster-port', '--sentinel-port'])
+    expect(await cli.run(['exec', flag, String(port), ...command])).toEqual({
+      code: 1,
+      stdout: '',
+      stderr: expect.stringContaining(`Port ${port} is already in use`),
+    });
+  await close();
+  expect((await cli.run(['exec', '--port', String(port), ...command])).stdout).toBe('PONG\n');
+});
+
+it.each(['SIGINT', 'SIGTERM', 'SIGHUP'] as const)('passes on %s, and serves the clean-up', async (signal) => {
+  const body = `
+    const received = new Promise((resolve) => process.once('${signal}', resolve));
+    const redis = new Redis(env.REDIS_URL);
+    console.log('waiting');
+    console.log(await received, await redis.ping());
+    process.exitCode = 3`;
+  const running = cli.start(['exec', ...node(body)]);
+  await running.printed(/waiting/);
+  running.process.kill(signal);
+  expect(await running.ended()).toMatchObject({ code: 3, stdout: `waiting\n${signal} PONG\n` });
+});
+
+it.each([
+  ['--port 1,1 -- true', 'Two servers would use port 1'],
+  ['--port 1, -- true', 'a port is a whole number'],
+  ['--port 1 --servers 2 -- true', 'Use either --port or --servers'],
+  ['--replicas 1 -- true', '--replicas requires --cluster or --sentinel'],
+  ['--cluster --databases 2 -- true', '--databases only applies to independent servers'],
+  ['--config maxmemroy=1 -- true', "no setting 'maxmemroy'"],
+  ['--cluster -- no-such-command', 'cannot run no-such-command'],
+])('rejects %s', async (words, message) => {
+  const ended = await cli.run(['exec', ...words.split(' ')]);
+  expect(ended).toMatchObject({ code: 1, stderr: expect.stringContaining(message) });
+});
