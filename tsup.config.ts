@@ -1,5 +1,6 @@
 import { copyFileSync, readFileSync } from 'node:fs';
 import { defineConfig, type Options } from 'tsup';
+import { patchedFengari } from './build/fengari.ts';
 import { luaAsText } from './build/lua-text.ts';
 import { familyContents } from './src/commands/table.ts';
 
@@ -25,20 +26,16 @@ const { version } = JSON.parse(readFileSync('package.json', 'utf8')) as { versio
 export const code: Options = {
   shims: true,
   target: 'node20',
-  esbuildPlugins: [luaAsText],
+  esbuildPlugins: [luaAsText, patchedFengari],
   external: ['vitest'],
   define: {
     __TIDELOCK_VERSION__: JSON.stringify(version),
     __COMMAND_FAMILIES__: JSON.stringify(JSON.stringify(familyContents())),
-    // What fengari would ask its surroundings for; the parser has no use for it.
-    'process.env.FENGARICONF': 'undefined',
   },
   esbuildOptions: (options, { format }) => {
     // Comments and blanks are a third of what a process would parse at its start; names stay, for stack traces.
     options.minifyWhitespace = true;
     options.minifySyntax = true;
-    // The same: a `require` of Node's own modules does not work in a bundle of ES modules.
-    options.alias = { os: './src/vm/fengari/no-platform.cjs' };
     // In CommonJS `import()` is written as `require`: Jest has no other.
     if (format === 'cjs') options.supported = { 'dynamic-import': false };
   },

@@ -1,6 +1,7 @@
 /** How sources that need an engine are bundled for browsers: what stands for Node there replaces what takes it from Node. */
 import { fileURLToPath } from 'node:url';
 import type { BuildOptions, Plugin } from 'esbuild';
+import { patchedFengari } from './fengari.ts';
 import { luaAsText } from './lua-text.ts';
 
 const source = (path: string): string => fileURLToPath(new URL(`../src/${path}`, import.meta.url));
@@ -28,10 +29,9 @@ export function forBrowsers(version: string): BuildOptions {
     write: false,
     platform: 'browser',
     format: 'iife',
-    define: { 'process.env.FENGARICONF': 'undefined', __TIDELOCK_VERSION__: JSON.stringify(version) },
-    alias: { os: source('vm/fengari/no-platform.cjs') },
+    define: { __TIDELOCK_VERSION__: JSON.stringify(version) },
     inject: [source('platform/browser.ts')],
-    plugins: [withoutNode, luaAsText],
+    plugins: [withoutNode, luaAsText, patchedFengari],
     logLevel: 'silent',
   };
 }

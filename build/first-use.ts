@@ -106,7 +106,6 @@ export const PARTS: Parts = {
     'engine/script/ldb-dialog.ts': ['engine/script/lua-script-runner.ts'],
     'engine/script/handed-call.ts': ['engine/script/watched-scripts.ts'],
   },
-  parser: { 'vm/fengari/parser.ts': ['vm/vm.ts', 'script/coverage/unrun-script.ts'] },
   compiler: { 'vm/compile/chunk.ts': ['vm/vm.ts', 'vm/interpret/chunk.ts'] },
   messages: {
     'vm/runtime/name.ts': ['access', 'arithmetic', 'call', 'state'].map((name) => `vm/runtime/${name}.ts`),
@@ -130,7 +129,7 @@ export const PARTS: Parts = {
     'portable/record/use-folder.ts': ['engine/script/watched-scripts.ts'],
   },
   like: { 'engine/script/scripts-like.ts': ['engine/script/watched-scripts.ts'] },
-  bytecode: { 'vm/dump/dump.ts': ['vm/runtime/host.ts'] },
+  'string-dump': { 'vm/dump/dump.ts': ['vm/runtime/host.ts'] },
   encodings: {
     'script/lib/cjson-decode.ts': ['script/lib/cjson.ts'],
     'script/lib/cjson-encode.ts': ['script/lib/cjson.ts'],

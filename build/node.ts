@@ -10,6 +10,7 @@ import { fileURLToPath } from 'node:url';
 import { build, type Plugin, transformSync } from 'esbuild';
 import { CALLED, code, ENTRIES, PROGRAMS } from '../tsup.config.ts';
 import { asFunction, LATER, withLoader } from './chunk.ts';
+import { patchedFengari } from './fengari.ts';
 import { type Chunk, Files } from './files.ts';
 import { PACKAGES, PARTS } from './first-use.ts';
 import { luaAsText, wholeLua } from './lua-text.ts';
@@ -79,7 +80,7 @@ const { outputFiles, metafile } = await build({
   platform: 'node',
   target: 'node20',
   define: { ...code.define, 'import.meta.url': '__filename' },
-  plugins: [firstUse, luaAsText],
+  plugins: [firstUse, luaAsText, patchedFengari],
   external: ['vitest', ...Object.keys({ ...dependencies, ...peerDependencies })],
   chunkNames: 'shared-[hash]',
   outdir: 'out',

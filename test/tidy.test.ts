@@ -137,10 +137,21 @@ const PACKAGES: Readonly<Record<string, readonly string[]>> = {
   'node:dns/promises': ['race'],
   'node:async_hooks': ['redlock', 'lab'],
   'node:diagnostics_channel': ['redlock', 'lab'],
-  'node:module': ['lab', 'race', 'cli'],
+  'node:module': ['vm', 'lab', 'race', 'cli'],
   'node:net': ['server', 'persistence', 'replication', 'cli', 'lab', 'race'],
   'node:tls': ['server', 'replication', 'race', 'cli'],
-  'node:fs': ['script', 'server', 'persistence', 'replication', 'cli', 'lab', 'race', 'editor', 'project'],
+  'node:fs': [
+    'vm',
+    'script',
+    'server',
+    'persistence',
+    'replication',
+    'cli',
+    'lab',
+    'race',
+    'editor',
+    'project',
+  ],
   'node:fs/promises': ['persistence', 'cli', 'project'],
   'node:http': ['cli'],
   'node:events': ['server', 'group', 'client', 'lab'],
@@ -236,7 +247,12 @@ const RESTRICTED: readonly (readonly [RegExp, RegExp, string])[] = [
     /^(cli\/|project\/(project|file\/read-\w+)\.|engine\/at-exit\.)/,
     'return it or call back: only the command line prints, and what nobody else can tell any more',
   ],
-  [/['`]fengari[/'`]/, /^vm\/fengari\//, 'use src/vm/fengari, the only folder that knows fengari'],
+  [/['`]fengari[/'`]/, /^vm\/fengari\/link\.ts$/, 'use src/vm/fengari/parser.ts: only link.ts loads fengari'],
+  [
+    /(\.\.|vm)\/dump\/[\w-]+\.ts'/,
+    /^vm\/runtime\/host\.ts$/,
+    'compile with src/vm/fengari/parser.ts: src/vm/dump serves only string.dump',
+  ],
 ];
 
 const BANNED_NAMES = new Set(['utils', 'helpers', 'common', 'misc', 'types', 'manager', 'data']);
@@ -279,7 +295,7 @@ describe('imports', () => {
   it('of packages are only in the folders that may use them', () => {
     const wrong = sources.flatMap((source) =>
       importsOf(source)
-        .filter(({ from }) => !from.startsWith('.') && !from.startsWith('fengari'))
+        .filter(({ from }) => !from.startsWith('.'))
         .filter(({ from }) => !(PACKAGES[from] ?? []).includes(folderOf(source.path)))
         .filter(({ from }) => !(REPLACED_PACKAGES[folderOf(source.path)] ?? []).includes(from))
         .map(

@@ -7,9 +7,8 @@ import { checkHeapRoom } from '../base/memory/heap.ts';
 import { bothOf, type Probe } from './code/probe.ts';
 import { OP, opOf, type Proto } from './code/proto.ts';
 import { compileChunk } from './compile/chunk.ts';
-import { parsePlain } from './dump/plain-parser.ts';
 import { enterRecorder, LuaError, type LuaPosition, type Unwind } from './error/error.ts';
-import { Parser, type Reading } from './fengari/parser.ts';
+import { type ParseOptions, parse } from './fengari/parser.ts';
 import { InterpretedChunk } from './interpret/chunk.ts';
 import { RecentChunks } from './interpret/recent-chunks.ts';
 import { LuaRun } from './run.ts';
@@ -38,7 +37,7 @@ const BASICS_AFTER_VERSION = ['ipairs', 'pairs', 'newproxy'];
 const PARSED_BYTES = 320;
 
 /** For compiling outside of a run: it uses no fuel, but the heap must have room. */
-const FROM_OUTSIDE: Reading = { depth: 0, pay: (bytes) => checkHeapRoom(bytes * PARSED_BYTES) };
+const FROM_OUTSIDE: ParseOptions = { depth: 0, pay: (bytes) => checkHeapRoom(bytes * PARSED_BYTES) };
 
 /** Converts the RangeError of a full heap to Lua's error. @throws LuaError */
 function withinMemory<Result>(compile: () => Result): Result {
@@ -51,8 +50,6 @@ function withinMemory<Result>(compile: () => Result): Result {
 
 export class LuaVm {
   readonly #state = new State();
-  /** Made for the first text that is not plain. */
-  #parser: Parser | undefined;
   #environment: CodeEnvironment;
   readonly #threads: Threads;
   /** What builtins can use of the VM. */
@@ -95,7 +92,7 @@ export class LuaVm {
    */
   compile(source: string, chunkName: string): LuaFunction {
     return withinMemory(() => {
-      const proto = this.#parse(source, chunkName, FROM_OUTSIDE);
+      const proto = parse(source, chunkName, FROM_OUTSIDE);
       return this.watch?.(proto) ?? compileChunk(proto, this.#environment).factoryOf(proto)();
     });
   }
@@ -106,16 +103,9 @@ export class LuaVm {
    */
   read(source: string, chunkName: string): { body: LuaFunction; strings: ReadonlySet<string> } {
     return withinMemory(() => {
-      const proto = this.#parse(source, chunkName, FROM_OUTSIDE);
+      const proto = parse(source, chunkName, FROM_OUTSIDE);
       return { body: this.#interpret(proto), strings: collectStrings(proto, new Set()) };
     });
-  }
-
-  #parse(source: string, chunkName: string, reading: Reading): Proto {
-    const plain = parsePlain(source, chunkName, reading);
-    if (plain !== undefined) return plain;
-    this.#parser ??= new Parser();
-    return this.#parser.parse(source, chunkName, reading);
   }
 
   #interpret(proto: Proto): LuaFunction {
@@ -131,10 +121,10 @@ export class LuaVm {
 
   /** `loadstring`, in a run: it uses fuel. */
   #load(source: string, name: string): LuaFunction {
-    const parse = (): Proto =>
-      this.#parse(source, name, { depth: this.#state.depth, pay: this.host.chargeCompiling() });
-    if (this.watch !== undefined || this.#environment.probe !== undefined) return this.#interpret(parse());
-    return this.#loaded.get(source, name, () => this.#chunkOf(parse())).body;
+    const compile = (): Proto =>
+      parse(source, name, { depth: this.#state.depth, pay: this.host.chargeCompiling() });
+    if (this.watch !== undefined || this.#environment.probe !== undefined) return this.#interpret(compile());
+    return this.#loaded.get(source, name, () => this.#chunkOf(compile())).body;
   }
 
   /**

@@ -7,6 +7,7 @@ import { parseChunk } from '../../src/lint/syntax/parser.ts';
 import { Misread, readTokens } from '../../src/lint/syntax/token-list.ts';
 import { Lexer } from '../../src/vm/code/lexer.ts';
 import { compileFunctions } from '../../src/vm/dump/statement-reader.ts';
+import { parse } from '../../src/vm/fengari/parser.ts';
 import { writeBlock } from '../support/lint/write-tree.ts';
 
 const PROGRAMS = fileURLToPath(new URL('../lua-programs', import.meta.url));
@@ -20,6 +21,7 @@ function programs(): readonly (readonly [string, string])[] {
 /** The instructions and constants of all functions; undefined for what is not Lua. */
 function bytecodeOf(source: string): unknown {
   try {
+    parse(source, '=text');
     return compileFunctions(new Lexer(source, () => {})).map(({ instructions, constants, locals }) => ({
       instructions,
       constants,

@@ -117,8 +117,7 @@ export class ExpressionParser {
       tokens.take();
       return { kind: literal, at };
     }
-    if (kind === TOKEN.NUMBER || kind === TOKEN.ZERO)
-      return { kind: 'number', at, value: tokens.take().number };
+    if (kind === TOKEN.NUMBER) return { kind: 'number', at, value: tokens.take().number };
     if (kind === TOKEN.STRING) return { kind: 'string', at, value: tokens.take().text };
     if (kind === SYMBOL.BRACE_OPEN) return this.#table();
     if (tokens.skip(TOKEN.FUNCTION)) return { kind: 'function', at, body: this.function('plain', at) };

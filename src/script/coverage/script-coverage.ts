@@ -114,21 +114,13 @@ function isCode({ code }: Proto, pc: number): boolean {
   if (pc === 0) return true;
   const before = opOf(code[pc - 1] as number);
   if (isTest(before) || before === OP.TAILCALL) return false;
-  return !STORES.has(op) || !isClosure(code, pc - 1);
-}
-
-/** Whether there is a CLOSURE, or an instruction that completes it. */
-function isClosure(code: Int32Array, end: number): boolean {
-  let pc = end;
-  while (pc > 0 && opOf(code[pc] as number) === OP.EXTRAARG) pc--;
-  return opOf(code[pc] as number) === OP.CLOSURE;
+  return !STORES.has(op) || before !== OP.CLOSURE;
 }
 
 /** The name of the function that is defined at `pc`, from where it is stored, or registered. */
 function nameOf({ code, constants, locals, upvalues }: Proto, pc: number): string | undefined {
   const register = argA(code[pc] as number);
   let next = pc + 1;
-  while (opOf(code[next] as number) === OP.EXTRAARG) next++;
   const text = (operand: number): string | undefined => {
     const constant = (operand & CONSTANT_BIT) === 0 ? undefined : constants[operand & ~CONSTANT_BIT];
     return typeof constant === 'string' ? constant : undefined;
@@ -149,9 +141,9 @@ function nameOf({ code, constants, locals, upvalues }: Proto, pc: number): strin
   return begins(next) ? active[register]?.name : undefined;
 }
 
-const VALUES = new Set<number>([OP.CLOSURE, OP.EXTRAARG, OP.LOADK, OP.LOADNIL, OP.LOADBOOL, OP.MOVE]);
+const VALUES = new Set<number>([OP.CLOSURE, OP.LOADK, OP.LOADNIL, OP.LOADBOOL, OP.MOVE]);
 
 /** Whether an instruction only makes a value for one of the next variables. */
 function isFurtherValue(word: number, register: number): boolean {
-  return VALUES.has(opOf(word)) && (opOf(word) === OP.EXTRAARG || argA(word) > register);
+  return VALUES.has(opOf(word)) && argA(word) > register;
 }

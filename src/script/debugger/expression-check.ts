@@ -5,15 +5,14 @@
 
 import { OP, opOf, type Proto } from '../../vm/code/proto.ts';
 import { globalName } from '../../vm/compile/flow/register-flow.ts';
-import { parsePlain } from '../../vm/dump/plain-parser.ts';
-import { Parser } from '../../vm/fengari/parser.ts';
+import { parse } from '../../vm/fengari/parser.ts';
 import { LuaError } from '../../vm/index.ts';
 import { withoutPlace } from './evaluate.ts';
 import { TYPED_CHUNK } from './program.ts';
 
 /** @param isKnown whether the script has a variable or a global of this name where the expression is evaluated */
 export function mistakeIn(expression: string, isKnown: (name: string) => boolean): string | undefined {
-  const parsed = parse(expression);
+  const parsed = parseExpression(expression);
   if (typeof parsed === 'string') return parsed;
   const unknown = globalsOf(parsed).find((name) => !isKnown(name));
   return unknown === undefined ? undefined : `there is no variable ${unknown}`;
@@ -21,16 +20,14 @@ export function mistakeIn(expression: string, isKnown: (name: string) => boolean
 
 /** Why a text is no expression. */
 export function syntaxMistake(expression: string): string | undefined {
-  const parsed = parse(expression);
+  const parsed = parseExpression(expression);
   return typeof parsed === 'string' ? parsed : undefined;
 }
 
 /** The expression as a function, or what is wrong with it. */
-function parse(expression: string): Proto | string {
-  const source = `return ${expression}\n`;
-  const reading = { depth: 0, pay: () => undefined };
+function parseExpression(expression: string): Proto | string {
   try {
-    return parsePlain(source, TYPED_CHUNK, reading) ?? new Parser().parse(source, TYPED_CHUNK, reading);
+    return parse(`return ${expression}\n`, TYPED_CHUNK);
   } catch (thrown) {
     if (thrown instanceof LuaError) return describe(expression, withoutPlace(String(thrown.value)));
     throw thrown;

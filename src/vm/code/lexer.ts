@@ -23,6 +23,8 @@ export type Payment = (bytes: number) => void;
 const PIECE_BYTES = 2 ** 16;
 
 const EOZ = -1;
+const TAB = 9;
+const SPACE = 32;
 const AMPERSAND = 38;
 const BAR = 124;
 const [LF, CR, QUOTE, APOSTROPHE, MINUS, DOT, OPEN, CLOSE, EQUALS, BACKSLASH] = [
@@ -30,9 +32,16 @@ const [LF, CR, QUOTE, APOSTROPHE, MINUS, DOT, OPEN, CLOSE, EQUALS, BACKSLASH] = 
 ] as const;
 
 const isDigit = (c: number): boolean => c >= 48 && c <= 57;
-const isSpace = (c: number): boolean => c === 32 || (c >= 9 && c <= 13);
 const isWord = (c: number): boolean =>
   (c >= 97 && c <= 122) || (c >= 65 && c <= 90) || (c >= 48 && c <= 57) || c === 95;
+
+/** Runs of characters. A regular expression skips them much faster than a loop that V8 has not optimised yet. */
+const BLANKS = /[ \t\v\f]*/y;
+const WORD = /\w*/y;
+const REST_OF_LINE = /[^\r\n]*/y;
+const IN_LONG_STRING = /[^\]\r\n]*/y;
+const IN_QUOTES = /[^"\\\r\n]*/y;
+const IN_APOSTROPHES = /[^'\\\r\n]*/y;
 
 export class Lexer {
   line = 1;
@@ -69,7 +78,7 @@ export class Lexer {
       const c = this.#current;
       this.start = this.#at;
       if (c === LF || c === CR) this.#newLine();
-      else if (isSpace(c)) this.#next();
+      else if (c === SPACE || (c >= TAB && c < CR)) this.#skip(BLANKS);
       else if (c === MINUS) {
         this.#next();
         if (this.#current !== MINUS) return MINUS;
@@ -91,8 +100,7 @@ export class Lexer {
 
   /** The token as messages show it. */
   near(token: number): string {
-    const isQuoted =
-      token === TOKEN.NAME || token === TOKEN.STRING || token === TOKEN.NUMBER || token === TOKEN.ZERO;
+    const isQuoted = token === TOKEN.NAME || token === TOKEN.STRING || token === TOKEN.NUMBER;
     return isQuoted ? this.#buffer : tokenText(token);
   }
 
@@ -103,6 +111,21 @@ export class Lexer {
   #next(): void {
     this.#at++;
     this.#current = this.#at < this.#source.length ? this.#source.charCodeAt(this.#at) : EOZ;
+  }
+
+  #skip(run: RegExp): void {
+    const source = this.#source;
+    run.lastIndex = this.#at;
+    run.test(source);
+    const at = run.lastIndex;
+    this.#at = at;
+    this.#current = at < source.length ? source.charCodeAt(at) : EOZ;
+  }
+
+  #saveRun(run: RegExp): void {
+    const start = this.#at;
+    this.#skip(run);
+    this.#buffer += this.#source.slice(start, this.#at);
   }
 
   #saveNext(): void {
@@ -135,7 +158,7 @@ export class Lexer {
         return;
       }
     }
-    while (this.#current !== LF && this.#current !== CR && this.#current !== EOZ) this.#next();
+    this.#skip(REST_OF_LINE);
   }
 
   #symbol(c: number): number {
@@ -190,7 +213,7 @@ export class Lexer {
 
   #word(): number {
     const start = this.#at;
-    while (isWord(this.#current)) this.#next();
+    this.#skip(WORD);
     const word = this.#source.slice(start, this.#at);
     this.#buffer = word;
     this.text = word;
@@ -202,12 +225,12 @@ export class Lexer {
     while (isDigit(this.#current) || this.#current === DOT) this.#next();
     // C searches with strchr, which also finds the NUL at the end of the set. So a NUL is accepted as an exponent and as a sign.
     if (this.#take('eE\0')) this.#take('+-\0');
-    while (isWord(this.#current)) this.#next();
+    this.#skip(WORD);
     this.#buffer = this.#source.slice(start, this.#at);
     const number = stringToNumber(untilNul(this.#buffer));
     if (number === undefined) return this.#fault('malformed number', TOKEN.NUMBER);
     this.number = number;
-    return number === 0 ? TOKEN.ZERO : TOKEN.NUMBER;
+    return TOKEN.NUMBER;
   }
 
   #openBracket(): number {
@@ -253,17 +276,10 @@ export class Lexer {
           this.#newLine();
           break;
         default:
-          this.#longRun(isComment);
+          if (isComment) this.#skip(IN_LONG_STRING);
+          else this.#saveRun(IN_LONG_STRING);
       }
     }
-  }
-
-  /** Reads the characters of a long string up to the next special one. */
-  #longRun(isComment: boolean): void {
-    const start = this.#at;
-    do this.#next();
-    while (this.#current !== EOZ && this.#current !== CLOSE && this.#current !== LF && this.#current !== CR);
-    if (!isComment) this.#buffer += this.#source.slice(start, this.#at);
   }
 
   #string(delimiter: number): number {
@@ -280,25 +296,12 @@ export class Lexer {
           this.#escape();
           break;
         default:
-          this.#stringRun(delimiter);
+          this.#saveRun(delimiter === QUOTE ? IN_QUOTES : IN_APOSTROPHES);
       }
     }
     this.#saveNext();
     this.text = this.#buffer.slice(1, -1);
     return TOKEN.STRING;
-  }
-
-  #stringRun(delimiter: number): void {
-    const start = this.#at;
-    do this.#next();
-    while (
-      this.#current !== delimiter &&
-      this.#current !== BACKSLASH &&
-      this.#current !== LF &&
-      this.#current !== CR &&
-      this.#current !== EOZ
-    );
-    this.#buffer += this.#source.slice(start, this.#at);
   }
 
   #escape(): void {

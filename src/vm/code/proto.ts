@@ -7,10 +7,10 @@
 export const OP = {
   MOVE: 0,
   LOADK: 1,
-  LOADKX: 2,
   LOADBOOL: 3,
   LOADNIL: 4,
   GETUPVAL: 5,
+  /** GETTABUP and SETTABUP only ever index the table of globals. */
   GETTABUP: 6,
   GETTABLE: 7,
   SETTABUP: 8,
@@ -105,6 +105,14 @@ export const argSBx = (code: number): number => (code >>> 14) - 0x1ffff;
 
 /** Operands B and C of many instructions are a register, or with this bit a constant. */
 export const CONSTANT_BIT = 0x100;
+
+/** luaO_int2fb: packs a table's size as a "floating byte", rounding up. */
+export function packSize(size: number): number {
+  let exponent = 0;
+  let mantissa = size;
+  for (; mantissa >= 16; exponent++) mantissa = (mantissa + 1) >> 1;
+  return mantissa < 8 ? mantissa : ((exponent + 1) << 3) | (mantissa - 8);
+}
 
 /** luaO_fb2int: a table's size packed as a "floating byte". */
 export function unpackSize(packed: number): number {

@@ -1,5 +1,5 @@
 /**
- * The tokens of Lua 5.1. Their numbers are those of fengari, whose parser reads them.
+ * The tokens of Lua 5.1. fengari's parser gets these numbers in place of its own.
  */
 const FIRST_RESERVED = 257;
 /**
@@ -43,7 +43,6 @@ export const TOKEN = {
   NE: FIRST_RESERVED + 28,
   EOS: FIRST_RESERVED + 32,
   NUMBER: FIRST_RESERVED + 33,
-  ZERO: FIRST_RESERVED + 34,
   NAME: FIRST_RESERVED + 35,
   STRING: FIRST_RESERVED + 36,
 } as const;
@@ -81,7 +80,6 @@ const SYMBOLS = new Map<number, string>([
   [TOKEN.NE, '~='],
   [TOKEN.EOS, '<eof>'],
   [TOKEN.NUMBER, '<number>'],
-  [TOKEN.ZERO, '<number>'],
   [TOKEN.NAME, '<name>'],
   [TOKEN.STRING, '<string>'],
 ]);

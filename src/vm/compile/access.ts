@@ -2,7 +2,7 @@
  * Generates JS for table access. The fast cases are generated in place: a constant key at its main position, or where
  * this site found it last, and the array part. All others call the runtime.
  */
-import { argA, argB, argC, CONSTANT_BIT, ENVIRONMENT } from '../code/proto.ts';
+import { argA, argB, argC, CONSTANT_BIT } from '../code/proto.ts';
 import { hashString } from '../value/hash.ts';
 import { LuaTable } from '../value/value.ts';
 import { writeField } from './constructor.ts';
@@ -119,19 +119,15 @@ function readGlobal(writer: Writer, name: string): string {
   return `(n=G.nodes)[i=${site}.place]===${writer.fixed(name)}&&(v=n[i+1])!==undefined?v:${slow}`;
 }
 
-/** GETTABUP: a global, or a field of a table in an upvalue. */
-export function writeGetUpvalueTable(writer: Writer, word: number): void {
+/** GETTABUP: reads a global. In a function with over 256 constants, its name may be in a register. */
+export function writeGetGlobal(writer: Writer, word: number): void {
   const global = globalName(writer.proto, word);
   if (global !== undefined) {
     writer.write(argA(word), readGlobal(writer, global));
     return;
   }
-  writer.emit(`x=${upvalueTable(writer, argB(word))};`);
+  writer.emit('x=G;');
   writer.write(argA(word), read(writer, IN_X, argC(word)));
-}
-
-function upvalueTable(writer: Writer, index: number): string {
-  return writer.proto.upvalues[index]?.name === ENVIRONMENT ? 'G' : `u${index}.v`;
 }
 
 function storeField(writer: Writer, holder: Holder, key: string, value: string): void {
@@ -170,8 +166,8 @@ export function writeSetTable(writer: Writer, word: number): void {
 }
 
 /** SETTABUP. */
-export function writeSetUpvalueTable(writer: Writer, word: number): void {
-  writer.emit(`x=${upvalueTable(writer, argA(word))};`);
+export function writeSetGlobal(writer: Writer, word: number): void {
+  writer.emit('x=G;');
   store(writer, IN_X, word);
 }
 

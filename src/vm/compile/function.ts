@@ -3,13 +3,7 @@
  * `(u0,u1)=>function(r0,r1,...va){…}`.
  */
 import { argA, argAx, argB, argBx, argC, argSBx, ENVIRONMENT, OP, opOf, type Proto } from '../code/proto.ts';
-import {
-  writeGetTable,
-  writeGetUpvalueTable,
-  writeSelf,
-  writeSetTable,
-  writeSetUpvalueTable,
-} from './access.ts';
+import { writeGetGlobal, writeGetTable, writeSelf, writeSetGlobal, writeSetTable } from './access.ts';
 import {
   writeCall,
   writeIteratorCall,
@@ -38,14 +32,13 @@ type InstructionWriter = (writer: Writer, word: number) => void;
 const INSTRUCTIONS = new Map<number, InstructionWriter>([
   [OP.MOVE, (writer, word) => writer.write(argA(word), writer.read(argB(word)))],
   [OP.LOADK, (writer, word) => writer.write(argA(word), writer.fixed(writer.constant(argBx(word))))],
-  [OP.LOADKX, writeLongConstant],
   [OP.LOADBOOL, (writer, word) => writer.write(argA(word), argB(word) !== 0 ? 'true' : 'false')],
   [OP.LOADNIL, writeNil],
   [OP.GETUPVAL, (writer, word) => writer.write(argA(word), `u${argB(word)}.v`)],
   [OP.SETUPVAL, (writer, word) => writer.emit(`u${argB(word)}.v=${writer.read(argA(word))};`)],
-  [OP.GETTABUP, writeGetUpvalueTable],
+  [OP.GETTABUP, writeGetGlobal],
   [OP.GETTABLE, writeGetTable],
-  [OP.SETTABUP, writeSetUpvalueTable],
+  [OP.SETTABUP, writeSetGlobal],
   [OP.SETTABLE, writeSetTable],
   [OP.NEWTABLE, writeNewTable],
   [OP.SELF, writeSelf],
@@ -69,11 +62,6 @@ const INSTRUCTIONS = new Map<number, InstructionWriter>([
   [OP.VARARG, writeVararg],
   [OP.EXTRAARG, () => undefined],
 ]);
-
-function writeLongConstant(writer: Writer, word: number): void {
-  const index = argAx(writer.proto.code[writer.pc + 1] as number);
-  writer.write(argA(word), writer.fixed(writer.constant(index)));
-}
 
 function writeNil(writer: Writer, word: number): void {
   for (let i = argA(word); i <= argA(word) + argB(word); i++) writer.write(i, 'undefined');

@@ -1,6 +1,7 @@
 /**
  * Reads expressions and compiles them to bytecode (one half of Lua 5.1's lparser.c).
  */
+import { packSize } from '../code/proto.ts';
 import { SYMBOL, TOKEN } from '../code/token.ts';
 import {
   ALL,
@@ -17,7 +18,6 @@ import {
 import type { FunctionCode } from './function-code.ts';
 import { largeOperand, OPCODE } from './instruction.ts';
 import { applyBinary, applyUnary, isUnary, prepareLeft, prioritiesOf, UNARY_PRIORITY } from './operator.ts';
-import { NotPlain } from './plain-lexer.ts';
 import { Scope } from './scope.ts';
 import type { TokenReader } from './token-reader.ts';
 
@@ -45,21 +45,15 @@ interface TableParts {
 export class ExpressionReader {
   readonly #tokens: TokenReader;
   readonly #readBody: () => void;
-  /** How many more blocks and expressions may be nested. */
-  #levels: number;
   /** All functions, in the order in which they begin. */
   readonly functions: FunctionCode[] = [];
   /** The scope of the function that is being read. */
   scope: Scope;
 
-  /**
-   * `readBody` reads the statements of a function up to its `end`.
-   * @param levels how many blocks and expressions may be nested
-   */
-  constructor(tokens: TokenReader, readBody: () => void, levels: number) {
+  /** `readBody` reads the statements of a function up to its `end`. */
+  constructor(tokens: TokenReader, readBody: () => void) {
     this.#tokens = tokens;
     this.#readBody = readBody;
-    this.#levels = levels;
     this.scope = this.#begin(0, undefined);
     this.code.varargs = VARARGS.ARE_THERE;
   }
@@ -80,23 +74,7 @@ export class ExpressionReader {
     this.code.code(OPCODE.RETURN, 0, 1, 0);
   }
 
-  /** To be called at the beginning of a block or expression, and `rise` at its end. */
-  descend(): void {
-    if (--this.#levels < 0) throw new NotPlain();
-  }
-
-  rise(): void {
-    this.#levels++;
-  }
-
   read(limit = 0): Expression {
-    this.descend();
-    const e = this.#operation(limit);
-    this.rise();
-    return e;
-  }
-
-  #operation(limit: number): Expression {
     const tokens = this.#tokens;
     let left: Expression;
     if (isUnary(tokens.kind)) {
@@ -137,7 +115,6 @@ export class ExpressionReader {
         tokens.next();
         return this.function('plain', tokens.line);
       case TOKEN.NUMBER:
-      case TOKEN.ZERO:
       case TOKEN.NIL:
       case TOKEN.TRUE:
       case TOKEN.FALSE:
@@ -156,7 +133,6 @@ export class ExpressionReader {
     if (kind === TOKEN.TRUE) return new Expression('true');
     if (kind === TOKEN.FALSE) return new Expression('false');
     if (kind !== TOKEN.DOTS) return Expression.number(this.#tokens.number);
-    if (this.code.varargs === 0) throw new NotPlain();
     this.code.varargs &= ~VARARGS.NEED_ARG;
     return new Expression('varargs', this.code.code(OPCODE.VARARG, 0, 1, 0));
   }
@@ -241,8 +217,6 @@ export class ExpressionReader {
     const tokens = this.#tokens;
     if (tokens.kind === TOKEN.STRING) return this.#name(tokens.takeString());
     if (tokens.kind === BRACE_OPEN) return this.#table();
-    // On a new line, it could also be the beginning of another statement, which is an error.
-    if (tokens.line !== tokens.lastLine) throw new NotPlain();
     tokens.expect(PAREN_OPEN);
     if (tokens.skip(PAREN_CLOSE)) return undefined;
     const { last } = this.list();
@@ -273,8 +247,8 @@ export class ExpressionReader {
     }
     tokens.expect(BRACE_CLOSE);
     this.#placeLastItems(all);
-    code.setB(at, shortSize(all.items));
-    code.setC(at, shortSize(all.fields));
+    code.setB(at, packSize(all.items));
+    code.setC(at, packSize(all.fields));
     return table;
   }
 
@@ -370,12 +344,4 @@ export class ExpressionReader {
       code.code(from === 'register' ? OPCODE.MOVE : OPCODE.GETUPVAL, 0, captured, 0);
     return e;
   }
-}
-
-/** Packs a size into eight bits, rounded up: three bits of mantissa, five of exponent (lobject.c luaO_int2fb). */
-function shortSize(size: number): number {
-  let exponent = 0;
-  let mantissa = size;
-  for (; mantissa >= 16; exponent++) mantissa = (mantissa + 1) >> 1;
-  return mantissa < 8 ? mantissa : ((exponent + 1) << 3) | (mantissa - 8);
 }

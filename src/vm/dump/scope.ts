@@ -5,7 +5,6 @@
 import { Expression } from './expression.ts';
 import { FunctionCode, type Jumps, type Local, NO_JUMPS, type Reader } from './function-code.ts';
 import { OPCODE } from './instruction.ts';
-import { NotPlain } from './plain-lexer.ts';
 
 interface Block {
   readonly parent: Block | undefined;
@@ -76,10 +75,9 @@ export class Scope {
   }
 
   break(): void {
-    let block = this.#block;
+    let block = this.#block as Block;
     let isCaptured = false;
-    for (; block !== undefined && !block.isLoop; block = block.parent) isCaptured ||= block.isCaptured;
-    if (block === undefined) throw new NotPlain();
+    for (; !block.isLoop; block = block.parent as Block) isCaptured ||= block.isCaptured;
     if (isCaptured) this.code.code(OPCODE.CLOSE, block.outer, 0, 0);
     block.breaks = this.code.join(block.breaks, this.code.jump());
   }

@@ -1,38 +1,27 @@
 /**
- * Reads statements and compiles them to bytecode (the other half of Lua 5.1's lparser.c). At any error it throws
- * NotPlain: the messages are those of fengari/parser.ts.
+ * Compiles statements to Lua 5.1 bytecode for string.dump (the other half of lparser.c). fengari has already accepted the
+ * source, so nothing here checks for errors.
  */
+import type { Lexer } from '../code/lexer.ts';
 import { BLOCK_END, SYMBOL, TOKEN } from '../code/token.ts';
 import { ALL, Expression, setResults, store, takeOne, toAnyRegister, toNextRegister } from './expression.ts';
 import { ExpressionReader } from './expression-reader.ts';
 import { type FunctionCode, type Jumps, NO_JUMPS } from './function-code.ts';
 import { largeOperand, OPCODE, withOffset, withOpcode } from './instruction.ts';
 import { continueIfTrue } from './operator.ts';
-import { NotPlain } from './plain-lexer.ts';
 import type { Scope } from './scope.ts';
-import { TokenReader, type TokenSource } from './token-reader.ts';
+import { TokenReader } from './token-reader.ts';
 
 const { COMMA, COLON, DOT, SEMICOLON, EQUALS } = SYMBOL;
 
-/**
- * Compiles all functions of a chunk: the main one first, and each before those inside it.
- * @param levels how many blocks and expressions may be nested, and targets be in one assignment
- */
-export function compileFunctions(
-  source: TokenSource,
-  levels = Number.POSITIVE_INFINITY,
-): readonly FunctionCode[] {
-  return new StatementReader(new TokenReader(source), levels).readChunk();
-}
-
-function isAssignable({ kind }: Expression): boolean {
-  return kind === 'local' || kind === 'upvalue' || kind === 'global' || kind === 'indexed';
+/** Compiles all functions of a valid chunk: the main one first, and each before those inside it. */
+export function compileFunctions(lexer: Lexer): readonly FunctionCode[] {
+  return new StatementReader(new TokenReader(lexer)).readChunk();
 }
 
 class StatementReader {
   readonly #tokens: TokenReader;
   readonly #expressions: ExpressionReader;
-  readonly #mostTargets: number;
   /** Reads a statement after its first word, for each keyword that begins one. */
   readonly #statementsByToken = new Map<number, (line: number) => void>([
     [TOKEN.IF, () => this.#if()],
@@ -46,10 +35,9 @@ class StatementReader {
     [TOKEN.BREAK, () => this.#scope.break()],
   ]);
 
-  constructor(tokens: TokenReader, levels: number) {
+  constructor(tokens: TokenReader) {
     this.#tokens = tokens;
-    this.#mostTargets = levels;
-    this.#expressions = new ExpressionReader(tokens, () => this.#statements(), levels);
+    this.#expressions = new ExpressionReader(tokens, () => this.#statements());
   }
 
   get #scope(): Scope {
@@ -62,27 +50,18 @@ class StatementReader {
 
   readChunk(): readonly FunctionCode[] {
     this.#statements();
-    this.#require(this.#tokens.kind === TOKEN.EOS);
     this.#expressions.end();
     return this.#expressions.functions;
   }
 
-  #require(isRight: boolean): void {
-    if (!isRight) throw new NotPlain();
-  }
-
   #statements(): void {
     const tokens = this.#tokens;
-    this.#expressions.descend();
     while (!BLOCK_END.has(tokens.kind)) {
-      const isLast = tokens.kind === TOKEN.RETURN || tokens.kind === TOKEN.BREAK;
       this.#statement();
       tokens.skip(SEMICOLON);
       const code = this.#code;
       code.free = code.scope.length;
-      if (isLast) this.#require(BLOCK_END.has(tokens.kind));
     }
-    this.#expressions.rise();
   }
 
   #block(): void {
@@ -329,7 +308,6 @@ class StatementReader {
       if (target.kind === 'local') this.#keepFrom(target.at, targets);
       targets.push(target);
     }
-    this.#require(targets.every(isAssignable) && targets.length <= this.#mostTargets);
     this.#tokens.expect(EQUALS);
     this.#assign(targets, this.#expressions.list());
   }

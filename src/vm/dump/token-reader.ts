@@ -1,22 +1,12 @@
 /**
  * The tokens of a chunk, with one token of look-ahead.
  */
+import type { Lexer } from '../code/lexer.ts';
 import { TOKEN } from '../code/token.ts';
 import type { Reader } from './function-code.ts';
-import { NotPlain } from './plain-lexer.ts';
-
-/** What reads the tokens: PlainLexer, or the lexer for texts that it does not read. */
-export interface TokenSource {
-  /** The current line. */
-  readonly line: number;
-  /** The value of the last token, if it is a number, a name or a string. */
-  readonly number: number;
-  readonly text: string;
-  read(): number;
-}
 
 export class TokenReader implements Reader {
-  readonly #source: TokenSource;
+  readonly #source: Lexer;
   /** The current token. */
   kind = 0;
   text = '';
@@ -25,7 +15,7 @@ export class TokenReader implements Reader {
   #ahead = 0;
   lastLine = 1;
 
-  constructor(source: TokenSource) {
+  constructor(source: Lexer) {
     this.#source = source;
     this.next();
   }
@@ -59,7 +49,7 @@ export class TokenReader implements Reader {
 
   /** Skips a token that must be the current one. */
   expect(kind: number): void {
-    if (this.kind !== kind) throw new NotPlain();
+    if (this.kind !== kind) throw new Error(`string.dump met an unexpected token on line ${this.line}`);
     this.next();
   }
 

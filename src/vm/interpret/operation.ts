@@ -29,14 +29,13 @@ export type Operation = (frame: Frame, word: number) => void;
 export const OPERATIONS: readonly Operation[] = tableOf([
   [OP.MOVE, (frame, word) => frame.set(argA(word), frame.get(argB(word)))],
   [OP.LOADK, (frame, word) => frame.set(argA(word), frame.proto.constants[argBx(word)])],
-  [OP.LOADKX, (frame, word) => frame.set(argA(word), frame.proto.constants[argAx(next(frame))])],
   [OP.LOADBOOL, loadBoolean],
   [OP.LOADNIL, loadNil],
   [OP.GETUPVAL, (frame, word) => frame.set(argA(word), (frame.upvalues[argB(word)] as Box).v)],
   [OP.SETUPVAL, setUpvalue],
-  [OP.GETTABUP, (frame, word) => frame.set(argA(word), read(frame, outer(frame, argB(word)), argC(word)))],
+  [OP.GETTABUP, (frame, word) => frame.set(argA(word), read(frame, frame.runtime.state.globals, argC(word)))],
   [OP.GETTABLE, (frame, word) => frame.set(argA(word), read(frame, frame.get(argB(word)), argC(word)))],
-  [OP.SETTABUP, (frame, word) => write(frame, outer(frame, argA(word)), word)],
+  [OP.SETTABUP, (frame, word) => write(frame, frame.runtime.state.globals, word)],
   [OP.SETTABLE, (frame, word) => write(frame, frame.get(argA(word)), word)],
   [OP.NEWTABLE, newTable],
   [OP.SELF, readMethod],
@@ -91,11 +90,6 @@ function loadNil(frame: Frame, word: number): void {
 
 function setUpvalue(frame: Frame, word: number): void {
   (frame.upvalues[argB(word)] as Box).v = frame.get(argA(word));
-}
-
-/** The table of globals, or a captured variable. */
-function outer({ proto, runtime, upvalues }: Frame, index: number): LuaValue {
-  return proto.upvalues[index]?.name === ENVIRONMENT ? runtime.state.globals : (upvalues[index] as Box).v;
 }
 
 function read(frame: Frame, object: LuaValue, operand: number): LuaValue {

@@ -2,7 +2,7 @@
  * Finds the names of values for messages: "local 'x'", "global 'f'", "field 'y'" (Lua 5.1's ldebug.c). The name of a
  * register follows from the instruction that last wrote to it, which is found by reading the code.
  */
-import { argA, argB, argC, argSBx, CONSTANT_BIT, ENVIRONMENT, OP, opOf, type Proto } from '../code/proto.ts';
+import { argA, argB, argBx, argC, argSBx, CONSTANT_BIT, OP, opOf, type Proto } from '../code/proto.ts';
 
 export interface ValueName {
   readonly kind: 'local' | 'global' | 'field' | 'upvalue' | 'method';
@@ -73,6 +73,13 @@ function constantName(proto: Proto, operand: number): string {
   return typeof constant === 'string' ? constant : '?';
 }
 
+/** The name that GETTABUP reads. Beyond 256 constants it doesn't fit the operand, so the LOADK before it has it. */
+function globalName(proto: Proto, pc: number): string {
+  const operand = argC(proto.code[pc] as number);
+  if ((operand & CONSTANT_BIT) !== 0) return constantName(proto, operand);
+  return String(proto.constants[argBx(proto.code[pc - 1] as number)]);
+}
+
 /** The name of the value that a register has before `pc`. */
 export function registerName(proto: Proto, pc: number, register: number): ValueName | undefined {
   const local = localName(proto, register + 1, pc);
@@ -83,10 +90,8 @@ export function registerName(proto: Proto, pc: number, register: number): ValueN
   switch (opOf(word)) {
     case OP.MOVE:
       return argB(word) < argA(word) ? registerName(proto, at, argB(word)) : undefined;
-    case OP.GETTABUP: {
-      const kind = proto.upvalues[argB(word)]?.name === ENVIRONMENT ? 'global' : 'field';
-      return { kind, name: constantName(proto, argC(word)) };
-    }
+    case OP.GETTABUP:
+      return { kind: 'global', name: globalName(proto, at) };
     case OP.GETTABLE:
       return { kind: 'field', name: constantName(proto, argC(word)) };
     case OP.GETUPVAL:
@@ -123,17 +128,9 @@ export function indexedName(proto: Proto, pc: number): ValueName | undefined {
       return registerName(proto, pc, argB(word));
     case OP.SETTABLE:
       return registerName(proto, pc, argA(word));
-    case OP.GETTABUP:
-      return upvalueName(proto, argB(word));
-    case OP.SETTABUP:
-      return upvalueName(proto, argA(word));
     default:
       return undefined;
   }
-}
-
-function upvalueName(proto: Proto, index: number): ValueName {
-  return { kind: 'upvalue', name: proto.upvalues[index]?.name ?? '?' };
 }
 
 /** The name of the left or right operand of an arithmetic instruction. Constants have none. */

@@ -5,7 +5,6 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { parsePlain } from '../../../src/vm/dump/plain-parser.ts';
 import { LuaError, Unwind } from '../../../src/vm/index.ts';
 import { setHook } from '../../../src/vm/trace/hook.ts';
 import { luaProgram } from '../../fuzz/lua/program.ts';
@@ -152,9 +151,7 @@ describe('a hook', () => {
           const stock = linesOfStock({ ...program, source }, PRELUDE);
           if (stock === undefined) return;
           const { events } = linesOf({ ...program, source }, 'plain', prelude);
-          // Other texts are read by fengari's parser, whose instructions for `if` and `t.x = …` are those of Lua 5.3.
-          if (parsePlain(source, '=text', { depth: 0, pay: () => undefined }) !== undefined)
-            expect(firstDifference(events, stock)).toBeUndefined();
+          expect(firstDifference(events, stock)).toBeUndefined();
           expect(linesOf({ ...program, source }, 'slices', prelude).events).toBe(events);
         }),
         { seed: Number(SEED), numRuns: 30, interruptAfterTimeLimit: 10_000 },

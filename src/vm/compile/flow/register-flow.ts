@@ -11,7 +11,6 @@ import {
   argC,
   CONSTANT_BIT,
   type Constant,
-  ENVIRONMENT,
   OP,
   opOf,
   type Proto,
@@ -79,10 +78,10 @@ function factOf(value: LuaValue): Fact | undefined {
   return typeof value === 'function' || value instanceof LuaTable ? value : undefined;
 }
 
-/** The name of the global variable that GETTABUP reads; undefined if it reads something else. */
+/** The name of the global variable that GETTABUP reads; undefined if the name is in a register. */
 export function globalName(proto: Proto, word: number): string | undefined {
   const name = constantOf(proto, argC(word));
-  return proto.upvalues[argB(word)]?.name === ENVIRONMENT && typeof name === 'string' ? name : undefined;
+  return typeof name === 'string' ? name : undefined;
 }
 
 function globalFact({ proto, globals }: FlowContext, word: number): Fact | undefined {

@@ -1,0 +1,23 @@
+/** Puts fengari's patched parser into a bundle, in place of src/vm/fengari/link.ts, which patches it at run time. */
+import { fileURLToPath } from 'node:url';
+import type { Plugin } from 'esbuild';
+import { fengariPath, linkerSource } from '../src/vm/fengari/link.ts';
+
+/** As in a release build of C Lua, assertions are compiled out. Tests and fuzzers run the sources, which keep them. */
+const withoutAssertions = (source: string): string =>
+  source.replaceAll('lua_assert(', 'false && lua_assert(');
+
+export const patchedFengari: Plugin = {
+  name: 'patched-fengari',
+  setup({ onResolve, onLoad }) {
+    // The module keeps fengari's path, so that licence notices and source maps name fengari.
+    onResolve({ filter: /^\.\/link\.ts$/ }, ({ importer }) =>
+      /[\\/]vm[\\/]fengari[\\/]/.test(importer) ? { path: fengariPath('lparser.js') } : undefined,
+    );
+    onLoad({ filter: /[\\/]fengari[\\/]src[\\/]lparser\.js$/ }, () => ({
+      contents: `import { HOST } from './host.ts';
+        export const lparser = /* @__PURE__ */ ${withoutAssertions(linkerSource())}(HOST);`,
+      resolveDir: fileURLToPath(new URL('../src/vm/fengari', import.meta.url)),
+    }));
+  },
+};

@@ -1,0 +1,68 @@
+import { readFileSync } from 'node:fs';
+import { expect, it, onTestFinished, vi } from 'vitest';
+import { Engine } from '../../../src/index.ts';
+import { Lexer } from '../../../src/vm/code/lexer.ts';
+import type { Proto } from '../../../src/vm/code/proto.ts';
+import { compileFunctions } from '../../../src/vm/dump/statement-reader.ts';
+import { applyPatch, fengariPath } from '../../../src/vm/fengari/link.ts';
+import { parse } from '../../../src/vm/fengari/parser.ts';
+import { PATCHES } from '../../../src/vm/fengari/patches.ts';
+import { readGuests } from '../../support/script/guest/guest-script.ts';
+
+const readJson = (path: string | URL) => JSON.parse(readFileSync(path, 'utf8'));
+
+it('compiles an ordinary script with fengari', () => {
+  const stacks: string[] = [];
+  const { read } = Lexer.prototype;
+  const { stackTraceLimit } = Error;
+  const spy = vi.spyOn(Lexer.prototype, 'read').mockImplementation(function (this: Lexer) {
+    Error.stackTraceLimit = Number.POSITIVE_INFINITY;
+    stacks.push(String(new Error().stack));
+    Error.stackTraceLimit = stackTraceLimit;
+    return read.call(this);
+  });
+  onTestFinished(() => spy.mockRestore());
+
+  expect(new Engine().eval("return redis.call('INCRBY', KEYS[1], ARGV[1])", ['visits'], [2])).toBe(2);
+
+  expect(stacks.length).toBeGreaterThan(10);
+  expect(stacks.filter((stack) => !/luaY_parser.* \(fengari\/src\/lparser\.js/.test(stack))).toEqual([]);
+});
+
+it('pins the installed version of fengari exactly', () => {
+  const { devDependencies } = readJson(new URL('../../../package.json', import.meta.url));
+  expect(devDependencies.fengari).toBe(readJson(fengariPath('../package.json')).version);
+});
+
+it.each(Object.entries(PATCHES).flatMap(([file, patches]) => patches.map((patch) => ({ file, ...patch }))))(
+  'patches $file: $why',
+  ({ file, ...patch }) => {
+    const source = readFileSync(fengariPath(file), 'utf8');
+    expect(applyPatch(source, patch)).not.toBe(source);
+  },
+);
+
+it.each([
+  ['is missing', { find: 'c' }],
+  ['occurs twice', { find: 'a' }],
+  ['has no end', { find: 'b', through: 'c' }],
+])('rejects a patch whose target %s', (_, target) => {
+  expect(() => applyPatch('a b a', { why: 'a reason', replace: '', ...target })).toThrow(
+    'This patch no longer applies to fengari: a reason.',
+  );
+});
+
+// The compiler of string.dump is the reference: its own test compares it with lua5.1 byte for byte.
+it("gives libraries' scripts the line numbers and locals of Lua 5.1", () => {
+  const flatten = (proto: Proto): Proto[] => [proto, ...proto.children.flatMap(flatten)];
+  const outline = ({ lines, locals }: { lines: Iterable<number>; locals: readonly { name: string }[] }) => ({
+    lines: [...lines].filter((line, pc, all) => line !== all[pc - 1]),
+    locals: locals.map(({ name }) => name),
+  });
+  const scripts = readGuests().flatMap((guest) => guest.scripts);
+  expect(scripts.length).toBeGreaterThan(100);
+  for (const { name, source } of scripts) {
+    const expected = compileFunctions(new Lexer(source, () => undefined)).map(outline);
+    expect(flatten(parse(source, '=script')).map(outline), name).toEqual(expected);
+  }
+});
