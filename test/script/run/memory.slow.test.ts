@@ -55,8 +55,8 @@ it('a long text of which little is made needs little room', async () => {
 });
 
 it('a script that there is no room to compile is refused, and others run', async () => {
-  const long = `local function unused(t) ${'t.x=t.y '.repeat(4e5)}end return 1`;
-  const loaded = `local t = ('t.x=t.y '):rep(4e5) return select(2, loadstring('local t ' .. t))`;
+  const long = `local function unused(t) ${'t.x=t.y '.repeat(1e6)}end return 1`;
+  const loaded = `local t = ('t.x=t.y '):rep(1e6) return select(2, loadstring('local t ' .. t))`;
   expect(await evalInSmallHeap(120, [long, loaded, 'return 1'])).toEqual([
     'ERR Error compiling script (new function): not enough memory',
     'not enough memory',
