@@ -221,6 +221,7 @@ export const PARTS: Parts = {
     'compat/words.ts': ['core/run/request-check.ts', 'core/busy/busy-script.ts', 'persistence/refusal.ts'],
   },
   events: { 'core/parameter/keyspace-event.ts': ['core/key/keyspace.ts'] },
+  'internal-errors': { 'core/run/internal-error.ts': ['core/run/executor.ts', 'server/connection.ts'] },
   waits: {
     'core/run/blocking.ts': ['core/run/executor.ts'],
     'core/run/queued-request.ts': ['core/run/executor.ts'],

@@ -77,3 +77,6 @@ export function compareBytes(a: string, b: string): number {
   if (a === b) return 0;
   return a < b ? -1 : 1;
 }
+
+/** The longest ByteString, and therefore the longest value: V8's limit for strings, 24 bytes less than 512 MiB. */
+export const MAX_STRING_BYTES = 2 ** 29 - 24;

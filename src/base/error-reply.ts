@@ -16,6 +16,7 @@ export const NO_SUCH_KEY = new ErrorReply('ERR no such key');
 export const INVALID_CURSOR = new ErrorReply('ERR invalid cursor');
 export const STRING_TOO_LONG = new ErrorReply('ERR string exceeds maximum allowed size (proto-max-bulk-len)');
 export const OUT_OF_MEMORY = new ErrorReply("OOM command not allowed when used memory > 'maxmemory'.");
+export const REPLY_TOO_LARGE = new ErrorReply('ERR not enough memory for the reply');
 export const NO_AUTH = new ErrorReply('NOAUTH Authentication required.');
 const NO_SCRIPT = new ErrorReply('NOSCRIPT No matching script. Please use EVAL.');
 const NO_SCRIPT_IN_VALKEY = new ErrorReply('NOSCRIPT No matching script.');

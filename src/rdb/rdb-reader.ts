@@ -3,14 +3,12 @@
  * memory is allocated for more than the input can contain. A file is read piece by piece: if a piece ends too early,
  * Shortage is thrown, and the value is read again when there are more bytes.
  */
-import { type ByteString, bytes } from '../base/bytes.ts';
+import { type ByteString, bytes, MAX_STRING_BYTES } from '../base/bytes.ts';
 import { textAt } from '../base/memory/latin1.ts';
 import { decompressLzf, MAX_EXPANSION } from './lzf.ts';
 import { RdbDamage, Shortage } from './rdb-damage.ts';
 import { LENGTH_32, LENGTH_64, LENGTH_KIND, STRING_ENCODING } from './rdb-format.ts';
 
-/** The longest string that V8 can hold. */
-const MAX_STRING_LENGTH = 2 ** 29 - 24;
 /** `#lengthOrEncoding` returns this minus the encoding, to distinguish it from a length. */
 const ENCODED = -1;
 
@@ -163,7 +161,7 @@ export class RdbReader {
   #compressed(): Buffer {
     const compressedLength = this.length();
     const length = this.length();
-    if (length > MAX_STRING_LENGTH) throw this.damage('a string is too long');
+    if (length > MAX_STRING_BYTES) throw this.damage('a string is too long');
     const compressed = this.raw(compressedLength);
     const plain = length > compressedLength * MAX_EXPANSION ? undefined : decompressLzf(compressed, length);
     if (plain === undefined) throw this.damage('a compressed string is damaged');
@@ -177,7 +175,7 @@ export class RdbReader {
   /** Skips bytes and returns where they begin. @throws when there are not enough */
   #advance(count: number): number {
     if (count > this.#end - this.#at) {
-      if (count > MAX_STRING_LENGTH) throw this.damage('a string is too long');
+      if (count > MAX_STRING_BYTES) throw this.damage('a string is too long');
       this.#lack(count - this.remaining);
     }
     const start = this.#at;

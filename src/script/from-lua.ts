@@ -4,6 +4,7 @@
  */
 import { type ByteString, bytes } from '../base/bytes.ts';
 import { oneLine, untilNul } from '../base/error-reply.ts';
+import { heapRoomBytes } from '../base/memory/heap.ts';
 import {
   BigNumber,
   Double,
@@ -15,6 +16,7 @@ import {
   Verbatim,
 } from '../base/reply.ts';
 import { LuaTable, type LuaValue } from '../vm/index.ts';
+import { stopForMemory } from './run-budget.ts';
 
 /** Size of the server's Lua stack: deeper values are replaced by an error. */
 const MAX_STACK = 7995;
@@ -22,6 +24,10 @@ const MAX_STACK = 7995;
 const VALUE_STACK = 3;
 const KEY_STACK = 4;
 const TOO_DEEP = new ErrorReply('ERR reached lua stack limit');
+/** The heap is checked after this many items. */
+const ITEMS_PER_CHECK = 2 ** 15;
+/** Room that must remain for each item so far: arrays grow by copying, and `engine.eval` copies the whole reply. */
+const BYTES_PER_ITEM = 16;
 const INT64_MIN = -(2n ** 63n);
 
 /** A table whose contents must still be converted. */
@@ -33,7 +39,11 @@ interface Pending {
   readonly stack: number;
 }
 
-/** Converts a returned value. Booleans depend on `resp`, which the script can choose with redis.setresp. */
+/**
+ * Converts a returned value. Booleans depend on `resp`, which the script can choose with redis.setresp.
+ * @throws Unwind `not enough memory`: a table that occurs many times is copied each time, so a reply can be far larger
+ * than the script's own data
+ */
 export function fromLua(value: LuaValue, resp: 2 | 3): Reply {
   if (!(value instanceof LuaTable)) return fromPlain(value, resp);
   return fromFlatList(value, resp) ?? new Conversion(resp).convert(value);
@@ -71,6 +81,7 @@ function truncated(value: number): number | bigint {
 class Conversion {
   readonly #resp: 2 | 3;
   readonly #pending: Pending[] = [];
+  #itemCount = 0;
 
   constructor(resp: 2 | 3) {
     this.#resp = resp;
@@ -86,8 +97,14 @@ class Conversion {
   }
 
   #item(value: LuaValue, stack: number): Reply {
+    if (++this.#itemCount % ITEMS_PER_CHECK === 0) this.#checkRoom();
     if (stack >= MAX_STACK) return TOO_DEEP;
     return value instanceof LuaTable ? this.#begin(value, stack) : fromPlain(value, this.#resp);
+  }
+
+  #checkRoom(): void {
+    const neededBytes = this.#itemCount * BYTES_PER_ITEM;
+    if (heapRoomBytes(neededBytes) < neededBytes) stopForMemory();
   }
 
   /** Makes the reply of a table; its contents are added later. */

@@ -138,7 +138,7 @@ export class RunBudget {
   #next(): number {
     this.#onRefill();
     const room = this.#heap.roomBytes();
-    if (room <= 0) stop(NO_MEMORY);
+    if (room <= 0) stopForMemory();
     if (this.#limits !== undefined) this.#checkLimits(this.#limits);
     if (this.#mode !== 'unbroken' && this.#isSliceOver()) return 0;
     const isWatched = room < SCARCE_BYTES || this.#limits?.maxMemoryBytes !== undefined;
@@ -171,6 +171,11 @@ export class RunBudget {
     this.#given += given;
     return given;
   }
+}
+
+/** Stops the running script with `not enough memory`. */
+export function stopForMemory(): never {
+  stop(NO_MEMORY);
 }
 
 function stop(message: string): never {

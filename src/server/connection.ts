@@ -4,6 +4,8 @@
  * event loop.
  */
 import type { ByteString } from '../base/bytes.ts';
+import { isRangeError } from '../base/error.ts';
+import { REPLY_TOO_LARGE } from '../base/error-reply.ts';
 import { microtask } from '../base/event-loop.ts';
 import { ErrorReply, Push, type Reply, Sequence } from '../base/reply.ts';
 import type { Timer } from '../base/world.ts';
@@ -12,6 +14,7 @@ import type { Peer, PeerFacts, Session } from '../core/client/session.ts';
 import type { Command } from '../core/command/command.ts';
 import type { Core } from '../core/core.ts';
 import { type LimitedClass, OutputWatch } from '../core/parameter/output-limit.ts';
+import { reportInternalError } from '../core/run/internal-error.ts';
 import { RequestDecoder } from '../wire/decoder.ts';
 import { ReplyWriter } from '../wire/encoder.ts';
 import type { NameTable } from '../wire/name-table.ts';
@@ -153,7 +156,7 @@ export class Connection implements Peer {
 
   push(reply: Reply): void {
     if (this.#closed) return;
-    this.#writer.write(reply, this.session.resp);
+    this.#write(reply);
     if (!this.#closeIfTooMuch() && !this.#running) this.#flushAfterSender();
   }
 
@@ -235,8 +238,13 @@ export class Connection implements Peer {
       this.#runRequests();
       if (this.session.dialog !== undefined) this.#talk();
     } catch (error) {
-      if (!(error instanceof ProtocolError)) throw error;
-      this.#reply(new ErrorReply(`ERR ${error.message}`));
+      // The executor handles exceptions in commands. After any other, the position in the input is unknown.
+      const isProtocol = error instanceof ProtocolError;
+      this.#reply(
+        isProtocol
+          ? new ErrorReply(`ERR ${error.message}`)
+          : reportInternalError(this.#core, 'a request', error),
+      );
       this.#closing = true;
     } finally {
       this.#running = false;
@@ -294,11 +302,23 @@ export class Connection implements Peer {
   #reply(reply: Reply): void {
     const { session } = this;
     const mode = session.replyMode;
-    if (mode === 'on' || mode === 'skip-next' || isPushed(reply)) this.#writer.write(reply, session.resp);
+    if (mode === 'on' || mode === 'skip-next' || isPushed(reply)) this.#write(reply);
     else if (reply instanceof Sequence)
-      for (const message of reply.replies)
-        if (message instanceof Push) this.#writer.write(message, session.resp);
+      for (const message of reply.replies) if (message instanceof Push) this.#write(message);
     if (mode === 'skip') session.replyMode = 'on';
+  }
+
+  /** Encodes a reply, or an error in its place if that fails. */
+  #write(reply: Reply): void {
+    const writer = this.#writer;
+    const { length } = writer;
+    try {
+      writer.write(reply, this.session.resp);
+    } catch (thrown) {
+      writer.truncate(length);
+      const error = reportInternalError(this.#core, 'a reply', thrown);
+      writer.write(isRangeError(thrown) ? REPLY_TOO_LARGE : error, this.session.resp);
+    }
   }
 
   /** Sends later in this turn of the event loop, so that several messages need one write. */

@@ -4,7 +4,7 @@
  * line or argument is copied to a buffer, and no byte is decoded twice. It behaves as processInputBuffer in the
  * server's networking.c does, even for NUL bytes in length lines.
  */
-import { type ByteString, EMPTY } from '../base/bytes.ts';
+import { type ByteString, EMPTY, MAX_STRING_BYTES } from '../base/bytes.ts';
 import { textAt } from '../base/memory/latin1.ts';
 import { splitQuotedWords } from '../base/quoted-words.ts';
 import { GrowingBuffer } from './growing-buffer.ts';
@@ -17,7 +17,6 @@ import {
   ProtocolError,
   RESTRICTED_BULK_LIMIT,
   RESTRICTED_MULTIBULK_LIMIT,
-  STRING_LIMIT,
   type Violation,
 } from './protocol-error.ts';
 
@@ -296,7 +295,7 @@ export class RequestDecoder<C> {
     if (line === undefined) return false;
     if (line.charCodeAt(0) !== DOLLAR) throw expectedBulk(line === '' ? '\r' : line.charAt(0));
     const length = wholeNumber(line);
-    const most = Math.min(this.maxBulkBytes, STRING_LIMIT);
+    const most = Math.min(this.maxBulkBytes, MAX_STRING_BYTES);
     if (length === undefined || length < 0 || length > most) throw new ProtocolError('invalid bulk length');
     if (length > RESTRICTED_BULK_LIMIT && this.restricted)
       throw new ProtocolError('unauthenticated bulk length');

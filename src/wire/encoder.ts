@@ -34,6 +34,9 @@ const LOOP_LIMIT = 24;
 /** The longest header: type, sign, 19 digits, CRLF. */
 const HEADER_BYTES = 24;
 
+/** The largest buffer: Node's methods for writing strings take offsets of 31 bits. */
+const MAX_CAPACITY = 2 ** 31 - 1;
+
 const NOTHING: Buffer = Buffer.alloc(0);
 
 const CR = 13;
@@ -107,7 +110,15 @@ export class ReplyWriter {
     return taken;
   }
 
-  /** Appends one reply in the client's protocol. */
+  /** Drops everything after the first `length` bytes: the part of a reply that could not be completed. */
+  truncate(length: number): void {
+    this.#buffer = Buffer.from(this.#buffer.subarray(0, length));
+    this.#length = length;
+    this.#depth = 0;
+    this.#open.length = 0;
+  }
+
+  /** Appends one reply in the client's protocol. @throws RangeError if it is too large for a buffer */
   write(reply: Reply, resp: 2 | 3): void {
     if (typeof reply === 'string') this.#bulk(reply);
     else if (reply === OK) this.#line(STATUS, OK.text);
@@ -259,7 +270,9 @@ export class ReplyWriter {
   }
 
   #grow(needed: number): void {
-    const grown = Buffer.allocUnsafeSlow(Math.max(needed, this.#buffer.length * 2, FIRST_CAPACITY));
+    if (needed > MAX_CAPACITY) throw new RangeError('the reply is larger than 2 GB');
+    const doubled = Math.min(this.#buffer.length * 2, MAX_CAPACITY);
+    const grown = Buffer.allocUnsafeSlow(Math.max(needed, doubled, FIRST_CAPACITY));
     grown.set(this.view());
     this.#buffer = grown;
   }

@@ -9,9 +9,6 @@ export const INLINE_LIMIT = 64 * 1024;
 /** Arguments in one request (INT_MAX, as in the server). Connections limit the bytes of all of them together. */
 export const MULTIBULK_LIMIT = 2 ** 31 - 1;
 
-/** The longest string that V8 can make on 64-bit machines: 24 bytes less than the server's 512 MiB. */
-export const STRING_LIMIT = 2 ** 29 - 24;
-
 /** Default of `proto-max-bulk-len`. */
 export const BULK_LIMIT = 512 * 1024 * 1024;
 

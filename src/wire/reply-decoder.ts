@@ -3,7 +3,7 @@
  * kept on a stack, so that only an incomplete line is read twice. Attributes (`|`) are skipped. Streamed strings and
  * aggregates, which no server sends, are refused.
  */
-import { type ByteString, bytes } from '../base/bytes.ts';
+import { type ByteString, bytes, MAX_STRING_BYTES } from '../base/bytes.ts';
 import { textAt } from '../base/memory/latin1.ts';
 import {
   BigNumber,
@@ -18,7 +18,6 @@ import {
   Verbatim,
 } from '../base/reply.ts';
 import { GrowingBuffer } from './growing-buffer.ts';
-import { STRING_LIMIT } from './protocol-error.ts';
 
 /** Deepest nesting of arrays, maps and sets; servers stay far below. */
 const DEPTH_LIMIT = 1024;
@@ -115,7 +114,7 @@ export class ReplyDecoder {
       this.#at = start;
       return null;
     }
-    if (size > STRING_LIMIT) throw new ReplyFormatError(`a string of ${size} bytes`);
+    if (size > MAX_STRING_BYTES) throw new ReplyFormatError(`a string of ${size} bytes`);
     if (end > this.#input.length) return undefined;
     const text = textAt(this.#input.bytes, start, size);
     this.#at = end;

@@ -1,6 +1,7 @@
 import { constants } from 'node:buffer';
 import { expect, test } from 'vitest';
-import { expectedBulk, ProtocolError, STRING_LIMIT } from '../../src/wire/protocol-error.ts';
+import { MAX_STRING_BYTES } from '../../src/base/bytes.ts';
+import { expectedBulk, ProtocolError } from '../../src/wire/protocol-error.ts';
 
 test('a protocol error is an Error that says what the server would', () => {
   const error = new ProtocolError('invalid bulk length');
@@ -17,5 +18,5 @@ test.each([
 });
 
 test('the longest argument is one that this machine can hold in a string', () => {
-  expect(STRING_LIMIT).toBeLessThanOrEqual(constants.MAX_STRING_LENGTH);
+  expect(MAX_STRING_BYTES).toBeLessThanOrEqual(constants.MAX_STRING_LENGTH);
 });

@@ -179,14 +179,16 @@ export class CommandTable {
   #loadFor(name: string): Command | undefined {
     const found = this.#unloaded.find(({ family }) => ` ${family.names} `.includes(` ${name} `));
     if (found === undefined) return undefined;
-    this.#unloaded = this.#unloaded.filter((each) => each !== found);
     this.#load(found);
     return this.#commands.get(name);
   }
 
-  #load({ family, firstId }: Unloaded): void {
-    let id = firstId;
-    for (const declared of family.load()) {
+  /** If the family's file cannot be read, the family stays unloaded, and the next request tries again. */
+  #load(unloaded: Unloaded): void {
+    const commands = unloaded.family.load();
+    this.#unloaded = this.#unloaded.filter((each) => each !== unloaded);
+    let id = unloaded.firstId;
+    for (const declared of commands) {
       const command = numbered(declared, { nextId: () => id++, ...this.#change });
       if (this.#release !== undefined && !isIn(this.#release, command)) continue;
       this.#commands.set(command.name, command);
@@ -198,9 +200,7 @@ export class CommandTable {
   /** The commands of all families; those that are loaded only now go to their places. */
   #all(): Map<string, Command> {
     if (this.#unloaded.length === 0) return this.#commands;
-    const rest = this.#unloaded;
-    this.#unloaded = [];
-    for (const each of rest) this.#load(each);
+    for (const each of this.#unloaded) this.#load(each);
     const inOrder = [...this.#commands].sort(([, a], [, b]) => a.id - b.id);
     return (this.#commands = new Map(inOrder));
   }

@@ -61,12 +61,21 @@ export class EffectStream {
     this.#pending = [];
   }
 
-  /** Ends the unit: the listeners get its effects as one group. */
+  /** Ends the unit: the listeners get its effects as one group. @throws the first error of a listener */
   flush(): void {
     if (this.#pending.length === 0) return;
     const group = this.#pending;
     this.#pending = [];
-    for (const listener of this.#listeners) listener(group);
+    let failure: { readonly error: unknown } | undefined;
+    for (const listener of this.#listeners) {
+      // The AOF and the replicas are listeners too, and must get the write even if a user's listener throws.
+      try {
+        listener(group);
+      } catch (error) {
+        failure ??= { error };
+      }
+    }
+    if (failure !== undefined) throw failure.error;
   }
 }
 

@@ -82,6 +82,19 @@ export class UnfinishedCommand {
     this.whenReady = whenReady;
   }
 
+  /** The same command, which finishes with the reply of `recover` if a slice throws. */
+  catching(recover: (thrown: unknown) => Reply): UnfinishedCommand {
+    const step = (): Outcome | undefined => {
+      try {
+        const outcome = this.step();
+        return outcome instanceof UnfinishedCommand ? outcome.catching(recover) : outcome;
+      } catch (thrown) {
+        return recover(thrown);
+      }
+    };
+    return new UnfinishedCommand(this.script, step, this.whenReady);
+  }
+
   /** The same command with something to do at its end, which may be unfinished in its turn: EXEC goes on like this. */
   after(next: (outcome: Outcome) => Outcome): UnfinishedCommand {
     const step = (): Outcome | undefined => {

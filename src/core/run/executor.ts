@@ -21,6 +21,7 @@ import type { Call } from '../observe/observer.ts';
 import { serveWaiter } from './blocking.ts';
 import { Context } from './context.ts';
 import type { Handler } from './handler.ts';
+import { InternalError, recoverCommand, reportInternalError } from './internal-error.ts';
 import { hasRoomToRun, queueRequest } from './queued-request.ts';
 import { checkRequest } from './request-check.ts';
 import type { CheckingPart, CommandRunner, Server } from './server.ts';
@@ -188,29 +189,44 @@ export class Executor implements CommandRunner {
     try {
       outcome = (command.handler as Handler)(ctx, argv);
     } catch (thrown) {
-      if (!(thrown instanceof ErrorReply)) throw thrown;
-      outcome = thrown;
+      outcome = this.#replyTo(thrown, { command, argv });
     }
     stats.count(command);
     if (typeof outcome === 'object') {
       if ((command.mask & MAY_BE_LATE) !== 0 && outcome instanceof UnfinishedCommand)
-        return outcome.after((late) => {
-          if (late instanceof ErrorReply) this.#countFailure(command, late);
-          this.#engine.observer.tookLong(ctx, { command, argv }, outcome.script.startedMs);
-          return late;
-        });
+        return this.#finishLater(outcome, { command, argv });
       if (outcome instanceof ErrorReply) this.#countFailure(command, outcome);
     }
     if (ctx.dirty !== before && !ctx.effectReplaced) this.#engine.effects.record(db.index, argv);
     return outcome;
   }
 
-  /** Repeats a command of an append-only file: without checks, and without effects, which are in the file already. */
+  #finishLater(unfinished: UnfinishedCommand, call: Call): UnfinishedCommand {
+    return unfinished
+      .catching((thrown) => this.#replyTo(thrown, call))
+      .after((late) => {
+        if (late instanceof ErrorReply) this.#countFailure(call.command, late);
+        this.#engine.observer.tookLong(this.ctx, call, unfinished.script.startedMs);
+        return late;
+      });
+  }
+
+  /** Handlers throw an ErrorReply to reject a request. Anything else is a bug, which must not stop the server. */
+  #replyTo(thrown: unknown, call: Call): ErrorReply {
+    return thrown instanceof ErrorReply ? thrown : recoverCommand(this.ctx, call, thrown);
+  }
+
+  /**
+   * Repeats a command of an append-only file: without checks, and without effects, which are in the file already.
+   * @throws an unexpected exception of the command, because loading must fail rather than skip a write
+   */
   replay(session: Session, command: Command, argv: Argv): Outcome {
     this.#enter(session);
     if (this.#engine.limits.eviction !== undefined) this.#engine.memory.stored = argv;
     try {
-      return this.#call(command, argv);
+      const outcome = this.#call(command, argv);
+      if (outcome instanceof ErrorReply && outcome instanceof InternalError) throw outcome.cause;
+      return outcome;
     } finally {
       this.#running = false;
       this.#engine.effects.discard();
@@ -367,9 +383,12 @@ export class Executor implements CommandRunner {
     try {
       return (command.handler as Handler)(ctx, argv) as Reply;
     } catch (thrown) {
-      if (!(thrown instanceof ErrorReply)) throw thrown;
-      this.#countFailure(command, thrown);
-      return thrown;
+      const error =
+        thrown instanceof ErrorReply
+          ? thrown
+          : reportInternalError(this.#engine, `'${command.fullName}'`, thrown);
+      this.#countFailure(command, error);
+      return error;
     } finally {
       stats.count(command);
       observer.ends(ctx, { command, argv });
@@ -421,8 +440,7 @@ export class Executor implements CommandRunner {
     try {
       reply = serveWaiter(ctx, waiter, key);
     } catch (thrown) {
-      if (!(thrown instanceof ErrorReply)) throw thrown;
-      reply = thrown;
+      reply = this.#replyTo(thrown, waiter);
     } finally {
       this.#running = false;
     }

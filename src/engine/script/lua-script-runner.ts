@@ -251,9 +251,14 @@ function unfinished(
     stop: (message) => run.stop(message),
   };
   return new UnfinishedCommand(script, () => {
-    const reply = run.step();
-    if (reply !== undefined) caller.leave();
-    return reply;
+    try {
+      const reply = run.step();
+      if (reply !== undefined) caller.leave();
+      return reply;
+    } catch (defect) {
+      caller.leave();
+      throw defect;
+    }
   });
 }
 

@@ -4,11 +4,12 @@
  * in a buffer with room to grow. One whose single bytes are set is short up to 64 bytes: a text takes half of the memory
  * of so small a buffer, and is quicker to find and to make, though setting a byte takes 0.2 µs longer.
  */
-import { type ByteString, bytes, EMPTY, toBuffer } from '../../base/bytes.ts';
+import { type ByteString, bytes, EMPTY, MAX_STRING_BYTES, toBuffer } from '../../base/bytes.ts';
 import { isRangeError } from '../../base/error.ts';
 import { OUT_OF_MEMORY } from '../../base/error-reply.ts';
 import { processRoom } from '../../base/memory/free-memory.ts';
 import { EDITED_LIMIT, textAt, withByte } from '../../base/memory/latin1.ts';
+import { ErrorReply } from '../../base/reply.ts';
 import type { Held } from './value.ts';
 import { textBytes } from './value-size.ts';
 
@@ -16,6 +17,7 @@ import { textBytes } from './value-size.ts';
 export const TEXT_LIMIT = 1024;
 /** Up to this size the buffer doubles when it grows; above, it grows by this much, as the server's strings do. */
 const MAX_PREALLOCATION = 1024 * 1024;
+const TOO_LONG = new ErrorReply(`ERR string exceeds maximum allowed size (${MAX_STRING_BYTES} bytes)`);
 const NO_BYTES = Buffer.alloc(0);
 
 /** How a string value is held. */
@@ -142,8 +144,12 @@ export class StringBuffer implements Held {
     return this.#bytes === NO_BYTES;
   }
 
-  /** Makes sure that the content is in the buffer, and that it has at least `length` bytes. */
+  /**
+   * Makes sure that the content is in the buffer, and that it has at least `length` bytes.
+   * @throws ErrorReply, before changing anything, for a value that would be too long to read or save
+   */
   #open(length: number): void {
+    if (length > MAX_STRING_BYTES) throw TOO_LONG;
     this.#computed = false;
     if (this.#isText()) {
       this.#bytes = allocate(Math.max(roomFor(length), this.#length, 1));
