@@ -384,6 +384,7 @@ const SHARED_STATE: Readonly<Record<string, string>> = {
   'vm/value/hash.ts isValkey': 'set by code that enters a VM, and restored afterwards',
   'vm/value/cons-string.ts firstByte': 'written, but never read',
   'package-loader/loader.cjs loaded': 'the modules of this copy of the package',
+  'package-loader/loader.cjs retained': 'the files of this copy of the package',
   'package-loader/loader.cjs codeCache': 'what V8 compiled of them, which has no visible effect',
   'server/command-names.ts tables': 'a cache with the same result for all engines',
   'script/coverage/coverage-folder.ts ofProcess':

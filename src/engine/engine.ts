@@ -3,6 +3,7 @@
  */
 import { type ByteString, fromText, isAscii } from '../base/bytes.ts';
 import { checkOptions } from '../base/option-name.ts';
+import { retainPackageFiles } from '../base/package-files.ts';
 import type { Reply } from '../base/reply.ts';
 import type { ScriptLimits } from '../base/script-call.ts';
 import type { World } from '../base/world.ts';
@@ -172,7 +173,8 @@ export class Engine {
     const engine = new Engine(engineOptions);
     const core = engine.#core;
     try {
-      const folder = await openFolder(dir, core.world.randomName(4));
+      const folder = await openFolder(dir);
+      retainPackageFiles();
       engine.#lock = folder.lock;
       setParameters(core, { save, dbfilename, dir: folder.path });
       const snapshots = new Snapshots(core, {
@@ -185,7 +187,11 @@ export class Engine {
       });
       core.persistence.set(snapshots);
       await snapshots.load({ ...options, appendonly }, () => onLoading?.(engine));
-      engine.#forgetExit = atExit(() => snapshots.saveAtExit());
+      engine.#forgetExit = atExit(() => {
+        const problem = snapshots.saveAtExit();
+        void folder.lock.release();
+        return problem;
+      });
       return engine;
     } catch (error) {
       engine.#snapshots.settle();

@@ -11,6 +11,8 @@ const loaded = new Map();
 const chunks = {};
 /** What V8 compiled in earlier processes; null where nobody keeps it, undefined until that is known. */
 let codeCache;
+/** The contents of all files by name, once `retainFiles` has been called. */
+let retained;
 
 function load(name) {
   let exported = loaded.get(name);
@@ -26,8 +28,43 @@ function load(name) {
 
 function read(file) {
   if (codeCache === undefined) codeCache = findCache() ?? null;
-  Object.assign(chunks, codeCache?.run(file) ?? READ[file]());
+  Object.assign(chunks, runRetained(file) ?? codeCache?.run(file) ?? READ[file]());
 }
+
+function pathOf(file) {
+  return require('node:path').join(__dirname, `${file}.cjs`);
+}
+
+/** Returns undefined for a file that cannot be read. */
+function contentsOf(file) {
+  try {
+    return require('node:fs').readFileSync(pathOf(file));
+  } catch {
+    return undefined;
+  }
+}
+
+/** Runs the copy in memory if the file is unreadable, or belongs to another version of the package by now. */
+function runRetained(file) {
+  const contents = retained?.get(file);
+  if (contents === undefined || contentsOf(file)?.equals(contents)) return undefined;
+  const exported = {};
+  const filename = pathOf(file);
+  const parameters = ['exports', 'require', '__filename'];
+  require('node:vm').compileFunction(contents.toString(), parameters, { filename })(
+    exported,
+    require,
+    filename,
+  );
+  return exported;
+}
+
+/** See src/base/package-files.ts. */
+load.retainFiles = () => {
+  // A bundle already contains the whole package.
+  if (typeof __filename === 'undefined' || !/[\\/]part[\\/]loader\.cjs$/.test(__filename)) return;
+  retained ??= new Map(Object.keys(READ).map((file) => [file, contentsOf(file)]));
+};
 
 /** A module that is loaded when one of its exports is read. Each is an ordinary property from then on. */
 function later(read) {

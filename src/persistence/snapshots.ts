@@ -221,7 +221,7 @@ export class Snapshots implements Persistence {
       try {
         readRdbFileNow(path, loader);
       } catch (error) {
-        this.#log(String((error as Error).message));
+        this.#log((error as Error).message, 'warning');
         throw NOT_LOADED;
       }
     }
@@ -239,7 +239,7 @@ export class Snapshots implements Persistence {
       this.loaded = this.#appendLog.reload();
     } catch (error) {
       if (error instanceof ErrorReply) throw error;
-      this.#log((error as Error).message);
+      this.#log((error as Error).message, 'warning');
       throw LOG_NOT_LOADED;
     }
     this.#core.stats.unsavedChanges = 0;

@@ -31,7 +31,7 @@ export async function checkPath(
   if (broken === undefined) return { lines: [...lines, 'It is whole.'], isWhole: true };
   if (!fixes) return { lines: [...lines, adviceOn(broken, paths, path)], isWhole: false };
   const name = new RealWorld().randomName(4);
-  const lock = await lockFolder(folder?.dataFolder ?? dirname(path), name);
+  const lock = await lockFolder(folder?.dataFolder ?? dirname(path));
   try {
     const kept = folder === undefined ? [await repairFile(broken)] : await repairLog(folder, broken, name);
     const told = `It now ends there, and is whole. The original is kept in ${kept.join(' and ')}`;

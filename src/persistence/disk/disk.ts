@@ -1,6 +1,7 @@
 /** Disk: what persistence does with files, as a port; and the real one. A simulated one can lose what was not synced. */
 import {
   closeSync,
+  constants,
   fdatasync,
   fdatasyncSync,
   fsyncSync,
@@ -97,19 +98,26 @@ class RealFile implements OpenFile {
   }
 }
 
+/** Writes at explicit positions, because Windows cannot truncate a file that was opened for appending. */
 class RealGrowingFile implements GrowingFile {
   readonly #fd: number;
+  #size = 0;
 
   constructor(fd: number) {
     this.#fd = fd;
   }
 
   write(bytes: Uint8Array): void {
-    for (let at = 0; at < bytes.length; ) at += writeSync(this.#fd, bytes, at);
+    for (let at = 0; at < bytes.length; ) {
+      const written = writeSync(this.#fd, bytes, at, bytes.length - at, this.#size);
+      at += written;
+      this.#size += written;
+    }
   }
 
   truncate(size: number): void {
     ftruncateSync(this.#fd, size);
+    this.#size = size;
   }
 
   sync(): Operation<void> {
@@ -128,14 +136,14 @@ class RealGrowingFile implements GrowingFile {
 }
 
 function growNow(path: string, size: number): GrowingFile {
-  const fd = openSync(path, 'a');
+  const file = new RealGrowingFile(openSync(path, constants.O_WRONLY | constants.O_CREAT));
   try {
-    ftruncateSync(fd, size);
+    file.truncate(size);
   } catch (error) {
-    closeSync(fd);
+    file.close();
     throw error;
   }
-  return new RealGrowingFile(fd);
+  return file;
 }
 
 /** What takes no time worth speaking of is done at once either way. */

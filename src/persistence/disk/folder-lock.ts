@@ -1,89 +1,192 @@
 /**
- * A folder has one owner. The lock is a socket in it that the owner listens on: it ends with the process, however that
- * ends, so a crash leaves nothing that would keep the next owner out.
+ * The lock that gives a data directory a single owner. Node has no `flock`, so it is built from two parts:
+ *
+ * - A lock file in the directory, whose modification time the owner renews. It is a regular file, because `fs.cp` and
+ *   many backup tools refuse sockets.
+ * - A socket in the temporary directory, named in the lock file. The kernel closes it when the owner dies, so the next
+ *   start takes over immediately. A process that cannot see this socket (in another container) watches the time instead.
+ *
+ * Each contender creates its own lock file first and then looks for others, so two can never both succeed.
  */
-import { createHash } from 'node:crypto';
-import { realpath, rename, rm } from 'node:fs/promises';
+import { randomBytes } from 'node:crypto';
+import {
+  closeSync,
+  fstatSync,
+  futimesSync,
+  openSync,
+  renameSync,
+  rmSync,
+  statSync,
+  writeSync,
+} from 'node:fs';
+import { readdir, readFile, rm, stat } from 'node:fs/promises';
 import { connect, createServer, type Server } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { RealWorld, type Timer, type World } from '../../base/world.ts';
 import { FolderInUse } from './folder-in-use.ts';
 
-const NAME = '.tidelock.sock';
-/** The longest path that a socket can have everywhere. */
-const LONGEST_PATH = 100;
-/** File systems without sockets say one of these. */
-const NO_SOCKETS: ReadonlySet<string> = new Set(['ENOTSUP', 'EOPNOTSUPP', 'EINVAL', 'EPERM', 'ENOSYS']);
+const LOCK_FILE = /^\.tidelock-([0-9a-f]{16})\.lock$/;
+/** Earlier versions listened on this socket in the directory. */
+const LEGACY_SOCKET = '.tidelock.sock';
+/** The longest socket path that every system accepts. Node 20 and 22 silently truncate a longer one. */
+const MAX_SOCKET_PATH_BYTES = 100;
+const RENEW_MS = 1_000;
+/** An unreachable owner is considered dead when it has not renewed its lock file for this long. */
+const STALE_MS = 10_000;
+const POLL_MS = 20;
+/** How often a contender checks whether the others have given way. */
+const MAX_POLLS = 10;
+const IS_WINDOWS = process.platform === 'win32';
 
 export interface FolderLock {
+  /** Removes the lock file synchronously, so it can be called while the process exits. */
   release(): Promise<void>;
 }
 
-/** Becomes the owner of a folder. `name` is one that nobody else has. @throws FolderInUse */
-export async function lockFolder(folder: string, name: string): Promise<FolderLock> {
-  const path = await realpath(folder);
-  const elsewhere = join(
-    tmpdir(),
-    `tidelock-${createHash('sha1').update(path).digest('hex').slice(0, 16)}.sock`,
-  );
-  const inside = join(path, NAME);
-  if (process.platform === 'win32')
-    return hold(await take(`\\\\.\\pipe\\${elsewhere.split(/[\\/]/).at(-1)}`, folder, name));
-  if (inside.length > LONGEST_PATH) return hold(await take(elsewhere, folder, name));
+/** Becomes the owner of a directory. @throws FolderInUse */
+export async function lockFolder(folder: string, world: World = new RealWorld()): Promise<FolderLock> {
+  const legacy = join(folder, LEGACY_SOCKET);
+  if (fitsSocket(legacy) && (await probe(legacy)) === 'alive') throw new FolderInUse(folder);
+  await rm(legacy, { force: true });
+  const id = randomBytes(8).toString('hex');
+  const lock = await createLock(folder, id, world);
   try {
-    return hold(await take(inside, folder, name));
+    for (let polls = 0; ; polls++) {
+      const rivals = await findRivals(folder, id, world);
+      if (rivals.length === 0) return lock;
+      // Of contenders that start at the same time, the one with the smallest id stays.
+      if (polls === MAX_POLLS || rivals.some(({ mayGiveWay }) => !mayGiveWay)) throw new FolderInUse(folder);
+      await pause(world);
+    }
   } catch (error) {
-    if (!NO_SOCKETS.has(codeOf(error))) throw error;
-    return hold(await take(elsewhere, folder, name));
+    await lock.release();
+    throw error;
   }
 }
 
-function hold(server: Server): FolderLock {
-  return { release: () => new Promise((resolve) => server.close(() => resolve())) };
-}
-
-async function take(path: string, folder: string, name: string): Promise<Server> {
+async function createLock(folder: string, id: string, world: World): Promise<FolderLock> {
+  const path = lockPath(folder, id);
+  const fd = openSync(path, 'wx');
+  const socketFolder = fitsSocket(`${socketPath(tmpdir(), id)}~`) ? tmpdir() : '/tmp';
+  const socket = socketPath(socketFolder, id);
+  const server = await listen(socket);
   try {
-    return await listen(path);
-  } catch (error) {
-    if (codeOf(error) !== 'EADDRINUSE') throw error;
+    writeSync(fd, `${identityOf(folder, fstatSync(fd).ino)}\n${server === undefined ? '' : socketFolder}\n`);
+  } catch {
+    // The disk is full. The modification time still protects the directory.
   }
-  if (await isAlive(path)) throw new FolderInUse(folder);
-  // Two may find the same dead socket. Who moves it away looks once more: it may be the other's new one.
-  const aside = `${path}.${name}`;
-  await rename(path, aside).catch(() => {});
-  if (await isAlive(aside)) {
-    await rename(aside, path);
-    throw new FolderInUse(folder);
-  }
-  await rm(aside, { force: true });
-  return listen(path).catch((error: unknown) => {
-    throw codeOf(error) === 'EADDRINUSE' ? new FolderInUse(folder) : error;
-  });
+  let timer: Timer | undefined;
+  const renew = (): void => {
+    timer = world.setTimer(renew, RENEW_MS);
+    try {
+      futimesSync(fd, world.nowMs() / 1000, world.nowMs() / 1000);
+    } catch {
+      // The disk is failing, which the next write of data reports.
+    }
+  };
+  renew();
+  return {
+    async release() {
+      if (timer === undefined) return;
+      timer.cancel();
+      timer = undefined;
+      closeSync(fd);
+      try {
+        rmSync(path, { force: true });
+        if (!IS_WINDOWS) rmSync(socket, { force: true });
+      } catch {
+        // The directory has become read-only. The next owner sees that the socket is dead.
+      }
+      if (server !== undefined) await new Promise((resolve) => server.close(resolve));
+    },
+  };
 }
 
-function listen(path: string): Promise<Server> {
-  return new Promise((resolve, reject) => {
-    const server = createServer((socket) => socket.destroy());
-    server.once('error', reject);
-    server.listen(path, () => {
-      server.unref();
-      resolve(server);
-    });
-  });
+/** The live owners of other lock files. Files of dead owners are removed. */
+async function findRivals(folder: string, ownId: string, world: World): Promise<{ mayGiveWay: boolean }[]> {
+  const rivals = [];
+  for (const name of await readdir(folder)) {
+    const id = LOCK_FILE.exec(name)?.[1];
+    if (id === undefined || id === ownId) continue;
+    const owner = await checkOwner(folder, id, world);
+    if (owner === 'dead') await rm(join(folder, name), { force: true });
+    else rivals.push({ mayGiveWay: owner === 'alive' && id > ownId });
+  }
+  return rivals;
 }
 
-function isAlive(path: string): Promise<boolean> {
+/** `renewing`: the owner is alive, but only its lock file shows that. */
+async function checkOwner(folder: string, id: string, world: World): Promise<'alive' | 'renewing' | 'dead'> {
+  const path = lockPath(folder, id);
+  const startMs = world.monotonicMs();
+  let firstMtimeMs: number | undefined;
+  while (world.monotonicMs() - startMs < STALE_MS) {
+    const file = await stat(path).catch(() => undefined);
+    if (file === undefined) break;
+    const [identity = '', socketFolder = ''] = (await readFile(path, 'utf8').catch(() => '')).split('\n');
+    // A backup contains the lock file of the original directory.
+    if (identity !== '' && identity !== identityOf(folder, file.ino)) break;
+    const socket = socketPath(socketFolder, id);
+    const state = socketFolder === '' ? 'unreachable' : await probe(socket);
+    if (state === 'dead' && !IS_WINDOWS) await rm(socket, { force: true }).catch(() => {});
+    if (state !== 'unreachable') return state;
+    if (world.nowMs() - file.mtimeMs > STALE_MS) break;
+    firstMtimeMs ??= file.mtimeMs;
+    if (file.mtimeMs - firstMtimeMs > RENEW_MS / 2) return 'renewing';
+    await pause(world);
+  }
+  return 'dead';
+}
+
+/** Inode numbers, which differ in a copy but are the same under every path that leads to the directory. */
+function identityOf(folder: string, fileInode: number): string {
+  return `${statSync(folder).ino}:${fileInode}`;
+}
+
+function lockPath(folder: string, id: string): string {
+  return join(folder, `.tidelock-${id}.lock`);
+}
+
+function socketPath(folder: string, id: string): string {
+  return IS_WINDOWS ? `\\\\.\\pipe\\tidelock-${id}` : join(folder, `tidelock-${id}.sock`);
+}
+
+function fitsSocket(path: string): boolean {
+  return Buffer.byteLength(path) <= MAX_SOCKET_PATH_BYTES;
+}
+
+/** Resolves to undefined if there is no writable temporary directory. */
+async function listen(path: string): Promise<Server | undefined> {
+  const server = createServer((socket) => socket.destroy()).unref();
+  // Node unlinks a socket when its thread stops. Under a new name it stays, as proof that its owner is dead.
+  const bound = IS_WINDOWS ? path : `${path}~`;
+  try {
+    await new Promise<void>((resolve, reject) =>
+      server.on('error', reject).listen({ path: bound, exclusive: true }, resolve),
+    );
+    if (bound !== path) renameSync(bound, path);
+    return server;
+  } catch {
+    server.close();
+    return undefined;
+  }
+}
+
+function probe(path: string): Promise<'alive' | 'dead' | 'unreachable'> {
   return new Promise((resolve) => {
-    const socket = connect(path);
-    socket.once('connect', () => {
+    const socket = connect(path, () => {
       socket.destroy();
-      resolve(true);
+      resolve('alive');
     });
-    socket.once('error', () => resolve(false));
+    // A named pipe disappears with its owner.
+    const deadCode = IS_WINDOWS ? 'ENOENT' : 'ECONNREFUSED';
+    socket.on('error', ({ code }: NodeJS.ErrnoException) =>
+      resolve(code === deadCode ? 'dead' : 'unreachable'),
+    );
   });
 }
 
-function codeOf(error: unknown): string {
-  return (error as NodeJS.ErrnoException).code ?? '';
+function pause(world: World): Promise<void> {
+  return new Promise((resolve) => world.setTimer(resolve, POLL_MS, { keepsAlive: true }));
 }

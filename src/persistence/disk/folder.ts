@@ -10,8 +10,8 @@ export interface OwnedFolder {
   readonly lock: FolderLock;
 }
 
-/** `name` is one that nobody else has. @throws FolderInUse, or Error of the disk */
-export async function openFolder(dir: string, name: string): Promise<OwnedFolder> {
+/** @throws FolderInUse, or Error of the disk */
+export async function openFolder(dir: string): Promise<OwnedFolder> {
   const path = resolve(dir);
   try {
     await createFolder(path);
@@ -20,7 +20,7 @@ export async function openFolder(dir: string, name: string): Promise<OwnedFolder
   } catch (error) {
     throw new Error(`${path} cannot be ${await problemOf(path, error)}`, { cause: error });
   }
-  const lock = await lockFolder(path, name);
+  const lock = await lockFolder(path);
   for (const file of await readdir(path))
     if (TEMPORARY.test(file)) await rm(join(path, file), { force: true });
   return { path, lock };

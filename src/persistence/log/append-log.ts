@@ -1,9 +1,12 @@
 /**
  * AppendLog: the append-only log of an engine: a base with all data at one moment, and files with every write since. The
  * manifest says what counts, and is replaced in one step; so a crash at any moment leaves the old log or the new one.
+ *
+ * It is long because loading, rewriting and recovering from disk errors all change the manifest, which needs one owner.
  */
 import { ErrorReply } from '../../base/reply.ts';
 import type { Core } from '../../core/core.ts';
+import type { LogLevel } from '../../core/parameter/log.ts';
 import type { PersistenceFacts } from '../../core/port/persistence.ts';
 import type { Disk } from '../disk/disk.ts';
 import { type Procedure, runLater, runNow } from '../disk/operation.ts';
@@ -30,7 +33,7 @@ export interface AppendLogOptions {
   readonly folder: string;
   readonly disk: Disk;
   /** Is told what the server would write into its log. */
-  readonly log: (message: string) => void;
+  readonly log: (message: string, level?: LogLevel) => void;
   /** A snapshot is being written, and the data can be walked only once at a time. */
   readonly isSaving: () => boolean;
   /** `refusal` has changed. */
@@ -73,7 +76,7 @@ export class AppendLog {
       isDiskBusy: () => this.isRewriting || options.isSaving(),
       failed: (error, isLost) => this.#failed(error, isLost),
       recovered: () => {
-        options.log('AOF write error looks solved. The AOF logs are written again.');
+        options.log('AOF write error looks solved. The AOF logs are written again.', 'warning');
         options.onRefusal();
       },
     });
@@ -112,11 +115,13 @@ export class AppendLog {
     if (report.failures.length > 0)
       this.#options.log(
         `${report.failures.length} commands of the log were refused when they were repeated, the first with: ${report.failures[0]}`,
+        'warning',
       );
     if (report.cut !== undefined) {
       const { path, wholeBytes, size } = report.cut;
       this.#options.log(
         `The last write into ${path} was cut off: its ${size - wholeBytes} bytes from ${wholeBytes} on are left out`,
+        'warning',
       );
     }
     return report;
@@ -148,7 +153,7 @@ export class AppendLog {
 
   /** Goes on with the log that was loaded, or begins one with the data that are there. @throws Error of the disk */
   async start(report: LogReport | undefined): Promise<void> {
-    await this.#folder.removeRemains();
+    await this.#folder.removeLeftovers(this.#manifest);
     this.#listen();
     if (this.#manifest !== undefined) return this.#continue(this.#manifest, report?.cut);
     // Until it is over, no other one may begin.
@@ -212,7 +217,13 @@ export class AppendLog {
 
   /** The data are others than before, and no command says how they came. */
   dataReplaced(): void {
-    if (this.isOn) this.#writer.take(replacementOf(this.#core));
+    if (!this.isOn) return;
+    try {
+      this.#writer.take(replacementOf(this.#core));
+    } catch (error) {
+      // A value is too large for one command. A new base is written in pieces, so it has no such limit.
+      this.#failed(error as Error, true);
+    }
   }
 
   /** Everything is on the disk when it returns. @throws Error of the disk */
@@ -291,7 +302,7 @@ export class AppendLog {
   #failed(error: Error, isLost: boolean): void {
     this.#isLost ||= isLost;
     if (isLost) this.#losses++;
-    this.#options.log(`Error writing to the AOF file: ${error.message}`);
+    this.#options.log(`Error writing to the AOF file: ${error.message}`, 'warning');
     this.#options.onRefusal();
     if (isLost) this.#core.world.setTimer(() => this.tick(), 0);
   }
@@ -349,7 +360,7 @@ export class AppendLog {
       return true;
     }
     this.#growth.failed();
-    log(`Background AOF rewrite terminated with error: ${error.message}`);
+    log(`Background AOF rewrite terminated with error: ${error.message}`, 'warning');
     return false;
   }
 
@@ -407,6 +418,7 @@ export class AppendLog {
     if (this.#manifest !== undefined) await this.#forget(this.#manifest);
     if (this.#isSingle) await disk.remove(this.#folder.singlePath).later();
     this.#isSingle = false;
+    await this.#folder.removeLeftovers(this.#manifest).catch(() => {}); // The next start tries again.
   }
 
   /** Removes files that no longer count. One that stays is removed at the next start. */
@@ -417,7 +429,7 @@ export class AppendLog {
       for (const { name } of manifest.history) await disk.remove(this.#folder.file(name)).later();
       await this.#store({ ...manifest, history: [] });
     } catch (error) {
-      log(`Files that the log no longer needs could not be removed: ${(error as Error).message}`);
+      log(`Files that the log no longer needs could not be removed: ${(error as Error).message}`, 'warning');
     }
   }
 

@@ -16,6 +16,7 @@ export interface LogNames {
 
 const REDIS_7_0: LogNames = { appenddirname: 'appendonlydir', appendfilename: 'appendonly.aof' };
 const MANIFEST = '.manifest';
+const PART_SUFFIX = /\.\d+\.(base\.(rdb|aof)|incr\.aof)$/;
 
 /** Only one log may be in a folder: the folder goes when the log ends. */
 export class LogFolder {
@@ -132,11 +133,18 @@ export class LogFolder {
     return statSync(this.file(name)).size;
   }
 
-  /** Removes files that a crash has left half written. */
-  async removeRemains(): Promise<void> {
+  /** Removes what an interrupted rewrite leaves behind: temporary files, and parts that the manifest doesn't list. */
+  async removeLeftovers(manifest: Manifest | undefined): Promise<void> {
     if (!isFolder(this.path)) return;
-    for (const name of readdirSync(this.path))
-      if (TEMPORARY.test(name)) await rm(this.file(name), { force: true });
+    const parts = manifest === undefined ? [] : [...partsOf(manifest), ...manifest.history];
+    // Compared by suffix, because some file systems change the case or the Unicode form of names.
+    const listed = new Set(parts.map(({ name }) => PART_SUFFIX.exec(name)?.[0]));
+    const isLeftover = (name: string): boolean => {
+      const [suffix] = PART_SUFFIX.exec(name) ?? [];
+      if (suffix !== undefined) return name === this.#name + suffix && !listed.has(suffix);
+      return TEMPORARY.test(name) || name === `temp-${this.#name}${MANIFEST}`;
+    };
+    for (const name of readdirSync(this.path).filter(isLeftover)) await rm(this.file(name), { force: true });
   }
 }
 

@@ -43,3 +43,33 @@ it('snapshots and logs are written where folders cannot be synced, unless the di
     'EIO ERR EIO: fsync',
   ]);
 });
+
+it('the AOF works where a file that is open for appending cannot be truncated, as on Windows', async () => {
+  const output = await runProgram(`
+    import fs from 'node:fs';
+    import { syncBuiltinESMExports } from 'node:module';
+    import { tmpdir } from 'node:os';
+    import { join } from 'node:path';
+    const { openSync, ftruncateSync } = fs;
+    const flagsOf = new Map();
+    fs.openSync = (path, flags, mode) => {
+      const fd = openSync(path, flags, mode);
+      flagsOf.set(fd, flags);
+      return fd;
+    };
+    fs.ftruncateSync = (fd, size) => {
+      const flags = flagsOf.get(fd);
+      if (/a/.test(flags) || flags & fs.constants.O_APPEND) throw new Error('EPERM');
+      ftruncateSync(fd, size);
+    };
+    syncBuiltinESMExports();
+    const { Engine } = await import('tidelock');
+    const dir = fs.mkdtempSync(join(tmpdir(), 'tidelock-windows-'));
+    for (let i = 0; i < 3; i++) {
+      const engine = await Engine.open({ dir, appendonly: true, save: '' });
+      console.log(engine.call('INCR', 'n'));
+      await engine.close();
+    }
+    fs.rmSync(dir, { recursive: true });`);
+  expect(output).toBe('1\n2\n3\n');
+});

@@ -104,3 +104,27 @@ describe('a log with a name of its own', () => {
     await engine.close();
   });
 });
+
+it('removes the files of an interrupted rewrite at the next start, and no others', async () => {
+  await write({});
+  const folder = join(dir, 'appendonlydir');
+  writeFileSync(join(folder, 'backup.aof.2.base.rdb'), '');
+  const kept = readdirSync(folder);
+  const leftovers = [
+    'appendonly.aof.2.base.rdb',
+    'appendonly.aof.2.incr.aof',
+    'temp-appendonly.aof.manifest',
+  ];
+  for (const name of [...leftovers, 'temp-tidelock-01.rdb']) writeFileSync(join(folder, name), 'x');
+  await write({});
+  expect(readdirSync(folder)).toEqual(kept);
+});
+
+it('logs a truncated AOF as a warning', async () => {
+  await write({});
+  writeFileSync(join(dir, 'appendonlydir/appendonly.aof.1.incr.aof'), '*2\r\n$4\r\nIN', { flag: 'a' });
+  const log: string[] = [];
+  const onLoading = (engine: Engine): void => void engine.on('log', ({ message }) => log.push(message));
+  await (await Engine.open({ dir, save: '', config: { loglevel: 'warning' }, onLoading })).close();
+  expect(log).toEqual([expect.stringContaining('was cut off')]);
+});

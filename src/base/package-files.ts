@@ -1,0 +1,12 @@
+/** Access to the loader of the built package (src/package-loader), which reads each file on first use. */
+
+/** A parameter of the function that the build wraps around each chunk. The sources and users' bundles don't have it. */
+declare const $load: { retainFiles(): void };
+
+/**
+ * Reads the rest of the package into memory, so that a long-running server keeps working when `npm ci` or a deployment
+ * removes or replaces the files, or when the process runs out of file descriptors.
+ */
+export function retainPackageFiles(): void {
+  if (typeof $load !== 'undefined') $load.retainFiles();
+}
