@@ -1,6 +1,7 @@
 #!/usr/bin/env node
 /** The `tidelock` command: defines the subcommands, each of which has a folder or file of its own. */
 import { Command } from 'commander';
+import { retainPackageFiles } from '../base/package-files.ts';
 import { VERSION } from '../base/package-version.ts';
 import { addBundle } from './bundle/command.ts';
 import { addCluster } from './cluster/command.ts';
@@ -74,6 +75,8 @@ const called = process.argv[2] ?? '';
 for (const [name, add] of Object.entries(SUBCOMMANDS))
   if (name === called || !Object.hasOwn(SUBCOMMANDS, called)) add();
 
-endWithReader({ isServer: ['serve', 'cluster', 'sentinel', 'play'].includes(called) });
+const isServer = ['serve', 'cluster', 'sentinel', 'play'].includes(called);
+if (isServer) retainPackageFiles();
+endWithReader({ isServer });
 // VS Code starts programs with `node -e 'require(…)'`, where commander would expect other arguments.
 program.parseAsync(process.argv, { from: 'node' }).catch(fail);

@@ -52,6 +52,8 @@ export class LocalNode implements Membership, Receiver {
   readonly #traffic = new Traffic();
   readonly #data: NodeData;
   readonly slotKeys: SlotKeys;
+  /** Called after each CLUSTER subcommand, before its reply is sent. */
+  afterSubcommand = (): void => {};
   #version = 0;
   #isPausing = false;
 
@@ -155,9 +157,11 @@ export class LocalNode implements Membership, Receiver {
       return tooManyArguments('cluster', argv[1] as ByteString);
     const { core, migrations, slotKeys: keys } = this;
     const isConnected = (address: NodeAddress): boolean => this.#links.isConnected(address);
-    return this.perform((step) =>
+    const outcome = this.perform((step) =>
       handler({ step, core, words, keys, migrations, traffic: this.#traffic, isConnected }),
     );
+    this.afterSubcommand();
+    return outcome;
   }
 
   spread(channel: ByteString, message: ByteString, { isShard }: { readonly isShard: boolean }): void {

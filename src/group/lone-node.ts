@@ -43,12 +43,17 @@ export function startLoneNode(core: Core, { port, saved, save }: LoneNodeOptions
     session.refreshGuard();
   }
   let known = saved;
-  const tick = (): void => {
-    if (core.isClosed) return;
-    node.tick();
+  const saveChanges = (): void => {
     const text = describe(state);
     if (text !== known) save(text);
     known = text;
+  };
+  // Like redis-server, save before replying: an acknowledged change then survives both a shutdown and a crash.
+  node.afterSubcommand = saveChanges;
+  const tick = (): void => {
+    if (core.isClosed) return;
+    node.tick();
+    saveChanges();
     world.setTimer(tick, TICK_MS);
   };
   tick();

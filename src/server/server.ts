@@ -4,6 +4,8 @@
 import { chmodSync, existsSync, lstatSync, rmSync } from 'node:fs';
 import type { Server as NetServer } from 'node:net';
 import type { TlsOptions } from 'node:tls';
+import { retainPackageFiles } from '../base/package-files.ts';
+import { RealWorld } from '../base/world.ts';
 import type { CommandsByName } from '../core/command/command-table.ts';
 import type { Core } from '../core/core.ts';
 import { CANNOT_LISTEN, type MovePort, type PortName } from '../core/port/listening.ts';
@@ -55,6 +57,7 @@ export interface Server {
 }
 
 const DEFAULT_HOST = '127.0.0.1';
+const RETAIN_AFTER_MS = 1_000;
 
 /**
  * Opens a server; resolves when it accepts connections. Its clients may see other `commands` than the engine's own.
@@ -68,6 +71,8 @@ export async function listen(
   const { path, protectedMode, tls } = options;
   if (protectedMode !== undefined) core.config['protected-mode'] = protectedMode;
   const acceptor = new Acceptor(core, commands);
+  // Servers in tests are usually gone by then, and are spared the work.
+  const retaining = new RealWorld().setTimer(retainPackageFiles, RETAIN_AFTER_MS);
   const termsOf = (place?: string): ListenerTerms => ({
     accept: (socket) => acceptor.accept(socket, place),
     backlog: core.config['tcp-backlog'],
@@ -80,6 +85,7 @@ export async function listen(
   let unix: NetServer | undefined;
   const close = async (): Promise<void> => {
     if (core.listening[name] === move) delete core.listening[name];
+    retaining.cancel();
     acceptor.closeAll();
     await Promise.all([tcp.close(), unix && closed(unix)]);
   };

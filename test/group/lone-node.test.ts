@@ -36,7 +36,6 @@ describe('a node alone in its process', () => {
     const first = await start();
     await first.client.call('CLUSTER', 'ADDSLOTS', '1', '2', '3', '7');
     await first.client.call('CLUSTER', 'SET-CONFIG-EPOCH', '5');
-    first.engine.clock.advance(100);
     const saved = first.files.at(-1) ?? '';
     expect(saved).toMatch(
       /^[0-9a-f]{40} :7000@17000 myself,master - 0 0 5 connected 1-3 7\nvars currentEpoch 5 /,

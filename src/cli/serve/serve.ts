@@ -13,6 +13,7 @@ import { formatLogLine } from '../terminal/log-line.ts';
 import { type Directive, readConfigurationFile, withIncluded } from './config-file.ts';
 import { listen } from './listen.ts';
 import { openEngine, USED_BY_ENGINE } from './open-engine.ts';
+import { fitMaxClients } from './open-file-limit.ts';
 import { defineUsers, pathOf, serverFiles, sizeOfData } from './server-files.ts';
 import {
   applySettings,
@@ -63,6 +64,7 @@ export async function serve(request: ServeRequest): Promise<void> {
     core.files = serverFiles(core, { configuration: file, users: pathOf(text('aclfile'), core.config) });
     readUsers(core, lines.users);
     if (!request.isQuiet) opened.on('log', printerFor(pathOf(text('logfile'), core.config)));
+    fitMaxClients(core);
     if ((await sizeOfData(core)) > MOST_AWAITED_BYTES) servers = await listen(opened, settings);
   });
   if (servers.length === 0)

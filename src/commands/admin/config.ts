@@ -145,6 +145,12 @@ function readAssignments({ server, session }: Context, argv: Argv): Assignments 
       (isOfTls(parameter) && parameter.fixedValue === undefined && isFree);
     const parsed = readParameter(config, parameter, { text, atStart });
     if ('problem' in parsed) throw failure(name as ByteString, parsed.problem);
+    const clientLimit = files?.clientLimit ?? Number.POSITIVE_INFINITY;
+    if (parameter.name === 'maxclients' && Number(parsed.value) > clientLimit)
+      throw failure(
+        name as ByteString,
+        `The operating system is not able to handle the specified number of clients, try with ${clientLimit}`,
+      );
     assignments.set(parameter, parsed.value);
   }
   return assignments;

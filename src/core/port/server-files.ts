@@ -2,6 +2,8 @@
 export interface ServerFiles {
   /** The configuration file, for INFO. */
   readonly configurationPath?: string;
+  /** The highest `maxclients` that the limit on open files allows. */
+  readonly clientLimit?: number;
   /** CONFIG REWRITE. @throws Error when it cannot be written */
   readonly rewriteConfiguration?: () => void;
   /** Has the TLS port take the certificates that the parameters name. @throws Error, and it goes on with those before */

@@ -1,0 +1,40 @@
+/** Keeps clients from using up the file descriptors that the server needs to save its data, as redis-server does. */
+import { readFileSync } from 'node:fs';
+import type { Core } from '../../core/core.ts';
+
+/** Node itself uses about 20. The others are for listening sockets, snapshots, the AOF and rejected connections. */
+const RESERVED_FILES = 48;
+
+/**
+ * Lowers `maxclients` to what the limit allows, and stops CONFIG SET from raising it again.
+ * @throws Error if the limit leaves no room for clients
+ */
+export function fitMaxClients(core: Core, limit = openFileLimit()): void {
+  if (limit === undefined) return;
+  const { config, log } = core;
+  const clientLimit = limit - RESERVED_FILES;
+  if (clientLimit < 1)
+    throw new Error(
+      `'ulimit -n' is ${limit}, but the server needs at least ${RESERVED_FILES + 1} open files`,
+    );
+  core.files = { ...core.files, clientLimit };
+  if (config.maxclients <= clientLimit) return;
+  log.write(
+    'warning',
+    `maxclients has been reduced from ${config.maxclients} to ${clientLimit}, because this process can open only ${limit} files. If you need more clients, increase 'ulimit -n'.`,
+  );
+  config.maxclients = clientLimit;
+}
+
+/** The soft limit, which Node has already raised to the hard one. Undefined if there is none, as on Windows. */
+function openFileLimit(): number | undefined {
+  try {
+    const [, limit] = /^Max open files +(\d+)/m.exec(readFileSync('/proc/self/limits', 'latin1')) ?? [];
+    return limit === undefined ? undefined : Number(limit);
+  } catch {
+    // Without /proc, only the diagnostic report contains it, and that takes much longer.
+    const report = process.report?.getReport() as { userLimits?: { open_files?: { soft: number | string } } };
+    const limit = report?.userLimits?.open_files?.soft;
+    return typeof limit === 'number' ? limit : undefined;
+  }
+}
