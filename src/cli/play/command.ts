@@ -2,7 +2,7 @@
 import type { Command } from 'commander';
 import { beforeOption, dataOption } from '../terminal/data-option.ts';
 import { port } from '../terminal/port.ts';
-import { play } from './play.ts';
+import { isFolder, type PlayOptions, play } from './play.ts';
 
 export function addPlay(program: Command): void {
   program
@@ -26,5 +26,17 @@ It prints an address to open in a browser on this machine. The scripts run in th
                                          one script, with data, a key and an argument
   tidelock play npm test                 the last call of a script that failed in the tests, with its data`,
     )
-    .action(play);
+    .action((words: readonly string[], _options, command: Command) =>
+      play(withoutOptions(words, command), command.opts<PlayOptions>()),
+    );
+}
+
+/** Parses the options that follow a directory. After a script or a command, they are its arguments. */
+function withoutOptions(words: readonly string[], command: Command): readonly string[] {
+  const [first, ...rest] = words;
+  if (first === undefined || rest.length === 0 || !isFolder(first)) return words;
+  const { operands, unknown } = command.parseOptions(rest);
+  if (unknown.includes('--help') || unknown.includes('-h')) command.help();
+  if (unknown.length > 0) command.error(`error: unknown option '${unknown[0]}'`);
+  return [first, ...operands];
 }

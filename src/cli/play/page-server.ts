@@ -86,12 +86,16 @@ export async function servePage(folder: string, options: PageOptions): Promise<P
   const hosts = [`${HOST}:${port}`, `localhost:${port}`];
 
   async function reply(request: IncomingMessage, response: ServerResponse): Promise<void> {
-    const asked = askedBy(request, { hosts, token });
-    const { status, headers, body } = await answerTo(asked, folder, options).catch((error: unknown) =>
-      refusal(500, error instanceof Error ? error.message : String(error)),
-    );
-    response.writeHead(status, { 'content-type': 'text/plain; charset=utf-8', ...ALWAYS, ...headers });
-    response.end(request.method === 'HEAD' ? undefined : body);
+    const send = ({ status, headers, body }: Answer): void => {
+      response.writeHead(status, { 'content-type': 'text/plain; charset=utf-8', ...ALWAYS, ...headers });
+      response.end(request.method === 'HEAD' ? undefined : body);
+    };
+    try {
+      send(await answerTo(askedBy(request, { hosts, token }), folder, options));
+    } catch (error) {
+      if (response.headersSent) response.destroy();
+      else send(refusal(500, error instanceof Error ? error.message : String(error)));
+    }
   }
 
   return {
@@ -114,6 +118,7 @@ function askedBy(
   { hosts, token }: { readonly hosts: readonly string[]; readonly token: string },
 ): Asked | Answer {
   const { headers, method = 'GET', url = '' } = request;
+  if (!URL.canParse(url, `http://${HOST}`)) return refusal(400, 'The URL is invalid.');
   const { pathname, searchParams } = new URL(url, `http://${HOST}`);
   const [, given, ...path] = pathname.split('/');
   if (!hosts.includes(headers.host ?? '')) return refusal(403, 'This page is only for this machine.');

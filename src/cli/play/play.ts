@@ -106,7 +106,7 @@ async function readData(options: DataOptions): Promise<NonNullable<Project['data
   }
 }
 
-function isFolder(word: string): boolean {
+export function isFolder(word: string): boolean {
   return statSync(word, { throwIfNoEntry: false })?.isDirectory() === true;
 }
 

@@ -57,6 +57,11 @@ describe('the server of the page', () => {
     ]);
   });
 
+  it.each(['//', '//[', 'http://:0/'])('rejects the invalid URL %s and carries on', async (path) => {
+    expect((await ask({ path }))[0]).toBe(400);
+    expect((await ask({ path: new URL(server.url).pathname }))[0]).toBe(200);
+  });
+
   it.each([
     ['another host name', { host: 'example.com:PORT' }, 403, /only for this machine/],
     ['a wrong token', { path: '/0123/' }, 403, /whole address/],

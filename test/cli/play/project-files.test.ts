@@ -55,6 +55,14 @@ describe('the files of a project', () => {
       expect(await ask(path), path).toMatchObject({ status: 404 });
   });
 
+  it.each(['../secret', 'link'])('cannot include %s, which is outside the directory', async (name) => {
+    symlinkSync(join(folder, 'secret.lua'), join(folder, 'lua/link.lua'));
+    writeFileSync(join(folder, 'lua/a.lua'), `--- @include "${name}"`);
+    const { body } = (await ask('lua/a.lua')) ?? {};
+    expect(body).not.toContain('return 0');
+    expect(body).toMatch(/-- Not included: .* is outside the directory/);
+  });
+
   it('are shown with what they include, and not saved then', async () => {
     const read = await ask('lua/whole.lua');
     expect(read).toMatchObject({
