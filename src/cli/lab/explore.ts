@@ -6,6 +6,7 @@ import { type Exploration, explore } from '../../lab/search/explore.ts';
 import { writeTimeline } from '../../lab/story/text-timeline.ts';
 import { openLibrary } from './installed-library.ts';
 import { untilInterrupted } from './interrupt.ts';
+import { runCounter } from './progress.ts';
 import { writeReport } from './write-report.ts';
 
 export interface ExploreWords {
@@ -26,15 +27,18 @@ export interface ExploreWords {
  */
 export async function labExplore(words: ExploreWords): Promise<void> {
   const { library, late, instances, topology, clients, rounds, ttl: ttlMs, seconds } = words;
+  const adapter = openLibrary(library);
+  const counter = runCounter(library, seconds);
   const result = await untilInterrupted((signal) =>
     explore({
-      adapter: openLibrary(library),
+      adapter,
+      onRun: counter.show,
       late,
       plan: { instances, clients, workload: { rounds, ttlMs }, ...(topology !== undefined && { topology }) },
       signal,
       ...(seconds !== undefined && { seconds }),
     }),
-  );
+  ).finally(counter.end);
   console.log(summary(result, words));
   const findings = result.findings.toSorted(bySeverity);
   const runs = new Map(findings.map((finding) => [finding.token, finding]));

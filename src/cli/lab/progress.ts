@@ -13,6 +13,7 @@ export interface SearchBar {
   end(): void;
 }
 
+const BAR_OPTIONS = { clearOnComplete: true, hideCursor: true, fps: 5 };
 const FORMAT =
   '{library} {bar} {percentage}% | {seeds} seeds, {rate}/s | {acquisitions} locks | {broken} broken';
 
@@ -20,7 +21,7 @@ const FORMAT =
 export function searchBar(library: string, { seconds, seeds }: Length): SearchBar {
   if (!process.stderr.isTTY) return { show: () => {}, end: () => {} };
   const bar = new SingleBar(
-    { format: FORMAT, stream: process.stderr, clearOnComplete: true, hideCursor: true, fps: 5 },
+    { ...BAR_OPTIONS, format: FORMAT, stream: process.stderr },
     Presets.shades_classic,
   );
   const total = seconds === undefined ? (seeds ?? 1) : seconds * 10;
@@ -31,6 +32,20 @@ export function searchBar(library: string, { seconds, seeds }: Length): SearchBa
       const value = seconds === undefined ? done : Math.min(total, Math.floor(spent * 10));
       bar.update(value, { library, seeds: done, rate, acquisitions, broken });
     },
+    end: () => bar.stop(),
+  };
+}
+
+/** Counts the runs of an exploration. Their total isn't known in advance, so there is a bar only with a time limit. */
+export function runCounter(library: string, seconds?: number): { show(runs: number): void; end(): void } {
+  if (!process.stderr.isTTY) return { show: () => {}, end: () => {} };
+  const format = `{library}${seconds === undefined ? '' : ' {bar} {percentage}%'} | {runs} runs | {duration_formatted}`;
+  const bar = new SingleBar({ ...BAR_OPTIONS, format, stream: process.stderr }, Presets.shades_classic);
+  const startMs = performance.now();
+  const totalMs = seconds === undefined ? Number.MAX_SAFE_INTEGER : seconds * 1000;
+  bar.start(totalMs, 0, { library, runs: 0 });
+  return {
+    show: (runs) => bar.update(Math.min(totalMs, performance.now() - startMs), { runs }),
     end: () => bar.stop(),
   };
 }

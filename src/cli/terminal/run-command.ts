@@ -1,5 +1,5 @@
 /** Runs a child command with extra environment variables, passes signals on to it, and returns its exit code. */
-import { type StdioOptions, spawn } from 'node:child_process';
+import { type ChildProcess, type StdioOptions, spawn } from 'node:child_process';
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { constants, tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -43,6 +43,7 @@ export function runCommand(
     child[name]?.on('data', (chunk: Buffer) => onOutput?.(name, chunk));
   const send = (name: NodeJS.Signals): void => {
     if (isGroup && child.pid !== undefined) process.kill(-child.pid, name);
+    else if (process.platform === 'win32') killTree(child);
     else child.kill(name);
   };
   const sharesTerminal = !isGroup && (process.stdout.isTTY || process.stderr.isTTY);
@@ -64,6 +65,15 @@ export function runCommand(
     for (const name of FORWARDED_SIGNALS) process.off(name, forward);
     signal?.removeEventListener('abort', end);
   });
+}
+
+/** On Windows the child is only the shell. Killing it alone would leave the command running, with our pipes open. */
+function killTree(child: ChildProcess): void {
+  if (child.pid === undefined || child.exitCode !== null) return;
+  spawn('taskkill', ['/pid', String(child.pid), '/t', '/f'], { stdio: 'ignore', windowsHide: true }).on(
+    'error',
+    () => child.kill(),
+  );
 }
 
 /** A word for the shell of Windows, which gets all of them as one text: `""` is a quote, and a backslash before one counts. */

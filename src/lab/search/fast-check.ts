@@ -1,14 +1,26 @@
 /** Loads fast-check, an optional peer dependency that generates the plans. */
+import { createRequire } from 'node:module';
+import { join } from 'node:path';
 import type { Fast } from './plan-arbitrary.ts';
 
 /** @throws Error that says how to install it, or why it cannot be loaded */
 export async function loadFastCheck(): Promise<Fast> {
   try {
-    const module: Fast & { readonly default?: Fast } = await import('fast-check');
+    const module: Fast & { readonly default?: Fast } = await importFastCheck();
     // Version 5 has no default export, and a test runner may have made one of all others.
     return module.default ?? module;
   } catch (cause) {
     throw new Error(`the lab draws its plans with fast-check: ${reasonOf(cause)}`, { cause });
+  }
+}
+
+/** Falls back to the project's copy, because a tidelock that is installed globally or run by npx has none beside it. */
+async function importFastCheck(): Promise<Fast> {
+  try {
+    return await import('fast-check');
+  } catch (error) {
+    if (!(error as NodeJS.ErrnoException).code?.endsWith('MODULE_NOT_FOUND')) throw error;
+    return createRequire(join(process.cwd(), 'index.js'))('fast-check');
   }
 }
 

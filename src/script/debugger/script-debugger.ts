@@ -16,7 +16,7 @@ import type { Program } from './program.ts';
 import type { DebugData, RecordedCall, Write } from './replay.ts';
 import { replyText } from './reply-text.ts';
 import { callsOf } from './stack.ts';
-import { LUA_DIGITS, valueText } from './value-text.ts';
+import { LUA_STYLE, valueText } from './value-text.ts';
 import type { Writes } from './watch.ts';
 
 /** How long something that was typed may run, ms. */
@@ -154,7 +154,7 @@ export class ScriptDebugger {
   }
 
   #text(value: LuaValue): string {
-    return valueText(this.#debuggee.vm, value, LUA_DIGITS);
+    return valueText(this.#debuggee.vm, value, LUA_STYLE);
   }
 
   /** The commands of the script from a certain one on. */

@@ -3,6 +3,7 @@ import { bytes } from '../../base/bytes.ts';
 import { formatG } from '../../base/number/number.ts';
 import { quoteWord } from '../../base/quoted-words.ts';
 import { LuaTable, type LuaValue, type LuaVm, typeName, Userdata } from '../../vm/index.ts';
+import { JSON_NULL } from '../lib/cjson-option.ts';
 
 /** Tables in tables are shown down to this depth: half of C's LUA_MINSTACK. */
 const MAX_DEPTH = 10;
@@ -10,28 +11,37 @@ const TOO_DEEP = '<max recursion level reached! Nested table?>';
 /** Tables that contain themselves several times would make endless texts: this many values are shown. */
 const MOST_VALUES = 1_000_000;
 
-/** Digits of numbers in redis-server's debugger, and in Lua's `tostring`. */
-const FEW_DIGITS = 6;
-export const LUA_DIGITS = 14;
+interface Style {
+  /** Significant digits of numbers. */
+  readonly digits: number;
+  /** The text for `cjson.null`. */
+  readonly jsonNull: string;
+}
 
-export function valueText(vm: LuaVm, value: LuaValue, digits = FEW_DIGITS): string {
-  return new ValuePrinter(vm, digits).print(value, 0);
+/** For SCRIPT DEBUG, whose output equals that of redis-server. */
+const REDIS_STYLE: Style = { digits: 6, jsonNull: '"light-userdata@(nil)"' };
+/** For our own debugger: numbers as in Lua's `tostring`, and JSON's null as you would write it in a script. */
+export const LUA_STYLE: Style = { digits: 14, jsonNull: 'cjson.null' };
+
+export function valueText(vm: LuaVm, value: LuaValue, style = REDIS_STYLE): string {
+  return new ValuePrinter(vm, style).print(value, 0);
 }
 
 class ValuePrinter {
   readonly #vm: LuaVm;
-  readonly #digits: number;
+  readonly #style: Style;
   #left = MOST_VALUES;
 
-  constructor(vm: LuaVm, digits: number) {
+  constructor(vm: LuaVm, style: Style) {
     this.#vm = vm;
-    this.#digits = digits;
+    this.#style = style;
   }
 
   print(value: LuaValue, depth: number): string {
     if (depth === MAX_DEPTH || this.#left-- <= 0) return TOO_DEEP;
     if (typeof value === 'string') return quoteWord(bytes(value));
-    if (typeof value === 'number') return formatG(value, this.#digits);
+    if (typeof value === 'number') return formatG(value, this.#style.digits);
+    if (value === JSON_NULL) return this.#style.jsonNull;
     if (value === undefined || typeof value === 'boolean') return value === undefined ? 'nil' : `${value}`;
     return value instanceof LuaTable ? this.#table(value, depth) : `"${this.#object(value)}"`;
   }

@@ -4,7 +4,7 @@ import type { Debuggee, LineEvent } from './debuggee.ts';
 import { attempt, type Evaluation } from './evaluate.ts';
 import { Expression } from './expression.ts';
 import type { RecordedCall } from './replay.ts';
-import { LUA_DIGITS, valueText } from './value-text.ts';
+import { LUA_STYLE, valueText } from './value-text.ts';
 
 /** Whether a command writes: a certain key, or anything. */
 export type Writes = (argv: RecordedCall['argv'], key?: ByteString) => boolean;
@@ -65,7 +65,7 @@ export class Watches {
       const result = valueAt(this.#debuggee, expression, event);
       const before = last;
       // Where the variable does not exist, it has not changed.
-      if ('value' in result) last = valueText(this.#debuggee.vm, result.value, LUA_DIGITS);
+      if ('value' in result) last = valueText(this.#debuggee.vm, result.value, LUA_STYLE);
       return before === undefined || last === before ? undefined : `${expression.text}: ${before} -> ${last}`;
     };
   }

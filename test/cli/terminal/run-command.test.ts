@@ -1,4 +1,7 @@
-import { expect, it } from 'vitest';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, it, onTestFinished } from 'vitest';
 import { quotedForWindows, runCommand } from '../../../src/cli/terminal/run-command.ts';
 
 it('a command has its words as they were given, and the variables', async () => {
@@ -25,4 +28,24 @@ it.each([
   ['a\\"b', '"a\\\\""b"'],
 ])('for the shell of Windows, %j is %j', (word, quoted) => {
   expect(quotedForWindows(word)).toBe(quoted);
+});
+
+it('on Windows, stopping a command kills its whole process tree', async () => {
+  const bin = mkdtempSync(join(tmpdir(), 'tidelock-taskkill-'));
+  const { platform } = process;
+  const { PATH, comspec } = process.env;
+  onTestFinished(() => {
+    Object.defineProperty(process, 'platform', { value: platform });
+    Object.assign(process.env, { PATH, comspec });
+    if (comspec === undefined) delete process.env.comspec;
+    rmSync(bin, { recursive: true });
+  });
+  writeFileSync(join(bin, 'taskkill'), `#!/bin/sh\necho "$@" > ${bin}/words\nkill "$2"\n`, { mode: 0o755 });
+  Object.assign(process.env, { PATH: `${bin}:${PATH}`, comspec: '/bin/sh' });
+  Object.defineProperty(process, 'platform', { value: 'win32' });
+  const stop = new AbortController();
+  const exited = runCommand(['exec', 'sleep', '30'], {}, { signal: stop.signal });
+  stop.abort();
+  await exited;
+  expect(readFileSync(join(bin, 'words'), 'utf8')).toMatch(/^\/pid \d+ \/t \/f\n$/);
 });

@@ -208,3 +208,7 @@ it('lists a line once if a blank one has got its number, too', async () => {
   await engine.close();
   expect(shown).toMatch(/^.{3}1 +return 1\n$/);
 });
+
+it('prints a JSON null as cjson.null', async () => {
+  expect((await type([`print cjson.decode('{"name":null}')`])).join()).toContain('{["name"]=cjson.null}');
+});
