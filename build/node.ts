@@ -21,7 +21,7 @@ const SRC = join(ROOT, 'src');
 const [, , ELSEWHERE] = process.argv;
 const OUT = ELSEWHERE ?? join(ROOT, 'dist');
 /** Every process reads the engine, whatever it needs of it. */
-const ENGINE_BYTES = 184_000;
+const ENGINE_BYTES = 186_000;
 
 /** Marks the imports that first-use.ts lists, and makes an entry of what they import. */
 const firstUse: Plugin = {
