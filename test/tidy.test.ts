@@ -379,7 +379,6 @@ const SHARED_STATE: Readonly<Record<string, string>> = {
   'base/memory/free-memory.ts processRoom': 'the memory of the process, which all engines share',
   'base/memory/heap.ts collector': "V8's heap, which all engines share",
   'structs/hash-table/hash.ts seedOfProcess': 'a random number that has no visible effect',
-  'core/command/syntax.ts known': 'a cache with the same result for all engines',
   'vm/error/error.ts running': 'set by code that enters a VM, and restored afterwards',
   'vm/value/hash.ts isValkey': 'set by code that enters a VM, and restored afterwards',
   'vm/value/cons-string.ts firstByte': 'written, but never read',

@@ -81,8 +81,8 @@ function noteRow(command: Command | undefined, known: readonly string[]): readon
 
 /** Subcommands and options that 7.0 does not have, by the versions that brought them: `since 7.2: SETINFO, KILL with MAXAGE`. */
 function additions(command: Command, known: readonly string[]): readonly string[] {
-  const optionsOf = ({ syntax }: Pick<Command, 'syntax'>, subcommand: string) =>
-    laterOptions(readSyntax(syntax)).map(({ token, name, ...origin }) => ({
+  const optionsOf = (row: Command, subcommand: string) =>
+    laterOptions(readSyntax(row)).map(({ token, name, ...origin }) => ({
       since: versionsOf(origin),
       subcommand,
       word: `\`${token ?? name}\``,

@@ -18,10 +18,7 @@ const USUAL: Vocabulary = {
 
 export function requestsOf(command: Command, vocabulary: Vocabulary): Words {
   const words = { ...USUAL, ...vocabulary };
-  const requests = seq(
-    ...command.fullName.toUpperCase().split('|'),
-    wordsOf(readSyntax(command.syntax), words),
-  );
+  const requests = seq(...command.fullName.toUpperCase().split('|'), wordsOf(readSyntax(command), words));
   // Stored distances have all their digits, of which the last one may differ from C's.
   return requests.filter((request) => !request.includes('STOREDIST'));
 }

@@ -39,11 +39,11 @@ ${overloads.join('')}function redis.${name}(command, ...) end
 }
 
 /** The name, in both usual spellings, and the arguments up to the first that may be missing. */
-function parametersOf({ fullName, syntax }: Command): readonly string[] {
-  const names = fullName.split('|').map((name, i) => {
+function parametersOf(command: Command): readonly string[] {
+  const names = command.fullName.split('|').map((name, i) => {
     return `${['command', 'subcommand'][i]}: '${name.toUpperCase()}'|'${name}'`;
   });
-  const args = readSyntax(syntax);
+  const args = readSyntax(command);
   const end = args.findIndex(
     (argument) => isOptional(argument) || argument.parts !== undefined || argument.flags !== undefined,
   );

@@ -25,7 +25,7 @@ export function commandDocs(command: Command, release: Release | undefined): Rep
     fields.push(bytes('doc_flags'), new SetReply([status(isInternal ? 'syscmd' : 'deprecated')]));
   if (deprecated !== undefined)
     fields.push(bytes('deprecated_since'), bytes(deprecated[0]), bytes('replaced_by'), bytes(deprecated[1]));
-  const args = readSyntax(command.syntax);
+  const args = readSyntax(command);
   const history = [...newArguments(args, release), ...(command.history ?? [])].toSorted((one, other) =>
     one.localeCompare(other, 'en', { numeric: true }),
   );

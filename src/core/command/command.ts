@@ -6,6 +6,7 @@ import type { ByteString } from '../../base/bytes.ts';
 import { isIn, type Origin, type Release } from '../../compat/release.ts';
 import type { KeySpec } from './key-spec.ts';
 import type { Outcome } from './outcome.ts';
+import type { RowSyntax } from './syntax.ts';
 
 /** `Count` words, as a tuple. */
 type Words<
@@ -112,7 +113,7 @@ export interface CommandSpec extends Origin {
 }
 
 /** A row of the command table. Immutable; shared by every engine of the process. */
-export interface Command extends CommandSpec {
+export interface Command extends CommandSpec, RowSyntax {
   /** `get`, or `config|get` for a subcommand. */
   readonly fullName: string;
   /** Bits of FLAGS. */
@@ -185,6 +186,7 @@ function makeRow(spec: CommandSpec, own: Pick<Command, 'fullName' | 'id' | 'hand
     keys: spec.keys,
     tips: spec.tips,
     syntax: spec.syntax,
+    parsedSyntax: undefined,
     reply: spec.reply,
     history: spec.history,
     deprecated: spec.deprecated,

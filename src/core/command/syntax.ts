@@ -32,14 +32,17 @@ export interface Argument extends Origin {
   readonly parts?: readonly Argument[];
 }
 
-/** Each syntax is read once: `lint` needs that of a command for each of its calls. */
-const known = new Map<string, readonly Argument[]>();
+/** The part of a command's row that describes its arguments. */
+export interface RowSyntax {
+  readonly syntax: string;
+  /** Set by `readSyntax`, because `lint` needs it for every call of the command. */
+  parsedSyntax: readonly Argument[] | undefined;
+}
 
-/** The arguments that a row's syntax describes. */
-export function readSyntax(syntax: string): readonly Argument[] {
-  const args = known.get(syntax) ?? new Reader(syntax).sequence();
-  known.set(syntax, args);
-  return args;
+/** Returns the arguments that a row's syntax describes. */
+export function readSyntax(row: RowSyntax): readonly Argument[] {
+  row.parsedSyntax ??= new Reader(row.syntax).sequence();
+  return row.parsedSyntax;
 }
 
 /** Names that mean no string, by type. */

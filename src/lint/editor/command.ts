@@ -23,7 +23,7 @@ export function nextAfter(words: Words): readonly (Command | string)[] {
   const command = commandOf(words);
   if (command === undefined) return [];
   if (words.length === 1 && command.subcommands !== undefined) return command.subcommands;
-  return optionsAfter(readSyntax(command.syntax), words.slice(nameLength(command)).map(bytesOf));
+  return optionsAfter(readSyntax(command), words.slice(nameLength(command)).map(bytesOf));
 }
 
 export function isForScripts({ mask, isInternal }: Command): boolean {
@@ -60,7 +60,7 @@ function nameLength({ fullName }: Command): number {
 
 /** Which argument of its syntax the word at an index belongs to; undefined for the name itself. */
 export function argumentAt(command: Command, words: Words, index: number): number | undefined {
-  const args = readSyntax(command.syntax);
+  const args = readSyntax(command);
   const at = index - nameLength(command);
   if (at < 0 || args.length === 0) return undefined;
   const firstOption = args.findIndex(isOptional);

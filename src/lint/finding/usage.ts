@@ -8,8 +8,8 @@ export function usageOf(command: Command): string {
 }
 
 /** Its name, and each of its arguments. */
-export function usageParts({ fullName, syntax }: Command): readonly string[] {
-  return [shownName(fullName), ...readSyntax(syntax).map(show)];
+export function usageParts(command: Command): readonly string[] {
+  return [shownName(command.fullName), ...readSyntax(command).map(show)];
 }
 
 /** `CONFIG GET` for `config|get`. */

@@ -37,7 +37,7 @@ export function checkCommandArguments(
     checkUnpacked(command, { at: request.mayBeNothing, count: words.length }, around.report);
   if (command.syntax === '') return true;
   const args = words.slice(command.fullName.includes('|') ? 2 : 1);
-  const syntax = readSyntax(command.syntax);
+  const syntax = readSyntax(command);
   const matching = { isOpen, target: around.target };
   const texts = args.map(({ text }) => text);
   const mismatch = findMismatch(syntax, texts, matching);

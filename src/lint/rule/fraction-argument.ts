@@ -12,17 +12,17 @@ const SOME_FRACTION = bytes('0.5');
 
 /** Checks the words after the name of a command, which are right but for their fractions. */
 export function checkFractionArgument(
-  { fullName, syntax }: Command,
+  command: Command,
   args: readonly Word[],
   matching: Matching,
   report: Report,
 ): void {
   if (args.every(({ value }) => value.fraction === undefined)) return;
   const samples = args.map(({ text, value }) => text ?? (value.fraction && SOME_FRACTION));
-  const mismatch = findMismatch(readSyntax(syntax), samples, matching);
+  const mismatch = findMismatch(readSyntax(command), samples, matching);
   const isWhole = mismatch?.wanted.type === 'integer' || mismatch?.wanted.type === 'positive';
   const word = isWhole ? args[mismatch.index] : undefined;
   if (word === undefined) return;
   const advice = 'use math.floor(...) or math.ceil(...)';
-  report('fraction-argument', word.at, `${shownName(fullName)} takes an integer here: ${advice}`);
+  report('fraction-argument', word.at, `${shownName(command.fullName)} takes an integer here: ${advice}`);
 }

@@ -89,9 +89,10 @@ interface Options {
   readonly has: (name: string) => boolean;
 }
 
-function optionsOf({ arity, fullName, syntax }: Command, { words, isOpen }: Words): Options {
+function optionsOf(command: Command, { words, isOpen }: Words): Options {
+  const { arity, fullName } = command;
   if (!isOpen && words.length === Math.abs(arity)) return { isKnown: true, has: () => false };
-  const args = readSyntax(syntax);
+  const args = readSyntax(command);
   const first = args.findIndex(isOptional);
   const taking = new Set(tokensWithValue(args));
   const found = words
