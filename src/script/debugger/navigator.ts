@@ -23,6 +23,18 @@ const SLICE_MS = 50;
 export type Move = 'into' | 'over' | 'out' | 'on';
 export type Direction = 'forward' | 'back';
 
+/** Why a script stopped before the end of a move. Code reads `kind`; `text` is only for people. */
+export interface StopReason {
+  /** `watch`: a watched value or key changed. `entry`: a move back reached the first line. */
+  readonly kind: 'breakpoint' | 'watch' | 'pause' | 'entry';
+  readonly text: string;
+}
+
+export const BREAKPOINT: StopReason = { kind: 'breakpoint', text: 'breakpoint' };
+export const INTERRUPTED: StopReason = { kind: 'pause', text: 'interrupted' };
+const FIRST_LINE: StopReason = { kind: 'entry', text: 'the first line' };
+const TIMED_OUT: StopReason = { kind: 'pause', text: `no stop for ${LIMIT_MS / 1000} s: an infinite loop?` };
+
 export class Navigator {
   readonly #debuggee: Debuggee;
   readonly #clock: () => number;
@@ -49,7 +61,7 @@ export class Navigator {
   }
 
   /** Moves, and returns why the script has stopped, unless it is the end of the move. */
-  move(move: Move, direction: Direction): string | undefined {
+  move(move: Move, direction: Direction): StopReason | undefined {
     if (direction === 'back') return this.#back(move);
     const slices = this.forward(move);
     let slice = slices.next();
@@ -61,13 +73,13 @@ export class Navigator {
    * Moves forward in slices. Between them the script waits, and is left where it is if no other slice is taken. A number is a
    * step: on the way there, breakpoints and changes do not stop the script.
    */
-  *forward(goal: Move | number): Generator<undefined, string | undefined> {
+  *forward(goal: Move | number): Generator<undefined, StopReason | undefined> {
     const isFar = typeof goal === 'number';
     const isEnd = isFar ? ({ step }: LineEvent) => step >= goal : this.#endOf(goal);
     let trackers = this.watches.track(this.#debuggee.stop);
     const sinceMs = this.#clock();
     let sliceMs = sinceMs;
-    let reason: string | undefined;
+    let reason: StopReason | undefined;
     for (let isPaused = true; isPaused; ) {
       isPaused = false;
       this.#debuggee.goOn((event) => {
@@ -77,7 +89,7 @@ export class Navigator {
         if (reason !== undefined || isEnd(event)) return true;
         if (event.step % LINES_PER_LOOK !== 0) return false;
         const nowMs = this.#clock();
-        if (nowMs - sinceMs >= LIMIT_MS) reason = `no stop for ${LIMIT_MS / 1000} s: an infinite loop?`;
+        if (nowMs - sinceMs >= LIMIT_MS) reason = TIMED_OUT;
         else isPaused = nowMs - sliceMs >= SLICE_MS;
         return isPaused || reason !== undefined;
       });
@@ -90,11 +102,11 @@ export class Navigator {
     return reason;
   }
 
-  #back(move: Move): string | undefined {
+  #back(move: Move): StopReason | undefined {
     if (move === 'into') return this.#stepBack();
     const isEnd = this.#endOf(move);
     const trackers = this.watches.track(undefined);
-    let reason: string | undefined;
+    let reason: StopReason | undefined;
     const step = this.#debuggee.lastBefore((event) => {
       if (!SOURCES.has(event.source)) return false;
       const found = this.#reasonAt(event, trackers);
@@ -103,14 +115,14 @@ export class Navigator {
       return true;
     });
     this.#debuggee.goTo(step ?? 1);
-    return step === undefined ? 'the first line' : reason;
+    return step === undefined ? FIRST_LINE : reason;
   }
 
   /** Without a search: the line before is the step before. */
-  #stepBack(): string | undefined {
+  #stepBack(): StopReason | undefined {
     const debuggee = this.#debuggee;
     let step = debuggee.reply === undefined ? debuggee.step - 1 : debuggee.step;
-    if (step < 1) return 'the first line';
+    if (step < 1) return FIRST_LINE;
     do debuggee.goTo(step--);
     while (step > 0 && !SOURCES.has(debuggee.stop?.source ?? ''));
     return undefined;
@@ -128,16 +140,19 @@ export class Navigator {
     return ({ call }) => running.has(this.#debuggee.beginningOf(call));
   }
 
-  #reasonAt(event: LineEvent, trackers: readonly Tracker[]): string | undefined {
+  #reasonAt(event: LineEvent, trackers: readonly Tracker[]): StopReason | undefined {
     const changes = trackers.flatMap((tracker) => tracker(event) ?? []);
-    if (changes.length > 0) return changes.join(', ');
-    if (event.isRequested) return 'redis.breakpoint()';
+    if (changes.length > 0) return { kind: 'watch', text: changes.join(', ') };
+    if (event.isRequested) return { kind: 'breakpoint', text: 'redis.breakpoint()' };
     const condition = this.breakpoints.get(event.line);
-    if (condition === undefined) return this.breakpoints.has(event.line) ? 'breakpoint' : undefined;
+    if (condition === undefined) return this.breakpoints.has(event.line) ? BREAKPOINT : undefined;
     const result = valueAt(this.#debuggee, condition, event);
-    // Whoever waits for it must learn that it cannot be told.
+    // A failing condition stops the script: otherwise the user would wait for it in vain.
     if ('error' in result)
-      return `breakpoint, because ${condition.text} fails: ${withoutPlace(result.error)}`;
-    return isTruthy(result.value) ? `breakpoint, ${condition.text}` : undefined;
+      return {
+        kind: 'breakpoint',
+        text: `breakpoint, because ${condition.text} fails: ${withoutPlace(result.error)}`,
+      };
+    return isTruthy(result.value) ? { kind: 'breakpoint', text: `breakpoint, ${condition.text}` } : undefined;
   }
 }

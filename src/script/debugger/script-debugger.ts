@@ -11,7 +11,7 @@ import { Debuggee } from './debuggee.ts';
 import { attempt, callCommand, type Evaluation, withoutPlace } from './evaluate.ts';
 import { Expression } from './expression.ts';
 import { mayExist, mistakeIn, syntaxMistake } from './expression-check.ts';
-import { type Direction, type Move, Navigator } from './navigator.ts';
+import { type Direction, type Move, Navigator, type StopReason } from './navigator.ts';
 import type { Program } from './program.ts';
 import type { DebugData, RecordedCall, Write } from './replay.ts';
 import { replyText } from './reply-text.ts';
@@ -105,12 +105,12 @@ export class ScriptDebugger {
   }
 
   /** Moves, and returns why the script has stopped on the way, if it has. */
-  move(move: Move, direction: Direction): string | undefined {
+  move(move: Move, direction: Direction): StopReason | undefined {
     return this.navigator.move(move, direction);
   }
 
   /** The same forward, or to a later step, in slices: between them the script waits, and may be left there. */
-  forward(goal: Move | number): Generator<undefined, string | undefined> {
+  forward(goal: Move | number): Generator<undefined, StopReason | undefined> {
     return this.navigator.forward(goal);
   }
 

@@ -67,7 +67,7 @@ describe('moving', () => {
     expect(line(script, 'over', 'back')).toBe(6);
     expect(line(script, 'into', 'back')).toBe(3);
     expect(line(script, 'out', 'back')).toBe(7);
-    expect(script.move('on', 'back')).toBe('the first line');
+    expect(script.move('on', 'back')).toEqual({ kind: 'entry', text: 'the first line' });
     expect(script.line).toBe(4);
   });
 
@@ -92,9 +92,9 @@ describe('moving', () => {
     const script = debug(SCRIPT);
     expect([3, 4, 11].map((each) => script.codeLineFrom(each))).toEqual([3, 4, undefined]);
     script.navigator.breakpoints.set(3, new Expression('sum > 11'));
-    expect(script.move('on', 'forward')).toBe('breakpoint, sum > 11');
+    expect(script.move('on', 'forward')).toEqual({ kind: 'breakpoint', text: 'breakpoint, sum > 11' });
     expect(script.look('sum')).toMatchObject({ text: '13' });
-    expect(script.move('on', 'forward')).toBe('breakpoint, sum > 11');
+    expect(script.move('on', 'forward')).toEqual({ kind: 'breakpoint', text: 'breakpoint, sum > 11' });
     expect(script.look('sum')).toMatchObject({ text: '16' });
     script.move('on', 'back');
     expect(script.look('sum')).toMatchObject({ text: '13' });
@@ -105,24 +105,37 @@ describe('moving', () => {
     script.goTo(3);
     script.navigator.watches.add('last', script.navigator.functionAt(0));
     expect([1, 2, 3].map(() => script.move('on', 'forward'))).toEqual([
-      'last: 0 -> 11',
-      'last: 11 -> 13',
-      'last: 13 -> 16',
+      { kind: 'watch', text: 'last: 0 -> 11' },
+      { kind: 'watch', text: 'last: 11 -> 13' },
+      { kind: 'watch', text: 'last: 13 -> 16' },
     ]);
-    expect(script.move('on', 'back')).toBe('last: 11 -> 13');
+    expect(script.move('on', 'back')).toEqual({ kind: 'watch', text: 'last: 11 -> 13' });
     script.navigator.watches.clear();
     script.navigator.watches.addKey(bytes('last'));
-    expect(script.move('on', 'forward')).toBe('key last: SET last 16');
+    expect(script.move('on', 'forward')).toEqual({ kind: 'watch', text: 'key last: SET last 16' });
     expect(script.line).toBe(10);
+  });
+
+  it('reports a watch as a watch, whatever the variable is called', () => {
+    const script = debug('local breakpoint = 1\nlocal other = 0\nbreakpoint = 2\nreturn breakpoint');
+    script.goTo(2);
+    script.navigator.watches.add('breakpoint', script.navigator.functionAt(0));
+    expect(script.move('on', 'forward')).toEqual({ kind: 'watch', text: 'breakpoint: 1 -> 2' });
   });
 
   it('stops after redis.breakpoint, and gives what redis.debug prints', () => {
     const script = debug("local a = 1\nredis.breakpoint()\nredis.debug('x', a) redis.log(2, 'y')\nreturn a");
     const texts = ['redis.debug: "x", 1', 'redis.log: y'];
-    expect([script.move('on', 'forward'), script.line]).toEqual(['redis.breakpoint()', 3]);
+    expect([script.move('on', 'forward'), script.line]).toEqual([
+      { kind: 'breakpoint', text: 'redis.breakpoint()' },
+      3,
+    ]);
     script.move('on', 'forward');
     expect(printed).toEqual(texts);
-    expect([script.move('on', 'back'), script.line]).toEqual(['redis.breakpoint()', 3]);
+    expect([script.move('on', 'back'), script.line]).toEqual([
+      { kind: 'breakpoint', text: 'redis.breakpoint()' },
+      3,
+    ]);
     expect(printed).toEqual(texts);
   });
 });

@@ -6,7 +6,13 @@ import { bytes, fromText, toText } from '../../../base/bytes.ts';
 import { ErrorReply } from '../../../base/reply.ts';
 import type { HandedCall } from '../../../engine/script/handed-call.ts';
 import { namedScript } from '../../../project/project.ts';
-import type { Direction, Move } from '../../../script/debugger/navigator.ts';
+import {
+  BREAKPOINT,
+  type Direction,
+  INTERRUPTED,
+  type Move,
+  type StopReason,
+} from '../../../script/debugger/navigator.ts';
 import { mentionedLines } from '../../../script/include/whole-script.ts';
 import { isLibrary } from '../../../script/shebang.ts';
 import { formatReply } from '../../../wire/reply-text.ts';
@@ -15,7 +21,7 @@ import type { CallUser } from '../program/call-sessions.ts';
 import { runDebugged } from '../program/debug-program.ts';
 import { Breakpoints, type Opened } from '../target/breakpoints.ts';
 import { realPath } from '../target/code-line.ts';
-import { INTERRUPTED, moveForward } from '../target/move-forward.ts';
+import { moveForward } from '../target/move-forward.ts';
 import { type OpenedScript, openTarget } from '../target/target.ts';
 import type { Ending } from '../terminal/typed-session.ts';
 import { calledText } from '../terminal/view.ts';
@@ -65,14 +71,6 @@ const INTERRUPTING: Readonly<Record<string, 'pause' | 'end'>> = {
 const ANSWERED_AT_ONCE: ReadonlySet<string> = new Set([
   ...['initialize', 'threads', 'pause', 'setBreakpoints', 'setExceptionBreakpoints', 'setDataBreakpoints'],
 ]);
-
-/** The protocol's word for why a script has stopped. Everything else is a change that is watched. */
-const REASONS: readonly (readonly [RegExp, string])[] = [
-  [/^$/, 'step'],
-  [/^(redis\.)?breakpoint\b/, 'breakpoint'],
-  [/^(interrupted|no stop for)/, 'pause'],
-  [/^the first line/, 'entry'],
-];
 
 /** A program that is debugged. */
 interface Program {
@@ -333,7 +331,7 @@ export class Adapter {
   }
 
   /** A call of the program has stopped. Resolves when the user lets the program go on. */
-  #debugCall(call: HandedCall, opened: Opened, reason: string | undefined): Promise<Ending> {
+  #debugCall(call: HandedCall, opened: Opened, reason: StopReason | undefined): Promise<Ending> {
     const program = this.#program as Program;
     const { configuration } = program;
     const inspector = new Inspector(opened.script, opened.whole);
@@ -421,8 +419,9 @@ export class Adapter {
   }
 }
 
-/** The protocol's word for why a script has stopped, and what else there is to say. */
-function reasonFor(why: string | undefined): readonly [reason: string, text?: string] {
-  const [, reason] = REASONS.find(([pattern]) => pattern.test(why ?? '')) ?? ['', 'data breakpoint'];
-  return why === undefined || why === INTERRUPTED || why === reason ? [reason] : [reason, why];
+/** Converts to the protocol's reason, with a description where the reason alone doesn't say it all. */
+function reasonFor(why: StopReason | undefined): readonly [reason: string, text?: string] {
+  if (why === undefined) return ['step'];
+  const reason = why.kind === 'watch' ? 'data breakpoint' : why.kind;
+  return why === INTERRUPTED || why === BREAKPOINT ? [reason] : [reason, why.text];
 }

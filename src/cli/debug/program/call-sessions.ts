@@ -1,6 +1,7 @@
 /** CallSessions: what is debugged of the calls of a program, one after another. Watched keys go from one to the next. */
 import { fromText } from '../../../base/bytes.ts';
 import { openHandedCall, outcomeOf } from '../../../engine/debug/open-handed-call.ts';
+import { BREAKPOINT, type StopReason } from '../../../script/debugger/navigator.ts';
 import type { ScriptDebugger } from '../../../script/debugger/script-debugger.ts';
 import {
   type Breakpoint,
@@ -28,7 +29,7 @@ export interface CallTalk {
   /** Gets what the script writes. */
   print(text: string): void;
   /** Resolves when the program may go on. `reason` says why the script has stopped, if that is not its first line. */
-  stopped(script: ScriptDebugger, reason: string | undefined): Promise<Ending>;
+  stopped(script: ScriptDebugger, reason: StopReason | undefined): Promise<Ending>;
 }
 
 interface Surroundings {
@@ -104,12 +105,15 @@ export class CallSessions {
   }
 
   /** A condition that was typed before its script was known would never stop it. So that is the reason for a stop at once. */
-  #wrongCondition(all: readonly Placed[]): string | undefined {
+  #wrongCondition(all: readonly Placed[]): StopReason | undefined {
     for (const [i, placed] of all.entries())
       if ('mistake' in placed && placed.cause === 'condition')
-        return fromText(
-          `breakpoint ${shownPlace(this.#user.breakpoints.all[i] as Breakpoint)}: ${placed.mistake}`,
-        );
+        return {
+          kind: 'breakpoint',
+          text: fromText(
+            `breakpoint ${shownPlace(this.#user.breakpoints.all[i] as Breakpoint)}: ${placed.mistake}`,
+          ),
+        };
     return undefined;
   }
 
@@ -118,7 +122,7 @@ export class CallSessions {
       if ('line' in placeOf({ ...each, condition: undefined }, opened)) this.#met.add(shownPlace(each));
   }
 
-  async #stop(talk: CallTalk, script: ScriptDebugger, reason: string | undefined): Promise<Ending> {
+  async #stop(talk: CallTalk, script: ScriptDebugger, reason: StopReason | undefined): Promise<Ending> {
     this.#queue.hold(true);
     const ending = await talk.stopped(script, reason);
     this.#rule.watchedKeys = script.navigator.watches.keys;
@@ -140,6 +144,6 @@ export function isRunning(id: number): boolean {
 }
 
 /** Goes on to the first breakpoint or change. */
-async function toFirstStop(script: ScriptDebugger): Promise<string | undefined> {
-  return script.navigator.isAtBreakpoint ? 'breakpoint' : moveForward(script, 'on', () => false);
+async function toFirstStop(script: ScriptDebugger): Promise<StopReason | undefined> {
+  return script.navigator.isAtBreakpoint ? BREAKPOINT : moveForward(script, 'on', () => false);
 }

@@ -1,16 +1,13 @@
 /** Moves a script forward. The event loop runs meanwhile, so that the user can stop it. */
-import type { Move } from '../../../script/debugger/navigator.ts';
+import { INTERRUPTED, type Move, type StopReason } from '../../../script/debugger/navigator.ts';
 import type { ScriptDebugger } from '../../../script/debugger/script-debugger.ts';
-
-/** The reason of the stop, if the user wanted it. */
-export const INTERRUPTED = 'interrupted';
 
 /** Goes on to the end of a move, or to a step. Resolves to why the script has stopped, unless it is there. */
 export async function moveForward(
   script: ScriptDebugger,
   goal: Move | number,
   isInterrupted: () => boolean,
-): Promise<string | undefined> {
+): Promise<StopReason | undefined> {
   const slices = script.forward(goal);
   for (let slice = slices.next(); ; slice = slices.next()) {
     if (slice.done === true) return slice.value;

@@ -1,10 +1,15 @@
 /** TypedSession: carries out the commands of the debugger for one run of a script. */
 import { fromText } from '../../../base/bytes.ts';
-import type { Direction, Move } from '../../../script/debugger/navigator.ts';
+import {
+  type Direction,
+  INTERRUPTED,
+  type Move,
+  type StopReason,
+} from '../../../script/debugger/navigator.ts';
 import type { ScriptDebugger } from '../../../script/debugger/script-debugger.ts';
 import type { WholeScript } from '../../../script/include/whole-script.ts';
 import { Breakpoints } from '../target/breakpoints.ts';
-import { hearInput, INTERRUPTED, moveForward } from '../target/move-forward.ts';
+import { hearInput, moveForward } from '../target/move-forward.ts';
 import { COMMANDS, findCommand, type Session } from './commands.ts';
 import type { TypedLines, Typist } from './typed-lines.ts';
 import type { View } from './view.ts';
@@ -48,9 +53,9 @@ export class TypedSession implements Session, Typist {
   }
 
   /** Shows where the script is, and carries out what is typed. */
-  async run(lines: TypedLines, reason?: string): Promise<Ending> {
+  async run(lines: TypedLines, reason?: StopReason): Promise<Ending> {
     lines.typist = this;
-    this.view.stop(this.script, reason);
+    this.view.stop(this.script, reason?.text);
     while (this.#ending === undefined) {
       const line = await lines.next();
       if (line === undefined) return 'end of input';
@@ -79,7 +84,7 @@ export class TypedSession implements Session, Typist {
     const before = script.commandCount;
     this.#isMoving = true;
     this.#isInterrupted = false;
-    let reason: string | undefined;
+    let reason: StopReason | undefined;
     for (let i = 1; i <= times && reason === undefined; i++) {
       reason =
         direction === 'back'
@@ -91,18 +96,18 @@ export class TypedSession implements Session, Typist {
     }
     this.#isMoving = false;
     if (direction === 'forward') view.commands(script.commandsFrom(before));
-    view.stop(script, reason);
+    view.stop(script, reason?.text);
   }
 
   async goTo(step: number): Promise<void> {
     const { script, view } = this;
-    let reason: string | undefined;
+    let reason: StopReason | undefined;
     this.#isMoving = true;
     this.#isInterrupted = false;
     if (step > script.step) reason = await moveForward(script, step, () => this.#isInterrupted);
     else script.goTo(step);
     this.#isMoving = false;
-    view.stop(script, reason);
+    view.stop(script, reason?.text);
   }
 
   async #handle(line: string): Promise<void> {
