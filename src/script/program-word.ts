@@ -6,8 +6,11 @@ export interface ProgramWord {
   readonly name: string | undefined;
 }
 
-/** Splits `src/limit.ts:TAKE`, or `src/limit.ts`; undefined for what is no file of JavaScript or TypeScript. */
+/** Whether a file is JavaScript or TypeScript, judged by its extension. */
+export const isJavaScriptFile = (path: string): boolean => /\.[cm]?[jt]sx?$/.test(path);
+
+/** Splits `src/limit.ts:TAKE` or `src/limit.ts`. Returns undefined unless the file is JavaScript or TypeScript. */
 export function splitProgramWord(word: string): ProgramWord | undefined {
-  const [, file, name] = /^(.+\.[cm]?[jt]sx?)(?::([\w$#-]+))?$/.exec(word) ?? [];
-  return file === undefined ? undefined : { file, name };
+  const [, file = '', name] = /^(.+?)(?::([\w$#-]+))?$/.exec(word) ?? [];
+  return isJavaScriptFile(file) ? { file, name } : undefined;
 }

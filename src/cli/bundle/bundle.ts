@@ -4,14 +4,13 @@ import { basename, dirname, extname, join, normalize, relative, resolve } from '
 import { fromText, toText } from '../../base/bytes.ts';
 import { reasonOf } from '../../base/system-error.ts';
 import { scriptLinter } from '../../lint/lint.ts';
-import { isJavaScriptFile } from '../../project/embedded/host-language.ts';
 import type { ProgramScript } from '../../project/embedded/program-script.ts';
 import { readText } from '../../project/file/read-text.ts';
 import { findScripts } from '../../project/find-scripts.ts';
 import { checkWhole, namedScript, scriptsIn } from '../../project/project.ts';
 import { readWhole } from '../../script/include/expand.ts';
 import { originOf, type WholeScript } from '../../script/include/whole-script.ts';
-import { splitProgramWord } from '../../script/program-word.ts';
+import { isJavaScriptFile, splitProgramWord } from '../../script/program-word.ts';
 import { toCamelCase } from '../../typed-script/signature/camel-case.ts';
 import { signatureReader } from '../../typed-script/signature/signature.ts';
 import { fail } from '../terminal/output.ts';
@@ -136,7 +135,7 @@ function namedScripts(scripts: Scripts): readonly NamedScript[] {
   const check = scriptLinter({});
   const byName = new Map<string, string>();
   const named = [...scripts].flatMap(([file, script]) => {
-    if (/^#!lua\b[^\n]*\bname=/.test(script.text)) {
+    if (isLibrary(script.text)) {
       console.error(`Warning: ${file} is left out: it is a library for FUNCTION LOAD.`);
       return [];
     }

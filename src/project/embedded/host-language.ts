@@ -94,9 +94,6 @@ export const LANGUAGES: Readonly<Record<string, Language>> = {
   },
 };
 
-/** Whether a file is JavaScript or TypeScript by its ending. */
-export const isJavaScriptFile = (path: string): boolean => /\.[cm]?[jt]sx?$/.test(path);
-
 /** The language of a file by its ending; undefined for JavaScript, TypeScript and others. */
 export function languageOf(path: string): string | undefined {
   const ending = path.slice(path.lastIndexOf('.') + 1);

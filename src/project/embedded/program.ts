@@ -1,9 +1,10 @@
 /** Programs of the user, each read once, and the files that they import. */
 import { existsSync, readFileSync } from 'node:fs';
 import { dirname, isAbsolute, join, resolve } from 'node:path';
+import { isJavaScriptFile } from '../../script/program-word.ts';
 import { readAsText, type TextOf } from '../file/read-text.ts';
 import { type Declarations, findDeclarations } from './declaration.ts';
-import { isJavaScriptFile, languageOf, readForeignTokens } from './host-language.ts';
+import { languageOf, readForeignTokens } from './host-language.ts';
 import { ImportAliases } from './import-alias.ts';
 import { SourceFile } from './text.ts';
 import { readTokens, type Token } from './token.ts';

@@ -1,6 +1,7 @@
 /** Reads the scripts that are in the strings of programs. */
 import { basename, dirname } from 'node:path';
-import { isJavaScriptFile, languageOf } from './host-language.ts';
+import { isJavaScriptFile } from '../../script/program-word.ts';
+import { languageOf } from './host-language.ts';
 import { Program, type Programs } from './program.ts';
 import { type ProgramScript, programScripts } from './program-script.ts';
 import { scriptFinder } from './script-text.ts';

@@ -4,7 +4,6 @@ import { type ByteString, bytes, fromText } from '../../../base/bytes.ts';
 import { quoteWord } from '../../../base/quoted-words.ts';
 import { ErrorReply, type Reply } from '../../../base/reply.ts';
 import type { HandedCall } from '../../../engine/script/handed-call.ts';
-import { isJavaScriptFile } from '../../../project/embedded/host-language.ts';
 import type {
   ScriptDebugger,
   ShownCommand,
@@ -17,6 +16,7 @@ import {
   shownLine,
   type WholeScript,
 } from '../../../script/include/whole-script.ts';
+import { isJavaScriptFile } from '../../../script/program-word.ts';
 import { formatReply } from '../../../wire/reply-text.ts';
 
 /** Lines shown before and after the current one. */
