@@ -11,6 +11,7 @@ import { checkWhole, namedScript, scriptsIn } from '../../project/project.ts';
 import { readWhole } from '../../script/include/expand.ts';
 import { originOf, type WholeScript } from '../../script/include/whole-script.ts';
 import { isJavaScriptFile, splitProgramWord } from '../../script/program-word.ts';
+import { isLibrary } from '../../script/shebang.ts';
 import { toCamelCase } from '../../typed-script/signature/camel-case.ts';
 import { signatureReader } from '../../typed-script/signature/signature.ts';
 import { fail } from '../terminal/output.ts';
