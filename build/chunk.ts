@@ -45,6 +45,7 @@ export function asFunction(text: string): string {
     target: 'node20',
     minifyWhitespace: true,
     minifySyntax: true,
+    legalComments: 'inline',
     // Node prints the whole line in which an error was thrown.
     lineLimit: 120,
     // Jest has no other `import()` than `require`.

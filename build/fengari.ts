@@ -15,7 +15,8 @@ export const patchedFengari: Plugin = {
       /[\\/]vm[\\/]fengari[\\/]/.test(importer) ? { path: fengariPath('lparser.js') } : undefined,
     );
     onLoad({ filter: /[\\/]fengari[\\/]src[\\/]lparser\.js$/ }, () => ({
-      contents: `import { HOST } from './host.ts';
+      contents: `//! fengari/src/lparser.js, lcode.js and lopcodes.js, with src/vm/fengari/patches.ts
+        import { HOST } from './host.ts';
         export const lparser = /* @__PURE__ */ ${withoutAssertions(linkerSource())}(HOST);`,
       resolveDir: fileURLToPath(new URL('../src/vm/fengari', import.meta.url)),
     }));

@@ -14,6 +14,7 @@ import { patchedFengari } from './fengari.ts';
 import { type Chunk, Files } from './files.ts';
 import { PACKAGES, PARTS } from './first-use.ts';
 import { luaAsText, wholeLua } from './lua-text.ts';
+import { chunkRenamer, markSources, SOURCE_MARKER } from './source-names.ts';
 
 const ROOT = fileURLToPath(new URL('..', import.meta.url));
 const SRC = join(ROOT, 'src');
@@ -80,7 +81,8 @@ const { outputFiles, metafile } = await build({
   platform: 'node',
   target: 'node20',
   define: { ...code.define, 'import.meta.url': '__filename' },
-  plugins: [firstUse, luaAsText, patchedFengari],
+  plugins: [firstUse, luaAsText, patchedFengari, markSources(ROOT)],
+  legalComments: 'inline',
   external: ['vitest', ...Object.keys({ ...dependencies, ...peerDependencies })],
   chunkNames: 'shared-[hash]',
   outdir: 'out',
@@ -88,12 +90,16 @@ const { outputFiles, metafile } = await build({
   metafile: true,
 });
 
+const rename = chunkRenamer(metafile);
 const chunks = new Map<string, Chunk>(
   outputFiles.map(({ path, text }) => {
     const name = basename(path, '.js');
     const { imports = [], exports = [] } = metafile.outputs[`out/${name}.js`] ?? {};
     const needs = imports.filter(({ kind, external }) => kind === 'import-statement' && !external);
-    return [name, { text, exports, needs: needs.map((each) => basename(each.path, '.js')) }];
+    return [
+      rename(name),
+      { text: rename(text), exports, needs: needs.map((each) => rename(basename(each.path, '.js'))) },
+    ];
   }),
 );
 // vitest has no CommonJS: this part only has what its ES module needs.
@@ -106,9 +112,10 @@ function writeChunks(): void {
   const digests: Record<string, string> = {};
   for (const [file, names] of files.chunksOf) {
     const text = [...names].map((name) => `exports["${name}"]=${codes.get(name)};\n`).join('');
-    if (file === 'engine' && text.length > ENGINE_BYTES)
+    const codeBytes = text.replace(SOURCE_MARKER, '').length;
+    if (file === 'engine' && codeBytes > ENGINE_BYTES)
       throw new Error(
-        `engine.cjs has ${text.length} bytes: list in first-use.ts what a first SET does not need`,
+        `engine.cjs has ${codeBytes} bytes: list in first-use.ts what a first SET does not need`,
       );
     writeFileSync(join(OUT, `part/${file}.cjs`), `"use strict";${text}`);
     digests[file] = createHash('sha1').update(text).digest('hex').slice(0, 12);

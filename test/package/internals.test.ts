@@ -1,0 +1,30 @@
+/** The installed package hides its internals from the type checker, but not from someone who reads a stack trace. */
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, it } from 'vitest';
+import { ROOT } from '../support/project-files.ts';
+import { APP, run, write } from './run.ts';
+
+const DIST = join(APP, 'node_modules/tidelock/dist');
+
+it('has no built file that is named by a hash', () => {
+  expect(readdirSync(join(DIST, 'part')).filter((name) => /[A-Z0-9]{8}/.test(name))).toEqual([]);
+});
+
+it('leads from each frame of a stack trace to its source file', async () => {
+  const program = `
+    const { Engine } = require('tidelock');
+    const { Redlock } = require('tidelock/redlock');
+    const mistakes = [() => new Engine().call('NOSUCH'), () => new Redlock([new Engine()], { nosuch: 1 })];
+    for (const mistake of mistakes) try { mistake(); } catch (error) { console.log(error.stack); }`;
+  const output = await run(APP, process.execPath, write('stack.cjs', program));
+  const frames = [...output.matchAll(/at (?:new |\w+\.)?([#\w]+) \((.+part[\\/][\w-]+\.cjs):(\d+):\d+\)/g)];
+
+  const sources = frames.map(([, name = '', file = '', line]) => {
+    const above = readFileSync(file, 'utf8').split('\n', Number(line) - 1);
+    const [, source = ''] = [...above.join('\n').matchAll(/\/\/! (src\/.+)/g)].at(-1) ?? [];
+    expect(readFileSync(join(ROOT, source), 'utf8'), source).toContain(name);
+    return source;
+  });
+  expect(sources).toEqual(expect.arrayContaining(['src/engine/engine.ts', 'src/base/option-name.ts']));
+});
