@@ -14,6 +14,7 @@ import { isNoScript } from './reply-word.ts';
  * types of ES modules and CommonJS have a class `Core` each, and a program may use both.
  */
 export interface EmbeddedEngine {
+  /** @internal */
   readonly core: object;
   evalsha(sha1: string, keys: readonly Word[], args: readonly Word[]): Plain<string>;
   eval(source: string, keys: readonly Word[], args: readonly Word[]): Plain<string>;

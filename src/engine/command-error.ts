@@ -1,7 +1,6 @@
 /** CommandError: what calls inside the process throw for an error reply. */
-import { toText } from '../base/bytes.ts';
+import { type ByteString, toText } from '../base/bytes.ts';
 import { recogniseCopies } from '../base/error.ts';
-import type { ErrorReply } from '../base/reply.ts';
 
 /**
  * An error reply of the engine. `message` is the server's text, `code` its first word (`ERR`,
@@ -13,7 +12,7 @@ export class CommandError extends Error {
   }
   readonly code: string;
 
-  constructor(reply: ErrorReply) {
+  constructor(reply: { readonly text: ByteString; readonly code: string }) {
     super(toText(reply.text));
     this.name = 'CommandError';
     this.code = reply.code;

@@ -200,7 +200,7 @@ export class Engine {
     }
   }
 
-  /** The part that runs commands. Only for other parts of this package: the server, lock clients, the lab and tests. */
+  /** @internal The part that runs commands, for the server, lock clients, the lab and tests. */
   get core(): Core {
     return this.#core;
   }

@@ -19,7 +19,7 @@ export interface Host {
   newEngine(options: Pick<EngineOptions, 'world' | 'password' | 'config' | 'compat'>): Engine;
   /** Lets clients connect to an engine. Port 0 is a free one. */
   open(engine: Engine, address: ServerAddress): Promise<Listener>;
-  /** The same for a sentinel, which has no engine. */
+  /** @internal The same for a sentinel, which has no engine. */
   openCore(core: Core, address: ServerAddress): Promise<Listener>;
   /** Ends an engine, and the connections of its clients. */
   close(engine: Engine): Promise<void>;

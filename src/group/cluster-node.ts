@@ -58,7 +58,7 @@ export class ClusterNode {
   #running: Running | undefined;
   #lagMs = 0;
 
-  /** For Cluster alone. */
+  /** @internal */
   constructor({ engine, port }: ListeningEngine, state: ClusterState, parts: ClusterParts) {
     this.#engine = engine;
     this.#state = state;
@@ -92,7 +92,7 @@ export class ClusterNode {
     return this.#state.myself.address;
   }
 
-  /** For Cluster: the part that speaks with other nodes; undefined while it does not run. */
+  /** @internal The part that talks to other nodes; undefined while the node is down. */
   get local(): LocalNode | undefined {
     return this.#running?.local;
   }

@@ -31,7 +31,7 @@ export class ReplicaSetNode implements WatchedServer {
   #isRunning = true;
   #lagMs = 0;
 
-  /** For ReplicaSet alone. */
+  /** @internal */
   constructor({ engine, port }: ListeningEngine, parts: ReplicaSetParts) {
     this.host = parts.host;
     this.port = port;

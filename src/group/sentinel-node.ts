@@ -6,18 +6,18 @@ import { Core } from '../core/core.ts';
 import { Config } from '../core/parameter/config.ts';
 import type { ServerAddress } from '../core/port/replication.ts';
 import type { Host, Listener } from '../engine/server-host.ts';
-import { Monitor, type MonitorParts, type Peer } from '../sentinel/monitor/monitor.ts';
+import { Monitor, type MonitorParts } from '../sentinel/monitor/monitor.ts';
 import type { MasterConfig } from '../sentinel/monitor/watched-server.ts';
 import { sentinelTable } from '../sentinel/subcommand/table.ts';
 
 const ID_BYTES = 20;
 
 /** One sentinel: it can be killed and started again, and then remembers what it knew. */
-export class SentinelNode implements Peer {
+export class SentinelNode {
   readonly host: string;
   /** Set when it listens for the first time. */
   #port: number;
-  /** For the other sentinels. */
+  /** @internal For the other sentinels. */
   readonly monitor: Monitor;
   readonly #world: World;
   readonly #commands: CommandTable;
@@ -25,7 +25,7 @@ export class SentinelNode implements Peer {
   #server: Listener | undefined;
   readonly #runsOn: Host;
 
-  /** For ReplicaSet alone. */
+  /** @internal */
   constructor(
     { host, port }: ServerAddress,
     {
