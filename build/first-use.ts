@@ -146,6 +146,7 @@ export const PARTS: Parts = {
   server: {
     'server/server.ts': [ENVIRONMENT, 'engine/server-host.ts'],
     'server/ioredis-connector.ts': [ENVIRONMENT],
+    'engine/sent-requests.ts': [ENGINE],
   },
   'remote-call': { 'server/remote-call.ts': [ENVIRONMENT] },
   // INFO asks them, and so does each ioredis client when it connects.
@@ -252,7 +253,7 @@ export const PARTS: Parts = {
   },
   cluster: {
     'group/cluster-option.ts': [CLUSTER],
-    'group/ioredis-connector.ts': [CLUSTER],
+    'group/ioredis-connector.ts': [CLUSTER, 'testing/ioredis-client.ts'],
     'cluster/gossip/tick.ts': [CLUSTER],
     'cluster/node/bus.ts': [CLUSTER],
     'cluster/node/first-state.ts': [CLUSTER],

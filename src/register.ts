@@ -1,26 +1,27 @@
 /**
- * tidelock/register: all ioredis and node-redis clients of a process need no server, whoever creates them.
+ * tidelock/register: connects every ioredis and node-redis client in the process to embedded servers, whoever creates it.
  *
  * @example
  * node --import tidelock/register --test
  * mocha --require tidelock/register
  */
-import { replaceInJest, replaceLibraries } from './testing/client-libraries.ts';
-import { importJest, type JestModules } from './testing/jest-modules.ts';
+import { patchLibraries, patchLibrariesInJest } from './testing/client-libraries.ts';
+import { findJest } from './testing/jest-modules.ts';
+import { registerRealm } from './testing/registration.ts';
 import { servers } from './testing/servers.ts';
-import { replaceInThreads, replaceThreadsInJest, shareWithThreads } from './testing/worker-thread.ts';
+import { hookSockets } from './testing/socket-hook.ts';
+import { hookWorkers, shareWithThreads } from './testing/worker-thread.ts';
 
 export { servers };
 
-/** Jest usually defines this object in every module. */
-declare const jest: JestModules | undefined;
+const jestModules = findJest();
+if (jestModules === undefined) patchLibraries(servers);
+else patchLibrariesInJest(servers, jestModules);
 
-const jestModules = typeof jest === 'undefined' ? importJest() : jest;
-if (jestModules === undefined) {
-  replaceLibraries(servers);
-  shareWithThreads(servers);
-  replaceInThreads();
-} else {
-  replaceInJest(servers, jestModules);
-  replaceThreadsInJest(servers, jestModules);
-}
+registerRealm({
+  servers,
+  hasEnded: () => jestModules?.isEnvironmentTornDown?.() === true,
+  prepareThread: shareWithThreads(servers),
+});
+hookSockets();
+hookWorkers();

@@ -49,6 +49,7 @@ import { PendingCalls } from './pending-calls.ts';
 import { type Plain, toPlainBuffer, toPlainText, toWord, type Word } from './plain-reply.ts';
 import type { CallReply, CommandName } from './reply-type.ts';
 import { readLimits, readScriptOptions, type ScriptOptions } from './script-options.ts';
+import { answerSentRequests } from './sent-requests.ts';
 import { contentsOf, copyInto, type Snapshot, snapshotOf } from './snapshot.ts';
 import { RUN_THROUGH, synchronousSession } from './synchronous-session.ts';
 
@@ -124,7 +125,7 @@ export class Engine {
     this.#core.onShutDown = () => {
       this.#snapshots.settle();
       this.#forgetExit();
-      void this.close();
+      void this.halt();
     };
     this.clock = clockOf(world);
     this.#session = synchronousSession(this.#core);
@@ -349,11 +350,17 @@ export class Engine {
   }
 
   /**
-   * Closes all servers and connections, and stops all timers. An engine with a folder first writes the data that are
-   * not written yet, and refuses writes from then on. The engine must not be used afterwards.
+   * Answers the requests that clients have already sent, closes all servers and connections, and stops all timers.
+   * An engine with a folder also writes the data that are not written yet, and refuses writes from then on. The engine must not be used afterwards.
    * @throws Error when the data cannot be written. They stay in memory: `close` tries again, `save(path)` saves a copy
    */
   close(): Promise<void> {
+    if (this.#closing !== undefined || this.#core.clients.sessions.size === 0) return this.halt();
+    return answerSentRequests(this.#core).then(() => this.halt());
+  }
+
+  /** Like `close`, but drops requests that are on their way, as after SHUTDOWN or a crash. @internal */
+  halt(): Promise<void> {
     this.#closing ??= this.#end().finally(() => (this.#closing = undefined));
     return this.#closing;
   }

@@ -29,5 +29,5 @@ export const TCP_HOST: Host = {
   newEngine: (options) => new Engine(options),
   open: (engine, { host, port }) => engine.listen({ host, port }),
   openCore: (core, { host, port }) => listen(core, { host, port }),
-  close: (engine) => engine.close(),
+  close: (engine) => engine.halt(),
 };

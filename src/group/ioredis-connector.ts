@@ -29,8 +29,21 @@ export function ioredisCluster(nodes: readonly ConnectableNode[], password: stri
   ];
 }
 
-/** A class whose connections go to the node at the address that the client has been told. */
+/** Connects to the node at the address that the client has been told. */
 function connectorTo(nodes: readonly ConnectableNode[]): new (address: ClusterAddress) => Connector {
+  return ioredisConnector(({ port }) => {
+    const node =
+      nodes.find(({ announced }) => announced.port === port) ?? nodes.find((each) => each.port === port);
+    return node?.client && new node.client.Connector();
+  });
+}
+
+/** Returns a connector class that calls `find` for each connection, and is refused if that returns nothing. */
+export function ioredisConnector(
+  find: (address: ClusterAddress) => Connector | undefined,
+): new (
+  address: ClusterAddress,
+) => Connector {
   return class ClusterConnector implements Connector {
     readonly #address: ClusterAddress;
     #connector: Connector | undefined;
@@ -45,11 +58,8 @@ function connectorTo(nodes: readonly ConnectableNode[]): new (address: ClusterAd
 
     async connect(reject: unknown): Promise<unknown> {
       const { host, port } = this.#address;
-      const node =
-        nodes.find(({ announced }) => announced.port === port) ?? nodes.find((each) => each.port === port);
-      if (node?.client === undefined) return new RefusedStream(host, port);
-      this.#connector = new node.client.Connector() as Connector;
-      return this.#connector.connect(reject);
+      this.#connector = find({ host, port });
+      return this.#connector?.connect(reject) ?? new RefusedStream(host, port);
     }
 
     disconnect(): void {

@@ -4,19 +4,19 @@
  */
 import { EventEmitter } from 'node:events';
 import { nextTurn } from '../base/event-loop.ts';
+import { connectionRefused } from '../server/refused-connection.ts';
 
 export class RefusedStream extends EventEmitter {
   connecting = true;
   readonly writable = false;
   destroyed = false;
 
-  constructor(address: string, port: number) {
+  constructor(host: string, port: number) {
     super();
-    const error = new Error(`connect ECONNREFUSED ${address}:${port}`);
     nextTurn(() => {
       this.connecting = false;
       this.destroyed = true;
-      this.emit('error', Object.assign(error, { code: 'ECONNREFUSED', syscall: 'connect', address, port }));
+      this.emit('error', connectionRefused({ host, port }));
       this.emit('close', true);
     });
   }

@@ -28,7 +28,30 @@ function load(name) {
 
 function read(file) {
   if (codeCache === undefined) codeCache = findCache() ?? null;
-  Object.assign(chunks, runRetained(file) ?? codeCache?.run(file) ?? READ[file]());
+  Object.assign(chunks, runRetained(file) ?? readInJest?.(file) ?? codeCache?.run(file) ?? READ[file]());
+}
+
+const isInJest = typeof jest !== 'undefined' && /[\\/]loader\.cjs$/.test(__filename);
+const readInJest = isInJest ? createJestReader() : undefined;
+
+/**
+ * Jest's `require` fails between tests and after the last one, but a client may send a command at any time, and its code
+ * may not be loaded yet. So the package's files and Node's modules are loaded without it, still in the test's realm.
+ */
+function createJestReader() {
+  const { getBuiltinModule } = require('node:vm').runInThisContext('process');
+  // Jest's own node:module creates a `require` that knows the test's mocks.
+  const jestModule = require('node:module');
+  const requireAnyTime = (name) =>
+    name === 'node:module' ? jestModule : (getBuiltinModule?.(name) ?? require(name));
+  const { readFileSync } = requireAnyTime('node:fs');
+  return (file) => {
+    const filename = __filename.replace(/loader(?=\.cjs$)/, file);
+    const text = `${readFileSync(filename, 'utf8')}\n//# sourceURL=${filename.replaceAll(' ', '%20')}`;
+    const exported = {};
+    new Function('exports', 'require', '__filename', 'jest', text)(exported, requireAnyTime, filename, jest);
+    return exported;
+  };
 }
 
 function pathOf(file) {

@@ -10,24 +10,16 @@ import type { Core } from '../core/core.ts';
 import type { NameTable } from '../wire/name-table.ts';
 import { namesOf } from './command-names.ts';
 import { Connection } from './connection.ts';
+import { connectionRefused, type RefusedAddress } from './refused-connection.ts';
+import { type Runnable, TurnQueue } from './turn-queue.ts';
 
-/**
- * Answering on nextTick is fast, but does not let timers run: one answer in this many (0.2 ms of work when warm) goes
- * through the event loop instead.
- */
-const HOP_EVERY_TURNS = 64;
+const queues: WeakMap<Core, TurnQueue> = new WeakMap();
 
 /** The methods of a connector that ioredis calls. */
 interface Connector {
   check(info: unknown): boolean;
   connect(): Promise<unknown>;
   disconnect(): void;
-}
-
-/** The address that the options of a client name. */
-interface Place {
-  readonly host?: string;
-  readonly port?: number;
 }
 
 /** Options for `new Redis(options)`: spread them with your own (`keyPrefix`, `lazyConnect`, …). */
@@ -52,10 +44,10 @@ export function socketless(
   const names = namesOf(commands);
   return {
     Connector: class implements Connector {
-      readonly #place: Place;
+      readonly #place: RefusedAddress;
       #stream: SocketlessStream | undefined;
 
-      constructor(place: Place) {
+      constructor(place: RefusedAddress) {
         this.#place = place;
       }
 
@@ -79,7 +71,7 @@ export function socketless(
  * The stream that ioredis writes to. It emits nothing during `write`, because ioredis queues a command only after
  * writing it.
  */
-class SocketlessStream extends EventEmitter {
+class SocketlessStream extends EventEmitter implements Runnable {
   /**
    * Whether it is still connecting. When it is not, ioredis would wait for process.nextTick, which fake timers may
    * stop.
@@ -91,21 +83,20 @@ class SocketlessStream extends EventEmitter {
   destroyed = false;
   readonly #core: Core;
   readonly #connection: Connection;
+  readonly #queue: TurnQueue;
   #input: Buffer[] = [];
   #output: Buffer[] = [];
   #scheduled = false;
-  /** The next turn was scheduled with nextTick. */
-  #waitsForTick = false;
-  #isWatched = false;
-  #turns = 0;
   readonly #keepAlive = new KeepAlive();
   #mayKeepAlive = true;
   #ending = false;
 
   /** @param refusedAt the address of a server that is down: then there is no connection */
-  constructor(core: Core, names: NameTable<Command>, refusedAt?: Place) {
+  constructor(core: Core, names: NameTable<Command>, refusedAt?: RefusedAddress) {
     super();
     this.#core = core;
+    this.#queue = queues.get(core) ?? new TurnQueue();
+    queues.set(core, this.#queue);
     this.#connection = new Connection(core, names, {
       flushAtEnd: (connection) => connection.flush(),
       write: (bytes) => this.#send(Buffer.from(bytes)),
@@ -134,7 +125,9 @@ class SocketlessStream extends EventEmitter {
     return true;
   }
 
+  /** Commands that were already written still run, as they would over a socket. */
   end(): this {
+    this.#receive();
     this.#connection.lost();
     this.#endSoon();
     return this;
@@ -184,14 +177,12 @@ class SocketlessStream extends EventEmitter {
     this.emit('secureConnect');
   }
 
-  /** As the operating system refuses a port on which nobody listens. */
-  #refused({ host: address = '127.0.0.1', port = 6379 }: Place): void {
+  #refused(address: RefusedAddress): void {
     this.connecting = false;
     if (this.#ending) return;
     this.#ending = true;
-    const details = { code: 'ECONNREFUSED', syscall: 'connect', address, port };
-    this.emit('error', Object.assign(new Error(`connect ECONNREFUSED ${address}:${port}`), details));
-    this.#finish();
+    this.emit('error', connectionRefused(address));
+    this.#finish(true);
   }
 
   #send(bytes: Buffer): void {
@@ -209,32 +200,18 @@ class SocketlessStream extends EventEmitter {
   #schedule(): void {
     if (this.#scheduled || this.destroyed) return;
     this.#scheduled = true;
-    this.#waitsForTick = ++this.#turns % HOP_EVERY_TURNS !== 0;
-    if (!this.#waitsForTick) nextTurn(() => this.#turn());
-    else {
-      nextTick(() => this.#turn());
-      this.#watchTick();
-    }
-  }
-
-  /** Fake timers may hold back nextTick. By the next turn of the event loop it would have come. */
-  #watchTick(): void {
-    if (this.#isWatched) return;
-    this.#isWatched = true;
-    nextTurn(() => {
-      this.#isWatched = false;
-      if (this.#scheduled && this.#waitsForTick) this.#turn();
-    });
+    this.#queue.add(this);
   }
 
   /** Runs the requests that were written, then emits the replies. */
-  #turn(): void {
-    for (const chunk of this.#takeInput()) this.#connection.receive(chunk, 0, chunk.length);
+  run(): void {
+    this.#receive();
     this.#scheduled = false;
     const output = this.#output;
     this.#output = [];
     for (const bytes of output) this.emit('data', bytes);
-    if (this.#ending && this.#output.length === 0) this.#finish();
+    // A socket reports its end in a later turn of the event loop than the last reply, and clients rely on that.
+    if (this.#ending && this.#output.length === 0) nextTurn(() => this.#finish(false));
     else this.#updateKeepAlive();
   }
 
@@ -249,18 +226,20 @@ class SocketlessStream extends EventEmitter {
     this.#keepAlive.set(isOfUse && (session.isWaiting || session.isSubscribed || session.isMonitor));
   }
 
-  #takeInput(): readonly Buffer[] {
+  #receive(): void {
     const input = this.#input;
+    if (input.length === 0) return;
     this.#input = [];
-    return input.length > 1 ? [Buffer.concat(input)] : input;
+    const chunk = input.length === 1 ? (input[0] as Buffer) : Buffer.concat(input);
+    this.#connection.receive(chunk, 0, chunk.length);
   }
 
-  #finish(): void {
+  #finish(hadError: boolean): void {
     if (this.destroyed) return;
     this.destroyed = true;
     this.#keepAlive.end();
     this.#connection.lost();
-    this.emit('end');
-    this.emit('close', false);
+    if (!hadError) this.emit('end');
+    this.emit('close', hadError);
   }
 }

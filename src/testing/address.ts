@@ -1,24 +1,39 @@
-/** Addresses of servers as clients give them: clients with the same address share the same data. */
+/** Server addresses in the forms that clients accept. Clients with the same address share the same data. */
 
-/** An address in any form that clients accept. */
+/** An address in any form that clients accept: a URL, `host:port`, a port, a host, a socket path or an object. */
 export type Address = string | number | { readonly host?: string; readonly port?: number | string };
 
-const DEFAULT_PORT = 6379;
-/** Names of the local machine: for a client they are the same server, as they usually are outside of a test. */
-const LOOPBACK: ReadonlySet<string> = new Set(['localhost', '127.0.0.1', '::1', '[::1]', '0.0.0.0']);
-
-/** The normalised address of a server: `localhost:6379`, or the path of a unix socket. */
-export function placeOf(address: Address = {}): string {
-  if (typeof address === 'number') return placeOf({ port: address });
-  if (typeof address === 'string') return placeOfText(address);
-  const { host = 'localhost', port = DEFAULT_PORT } = address;
-  return `${LOOPBACK.has(host) ? 'localhost' : host.toLowerCase()}:${port}`;
+/** The part of a client's or a socket's options that says where to connect. */
+export interface ConnectOptions {
+  readonly host?: string | undefined;
+  readonly port?: number | string | undefined;
+  readonly path?: string | undefined;
 }
 
-/** `redis://host:port/db`, `host:port`, `port`, `host`, or a path. */
-function placeOfText(text: string): string {
-  if (text.startsWith('/')) return text;
-  if (/^\d+$/.test(text)) return placeOf({ port: text });
+const DEFAULT_PORT = 6379;
+/** Names of the local machine, which all lead to the same server. */
+const LOOPBACK: ReadonlySet<string> = new Set(['localhost', '127.0.0.1', '::1', '[::1]', '0.0.0.0']);
+const SOCKET_PATH = /^(\/|\0|\.{1,2}\/|\\\\)/;
+
+/** Returns the canonical form of an address: `localhost:6379`, or the path of a unix socket. */
+export function normalizeAddress(address: Address = {}): string {
+  if (typeof address === 'number') return normalizeAddress({ port: address });
+  if (typeof address === 'string') return normalizeString(address);
+  const { host = 'localhost', port = DEFAULT_PORT } = address;
+  const name = host.includes(':') && !host.startsWith('[') ? `[${host}]` : host.toLowerCase();
+  return `${LOOPBACK.has(host) ? 'localhost' : name}:${port}`;
+}
+
+function normalizeString(text: string): string {
+  if (SOCKET_PATH.test(text)) return text;
+  if (/^\d+$/.test(text)) return normalizeAddress({ port: text });
   const url = new URL(text.includes('://') ? text : `redis://${text}`);
-  return placeOf({ host: url.hostname || 'localhost', port: url.port || DEFAULT_PORT });
+  if (url.protocol === 'unix:') return url.pathname;
+  return normalizeAddress({ host: url.hostname || 'localhost', port: url.port || DEFAULT_PORT });
+}
+
+/** Extracts the address from connect options. */
+export function toAddress({ path, host, port }: ConnectOptions): Address {
+  if (path) return SOCKET_PATH.test(path) ? path : `./${path}`;
+  return { ...(host && { host }), ...(port && { port }) };
 }

@@ -1,6 +1,6 @@
 /**
- * Commands that depend on how a client connects rather than on the engine: any credentials are accepted, because the
- * configuration under test may have some, and a client that asks a sentinel for the master finds one without replicas.
+ * Commands that depend on how a client connects rather than on the engine: a server without a password accepts any
+ * credentials, because the configuration under test may have some, and a client that asks a sentinel for the master finds one without replicas.
  */
 import { bytes } from '../base/bytes.ts';
 import { ErrorReply, MapReply, OK, type Reply } from '../base/reply.ts';
@@ -17,16 +17,16 @@ export interface Node {
 }
 
 /** The commands for a client that connects to a single server. */
-export function commandsOfServer({ commands }: Core): CommandsByName {
+export function commandsOfServer(core: Core): CommandsByName {
   return {
     get(name) {
-      const row = commands.get(name);
+      const row = core.commands.get(name);
       if (row === undefined || !(name === 'auth' || name === 'hello')) return row;
-      if (name === 'auth') return { ...row, handler: () => OK };
-      return {
-        ...row,
-        handler: (ctx: Context, argv) => handlerOf(row)?.(ctx, withoutCredentials(argv)) as Reply,
+      const handler = (ctx: Context, argv: Argv): Reply => {
+        if (core.config.requirepass !== '') return handlerOf(row)?.(ctx, argv) as Reply;
+        return name === 'auth' ? OK : (handlerOf(row)?.(ctx, withoutCredentials(argv)) as Reply);
       };
+      return { ...row, handler };
     },
   };
 }

@@ -1,77 +1,121 @@
 /**
- * The client libraries of a process, each connected to the embedded servers when it is loaded: also for other packages
- * that create their own clients, and for copies that are installed several times.
+ * Patches the client libraries as they load, for what a socket doesn't reveal: whether its client expects a cluster or
+ * sentinels, and ioredis-mock's options. A copy that is missed here is still redirected by socket-hook.ts.
+ *
+ * Only inner files are patched. The packages' entry points stay untouched, so tests can mock them as usual.
  */
+import { existsSync } from 'node:fs';
 import Module from 'node:module';
+import { dirname, join, normalize, sep } from 'node:path';
 import type * as ioredis from 'ioredis';
-import { embedIoredis } from './ioredis-client.ts';
+import { findInstalledCopies } from './installed-copies.ts';
+import { embedCluster, redirectClients } from './ioredis-client.ts';
 import type { JestModules } from './jest-modules.ts';
-import { embedNodeRedis, type Factories } from './node-redis-client.ts';
+import { embedClusterOptions, embedSentinelOptions } from './node-redis-client.ts';
+import { oncePerProcess } from './realm.ts';
 import type { Servers } from './servers.ts';
 
-interface ClientLibrary {
-  readonly name: string;
-  /** The file that is loaded for the name. */
-  readonly main: RegExp;
-  embed(real: object, servers: Servers): unknown;
+interface Exports {
+  default?: object;
 }
 
-const likeIoredis: ClientLibrary['embed'] = (real, servers) =>
-  embedIoredis(real as typeof ioredis, servers, { servers }).Redis;
-const likeNodeRedis: ClientLibrary['embed'] = (real, servers) =>
-  'servers' in real ? real : { ...real, ...embedNodeRedis(real as Factories, servers), servers };
+interface Patch {
+  readonly packages: readonly string[];
+  readonly file: string;
+  apply(exported: Required<Exports>, servers: Servers): void;
+}
 
-/** `redis` creates its clients by `@redis/client`; what is connected already stays as it is. */
-const LIBRARIES: readonly ClientLibrary[] = [
-  { name: 'ioredis', main: /[\\/]ioredis[\\/]built[\\/]index\.js$/, embed: likeIoredis },
-  { name: 'iovalkey', main: /[\\/]iovalkey[\\/]built[\\/]index\.js$/, embed: likeIoredis },
-  { name: '@redis/client', main: /[\\/]@redis[\\/]client[\\/]dist[\\/]index\.js$/, embed: likeNodeRedis },
-  // The second form is that of version 3.
+const IOREDIS = ['ioredis', 'iovalkey'];
+const NODE_REDIS = ['@redis/client', '@node-redis/client'];
+
+const patchRedis: Patch['apply'] = (exported, servers) =>
+  redirectClients(exported.default as typeof ioredis.Redis, servers);
+
+/** Passes the options of the static `create` through `embed`. */
+function patchCreate<Options>(embed: (options: Options, servers: Servers) => Options): Patch['apply'] {
+  return (exported, servers) => {
+    const owner = exported.default as { create(options: Options): unknown };
+    const { create } = owner;
+    owner.create = (options) => create.call(owner, embed(options, servers));
+  };
+}
+
+const PATCHES: readonly Patch[] = [
+  { packages: IOREDIS, file: 'built/Redis.js', apply: patchRedis },
+  // ioredis 4
+  { packages: IOREDIS, file: 'built/redis/index.js', apply: patchRedis },
   {
-    name: 'redis',
-    main: /[\\/]redis[\\/]dist[\\/]index\.js$|[\\/]node_modules[\\/]redis[\\/]index\.js$/,
-    embed: likeNodeRedis,
+    packages: IOREDIS,
+    file: 'built/cluster/index.js',
+    apply(exported, servers) {
+      exported.default = embedCluster(exported.default as typeof ioredis.Cluster, servers);
+    },
+  },
+  { packages: NODE_REDIS, file: 'dist/lib/cluster/index.js', apply: patchCreate(embedClusterOptions) },
+  { packages: NODE_REDIS, file: 'dist/lib/sentinel/index.js', apply: patchCreate(embedSentinelOptions) },
+  {
+    // This handshake, for Redis Enterprise, looks up the host name, which need not exist in a test.
+    packages: NODE_REDIS,
+    file: 'dist/lib/client/enterprise-maintenance-manager.js',
+    apply: (exported) => void Object.assign(exported.default, { getHandshakeCommand: async () => undefined }),
   },
 ];
 
-/** A CommonJS module; `_compile` runs its code. The exports that `import` sees are those at its end. */
+const PATCHED = Symbol.for('tidelock.patched');
+
+/** Skips a file that is still loading, as in a circular import. It comes here again when it has finished. */
+function applyOnce(patch: Patch, exported: Exports, servers: Servers): void {
+  if (exported.default === undefined || PATCHED in exported) return;
+  Object.defineProperty(exported, PATCHED, { value: true });
+  patch.apply(exported as Required<Exports>, servers);
+}
+
+/** A CommonJS module; `_compile` runs its code, also when an ES module imports it. */
 interface NodeModule {
-  exports: unknown;
+  readonly exports: Exports;
   readonly loaded: boolean;
   _compile(code: string, file: string, ...others: readonly unknown[]): unknown;
 }
 
-/** Replaces the libraries in whatever is loaded from now on. @throws Error if one of them is there already */
-export function replaceLibraries(servers: Servers): void {
+/** Patches the libraries that Node loads from now on. @throws Error if one is loaded already, and so may have connected */
+export function patchLibraries(servers: Servers): void {
   const { prototype, _cache: cache } = Module as unknown as {
     readonly prototype: NodeModule;
     readonly _cache: Readonly<Record<string, NodeModule>>;
   };
-  const libraryOf = (file: string) => LIBRARIES.find(({ main }) => main.test(file));
+  const suffixes = PATCHES.flatMap((patch) =>
+    patch.packages.map((name) => ({ patch, suffix: sep + join(name, patch.file) })),
+  );
+  const findPatch = (file: string) => suffixes.find(({ suffix }) => file.endsWith(suffix))?.patch;
   for (const [file, { loaded }] of Object.entries(cache))
-    if (loaded && libraryOf(file) !== undefined)
+    if (loaded && findPatch(file) !== undefined)
       throw new Error(
-        `tidelock/register must be loaded before all client libraries, and ${file} is there already`,
+        `tidelock/register must be loaded before all client libraries, but ${file} is already loaded. ` +
+          'Make it the first setup file, or the first --import or --require.',
       );
   const compile = prototype._compile;
   prototype._compile = function (code, file, ...others) {
     const result = compile.call(this, code, file, ...others);
-    this.exports = libraryOf(file)?.embed(this.exports as object, servers) ?? this.exports;
+    const patch = findPatch(file);
+    if (patch !== undefined) applyOnce(patch, this.exports, servers);
     return result;
   };
 }
 
-/** The same in Jest, which loads modules itself. */
-export function replaceInJest(servers: Servers, jest: JestModules): void {
-  for (const { name, embed } of LIBRARIES)
-    if (isInstalled(name)) jest.mock(name, () => embed(jest.requireActual(name), servers));
-}
-
-function isInstalled(name: string): boolean {
-  try {
-    Module.createRequire(import.meta.url).resolve(name);
-    return true;
-  } catch {
-    return false;
-  }
+/** Does the same in Jest, which has its own module loader. */
+export function patchLibrariesInJest(servers: Servers, jest: JestModules): void {
+  const ownFile = Module.createRequire(import.meta.url).resolve('tidelock/package.json');
+  const copies = oncePerProcess(`copies for ${ownFile}`, () =>
+    findInstalledCopies([...IOREDIS, ...NODE_REDIS], [process.cwd(), dirname(ownFile)]),
+  );
+  for (const directory of copies)
+    for (const patch of PATCHES) {
+      const file = join(directory, patch.file);
+      if (!patch.packages.some((name) => directory.endsWith(normalize(name))) || !existsSync(file)) continue;
+      jest.mock(file, () => {
+        const exported = jest.requireActual(file);
+        applyOnce(patch, exported, servers);
+        return exported;
+      });
+    }
 }

@@ -44,7 +44,8 @@ export class FakeTimerWorld extends RealWorld {
       },
       Math.min(Math.max(delayMs, 0), MAX_TIMEOUT_MS),
     );
-    if (options?.keepsAlive !== true) handle.unref();
+    // jsdom's timers are numbers. It cancels them itself when the test file ends.
+    if (options?.keepsAlive !== true) handle?.unref?.();
     // Taken now, because the test may have replaced the globals when the timer is cancelled.
     const clear = clearTimeout;
     const timer: Timer = {

@@ -1,10 +1,11 @@
 /**
- * ioredis without a server: the user's own classes, with connections inside the process. Options, events, pipelines
- * and scripts are those of ioredis; only the connection is replaced.
+ * Connects ioredis to the embedded servers. The classes, options, events, pipelines and scripts are the user's own ioredis;
+ * only its connector is replaced.
  */
 import type * as ioredis from 'ioredis';
 import type { Engine } from '../engine/engine.ts';
-import type { Address } from './address.ts';
+import { ioredisConnector } from '../group/ioredis-connector.ts';
+import { type Address, toAddress } from './address.ts';
 import { fill, type InitialData } from './initial-data.ts';
 import { clientClassOf } from './installed-client.ts';
 import type { Servers } from './servers.ts';
@@ -19,6 +20,7 @@ export interface ExtraOptions {
 
 type Options = ioredis.RedisOptions & ExtraOptions;
 type Place = { readonly host: string; readonly port: number };
+type ConnectorClass = NonNullable<ioredis.RedisOptions['Connector']>;
 
 /** The replacement for the module `ioredis`. */
 export interface EmbeddedIoredis {
@@ -26,27 +28,19 @@ export interface EmbeddedIoredis {
   readonly Cluster: typeof ioredis.Cluster;
 }
 
+/** The constructor of ioredis ignores further arguments. */
+const MAX_ARGUMENTS = 3;
+
 /**
- * Connects the classes of an installed ioredis to `servers`. `Redis` is a proxy of the real class, so that
- * `instanceof` works for all clients. It is also the module itself, as in ioredis: it has the properties
- * `Redis.Cluster`, `Redis.default` and those in `own`. What is connected already, and has `servers`, stays as it is.
+ * Returns classes that connect to `servers`, and leaves the real ones unchanged. `Redis` is a proxy of the real class, so
+ * `instanceof` works for all clients. As in ioredis it is also the module, with `Cluster`, `default` and the properties in `own`.
  */
 export function embedIoredis(real: typeof ioredis, servers: Servers, own: object = {}): EmbeddedIoredis {
-  if ('servers' in real) return real;
-  const Connector = connectorOf((options) => {
-    const address = addressOf(options);
-    prepare(() => servers.at(address), options);
-    return servers.connect(address);
-  });
   const Cluster = embedCluster(real.Cluster, servers);
   const properties: Record<string | symbol, unknown> = { ...own, Cluster };
   const Redis = new Proxy(clientClassOf(real), {
     construct: (target, given, newTarget) =>
-      Reflect.construct(
-        target,
-        withGroup(given, servers) ?? withOptions(given, { Connector }),
-        newTarget,
-      ) as object,
+      Reflect.construct(target, embedArguments(given, servers), newTarget),
     get: (target, name) => (Object.hasOwn(properties, name) ? properties[name] : Reflect.get(target, name)),
     has: (target, name) => Object.hasOwn(properties, name) || Reflect.has(target, name),
   });
@@ -56,17 +50,107 @@ export function embedIoredis(real: typeof ioredis, servers: Servers, own: object
   return { Redis, Cluster };
 }
 
-/** A `Cluster` that connects to `servers`. */
-function embedCluster(real: typeof ioredis.Cluster, servers: Servers): typeof ioredis.Cluster {
+/** Makes every client of the real class connect to `servers`, whichever form of the constructor creates it. */
+export function redirectClients(Redis: typeof ioredis.Redis, servers: Servers): void {
+  const prototype = Redis.prototype as unknown as {
+    options: Options;
+    parseOptions(...args: unknown[]): void;
+  };
+  const { parseOptions } = prototype;
+  prototype.parseOptions = function (...args) {
+    parseOptions.apply(this, args);
+    const { options } = this;
+    if (options.Connector || (!options.sentinels && servers.isReal(toAddress(options)))) return;
+    const group = groupOptions(options, servers);
+    if (group !== undefined) Object.assign(options, group);
+    // Not enumerable, so the options still equal the ones that were given.
+    else
+      Object.defineProperty(options, 'Connector', {
+        value: serverConnector(servers),
+        enumerable: false,
+        writable: true,
+        configurable: true,
+      });
+  };
+}
+
+/** ioredis takes up to three arguments in any order and skips empty ones. The first that sets an option wins. */
+function embedArguments(given: readonly unknown[], servers: Servers): readonly unknown[] {
+  const args = given.slice(0, MAX_ARGUMENTS).filter((each) => each !== undefined && each !== null);
+  const objects = args.filter((each): each is Options => typeof each === 'object');
+  const options: Options = Object.assign({}, ...[...objects].reverse());
+  const added = groupOptions(options, servers) ?? {
+    Connector: options.Connector ?? serverConnector(servers),
+  };
+  const [first] = objects;
+  if (first !== undefined) return args.map((each) => (each === first ? { ...first, ...added } : each));
+  if (args.length < MAX_ARGUMENTS) return [...args, added];
+  throw new TypeError('The third argument of new Redis() must be an options object.');
+}
+
+function serverConnector(servers: Servers): ConnectorClass {
+  return lazyConnector((options) => {
+    const { sentinels, name } = options;
+    const address = sentinels && name ? { host: name } : toAddress(options);
+    prepare(() => servers.at(address), options);
+    return servers.connect(address, sentinels ? sentinelAddresses(options) : undefined);
+  });
+}
+
+/** Returns a connector class that picks its server once the client's options are known. */
+function lazyConnector(
+  find: (options: Options & Place) => { readonly Connector: ConnectorClass },
+): ConnectorClass {
+  return function Connector(options: Options & Place): object {
+    const { Connector: Found } = find(options);
+    return new Found(options);
+  } as unknown as ConnectorClass;
+}
+
+function prepare(engine: () => Engine, options: Options): void {
+  if (options.notifyKeyspaceEvents)
+    engine().call('CONFIG', 'SET', 'notify-keyspace-events', options.notifyKeyspaceEvents);
+  if (options.data === undefined) return;
+  fill(engine(), options.data, { db: options.db ?? 0, keyPrefix: options.keyPrefix ?? '' });
+  // A duplicate gets the same options, and must not write the initial data again.
+  delete (options as { data?: InitialData }).data;
+}
+
+/** Options that only apply to the production servers. */
+const PRODUCTION_OPTIONS = {
+  username: undefined,
+  password: undefined,
+  sentinelUsername: undefined,
+  sentinelPassword: undefined,
+  tls: undefined,
+  sentinelTLS: undefined,
+  natMap: undefined,
+};
+
+/** Returns the options that lead a Sentinel client to `servers.replicaSet`, if there is one. */
+function groupOptions(options: Options, servers: Servers): object | undefined {
+  if (!options.sentinels || servers.replicaSet === undefined) return undefined;
+  if (!servers.isReachable(sentinelAddresses(options))) return undefined;
+  return { ...PRODUCTION_OPTIONS, ...servers.replicaSet.ioredis() };
+}
+
+const SENTINEL_PORT = 26_379;
+
+function sentinelAddresses({ sentinels }: Options): readonly Address[] {
+  return (sentinels ?? []).map(({ host, port }) => toAddress({ host, port: port || SENTINEL_PORT }));
+}
+
+/** Returns a subclass of `Cluster` that connects to `servers`. */
+export function embedCluster(real: typeof ioredis.Cluster, servers: Servers): typeof ioredis.Cluster {
   return class Cluster extends real {
     readonly #startupNodes: ioredis.ClusterNode[];
 
-    constructor(startupNodes: ioredis.ClusterNode[], options: ioredis.ClusterOptions = {}) {
-      const target = targetOf(servers, startupNodes);
-      const redisOptions = { ...options.redisOptions, ...target.redisOptions, tls: undefined };
-      super(target.startupNodes, { dnsLookup: keepName, ...options, redisOptions });
+    constructor(startupNodes: ioredis.ClusterNode[], options?: ioredis.ClusterOptions) {
+      const own = clusterOptions(startupNodes as readonly Address[], servers);
+      const redisOptions = { ...options?.redisOptions, ...own, tls: undefined };
+      super(startupNodes, { dnsLookup: keepName, ...options, redisOptions });
       this.#startupNodes = startupNodes;
-      keepSubscriberInProcess(this, target.redisOptions.Connector);
+      keepSubscriberInProcess(this, own.Connector);
     }
 
     override duplicate(
@@ -79,91 +163,32 @@ function embedCluster(real: typeof ioredis.Cluster, servers: Servers): typeof io
   };
 }
 
-type ConnectorClass = new (options: object) => object;
-
-/** Where a client of a cluster connects. */
-interface ClusterTarget {
-  readonly startupNodes: ioredis.ClusterNode[];
-  readonly redisOptions: { readonly Connector: NonNullable<ioredis.RedisOptions['Connector']> };
-}
-
-/** The cluster that the test has started, without the credentials meant for another one; otherwise a single node. */
-function targetOf(servers: Servers, startupNodes: ioredis.ClusterNode[]): ClusterTarget {
-  if (servers.cluster === undefined) {
-    const addresses = startupNodes as readonly Address[];
-    return {
-      startupNodes,
-      redisOptions: { Connector: connectorOf((place) => servers.connectToCluster(addresses, place)) },
-    };
-  }
-  const [nodes, { redisOptions }] = servers.cluster.ioredis();
+/** Leads to `servers.cluster`, with its credentials in place of the client's. Without one, leads to a single node. */
+function clusterOptions(
+  addresses: readonly Address[],
+  servers: Servers,
+): { readonly Connector: ConnectorClass } {
+  if (servers.cluster === undefined)
+    return { Connector: lazyConnector((place) => servers.connectToCluster(addresses, place)) };
+  const [, { redisOptions }] = servers.cluster.ioredis();
+  const Connector = ioredisConnector((address) => {
+    const node = servers.findClusterNode(addresses, address);
+    return node && new redisOptions.Connector(node);
+  }) as ConnectorClass;
   const credentials = { username: undefined, password: undefined };
-  return { startupNodes: [...nodes], redisOptions: { ...credentials, ...redisOptions } };
-}
-
-/** A connector that selects its server when the client's options are known. */
-function connectorOf(find: (options: Options & Place) => { readonly Connector: ConnectorClass }) {
-  return function Connector(options: Options & Place): object {
-    const { Connector: Found } = find(options);
-    return new Found(options);
-  } as unknown as NonNullable<ioredis.RedisOptions['Connector']>;
-}
-
-/**
- * Adds options. ioredis accepts up to three arguments, and if several are objects, the first that has an option
- * counts.
- */
-function withOptions(given: readonly unknown[], options: object): unknown[] {
-  const at = given.findIndex((each) => typeof each === 'object' && each !== null);
-  if (at < 0) return [...given, options];
-  return given.map((each, index) => (index === at ? { ...options, ...(each as object) } : each));
-}
-
-/** For a client that asks sentinels: its arguments, leading to the group that the test has started, if there is one. */
-function withGroup(given: readonly unknown[], { replicaSet }: Servers): unknown[] | undefined {
-  const asksSentinels = (each: unknown) => Boolean((each as ioredis.RedisOptions | null)?.sentinels);
-  if (replicaSet === undefined || !given.some(asksSentinels)) return undefined;
-  return given.map((each) =>
-    asksSentinels(each) ? { ...(each as object), ...ELSEWHERE, ...replicaSet.ioredis() } : each,
-  );
-}
-
-/** Options that belong to the servers that the code under test has in production. */
-const ELSEWHERE = {
-  username: undefined,
-  password: undefined,
-  sentinelUsername: undefined,
-  sentinelPassword: undefined,
-  tls: undefined,
-  sentinelTLS: undefined,
-  natMap: undefined,
-};
-
-function addressOf({ path, host, port, sentinels, name }: ioredis.RedisOptions): Address {
-  if (path) return path;
-  if (sentinels && name) return { host: name };
-  return { ...(host && { host }), ...(port && { port }) };
-}
-
-function prepare(engine: () => Engine, options: Options): void {
-  if (options.notifyKeyspaceEvents)
-    engine().call('CONFIG', 'SET', 'notify-keyspace-events', options.notifyKeyspaceEvents);
-  if (options.data === undefined) return;
-  fill(engine(), options.data, { db: options.db ?? 0, keyPrefix: options.keyPrefix ?? '' });
-  // A duplicate gets the same options, and must not write the initial data again.
-  delete (options as { data?: InitialData }).data;
+  return { ...credentials, ...redisOptions, Connector };
 }
 
 const keepName: ioredis.DNSLookupFunction = (name, done) => done(null, name);
 
-/** A cluster creates its client for subscriptions without the given options. */
+/** A cluster creates its subscriber without the given options. */
 function keepSubscriberInProcess(cluster: object, Connector: ConnectorClass): void {
   const { subscriber: owner } = cluster as { subscriber: { subscriber: unknown } };
   let current = owner.subscriber;
   Object.defineProperty(owner, 'subscriber', {
     get: () => current,
     set: (client: { connector: object; options: object } | null) => {
-      if (client !== null) client.connector = new Connector(client.options);
+      if (client) client.connector = new Connector(client.options);
       current = client;
     },
   });

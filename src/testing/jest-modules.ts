@@ -1,16 +1,24 @@
-/** How modules are replaced in Jest, which loads them itself. */
+/** Access to the `jest` object, which Jest defines in the scope of each CommonJS module rather than as a global. */
 import { createRequire } from 'node:module';
 
-/** The functions of Jest that replace modules. */
+/** The parts of the `jest` object that tidelock uses. */
 export interface JestModules {
   mock(name: string, factory: () => unknown): unknown;
   requireActual(name: string): object;
+  /** Since Jest 29.5. */
+  isEnvironmentTornDown?(): boolean;
 }
 
-/** The functions of Jest where it defines no globals (`injectGlobals: false`); undefined outside of Jest. */
-export function importJest(): JestModules | undefined {
+declare const jest: JestModules | undefined;
+
+/** Returns undefined outside Jest. */
+export function findJest(): JestModules | undefined {
+  if (typeof jest !== 'undefined') return jest;
+  // With `injectGlobals: false`, it has to be imported.
   try {
-    return createRequire(import.meta.url)('@jest/globals').jest;
+    return process.env.JEST_WORKER_ID === undefined
+      ? undefined
+      : createRequire(import.meta.url)('@jest/globals').jest;
   } catch {
     return undefined;
   }

@@ -1,9 +1,11 @@
 /**
- * node-redis without a server: its own clients, which always need a socket; it leads to an engine in this process.
+ * Connects node-redis to the embedded servers. Its clients always use a socket, so each gets a `ROUTE` among its socket
+ * options, which socket-hook.ts follows. The URL, host and port stay as given.
  */
 import type * as redis from 'redis';
-import type { Address } from './address.ts';
+import { type Address, type ConnectOptions, normalizeAddress, toAddress } from './address.ts';
 import type { Servers } from './servers.ts';
+import { hookSockets, ROUTE, type Route } from './socket-hook.ts';
 
 /** The functions of node-redis that create clients. */
 export type Factories = Pick<
@@ -13,16 +15,12 @@ export type Factories = Pick<
 
 interface ClientOptions {
   readonly url?: string;
-  readonly socket?: {
-    readonly host?: string;
-    readonly port?: number;
-    readonly path?: string;
-    readonly tls?: unknown;
-  };
-  readonly database?: number;
+  readonly socket?: ConnectOptions & { readonly tls?: unknown; readonly [ROUTE]?: Route };
   readonly username?: string;
   readonly password?: string;
+  readonly maintNotifications?: string;
 }
+
 interface ClusterOptions {
   readonly rootNodes: readonly ClientOptions[];
   readonly defaults?: ClientOptions;
@@ -37,10 +35,12 @@ interface SentinelOptions {
 }
 
 function refuseVersion3(): never {
-  throw new TypeError('the redis package is older than 4: an embedded server needs node-redis 4 or later');
+  throw new TypeError(
+    'tidelock/redis requires node-redis 4 or later. With an older version, use tidelock/register or `tidelock exec`.',
+  );
 }
 
-/** Version 3 can be loaded, as other packages may do, but its clients would reach real servers. */
+/** Version 3 may be loaded without being used, so only creating a client fails. */
 const WITHOUT_CLIENTS: Factories & { readonly RedisClient: unknown } = {
   createClient: refuseVersion3,
   createClientPool: refuseVersion3,
@@ -49,104 +49,103 @@ const WITHOUT_CLIENTS: Factories & { readonly RedisClient: unknown } = {
   RedisClient: refuseVersion3,
 };
 
-/** Connects the functions of an installed node-redis to `servers`. Those that are connected already stay as they are. */
+/** Wraps the factories of an installed node-redis so that their clients connect to `servers`. */
 export function embedNodeRedis(real: Factories, servers: Servers): Factories {
-  if ('servers' in real) return real;
   if (!('createCluster' in real)) return WITHOUT_CLIENTS;
-  const embed = (options: ClientOptions = {}): ClientOptions =>
-    over(servers.pathTo(addressOf(options)), options);
-  const embedCluster = ({ rootNodes, defaults, ...others }: ClusterOptions): ClusterOptions => {
-    if (servers.cluster !== undefined) {
-      const { rootNodes: nodes, defaults: own } = servers.cluster.nodeRedis();
-      const { socket: _socket, username: _username, password: _password, ...kept } = defaults ?? {};
-      return { ...others, rootNodes: nodes, defaults: { ...kept, ...own } };
-    }
-    const path = servers.pathToCluster(rootNodes.map(addressOf));
-    return {
-      ...others,
-      rootNodes: rootNodes.map((node) => over(path, node)),
-      defaults: over(path, defaults),
-    };
-  };
+  hookSockets();
+  const embed = (options?: ClientOptions): ClientOptions =>
+    withRoute(options, (address) => ({ path: servers.pathTo(address) }));
+  const { createClient, createClientPool, createCluster, createSentinel } = real as unknown as Readonly<
+    Record<keyof Factories, (options: object, pool?: object) => object>
+  >;
   return {
-    createClient: ((options?: ClientOptions) =>
-      withDuplicates(
-        real.createClient(embed(options) as redis.RedisClientOptions),
-        embed,
-      )) as Factories['createClient'],
-    createClientPool: ((options?: ClientOptions, pool?: redis.RedisPoolOptions) =>
-      real.createClientPool(
-        embed(options) as redis.RedisClientOptions,
-        pool,
-      )) as Factories['createClientPool'],
-    createCluster: ((options: ClusterOptions) =>
-      real.createCluster(
-        embedCluster(options) as redis.RedisClusterOptions,
-      )) as unknown as Factories['createCluster'],
-    createSentinel: ((options: SentinelOptions) =>
-      real.createSentinel(
-        embedSentinel(options, servers) as unknown as redis.RedisSentinelOptions,
-      )) as unknown as Factories['createSentinel'],
-  };
+    createClient: (options?: ClientOptions) => withDuplicates(createClient(embed(options)), embed),
+    createClientPool: (options?: ClientOptions, pool?: object) => createClientPool(embed(options), pool),
+    createCluster: (options: ClusterOptions) => createCluster(embedClusterOptions(options, servers)),
+    createSentinel: (options: SentinelOptions) => createSentinel(embedSentinelOptions(options, servers)),
+  } as unknown as Factories;
 }
 
-/** A client that embeds the address of its duplicates, too, where one is given. */
-function withDuplicates<Client extends object>(client: Client, embed: typeof withoutPlace): Client {
+/** `duplicate({ socket })` replaces the socket options, and with them the route. */
+function withDuplicates(client: object, embed: (options?: ClientOptions) => ClientOptions): object {
   const own = client as { duplicate(options?: ClientOptions): object };
   const { duplicate } = own;
   own.duplicate = function (this: object, options) {
-    const isElsewhere = options?.url !== undefined || options?.socket !== undefined;
-    return withDuplicates(Reflect.apply(duplicate, this, [isElsewhere ? embed(options) : options]), embed);
+    const isElsewhere = options?.url !== undefined || (options !== undefined && 'socket' in options);
+    return withDuplicates(duplicate.call(this, isElsewhere ? embed(options) : options), embed);
   };
   return client;
 }
 
-/** Options for the group that the test has started; otherwise for a master that is its own sentinel. */
-function embedSentinel(options: SentinelOptions, servers: Servers): SentinelOptions {
-  const { nodeClientOptions, sentinelClientOptions, nodeAddressMap: _map, ...others } = options;
-  if (servers.replicaSet !== undefined) {
+/** Routes a cluster client to `servers.cluster`, or without one to a single node. */
+export function embedClusterOptions(options: ClusterOptions, servers: Servers): ClusterOptions {
+  const { cluster } = servers;
+  const addresses = options.rootNodes.map(({ url, socket = {} }) => url ?? toAddress(socket));
+  const toSingleNode: Route = () => ({ path: servers.pathToCluster(addresses) });
+  if (cluster === undefined) return { ...options, defaults: withRoute(options.defaults, toSingleNode) };
+  const defaults = { ...withoutCredentials(options.defaults), ...cluster.nodeRedis().defaults };
+  return {
+    ...options,
+    rootNodes: addresses.map((address) => ({ socket: toHostAndPort(address) })),
+    defaults: withRoute(
+      defaults,
+      (address) => servers.findClusterNode(addresses, address) ?? { path: servers.refusedPath },
+    ),
+  };
+}
+
+/** Routes a Sentinel client to `servers.replicaSet`, or without one to a master that is its own sentinel. */
+export function embedSentinelOptions(options: SentinelOptions, servers: Servers): SentinelOptions {
+  const {
+    name,
+    sentinelRootNodes,
+    nodeClientOptions,
+    sentinelClientOptions,
+    nodeAddressMap: _map,
+    ...others
+  } = options;
+  if (servers.replicaSet !== undefined && servers.isReachable(sentinelRootNodes)) {
     const { nodeClientOptions: own, ...group } = servers.replicaSet.nodeRedis();
     return {
       ...others,
       ...group,
-      nodeClientOptions: { ...withoutPlace(nodeClientOptions), ...own },
-      sentinelClientOptions: withoutPlace(sentinelClientOptions),
+      nodeClientOptions: { ...withoutTls(withoutCredentials(nodeClientOptions)), ...own },
+      sentinelClientOptions: withoutTls(withoutCredentials(sentinelClientOptions)),
     };
   }
-  const path = servers.pathToSentinel(options.name);
+  const route: Route = () => ({ path: servers.pathToSentinel(name, sentinelRootNodes) });
   return {
-    ...others,
-    // Their names are looked up, although the socket leads elsewhere.
-    sentinelRootNodes: [{ host: '127.0.0.1', port: 26_379 }],
-    nodeClientOptions: over(path, nodeClientOptions),
-    sentinelClientOptions: over(path, sentinelClientOptions),
+    ...options,
+    nodeClientOptions: withRoute(nodeClientOptions, route),
+    // The sentinel is also the master, so it takes the master's password.
+    sentinelClientOptions: withRoute(
+      {
+        ...withoutCredentials(sentinelClientOptions),
+        ...(nodeClientOptions?.password && { password: nodeClientOptions.password }),
+      },
+      route,
+    ),
   };
 }
 
-/** Options without what belongs to the servers that the code under test has in production. */
-function withoutPlace({
+/** Maintenance notifications are turned off because their handshake looks up the host name. */
+function withRoute(options: ClientOptions | undefined, route: Route): ClientOptions {
+  return { ...options, maintNotifications: 'disabled', socket: { ...options?.socket, [ROUTE]: route } };
+}
+
+function withoutCredentials({
   username: _user,
   password: _password,
-  socket,
   ...kept
 }: ClientOptions = {}): ClientOptions {
-  const { tls: _tls, ...others } = socket ?? {};
-  return { ...kept, socket: others };
+  return kept;
 }
 
-/**
- * Changes the options so that the client uses a local socket. Host and port are removed, because node-redis would
- * look up the name, and TLS, because it would expect a certificate.
- */
-function over(path: string, { url, socket, ...others }: ClientOptions = {}): ClientOptions {
-  const { host: _host, port: _port, tls: _tls, ...kept } = socket ?? {};
-  const database = url === undefined ? '' : new URL(url).pathname.slice(1);
-  return { ...(database !== '' && { database: Number(database) }), ...others, socket: { ...kept, path } };
+function withoutTls({ socket: { tls: _tls, ...socket } = {}, ...kept }: ClientOptions): ClientOptions {
+  return { ...kept, socket };
 }
 
-function addressOf({ url, socket = {} }: ClientOptions): Address {
-  if (url !== undefined) return url;
-  const { path, host, port } = socket;
-  if (path !== undefined) return path;
-  return { ...(host !== undefined && { host }), ...(port !== undefined && { port }) };
+function toHostAndPort(address: Address): ConnectOptions {
+  const { hostname, port } = new URL(`redis://${normalizeAddress(address)}`);
+  return { host: hostname, port: Number(port) };
 }

@@ -9,14 +9,16 @@ import { RealWorld } from '../base/world.ts';
 import type { CommandsByName } from '../core/command/command-table.ts';
 import type { Core } from '../core/core.ts';
 import { Engine } from '../engine/engine.ts';
+import { applyConfig } from '../engine/option/config-option.ts';
 import { optionsOfTests } from '../engine/option/environment.ts';
 import type { Snapshot } from '../engine/snapshot.ts';
 import { type SocketlessOptions, socketless } from '../server/ioredis-connector.ts';
-import { type Address, placeOf } from './address.ts';
+import { type Address, normalizeAddress } from './address.ts';
 import { commandsOfSentinel, commandsOfServer, type Node } from './client-commands.ts';
 import { commandsOfNode } from './cluster.ts';
 import { FakeTimerWorld } from './fake-timer.ts';
-import { type Entrance, localSocket } from './unix-socket.ts';
+import { type ServerSettings, ServersConfig, type ServersOptions } from './server-option.ts';
+import { type Entrance, localSocket, socketPath } from './unix-socket.ts';
 import { gateOfParent } from './worker-thread.ts';
 
 /** The address that clients of clusters and sentinels are told when they use a socket; they continue to use it. */
@@ -29,7 +31,7 @@ const COMMANDS = {
   sentinel: (core: Core) => commandsOfSentinel(core, NODE),
 } as const;
 
-/** Jest defines this object in every module. It has the method since Jest 30. */
+/** Jest defines this object in every module. It has the method since Jest 29.5. */
 declare const jest: { isEnvironmentTornDown?(): boolean } | undefined;
 
 /** Whether the test file that has loaded this code is over, but not the process. */
@@ -39,8 +41,10 @@ const haveTestsEnded = (): boolean => typeof jest !== 'undefined' && jest.isEnvi
 const END_CHECK_MS = 1_000;
 
 /** A server of a cluster or a replica set. */
-interface StartedNode {
+interface StartedNode extends Node {
   readonly isRunning: boolean;
+  /** In a cluster: the address that the node tells its clients. */
+  readonly announced?: { readonly port: number };
   readonly engine: { call(name: string, ...args: readonly string[]): unknown };
 }
 
@@ -92,7 +96,12 @@ export class Servers {
   replicaSet: StartedReplicaSet | undefined;
   readonly #engines = new Map<string, Engine>();
   readonly #blank = new Map<Engine, Snapshot>();
-  readonly #connections = new Map<Engine, SocketlessOptions>();
+  /** The commands of each engine for in-process clients. Connections that share them also share a name cache. */
+  readonly #commands = new Map<Engine, CommandsByName>();
+  /** Addresses at which an engine really listens. */
+  readonly #listening = new Set<string>();
+  #config = new ServersConfig();
+  #refusedPath: string | undefined;
   /** The sockets for clients of each kind. */
   readonly #paths = {
     single: new Map<Engine, string>(),
@@ -103,6 +112,38 @@ export class Servers {
   readonly #stopped = new Set<Engine>();
   /** In a thread of the code under test: the servers are elsewhere. */
   readonly #gate = gateOfParent();
+
+  /**
+   * Sets which addresses exist and how their servers are configured, replacing the previous call's options. Call it in a
+   * setup file, before clients connect. `reset` keeps these options.
+   * @throws TypeError for an invalid option, or if it would change `databases` of a server that already exists
+   *
+   * @example
+   * servers.configure({ addresses: ['localhost:6379'] }); // all other addresses are refused
+   * servers.configure({ password: 'secret', databases: 32 });
+   */
+  configure(options: ServersOptions): void {
+    const config = new ServersConfig(options);
+    // Validates everything before anything changes.
+    createEngine(config.settingsFor(''));
+    const changes = [...this.#blank.keys()].map((engine) => {
+      const [address = ''] = [...this.#engines].find(([, each]) => each === engine) ?? [];
+      const settings = config.settingsFor(address);
+      const { databases } = engine.core.config;
+      if ((settings.databases ?? databases) !== databases)
+        throw new TypeError(
+          `The server at ${address} already exists with ${databases} databases. ` +
+            'Call servers.configure() before anything uses it, or set TIDELOCK_DATABASES.',
+        );
+      return { engine, settings, blank: createEngine({ ...settings, databases }).snapshot() };
+    });
+    this.#config = config;
+    for (const { engine, settings, blank } of changes) {
+      engine.call('CONFIG', 'SET', 'requirepass', settings.password ?? '');
+      applyConfig(engine.core, settings.config ?? {});
+      this.#blank.set(engine, blank);
+    }
+  }
 
   /**
    * The engine for an address; created at the first call.
@@ -117,16 +158,15 @@ export class Servers {
       throw new Error(
         'the servers are in the thread that has started this one: here, only clients reach them',
       );
-    const place = placeOf(address);
-    return (
-      this.#engines.get(place) ??
-      this.#add(place, new Engine({ world: new FakeTimerWorld(haveTestsEnded), ...optionsOfTests() }))
-    );
+    const place = normalizeAddress(address);
+    return this.#engines.get(place) ?? this.#add(place, createEngine(this.#config.settingsFor(place)));
   }
 
   /** Uses the same engine for several addresses: the nodes of a cluster. */
   join(addresses: readonly Address[]): Engine {
-    const places = addresses.map(placeOf);
+    const all = addresses.map(normalizeAddress);
+    const existing = all.filter((place) => this.#exists(place));
+    const places = existing.length > 0 ? existing : all;
     const known = places.find((place) => this.#engines.has(place)) ?? places[0];
     const engine = this.at(known);
     for (const place of places) if (!this.#engines.has(place)) this.#engines.set(place, engine);
@@ -180,39 +220,102 @@ export class Servers {
     await Promise.all(unused.flatMap((engine) => this.#entrancesOf(engine).map((each) => each.close())));
   }
 
-  /** Options that connect an ioredis client to the server of an address. */
-  connect(address: Address): SocketlessOptions {
-    if (this.#gate !== undefined) return this.#gate.connector('pathTo', address);
+  /** Records a TCP address at which an engine listens. It exists even if `addresses` doesn't list it. @internal */
+  addListeningAddress(engine: Engine, address: Address): void {
+    this.#engines.set(normalizeAddress(address), engine);
+    this.#listening.add(normalizeAddress(address));
+  }
+
+  /** @internal */
+  listensAt(address: Address): boolean {
+    return this.#listening.has(normalizeAddress(address));
+  }
+
+  /** Whether connections to an address are left alone: it is passed through, or belongs to a started group. @internal */
+  isReal(address: Address): boolean {
+    const place = normalizeAddress(address);
+    const nodes = [this.cluster?.nodes, this.replicaSet?.nodes, this.replicaSet?.ioredis().sentinels].flat();
+    return (
+      this.#config.passesThrough(place) || nodes.some((node) => node && normalizeAddress(node) === place)
+    );
+  }
+
+  /** Whether any of these addresses exists and isn't stopped. @internal */
+  isReachable(addresses: readonly Address[]): boolean {
+    return addresses.some((address) => {
+      const place = normalizeAddress(address);
+      const engine = this.#engines.get(place);
+      return (this.#exists(place) || this.isReal(address)) && !(engine && this.#stopped.has(engine));
+    });
+  }
+
+  /** The node of `cluster` for a client with these seed addresses that connects to `address`; undefined if refused. @internal */
+  findClusterNode(seeds: readonly Address[], address: Address): Node | undefined {
+    const { nodes = [] } = this.cluster ?? {};
+    const place = normalizeAddress(address);
+    if (!this.isReachable(seeds)) return undefined;
+    const node = nodes.find((each) => normalizeAddress(each) === place);
+    if (node !== undefined) return { host: node.host, port: node.port };
+    // Any other address is a seed, or one that a node announces.
+    const announced = nodes.find(
+      (each) => each.announced !== undefined && place.endsWith(`:${each.announced.port}`),
+    );
+    const isSeed = seeds.some((seed) => normalizeAddress(seed) === place);
+    if (isSeed && !this.isReachable([address])) return undefined;
+    const found = (isSeed ? undefined : announced) ?? nodes.find(({ isRunning }) => isRunning);
+    return found && { host: found.host, port: found.port };
+  }
+
+  /** The path of a socket at which nothing listens. @internal */
+  get refusedPath(): string {
+    return (this.#refusedPath ??= socketPath(new RealWorld().randomName(8)));
+  }
+
+  /** Options that connect an ioredis client to the server of an address. `via` lists the sentinels that it would ask. */
+  connect(address: Address, via: readonly Address[] = [address]): SocketlessOptions {
+    if (this.#gate !== undefined) return this.#gate.connector('pathTo', address, via);
     const engine = this.at(address);
-    const known = this.#connections.get(engine) ?? this.#socketless(engine, commandsOfServer(engine.core));
-    this.#connections.set(engine, known);
-    return known;
+    const commands = this.#commands.get(engine) ?? commandsOfServer(engine.core);
+    this.#commands.set(engine, commands);
+    return this.#socketless(engine, commands, via);
   }
 
   /** The same for a cluster client with these addresses; `node` is the address that it is told for its node. */
   connectToCluster(addresses: readonly Address[], node: Node): SocketlessOptions {
     if (this.#gate !== undefined) return this.#gate.connector('pathToCluster', addresses);
     const engine = this.join(addresses);
-    return this.#socketless(engine, commandsOfNode(engine.core, node));
+    return this.#socketless(engine, commandsOfNode(engine.core, node), addresses);
   }
 
   /** The path of a socket that leads to the server of an address, for clients that need one. */
-  pathTo(address: Address): string {
-    return this.#gate?.path('pathTo', address) ?? this.#socketOf(this.at(address), 'single');
+  pathTo(address: Address, via: readonly Address[] = [address]): string {
+    if (this.#gate !== undefined) return this.#gate.path('pathTo', address, via);
+    return this.isReachable(via) ? this.#socketOf(this.at(address), 'single') : this.refusedPath;
   }
 
   /** The same for a cluster client with these addresses. */
   pathToCluster(addresses: readonly Address[]): string {
-    return this.#gate?.path('pathToCluster', addresses) ?? this.#socketOf(this.join(addresses), 'cluster');
+    if (this.#gate !== undefined) return this.#gate.path('pathToCluster', addresses);
+    return this.isReachable(addresses) ? this.#socketOf(this.join(addresses), 'cluster') : this.refusedPath;
   }
 
   /** The same for a client that asks sentinels for the master of this name. */
-  pathToSentinel(name: string): string {
-    return this.#gate?.path('pathToSentinel', name) ?? this.#socketOf(this.at({ host: name }), 'sentinel');
+  pathToSentinel(name: string, sentinels: readonly Address[] = [{ host: name }]): string {
+    if (this.#gate !== undefined) return this.#gate.path('pathToSentinel', name, sentinels);
+    return this.isReachable(sentinels)
+      ? this.#socketOf(this.at({ host: name }), 'sentinel')
+      : this.refusedPath;
   }
 
-  #socketless(engine: Engine, commands: CommandsByName): SocketlessOptions {
-    return socketless(engine.core, { commands, isOpen: () => !this.#stopped.has(engine) });
+  #exists(place: string): boolean {
+    return this.#config.exists(place) || this.#listening.has(place);
+  }
+
+  #socketless(engine: Engine, commands: CommandsByName, via: readonly Address[]): SocketlessOptions {
+    return socketless(engine.core, {
+      commands,
+      isOpen: () => !this.#stopped.has(engine) && this.isReachable(via),
+    });
   }
 
   /** The path of the one socket that an engine has for clients of this kind. */
@@ -240,6 +343,10 @@ export class Servers {
     this.#blank.set(engine, engine.snapshot());
     return engine;
   }
+}
+
+function createEngine(settings: ServerSettings): Engine {
+  return new Engine({ world: new FakeTimerWorld(haveTestsEnded), ...optionsOfTests(), ...settings });
 }
 
 /** Removes data and scripts; replicas follow their master. */

@@ -2,6 +2,7 @@
  * What the set-up files of vitest and Jest do: each test file gets a server, which the code under test finds by `REDIS_URL`,
  * and each test's changes are undone after it.
  */
+import { type ByteString, toText } from '../base/bytes.ts';
 import type { Engine } from '../engine/engine.ts';
 import type { Snapshot } from '../engine/snapshot.ts';
 import type { Server } from '../server/server.ts';
@@ -43,8 +44,10 @@ export async function serveTests(
       await server?.close();
     },
   });
-  environment.REDIS_URL = `redis://127.0.0.1:${port}`;
-  servers.join([TEST_SERVER, { port }]);
+  const password = engine.core.config.requirepass;
+  const credentials = password === '' ? '' : `default:${encodeURIComponent(toText(password as ByteString))}@`;
+  environment.REDIS_URL = `redis://${credentials}127.0.0.1:${port}`;
+  servers.addListeningAddress(engine, { port });
   let before: Snapshot;
   beforeEach(() => {
     before = engine.snapshot();

@@ -7,6 +7,7 @@ import { join } from 'node:path';
 import type { CommandsByName } from '../core/command/command-table.ts';
 import type { Core } from '../core/core.ts';
 import { listen, type Server } from '../server/server.ts';
+import { mainGlobal, oncePerProcess } from './realm.ts';
 
 /** A way to a server from outside: it can be closed, and opened again at the same place. */
 export interface Entrance {
@@ -43,6 +44,15 @@ export function socketPath(random: string, platform: NodeJS.Platform = process.p
   if (platform === 'linux') return `\0${name}`;
   if (platform === 'win32') return `\\\\.\\pipe\\${name}`;
   const path = join(tmpdir(), `${name}.sock`);
-  process.once('exit', () => rmSync(path, { force: true }));
+  oncePerProcess('socket files', removeAtExit).add(path);
   return path;
+}
+
+/** Listens on the real process, because Jest's copy of it never emits `exit`. */
+function removeAtExit(): Set<string> {
+  const paths = new Set<string>();
+  mainGlobal.process.once('exit', () => {
+    for (const path of paths) rmSync(path, { force: true });
+  });
+  return paths;
 }

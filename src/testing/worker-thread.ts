@@ -4,7 +4,7 @@
  */
 import { createRequire, syncBuiltinESMExports } from 'node:module';
 import { connect, createServer, type Socket } from 'node:net';
-import {
+import threads, {
   getEnvironmentData,
   setEnvironmentData,
   threadId,
@@ -14,18 +14,19 @@ import {
 import { RealWorld } from '../base/world.ts';
 import type { SocketlessOptions } from '../server/ioredis-connector.ts';
 import type { Address } from './address.ts';
-import type { JestModules } from './jest-modules.ts';
+import { mainGlobal, oncePerProcess } from './realm.ts';
+import { findRegistration } from './registration.ts';
 import { socketPath } from './unix-socket.ts';
 
 /** The sockets that lead to the servers. */
 export interface Paths {
-  pathTo(address: Address): string;
+  pathTo(address: Address, via?: readonly Address[]): string;
   pathToCluster(addresses: readonly Address[]): string;
-  pathToSentinel(name: string): string;
+  pathToSentinel(name: string, sentinels?: readonly Address[]): string;
 }
 
-/** Which socket a client wants: a method of `Paths`, and its argument. */
-type Way = { readonly [Name in keyof Paths]: readonly [Name, Parameters<Paths[Name]>[0]] }[keyof Paths];
+/** Which socket a client wants: a method of `Paths`, and its arguments. */
+type Way = { readonly [Name in keyof Paths]: readonly [Name, ...Parameters<Paths[Name]>] }[keyof Paths];
 
 /** What a thread knows of the one that has started it. */
 interface Parent {
@@ -38,9 +39,16 @@ interface Parent {
 const KEY = 'tidelock.servers';
 const END_OF_WAY = '\n';
 
-/** Opens the gate as soon as there is a thread. Returns what opens it at once, for a process that does not tell of threads. */
-export function shareWithThreads(paths: Paths): () => void {
-  if (gateOfParent() !== undefined) return () => {};
+/** Returns a function that opens the gate for a new thread, and returns the file that the thread must preload. */
+export function shareWithThreads(paths: Paths): () => string {
+  const open = gateOfParent() === undefined ? prepareGate(paths) : () => {};
+  return () => {
+    open();
+    return createRequire(import.meta.url).resolve('tidelock/register');
+  };
+}
+
+function prepareGate(paths: Paths): () => void {
   const path = socketPath(new RealWorld().randomName(8));
   const parent: Parent = { path, threadId, vitest: process.env.VITEST };
   setEnvironmentData(KEY, { ...parent });
@@ -52,38 +60,26 @@ export function shareWithThreads(paths: Paths): () => void {
       .listen(path)
       .unref();
   };
-  process.once('worker', open);
+  // Covers code that took `Worker` before it was hooked. Sandboxes would add a listener for each test file.
+  if (globalThis === mainGlobal) process.once('worker', open);
   return open;
 }
 
-/**
- * Has all threads that are started from now on load tidelock/register. They would do so if Node itself was told to load it, but
- * not where a test runner has.
- */
-export function replaceInThreads(): void {
-  const threads: { Worker: typeof Worker } = createRequire(import.meta.url)('node:worker_threads');
-  threads.Worker = registering(threads.Worker);
-  syncBuiltinESMExports();
+/** Makes new threads load tidelock/register. They inherit it from Node's flags, but not from a test runner's setup files. */
+export function hookWorkers(): void {
+  oncePerProcess('workers', () => {
+    Object.assign(threads, { Worker: withPreload(threads.Worker) });
+    syncBuiltinESMExports();
+  });
 }
 
-/** The same in Jest, for one test file. There, `process` is a copy without events of threads. */
-export function replaceThreadsInJest(paths: Paths, jest: JestModules): void {
-  const open = shareWithThreads(paths);
-  for (const name of ['worker_threads', 'node:worker_threads'])
-    jest.mock(name, () => {
-      const real = jest.requireActual(name) as { readonly Worker: typeof Worker };
-      return { ...real, Worker: registering(real.Worker, open) };
-    });
-}
-
-/** A class whose threads load tidelock/register first. */
-function registering(thread: typeof Worker, onStart = () => {}): typeof Worker {
-  const { resolve } = createRequire(import.meta.url);
+function withPreload(thread: typeof Worker): typeof Worker {
   return new Proxy(thread, {
     construct(_, [program, options]: [string, WorkerOptions?], made) {
-      onStart();
+      const preload = findRegistration(options)?.prepareThread();
+      if (preload === undefined) return Reflect.construct(thread, [program, options], made);
       const start = (flags: readonly string[]): Worker => {
-        const execArgv = [...flags, '--require', resolve('tidelock/register')];
+        const execArgv = [...flags, '--require', preload];
         return Reflect.construct(thread, [program, { ...options, execArgv }], made);
       };
       if (options?.execArgv !== undefined) return start(options.execArgv);
@@ -103,9 +99,18 @@ function registering(thread: typeof Worker, onStart = () => {}): typeof Worker {
 function admit(client: Socket, paths: Paths): void {
   client.unref().once('data', (first) => {
     const end = first.indexOf(END_OF_WAY);
-    const [name, target] = JSON.parse(first.toString('utf8', 0, end)) as Way;
+    const [name, ...args] = JSON.parse(first.toString('utf8', 0, end)) as Way;
     client.pause().unshift(first.subarray(end + 1));
-    join(client, connect((paths[name] as (target: unknown) => string).call(paths, target)).unref());
+    join(
+      client,
+      connect(
+        Reflect.apply(
+          paths[name],
+          paths,
+          args.filter((each) => each !== null),
+        ),
+      ).unref(),
+    );
   });
 }
 

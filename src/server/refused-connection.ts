@@ -1,0 +1,21 @@
+/** The error of a TCP connection to a port where nothing listens, for connections that have no socket. */
+import { constants } from 'node:os';
+
+/** The address that a client has asked for. */
+export interface RefusedAddress {
+  readonly host?: string | undefined;
+  readonly port?: number | string | undefined;
+  readonly path?: string | undefined;
+}
+
+/** Builds the error that node:net emits, which names the resolved address rather than `localhost`. */
+export function connectionRefused({ host = 'localhost', port = 6379, path }: RefusedAddress): Error {
+  const address = path || (host === 'localhost' ? '127.0.0.1' : host);
+  return Object.assign(new Error(`connect ECONNREFUSED ${path || `${address}:${port}`}`), {
+    errno: -constants.errno.ECONNREFUSED,
+    code: 'ECONNREFUSED',
+    syscall: 'connect',
+    address,
+    ...(!path && { port: Number(port) }),
+  });
+}

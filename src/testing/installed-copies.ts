@@ -1,0 +1,42 @@
+/** Finds every installed copy of some packages. Jest has no hook for loading a module, so it must be told each path. */
+import { existsSync, readdirSync, realpathSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+
+/** Returns the real directories of the packages in the `node_modules` of `starts` and their ancestors, nested ones included. */
+export function findInstalledCopies(names: readonly string[], starts: readonly string[]): readonly string[] {
+  const copies = new Set<string>();
+  const visited = new Set<string>();
+  const visit = (owner: string): void => {
+    if (!existsSync(join(owner, 'node_modules'))) return;
+    const modules = realpathSync(join(owner, 'node_modules'));
+    if (visited.has(modules)) return;
+    visited.add(modules);
+    for (const name of names)
+      if (existsSync(join(modules, name))) copies.add(realpathSync(join(modules, name)));
+    for (const directory of listPackages(modules)) visit(directory);
+  };
+  for (const start of starts) for (const directory of ancestors(start)) visit(directory);
+  return [...copies];
+}
+
+function ancestors(directory: string): readonly string[] {
+  return dirname(directory) === directory ? [directory] : [directory, ...ancestors(dirname(directory))];
+}
+
+/** Scopes and pnpm's store have one more level of directories. */
+function listPackages(modules: string): readonly string[] {
+  return listDirectory(modules).flatMap((name) => {
+    const path = join(modules, name);
+    if (name.startsWith('@') || name === '.pnpm') return listDirectory(path).map((each) => join(path, each));
+    return name.startsWith('.') ? [] : [path];
+  });
+}
+
+/** A copy in an unreadable directory can't be loaded either. */
+function listDirectory(path: string): readonly string[] {
+  try {
+    return readdirSync(path);
+  } catch {
+    return [];
+  }
+}

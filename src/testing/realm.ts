@@ -1,0 +1,19 @@
+/**
+ * State for the whole process. Jest and Vitest's VM pools run each test file in its own realm, with a fresh copy of this
+ * package, but all realms share Node's built-in modules. A hook in one of those must be installed only once.
+ */
+import { runInThisContext } from 'node:vm';
+
+const KEY = Symbol.for('tidelock.process-state');
+
+/** The global object outside all test sandboxes. */
+export const mainGlobal: typeof globalThis & { [KEY]?: Map<string, unknown> } =
+  runInThisContext('globalThis');
+
+/** Calls `compute` only the first time that any realm asks for this name. */
+export function oncePerProcess<Result>(name: string, compute: () => Result): Result {
+  if (mainGlobal[KEY] === undefined) Object.defineProperty(mainGlobal, KEY, { value: new mainGlobal.Map() });
+  const results = mainGlobal[KEY] as Map<string, Result>;
+  if (!results.has(name)) results.set(name, compute());
+  return results.get(name) as Result;
+}

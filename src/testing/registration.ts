@@ -1,0 +1,49 @@
+/** Records which realms have loaded `tidelock/register`, so that the process-wide hooks know whose servers to use. */
+import type { Address } from './address.ts';
+import { mainGlobal, oncePerProcess } from './realm.ts';
+
+/** The methods of `Servers` that decide where a socket goes. */
+export interface Router {
+  pathTo(address: Address): string;
+  isReal(address: Address): boolean;
+  listensAt(address: Address): boolean;
+}
+
+export interface Registration {
+  readonly servers: Router;
+  /** Whether the test file has finished. */
+  hasEnded(): boolean;
+  /** Prepares for a new worker thread, and returns the file that it must preload. */
+  prepareThread(): string;
+}
+
+interface Registrations {
+  /** Keyed by each realm's `Object.prototype`. */
+  readonly byRealm: WeakMap<object, Registration>;
+  latest?: Registration;
+}
+
+const state = oncePerProcess<Registrations>('registrations', () => ({ byRealm: new WeakMap() }));
+
+export function registerRealm(registration: Registration): void {
+  state.byRealm.set(Object.prototype, registration);
+  state.latest = registration;
+}
+
+/**
+ * Finds the registration of the code that created `argument`. A client that outlives its test file thus keeps that file's
+ * servers, and a file that hasn't loaded `tidelock/register` is left alone.
+ */
+export function findRegistration(argument: unknown): Registration | undefined {
+  const mainRealm = mainGlobal.Object.prototype;
+  const realm = rootPrototype(argument) ?? mainRealm;
+  const found = state.byRealm.get(realm) ?? state.byRealm.get(mainRealm);
+  if (found !== undefined || realm !== mainRealm) return found;
+  // The argument doesn't reveal its sandbox, so assume the test file that is running.
+  return state.latest?.hasEnded() ? undefined : state.latest;
+}
+
+function rootPrototype(value: unknown): object | undefined {
+  const parent = typeof value === 'object' && value !== null ? Object.getPrototypeOf(value) : null;
+  return parent === null ? undefined : (rootPrototype(parent) ?? parent);
+}

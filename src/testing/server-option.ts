@@ -1,0 +1,87 @@
+/** The options of `servers.configure`, and the environment variables that provide their defaults. */
+import { checkOptions } from '../base/option-name.ts';
+import type { EngineOptions } from '../engine/option/engine-option.ts';
+import { type Address, normalizeAddress } from './address.ts';
+
+/** Settings of an embedded server. Without a `password`, it accepts any credentials. */
+export type ServerSettings = Pick<EngineOptions, 'password' | 'databases' | 'config'>;
+
+/** Options of `servers.configure`. The settings apply to every server. */
+export interface ServersOptions extends ServerSettings {
+  /**
+   * The addresses that exist. Connections to all others fail with ECONNREFUSED. An object may also override settings for its
+   * server. Default: every address exists.
+   */
+  readonly addresses?: readonly (
+    | Address
+    | ({ readonly host?: string; readonly port?: number } & ServerSettings)
+  )[];
+  /** Addresses of real servers that `tidelock/register` lets clients connect to. Default: none. */
+  readonly passthrough?: readonly Address[];
+}
+
+const SETTINGS = ['password', 'databases', 'config'];
+
+/** Validated options. Its methods take normalized addresses. */
+export class ServersConfig {
+  readonly #shared: ServerSettings;
+  readonly #listed: ReadonlyMap<string, ServerSettings> | undefined;
+  readonly #passthrough: ReadonlySet<string>;
+
+  /** @throws TypeError for an unknown option or an invalid address */
+  constructor(options: ServersOptions = {}) {
+    checkOptions(options, [...SETTINGS, 'addresses', 'passthrough'], {
+      what: 'servers.configure',
+      aliases: { requirepass: 'password' },
+    });
+    const { addresses, passthrough = [], ...shared } = { ...readEnvironment(), ...options };
+    for (const [name, list] of Object.entries({ addresses: addresses ?? [], passthrough }))
+      if (!Array.isArray(list)) throw new TypeError(`${name} must be an array, such as ['localhost:6379']`);
+    this.#shared = shared;
+    this.#listed = addresses && new Map(addresses.map((each) => [parseAddress(each), ownSettings(each)]));
+    this.#passthrough = new Set(passthrough.map(parseAddress));
+  }
+
+  exists(address: string): boolean {
+    return this.#listed?.has(address) ?? true;
+  }
+
+  passesThrough(address: string): boolean {
+    return this.#passthrough.has(address);
+  }
+
+  settingsFor(address: string): ServerSettings {
+    return { ...this.#shared, ...this.#listed?.get(address) };
+  }
+}
+
+function parseAddress(address: Address): string {
+  try {
+    return normalizeAddress(address);
+  } catch (cause) {
+    const expected = "Use a port, 'host:port' or a URL";
+    throw new TypeError(`${JSON.stringify(address)} is not a server address. ${expected}.`, { cause });
+  }
+}
+
+function ownSettings(address: Address): ServerSettings {
+  if (typeof address !== 'object') return {};
+  checkOptions(address, [...SETTINGS, 'host', 'port'], { what: 'an address of servers.configure' });
+  const { host: _host, port: _port, ...settings } = address;
+  return settings;
+}
+
+function readEnvironment(): ServersOptions {
+  const {
+    TIDELOCK_ADDRESSES: addresses,
+    TIDELOCK_PASSWORD: password,
+    TIDELOCK_DATABASES: databases,
+  } = process.env;
+  if (databases && !/^[1-9]\d*$/.test(databases))
+    throw new TypeError(`TIDELOCK_DATABASES must be a positive integer, not ${JSON.stringify(databases)}`);
+  return {
+    ...(addresses && { addresses: addresses.split(/[\s,]+/).filter(Boolean) }),
+    ...(password && { password }),
+    ...(databases && { databases: Number(databases) }),
+  };
+}
