@@ -1,6 +1,9 @@
 /**
- * Run by npm when the package is installed from a git URL, and before it is packed: builds what is not there. In a clone,
- * `npm ci` does not wait for a build.
+ * Builds the package if it isn't built yet: before it is packed, and when npm installs it from a git URL, for which it runs
+ * `npm install` in a clone. `npm ci` doesn't wait for a build.
+ *
+ * package.json calls this as `prepack` and `postprepare`. A `prepare` script would count as an install script of the tarball,
+ * which npm warns about or rejects.
  */
 import { execSync } from 'node:child_process';
 import { existsSync } from 'node:fs';

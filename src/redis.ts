@@ -13,7 +13,8 @@ import { servers } from './testing/servers.ts';
 export type * from 'redis';
 export { servers };
 
-const real = installed('redis') as typeof redis;
+// Any version may be loaded. Creating a client checks that it is new enough.
+const real = installed('redis', '0') as typeof redis;
 const embedded = embedNodeRedis(real, servers);
 
 /** node-redis's `createClient`, connected to an engine in the process. */

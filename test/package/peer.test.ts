@@ -6,9 +6,9 @@ import { run } from './run.ts';
 
 const FOLDER = inject('folder');
 const TARBALL = join(FOLDER, readdirSync(FOLDER).find((name) => name.endsWith('.tgz')) ?? '');
-const { peerDependencies } = JSON.parse(
+const { peerDependencies, scripts } = JSON.parse(
   readFileSync(join(FOLDER, 'bare/node_modules/tidelock/package.json'), 'utf8'),
-) as { readonly peerDependencies: Readonly<Record<string, string>> };
+) as Readonly<Record<'peerDependencies' | 'scripts', Readonly<Record<string, string>>>>;
 
 /** A folder where npm has installed the package beside others. */
 async function beside(
@@ -50,16 +50,45 @@ describe('with fast-check 5, which is for Node 22', () => {
   });
 });
 
-it('node-redis 3 is refused where it would reach a real server', async () => {
-  const folder = await beside('node-redis-3', ['redis@3'], '--legacy-peer-deps');
-  const tries = `
-    const told = async (create) => { try { create(); } catch (error) { console.log(error.message); } };
-    const redis = (await import('redis')).default;
-    for (const create of [() => redis.createClient(), () => new redis.RedisClient()]) await told(create);
-    await told((await import('tidelock/redis')).createClient);`;
-  const flags = ['--import', 'tidelock/register', '--input-type=module', '-e', tries];
-  const refusal = 'the redis package is older than 4: an embedded server needs node-redis 4 or later\n';
-  expect(await run(folder, process.execPath, ...flags)).toBe(refusal.repeat(3));
+describe('beside versions that are too old for some features', () => {
+  let folder: string;
+  beforeAll(async () => {
+    folder = await beside('too-old', ['redis@3', 'ioredis@4', 'fast-check@3'], '--strict-peer-deps');
+  });
+  const runModule = (source: string, ...flags: readonly string[]) =>
+    run(folder, process.execPath, ...flags, '--input-type=module', '-e', source);
+
+  it('tidelock/register redirects node-redis 3 and ioredis 4', async () => {
+    const program = `
+      import Redis from 'ioredis';
+      import redis from 'redis';
+      await new Redis({ host: 'cache' }).set('greeting', 'hello');
+      const client = redis.createClient({ host: 'cache' });
+      client.get('greeting', (error, reply) => { console.log(error, reply); client.quit(); });`;
+    expect(await runModule(program, '--import', 'tidelock/register')).toBe('null hello\n');
+  });
+
+  it.each([
+    ["(await import('tidelock/redis')).createClient()", 'requires node-redis 4 or later'],
+    ["await import('tidelock/ioredis')", 'requires ioredis 5 or later, but 4.'],
+    [
+      "await (await import('tidelock/race')).explore({ client: 'redis', clients: [() => {}, () => {}] })",
+      'requires redis 4 or later, but 3.',
+    ],
+  ])('%s says which version it needs', async (program, message) => {
+    await expect(runModule(program)).rejects.toThrow(message);
+  });
+
+  it('the lab says which fast-check it needs', async () => {
+    await expect(run(folder, process.execPath, ...LAB)).rejects.toThrow(
+      'requires fast-check 4 or later, but 3.',
+    );
+  });
+});
+
+it('has no script that npm would run when it installs the tarball', () => {
+  const lifecycle = ['preinstall', 'install', 'postinstall', 'prepare'];
+  expect(Object.keys(scripts).filter((name) => lifecycle.includes(name))).toEqual([]);
 });
 
 describe('with the oldest version of each', () => {

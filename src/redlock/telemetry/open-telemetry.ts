@@ -64,6 +64,8 @@ const MS_IN_SECOND = 1_000;
  * @param api the module `@opentelemetry/api`, 1.0 or later; `metrics` from 1.3
  */
 export function openTelemetry(api: OpenTelemetryApi): LockTelemetry {
+  if (api.metrics === undefined)
+    throw new TypeError('openTelemetry() requires @opentelemetry/api 1.3 or later, which exports `metrics`.');
   const tracer = api.trace.getTracer(SCOPE);
   return {
     span: (span, run) =>

@@ -4,6 +4,7 @@
  */
 import { createRequire } from 'node:module';
 import { extname } from 'node:path';
+import { checkPeerVersion } from '../../../base/peer-version.ts';
 import { packageAround } from './resolve.ts';
 
 /** The type of a file. CommonJS in TypeScript is also translated, and remains CommonJS. */
@@ -58,12 +59,19 @@ export function translate(source: string, loader: NonNullable<FileKind['loader']
 }
 
 function loadEsbuild(file: string): Esbuild {
+  let esbuild: Esbuild & { readonly version: string };
   try {
-    return createRequire(import.meta.url)('esbuild') as Esbuild;
+    esbuild = createRequire(import.meta.url)('esbuild');
   } catch (cause) {
     const why = `${file} is no CommonJS, and the lab translates it with esbuild`;
     throw new Error(`${why}: npm install --save-dev esbuild`, { cause });
   }
+  checkPeerVersion(esbuild.version, {
+    feature: `Loading ${file} in the lab`,
+    name: 'esbuild',
+    minimum: '0.18',
+  });
+  return esbuild;
 }
 
 /** A CommonJS module as Node presents it to ES modules: the whole as the default export, and its members by name. */

@@ -1,0 +1,22 @@
+/**
+ * Version checks for optional peer dependencies. package.json accepts every version of them, because a narrower range makes
+ * npm refuse to install tidelock even for users who never touch the feature. So each feature checks what it loads.
+ */
+
+export interface PeerRequirement {
+  /** The feature that needs the package, as the subject of a sentence. */
+  readonly feature: string;
+  readonly name: string;
+  /** The oldest supported version, such as `4` or `0.18`. */
+  readonly minimum: string;
+}
+
+/** @throws Error that says what to install, if `installed` is older than the minimum */
+export function checkPeerVersion(installed: string, { feature, name, minimum }: PeerRequirement): void {
+  const parts = installed.split('.').map((part) => Number.parseInt(part, 10));
+  const differences = minimum.split('.').map((part, index) => (parts[index] ?? 0) - Number(part));
+  if ((differences.find((each) => each !== 0) ?? 0) >= 0) return;
+  throw new Error(
+    `${feature} requires ${name} ${minimum} or later, but ${installed} is installed. Upgrade ${name} to use it.`,
+  );
+}
