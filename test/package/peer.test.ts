@@ -62,7 +62,9 @@ describe('beside versions that are too old for some features', () => {
     const program = `
       import Redis from 'ioredis';
       import redis from 'redis';
-      await new Redis({ host: 'cache' }).set('greeting', 'hello');
+      const writer = new Redis({ host: 'cache' });
+      await writer.set('greeting', 'hello');
+      writer.disconnect();
       const client = redis.createClient({ host: 'cache' });
       client.get('greeting', (error, reply) => { console.log(error, reply); client.quit(); });`;
     expect(await runModule(program, '--import', 'tidelock/register')).toBe('null hello\n');

@@ -1,6 +1,7 @@
 import { Redis as Redis5 } from 'ioredis';
 import { Redis as Redis6 } from 'ioredis6';
 import { afterEach, describe, expect, it } from 'vitest';
+import { rest } from '../../src/base/event-loop.ts';
 import { Engine } from '../../src/engine/engine.ts';
 import { runProgram } from '../support/program.ts';
 
@@ -93,6 +94,52 @@ describe.each(majors)('%s without a socket', (_name, Redis) => {
     for (let round = 0; round < 200_000 && fired < 10; round++) await redis.ping();
     clearInterval(timer);
     expect(fired).toBe(10);
+  });
+
+  it('lets a due timer fire after each slow job', async () => {
+    const redis = client(new Engine());
+    await redis.ping();
+    let jobs = 0;
+    let mostJobs = 0;
+    const heartbeat = setInterval(() => (jobs = 0), 1);
+    for (let job = 0; job < 20; job++) {
+      await redis.lpop('jobs');
+      rest(3);
+      mostJobs = Math.max(mostJobs, ++jobs);
+    }
+    clearInterval(heartbeat);
+    expect(mostJobs).toBeLessThanOrEqual(2);
+  });
+
+  it('runs the commands of different clients in the order in which they were written', async () => {
+    const engine = new Engine();
+    const [writer, reader] = [client(engine), client(engine)];
+    await Promise.all([writer.ping(), reader.ping()]);
+    for (let round = 1; round <= 300; round++) {
+      await writer.ping();
+      const [, seen] = await Promise.all([writer.incr('n'), reader.get('n')]);
+      expect(seen).toBe(String(round));
+    }
+  });
+
+  it('runs a command that was written just before disconnect()', async () => {
+    const engine = new Engine();
+    const redis = client(engine);
+    await redis.ping();
+    const written = redis.set('key', 'value').catch(() => {});
+    redis.disconnect();
+    await written;
+    expect(engine.call('GET', 'key')).toBe('value');
+  });
+
+  it.each(['in-process', 'TCP'])('gets replies to what it sent before engine.close(): %s', async (kind) => {
+    const engine = new Engine();
+    const overTcp = { Connector: undefined, host: '127.0.0.1', port: (await engine.listen()).port };
+    const redis = client(engine, { retryStrategy: null, ...(kind === 'TCP' && overTcp) });
+    await redis.ping();
+    const replies = Promise.all([redis.incr('n'), redis.quit()]);
+    await engine.close();
+    expect(await replies).toEqual([1, 'OK']);
   });
 
   it('leaves nothing behind when it disconnects', async () => {

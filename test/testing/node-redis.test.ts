@@ -42,6 +42,12 @@ describe.each(MAJORS)('%s without a server', (_name, real) => {
     expect(await (await open(create())).get('greeting')).toBe('hello');
   });
 
+  it('keeps the URL, host and port in its options', () => {
+    const socket = { host: 'cache', port: 6380 };
+    expect(createClient({ socket }).options).toMatchObject({ socket });
+    expect(createClient({ url: 'redis://cache:6380' }).options).toMatchObject({ url: 'redis://cache:6380' });
+  });
+
   it('keeps other ports and databases apart', async () => {
     await (await open(createClient())).set('key', 'here');
     expect(await (await open(createClient({ url: 'redis://localhost:6380' }))).get('key')).toBeNull();

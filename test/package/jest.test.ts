@@ -1,0 +1,140 @@
+/** `tidelock/register` in Jest 29 and 30, in the situations that real projects create. */
+import { cpSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { beforeAll, describe, expect, inject, it } from 'vitest';
+import { run } from './run.ts';
+
+const FOLDER = inject('folder');
+const TARBALL = join(FOLDER, readdirSync(FOLDER).find((name) => name.endsWith('.tgz')) ?? '');
+
+/** In two parts, because Vitest would apply it to this file. */
+const ENVIRONMENT_PRAGMA = ['@jest', 'environment'].join('-');
+
+/** Each file contains one test. */
+const FILES: Readonly<Record<string, string>> = {
+  'ends-early.test.js': `
+    const client = new (require('ioredis'))();
+    client.eval('return redis.call("ZADD", "z", 1, cjson.encode({}))', 0).catch(() => {});
+    test('ends before the client has connected', () => expect(client.status).not.toBe('ready'));`,
+  'ends-early-node-redis.test.js': `
+    const client = require('redis').createClient().on('error', () => {});
+    client.connect().then(() => client.geoAdd('g', { longitude: 1, latitude: 1, member: 'm' })).then(() => client.close());
+    test('ends before node-redis has connected', () => expect(client.isReady).toBe(false));`,
+  'jsdom.test.js': `/** ${ENVIRONMENT_PRAGMA} jsdom */
+    test('works in jsdom', async () => {
+      const client = new (require('ioredis'))();
+      await client.set('session', 'alice', 'EX', 60);
+      expect(await client.eval("return redis.call('GET', KEYS[1])", 1, 'session')).toBe('alice');
+      expect(await client.blpop('empty', 0.01)).toBeNull();
+    });`,
+  'nested-copy.test.js': `
+    const { servers } = require('tidelock/register');
+    test('redirects a nested copy of ioredis, clusters included', async () => {
+      const Nested = require('queue');
+      expect(Nested).not.toBe(require('ioredis'));
+      await new Nested(1, '127.0.0.1', undefined).set('key', 'single');
+      const cluster = new Nested.Cluster([{ host: 'node', port: 7000 }]);
+      await cluster.set('key', 'cluster');
+      cluster.disconnect();
+      expect([servers.at(1), servers.at('node:7000')].map((each) => each.call('GET', 'key'))).toEqual(['single', 'cluster']);
+    });`,
+  'automock.test.js': `
+    const names = ['ioredis', 'redis', 'worker_threads'];
+    for (const name of names) jest.doMock(name);
+    test('leaves automatic mocks alone', () => {
+      const Redis = require('ioredis');
+      new Redis().get('key');
+      expect(Redis).toHaveBeenCalledTimes(1);
+      expect(Redis.prototype.get).toHaveBeenCalledWith('key');
+      expect([require('redis').createClient, require('worker_threads').Worker].every(jest.isMockFunction)).toBe(true);
+    });`,
+  'reset-modules.test.js': `
+    test('keeps the data after resetModules, with fake timers and a mocked fs', async () => {
+      await new (require('ioredis'))().set('key', 'value');
+      jest.resetModules();
+      jest.doMock('node:fs');
+      jest.useFakeTimers();
+      const client = new (require('ioredis'))();
+      expect([await client.get('key'), await client.pfadd('visitors', 'a')]).toEqual(['value', 1]);
+    });`,
+  'module.test.mjs': `
+    import { Redis } from 'ioredis';
+    import { createClient } from 'redis';
+    import { servers } from 'tidelock/register';
+    test('works in ES modules', async () => {
+      await new Redis('redis://cache').set('key', 'value');
+      const client = await createClient({ url: 'redis://cache' }).connect();
+      expect([await client.get('key'), servers.at('cache').call('DBSIZE')]).toEqual(['value', 1]);
+      await client.close();
+    });`,
+  'unregistered/socket.test.js': `
+    test('a project without tidelock/register reaches its own server', async () => {
+      const server = require('node:net').createServer((socket) => socket.once('data', () => socket.end('+outside\\r\\n')));
+      await new Promise((resolve) => server.listen(0, '127.0.0.1', resolve));
+      const options = { enableReadyCheck: false, disableClientInfo: true, retryStrategy: null };
+      expect(await new (require('ioredis'))(server.address().port, '127.0.0.1', options).ping()).toBe('outside');
+      server.close();
+    });`,
+};
+
+const CONFIG = {
+  testTimeout: 60_000,
+  projects: [
+    { transform: {}, testMatch: ['<rootDir>/*.test.js'], setupFiles: ['tidelock/register'] },
+    { transform: {}, testMatch: ['<rootDir>/unregistered/*.test.js'] },
+  ],
+};
+const MODULE_CONFIG = {
+  transform: {},
+  testMatch: ['**/*.test.mjs'],
+  moduleFileExtensions: ['js', 'mjs', 'cjs', 'json'],
+  setupFiles: ['tidelock/register'],
+};
+
+describe.each([29, 30])('Jest %i', (version) => {
+  const folder = join(FOLDER, `jest-${version}`);
+  const write = (name: string, text: string): void => {
+    mkdirSync(dirname(join(folder, name)), { recursive: true });
+    writeFileSync(join(folder, name), text);
+  };
+  const jest = (nodeFlags: readonly string[], ...flags: readonly string[]) =>
+    run(folder, process.execPath, ...nodeFlags, 'node_modules/jest/bin/jest.js', '--ci', ...flags);
+
+  beforeAll(async () => {
+    write('package.json', JSON.stringify({ private: true, jest: CONFIG }));
+    const packages = [
+      TARBALL,
+      `jest@${version}`,
+      `jest-environment-jsdom@${version}`,
+      'ioredis@5',
+      'redis@5',
+    ];
+    await run(
+      folder,
+      'npm',
+      'install',
+      '--no-audit',
+      '--no-fund',
+      '--prefer-offline',
+      '--ignore-scripts',
+      ...packages,
+    );
+    write('node_modules/queue/index.js', "module.exports = require('ioredis');");
+    cpSync(join(folder, 'node_modules/ioredis'), join(folder, 'node_modules/queue/node_modules/ioredis'), {
+      recursive: true,
+    });
+    for (const [name, text] of Object.entries(FILES)) write(name, text);
+  });
+
+  it.each(['--runInBand', '--maxWorkers=2'])('passes with %s', async (flag) => {
+    // Without a cache, Jest can't tell that the tests are quick enough to do without workers.
+    const output = await jest([], flag, '--no-cache');
+    expect(output).toMatch(/Tests: +7 passed, 7 total/);
+    expect(output).not.toMatch(/Error|Warning|JEST-01|did not exit|failed to exit/);
+  });
+
+  it('passes with ES modules', async () => {
+    const output = await jest(['--experimental-vm-modules'], '--config', JSON.stringify(MODULE_CONFIG));
+    expect(output).toMatch(/Tests: +1 passed, 1 total/);
+  });
+});
