@@ -28,7 +28,12 @@ export const INVALID_KEY = -2;
 /** The main position of a key with this hash. As in C, it is computed differently for strings and booleans. */
 export function mainPosition(key: unknown, hash: number, mask: number): number {
   if (typeof key === 'string' || typeof key === 'boolean') return (hash & mask) * STRIDE;
-  return ((hash >>> 0) % (mask | 1)) * STRIDE;
+  return numberPosition(hash, mask);
+}
+
+/** Both operands are unsigned and the result is truncated, so that V8 divides integers instead of calling fmod. */
+function numberPosition(hash: number, mask: number): number {
+  return (((hash >>> 0) % ((mask | 1) >>> 0)) | 0) * STRIDE;
 }
 
 /** The binary search of luaH_getn: `to` has no value, and `from` has one or is 0. */
@@ -100,7 +105,8 @@ export class LuaTable<Value> {
   placeOf(key: string, hash: number): number {
     const nodes = this.nodes;
     let at = (hash & this.mask) * STRIDE;
-    while (at !== END && nodes[at] !== key) at = nodes[at + NEXT] as number;
+    // Comparing the hash first avoids comparing the characters of other keys.
+    while (at !== END && (nodes[at + HASH] !== hash || nodes[at] !== key)) at = nodes[at + NEXT] as number;
     return at;
   }
 
@@ -116,7 +122,7 @@ export class LuaTable<Value> {
       if (this.#tail !== undefined && key <= this.#tail.last) return this.#tail.get(key);
     }
     if (this.nodes === NO_NODES) return undefined;
-    const at = this.#findNumber(key);
+    const at = this.#findNumber(key, hashNumber(key));
     return at === END ? undefined : (this.nodes[at + VALUE] as Value | undefined);
   }
 
@@ -151,9 +157,10 @@ export class LuaTable<Value> {
         return;
       }
     }
-    const at = this.nodes === NO_NODES ? END : this.#findNumber(key);
+    const hash = hashNumber(key);
+    const at = this.nodes === NO_NODES ? END : this.#findNumber(key, hash);
     if (at !== END) this.nodes[at + VALUE] = value;
-    else this.#insert(key, hashNumber(key), value);
+    else this.#insert(key, hash, value);
   }
 
   /** The last key of the array part. */
@@ -198,8 +205,8 @@ export class LuaTable<Value> {
     if (typeof key === 'number' && (key | 0) === key && key > 0 && key <= this.#arraySize())
       return this.advance(key);
     let at: number;
-    if (typeof key === 'string') at = this.#findString(key);
-    else at = typeof key === 'number' ? this.#findNumber(key) : this.#findOther(key);
+    if (typeof key === 'string') at = this.placeOf(key, hashString(key));
+    else at = typeof key === 'number' ? this.#findNumber(key, hashNumber(key)) : this.#findOther(key);
     return at === END ? INVALID_KEY : this.advance(this.#arraySize() + 1 + at / STRIDE);
   }
 
@@ -298,19 +305,11 @@ export class LuaTable<Value> {
     return low;
   }
 
-  #findString(key: string): number {
+  #findNumber(key: number, hash: number): number {
     const nodes = this.nodes;
-    for (let at = (hashString(key) & this.mask) * STRIDE; at !== END; at = nodes[at + NEXT] as number) {
-      if (nodes[at] === key) return at;
-    }
-    return END;
-  }
-
-  #findNumber(key: number): number {
-    const nodes = this.nodes;
-    let at = ((hashNumber(key) >>> 0) % (this.mask | 1)) * STRIDE;
-    for (; at !== END; at = nodes[at + NEXT] as number) if (nodes[at] === key) return at;
-    return END;
+    let at = numberPosition(hash, this.mask);
+    while (at !== END && nodes[at] !== key) at = nodes[at + NEXT] as number;
+    return at;
   }
 
   #findOther(key: unknown): number {
@@ -354,11 +353,10 @@ export class LuaTable<Value> {
 
   #place(at: number, key: unknown, hash: number, value: Value | undefined): void {
     const nodes = this.nodes;
-    const old = nodes[at];
+    if (nodes[at] !== undefined) this.#objects?.delete(nodes[at]);
     nodes[at] = key;
     nodes[at + VALUE] = value;
     nodes[at + HASH] = hash;
-    if (typeof old === 'object' || typeof old === 'function') this.#objects?.delete(old);
     if (typeof key === 'object' || typeof key === 'function') (this.#objects ??= new Map()).set(key, at);
   }
 
@@ -368,9 +366,12 @@ export class LuaTable<Value> {
     let before = main;
     while (nodes[before + NEXT] !== at) before = nodes[before + NEXT] as number;
     nodes[before + NEXT] = free;
-    for (let i = 0; i < STRIDE; i++) nodes[free + i] = nodes[at + i];
-    const moved = nodes[free];
-    if (typeof moved === 'object' || typeof moved === 'function') this.#objects?.set(moved, free);
+    const moved = nodes[at];
+    nodes[free] = moved;
+    nodes[free + VALUE] = nodes[at + VALUE];
+    nodes[free + NEXT] = nodes[at + NEXT];
+    nodes[free + HASH] = nodes[at + HASH];
+    if (this.#objects?.has(moved)) this.#objects.set(moved, free);
     nodes[at] = undefined;
     nodes[at + VALUE] = undefined;
     nodes[at + NEXT] = END;
@@ -472,7 +473,8 @@ export class LuaTable<Value> {
       const value = oldNodes[at + VALUE] as Value | undefined;
       if (value === undefined) continue;
       const key = oldNodes[at];
-      if (typeof key === 'number') this.setNumber(key, value);
+      if (typeof key === 'number' && (key | 0) === key && key > 0 && key <= arraySize)
+        this.setNumber(key, value);
       else this.#insert(key, oldNodes[at + HASH] as number, value);
     }
   }
