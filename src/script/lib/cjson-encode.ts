@@ -217,15 +217,29 @@ function escapeText(text: string): string {
   return out.latin1Slice(0, writeEscaped(out, 0, text));
 }
 
-/** Writes a text with its escapes, and returns where the next byte goes. */
+/**
+ * Writes a string with its escapes, and returns the position after it. `out` must have room for escaping every byte. Longer
+ * strings are first copied to the end of that room, because V8 reads a buffer faster than a string.
+ */
 function writeEscaped(out: Buffer, start: number, text: string): number {
+  const { length } = text;
   let end = start;
-  for (let i = 0; i < text.length; i++) {
-    const code = text.charCodeAt(i);
-    const letter = ESCAPES[code] as number;
-    if (letter !== 0) out[end++] = BACKSLASH;
-    out[end++] = letter === 0 ? code : letter;
-    if (letter === 0x75) end += out.latin1Write(code.toString(16).padStart(4, '0'), end);
+  if (length <= FEW_BYTES) for (let i = 0; i < length; i++) end = writeByte(out, end, text.charCodeAt(i));
+  else {
+    const copy = start + length * (LONGEST_ESCAPE - 1);
+    out.latin1Write(text, copy, length);
+    for (let i = copy; i < copy + length; i++) end = writeByte(out, end, out[i] as number);
   }
   return end;
+}
+
+function writeByte(out: Buffer, at: number, code: number): number {
+  const letter = ESCAPES[code] as number;
+  if (letter === 0) {
+    out[at] = code;
+    return at + 1;
+  }
+  out[at] = BACKSLASH;
+  out[at + 1] = letter;
+  return letter === 0x75 ? at + 2 + out.latin1Write(code.toString(16).padStart(4, '0'), at + 2) : at + 2;
 }

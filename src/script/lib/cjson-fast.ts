@@ -1,8 +1,10 @@
 /**
  * A fast decoder for the common case of cjson.decode: valid JSON. For anything else, valid or not, it gives up, and
  * cjson-decode.ts starts again. Scripts often read the same kind of document in each call, so it remembers what the last
- * objects had in common.
+ * objects had in common. It scans a copy of the text in a buffer, where V8 reads a byte faster than from a string.
  */
+import { bytes } from '../../base/bytes.ts';
+import { textAt, writeLatin1 } from '../../base/memory/latin1.ts';
 import {
   detached,
   type LuaHost,
@@ -48,10 +50,8 @@ export const SIMPLE_ESCAPES = Uint8Array.from({ length: 256 }, (_, code) => {
 const HEX = Int8Array.from({ length: 256 }, (_, code) =>
   '0123456789abcdef'.indexOf(String.fromCharCode(code).toLowerCase()),
 );
-/** A longer string with escapes is joined of pieces. */
-const PIECE_BYTES = 4_096;
-/** The bytes of a character of 16 bits in UTF-8. */
-const LONGEST_CHARACTER = 3;
+/** Longer texts get a buffer of their own. */
+const REUSED_BYTES = 16_384;
 
 /** Fuel for a value. It is paid after each piece of this many values. */
 export const VALUE_FUEL = 2;
@@ -61,11 +61,12 @@ export class PlainDecoder {
   readonly #host: LuaHost;
   readonly #shapes = new RecordShapes();
   #text = '';
+  readonly #reusedBytes = Buffer.allocUnsafeSlow(REUSED_BYTES);
+  /** The text, followed by a NUL, which stops every loop. */
+  #bytes = this.#reusedBytes;
   #maxDepth = 0;
   #at = 0;
   #values = 0;
-  /** Collects a piece of a string with escapes. */
-  #piece: Buffer | undefined;
 
   constructor(host: LuaHost) {
     this.#host = host;
@@ -74,12 +75,16 @@ export class PlainDecoder {
   /** Decodes a text whose nesting is within `maxDepth`, or returns NOT_PLAIN. */
   decode(text: string, maxDepth: number): LuaValue | typeof NOT_PLAIN {
     this.#text = text;
+    this.#bytes = text.length < REUSED_BYTES ? this.#reusedBytes : Buffer.allocUnsafe(text.length + 1);
+    writeLatin1(this.#bytes, bytes(text), 0);
+    this.#bytes[text.length] = NUL;
     this.#maxDepth = Math.min(maxDepth, MAX_DEPTH);
     this.#at = 0;
     const value = this.#value(0);
     this.#skipSpace();
     const isWhole = this.#at === text.length;
     this.#text = '';
+    this.#bytes = this.#reusedBytes;
     return isWhole ? value : NOT_PLAIN;
   }
 
@@ -94,63 +99,53 @@ export class PlainDecoder {
     return code === 0x6e ? this.#word('null', JSON_NULL) : this.#number(code);
   }
 
-  /** Skips white space and returns the code of the next character; NaN at the end. */
+  /** Skips white space and returns the code of the next character; NUL at the end. */
   #skipSpace(): number {
     for (;;) {
-      const code = this.#text.charCodeAt(this.#at);
+      const code = this.#bytes[this.#at] as number;
       if (code !== 32 && code !== 10 && code !== 13 && code !== 9) return code;
       this.#at++;
     }
   }
 
   #string(): string | typeof NOT_PLAIN {
-    const text = this.#text;
+    const input = this.#bytes;
     const start = this.#at + 1;
-    for (let at = start; at < text.length; at++) {
-      const code = text.charCodeAt(at);
+    for (let at = start; ; at++) {
+      const code = input[at];
       if (code === QUOTE) {
         this.#at = at + 1;
-        return detached(text.slice(start, at), text.length);
+        return detached(this.#text.slice(start, at), this.#text.length);
       }
-      if (code === BACKSLASH) return this.#escaped(start);
+      if (code === BACKSLASH) return this.#unescape(start, at);
       if (code === NUL) return NOT_PLAIN;
     }
-    return NOT_PLAIN;
   }
 
-  /** A string with escapes: its bytes are collected one by one, which takes less time than `JSON.parse`. */
-  #escaped(start: number): string | typeof NOT_PLAIN {
-    const text = this.#text;
-    this.#piece ??= Buffer.allocUnsafeSlow(PIECE_BYTES);
-    const piece = this.#piece;
-    let value = '';
-    let end = 0;
-    for (let at = start; at < text.length; at++) {
-      let code = text.charCodeAt(at);
+  /** Decodes the rest of a string in place, which works because an escape is longer than the bytes it stands for. */
+  #unescape(start: number, firstEscape: number): string | typeof NOT_PLAIN {
+    const input = this.#bytes;
+    let end = firstEscape;
+    for (let at = firstEscape; ; at++) {
+      let code = input[at] as number;
       if (code === QUOTE) {
         this.#at = at + 1;
-        return value + piece.latin1Slice(0, end);
-      }
-      if (end > PIECE_BYTES - LONGEST_CHARACTER) {
-        value += piece.latin1Slice(0, end);
-        end = 0;
+        return textAt(input, start, end - start);
       }
       if (code === BACKSLASH) {
-        const letter = text.charCodeAt(++at);
-        code = SIMPLE_ESCAPES[letter] as number;
+        const letter = input[++at] as number;
         if (letter === LETTER_U) {
-          const unit = unitAt(text, at + 1);
-          // Pairs, and what is no code, are left to the other decoder.
-          if (unit < 0 || (unit & 0xf800) === 0xd800) return NOT_PLAIN;
-          end = putUtf8(piece, end, unit);
-          at += 4;
+          const point = codePointAt(input, at + 1);
+          if (point < 0) return NOT_PLAIN;
+          end = putUtf8(input, end, point);
+          at += point > 0xffff ? 10 : 4;
           continue;
         }
+        code = SIMPLE_ESCAPES[letter] as number;
       }
       if (code === NUL) return NOT_PLAIN;
-      piece[end++] = code;
+      input[end++] = code;
     }
-    return NOT_PLAIN;
   }
 
   #object(depth: number): LuaTable | typeof NOT_PLAIN {
@@ -197,10 +192,9 @@ export class PlainDecoder {
   /** Whether this field comes next; then its name and the colon are skipped. */
   #skipName(name: string): boolean {
     if (this.#skipSpace() !== QUOTE) return false;
-    const text = this.#text;
     const start = this.#at;
     const end = start + 1 + name.length;
-    if (!text.startsWith(name, start + 1) || text.charCodeAt(end) !== QUOTE) return false;
+    if (!this.#hasAt(name, start + 1) || this.#bytes[end] !== QUOTE) return false;
     this.#at = end + 1;
     if (this.#skipSpace() === COLON) {
       this.#at++;
@@ -208,6 +202,13 @@ export class PlainDecoder {
     }
     this.#at = start;
     return false;
+  }
+
+  #hasAt(word: string, start: number): boolean {
+    const input = this.#bytes;
+    if (start + word.length > this.#text.length) return false;
+    for (let i = 0; i < word.length; i++) if (input[start + i] !== word.charCodeAt(i)) return false;
+    return true;
   }
 
   #array(depth: number): LuaTable | typeof NOT_PLAIN {
@@ -231,37 +232,37 @@ export class PlainDecoder {
   }
 
   #word(word: string, value: LuaValue): LuaValue | typeof NOT_PLAIN {
-    if (!this.#text.startsWith(word, this.#at)) return NOT_PLAIN;
+    if (!this.#hasAt(word, this.#at)) return NOT_PLAIN;
     this.#at += word.length;
     return value;
   }
 
   /** Reads a number: one with few digits digit by digit, others with JS. What only strtod accepts is NOT_PLAIN. */
   #number(first: number): number | typeof NOT_PLAIN {
-    const text = this.#text;
+    const input = this.#bytes;
     let at = this.#at;
-    let code = first === MINUS ? text.charCodeAt(++at) : first;
+    let code = first === MINUS ? (input[++at] as number) : first;
     const start = at;
     let digits = 0;
-    for (; code >= ZERO && code <= 57; code = text.charCodeAt(++at)) digits = digits * 10 + code - ZERO;
+    for (; code >= ZERO && code <= 57; code = input[++at] as number) digits = digits * 10 + code - ZERO;
     const whole = at - start;
     let decimals = 0;
     if (code === POINT) {
-      for (code = text.charCodeAt(++at); code >= ZERO && code <= 57; code = text.charCodeAt(++at)) {
+      for (code = input[++at] as number; code >= ZERO && code <= 57; code = input[++at] as number) {
         digits = digits * 10 + code - ZERO;
         decimals++;
       }
       if (decimals === 0) return NOT_PLAIN;
     }
-    const isCanonical = whole === 1 || (whole > 0 && text.charCodeAt(start) !== ZERO);
+    const isCanonical = whole === 1 || (whole > 0 && input[start] !== ZERO);
     if (isCanonical && whole + decimals <= SAFE_DIGITS && isDelimiter(code)) {
       this.#at = at;
       const size = decimals === 0 ? digits : digits / (POWERS[decimals] as number);
       return first === MINUS ? -size : size;
     }
     NUMBER.lastIndex = this.#at;
-    const match = NUMBER.exec(text);
-    if (match === null || !isDelimiter(text.charCodeAt(NUMBER.lastIndex))) return NOT_PLAIN;
+    const match = NUMBER.exec(this.#text);
+    if (match === null || !isDelimiter(input[NUMBER.lastIndex] as number)) return NOT_PLAIN;
     this.#at = NUMBER.lastIndex;
     return Number(match[0]);
   }
@@ -272,27 +273,32 @@ function listOf(values: readonly LuaValue[]): LuaTable {
   return listTable(values, 0, values.length, sizeSetOneByOne(values.length));
 }
 
-/** The number that four hexadecimal digits write; negative if they are none. */
-function unitAt(text: string, at: number): number {
-  if (at + 4 > text.length) return -1;
+/** Parses four hexadecimal digits. Returns -1 if they are invalid. */
+function unitAt(input: Uint8Array, at: number): number {
   let unit = 0;
-  for (let i = at; i < at + 4; i++) unit = (unit << 4) | (HEX[text.charCodeAt(i)] as number);
+  for (let i = at; i < at + 4; i++) {
+    const digit = HEX[input[i] as number] as number;
+    if (digit < 0) return -1;
+    unit = (unit << 4) | digit;
+  }
   return unit;
 }
 
-/** Writes a character of up to 16 bits in UTF-8, and returns where the next one goes. */
-function putUtf8(bytes: Uint8Array, at: number, unit: number): number {
-  let end = at;
-  if (unit < 0x80) bytes[end++] = unit;
-  else {
-    if (unit < 0x800) bytes[end++] = 0xc0 | (unit >> 6);
-    else {
-      bytes[end++] = 0xe0 | (unit >> 12);
-      bytes[end++] = 0x80 | ((unit >> 6) & 0x3f);
-    }
-    bytes[end++] = 0x80 | (unit & 0x3f);
-  }
-  return end;
+/** Parses the digits of a `\u` escape, and the second escape of a surrogate pair. Returns -1 if they are invalid. */
+function codePointAt(input: Uint8Array, at: number): number {
+  const high = unitAt(input, at);
+  if (high < 0xd800 || high > 0xdfff) return high;
+  if (high > 0xdbff || input[at + 4] !== BACKSLASH || input[at + 5] !== LETTER_U) return -1;
+  const low = unitAt(input, at + 6);
+  return low < 0xdc00 || low > 0xdfff ? -1 : 0x10000 + ((high - 0xd800) << 10) + (low - 0xdc00);
+}
+
+/** Writes a code point in UTF-8, and returns the position after it. */
+function putUtf8(out: Uint8Array, at: number, point: number): number {
+  const following = point < 0x80 ? 0 : point < 0x800 ? 1 : point < 0x10000 ? 2 : 3;
+  out[at] = following === 0 ? point : (0xff80 >> following) | (point >> (6 * following));
+  for (let i = 1; i <= following; i++) out[at + i] = 0x80 | ((point >> (6 * (following - i))) & 0x3f);
+  return at + following + 1;
 }
 
 function isDelimiter(code: number): boolean {
@@ -304,6 +310,6 @@ function isDelimiter(code: number): boolean {
     code === 10 ||
     code === 13 ||
     code === 9 ||
-    Number.isNaN(code)
+    code === NUL
   );
 }

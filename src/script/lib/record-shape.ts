@@ -7,7 +7,7 @@ import { type Layout, LuaTable, type LuaValue, layoutOf } from '../../vm/index.t
 /** Larger tables are no records. */
 export const MAX_FIELDS = 32;
 /** A name with one of these is written differently in JSON. */
-const ESCAPED = /["\\]/;
+const ESCAPED = /["\\\0]/;
 
 export class RecordShape {
   /** The fields, in the order in which they are set. */

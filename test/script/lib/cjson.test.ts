@@ -37,14 +37,16 @@ describe('cjson', () => {
     );
   });
 
-  it('reads the same by the quick road as by the exact one', () => {
+  it('decodes the same with the fast decoder as with the full one', () => {
     const options = { ...defaultOptions(), decodeMaxDepth: 1000 };
     fc.assert(
       fc.property(document, (text) => {
         const plain = fast.decode(text, 1000);
         fc.pre(plain !== NOT_PLAIN);
-        // Half of a pair sends the text down the exact road.
-        const table = decodeJson(host, bytes(`["\\ud83c\\udf0a",${text}]`), options, fast) as LuaTable;
+        // Only the full decoder reads hexadecimal numbers.
+        const wrapped = bytes(`[0x1,${text}]`);
+        expect(fast.decode(wrapped, 1000)).toBe(NOT_PLAIN);
+        const table = decodeJson(host, wrapped, options, fast) as LuaTable;
         expect(toJs(plain as LuaValue)).toEqual(toJs(table.get(2)));
       }),
     );
@@ -59,7 +61,16 @@ describe('cjson', () => {
   });
 
   it('reads escapes wherever they stand in a long text', () => {
-    const part = fc.constantFrom('\\n', '\\"', '\\u00e9', '\\u20ac', '\\u0001', 'x', 'plain text');
+    const part = fc.constantFrom(
+      '\\n',
+      '\\"',
+      '\\u00e9',
+      '\\u20ac',
+      '\\u0001',
+      '\\ud83d\\ude00',
+      'x',
+      'plain text',
+    );
     const parts = fc.array(part, { minLength: 1, maxLength: 8 });
     fc.assert(
       fc.property(parts, fc.nat(20_000), fc.nat(20), (escaped, before, times) => {
@@ -74,6 +85,11 @@ describe('cjson', () => {
       }),
       { numRuns: 60 },
     );
+  });
+
+  it.each([24, 25, 100, 101, 600, 601])('encodes %i control characters in a row', (length) => {
+    const text = `${'\x01'.repeat(length - 1)}\x02`;
+    expect(new JsonEncoder(host, defaultOptions()).encode(text)).toBe(JSON.stringify(text));
   });
 
   it('complains of every faulty text as the exact road does, wherever it is cut', () => {
