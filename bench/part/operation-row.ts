@@ -24,6 +24,8 @@ table: index | HUNDRED local s = 0 | s = s + list[i % 100 + 1]
 table: by names | local t = {} | t['k' .. i % 100] = i
 table: append | local t = {} | t[#t + 1] = i
 table: holes | local t = {} | t[i % 50] = i t[(i + 25) % 50] = nil
+table: filled from its end | | local t = {} for n = 1000, 1, -1 do t[n] = n end
+table: counting words | WORDS local text = table.concat(words, ' '):rep(3) | local t = {} for word in text:gmatch('%w+') do t[word] = (t[word] or 0) + 1 end
 table: pairs | NAMED | for k, v in pairs(names) do end
 table: ipairs | HUNDRED | for k, v in ipairs(list) do end
 table.insert, table.remove | local t = {1, 2, 3} | table.insert(t, i) table.remove(t)
@@ -61,6 +63,8 @@ string.gmatch | TEXT | for word in text:gmatch('%a+') do end
 string.gsub: text | TEXT | local s = text:gsub('o', '0')
 string.gsub: function | TEXT | local s = text:gsub('%w+', function(word) return word end)
 string.gsub: table | TEXT | local s = text:gsub('%w+', {hello = 'bye'})
+string.gsub: template with captures | TEXT local s | s = text:gsub('(%w+) (%w+)', '%2 %1')
+string.gsub: template with names | local values = {name = 'Ada', count = 3, city = 'London'} | local s = ('Hello {name}, you have {count} orders in {city}.'):gsub('{(%w+)}', values)
 string.gsub: trim | | local s = ('  abc  '):gsub('^%s*(.-)%s*$', '%1')
 string.format: %s | | local s = ('%s:%s'):format('a', i)
 string.format: %.2f | | local s = ('%.2f'):format(i / 7)
@@ -76,11 +80,15 @@ cjson.decode: fractions | local t = {} for n = 1, 100 do t[n] = n / 7 end local 
 cjson.decode: escapes | local text = cjson.encode({string.rep('a"/', 100)}) | local o = cjson.decode(text)
 cjson.decode: a quotation | local text = cjson.encode({text = 'He said "hello" and left.\\nThen he came back.'}) | local o = cjson.decode(text)
 cjson.decode: umlauts | local text = '{"name":"J\\\\u00fcrgen M\\\\u00fcller","city":"K\\\\u00f6ln"}' | local o = cjson.decode(text)
+cjson.decode: emoji | local text = '{"id":7,"text":"Well done \\\\ud83d\\\\ude00, see you at the caf\\\\u00e9"}' | local o = cjson.decode(text)
+cjson.decode: 1,000 fields | local t = {} for n = 1, 1000 do t['field' .. n] = n end local text = cjson.encode(t) | local o = cjson.decode(text)
+cjson: escapes and UTF-8 | local t = {} for n = 1, 20 do t[n] = {url = 'https://example.com/a/' .. n, text = 'Grüße, "Zoë"\\\\n\\\\t日本語 ' .. n} end | local o = cjson.decode(cjson.encode(t))
 cjson: a field changed | local text = '{"id":7,"name":"x","visits":3,"tags":["a","b"]}' | local o = cjson.decode(text) o.visits = o.visits + 1 text = cjson.encode(o)
 cmsgpack.pack | NESTED | local s = cmsgpack.pack(list)
 cmsgpack.unpack | NESTED local text = cmsgpack.pack(list) | local o = cmsgpack.unpack(text)
 struct.pack | | local s = struct.pack('>I4hd', i, 5, 1.5)
 struct.unpack | PACKED | local a, b, c = struct.unpack('>I4hd', packed)
+struct: records with strings | | local id, at, name = struct.unpack('>I4dBc0', struct.pack('>I4dBc0', i, 1.5, 8, 'somebody'))
 bit | local x = 0 | x = bit.bxor(bit.lshift(x, 1), bit.band(i, 255))
 redis.sha1hex | | local s = redis.sha1hex('k' .. i)
 redis.sha1hex: 1 KB | TEXT | local s = redis.sha1hex(text)`;

@@ -1,5 +1,6 @@
 /** `struct.pack` and `struct.size`. */
-import { textAt } from '../../../base/memory/latin1.ts';
+import { bytes } from '../../../base/bytes.ts';
+import { textAt, writeLatin1 } from '../../../base/memory/latin1.ts';
 import { badArgument, checkNumber, checkString, type LuaValue, truncate } from '../../../vm/index.ts';
 import { type Formats, type Option, paddingBefore, refuse } from './format.ts';
 
@@ -7,7 +8,7 @@ const INT_MAX = 0x7fffffff;
 /** The range of four bytes. */
 const WORD = 2 ** 32;
 
-/** Values are written here, and become text when it is full, or when text comes between them. */
+/** Values are written here, and become text when it is full. */
 const BUFFER_BYTES = 64;
 
 /** The text that is being packed. One serves all calls, since none calls another. */
@@ -26,8 +27,14 @@ export class PackedText {
     return this.#text.length + this.#used;
   }
 
+  /** Short strings go into the buffer too: V8 would have to flatten a joined result before `unpack` could read it. */
   add(text: string): void {
-    this.#text = this.end() + text;
+    if (this.#used + text.length > BUFFER_BYTES) this.#flush(text);
+    else writeLatin1(this.#buffer, bytes(text), this.#take(text.length));
+  }
+
+  #flush(following: string): void {
+    this.#text = this.end() + following;
     this.#used = 0;
   }
 
@@ -62,7 +69,7 @@ export class PackedText {
 
   /** Room for a value. Returns where it begins. */
   #take(size: number): number {
-    if (this.#used + size > BUFFER_BYTES) this.add('');
+    if (this.#used + size > BUFFER_BYTES) this.#flush('');
     const at = this.#used;
     this.#used += size;
     return at;

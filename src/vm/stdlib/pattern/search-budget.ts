@@ -57,6 +57,8 @@ export class SearchBudget {
   #estimatedSubject = '';
   #isEstimatedForAll = false;
   #estimatedPrice = 0;
+  #worstCaseKey = 0;
+  #worstCasePrice = 0;
   #taken = 0;
 
   constructor(items: readonly Item[], charge: Charge) {
@@ -73,7 +75,7 @@ export class SearchBudget {
     if (length <= free) return true;
     if (length > MAX_REGEXP_SUBJECT) return false;
     const price =
-      length <= safe ? cost.aStart(starts, () => length) : this.#estimateFor(cost, subject, starts);
+      length <= safe ? this.#worstCase(cost, length, starts) : this.#estimateFor(cost, subject, starts);
     if (starts * price > MAX_REGEXP_STEPS) return false;
     this.#price = price;
     return true;
@@ -83,6 +85,14 @@ export class SearchBudget {
   settle(tried: number, matched: number): void {
     const steps = this.#price === 0 ? 0 : this.#price * tried + matched;
     if (steps > 0) this.#charge(steps >>> REGEXP_SHIFT);
+  }
+
+  /** The steps of an attempt if every run is as long as the subject. Cached, because gsub asks again for each match. */
+  #worstCase(cost: SearchCost, length: number, starts: number): number {
+    const key = starts > 1 ? length : -length;
+    if (key !== this.#worstCaseKey) this.#worstCasePrice = cost.aStart(starts, () => length);
+    this.#worstCaseKey = key;
+    return this.#worstCasePrice;
   }
 
   /** Estimates the steps of an attempt from the actual bytes of the subject. */

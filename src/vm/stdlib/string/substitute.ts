@@ -105,7 +105,12 @@ class Substitution {
     const text = checkString(2, args[1], args.length);
     this.#max = args[3] === undefined ? this.#subject.length + 1 : checkInteger(4, args[3]) | 0;
     const kind = args[2];
-    if (!['string', 'number', 'function'].includes(typeof kind) && !(kind instanceof LuaTable))
+    if (
+      typeof kind !== 'string' &&
+      typeof kind !== 'number' &&
+      typeof kind !== 'function' &&
+      !(kind instanceof LuaTable)
+    )
       badArgument(3, 'string/function/table expected');
     host.charge(this.#subject.length >> 4);
     this.#isAnchored = text.charCodeAt(0) === 94;
