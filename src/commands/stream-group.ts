@@ -1,5 +1,6 @@
 /** The commands of consumer groups, and XINFO, which tells of them. */
 import { type Command, commandsIn } from '../core/command/command.ts';
+import * as deletion from './stream/group/delete-entries.ts';
 import * as pending from './stream/group/pending.ts';
 import * as autoClaim from './stream/group/xautoclaim.ts';
 import * as claim from './stream/group/xclaim.ts';
@@ -11,6 +12,7 @@ export const streamGroupCommands: readonly Command[] = commandsIn(
   info,
   autoClaim,
   claim,
+  deletion,
   group,
   pending,
   read,

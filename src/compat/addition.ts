@@ -26,6 +26,8 @@ export const ADDITIONS = {
   readsLastEntry: ['7.4', '8.0'],
   /** And finds it when entries behind it were deleted. */
   findsLastEntryLeft: ['8.0', NEVER],
+  /** BITOP takes DIFF, DIFF1, ANDOR and ONE. */
+  comparesBitmaps: ['8.2', NEVER],
   /** SET takes IFEQ. */
   setsIfEqual: ['8.4', '8.1'],
   /** SET takes IFNE, IFDEQ and IFDNE. */

@@ -123,8 +123,10 @@ export interface Replies {
   TYPE: 'none' | 'string' | 'list' | 'set' | 'zset' | 'hash' | 'stream' | 'vectorset';
   UNLINK: number;
   XACK: number;
+  XACKDEL: number[];
   XADD: string | null;
   XDEL: number;
+  XDELEX: number[];
   XLEN: number;
   XSETID: 'OK';
   XTRIM: number;

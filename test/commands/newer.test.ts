@@ -112,3 +112,59 @@ it('SCRIPT SHOW gives the source of a cached script', () => {
     'NOSCRIPT No matching script.',
   ]);
 });
+
+describe('BITOP of Redis 8.2', () => {
+  it.each([
+    ['DIFF', [0b1000, 0xff]],
+    ['DIFF1', [0b0011, 0]],
+    ['ANDOR', [0b0100, 0]],
+    ['ONE', [0b1001, 0xff]],
+  ])('%s pads shorter sources with zeros', (operation, expected) => {
+    const engine = new Engine();
+    engine.call(
+      'MSET',
+      'x',
+      Buffer.from([0b1100, 0xff]),
+      'y',
+      Buffer.from([0b0110]),
+      'z',
+      Buffer.from([0b0011]),
+    );
+    expect(engine.call('BITOP', operation, 'result', 'x', 'y', 'z', 'missing')).toBe(2);
+    expect(engine.callBuffer('GET', 'result')).toEqual(Buffer.from(expected));
+    expect(() => new Engine({ compat: 'redis-8.0' }).call('BITOP', operation, 'a', 'x', 'y')).toThrow(
+      'syntax',
+    );
+  });
+});
+
+describe('XDELEX and XACKDEL', () => {
+  it('respect the references of groups, and propagate as XACK and XDEL', () => {
+    const engine = new Engine();
+    replies(
+      engine,
+      `XADD s 1 a b | XADD s 2 a b | XADD s 3 a b | XADD s 4 a b | XGROUP CREATE s g 0 | XGROUP CREATE s h 0
+       XREADGROUP GROUP g c COUNT 3 STREAMS s > | XREADGROUP GROUP h c COUNT 3 STREAMS s >`,
+    );
+    const effects: string[] = [];
+    engine.on('effect', (group) => effects.push(group.map(({ argv }) => argv.join(' ')).join(', ')));
+    expect(
+      replies(
+        engine,
+        `XDELEX s ACKED IDS 2 1 4 | XACKDEL s g ACKED IDS 2 1 4 | XACKDEL s h ACKED IDS 1 1 | XDELEX s DELREF IDS 2 2 9
+         XDELEX s IDS 1 3 | XDELEX none IDS 1 1 | XDELEX s IDS 2 4 | XDELEX s IDS 2 4 bad | XLEN s`,
+      ),
+    ).toEqual([
+      ...[[2, 2], [2, -1], [1], [1, -1], [1], [-1]],
+      'ERR The `numids` parameter must match the number of arguments',
+      'ERR Invalid stream ID specified as stream command argument',
+      1,
+    ]);
+    expect(effects).toEqual([
+      'XACK s g 1-0',
+      'XACK s h 1-0, XDEL s 1-0',
+      'XACK s g 2-0, XACK s h 2-0, XDEL s 2-0',
+      'XDEL s 3-0',
+    ]);
+  });
+});

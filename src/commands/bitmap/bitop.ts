@@ -1,5 +1,5 @@
 /** BITOP: a new string value from the bits of others. */
-import { type ByteString, EMPTY } from '../../base/bytes.ts';
+import { EMPTY } from '../../base/bytes.ts';
 import { SYNTAX } from '../../base/error-reply.ts';
 import { ErrorReply } from '../../base/reply.ts';
 import { isWord } from '../../core/command/argument.ts';
@@ -29,6 +29,17 @@ const OPERATIONS: Readonly<Record<'AND' | 'OR' | 'XOR', Combine>> = {
   },
 };
 
+/** The operations that compare the first source with the union of the others. */
+const WITH_UNION: Readonly<Record<'DIFF' | 'DIFF1' | 'ANDOR', (first: number, union: number) => number>> = {
+  DIFF: (first, union) => first & ~union,
+  DIFF1: (first, union) => ~first & union,
+  ANDOR: (first, union) => first & union,
+};
+
+const CLASSIC = ['AND', 'OR', 'XOR', 'NOT'] as const;
+const ALL = [...CLASSIC, 'DIFF', 'DIFF1', 'ANDOR', 'ONE'] as const;
+type Operation = (typeof ALL)[number];
+
 export const bitop = command(
   {
     name: 'bitop',
@@ -44,8 +55,11 @@ export const bitop = command(
     reply: 'integer',
   },
   (ctx, argv) => {
-    const combine = combineNamed(argv[1]);
-    if (combine === undefined && argv.length !== 4) throw ONE_SOURCE;
+    const operation = (ctx.compat.comparesBitmaps ? ALL : CLASSIC).find((name) => isWord(argv[1], name));
+    if (operation === undefined) throw SYNTAX;
+    if (operation === 'NOT' && argv.length !== 4) throw ONE_SOURCE;
+    if (operation in WITH_UNION && argv.length === 4)
+      throw new ErrorReply(`ERR BITOP ${operation} must be called with at least two source keys.`);
     const sources: StringValue[] = [];
     let length = 0;
     for (let i = 3; i < argv.length; i++) {
@@ -55,18 +69,42 @@ export const bitop = command(
     }
     const target = argv[2];
     if (length > 0) {
-      ctx.db.replace(target, StringBuffer.over(combineAll(sources, length, combine), length));
+      ctx.db.replace(target, StringBuffer.over(compute(operation, sources, length), length));
       ctx.wrote('$', 'set', target);
     } else if (ctx.db.delete(target)) ctx.wrote('g', 'del', target);
     return length;
   },
 );
 
-/** The operation of this name; undefined for NOT. @throws ErrorReply for an unknown one */
-function combineNamed(word: ByteString): Combine | undefined {
-  for (const name of ['AND', 'OR', 'XOR'] as const) if (isWord(word, name)) return OPERATIONS[name];
-  if (isWord(word, 'NOT')) return undefined;
-  throw SYNTAX;
+function compute(operation: Operation, sources: readonly StringValue[], length: number): Buffer {
+  if (operation === 'NOT') return combineAll(sources, length, undefined);
+  if (operation === 'AND' || operation === 'OR' || operation === 'XOR')
+    return combineAll(sources, length, OPERATIONS[operation]);
+  if (operation === 'ONE') return setInOne(sources, length);
+  const result = combineAll(sources.slice(1), length, OPERATIONS.OR);
+  const words = wordsOf(result, 0, result.length);
+  const first = paddedWords(sources[0] ?? EMPTY, length);
+  const combine = WITH_UNION[operation];
+  for (let i = 0; i < words.length; i++) words[i] = combine(first[i] as number, words[i] as number);
+  return result;
+}
+
+/** The bits that are set in exactly one source. */
+function setInOne(sources: readonly StringValue[], length: number): Buffer {
+  const result = combineAll([], length, OPERATIONS.OR);
+  const once = wordsOf(result, 0, result.length);
+  const seen = new Int32Array(once.length);
+  for (const source of sources)
+    paddedWords(source, length).forEach((word, i) => {
+      once[i] = ((once[i] as number) & ~word) | (word & ~(seen[i] as number));
+      seen[i] = (seen[i] as number) | word;
+    });
+  return result;
+}
+
+function paddedWords(source: StringValue, length: number): Int32Array {
+  const padded = combineAll([source], length, OPERATIONS.OR);
+  return wordsOf(padded, 0, padded.length);
 }
 
 /** The sources combined, or the only one inverted: `length` bytes, and what is missing of the last word. */
