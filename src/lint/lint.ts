@@ -187,7 +187,10 @@ class Linter {
   #readHead(): ByteString {
     if (!hasHead(this.#source)) return this.#source;
     try {
-      return (this.#isLibrary ? readLibraryHead(this.#source) : readHead(this.#source)).body;
+      if (this.#isLibrary) return readLibraryHead(this.#source).body;
+      // Only Upstash has this flag. For the other services, the rule refused-by-target reports it.
+      const acceptsKeyLocking = this.#setup.services.length > 0 && this.#setup.target === undefined;
+      return readHead(this.#source, { product: 'redis', acceptsKeyLocking }).body;
     } catch (error) {
       if (!(error instanceof ErrorReply)) throw error;
       this.#report('first-line', 0, withoutCode(error.text));
@@ -255,8 +258,10 @@ class Linter {
       [...this.#found.values()].some(({ severity }) => severity === 'error')
     )
       return;
+    const acceptsKeyLocking = (): boolean =>
+      this.#setup.services.map(({ name }) => name).join() === 'upstash';
     try {
-      new Functions(NO_HOST, new Random()).load(this.#source, { replace: false });
+      new Functions(NO_HOST, new Random(), { acceptsKeyLocking }).load(this.#source, { replace: false });
     } catch (error) {
       if (!(error instanceof ErrorReply)) throw error;
       const { 1: line, 2: message = error.text } = /user_function:(\d+): (.*)$/s.exec(error.text) ?? [];

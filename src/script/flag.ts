@@ -6,12 +6,15 @@ export const SCRIPT_FLAGS = [
   'allow-stale',
   'no-cluster',
   'allow-cross-slot-keys',
+  // Only Upstash has this flag. The script may then use only the keys in KEYS.
+  'allow-key-locking',
 ] as const;
 
 export type ScriptFlag = (typeof SCRIPT_FLAGS)[number];
 
-/** The flag of this name, if there is one. */
-export function flagNamed(name: string): ScriptFlag | undefined {
+/** The flag of this name, if the server has one. */
+export function flagNamed(name: string, acceptsKeyLocking = false): ScriptFlag | undefined {
+  if (name === 'allow-key-locking' && !acceptsKeyLocking) return undefined;
   return SCRIPT_FLAGS.find((flag) => flag === name);
 }
 

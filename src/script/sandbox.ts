@@ -32,6 +32,8 @@ import type { BudgetOptions } from './run-budget.ts';
 export interface VmOptions extends BudgetOptions {
   /** Called with each VM before anything is compiled for it; there is a new one after SCRIPT FLUSH. */
   readonly onVm?: (vm: LuaVm) => void;
+  /** Whether the script or library being loaded may declare Upstash's flag `allow-key-locking`. Default: no. */
+  readonly acceptsKeyLocking?: () => boolean;
   /** The host that scripts get instead of the engine's. */
   readonly aroundHost?: (host: ScriptHost) => ScriptHost;
 }

@@ -22,6 +22,8 @@ export interface Script {
    * commands is checked.
    */
   readonly whenShortOfMemory: 'refuse' | 'allow' | 'judge';
+  /** It has the flag `allow-key-locking`. */
+  readonly locksKeys: boolean;
   /** It runs also at a replica that has no master and must not serve old data (flag `allow-stale`). */
   readonly allowsStale: boolean;
   /** What holds on a node of a cluster, according to its flags. Without flags, it may use keys of several slots. */

@@ -40,12 +40,13 @@ export function cutHead(
 }
 
 /** What depends on the server. */
-type HeadRules = Pick<ServerVersion, 'product'> & Partial<Pick<ScriptCompat, 'joinsQuotedWords'>>;
+type HeadRules = Pick<ServerVersion, 'product'> &
+  Partial<Pick<ScriptCompat, 'joinsQuotedWords'>> & { readonly acceptsKeyLocking?: boolean };
 
 /** Reads the first line of a script. @throws ErrorReply when it is malformed */
 export function readHead(
   source: ByteString,
-  { product, joinsQuotedWords }: HeadRules = { product: 'redis' },
+  { product, joinsQuotedWords, acceptsKeyLocking = false }: HeadRules = { product: 'redis' },
 ): ScriptHead {
   if (!hasHead(source)) return { body: source, flags: NO_FLAGS, isCompat: true };
   const head = cutHead(source);
@@ -55,7 +56,8 @@ export function readHead(
   const [engine = EMPTY, ...options] = words;
   const isLua = product === 'valkey' ? /^#!lua$/i.test(engine) : engine === '#!lua';
   // Valkey reads the options first.
-  const flags = isLua || product === 'valkey' ? new Set(options.flatMap(readOption)) : NO_FLAGS;
+  const readFlags = (option: string) => readOption(option).map((name) => readFlag(name, acceptsKeyLocking));
+  const flags = isLua || product === 'valkey' ? new Set(options.flatMap(readFlags)) : NO_FLAGS;
   if (!isLua)
     throw errorReply(
       product === 'valkey'
@@ -65,16 +67,21 @@ export function readHead(
   return { body: head.body, flags, isCompat: false };
 }
 
-function readOption(option: string): readonly ScriptFlag[] {
+function readOption(option: string): readonly string[] {
   if (!option.startsWith('flags=')) throw errorReply(`Unknown lua shebang option: ${option}`);
   const listed = option.slice('flags='.length);
-  return listed === '' ? [] : listed.split(',').map((name) => readFlag(untilNul(name)));
+  return listed === '' ? [] : listed.split(',').map(untilNul);
 }
 
-function readFlag(name: string): ScriptFlag {
-  const flag = flagNamed(name);
-  if (flag === undefined) throw errorReply(`Unexpected flag in script shebang: ${name}`);
+function readFlag(name: string, acceptsKeyLocking: boolean): ScriptFlag {
+  const flag = flagNamed(name, acceptsKeyLocking);
+  if (flag === undefined) throw unexpectedFlag(name);
   return flag;
+}
+
+/** The error for a flag that the server doesn't have. */
+export function unexpectedFlag(name: string): ErrorReply {
+  return errorReply(`Unexpected flag in script shebang: ${name}`);
 }
 
 /**

@@ -157,6 +157,8 @@ export class Session {
   readsReplica = false;
   /** False for a synchronous caller: a blocking command answers at once, as after its timeout. */
   mayBlock = true;
+  /** It serves a request of Upstash's REST protocol, so Upstash's rules apply, such as the flag allow-key-locking. */
+  isUpstash = false;
   lastCommand = 'NULL';
   /** It is the connection of a replica. */
   isReplica = false;

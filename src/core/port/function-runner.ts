@@ -59,4 +59,6 @@ export interface ScriptMode {
   readonly allowsOom?: boolean;
   /** In a cluster, all its keys must be in one slot: it has declared flags, and allow-cross-slot-keys is not one. */
   readonly staysInSlot?: boolean;
+  /** The only keys that it may use, if it has Upstash's flag allow-key-locking. */
+  readonly lockedKeys?: readonly ByteString[];
 }

@@ -18,7 +18,7 @@ import { mayWrite, resolveSubcommand } from '../command/request.ts';
 import { LOG_LEVELS } from '../parameter/log.ts';
 import type { ScriptMode } from '../port/function-runner.ts';
 import type { Context } from './context.ts';
-import { deniedInScript, refusalsOf, unknownInScript } from './script-refusal.ts';
+import { deniedInScript, keyLockingRefusal, refusalsOf, unknownInScript } from './script-refusal.ts';
 import type { Server } from './server.ts';
 
 const READ_ONLY = new ErrorReply('ERR Write commands are not allowed from read-only scripts.');
@@ -86,7 +86,12 @@ export class ScriptCaller {
     this.#isStale =
       this.#server.executor.mayRefuse && this.#server.replication.used?.refusalOf(0) !== undefined;
     this.#isTracked = ctx.session.tracking !== undefined && this.compat.tracksReadsOfScripts;
-    this.#isGuarded = this.#isRestricted || this.#routing !== undefined || this.#isStale || this.#isTracked;
+    this.#isGuarded =
+      this.#isRestricted ||
+      this.#routing !== undefined ||
+      this.#isStale ||
+      this.#isTracked ||
+      mode.lockedKeys !== undefined;
     ctx.session = this.#session;
     ctx.inScript = true;
   }
@@ -179,6 +184,9 @@ export class ScriptCaller {
     const server = this.#server;
     if (this.#isStale && (command.mask & FLAGS.stale) === 0) return STALE;
     if (this.#isClosed(command)) return this.#refusals.notAllowed;
+    const { lockedKeys } = this.#mode;
+    const unlocked = lockedKeys && keyLockingRefusal(lockedKeys, command, argv);
+    if (unlocked !== undefined) return unlocked;
     if (this.#isRestricted) {
       const reason = denialTo(server, this.#session, command, { argv, context: 'lua' });
       if (reason !== undefined)

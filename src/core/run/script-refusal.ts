@@ -1,11 +1,12 @@
 /** Why a script may not call a command: the errors, in the words of the server that the engine behaves like. */
 import type { ByteString } from '../../base/bytes.ts';
-import { unknownSubcommand } from '../../base/error-reply.ts';
+import { oneLine, unknownSubcommand } from '../../base/error-reply.ts';
 import { ErrorReply } from '../../base/reply.ts';
 import type { Behaviour } from '../../compat/compat.ts';
 import { denialText } from '../acl/access.ts';
 import type { DeniedAttempt } from '../acl/denial-log.ts';
 import type { Command } from '../command/command.ts';
+import { keyPositions } from '../command/key-spec.ts';
 
 /** The words for requests that no script may send. */
 interface Refusals {
@@ -69,4 +70,23 @@ export function deniedInScript(
   return compat.namesDeniedUser
     ? new ErrorReply(`ERR ACL failure in script: ${denialText(userName, denied)}`)
     : DENIED[denied.reason];
+}
+
+const WHILE_KEY_LOCKING = "in Lua scripts when 'allow-key-locking' flag is set";
+
+/** Upstash locks only the KEYS of a script with the flag allow-key-locking, and rejects whatever needs more. */
+export function keyLockingRefusal(
+  lockedKeys: readonly ByteString[],
+  { name, keys = [] }: Command,
+  argv: readonly ByteString[],
+): ErrorReply | undefined {
+  if (name === 'flushdb' || name === 'flushall')
+    return new ErrorReply(`ERR ${name.toUpperCase()} is not allowed ${WHILE_KEY_LOCKING}`);
+  // Shard channels are declared like keys.
+  const specs = keys.filter(({ flags }) => !/not_key/i.test(flags));
+  const key = keyPositions(specs, argv)
+    ?.map((position) => argv[position] as ByteString)
+    .find((each) => !lockedKeys.includes(each));
+  if (key === undefined) return undefined;
+  return new ErrorReply(oneLine(`ERR Dynamic keys are not allowed ${WHILE_KEY_LOCKING}. Key was: ${key}`));
 }

@@ -32,27 +32,31 @@ export function openDebugger(
   print: (text: string) => void,
 ): ScriptDebugger {
   const words = { argv: [...keys, ...args], firstKey: 0, firstArg: keys.length };
-  const isReadonly = declaresNoWrites(source, functionName);
+  const flags = declaredFlags(source, functionName);
   const called = { source, words, ...(random !== undefined && { random }) };
   const program = functionName === undefined ? scriptProgram(called) : functionProgram(called, functionName);
-  const mode = { ...terms?.mode, readonly: isReadonly || terms?.mode.readonly === true };
+  const mode = {
+    ...terms?.mode,
+    readonly: flags.includes('no-writes') || terms?.mode.readonly === true,
+    ...(flags.includes('allow-key-locking') && { lockedKeys: keys }),
+  };
   const data = new ScriptData(engine, { ...terms, mode }, print);
   return new ScriptDebugger(program, data, (argv, key) => writes(engine.core, argv, key), print);
 }
 
-/** Whether a script or function has declared not to write. Its source is loaded into an engine of its own. */
-function declaresNoWrites(source: ByteString, functionName: ByteString | undefined): boolean {
+/** The flags of a script or function. Its source is loaded into an engine of its own. */
+function declaredFlags(source: ByteString, functionName: ByteString | undefined): readonly string[] {
   const { core } = new Engine();
   try {
     if (functionName !== undefined) return loadLibrary(core, source, functionName);
     core.scripts.get()?.load(source);
-    return readHead(source).flags.has('no-writes');
+    return [...readHead(source, { product: 'redis', acceptsKeyLocking: true }).flags];
   } finally {
     core.close();
   }
 }
 
-function loadLibrary({ scripts }: Core, source: ByteString, functionName: ByteString): boolean {
+function loadLibrary({ scripts }: Core, source: ByteString, functionName: ByteString): readonly string[] {
   const name = scripts.get()?.functions.load(source, { replace: true });
   const library = [...(scripts.get()?.functions.libraries() ?? [])].find((each) => each.name === name);
   const found = library?.functions.find((each) => each.name.toLowerCase() === functionName.toLowerCase());
@@ -60,7 +64,7 @@ function loadLibrary({ scripts }: Core, source: ByteString, functionName: ByteSt
     const names = library?.functions.map((each) => each.name).join(', ');
     throw new ErrorReply(`ERR the library has no function ${functionName}, but ${names}`);
   }
-  return found.flags.has('no-writes');
+  return [...found.flags];
 }
 
 /** Whether a command writes: a certain key, or anything. One without keys, such as FLUSHALL, may write all of them. */

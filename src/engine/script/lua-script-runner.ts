@@ -24,6 +24,7 @@ import { Scripts } from '../../script/run/scripts.ts';
 import { SlicedRun } from '../../script/run/sliced-run.ts';
 import type { VmOptions } from '../../script/sandbox.ts';
 import type { Script } from '../../script/script-cache.ts';
+import { unexpectedFlag } from '../../script/shebang.ts';
 import { debugOnCopy } from './copy-dialog.ts';
 import { debugHere } from './ldb-dialog.ts';
 
@@ -48,16 +49,19 @@ export interface RunnerOptions extends VmOptions {
 }
 
 /** The scripts and functions of an engine. */
-export function luaScriptRunner(core: Core, options?: RunnerOptions): ScriptRunner {
+export function luaScriptRunner(core: Core, given?: RunnerOptions): ScriptRunner {
+  const options = { acceptsKeyLocking: () => acceptsKeyLocking(core), ...given };
   const { ctx } = core.executor;
   const caller = new ScriptCaller(core, ctx);
-  const host = options?.aroundHost?.(caller) ?? caller;
+  const host = options.aroundHost?.(caller) ?? caller;
   const scripts = new Scripts(host, core.compat.keptEvalScripts, options);
   const { random } = scripts;
-  const { takeOver } = options ?? {};
+  const { takeOver } = options;
 
   function run(script: Script, words: ScriptWords, mode: ScriptMode): Outcome {
     const { terms } = ctx.session;
+    // Another client may have put it into the cache.
+    if (script.locksKeys && !options.acceptsKeyLocking()) return unexpectedFlag('allow-key-locking');
     const refusal = enter(caller, script, words, mode);
     if (refusal !== undefined) return refusal;
     let outcome: Reply | SlicedRun;
@@ -91,15 +95,7 @@ export function luaScriptRunner(core: Core, options?: RunnerOptions): ScriptRunn
         return { source: script.source, words: called, random: scripts.random.state };
       });
     },
-    declaresWrites({ name }, argv) {
-      const called = argv[1] as ByteString;
-      if (!name.startsWith('fcall'))
-        return declarationOf(() =>
-          name.startsWith('evalsha') ? scripts.fromSha(called) : scripts.fromSource(called),
-        );
-      const fn = functions.find(called);
-      return fn && !fn.flags.has('no-writes');
-    },
+    declaresWrites: ({ name }, argv) => declaresWrites({ scripts, functions }, name, argv[1] as ByteString),
     load: (source) => scripts.load(source).sha(),
     exists: (sha) => scripts.has(sha),
     flush: () => scripts.flush(),
@@ -107,6 +103,19 @@ export function luaScriptRunner(core: Core, options?: RunnerOptions): ScriptRunn
     sources: () => scripts.sources(),
     usage: () => scripts.usage,
   };
+}
+
+/**
+ * Like redis-server, an engine rejects Upstash's flag when a Redis client sends it. It accepts the flag over HTTP, and
+ * in everything that it has accepted before: a snapshot (also by DEBUG RELOAD), the AOF or its master's stream.
+ */
+function acceptsKeyLocking({ executor: { client }, keyspace }: Core): boolean {
+  if (client === undefined || client.isUpstash) return true;
+  return keyspace.isLoading || keyspace.isApplying || client.lastCommand === 'debug';
+}
+
+function lockingKeys(mode: ScriptMode, { argv, firstKey, firstArg }: ScriptWords): ScriptMode {
+  return { ...mode, lockedKeys: argv.slice(firstKey, firstArg) };
 }
 
 /** Begins a run. Returns an error if the script may not run. */
@@ -124,7 +133,7 @@ function enter(
   if (refusal !== undefined) return refusal;
   if (mode.readonly && script.mayWrite) return NOT_READ_ONLY;
   const own = script.isReadonly ? READ_ONLY : modeOf(script.whenShortOfMemory, mode);
-  caller.enter(inSlots(server, script.inCluster, own));
+  caller.enter(inSlots(server, script.inCluster, script.locksKeys ? lockingKeys(own, words) : own));
   return undefined;
 }
 
@@ -157,6 +166,20 @@ function refusalBefore({ server, session }: Context, find: () => Script): ErrorR
 
 function modeOf(whenShortOfMemory: Script['whenShortOfMemory'], mode: ScriptMode): ScriptMode {
   return whenShortOfMemory === 'allow' ? { ...mode, allowsOom: true } : mode;
+}
+
+/** Whether the script or function that a command calls has declared that it writes. */
+function declaresWrites(
+  { scripts, functions }: { readonly scripts: Scripts; readonly functions: Functions },
+  command: string,
+  called: ByteString,
+): boolean | undefined {
+  if (!command.startsWith('fcall'))
+    return declarationOf(() =>
+      command.startsWith('evalsha') ? scripts.fromSha(called) : scripts.fromSource(called),
+    );
+  const fn = functions.find(called);
+  return fn && !fn.flags.has('no-writes');
 }
 
 /** Whether a script has declared to write; undefined where it has declared nothing, or cannot be run. */
@@ -206,9 +229,11 @@ function functionRunner(
         allowsStale: fn.flags.has('allow-stale'),
       });
       if (refusal !== undefined) return refusal;
-      if (mode.readonly && !isReadonly) return NOT_READ_ONLY;
+      // Upstash runs any function with FCALL_RO, and rejects only its writes.
+      if (mode.readonly && !isReadonly && !ctx.session.isUpstash) return NOT_READ_ONLY;
       const { terms } = ctx.session;
-      caller.enter(inSlots(core, slots, isReadonly ? READ_ONLY : modeOf(whenShort, mode)));
+      const own = isReadonly ? READ_ONLY : modeOf(whenShort, mode);
+      caller.enter(inSlots(core, slots, fn.flags.has('allow-key-locking') ? lockingKeys(own, words) : own));
       let outcome: Reply | SlicedRun | undefined;
       try {
         const taken = takeOver({ kind: 'function', name: fn.name, words, mode });

@@ -8,6 +8,7 @@ import { luaScriptRunner, type RunnerOptions } from './lua-script-runner.ts';
 /** @param options those of the runner without a profiler */
 export function profiledScripts(core: Core, profiler: ScriptProfiler, options?: RunnerOptions): ScriptRunner {
   const runner = luaScriptRunner(core, {
+    ...options,
     onVm: (vm) => {
       options?.onVm?.(vm);
       vm.addProbe(profiler);

@@ -12,6 +12,7 @@ export function recordedScripts(core: Core, recorder: UseRecorder, options?: Run
   const read = callReader(core, (source, flags) => recorder.scriptOf(source, flags));
   let called: ReturnType<typeof read>;
   return luaScriptRunner(core, {
+    ...options,
     onVm: (vm) => {
       options?.onVm?.(vm);
       vm.addProbe(recorder);

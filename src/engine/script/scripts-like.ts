@@ -23,6 +23,7 @@ export function scriptsLike(name: string, core: Core, options?: VmOptions): Runn
   let call: ScriptCall = { declared: [] };
   let sha: string | undefined;
   return {
+    ...(target.name === 'upstash' && { acceptsKeyLocking: () => true }),
     onVm: (vm) => {
       removeMembers(vm, missingIn(target));
       options?.onVm?.(vm);

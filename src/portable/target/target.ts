@@ -51,6 +51,7 @@ export function refusalOfMember(target: Target, member: string): Fact | undefine
 
 /** The same for a flag in the first line of a script. */
 export function refusalOfFlag(target: Target, flag: string): Fact | undefined {
+  if (flag === 'allow-key-locking' && target.name !== 'upstash') return { verdict: 'fails' };
   return factOf(target.flags, flag);
 }
 

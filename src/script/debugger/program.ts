@@ -65,7 +65,10 @@ export function scriptProgram({ source, words, random }: Invocation): Program {
     const setKeys = vm.globalSetter('KEYS');
     const setArgv = vm.globalSetter('ARGV');
     watch(vm, hook);
-    const { body } = vm.read(readHead(source, host.compat).body, '@user_script');
+    const { body } = vm.read(
+      readHead(source, { ...host.compat, acceptsKeyLocking: true }).body,
+      '@user_script',
+    );
     setKeys(keyTable(words));
     setArgv(argTable(words));
     return { vm, body, args: NONE, state };
@@ -85,7 +88,11 @@ export function functionProgram({ source, words, random }: Invocation, name: Byt
       showsErrorHandler: false,
     });
     const registration: Registration = new Map();
-    const members = { register_function: makeRegisterFunction(() => registration), ...logMembers(host) };
+    const register_function = makeRegisterFunction(
+      () => registration,
+      () => true,
+    );
+    const members = { register_function, ...logMembers(host) };
     const globals = loadGlobals(vm, members, host.compat);
     watch(vm, hook);
     const main = vm.compile(readLibraryHead(source, host.compat).body, '@user_function');

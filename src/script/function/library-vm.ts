@@ -131,7 +131,7 @@ export class LibraryVm {
       random: this.#random,
       showsErrorHandler: false,
     });
-    const register_function = makeRegisterFunction(() => this.#registration);
+    const register_function = makeRegisterFunction(() => this.#registration, this.#options.acceptsKeyLocking);
     const { vm } = sandbox;
     this.#options.onVm?.(vm);
     const members = { register_function, ...logMembers(this.#host) };

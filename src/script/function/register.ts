@@ -14,6 +14,7 @@ type Registered = Omit<LibraryFunction, 'keepsState'>;
 
 const NOT_LOADING = 'redis.register_function can only be called on FUNCTION LOAD command';
 const WRONG_COUNT = 'wrong number of arguments to redis.register_function';
+const UNKNOWN_FLAG = 'unknown flag given';
 const NOT_A_TABLE =
   'calling redis.register_function with a single argument is only applicable to Lua table (representing named arguments).';
 
@@ -22,12 +23,14 @@ const NOT_A_TABLE =
  */
 export function makeRegisterFunction(
   loading: () => Registration | undefined,
+  acceptsKeyLocking?: () => boolean,
 ): (...args: LuaValue[]) => typeof NONE {
   return (...args) => {
     const registration = loading();
     if (registration === undefined) throw refusal(NOT_LOADING);
     if (args.length < 1 || args.length > 2) throw refusal(WRONG_COUNT);
     const fn = args.length === 1 ? readNamed(args[0]) : readPositional(args[0], args[1]);
+    if (fn.flags.has('allow-key-locking') && acceptsKeyLocking?.() !== true) throw refusal(UNKNOWN_FLAG);
     if (!isName(fn.name)) throw refusal(BAD_NAME);
     if (registration.has(fn.name)) throw refusal('Function already exists in the library');
     registration.set(fn.name, fn);
@@ -102,8 +105,8 @@ function readFlags(table: LuaValue): ReadonlySet<ScriptFlag> {
   for (let i = 1; ; i++) {
     const value = table.getNumber(i);
     if (value === undefined) return new Set(SCRIPT_FLAGS.filter((flag) => flags.has(flag)));
-    const flag = flagNamed(untilNul(textOf(value) ?? '').toLowerCase());
-    if (flag === undefined) throw refusal('unknown flag given');
+    const flag = flagNamed(untilNul(textOf(value) ?? '').toLowerCase(), true);
+    if (flag === undefined) throw refusal(UNKNOWN_FLAG);
     flags.add(flag);
   }
 }

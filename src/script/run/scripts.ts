@@ -98,7 +98,9 @@ export class Scripts {
   }
 
   #compile(source: ByteString): Script {
-    const head = readHead(source, this.#host.compat);
+    const { product, joinsQuotedWords } = this.#host.compat;
+    const acceptsKeyLocking = this.#options.acceptsKeyLocking?.() === true;
+    const head = readHead(source, { product, joinsQuotedWords, acceptsKeyLocking });
     const { body, strings } = this.#compileBody(head.body);
     const isReadonly = head.flags.has('no-writes');
     const mayWrite = !head.isCompat && !isReadonly;
@@ -110,6 +112,7 @@ export class Scripts {
       isReadonly,
       mayWrite,
       whenShortOfMemory: head.isCompat ? 'judge' : whenShortOfMemory(head.flags),
+      locksKeys: head.flags.has('allow-key-locking'),
       allowsStale: head.flags.has('allow-stale'),
       inCluster: head.isCompat ? 'any slots' : inCluster(head.flags),
       mentions: mentionsOf(strings),
