@@ -13,6 +13,7 @@ const SCRIPTS = [
   'lua',
   'ioredis',
   'server',
+  'upstash',
   'memory',
   'any-size',
   'persistence',

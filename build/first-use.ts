@@ -148,6 +148,11 @@ export const PARTS: Parts = {
     'server/ioredis-connector.ts': [ENVIRONMENT],
     'engine/sent-requests.ts': [ENGINE],
   },
+  upstash: { 'upstash/http-server.ts': [ENVIRONMENT] },
+  'upstash-fetch': {
+    'upstash/fetch.ts': ['testing/servers.ts'],
+    'upstash/test-hook.ts': ['register.ts', 'testing/setup.ts'],
+  },
   'remote-call': { 'server/remote-call.ts': [ENVIRONMENT] },
   // INFO asks them, and so does each ioredis client when it connects.
   snapshots: { [SNAPSHOTS]: [ENVIRONMENT], 'persistence/disk/disk.ts': [ENVIRONMENT] },

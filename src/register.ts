@@ -11,6 +11,8 @@ import { registerRealm } from './testing/registration.ts';
 import { servers } from './testing/servers.ts';
 import { hookSockets } from './testing/socket-hook.ts';
 import { hookWorkers, shareWithThreads } from './testing/worker-thread.ts';
+import { usesUpstash } from './upstash/environment.ts';
+import { registerUpstash } from './upstash/test-hook.ts';
 
 export { servers };
 
@@ -25,3 +27,4 @@ registerRealm({
 });
 hookSockets();
 hookWorkers();
+if (usesUpstash(process.env)) registerUpstash(servers, process.env);

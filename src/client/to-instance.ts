@@ -7,15 +7,22 @@ import { type EmbeddedEngine, engineInstance } from './engine.ts';
 import type { Instance } from './instance.ts';
 import { type EvalClient, ioredisInstance, sentinelGroupOf } from './ioredis.ts';
 import { type NodeRedisClient, nodeRedisInstance } from './node-redis.ts';
+import { isUpstash, type UpstashClient, upstashInstance } from './upstash.ts';
 
 /** A function that runs a script: the simplest way to use a client that is not supported directly. */
 export type EvaluateFunction = Instance['evaluate'];
 
 /**
  * A client that can vote: an embedded Engine; a client of ioredis, iovalkey or node-redis, also with Sentinel or a
- * Cluster; any object with ioredis's `eval` and `evalsha`; a function; or an Instance.
+ * Cluster; a client of @upstash/redis; any object with ioredis's `eval` and `evalsha`; a function; or an Instance.
  */
-export type LockClient = Instance | EmbeddedEngine | EvalClient | NodeRedisClient | EvaluateFunction;
+export type LockClient =
+  | Instance
+  | EmbeddedEngine
+  | EvalClient
+  | NodeRedisClient
+  | UpstashClient
+  | EvaluateFunction;
 
 /**
  * Makes an Instance from a client.
@@ -26,6 +33,7 @@ export function toInstance(client: LockClient, name: string): Instance {
   if (typeof client === 'function') return { name, evaluate: client };
   if (has(client, 'evaluate')) return client as Instance;
   if (has(client, 'ioredis')) return engineInstance(client as EmbeddedEngine, name);
+  if (isUpstash(client)) return upstashInstance(client, name);
   if (has(client, 'evalSha') && has(client, 'eval'))
     return watched(client, nodeRedisInstance(client as NodeRedisClient, name));
   if (has(client, 'evalsha') && has(client, 'eval'))

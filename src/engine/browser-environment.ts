@@ -17,6 +17,7 @@ export const realDisk = undefined;
 export const openFolder = missing('files');
 export const loadInto = missing('files');
 export const listen = missing('sockets');
+export const listenHttp = missing('sockets');
 export const socketless = missing('sockets');
 export const remoteCalls = (): (() => never) => missing('sockets');
 export const atExit = (): (() => void) => () => {};

@@ -26,6 +26,7 @@ import { type EvaluationTail, evaluation, optionsOf } from './eval-arguments.ts'
 import {
   atExit,
   listen,
+  listenHttp,
   loadInto,
   openFolder,
   ReplicationNode,
@@ -281,7 +282,8 @@ export class Engine {
   listen(options?: ListenOptions): Promise<Server>;
   listen(port: number, host?: string): Promise<Server>;
   async listen(...given: readonly [(ListenOptions | number)?, string?]): Promise<Server> {
-    const server = await listen(this.#core, readListenOptions(given));
+    const options = readListenOptions(given);
+    const server = await (options.http ? listenHttp : listen)(this.#core, options);
     this.#servers.add(server);
     return server;
   }

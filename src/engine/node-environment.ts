@@ -10,5 +10,6 @@ export { ReplicationNode } from '../replication/replication-node.ts';
 export { socketless } from '../server/ioredis-connector.ts';
 export { remoteCalls } from '../server/remote-call.ts';
 export { listen } from '../server/server.ts';
+export { listenHttp } from '../upstash/http-server.ts';
 export { atExit } from './at-exit.ts';
 export { scriptRunner } from './script/watched-scripts.ts';

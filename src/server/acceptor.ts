@@ -50,8 +50,7 @@ export class Acceptor {
 
   #refusalOf({ remoteAddress }: Socket, path: string | undefined): string | undefined {
     const { config, clients } = this.#core;
-    const { sessions } = clients;
-    if (sessions.size >= config.maxclients) return TOO_MANY_CLIENTS;
+    if (clients.sessions.size + clients.httpCount >= config.maxclients) return TOO_MANY_CLIENTS;
     return path === undefined && isDenied(config, remoteAddress) ? DENIED : undefined;
   }
 

@@ -7,6 +7,8 @@ import { formatAddress } from '../core/client/socket-facts.ts';
 export interface ListenerTerms {
   readonly accept: (socket: Socket) => void;
   readonly backlog: number;
+  /** Creates the server for each address, if it isn't a plain TCP or TLS one. It must call `accept` itself. */
+  readonly create?: () => NetServer;
   /** The clients speak TLS. */
   readonly tls?: TlsOptions | undefined;
 }
@@ -104,9 +106,10 @@ export async function listenAt(place: ListenOptions, terms: ListenerTerms): Prom
   const options = { noDelay: true, allowHalfOpen: true };
   // Most servers do without TLS, which takes some milliseconds to load.
   const net =
-    tls === undefined
+    terms.create?.() ??
+    (tls === undefined
       ? createServer({ ...options, pauseOnConnect: true }, accept)
-      : (await import('node:tls')).createServer({ ...tls, ...options }, accept);
+      : (await import('node:tls')).createServer({ ...tls, ...options }, accept));
   return new Promise((resolve, reject) => {
     net.once('error', reject);
     net.listen({ ...place, backlog }, () => {

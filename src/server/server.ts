@@ -5,7 +5,7 @@ import { chmodSync, existsSync, lstatSync, rmSync } from 'node:fs';
 import type { Server as NetServer } from 'node:net';
 import type { TlsOptions } from 'node:tls';
 import { retainPackageFiles } from '../base/package-files.ts';
-import { RealWorld } from '../base/world.ts';
+import { RealWorld, type Timer } from '../base/world.ts';
 import type { CommandsByName } from '../core/command/command-table.ts';
 import type { Core } from '../core/core.ts';
 import { CANNOT_LISTEN, type MovePort, type PortName } from '../core/port/listening.ts';
@@ -33,6 +33,15 @@ export interface ListenOptions {
    * without TLS call `listen` twice.
    */
   readonly tls?: TlsOptions;
+  /**
+   * Makes the port speak Upstash's REST protocol instead of RESP, for `@upstash/redis` and `@vercel/kv`. To serve both,
+   * call `listen` twice. Without a `token`, any token is accepted, which is allowed only on a loopback address and only
+   * if the engine has no password.
+   * @example
+   * const { url } = await engine.listen({ http: { token: 'secret' } });
+   * const redis = new Redis({ url, token: 'secret' });
+   */
+  readonly http?: boolean | { readonly token?: string };
 }
 
 /** A server that accepts connections. `CONFIG SET port` and `bind` move it, and its fields follow. */
@@ -56,7 +65,8 @@ export interface Server {
   unref(): void;
 }
 
-const DEFAULT_HOST = '127.0.0.1';
+/** Servers listen only on this machine unless they are told otherwise. */
+export const DEFAULT_HOST = '127.0.0.1';
 const RETAIN_AFTER_MS = 1_000;
 
 /**
@@ -71,8 +81,7 @@ export async function listen(
   const { path, protectedMode, tls } = options;
   if (protectedMode !== undefined) core.config['protected-mode'] = protectedMode;
   const acceptor = new Acceptor(core, commands);
-  // Servers in tests are usually gone by then, and are spared the work.
-  const retaining = new RealWorld().setTimer(retainPackageFiles, RETAIN_AFTER_MS);
+  const retaining = retainFilesSoon();
   const termsOf = (place?: string): ListenerTerms => ({
     accept: (socket) => acceptor.accept(socket, place),
     backlog: core.config['tcp-backlog'],
@@ -118,6 +127,11 @@ export async function listen(
       unix?.unref();
     },
   };
+}
+
+/** Makes a server independent of the package's files. Servers in tests are usually gone by then, and skip the work. */
+export function retainFilesSoon(): Timer {
+  return new RealWorld().setTimer(retainPackageFiles, RETAIN_AFTER_MS);
 }
 
 async function openPort(

@@ -13,6 +13,7 @@ import { applyConfig } from '../engine/option/config-option.ts';
 import { optionsOfTests } from '../engine/option/environment.ts';
 import type { Snapshot } from '../engine/snapshot.ts';
 import { type SocketlessOptions, socketless } from '../server/ioredis-connector.ts';
+import { fetchFromEngine } from '../upstash/fetch.ts';
 import { type Address, normalizeAddress } from './address.ts';
 import { commandsOfSentinel, commandsOfServer, type Node } from './client-commands.ts';
 import { commandsOfNode } from './cluster.ts';
@@ -285,6 +286,15 @@ export class Servers {
     if (this.#gate !== undefined) return this.#gate.connector('pathToCluster', addresses);
     const engine = this.join(addresses);
     return this.#socketless(engine, commandsOfNode(engine.core, node), addresses);
+  }
+
+  /** Answers a request in Upstash's REST protocol. If the server is stopped, it rejects like `fetch`. @internal */
+  async fetch(address: Address, request: Request): Promise<Response> {
+    if (this.isReachable([address])) return fetchFromEngine(this.at(address).core, request);
+    const cause = Object.assign(new Error(`connect ECONNREFUSED ${normalizeAddress(address)}`), {
+      code: 'ECONNREFUSED',
+    });
+    throw new TypeError('fetch failed', { cause });
   }
 
   /** The path of a socket that leads to the server of an address, for clients that need one. */

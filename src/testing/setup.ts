@@ -6,6 +6,8 @@ import { type ByteString, toText } from '../base/bytes.ts';
 import type { Engine } from '../engine/engine.ts';
 import type { Snapshot } from '../engine/snapshot.ts';
 import type { Server } from '../server/server.ts';
+import { usesUpstash } from '../upstash/environment.ts';
+import { serveUpstash } from '../upstash/test-hook.ts';
 import type { Servers } from './servers.ts';
 
 /** The functions that a test runner provides for set-up files. */
@@ -48,6 +50,7 @@ export async function serveTests(
   const credentials = password === '' ? '' : `default:${encodeURIComponent(toText(password as ByteString))}@`;
   environment.REDIS_URL = `redis://${credentials}127.0.0.1:${port}`;
   servers.addListeningAddress(engine, { port });
+  if (usesUpstash(environment)) await serveUpstash(servers, engine, environment);
   let before: Snapshot;
   beforeEach(() => {
     before = engine.snapshot();

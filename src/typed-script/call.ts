@@ -7,14 +7,16 @@ import type { Script } from '../client/instance.ts';
 import { type EvalClient, refuseCallbacks } from '../client/ioredis.ts';
 import { evaluatorOf, type NodeRedisClient } from '../client/node-redis.ts';
 import { isNoScript } from '../client/reply-word.ts';
+import { evaluateOnUpstash, isUpstash, type UpstashClient } from '../client/upstash.ts';
 import type { Words } from './argument.ts';
 
-/** A client of ioredis, iovalkey or node-redis 4 and later, also for a cluster or with Sentinel, or an `Engine`. */
-export type ScriptClient = EvalClient | NodeRedisClient | EmbeddedEngine;
+/** A client of ioredis, iovalkey or node-redis 4 and later, also for a cluster or with Sentinel; of @upstash/redis; or an `Engine`. */
+export type ScriptClient = EvalClient | NodeRedisClient | UpstashClient | EmbeddedEngine;
 
 /** What `pipeline()` or `multi()` of such a client returns. */
 export type ScriptPipeline =
   | { eval(source: string, numberOfKeys: number, ...words: string[]): unknown }
+  | { eval(source: string, keys: string[], args: string[]): unknown }
   | {
       evalSha: unknown;
       eval(source: string, options: { readonly keys: string[]; readonly arguments: string[] }): unknown;
@@ -23,16 +25,31 @@ export type ScriptPipeline =
 /** Clients take bytes, too, but their types differ in how they say so. */
 const asText = (words: Words['keys']): string[] => words as unknown as string[];
 
+/** Upstash's requests are JSON, which cannot carry arbitrary bytes. */
+function asJsonText(words: Words['keys']): string[] {
+  const decoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
+  try {
+    return words.map((word) => (typeof word === 'string' ? word : decoder.decode(word)));
+  } catch (cause) {
+    throw new TypeError(
+      "Upstash's REST protocol cannot carry binary arguments: encode them, for example as base64",
+      { cause },
+    );
+  }
+}
+
 /** Runs a script by its digest, and as a whole if the server does not know it. */
 export async function sendTo(client: ScriptClient, script: Script, words: Words): Promise<unknown> {
   const keys = asText(words.keys);
   const args = asText(words.args);
   const { source, sha1 } = script;
+  if (isUpstash(client))
+    return evaluateOnUpstash(client, script, [asJsonText(words.keys), asJsonText(words.args)]);
   if (isNodeRedis(client)) return evaluatorOf(client)(script, keys, args);
   if (isEngine(client)) return withNumbers(evaluateIn(client, script, words.keys, words.args));
   if (!has(client, 'evalsha'))
     throw new TypeError(
-      'the first argument is the client: one of ioredis or node-redis (4 or later), or an Engine',
+      'the first argument is the client: one of ioredis, node-redis (4 or later) or @upstash/redis, or an Engine',
     );
   refuseCallbacks(client, 'the first argument', 'scripts');
   try {
@@ -53,8 +70,9 @@ function withNumbers(reply: unknown): unknown {
 export function sendIn(pipeline: ScriptPipeline, source: string, words: Words): void {
   const keys = asText(words.keys);
   const args = asText(words.args);
-  if ('evalSha' in pipeline) pipeline.eval(source, { keys, arguments: args });
-  else pipeline.eval(source, keys.length, ...keys, ...args);
+  if (isUpstash(pipeline)) void pipeline.eval(source, asJsonText(words.keys), asJsonText(words.args));
+  else if ('evalSha' in pipeline) pipeline.eval(source, { keys, arguments: args });
+  else (pipeline as Pick<EvalClient, 'eval'>).eval(source, keys.length, ...keys, ...args);
 }
 
 function isNodeRedis(client: ScriptClient): client is NodeRedisClient {

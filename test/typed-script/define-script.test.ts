@@ -132,7 +132,7 @@ it.each<[title: string, call: () => Promise<unknown>, message: string]>([
   [
     'no client',
     () => take('redis://127.0.0.1' as never, 'k', 1),
-    'the first argument is the client: one of ioredis or node-redis (4 or later), or an Engine',
+    'the first argument is the client: one of ioredis, node-redis (4 or later) or @upstash/redis, or an Engine',
   ],
   [
     'a client of node-redis 3, without sending anything',

@@ -42,6 +42,7 @@ The command gets these environment variables:
   REDIS_URLS                             all independent servers, separated by commas
   REDIS_CLUSTER_NODES                    host:port of each cluster node, separated by commas
   REDIS_SENTINELS, REDIS_SENTINEL_NAME   host:port of each sentinel, and the master's name
+  UPSTASH_REDIS_REST_URL and _TOKEN      if the project uses @upstash/redis; also KV_REST_API_URL and _TOKEN
 
 tidelock exits with the command's exit code. If a port is in use, it exits with 1 and doesn't run the command.`,
     )

@@ -1,8 +1,9 @@
 /** `tidelock exec`: runs a command while TCP servers are up, in place of `docker compose up` and `down`. */
+import { usesUpstash } from '../../upstash/environment.ts';
 import { runCommand } from '../terminal/run-command.ts';
 import { checkPortsAreFree } from './free-port.ts';
 import { type ExecOptions, fixedPorts, planServices } from './plan.ts';
-import { type Service, startCluster, startSentinels, startServers } from './service.ts';
+import { type Service, startCluster, startSentinels, startServers, startUpstash } from './service.ts';
 
 export async function exec(words: readonly string[], options: ExecOptions): Promise<void> {
   const plan = planServices(options);
@@ -13,6 +14,7 @@ export async function exec(words: readonly string[], options: ExecOptions): Prom
     if (plan.cluster !== undefined) services.push(await startCluster(plan.cluster, plan.settings));
     if (plan.sentinel !== undefined) services.push(await startSentinels(plan.sentinel, plan.settings));
     if (plan.servers !== undefined) services.push(await startServers(plan.servers, plan.settings));
+    else if (usesUpstash(process.env)) services.push(await startUpstash(plan.settings));
     const environment = Object.fromEntries(services.flatMap((each) => Object.entries(each.environment)));
     process.exitCode = await runCommand(words, environment);
   } finally {

@@ -1,8 +1,10 @@
 /** Starts the servers of `tidelock exec`, and describes them in environment variables. */
+import { randomUUID } from 'node:crypto';
 import { Engine } from '../../engine/engine.ts';
 import { optionsOfTests } from '../../engine/option/environment.ts';
 import { Cluster } from '../../group/cluster.ts';
 import { ReplicaSet } from '../../group/replica-set.ts';
+import { upstashVariables, usesUpstash } from '../../upstash/environment.ts';
 import type { ClusterPlan, SentinelPlan, ServersPlan, Settings } from './plan.ts';
 
 const HOST = '127.0.0.1';
@@ -18,22 +20,36 @@ export interface Service {
   close(): Promise<unknown>;
 }
 
+/** If the project uses Upstash, the first server also speaks its REST protocol. */
 export async function startServers({ ports, databases }: ServersPlan, settings: Settings): Promise<Service> {
   const engines: Engine[] = [];
   const close = () => Promise.all(engines.map((engine) => engine.close()));
   const opened: number[] = [];
+  let upstash: Environment = {};
   try {
     for (const port of ports) {
       const engine = new Engine({ ...optionsOfTests(), ...settings, ...(databases && { databases }) });
       engines.push(engine);
       opened.push((await engine.listen({ port, host: port === 0 ? HOST : FIXED_PORT_HOSTS })).port);
+      if (engines.length === 1 && usesUpstash(process.env)) upstash = await listenForUpstash(engine);
     }
   } catch (error) {
     await close();
     throw error;
   }
   const REDIS_URLS = opened.map((port) => urlOf(port, settings)).join();
-  return { environment: { ...describeServer(opened[0] ?? 0, settings), REDIS_URLS }, close };
+  return { environment: { ...describeServer(opened[0] ?? 0, settings), REDIS_URLS, ...upstash }, close };
+}
+
+/** A server only for Upstash's SDK, which can use neither a cluster nor sentinels. */
+export async function startUpstash(settings: Settings): Promise<Service> {
+  const engine = new Engine({ ...optionsOfTests(), ...settings });
+  return { environment: await listenForUpstash(engine), close: () => engine.close() };
+}
+
+async function listenForUpstash(engine: Engine): Promise<Environment> {
+  const token = randomUUID();
+  return upstashVariables((await engine.listen({ http: { token } })).url, token);
 }
 
 export async function startCluster(plan: ClusterPlan, settings: Settings): Promise<Service> {

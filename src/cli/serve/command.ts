@@ -12,6 +12,8 @@ interface ServeOptions {
   readonly host?: string;
   readonly unixsocket?: string;
   readonly requirepass?: string;
+  readonly httpPort?: number;
+  readonly httpToken?: string;
   readonly databases?: number;
   readonly compat?: CompatServer;
   readonly skipModules?: boolean;
@@ -27,6 +29,8 @@ export function addServe(program: Command): void {
     .option('-h, --host <address>', 'address to listen on (default: 127.0.0.1)')
     .option('-s, --unixsocket <path>', 'listen on a unix socket; on TCP, too, only where --port is given')
     .option('-a, --requirepass <password>', 'password that clients must give with AUTH (none: anyone may)')
+    .option('--http-port <port>', "also serve Upstash's REST protocol on this port; 0 takes a free one", port)
+    .option('--http-token <token>', 'token that HTTP clients must send (required unless the host is local)')
     .option('--databases <count>', 'number of databases (default: 16)', positive)
     .addOption(compatOption())
     .option('--skip-modules', 'leave out the data of modules (RediSearch …) that are in the files')
@@ -61,6 +65,10 @@ function requestOf(command: Command, options: ServeOptions): ServeRequest {
     skipModules = false,
     quiet = false,
   } = options;
+  const { httpPort, httpToken } = options;
+  if (httpPort === undefined && httpToken !== undefined)
+    command.error('error: --http-token needs --http-port');
+  const http = httpPort === undefined ? undefined : { port: httpPort, token: httpToken };
   const own = command.options.flatMap(({ long }) => long?.slice(2) ?? []);
   const [first] = command.args;
   const file = first === '-' || first?.startsWith('-') === false ? first : undefined;
@@ -73,7 +81,7 @@ function requestOf(command: Command, options: ServeOptions): ServeRequest {
     const given = file === undefined ? command.args : command.args.slice(1);
     // `--bind`, which may name several addresses, counts more than `--host`.
     const lines = [...readOptionLines(words, own), ...readOptionLines(given, own)];
-    return { file, lines, compat, skipModules, isQuiet: quiet };
+    return { file, lines, http, compat, skipModules, isQuiet: quiet };
   } catch (error) {
     return command.error(`error: ${error instanceof Error ? error.message : error}`);
   }

@@ -35,6 +35,22 @@ export async function listen(engine: Engine, settings: readonly Setting[]): Prom
   return servers;
 }
 
+/** `--http-port` and `--http-token`. */
+export interface HttpRequest {
+  readonly port: number;
+  readonly token: string | undefined;
+}
+
+/** Opens the port for Upstash's REST protocol, on the same addresses as the others. */
+export function listenHttp(
+  engine: Engine,
+  settings: readonly Setting[],
+  { port, token }: HttpRequest,
+): Promise<Server> {
+  const host = hostsOf(settingText(settings, 'bind') ?? '');
+  return open(engine, { port, host, http: token === undefined || { token } });
+}
+
 /** A port that was not opened, CONFIG SET opens. */
 function openWhenAsked(engine: Engine): void {
   const { listening, log } = engine.core;

@@ -11,7 +11,7 @@ import type { ServerAddress } from '../../core/port/replication.ts';
 import type { Server } from '../../server/server.ts';
 import { formatLogLine } from '../terminal/log-line.ts';
 import { type Directive, readConfigurationFile, withIncluded } from './config-file.ts';
-import { listen } from './listen.ts';
+import { type HttpRequest, listen, listenHttp } from './listen.ts';
 import { openEngine, USED_BY_ENGINE } from './open-engine.ts';
 import { fitMaxClients } from './open-file-limit.ts';
 import { defineUsers, pathOf, serverFiles, sizeOfData } from './server-files.ts';
@@ -39,6 +39,7 @@ export interface ServeRequest {
   readonly file: string | undefined;
   /** The settings and so on that follow those of the file. */
   readonly lines: readonly Directive[];
+  readonly http?: HttpRequest | undefined;
   readonly compat: CompatServer | undefined;
   readonly skipModules: boolean;
   readonly isQuiet: boolean;
@@ -67,11 +68,12 @@ export async function serve(request: ServeRequest): Promise<void> {
     fitMaxClients(core);
     if ((await sizeOfData(core)) > MOST_AWAITED_BYTES) servers = await listen(opened, settings);
   });
-  if (servers.length === 0)
-    servers = await listen(engine, settings).catch(async (error: unknown) => {
-      await engine.close();
-      throw error;
-    });
+  const giveUp = async (error: unknown): Promise<never> => {
+    await engine.close();
+    throw error;
+  };
+  if (servers.length === 0) servers = await listen(engine, settings).catch(giveUp);
+  const http = request.http && (await listenHttp(engine, settings, request.http).catch(giveUp));
   const { config, log } = engine.core;
   if (config['cluster-enabled']) {
     const { startNode } = await import('./cluster-file.ts');
@@ -93,6 +95,7 @@ export async function serve(request: ServeRequest): Promise<void> {
         `${place}: redis-server refuses a comment behind a value: it needs a line of its own`,
       );
   warn(engine.core, settings);
+  if (http !== undefined) log.write('notice', `Serving Upstash's REST protocol at ${http.url}`);
   announce(engine.core, servers);
   if (text('pidfile') !== '') keepPidFile(engine.core, pathOf(text('pidfile'), config));
   endOnSignal(engine);

@@ -6,7 +6,7 @@
 const HIDDEN = '***';
 
 /** Options whose value is a password, including misspelt ones. */
-const PASSWORD_OPTION = /^(-a|--?[\w-]*(?:pas|pw|auth|secret)[\w-]*)(?:=(.*))?$/is;
+const PASSWORD_OPTION = /^(-a|--?[\w-]*(?:pas|pw|auth|secret|token)[\w-]*)(?:=(.*))?$/is;
 /** The part of a URL before the last @. */
 const USER_INFO = /:\/\/(\S*)@/;
 /** Shorter passwords are only hidden as whole words: otherwise the missing letters would reveal them. */

@@ -37,6 +37,8 @@ export interface ClientHome {
 export class Clients {
   /** The sessions by their ids. */
   readonly sessions = new Map<number, Session>();
+  /** Open HTTP connections. They have no lasting session, but count towards `maxclients`. */
+  httpCount = 0;
   /** The strictest of all pauses. */
   pause: Pause | undefined;
   readonly #pauses = new Map<PausePurpose, PauseDemand>();

@@ -8,6 +8,7 @@ const NAMES = optionNames<ListenOptions>({
   path: true,
   protectedMode: true,
   tls: true,
+  http: true,
 });
 /** Names from the server's configuration, and from Node's. */
 const ALIASES = { bind: 'host', address: 'host', hostname: 'host', unixsocket: 'path', socket: 'path' };
@@ -21,5 +22,16 @@ export function readListenOptions([first = {}, host]: readonly [
     throw new TypeError('engine.listen takes ({ port, host }) or (port, host), and returns a promise');
   if (typeof first === 'number') return { port: first, ...(host !== undefined && { host }) };
   checkOptions(first, NAMES, { what: 'engine.listen', aliases: ALIASES });
+  if (first.http) checkHttpOptions(first);
   return first;
+}
+
+function checkHttpOptions({ http, path, tls }: ListenOptions): void {
+  if (path !== undefined || tls !== undefined)
+    throw new TypeError("engine.listen: 'http' cannot be combined with 'path' or 'tls'");
+  if (http === true) return;
+  if (typeof http !== 'object') throw new TypeError("engine.listen: 'http' must be true or { token }");
+  checkOptions(http, ['token'], { what: "engine.listen's 'http'" });
+  if (http.token !== undefined && (typeof http.token !== 'string' || !/^[!-~]+$/.test(http.token)))
+    throw new TypeError('the HTTP token must be a non-empty string of ASCII characters without spaces');
 }

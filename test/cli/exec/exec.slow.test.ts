@@ -86,3 +86,11 @@ it.each([
   const ended = await cli.run(['exec', ...words.split(' ')]);
   expect(ended).toMatchObject({ code: 1, stderr: expect.stringContaining(message) });
 });
+
+it.each([[[]], [['--cluster']]])("points Upstash's variables at a local server with %j", async (options) => {
+  const body = `
+    await require('@upstash/redis').Redis.fromEnv().set('key', 'value');
+    console.log(await require('@vercel/kv').kv.get('key'), new URL(env.UPSTASH_REDIS_REST_URL).hostname)`;
+  const real = { UPSTASH_REDIS_REST_URL: 'http://localhost:1' };
+  expect((await cli.run(['exec', ...options, ...node(body)], '', real)).stdout).toBe('value 127.0.0.1\n');
+});

@@ -6,7 +6,7 @@ import { Block } from '../../../core/command/outcome.ts';
 import type { Context } from '../../../core/run/context.ts';
 import { command } from '../../../core/run/handler.ts';
 import { formatStreamId } from '../../../keyspace/value/stream/id.ts';
-import type { Consumer } from '../../../keyspace/value/stream/pending-list.ts';
+import { Consumer } from '../../../keyspace/value/stream/pending-list.ts';
 import { plus, readStream, Stream } from '../../../keyspace/value/stream/stream.ts';
 import { compareStreamIds, MAX_STREAM_ID, nextStreamId, type StreamId } from '../../../structs/stream-id.ts';
 import { entryReply, perStreamReply } from '../entry.ts';
@@ -100,6 +100,8 @@ function consumerOf(ctx: Context, source: Source): Consumer {
     consumer.seenAtMs = ctx.nowMs();
     return consumer;
   }
+  // Upstash doesn't register a consumer that will have no pending entries.
+  if (noAck && ctx.session.isUpstash) return new Consumer(name, ctx.nowMs());
   if (noAck) ctx.effect('XGROUP', 'CREATECONSUMER', source.key, source.group.name, name);
   return createConsumer(ctx, source, name);
 }

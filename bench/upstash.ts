@@ -1,0 +1,76 @@
+/**
+ * Claim: a command over Upstash's REST protocol takes at most 1.3 times as long as a request to a bare node:http server.
+ * Both servers run in their own processes, and the rounds alternate between them. Run: npm run bench -- upstash
+ */
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { Agent, request } from 'node:http';
+import { Redis } from '@upstash/redis';
+import { median, printTable, type Row } from './part/table.ts';
+
+const ROUNDS = 21;
+const CALLS = 1000;
+const TOKEN = 'token';
+
+/** It reads the body and sends a constant reply. */
+const BARE = `const server = require('node:http').createServer((request, response) => {
+  const body = request.url === '/pipeline' ? '[{"result":"value"}]' : '{"result":"value"}';
+  request.resume().on('end', () => response.setHeader('content-type', 'application/json').end(body));
+}).listen(0, '127.0.0.1', () => console.log('http://127.0.0.1:' + server.address().port));`;
+
+async function start(...args: readonly string[]): Promise<string> {
+  const server = spawn(process.execPath, args, { stdio: ['ignore', 'pipe', 'inherit'] });
+  process.once('exit', () => server.kill());
+  let output = '';
+  server.stdout.on('data', (chunk) => (output += chunk));
+  while (!/http:\S+\n/.test(output)) await once(server.stdout, 'data');
+  return /http:\S+/.exec(output)?.[0] ?? '';
+}
+
+const CLIENTS: Readonly<Record<string, (url: string) => () => Promise<unknown>>> = {
+  'GET with @upstash/redis': (url) => {
+    const redis = new Redis({ url, token: TOKEN, responseEncoding: false });
+    return () => redis.get('key');
+  },
+  'GET with node:http': (url) => {
+    const options = {
+      method: 'POST',
+      agent: new Agent({ keepAlive: true }),
+      headers: { authorization: `Bearer ${TOKEN}` },
+    };
+    return () =>
+      new Promise((resolve) =>
+        request(url, options, (response) => response.resume().on('end', resolve)).end('["GET","key"]'),
+      );
+  },
+};
+
+async function microsPerCall(call: () => Promise<unknown>): Promise<number> {
+  const startMs = performance.now();
+  for (let i = 0; i < CALLS; i++) await call();
+  return ((performance.now() - startMs) * 1000) / CALLS;
+}
+
+const ourUrl = await start('dist/cli.js', 'serve', '--port', '0', '--http-port', '0', '--http-token', TOKEN);
+const bareUrl = await start('-e', BARE);
+await new Redis({ url: ourUrl, token: TOKEN }).set('key', 'value');
+const rows: Row[] = [];
+for (const [what, connect] of Object.entries(CLIENTS)) {
+  const [callOurs, callBare] = [connect(ourUrl), connect(bareUrl)];
+  const [ours, bare]: [number[], number[]] = [[], []];
+  for (let round = 0; round < ROUNDS; round++) {
+    ours.push(await microsPerCall(callOurs));
+    bare.push(await microsPerCall(callBare));
+  }
+  rows.push({
+    what,
+    ours: median(ours),
+    peer: median(bare),
+    against: 'bare node:http',
+    unit: 'µs',
+    better: 'lower',
+    reach: 1.3,
+  });
+}
+printTable("Upstash's REST protocol, one call at a time", rows);
+process.exit();

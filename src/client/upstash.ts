@@ -1,0 +1,70 @@
+/**
+ * Makes an Instance from a client of @upstash/redis or @vercel/kv. Scripts go straight to the client's HTTP layer, because
+ * its `eval` parses replies as JSON, which would turn the string '101' into a number.
+ */
+import type { Instance, Script } from './instance.ts';
+import { isNoScript } from './reply-word.ts';
+
+/** A client of @upstash/redis or @vercel/kv. */
+export interface UpstashClient {
+  eval(script: string, keys: string[], args: string[]): Promise<unknown>;
+  evalsha(sha1: string, keys: string[], args: string[]): Promise<unknown>;
+  createScript(script: string): unknown;
+}
+
+/** The SDK's `Requester`, which clients and pipelines keep in the property `client`. */
+interface Requester {
+  readonly baseUrl?: string;
+  request(request: {
+    readonly body: readonly string[];
+  }): Promise<{ readonly result?: unknown; readonly error?: string }>;
+}
+
+/** The SDK appends the request to a server's error. That includes the whole script, and the lock's secret value. */
+const ECHOED_REQUEST = /, command was: \[.*$/s;
+
+/** Whether this is a client or a pipeline of the SDK. */
+export function isUpstash(client: unknown): client is UpstashClient {
+  return (
+    typeof (client as { readonly client?: Partial<Requester> } | undefined)?.client?.request === 'function'
+  );
+}
+
+/** It has no `subscribe`, so it keeps no connection open, and waiting callers poll. */
+export function upstashInstance(client: UpstashClient, name: string): Instance {
+  const { baseUrl = '' } = requesterOf(client);
+  return {
+    name: URL.canParse(baseUrl) ? new URL(baseUrl).host : name,
+    evaluate: (script, keys, args) => evaluateOnUpstash(client, script, [keys, args]),
+  };
+}
+
+/** Runs a script by its digest, and sends its source if the server doesn't have it. */
+export async function evaluateOnUpstash(
+  client: UpstashClient,
+  { sha1, source }: Script,
+  [keys, args]: readonly [keys: readonly string[], args: readonly string[]],
+): Promise<unknown> {
+  const words = [String(keys.length), ...keys, ...args];
+  try {
+    return await send(client, ['EVALSHA', sha1, ...words]);
+  } catch (error) {
+    if (!isNoScript(error)) throw error;
+    return send(client, ['EVAL', source, ...words]);
+  }
+}
+
+async function send(client: UpstashClient, body: readonly string[]): Promise<unknown> {
+  const { result, error } = await requesterOf(client)
+    .request({ body })
+    .catch((thrown: Error) => {
+      if (!ECHOED_REQUEST.test(thrown.message)) throw thrown;
+      return { result: undefined, error: thrown.message.replace(ECHOED_REQUEST, '') };
+    });
+  if (error !== undefined) throw new Error(error);
+  return result;
+}
+
+function requesterOf(client: UpstashClient): Requester {
+  return (client as unknown as { readonly client: Requester }).client;
+}

@@ -1,0 +1,40 @@
+/** Decides who may use the HTTP server: holders of the token, and never a web page. */
+import { timingSafeEqual } from 'node:crypto';
+import type { IncomingMessage } from 'node:http';
+import type { Core } from '../core/core.ts';
+import { RestError, splitTarget } from './request.ts';
+
+const LOOPBACK = /^(localhost|127(\.\d{1,3}){3}|::1|\[::1\])$/i;
+
+/** Whether a host name or address always means this machine. */
+export function isLoopback(host: string): boolean {
+  return LOOPBACK.test(host);
+}
+
+/** Returns the check for each request, which throws a RestError. */
+export function accessCheck(core: Core, token: string | undefined): (request: IncomingMessage) => void {
+  const expected = token === undefined ? undefined : Buffer.from(token);
+  return (request) => {
+    const { origin, 'sec-fetch-site': site = 'none', host = '' } = request.headers;
+    // Browsers add these headers, and a page cannot remove them. `none` means that the user typed the URL.
+    if (origin !== undefined || site !== 'none')
+      throw new RestError(403, 'ERR requests from web pages are not allowed');
+    if (expected === undefined ? !core.users.default.isOpen : !matches(givenToken(request), expected))
+      throw new RestError(401, 'WRONGPASS invalid or missing auth token');
+    // Without a token, a page could reach us under its own host name by DNS rebinding.
+    if (expected === undefined && !isLoopback(host.replace(/:\d+$/, '')))
+      throw new RestError(403, 'ERR without a token, the host in the URL must be localhost or 127.0.0.1');
+  };
+}
+
+function givenToken({ headers: { authorization = '' }, url = '' }: IncomingMessage): string {
+  if (/^bearer /i.test(authorization)) return authorization.slice('bearer '.length);
+  return new URLSearchParams(splitTarget(url)[1]).get('_token') ?? '';
+}
+
+/** Compares in constant time. */
+function matches(token: string, expected: Buffer): boolean {
+  const given = Buffer.from(token);
+  const isSameLength = given.length === expected.length;
+  return timingSafeEqual(isSameLength ? given : expected, expected) && isSameLength;
+}

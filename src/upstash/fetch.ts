@@ -1,0 +1,57 @@
+/** Answers a `fetch` request in Upstash's REST protocol without a socket. Any token is accepted. */
+import type { Core } from '../core/core.ts';
+import { checkMethod, MAX_BODY_BYTES, parseRequest, type RestCall, tooLarge } from './request.ts';
+import { type RestResponse, responseHeaders, STREAM_HEADERS } from './response.ts';
+import { failureResponse, openEventStream, restSession } from './rest-session.ts';
+import { runCall } from './run-call.ts';
+
+/** Rejects only if the request's signal aborts, like `fetch`. */
+export async function fetchFromEngine(core: Core, request: Request): Promise<Response> {
+  const respond = (answer: RestResponse) => toResponse(answer, core.stats.commandsProcessed);
+  try {
+    const call = await readCall(request);
+    request.signal.throwIfAborted();
+    if (call.kind === 'stream') return streamResponse(core, call, request.signal);
+    return respond(await runCall(call, restSession(core)));
+  } catch (error) {
+    request.signal.throwIfAborted();
+    return respond(failureResponse(core, error));
+  }
+}
+
+/** @throws RestError */
+export async function readCall(request: Request): Promise<RestCall> {
+  checkMethod(request.method);
+  const body = Buffer.from(await request.arrayBuffer());
+  if (body.length > MAX_BODY_BYTES) throw tooLarge();
+  const { pathname, search } = new URL(request.url);
+  return parseRequest({ target: pathname + search, headers: Object.fromEntries(request.headers), body });
+}
+
+export function toResponse(answer: RestResponse, syncToken: number): Response {
+  return new Response(answer.body, { status: answer.status, headers: responseHeaders(answer, syncToken) });
+}
+
+function streamResponse(
+  core: Core,
+  { argv }: Extract<RestCall, { kind: 'stream' }>,
+  signal: AbortSignal,
+): Response {
+  let close = (): void => {};
+  const start = (controller: ReadableStreamDefaultController<Uint8Array>): void => {
+    const abort = (): void => {
+      close();
+      controller.error(signal.reason);
+    };
+    close = openEventStream(core, argv, {
+      write: (event) => controller.enqueue(Buffer.from(event)),
+      unreadBytes: () => -(controller.desiredSize ?? 0),
+      end: () => controller.close(),
+    });
+    signal.addEventListener('abort', abort, { once: true });
+  };
+  const strategy = new ByteLengthQueuingStrategy({ highWaterMark: 0 });
+  return new Response(new ReadableStream({ start, cancel: () => close() }, strategy), {
+    headers: STREAM_HEADERS,
+  });
+}

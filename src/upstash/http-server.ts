@@ -1,0 +1,121 @@
+/** The HTTP server that speaks Upstash's REST protocol: `engine.listen({ http })` and `tidelock serve --http-port`. */
+import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
+import type { Socket } from 'node:net';
+import type { Core } from '../core/core.ts';
+import { TcpListener } from '../server/listener.ts';
+import { DEFAULT_HOST, type ListenOptions, retainFilesSoon, type Server } from '../server/server.ts';
+import { accessCheck, isLoopback } from './access.ts';
+import { checkMethod, MAX_BODY_BYTES, parseRequest, tooLarge } from './request.ts';
+import { type RestResponse, responseHeaders, STREAM_HEADERS } from './response.ts';
+import { type EventSink, failureResponse, openEventStream, restSession } from './rest-session.ts';
+import { runCall } from './run-call.ts';
+
+/** Longer than clients keep an idle connection, so that we don't close one that they are about to reuse. */
+const KEEP_ALIVE_MS = 65_000;
+
+/** Resolves when the server accepts requests. @throws TypeError for unsafe options, or an Error of node:net */
+export async function listenHttp(core: Core, options: ListenOptions): Promise<Server> {
+  const { port = 0, host = DEFAULT_HOST, http } = options;
+  const token = typeof http === 'object' ? http.token : undefined;
+  const hosts = [host].flat();
+  if (token === undefined && !hosts.every((each) => isLoopback(each.replace(/^-/, ''))))
+    throw new TypeError(`the HTTP server needs a token to listen on ${hosts.join(' ')}`);
+  if (token === undefined && !core.users.default.isOpen)
+    throw new TypeError('the HTTP server needs a token, because the engine has a password');
+  const checkAccess = accessCheck(core, token);
+  const sockets = new Set<Socket>();
+  let keepsProcess = true;
+  const accept = (socket: Socket): void => {
+    const { clients, config, stats } = core;
+    if (clients.sessions.size + clients.httpCount >= config.maxclients) {
+      stats.rejectedConnections++;
+      socket.destroy();
+      return;
+    }
+    if (!keepsProcess) socket.unref();
+    sockets.add(socket);
+    clients.httpCount++;
+    socket.on('close', () => {
+      sockets.delete(socket);
+      clients.httpCount--;
+    });
+  };
+  const create = () =>
+    createServer({ keepAliveTimeout: KEEP_ALIVE_MS }, (request, response) => {
+      void serve(core, { request, response, checkAccess });
+    }).on('connection', accept);
+  const tcp = new TcpListener({ accept, create, backlog: core.config['tcp-backlog'] });
+  await tcp.open({ port, hosts });
+  if (tcp.port === 0) throw new Error(`this machine has none of the addresses ${hosts.join(' ')}`);
+  const retaining = retainFilesSoon();
+  return {
+    address: tcp.address,
+    url: `http://${tcp.address}`,
+    port: tcp.port,
+    path: undefined,
+    setSecureContext() {
+      throw new Error('this server has no TLS');
+    },
+    async close() {
+      retaining.cancel();
+      for (const socket of sockets) socket.destroy();
+      await tcp.close();
+    },
+    unref() {
+      keepsProcess = false;
+      tcp.unref();
+    },
+  };
+}
+
+interface Exchange {
+  readonly request: IncomingMessage;
+  readonly response: ServerResponse;
+  readonly checkAccess: (request: IncomingMessage) => void;
+}
+
+/** Never rejects. After an early error, Node discards the rest of the body, so the client can still read the response. */
+async function serve(core: Core, { request, response, checkAccess }: Exchange): Promise<void> {
+  const send = (answer: RestResponse): void => {
+    response.writeHead(answer.status, responseHeaders(answer, core.stats.commandsProcessed)).end(answer.body);
+  };
+  try {
+    const { method = '', url: target = '', headers } = request;
+    checkMethod(method);
+    checkAccess(request);
+    const call = parseRequest({ target, headers, body: await readBody(request) });
+    if (call.kind === 'stream') response.on('close', openEventStream(core, call.argv, eventSink(response)));
+    else send(await runCall(call, restSession(core)));
+  } catch (error) {
+    send(failureResponse(core, error));
+  }
+}
+
+/** Stays pending if the client disconnects first. */
+function readBody(request: IncomingMessage): Promise<Buffer> {
+  if (Number(request.headers['content-length']) > MAX_BODY_BYTES) throw tooLarge();
+  return new Promise((resolve, reject) => {
+    const chunks: Buffer[] = [];
+    let length = 0;
+    request.on('data', (chunk: Buffer) => {
+      length += chunk.length;
+      if (length <= MAX_BODY_BYTES) chunks.push(chunk);
+      else if (chunks.splice(0).length > 0) reject(tooLarge());
+    });
+    request.on('end', () => resolve(chunks.length === 1 ? (chunks[0] as Buffer) : Buffer.concat(chunks)));
+  });
+}
+
+function eventSink(response: ServerResponse): EventSink {
+  return {
+    write(event) {
+      if (!response.headersSent) response.writeHead(200, STREAM_HEADERS);
+      // A response to HEAD has no body, and Node sends its headers only at the end.
+      if (response.req.method === 'HEAD') response.end();
+      else response.write(event);
+    },
+    unreadBytes: () => response.writableLength,
+    // Ending gracefully would wait for a client that doesn't read.
+    end: () => void (response.writableLength > 0 ? response.destroy() : response.end()),
+  };
+}

@@ -1,0 +1,22 @@
+/** Tells requests to Upstash Redis from all other calls of `fetch`, without reading their bodies. */
+import { upstashUrls } from './environment.ts';
+
+/** The hosts of databases. Upstash's other products (QStash, Vector, Search) share the domain. */
+const DATABASE_HOST = /^(?!qstash[.-]|.*-(vector|search)\.).*\.(upstash\.io|kv\.vercel-storage\.com)$/;
+
+/** The URL of a request if it goes to a database, by its host, the environment or the SDK's headers. */
+export function upstashUrlOf(
+  [input, init]: Parameters<typeof fetch>,
+  environment: Readonly<Record<string, string | undefined>>,
+): URL | undefined {
+  const text = typeof input === 'object' && input !== null && 'url' in input ? input.url : String(input);
+  if (!URL.canParse(text)) return undefined;
+  const url = new URL(text);
+  const headers = (init?.headers ?? {}) as Readonly<Record<string, unknown>>;
+  const isUpstash =
+    DATABASE_HOST.test(url.hostname) ||
+    upstashUrls(environment).some((each) => URL.canParse(each) && new URL(each).host === url.host) ||
+    'upstash-sync-token' in headers ||
+    String(headers['Upstash-Telemetry-Sdk']).includes('@upstash/redis');
+  return isUpstash ? url : undefined;
+}

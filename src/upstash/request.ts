@@ -1,0 +1,142 @@
+/** Parses a request of Upstash's REST protocol into Redis commands. It knows neither sockets nor the engine. */
+import { type ByteString, bytes, fromBuffer, fromText } from '../base/bytes.ts';
+import { ErrorReply } from '../base/reply.ts';
+
+export const MAX_BODY_BYTES = 10 * 2 ** 20;
+
+/** A request that is rejected as a whole. */
+export class RestError extends Error {
+  readonly status: number;
+
+  constructor(status: number, message: string) {
+    super(message);
+    this.status = status;
+  }
+}
+
+export const tooLarge = (): RestError => new RestError(413, 'ERR max request size exceeded');
+
+export interface RestRequest {
+  /** The path and the query, still percent-encoded. */
+  readonly target: string;
+  /** By lower-case name. */
+  readonly headers: Readonly<Record<string, string | readonly string[] | undefined>>;
+  readonly body: Buffer;
+}
+
+/** A command's name and arguments, or the error that it gets instead of running. */
+export type RestCommand = readonly ByteString[] | ErrorReply;
+export type ReplyFormat = 'json' | 'base64' | 'resp2';
+
+export type RestCall =
+  | { readonly kind: 'stream'; readonly argv: readonly ByteString[] }
+  | {
+      readonly kind: 'command' | 'pipeline' | 'multi-exec';
+      readonly commands: readonly RestCommand[];
+      readonly format: ReplyFormat;
+    };
+
+const METHODS: ReadonlySet<string> = new Set(['GET', 'HEAD', 'POST', 'PUT']);
+const STREAMS = /^(p?subscribe|monitor)$/i;
+/** A JSON string or number. */
+const JSON_SCALAR = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*/g;
+
+/** @throws RestError */
+export function checkMethod(method: string): void {
+  if (!METHODS.has(method)) throw new RestError(405, 'ERR method not allowed: use GET, HEAD, POST or PUT');
+}
+
+/** @throws RestError */
+export function parseRequest({ target, headers, body }: RestRequest): RestCall {
+  const format = parseFormat(headers);
+  const [path, query] = splitTarget(target);
+  if (path === '/pipeline' || path === '/multi-exec') {
+    const commands = parseJson(body);
+    if (commands.length === 0 || !commands.every(isCommandArray))
+      throw new RestError(400, 'ERR expected a JSON array of commands, such as [["GET", "key"]]');
+    // Upstash always answers a transaction in JSON.
+    return path === '/pipeline'
+      ? { kind: 'pipeline', commands: commands.map(toCommand), format }
+      : {
+          kind: 'multi-exec',
+          commands: commands.map(toCommand),
+          format: format === 'resp2' ? 'json' : format,
+        };
+  }
+  const command = path === '' ? commandInBody(body) : commandInPath(path, query, body);
+  const isStream = !(command instanceof ErrorReply) && STREAMS.test(command[0] ?? '');
+  return isStream ? { kind: 'stream', argv: command } : { kind: 'command', commands: [command], format };
+}
+
+/** The path without a trailing slash, and the query. */
+export function splitTarget(target: string): readonly [path: string, query: string] {
+  const at = target.indexOf('?');
+  const path = at < 0 ? target : target.slice(0, at);
+  return [path.endsWith('/') ? path.slice(0, -1) : path, at < 0 ? '' : target.slice(at + 1)];
+}
+
+function parseFormat(headers: RestRequest['headers']): ReplyFormat {
+  const { 'upstash-encoding': encoding, 'upstash-response-format': format = 'json' } = headers;
+  if (format !== 'json' && format !== 'resp2')
+    throw new RestError(400, 'ERR Upstash-Response-Format must be json or resp2');
+  if (encoding !== 'base64') return format;
+  if (format === 'resp2')
+    throw new RestError(400, 'ERR the resp2 format cannot be combined with base64 encoding');
+  return 'base64';
+}
+
+function commandInBody(body: Buffer): RestCommand {
+  const words = parseJson(body);
+  if (words.length === 0) throw new RestError(400, 'ERR empty command');
+  return toCommand(words);
+}
+
+/** `/set/key?EX=100` with the body `value` is `SET key value EX 100`. */
+function commandInPath(path: string, query: string, body: Buffer): RestCommand {
+  const words = path.slice(1).split('/').map(percentDecode);
+  // The SDK sends `[]` when it opens a stream.
+  if (body.length > 0 && !STREAMS.test(words[0] ?? '')) words.push(fromBuffer(body));
+  for (const [name, value] of new URLSearchParams(query))
+    if (name !== '_token') words.push(fromText(name), ...(value === '' ? [] : [fromText(value)]));
+  return words;
+}
+
+/** Unlike decodeURIComponent, this allows any bytes, and keeps a stray `%`, which older SDKs send. */
+function percentDecode(segment: string): ByteString {
+  return bytes(
+    segment.replace(/%([0-9a-f]{2})/gi, (_, hex) => String.fromCharCode(Number.parseInt(hex, 16))),
+  );
+}
+
+function parseJson(body: Buffer): readonly unknown[] {
+  const text = body.utf8Slice().replace(/^\uFEFF/, '');
+  let value: unknown;
+  try {
+    value = JSON.parse(text);
+  } catch {
+    // V8's message would quote the body, which may contain secrets.
+    throw new RestError(400, 'ERR failed to parse command: the body is not valid JSON');
+  }
+  if (!Array.isArray(value)) throw new RestError(400, 'ERR expected a JSON array, such as ["GET", "key"]');
+  if (!value.some((item) => isRounded(item) || (Array.isArray(item) && item.some(isRounded)))) return value;
+  // Clients in other languages send 64-bit integers. Parse again, with the numbers as strings.
+  return JSON.parse(text.replace(JSON_SCALAR, (token) => (token.startsWith('"') ? token : `"${token}"`)));
+}
+
+function isRounded(value: unknown): boolean {
+  return typeof value === 'number' && Math.abs(value) > Number.MAX_SAFE_INTEGER;
+}
+
+function isCommandArray(value: unknown): value is readonly unknown[] {
+  return Array.isArray(value) && value.length > 0;
+}
+
+function toCommand(words: readonly unknown[]): RestCommand {
+  const argv: ByteString[] = [];
+  for (const word of words) {
+    if (typeof word === 'object')
+      return new ErrorReply(`ERR unsupported arg type: ${word === null ? 'null' : 'array or object'}`);
+    argv.push(fromText(String(word)));
+  }
+  return argv;
+}

@@ -1,0 +1,40 @@
+/** Runs the commands of a REST request on a Redis connection, and builds the response. */
+import { bytes } from '../base/bytes.ts';
+import { ErrorReply, type Reply } from '../base/reply.ts';
+import { type Send, type Translation, translate } from './dialect.ts';
+import type { RestCall } from './request.ts';
+import { batchResponse, commandResponse, type RestResponse } from './response.ts';
+
+const MULTI = [bytes('MULTI')];
+const EXEC = [bytes('EXEC')];
+
+export async function runCall(
+  call: Exclude<RestCall, { kind: 'stream' }>,
+  send: Send,
+): Promise<RestResponse> {
+  const { kind, commands, format } = call;
+  const translated = commands.map(translate);
+  const runnable = translated.filter((each): each is Translation => !(each instanceof ErrorReply));
+  const requests = runnable.map(({ argv }) => argv);
+  const results = await (kind === 'multi-exec'
+    ? (translated.find(isError) ?? transact(requests, send))
+    : send(requests));
+  if (results instanceof ErrorReply) return commandResponse(results, format);
+  const replies: Reply[] = [];
+  let next = 0;
+  for (const each of translated) {
+    const reply = isError(each) ? each : (results[next++] ?? null);
+    replies.push(isError(each) || isError(reply) || !each.finish ? reply : await each.finish(reply, send));
+  }
+  return kind === 'command' ? commandResponse(replies[0] ?? null, format) : batchResponse(replies, format);
+}
+
+/** Returns a single error if the transaction is discarded. The first one says why, whereas EXECABORT doesn't. */
+async function transact(requests: Parameters<Send>[0], send: Send): Promise<readonly Reply[] | ErrorReply> {
+  const replies = await send([MULTI, ...requests, EXEC]);
+  return replies.find(isError) ?? (replies.at(-1) as readonly Reply[]);
+}
+
+function isError(value: unknown): value is ErrorReply {
+  return value instanceof ErrorReply;
+}

@@ -1,0 +1,97 @@
+/** Connects `@upstash/redis` and `@vercel/kv` to the embedded servers of tests. It is loaded only in projects that use them. */
+import { RealWorld } from '../base/world.ts';
+import type { ListenOptions, Server } from '../server/server.ts';
+import { isLoopback } from './access.ts';
+import { upstashUrls, upstashVariables } from './environment.ts';
+import { upstashUrlOf } from './recognize.ts';
+
+interface Address {
+  readonly host?: string;
+  readonly port?: number;
+}
+
+interface Engine {
+  listen(options: ListenOptions): Promise<Server>;
+}
+
+/** The part of `servers` (src/testing/servers.ts) that is used here. */
+interface Servers {
+  addEntrance(engine: Engine, entrance: { open(): Promise<void>; close(): Promise<void> }): Promise<void>;
+  addListeningAddress(engine: Engine, address: Address): void;
+  listensAt(address: Address): boolean;
+  isReal(address: Address): boolean;
+  fetch(address: Address, request: Request): Promise<Response>;
+}
+
+type Environment = Record<string, string | undefined>;
+
+/** Stands for the default address. It can never resolve, so a request that escapes the hook fails. */
+const PLACEHOLDER_URL = 'http://tidelock.invalid';
+
+interface Routing {
+  /** Whether local servers are replaced too, like all others. */
+  readonly replacesLocal?: boolean;
+  /** The address that replaces all remote hosts. By default, each host has its own engine. */
+  readonly remote?: Address;
+}
+
+const HOOK = Symbol.for('tidelock.fetch-hook');
+type Fetch = typeof fetch & { readonly [HOOK]?: { routing: Routing } };
+
+/** For `tidelock/register`: redirects the SDK, and sets the variables that the project hasn't set. */
+export function registerUpstash(servers: Servers, environment: Environment): void {
+  const [url = PLACEHOLDER_URL] = upstashUrls(environment);
+  for (const [name, value] of Object.entries(upstashVariables(url, 'tidelock'))) environment[name] ||= value;
+  hookFetch(servers, environment, { replacesLocal: true });
+}
+
+/** For the setup files: points the variables at `engine`. The port is for child processes and fetch polyfills. */
+export async function serveUpstash(
+  servers: Servers,
+  engine: Engine,
+  environment: Environment,
+): Promise<void> {
+  const token = new RealWorld().randomName(16);
+  let server: Server | undefined;
+  let port = 0;
+  await servers.addEntrance(engine, {
+    async open() {
+      server = await engine.listen({ port, http: { token } });
+      server.unref();
+      port = server.port;
+    },
+    async close() {
+      await server?.close();
+    },
+  });
+  servers.addListeningAddress(engine, { port });
+  Object.assign(environment, upstashVariables(`http://127.0.0.1:${port}`, token));
+  hookFetch(servers, environment, { remote: { port } });
+}
+
+/** Answers the SDK's requests in this process, so that they work under fake timers and never reach the real service. */
+function hookFetch(servers: Servers, environment: Environment, routing: Routing): void {
+  const original: Fetch | undefined = globalThis.fetch;
+  if (original === undefined) return;
+  const installed = original[HOOK];
+  if (installed !== undefined) {
+    installed.routing = { ...installed.routing, ...routing };
+    return;
+  }
+  const state = { routing };
+  const fetch = async (...args: Parameters<Fetch>): Promise<Response> => {
+    const url = upstashUrlOf(args, environment);
+    const address = url && route(servers, url, state.routing);
+    return address === undefined ? original(...args) : servers.fetch(address, new Request(...args));
+  };
+  globalThis.fetch = Object.assign(fetch, { [HOOK]: state });
+}
+
+/** A URL without a port leads to the same engine as `rediss://host:6379`, as it does at Upstash. */
+function route(servers: Servers, url: URL, { replacesLocal, remote }: Routing): Address | undefined {
+  if (url.origin === PLACEHOLDER_URL) return {};
+  const address = { host: url.hostname, ...(url.port !== '' && { port: Number(url.port) }) };
+  if (servers.isReal(address)) return undefined;
+  if (!isLoopback(url.hostname)) return remote ?? address;
+  return replacesLocal || servers.listensAt(address) ? address : undefined;
+}

@@ -1,0 +1,62 @@
+/** Locks and typed scripts on a client of @upstash/redis. */
+import { Redis } from '@upstash/redis';
+import { afterEach, beforeEach, expect, it, onTestFinished, vi } from 'vitest';
+import { Engine } from '../../src/engine/engine.ts';
+import { Redlock } from '../../src/redlock.ts';
+import { defineScript } from '../../src/scripts.ts';
+
+let engine: Engine;
+let connect: () => Redis;
+beforeEach(async () => {
+  engine = new Engine({ like: 'upstash' });
+  const { url } = await engine.listen({ http: { token: 'token' } });
+  connect = () => new Redis({ url, token: 'token', retry: { backoff: () => 0 } });
+});
+afterEach(() => engine.close());
+
+it('gives a lock to one function at a time, and a waiter gets it next', async () => {
+  const events: string[] = [];
+  const work = () =>
+    new Redlock([connect()]).using('report', async () => {
+      events.push('start');
+      await connect().incr('runs');
+      events.push('end');
+    });
+  await Promise.all([work(), work()]);
+  expect(events).toEqual(['start', 'end', 'start', 'end']);
+});
+
+it('locks correctly if every request is repeated because its response was lost', async () => {
+  const realFetch = fetch;
+  let count = 0;
+  vi.stubGlobal('fetch', async (...request: Parameters<typeof fetch>) => {
+    const response = await realFetch(...request);
+    if (count++ % 2 === 0) throw new TypeError('fetch failed');
+    return response;
+  });
+  onTestFinished(() => void vi.unstubAllGlobals());
+  const [one, other] = [new Redlock([connect()]), new Redlock([connect()])];
+  const lock = await one.acquire('report');
+  expect(await other.tryAcquire('report')).toBeUndefined();
+  await lock.extend();
+  await lock.release();
+  expect(lock.signal.reason?.name).not.toBe('LockLostError');
+  const next = await other.tryAcquire('report');
+  expect(next?.token).toBeGreaterThan(lock.token);
+  await next?.release();
+});
+
+it("runs a typed script without the SDK's JSON parsing, also in a pipeline", async () => {
+  const echo = defineScript({ name: 'echo', source: 'return {KEYS[1], ARGV[1], 7}', keys: 1 });
+  const redis = connect();
+  expect(await echo(redis, '101', Buffer.from('{"é":1}'))).toEqual(['101', '{"é":1}', 7]);
+  await expect(echo(redis, 'key', Buffer.from([255]))).rejects.toThrow('cannot carry binary arguments');
+  const pipeline = redis.pipeline();
+  echo.addTo(pipeline, 'key', 'value');
+  expect(await pipeline.exec()).toEqual([['key', 'value', 7]]);
+});
+
+it("rejects with the server's error, without the request that the SDK appends", async () => {
+  const fail = defineScript({ name: 'fail', source: "return redis.error_reply('EMPTY bucket')", keys: 0 });
+  await expect(fail(connect(), 'secret')).rejects.toThrow(/^EMPTY bucket$/);
+});
