@@ -1,80 +1,67 @@
 /**
- * Claim: commands and scripts in the process are many times as fast as ioredis-mock's.
+ * Claim: after a switch from ioredis-mock, scripts run many times as fast. Plain commands are slower, because they go through
+ * the real ioredis (see ioredis.ts). Both sides run the same awaited calls. The synchronous API is listed separately.
  * Run: npx tsx bench/in-process.ts
  */
 import { createRequire } from 'node:module';
+import { Redis } from 'ioredis';
 import { Engine } from 'tidelock';
+import { type Client, COMMANDS, ratesInTurns, VALUE, WORKLOADS } from './part/client-workload.ts';
 import { COMPARE_AND_DELETE, RETURN_ONE, TOKEN_BUCKET } from './part/script-source.ts';
-import { printTable, type Row, rate, rateAsync } from './part/table.ts';
+import { printTable, type Row, rate } from './part/table.ts';
 
-interface Mock {
-  get(key: string): Promise<unknown>;
-  set(key: string, value: string): Promise<unknown>;
+interface ScriptClient extends Client {
   eval(script: string, keys: number, ...words: (string | number)[]): Promise<unknown>;
 }
 
-const require = createRequire(import.meta.url);
-const Mock = require('ioredis-mock') as new () => Mock;
+const Mock = createRequire(import.meta.url)('ioredis-mock') as new () => ScriptClient;
 const mock = new Mock();
 const engine = new Engine();
+const ours: ScriptClient = new Redis(engine.ioredis());
 
-/** The mock's EVAL builds a Lua state each time: a few hundred calls are enough. */
-const SCRIPT_CALLS = 300;
-
-async function each(operations: number, call: (i: number) => Promise<unknown>): Promise<void> {
-  for (let i = 0; i < operations; i++) await call(i);
-}
+const SCRIPTS: Readonly<Record<string, (client: ScriptClient, index: number) => Promise<unknown>>> = {
+  'return 1': (client) => client.eval(RETURN_ONE, 0),
+  'compare-and-delete': (client) => client.eval(COMPARE_AND_DELETE, 1, 'lock', 'mine'),
+  'token bucket': (client, index) => client.eval(TOKEN_BUCKET, 1, 'bucket', 100, 10, index, 1),
+};
+/** The mock builds a Lua state for each EVAL, so it needs far fewer calls to fill a round. */
+const SCRIPT_CALLS = { ours: 2_000, mock: 20 };
 
 const rows: Row[] = [];
-async function compare(what: string, ours: number, peer: Promise<number>, reach: number): Promise<void> {
-  rows.push({ what, ours, peer: await peer, against: 'ioredis-mock', unit: '/s', better: 'higher', reach });
+function addRow(what: string, [ourRate = 0, peer = 0]: readonly number[], reach: number): void {
+  rows.push({ what, ours: ourRate, peer, against: 'ioredis-mock', unit: '/s', better: 'higher', reach });
 }
 
-engine.call('SET', 'key', 'value');
-await mock.set('key', 'value');
-await compare(
-  'GET, synchronous',
-  rate(3_000_000, (n) => {
-    for (let i = 0; i < n; i++) engine.call('GET', 'key');
-  }),
-  rateAsync(200_000, (n) => each(n, () => mock.get('key'))),
-  7,
-);
-await compare(
-  'SET, synchronous',
-  rate(3_000_000, (n) => {
-    for (let i = 0; i < n; i++) engine.call('SET', 'key', 'value');
-  }),
-  rateAsync(200_000, (n) => each(n, () => mock.set('key', 'value'))),
-  7,
-);
+for (const [name, call] of Object.entries(SCRIPTS)) {
+  const repeat = (client: ScriptClient, calls: number) => async () => {
+    for (let index = 0; index < calls; index++) await call(client, index);
+  };
+  const rates = await ratesInTurns([
+    [SCRIPT_CALLS.ours, repeat(ours, SCRIPT_CALLS.ours)],
+    [SCRIPT_CALLS.mock, repeat(mock, SCRIPT_CALLS.mock)],
+  ]);
+  addRow(`EVAL ${name}`, rates, 50);
+}
+for (const { what, run } of WORKLOADS) {
+  const rates = await ratesInTurns([
+    [COMMANDS, () => run(ours)],
+    [COMMANDS, () => run(mock)],
+  ]);
+  addRow(what, rates, 0.25);
+}
+printTable('An ioredis client on tidelock, per second of CPU time', rows);
 
-const load = (script: string): string => String(engine.call('SCRIPT', 'LOAD', script));
-const [one, cad, bucket] = [load(RETURN_ONE), load(COMPARE_AND_DELETE), load(TOKEN_BUCKET)];
-await compare(
-  'EVALSHA return 1',
-  rate(500_000, (n) => {
-    for (let i = 0; i < n; i++) engine.evalsha(one);
-  }),
-  rateAsync(SCRIPT_CALLS, (n) => each(n, () => mock.eval(RETURN_ONE, 0)), 3),
-  500,
-);
-await compare(
-  'EVALSHA compare-and-delete',
-  rate(500_000, (n) => {
-    for (let i = 0; i < n; i++) engine.evalsha(cad, ['lock'], ['mine']);
-  }),
-  rateAsync(SCRIPT_CALLS, (n) => each(n, () => mock.eval(COMPARE_AND_DELETE, 1, 'lock', 'mine')), 3),
-  500,
-);
-await compare(
-  'EVALSHA token bucket',
-  rate(200_000, (n) => {
-    for (let i = 0; i < n; i++) engine.evalsha(bucket, ['bucket'], [100, 10, i, 1]);
-  }),
-  rateAsync(SCRIPT_CALLS, (n) => each(n, (i) => mock.eval(TOKEN_BUCKET, 1, 'bucket', 100, 10, i, 1)), 3),
-  500,
-);
-printTable('In the process', rows);
-await engine.close();
+const keys = engine.call('KEYS', 'user:*') as string[];
+const bucket = String(engine.call('SCRIPT', 'LOAD', TOKEN_BUCKET));
+console.log('\nThe synchronous API, which has no counterpart in ioredis-mock, per second');
+for (const [what, call] of Object.entries<(index: number) => unknown>({
+  GET: (index) => engine.call('GET', keys[index % keys.length] as string),
+  SET: (index) => engine.call('SET', keys[index % keys.length] as string, VALUE),
+  'EVALSHA token bucket': (index) => engine.evalsha(bucket, ['bucket'], [100, 10, index, 1]),
+})) {
+  const perSecond = rate(500_000, (count) => {
+    for (let index = 0; index < count; index++) call(index);
+  });
+  console.log(`${what.padEnd(22)}${Math.round(perSecond).toLocaleString('en')}`);
+}
 process.exit(0);

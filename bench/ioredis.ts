@@ -1,73 +1,71 @@
 /**
- * Claim: the same ioredis client is faster without a socket than over loopback.
+ * Claim: with an in-process engine, an ioredis client takes at most 1.3 times as long as on a stream that answers instantly.
+ * That stream parses and stores nothing, so it measures ioredis itself: no server can be faster. Also compares the same
+ * client on redis-server over loopback, if that is installed.
  * Run: npx tsx bench/ioredis.ts
  */
+import { EventEmitter } from 'node:events';
 import { Redis } from 'ioredis';
 import { Redis as Redis6 } from 'ioredis6';
 import { Engine } from 'tidelock';
+import { COMMANDS, ratesInTurns, VALUE, WORKLOADS } from './part/client-workload.ts';
 import { isInstalled, startRedis } from './part/server-process.ts';
-import { median, printTable, type Row, rateAsync } from './part/table.ts';
+import { printTable, type Row, rateAsync } from './part/table.ts';
 
-if (!isInstalled('redis-server')) {
-  console.log('skipped: redis-server is not installed');
-  process.exit(0);
-}
+/** Answers every write with the same prepared bytes, on the next tick. */
+class InstantStream extends EventEmitter {
+  readonly writable = true;
+  reply = Buffer.alloc(0);
+  readonly #answer = (): boolean => this.emit('data', this.reply);
 
-/** The median of single round trips with a pause between them, so that cores are idle: microseconds. */
-async function idleRoundTrip(client: Redis): Promise<number> {
-  const times: number[] = [];
-  for (let i = 0; i < 1000; i++) {
-    await new Promise((resolve) => setTimeout(resolve, 1));
-    const start = performance.now();
-    await client.get('key');
-    times.push((performance.now() - start) * 1000);
+  write(): boolean {
+    process.nextTick(this.#answer);
+    return true;
   }
-  return median(times);
+
+  setNoDelay(): void {}
+  setKeepAlive(): void {}
+  resume(): void {}
 }
 
-const inFlight = (client: Redis): Promise<number> =>
-  rateAsync(20_000, async (n) => {
-    for (let done = 0; done < n; done += 1000)
-      await Promise.all(Array.from({ length: 1000 }, () => client.get('key')));
-  });
+function connectorFor(stream: InstantStream) {
+  return class {
+    check = () => true;
+    connect = async () => stream;
+    disconnect(): void {}
+  };
+}
 
-const oneByOne = async (client: Redis): Promise<number> =>
-  1e6 /
-  (await rateAsync(20_000, async (n) => {
-    for (let i = 0; i < n; i++) await client.get('key');
-  }));
+const REPLIES = { get: `$${VALUE.length}\r\n${VALUE}\r\n`, set: '+OK\r\n' };
+/** The instant stream can't answer a handshake. */
+const OPTIONS = { enableReadyCheck: false, disableClientInfo: true, protocol: 2 };
 
-const redis = await startRedis();
-const rows: Row[] = [];
+const redis = isInstalled('redis-server') ? await startRedis() : undefined;
+const floorRows: Row[] = [];
+const socketRows: Row[] = [];
 for (const [name, Client] of [
   ['ioredis 5', Redis],
   ['ioredis 6', Redis6 as unknown as typeof Redis],
 ] as const) {
-  const engine = new Engine();
-  const ours = new Client({ ...engine.ioredis(), enableAutoPipelining: false });
-  const theirs = new Client(redis.port, '127.0.0.1');
-  await Promise.all([ours.set('key', 'value'), theirs.set('key', 'value')]);
-  rows.push({
-    what: `${name}, 1000 in flight`,
-    ours: await inFlight(ours),
-    peer: await inFlight(theirs),
-    against: 'loopback',
-    unit: '/s',
-    better: 'higher',
-    reach: 2,
-  });
-  rows.push({
-    what: `${name}, one by one`,
-    ours: await oneByOne(ours),
-    peer: await idleRoundTrip(theirs),
-    against: 'loopback, idle',
-    unit: 'µs',
-    better: 'lower',
-    reach: 0.1,
-  });
-  ours.disconnect();
-  theirs.disconnect();
+  const stream = new InstantStream();
+  const floor = new Client({ ...OPTIONS, Connector: connectorFor(stream) as never });
+  const ours = new Client({ ...OPTIONS, ...new Engine().ioredis() });
+  const real = redis && new Client(redis.port, '127.0.0.1', OPTIONS);
+  for (const { what, command, perWrite, run } of WORKLOADS) {
+    stream.reply = Buffer.from(REPLIES[command].repeat(perWrite));
+    const [ourRate = 0, floorRate = 0] = await ratesInTurns([
+      [COMMANDS, () => run(ours)],
+      [COMMANDS, () => run(floor)],
+    ]);
+    const row = { what: `${name}, ${what}`, unit: 'µs', better: 'lower' } as const;
+    floorRows.push({ ...row, ours: 1e6 / ourRate, peer: 1e6 / floorRate, against: 'instant stream', reach: 1.3 });
+    if (real === undefined) continue;
+    const elapsed = async (client: Redis) => 1e6 / (await rateAsync(COMMANDS, () => run(client), 3));
+    socketRows.push({ ...row, ours: await elapsed(ours), peer: await elapsed(real), against: 'loopback', reach: 1 });
+  }
 }
-printTable('ioredis, socketless against loopback', rows);
-redis.stop();
+printTable('CPU time per command, against ioredis alone', floorRows);
+if (redis === undefined) console.log('skipped the comparison with redis-server, which is not installed');
+else printTable('Elapsed time per command, against redis-server', socketRows);
+redis?.stop();
 process.exit(0);
