@@ -58,10 +58,22 @@ for (const [name, Client] of [
       [COMMANDS, () => run(floor)],
     ]);
     const row = { what: `${name}, ${what}`, unit: 'µs', better: 'lower' } as const;
-    floorRows.push({ ...row, ours: 1e6 / ourRate, peer: 1e6 / floorRate, against: 'instant stream', reach: 1.3 });
+    floorRows.push({
+      ...row,
+      ours: 1e6 / ourRate,
+      peer: 1e6 / floorRate,
+      against: 'instant stream',
+      reach: 1.3,
+    });
     if (real === undefined) continue;
     const elapsed = async (client: Redis) => 1e6 / (await rateAsync(COMMANDS, () => run(client), 3));
-    socketRows.push({ ...row, ours: await elapsed(ours), peer: await elapsed(real), against: 'loopback', reach: 1 });
+    socketRows.push({
+      ...row,
+      ours: await elapsed(ours),
+      peer: await elapsed(real),
+      against: 'loopback',
+      reach: 1,
+    });
   }
 }
 printTable('CPU time per command, against ioredis alone', floorRows);

@@ -36,6 +36,8 @@ export interface Transport {
   flushAtEnd(connection: { flush(): void }): void;
   /** Sends bytes. The buffer may be used again once `pendingBytes` is 0. */
   write(bytes: Buffer, written?: () => void): void;
+  /** Takes replies in place of `write`, for a transport that keeps them: the buffer is never used again. */
+  adopt?(bytes: Buffer): void;
   /** Bytes written but not yet received by the other side. */
   readonly pendingBytes: number;
   /** Stops reading, until `resume`. */
@@ -340,7 +342,8 @@ export class Connection implements Peer {
       if (this.#closeIfTooMuch()) return;
       this.#core.stats.outputBytes += length;
       this.#core.stats.writes++;
-      this.#transport.write(this.#writer.view());
+      if (this.#transport.adopt === undefined) this.#transport.write(this.#writer.view());
+      else this.#transport.adopt(this.#writer.copy());
       if (this.#transport.pendingBytes === 0) this.#writer.reset();
       else this.#writer.release();
     }

@@ -10,6 +10,7 @@ import type { Core } from '../core/core.ts';
 import type { NameTable } from '../wire/name-table.ts';
 import { namesOf } from './command-names.ts';
 import { Connection } from './connection.ts';
+import { PendingInput } from './pending-input.ts';
 import { connectionRefused, type RefusedAddress } from './refused-connection.ts';
 import { type Runnable, TurnQueue } from './turn-queue.ts';
 
@@ -84,8 +85,10 @@ class SocketlessStream extends EventEmitter implements Runnable {
   readonly #core: Core;
   readonly #connection: Connection;
   readonly #queue: TurnQueue;
-  #input: Buffer[] = [];
-  #output: Buffer[] = [];
+  readonly #input = new PendingInput();
+  #output: Buffer | undefined;
+  /** Output after the first buffer, which is rare. */
+  #moreOutput: Buffer[] = [];
   #scheduled = false;
   readonly #keepAlive = new KeepAlive();
   #mayKeepAlive = true;
@@ -100,6 +103,7 @@ class SocketlessStream extends EventEmitter implements Runnable {
     this.#connection = new Connection(core, names, {
       flushAtEnd: (connection) => connection.flush(),
       write: (bytes) => this.#send(Buffer.from(bytes)),
+      adopt: (bytes) => this.#send(bytes),
       pendingBytes: 0,
       pause: () => {},
       resume: () => {},
@@ -114,11 +118,8 @@ class SocketlessStream extends EventEmitter implements Runnable {
 
   write(chunk: string | Buffer, encoding?: BufferEncoding | (() => void), done?: () => void): boolean {
     if (this.destroyed || this.#ending) return false;
-    this.#input.push(
-      typeof chunk === 'string'
-        ? Buffer.from(chunk, typeof encoding === 'string' ? encoding : 'utf8')
-        : chunk,
-    );
+    const isEncoded = typeof chunk === 'string' && typeof encoding === 'string';
+    this.#input.add(isEncoded ? Buffer.from(chunk, encoding) : chunk);
     this.#schedule();
     const written = typeof encoding === 'function' ? encoding : done;
     if (written !== undefined) nextTick(written);
@@ -127,7 +128,7 @@ class SocketlessStream extends EventEmitter implements Runnable {
 
   /** Commands that were already written still run, as they would over a socket. */
   end(): this {
-    this.#receive();
+    this.#input.drainInto(this.#connection);
     this.#connection.lost();
     this.#endSoon();
     return this;
@@ -186,7 +187,8 @@ class SocketlessStream extends EventEmitter implements Runnable {
   }
 
   #send(bytes: Buffer): void {
-    this.#output.push(bytes);
+    if (this.#output === undefined) this.#output = bytes;
+    else this.#moreOutput.push(bytes);
     this.#schedule();
   }
 
@@ -205,13 +207,15 @@ class SocketlessStream extends EventEmitter implements Runnable {
 
   /** Runs the requests that were written, then emits the replies. */
   run(): void {
-    this.#receive();
+    this.#input.drainInto(this.#connection);
     this.#scheduled = false;
     const output = this.#output;
-    this.#output = [];
-    for (const bytes of output) this.emit('data', bytes);
+    const more = this.#moreOutput.length > 0 ? this.#moreOutput.splice(0) : undefined;
+    this.#output = undefined;
+    if (output !== undefined) this.emit('data', output);
+    if (more !== undefined) for (const bytes of more) this.emit('data', bytes);
     // A socket reports its end in a later turn of the event loop than the last reply, and clients rely on that.
-    if (this.#ending && this.#output.length === 0) nextTurn(() => this.#finish(false));
+    if (this.#ending && this.#output === undefined) nextTurn(() => this.#finish(false));
     else this.#updateKeepAlive();
   }
 
@@ -224,14 +228,6 @@ class SocketlessStream extends EventEmitter implements Runnable {
     const { session } = this.#connection;
     const isOfUse = this.#mayKeepAlive && !this.#ending && !this.#core.isClosed;
     this.#keepAlive.set(isOfUse && (session.isWaiting || session.isSubscribed || session.isMonitor));
-  }
-
-  #receive(): void {
-    const input = this.#input;
-    if (input.length === 0) return;
-    this.#input = [];
-    const chunk = input.length === 1 ? (input[0] as Buffer) : Buffer.concat(input);
-    this.#connection.receive(chunk, 0, chunk.length);
   }
 
   #finish(hadError: boolean): void {

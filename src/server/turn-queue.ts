@@ -14,13 +14,19 @@ export interface Runnable {
 }
 
 export class TurnQueue {
-  #ready: Runnable[] = [];
+  /** Usually only one connection is ready, and then no array is allocated. */
+  #first: Runnable | undefined;
+  #others: Runnable[] = [];
   /** The ticks that are left before the next turn, or -1 if no turn is scheduled. */
   #ticksLeft = -1;
   #turnScheduledAtMs = 0;
 
   add(runnable: Runnable): void {
-    if (this.#ready.push(runnable) > 1) return;
+    if (this.#first !== undefined) {
+      this.#others.push(runnable);
+      return;
+    }
+    this.#first = runnable;
     if (this.#ticksLeft < 0) this.#scheduleTurn();
     else if (this.#ticksLeft === 0 || dateNow() !== this.#turnScheduledAtMs) return;
     this.#ticksLeft--;
@@ -36,15 +42,20 @@ export class TurnQueue {
 
   readonly #onTurn = (): void => {
     this.#ticksLeft = -1;
-    if (this.#ready.length === 0) return;
+    if (this.#first === undefined) return;
     // Scheduled before the replies go out, so that the time that callers spend on them is measured.
     this.#scheduleTurn();
     this.#runReady();
   };
 
   readonly #runReady = (): void => {
-    const ready = this.#ready;
-    this.#ready = [];
+    const first = this.#first;
+    this.#first = undefined;
+    if (this.#others.length === 0) first?.run();
+    else this.#runEach([first, ...this.#others.splice(0)]);
+  };
+
+  #runEach(ready: readonly (Runnable | undefined)[]): void {
     let done = 0;
     try {
       while (done < ready.length) ready[done++]?.run();
@@ -52,5 +63,5 @@ export class TurnQueue {
       // A listener that throws must not stall the other connections.
       while (done < ready.length) this.add(ready[done++] as Runnable);
     }
-  };
+  }
 }

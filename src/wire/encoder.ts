@@ -31,6 +31,9 @@ const RETAINED_CAPACITY = 1024 * 1024;
 /** Up to this length, a loop over the characters is faster than the native copy (measured: equal at 24–28). */
 const LOOP_LIMIT = 24;
 
+/** The same for copying bytes between buffers. */
+const COPY_LOOP_LIMIT = 64;
+
 /** The longest header: type, sign, 19 digits, CRLF. */
 const HEADER_BYTES = 24;
 
@@ -85,6 +88,16 @@ export class ReplyWriter {
   /** The bytes written so far; they may change with the next reset and write. */
   view(): Buffer {
     return this.#buffer.subarray(0, this.#length);
+  }
+
+  /** A copy of the bytes written so far. Creating a Buffer costs more than copying a short reply, so this makes only one. */
+  copy(): Buffer {
+    const length = this.#length;
+    const source = this.#buffer;
+    const copy = Buffer.allocUnsafe(length);
+    if (length > COPY_LOOP_LIMIT) source.copy(copy, 0, 0, length);
+    else for (let i = 0; i < length; i++) copy[i] = source[i] as number;
+    return copy;
   }
 
   /** Empties the buffer: what `view` returned will be overwritten. */

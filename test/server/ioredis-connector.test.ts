@@ -32,6 +32,13 @@ describe.each(majors)('%s without a socket', (_name, Redis) => {
     expect(await redis.getBuffer(binary)).toEqual(binary);
   });
 
+  it('keeps the order of short strings, long strings and Buffers that are written together', async () => {
+    const redis = client(new Engine());
+    await redis.ping();
+    const values = ['é', '€'.repeat(5_400), 'short', Buffer.from('bytes'), 'x'.repeat(100_000), '😀'];
+    expect(await Promise.all(values.map((value) => redis.echo(value)))).toEqual(values.map(String));
+  });
+
   it('pipelines, and answers in order', async () => {
     const redis = client(new Engine());
     const replies = await Promise.all(Array.from({ length: 5000 }, (_, i) => redis.echo(String(i))));
