@@ -2,12 +2,20 @@
  * A unix socket (or a named pipe) for clients that need one. It is removed when the process ends.
  */
 import { rmSync } from 'node:fs';
+import type { Server } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { CommandsByName } from '../core/command/command-table.ts';
 import type { Core } from '../core/core.ts';
-import { listen, type Server } from '../server/server.ts';
+import { Acceptor } from '../server/acceptor.ts';
+import { closed, listenAt } from '../server/listener.ts';
 import { mainGlobal, oncePerProcess } from './realm.ts';
+
+/**
+ * The server shares its thread with its clients, so it accepts none until they have all called `connect`. A unix socket fails
+ * with EAGAIN once its backlog is full. The system lowers this number to its own limit.
+ */
+const BACKLOG = 65_535;
 
 /** A way to a server from outside: it can be closed, and opened again at the same place. */
 export interface Entrance {
@@ -24,16 +32,19 @@ export function localSocket(
   platform: NodeJS.Platform = process.platform,
 ): Entrance & { readonly path: string } {
   const path = socketPath(core.world.randomName(8), platform);
+  const acceptor = new Acceptor(core, commands);
   let opening: Promise<Server> | undefined;
   return {
     path,
     async open() {
       // The socket is bound within the call, although the promise only resolves a turn later.
-      opening = listen(core, { path }, commands);
+      opening = listenAt({ path }, { accept: (socket) => acceptor.accept(socket, path), backlog: BACKLOG });
       (await opening).unref();
     },
     async close() {
-      await (await opening)?.close();
+      const server = await opening;
+      acceptor.closeAll();
+      if (server !== undefined) await closed(server);
     },
   };
 }

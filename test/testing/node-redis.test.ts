@@ -1,4 +1,6 @@
 /** The replacement for node-redis: its own clients, whose servers live in the process. */
+import { once } from 'node:events';
+import { connect } from 'node:net';
 import * as redis6 from 'redis';
 import * as redis5 from 'redis5';
 import { afterAll, afterEach, describe, expect, it } from 'vitest';
@@ -107,6 +109,13 @@ describe.each(MAJORS)('%s without a server', (_name, real) => {
 
 describe('tidelock/redis', () => {
   afterAll(() => replacement.servers.reset());
+
+  it('accepts more simultaneous connections than the default backlog holds', async () => {
+    const sockets = Array.from({ length: 600 }, () => connect(replacement.servers.pathTo('crowded')));
+    const outcomes = await Promise.allSettled(sockets.map((socket) => once(socket, 'connect')));
+    for (const socket of sockets) socket.destroy();
+    expect(outcomes.filter(({ status }) => status === 'rejected')).toEqual([]);
+  });
 
   it.each(MAJORS)('has every name that %s exports', (_name, real) => {
     // Not what Node adds when it imports CommonJS.
