@@ -1,5 +1,6 @@
 /** `tidelock exec`: runs a command while TCP servers are up, in place of `docker compose up` and `down`. */
 import { usesUpstash } from '../../upstash/environment.ts';
+import { warmUp } from '../serve/warm-up.ts';
 import { runCommand } from '../terminal/run-command.ts';
 import { checkPortsAreFree } from './free-port.ts';
 import { type ExecOptions, fixedPorts, planServices } from './plan.ts';
@@ -16,6 +17,7 @@ export async function exec(words: readonly string[], options: ExecOptions): Prom
     if (plan.servers !== undefined) services.push(await startServers(plan.servers, plan.settings));
     else if (usesUpstash(process.env)) services.push(await startUpstash(plan.settings));
     const environment = Object.fromEntries(services.flatMap((each) => Object.entries(each.environment)));
+    warmUp();
     process.exitCode = await runCommand(words, environment);
   } finally {
     await Promise.all(services.map((service) => service.close()));

@@ -99,9 +99,7 @@ export async function serve(request: ServeRequest): Promise<void> {
   announce(engine.core, servers);
   if (text('pidfile') !== '') keepPidFile(engine.core, pathOf(text('pidfile'), config));
   endOnSignal(engine);
-  // `tidelock coverage` and others want to see only the scripts of users.
-  if (!['TIDELOCK_COVERAGE', 'TIDELOCK_PROFILE', 'TIDELOCK_PORTABLE'].some((name) => name in process.env))
-    warmUp();
+  warmUp();
 }
 
 /** `Redis 7.0` */

@@ -37,6 +37,9 @@ return {tokens, limit - tokens, #words}`,
 
 /** In an engine of its own, so that nothing is left in that of users. */
 export function warmUp(): void {
+  // `tidelock coverage` and similar commands must see only the user's scripts.
+  if (['TIDELOCK_COVERAGE', 'TIDELOCK_PROFILE', 'TIDELOCK_PORTABLE'].some((name) => name in process.env))
+    return;
   const engine = new Engine();
   const scripts = SCRIPTS.values();
   const runNext = (): void => {
