@@ -59,6 +59,7 @@ export default defineConfig([
     // What is built in: the parser, and the protocol of language servers.
     onSuccess: async () => {
       copyFileSync('node_modules/fengari/LICENSE', 'dist/fengari.LICENSE.txt');
+      copyFileSync('node_modules/js-tokens/LICENSE', 'dist/js-tokens.LICENSE.txt');
       copyFileSync(
         'node_modules/vscode-languageserver/License.txt',
         'dist/vscode-languageserver.LICENSE.txt',

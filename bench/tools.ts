@@ -8,7 +8,7 @@ import { spawnSync } from 'node:child_process';
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join, relative } from 'node:path';
-import { isOfRedis } from '../src/project/check/check-files.ts';
+import { isOfRedis } from '../src/project/check/redis-lua.ts';
 import { EXCLUDE, findFiles } from '../src/project/file/find-files.ts';
 import { readText } from '../src/project/file/read-text.ts';
 import { readWhole } from '../src/script/include/expand.ts';

@@ -8,6 +8,7 @@ import { readdirSync } from 'node:fs';
 /** Packages and modules of Node that take a millisecond or more. */
 export const PACKAGES = [
   'cli-progress',
+  'get-tsconfig',
   'tinyglobby',
   ...['crypto', 'fs/promises', 'net', 'os', 'perf_hooks', 'stream', 'tls', 'v8', 'vm', 'zlib'].map(
     (name) => `node:${name}`,

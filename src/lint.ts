@@ -1,4 +1,13 @@
-/** `tidelock/lint`: a static check of Redis scripts. */
+/** `tidelock/lint`: static checks for Redis scripts, one at a time or for a whole project. */
 
-export { RULES, type Rule, type RuleName, type Severity } from './lint/finding/rule.ts';
+export type { Edit, Fix } from './lint/finding/fix.ts';
+export type { Rule, RuleName, Severity } from './lint/finding/rule.ts';
 export { type Finding, type LintOptions, lintScript } from './lint/lint.ts';
+export { RULES } from './lint/rule-table.ts';
+export {
+  type LintProjectOptions,
+  type LintProjectResult,
+  lintProject,
+} from './project/check/check-project.ts';
+export type { FileDiagnostic } from './project/check/file-diagnostic.ts';
+export type { FilePlace } from './project/embedded/text.ts';

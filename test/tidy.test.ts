@@ -95,7 +95,7 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   portable: ['base', 'compat', 'core', 'commands', 'vm', 'script'],
   // The command table and the sandbox say what there is.
   lint: ['base', 'compat', 'core', 'commands', 'vm', 'script', 'portable'],
-  'lint.ts': ['lint'],
+  'lint.ts': ['lint', 'project'],
   // What users run needs a client; the types of its arguments, which are found out before, need the static check.
   'typed-script': ['base', 'client', 'engine', 'lint'],
   // Its page is bundled for browsers; the worker beside it has the engine.
@@ -184,6 +184,8 @@ const PACKAGES: Readonly<Record<string, readonly string[]>> = {
   'node:v8': ['platform', 'cli', 'lab'],
   commander: ['cli'],
   'cli-progress': ['cli'],
+  'js-tokens': ['project'],
+  'get-tsconfig': ['project'],
   tinyglobby: ['cli', 'project'],
   'vscode-languageserver/node': ['cli', 'editor'],
   vscode: ['editor'],

@@ -7,8 +7,9 @@
  * A program with scripts in its strings has them in its own comments, such as `// tidelock: ignore`.
  */
 
-import { RULES, type RuleName } from './finding/rule.ts';
-import type { Places } from './place.ts';
+import type { Places } from './finding/place.ts';
+import type { RuleName } from './finding/rule.ts';
+import { RULES } from './rule-table.ts';
 import type { Remark } from './syntax/token-list.ts';
 
 const DIRECTIVE =

@@ -1,24 +1,26 @@
 /** Checks a script or a library of functions without running it. */
 import { type ByteString, bytes, fromBuffer, fromText, toText } from '../base/bytes.ts';
 import { checkOptions, optionNames } from '../base/option-name.ts';
-import { ErrorReply } from '../base/reply.ts';
-import { Functions } from '../script/function/functions.ts';
-import { readLibraryHead } from '../script/function/library-head.ts';
-import { hasHead, readHead } from '../script/shebang.ts';
-import { LuaError } from '../vm/index.ts';
-import { Random } from '../vm/stdlib/random.ts';
+import { hasHead } from '../script/shebang.ts';
 import { findCallbacks } from './analysis/callback.ts';
+import { CallFollower } from './analysis/follow-calls.ts';
 import { StatementAnalyzer } from './analysis/statement.ts';
 import { checkTree } from './analysis/tree-check.ts';
 import { type Directives, readDirectives } from './comment.ts';
-import { type Report, RULES, type Rule, type RuleName, type Severity } from './finding/rule.ts';
+import { type Fix, mapFix } from './finding/fix.ts';
+import { type Place, Places } from './finding/place.ts';
+import type { Details, Report, RuleName, Severity } from './finding/rule.ts';
 import { parseTargets, type Target, type Targets } from './finding/target.ts';
-import { Places } from './place.ts';
 import { Portability } from './portable/portability.ts';
+import { checkByteOrderMark, withoutMark } from './rule/byte-order-mark.ts';
+import { checkFirstLine } from './rule/first-line.ts';
+import { checkLibrary } from './rule/library.ts';
+import type { CallSite } from './rule/missing-argument.ts';
+import { checkSyntax, describeUnknownRule } from './rule/syntax.ts';
 import { checkUnusedLocal } from './rule/unused-local.ts';
 import { checkUnusedPosition } from './rule/unused-position.ts';
-import { makeSandboxes, NO_HOST, type Sandboxes } from './sandbox/globals.ts';
-import { HOLE } from './syntax/hole.ts';
+import { RULES } from './rule-table.ts';
+import { makeSandboxes, type Sandboxes } from './sandbox/globals.ts';
 import { parseChunk } from './syntax/parser.ts';
 import { Misread, readTokens } from './syntax/token-list.ts';
 import type { Chunk } from './syntax/tree.ts';
@@ -35,6 +37,11 @@ export interface Finding {
   /** The name of the rule, for comments that silence it. */
   readonly rule: RuleName;
   readonly message: string;
+}
+
+/** A finding with the facts that tools need. */
+export interface Diagnostic extends Finding, Omit<Details, 'fix'> {
+  readonly fix?: Fix<Place> | undefined;
 }
 
 /** Options of `lintScript`. */
@@ -67,11 +74,27 @@ const OPTIONS = optionNames<LintOptions>({ target: true, globals: true, ignore: 
  * @throws TypeError for an unknown option or target
  */
 export function lintScript(source: string | Uint8Array, options: LintOptions = {}): readonly Finding[] {
-  return scriptLinter(options)(typeof source === 'string' ? fromText(source) : fromBuffer(source));
+  const found = scriptLinter(options)(typeof source === 'string' ? fromText(source) : fromBuffer(source));
+  return found.map(({ line, column, severity, rule, message }) => ({
+    line,
+    column,
+    severity,
+    rule,
+    message,
+  }));
 }
 
-/** Checks one script, to which something adds these global variables. */
-export type ScriptLinter = (source: ByteString, globals?: readonly string[]) => readonly Finding[];
+/** Facts about a script that come from the project around it. */
+export interface ScriptContext {
+  /** Globals that something adds to this script. */
+  readonly globals?: readonly string[];
+  readonly calls?: readonly CallSite[];
+  /** Removes and adds diagnostics. Settings and `ignore` comments apply to the added ones, too. */
+  readonly revise?: (found: readonly Diagnostic[]) => readonly Diagnostic[];
+}
+
+/** Checks one script. */
+export type ScriptLinter = (source: ByteString, context?: ScriptContext) => readonly Diagnostic[];
 
 /** The same for many scripts, for which the sandbox is made only once. */
 export function scriptLinter(options: LintOptions): ScriptLinter {
@@ -92,7 +115,7 @@ export function scriptLinter(options: LintOptions): ScriptLinter {
     severities: new Map(
       (Object.keys(RULES) as RuleName[]).map((rule) => [
         rule,
-        ignore.includes(rule) ? 'off' : (rules[rule] ?? usualSeverity(rule)),
+        ignore.includes(rule) ? 'off' : (rules[rule] ?? defaultSeverity(rule, services)),
       ]),
     ),
   };
@@ -100,22 +123,18 @@ export function scriptLinter(options: LintOptions): ScriptLinter {
     setup,
     ...versions.slice(1).map((version) => ({ ...setup, target: version, services: [] })),
   ];
-  return (source, more = []) =>
-    joined(setups.map((each) => new Linter(source, { ...each, globals: [...globals, ...more] }).findings()));
+  return (source, context = {}) => joined(setups.map((each) => new Linter(source, each, context).findings()));
 }
 
 const NO_TARGETS: Targets = { versions: [], services: [] };
 
 /** What is found for several versions, each thing once. */
-function joined([first = [], ...others]: readonly (readonly Finding[])[]): readonly Finding[] {
+function joined([first = [], ...others]: readonly (readonly Diagnostic[])[]): readonly Diagnostic[] {
   if (others.length === 0) return first;
   const all = [first, ...others].flat();
   const byText = new Map(all.map((each) => [`${each.line}:${each.column} ${each.message}`, each]));
   return [...byText.values()].sort((a, b) => a.line - b.line || a.column - b.column);
 }
-
-const MARKED =
-  'saved with a byte-order mark or in UTF-16: the server refuses the script unless your program converts it';
 
 /** What all scripts have in common. */
 interface Setup {
@@ -126,112 +145,117 @@ interface Setup {
   readonly severities: ReadonlyMap<RuleName, Severity | 'off'>;
 }
 
-function usualSeverity(name: RuleName): Severity | 'off' {
-  const rule: Rule = RULES[name];
-  return rule.isOptional === true ? 'off' : rule.severity;
+function defaultSeverity(name: RuleName, services: Targets['services']): Severity | 'off' {
+  const { severity, isOptional } = RULES[name];
+  // Undeclared keys are fine on a single server, but not on the services that a target names.
+  if (name === 'undeclared-key' && services.length > 0) return severity;
+  return isOptional === true ? 'off' : severity;
 }
-
-/** In UTF-8. Programs that read a file as text keep it, and redis-server takes it for a wrong character. */
-export const BYTE_ORDER_MARK = '\xef\xbb\xbf';
 
 /** Rules that are silent where one of these others has a finding at the same place. */
 const SAID_BETTER_BY: Partial<Record<RuleName, readonly RuleName[]>> = {
   'never-equal': ['endless-loop'],
   'persistent-key': ['lost-expiry', 'no-expiry'],
+  'value-in-keys': ['differs-on-target'],
 };
 
 /** The check of one script. */
 class Linter {
-  readonly #hasMark: boolean;
   readonly #source: ByteString;
   readonly #setup: Setup;
+  readonly #context: ScriptContext;
   readonly #places: Places;
   readonly #isLibrary: boolean;
-  /** By place and rule: each says something once. */
-  readonly #found = new Map<string, Finding & { readonly at: number; readonly cause: string | undefined }>();
+  /** By offset and rule, so that each is reported once. */
+  readonly #found = new Map<string, Diagnostic>();
 
-  constructor(source: ByteString, setup: Setup) {
-    this.#hasMark = source.startsWith(BYTE_ORDER_MARK);
-    this.#source = this.#hasMark ? bytes(source.slice(BYTE_ORDER_MARK.length)) : source;
+  constructor(source: ByteString, setup: Setup, context: ScriptContext) {
+    this.#source = withoutMark(source);
     this.#setup = setup;
+    this.#context = context;
     this.#places = new Places(this.#source);
     this.#isLibrary = /^#![^\n]*\bname=/i.test(this.#source);
+    checkByteOrderMark(source, this.#reporter(0));
   }
 
-  findings(): readonly Finding[] {
-    if (this.#hasMark) this.#report('byte-order-mark', 0, MARKED);
-    const body = this.#readHead();
+  findings(): readonly Diagnostic[] {
+    const report = this.#reporter(0);
+    const places = this.#places;
+    const { services, target } = this.#setup;
+    // Only Upstash has this flag. For the other services, the rule refused-by-target reports it.
+    const acceptsKeyLocking = services.length > 0 && target === undefined;
+    const body = checkFirstLine(this.#source, { isLibrary: this.#isLibrary, acceptsKeyLocking }, report);
     const offset = this.#source.length - body.length;
     const { tokens, remarks, faultAt } = readTokens(body);
     const moved = remarks.map((remark) => ({ ...remark, start: remark.start + offset }));
-    const directives = readDirectives(moved, this.#places);
-    for (const { at, name } of directives.unknown) this.#report('syntax', at, `there is no rule '${name}'`);
+    const directives = readDirectives(moved, places);
+    for (const { at, name } of directives.unknown) report('syntax', at, describeUnknownRule(name));
     const { chunk, misreadAt = faultAt } = parse(() => parseChunk(tokens));
-    const isRight = this.#compile(body, misreadAt === undefined ? undefined : misreadAt + offset);
-    if (isRight && chunk !== undefined) {
-      this.#analyze(chunk, directives, offset);
-      if (this.#isLibrary) this.#load();
+    const { vm } = this.#setup.sandboxes;
+    const compiles = checkSyntax(
+      body,
+      { vm, places, misreadAt: misreadAt === undefined ? undefined : misreadAt + offset },
+      report,
+    );
+    if (compiles && chunk !== undefined) {
+      this.#analyze(chunk, directives, {
+        offset,
+        hasOtherReplies: tokens.some(({ text }) => text === 'setresp'),
+      });
+      const hasErrors = [...this.#found.values()].some(({ severity }) => severity === 'error');
+      const isUpstash = services.map(({ name }) => name).join() === 'upstash';
+      if (this.#isLibrary && !hasErrors)
+        checkLibrary(this.#source, { places, acceptsKeyLocking: isUpstash }, report);
     }
-    return this.#sorted(directives);
+    const found = this.#shown([...this.#found.values()], directives);
+    const { revise } = this.#context;
+    return groupByCause(revise === undefined ? found : this.#shown(revise(found), directives));
   }
 
-  #report(rule: RuleName, at: number, message: string, cause?: string): void {
-    const severity = this.#setup.severities.get(rule) ?? 'off';
-    const id = `${at} ${rule}`;
-    if (severity === 'off' || this.#found.has(id)) return;
-    const { line, column } = this.#places.of(at);
-    this.#found.set(id, { line, column, severity, rule, message: toText(bytes(message)), at, cause });
-  }
-
-  /** Reads the first line. Returns the rest, which begins with the line break. */
-  #readHead(): ByteString {
-    if (!hasHead(this.#source)) return this.#source;
-    try {
-      if (this.#isLibrary) return readLibraryHead(this.#source).body;
-      // Only Upstash has this flag. For the other services, the rule refused-by-target reports it.
-      const acceptsKeyLocking = this.#setup.services.length > 0 && this.#setup.target === undefined;
-      return readHead(this.#source, { product: 'redis', acceptsKeyLocking }).body;
-    } catch (error) {
-      if (!(error instanceof ErrorReply)) throw error;
-      this.#report('first-line', 0, withoutCode(error.text));
-      const end = this.#source.indexOf('\n');
-      return bytes(end < 0 ? '' : this.#source.slice(end));
-    }
-  }
-
-  /** Whether the VM accepts the text; if not, its message is reported, at the place where our own parser stopped. */
-  #compile(body: ByteString, misreadAt: number | undefined): boolean {
-    try {
-      this.#setup.sandboxes.vm.read(body, '@user_script');
-      return true;
-    } catch (error) {
-      if (!(error instanceof LuaError)) throw error;
-      const { 1: line = '1', 2: message = error.message } = /^[^:]*:(\d+): (.*)$/s.exec(error.message) ?? [];
-      const isSame = misreadAt !== undefined && this.#places.of(misreadAt).line === Number(line);
-      this.#report('syntax', isSame ? misreadAt : this.#places.startOf(Number(line)), message);
-      return false;
-    }
+  /** Returns the function that records diagnostics whose offsets count from `offset`. */
+  #reporter(offset: number): Report {
+    const placeOf = (at: number): Place => this.#places.of(at + offset);
+    return (rule, at, message, { fix, ...details } = {}) => {
+      const severity = this.#setup.severities.get(rule) ?? 'off';
+      const id = `${at + offset} ${rule}`;
+      if (severity === 'off' || this.#found.has(id)) return;
+      const text = toText(bytes(message));
+      this.#found.set(id, {
+        ...placeOf(at),
+        severity,
+        rule,
+        message: text,
+        ...details,
+        fix: fix && mapFix(fix, placeOf),
+      });
+    };
   }
 
   /** `offset`: where the text begins whose tree this is. */
-  #analyze(chunk: Chunk, directives: Directives, offset: number): void {
-    const report: Report = (rule, at, message, cause) => this.#report(rule, at + offset, message, cause);
+  #analyze(
+    chunk: Chunk,
+    directives: Directives,
+    { offset, hasOtherReplies }: { readonly offset: number; readonly hasOtherReplies: boolean },
+  ): void {
+    const report = this.#reporter(offset);
     const isLibrary = this.#isLibrary;
     const { sandboxes, target, services, globals } = this.#setup;
     const portability =
       services.length === 0
         ? undefined
         : new Portability(services, { source: this.#source, start: -offset, block: chunk.block }, report);
+    const helpers = new CallFollower();
     const settings: Settings = {
       report,
       target,
       portability,
-      declared: new Set([...globals, ...directives.globals]),
+      declared: new Set([...globals, ...(this.#context.globals ?? []), ...directives.globals]),
+      helpers,
       assigned: chunk.assignedGlobals,
       isLibrary,
       globals: isLibrary ? sandboxes.function : sandboxes.script,
       callbacks: isLibrary ? findCallbacks(chunk.block) : new Map(),
-      hasOtherReplies: /\bsetresp\b/.test(this.#source),
+      hasOtherReplies,
     };
     const main: Frame = {
       globals: isLibrary ? sandboxes.loading : sandboxes.script,
@@ -242,59 +266,39 @@ class Linter {
     };
     const analyzer = new StatementAnalyzer(settings, main);
     analyzer.block(chunk.block);
+    helpers.follow(analyzer, settings);
     portability?.end({ isLibrary, keys: analyzer.usages[0] });
     for (const usage of analyzer.usages) checkUnusedPosition(usage, report);
     checkUnusedLocal(chunk, report);
-    checkTree(chunk.block, report, (rule) => this.#setup.severities.get(rule) !== 'off');
+    const isOn = (rule: RuleName): boolean => this.#setup.severities.get(rule) !== 'off';
+    checkTree(chunk.block, report, { isOn, calls: this.#context.calls ?? [] });
   }
 
-  /** Loads a library, as FUNCTION LOAD does: then its main part runs, which cannot call commands. */
-  #load(): void {
-    // Here it is loaded as Redis 7.0 does it, which has no `server`.
-    const isForValkey = /\bserver\s*\./.test(this.#source);
-    if (
-      isForValkey ||
-      this.#source.includes(HOLE) ||
-      [...this.#found.values()].some(({ severity }) => severity === 'error')
-    )
-      return;
-    const acceptsKeyLocking = (): boolean =>
-      this.#setup.services.map(({ name }) => name).join() === 'upstash';
-    try {
-      new Functions(NO_HOST, new Random(), { acceptsKeyLocking }).load(this.#source, { replace: false });
-    } catch (error) {
-      if (!(error instanceof ErrorReply)) throw error;
-      const { 1: line, 2: message = error.text } = /user_function:(\d+): (.*)$/s.exec(error.text) ?? [];
-      const at = line === undefined ? this.#onlyRegistration() : this.#places.startOf(Number(line));
-      this.#report('library', at, withoutCode(message));
-    }
+  /** Applies the settings and `ignore` comments, and sorts by position. */
+  #shown(found: readonly Diagnostic[], { isIgnored }: Directives): readonly Diagnostic[] {
+    return found
+      .flatMap((each) => {
+        const severity = this.#setup.severities.get(each.rule) ?? 'off';
+        return severity === 'off' || isIgnored(each.rule, each.line) ? [] : [{ ...each, severity }];
+      })
+      .sort((a, b) => a.line - b.line || a.column - b.column);
   }
+}
 
-  /** Where the library registers its function, if it is only one. */
-  #onlyRegistration(): number {
-    const [first, second] = [...this.#source.matchAll(/\bredis\s*\.\s*register_function\b/g)];
-    return first === undefined || second !== undefined ? 0 : first.index;
-  }
-
-  /** In the order of the text, without those that are ignored. */
-  #sorted({ isIgnored }: Directives): readonly Finding[] {
-    const shown = [...this.#found.values()]
-      .filter(({ rule, line }) => !isIgnored(rule, line))
-      .sort((a, b) => a.at - b.at);
-    const places = new Set(shown.map(({ at, rule }) => `${at} ${rule}`));
-    const counts = new Map<string, number>();
-    for (const { rule, cause } of shown)
-      if (cause !== undefined) counts.set(`${rule} ${cause}`, 1 + (counts.get(`${rule} ${cause}`) ?? 0));
-    return shown.flatMap(({ at, cause, ...finding }) => {
-      if (SAID_BETTER_BY[finding.rule]?.some((rule) => places.has(`${at} ${rule}`))) return [];
-      const key = `${finding.rule} ${cause}`;
-      const count = cause === undefined ? 1 : counts.get(key);
-      // Of several with one cause, the first one tells of the others.
-      counts.delete(key);
-      if (count === undefined) return [];
-      return [count === 1 ? finding : { ...finding, message: `${finding.message} (as ${count - 1} more)` }];
-    });
-  }
+/** Keeps the first of the diagnostics that have one cause, and drops those that another rule explains better. */
+function groupByCause(found: readonly Diagnostic[]): readonly Diagnostic[] {
+  const places = new Set(found.map(({ line, column, rule }) => `${line}:${column} ${rule}`));
+  const counts = new Map<string, number>();
+  for (const { rule, cause } of found)
+    if (cause !== undefined) counts.set(`${rule} ${cause}`, 1 + (counts.get(`${rule} ${cause}`) ?? 0));
+  return found.flatMap((each) => {
+    const { line, column, rule, cause, message } = each;
+    if (SAID_BETTER_BY[rule]?.some((other) => places.has(`${line}:${column} ${other}`))) return [];
+    const count = cause === undefined ? 1 : counts.get(`${rule} ${cause}`);
+    counts.delete(`${rule} ${cause}`);
+    if (count === undefined) return [];
+    return [count === 1 ? each : { ...each, message: `${message} (and ${count - 1} more like it)` }];
+  });
 }
 
 function parse(read: () => Chunk): { readonly chunk?: Chunk; readonly misreadAt?: number } {
@@ -304,9 +308,4 @@ function parse(read: () => Chunk): { readonly chunk?: Chunk; readonly misreadAt?
     if (error instanceof Misread) return { misreadAt: error.at };
     throw error;
   }
-}
-
-/** An error reply without its first word. */
-function withoutCode(text: string): string {
-  return text.replace(/^ERR (Error registering functions: (ERR )?)?/, '');
 }

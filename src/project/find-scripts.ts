@@ -16,21 +16,28 @@ export type Sought = 'lua' | 'all';
 
 /**
  * The files that these words mean, in the order of the words.
- * @throws Error if a word means none
+ * @param onEmpty is told about a directory or pattern without files; without it, that is an error
+ * @throws Error if a file does not exist, or nothing is found at all
  */
 export async function findScripts(
   words: readonly string[],
   sought: Sought = 'lua',
+  onEmpty?: (message: string) => void,
 ): Promise<readonly FoundFile[]> {
   const found = new Map<string, FoundFile>();
+  const empty: string[] = [];
   for (const word of words) {
     const paths = await filesOf(word, sought);
     if (paths.length === 0)
-      throw new Error(`there are no Lua files${sought === 'all' ? ' and no programs' : ''} in ${word}`);
+      empty.push(`there are no Lua files${sought === 'all' ? ' and no programs' : ''} in ${word}`);
     for (const path of paths) {
       const isNamed = paths.length === 1 && path === withSlashes(word);
       if (isNamed || !found.has(path)) found.set(path, { path, isNamed });
     }
+  }
+  for (const message of empty) {
+    if (onEmpty === undefined || found.size === 0) throw new Error(message);
+    onEmpty(message);
   }
   return [...found.values()];
 }

@@ -25,12 +25,13 @@ import {
   placeFiles,
 } from '../script/include/source-text.ts';
 import type { WholeScript } from '../script/include/whole-script.ts';
-import { splitProgramWord } from '../script/program-word.ts';
+import { isJavaScriptFile, splitProgramWord } from '../script/program-word.ts';
 import { Programs } from './embedded/program.ts';
 import type { ProgramScript } from './embedded/program-script.ts';
 import { isProgram, readPrograms } from './embedded/read-programs.ts';
 import { allTexts } from './embedded/script-text.ts';
 import { compact, matchSent, type Pattern, patternOf } from './embedded/sent-text.ts';
+import type { Unknown } from './embedded/text.ts';
 import { findFiles } from './file/find-files.ts';
 import { readScript } from './file/read-script.ts';
 import { readAsText, readText } from './file/read-text.ts';
@@ -182,6 +183,14 @@ function inPrograms(text: string, patterns: readonly Pattern[]): readonly SentFi
 export async function namedScript(word: string): Promise<WholeScript> {
   const { file = word, name } = splitProgramWord(word) ?? {};
   if (!isProgram(file)) return readScript(word);
+  const script = checkWhole(await findInProgram(file, name));
+  const [guess] = isJavaScriptFile(file) ? script.exact().unknown : [];
+  if (guess !== undefined) console.error(`Warning: ${describeUnknown(guess)}. Using its likeliest value.`);
+  return script;
+}
+
+/** The script with this name, or the only one of the file. @throws Error with one line */
+export async function findInProgram(file: string, name: string | undefined): Promise<ProgramScript> {
   const scripts = await scriptsIn(file);
   const shownName = (script: ProgramScript): string => script.name || `${script.origins[0]?.line}`;
   const named = scripts.filter((script) => name === undefined || shownName(script) === name);
@@ -191,7 +200,7 @@ export async function namedScript(word: string): Promise<WholeScript> {
   if (scripts.length === 0) throw new Error(`${file} has no script`);
   if (script === undefined) throw new Error(`${file} has no script ${name}: there are ${names.join(', ')}`);
   if (another !== undefined) throw new Error(`${file} has several scripts: name one of ${names.join(', ')}`);
-  return checkWhole(script);
+  return script;
 }
 
 /** The scripts in the strings of a program. */
@@ -204,8 +213,12 @@ export async function scriptsIn(file: string): Promise<readonly ProgramScript[]>
 export function checkWhole(script: ProgramScript): ProgramScript {
   const [unknown] = script.unknown;
   if (unknown === undefined) return script;
-  const { line } = unknown.file.placeOf(unknown.offset);
-  throw new Error(
-    `${unknown.file.path}:${line}: only the running program knows ${unknown.expression}, which is a part of the script`,
-  );
+  throw new Error(describeUnknown(unknown));
+}
+
+function describeUnknown({ file, offset, expression }: Unknown): string {
+  const place = `${file.path}:${file.placeOf(offset).line}`;
+  return expression === ''
+    ? `${place}: the exact text of this script is only known at run time`
+    : `${place}: the script depends on ${expression}, which is only known at run time`;
 }

@@ -197,3 +197,15 @@ ${file}:7:59 error SET has no option 'XN': did you mean NX? (command-arguments)
     expect(stderr).toContain(text);
   });
 });
+
+it.each(['text', 'json', 'github', 'sarif', 'checkstyle'])(
+  'counts a skipped script in the %s format, and fails on it',
+  async (format) => {
+    const words = ['lint', '--format', format, '--max-warnings', '0', '--language', 'python', '-'];
+    expect(await tidelock.run(words, `LUA = "return redis.call('GET', %s)"`)).toMatchObject({
+      code: 1,
+      stdout: expect.stringContaining('not checked: this is a template'),
+      stderr: '1 file: 0 errors, 1 warning (1 script not fully checked)\n',
+    });
+  },
+);

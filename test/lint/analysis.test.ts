@@ -199,7 +199,7 @@ const TRAPS: readonly Row[] = [
   ['return KEYS[0]', '1:8 warning KEYS begins with the element 1 (position-zero)'],
   [
     "return redis.call('DEL', KEYS[1], unpack(redis.call('SMEMBERS', KEYS[1]))), KEYS[1]",
-    '1:35 warning unpack fails with 8000 elements or more, which SMEMBERS may return: go through them (unpack-limit)',
+    '1:35 warning unpack fails with 8000 elements or more, which SMEMBERS may return: process them in batches (unpack-limit)',
     '1:77 warning only the first value is in the reply: return a table (lost-in-reply)',
   ],
   ["return redis.call('TYPE', KEYS[1]).ok == 'string' and ARGV[2] == nil and ARGV[1] ~= ''"],
@@ -344,7 +344,7 @@ const REFUSED_LIBRARIES: readonly Row[] = [
 ];
 
 function found(source: string): readonly string[] {
-  return lintScript(source).map(
+  return lintScript(source, { rules: { 'undeclared-key': 'warning' } }).map(
     ({ line, column, severity, message, rule }) => `${line}:${column} ${severity} ${message} (${rule})`,
   );
 }

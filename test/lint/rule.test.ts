@@ -374,8 +374,12 @@ describe('a mistake is found, and what is right is not', () => {
   ];
   for (const [title, wrong, finding, right] of mistakes)
     it(`${finding.split(' ')[1]}: ${title}`, () => {
-      expect(found(wrong)).toEqual([finding]);
-      expect(found(right)).toEqual([]);
+      // The lists that may be empty are also unbounded.
+      const options: LintOptions = finding.endsWith('empty-list')
+        ? { ignore: ['unpack-limit'] }
+        : { rules: { 'json-null': 'warning' } };
+      expect(found(wrong, options)).toEqual([finding]);
+      expect(found(right, options)).toEqual([]);
     });
 });
 
@@ -400,8 +404,12 @@ it.each([
 it('has one finding for one cause', () => {
   const source =
     "redis.call('DEL', 'a:1')\nredis.call('DEL', 'a:2')\nredis.call('DEL', 'b')\nredis.call('DEL', 'a:3')";
-  expect(lintScript(source).map(({ line, message }) => `${line} ${message}`)).toEqual([
-    "1 the key 'a:1' stands in the script, not in KEYS: it may be on another node of a cluster (as 2 more)",
+  expect(
+    lintScript(source, { rules: { 'undeclared-key': 'warning' } }).map(
+      ({ line, message }) => `${line} ${message}`,
+    ),
+  ).toEqual([
+    "1 the key 'a:1' stands in the script, not in KEYS: it may be on another node of a cluster (and 2 more like it)",
     "3 the key 'b' stands in the script, not in KEYS: it may be on another node of a cluster",
   ]);
 });

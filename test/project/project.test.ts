@@ -184,7 +184,11 @@ describe('a script that the user names', () => {
   it.each([
     ['a name that is not there', `${file}:GIVE`, `has no script GIVE: there are ${file}:TAKE, ${file}:`],
     ['several scripts', file, 'has several scripts: name one of'],
-    ['a script with unknown parts', `${file}:give`, ':4: only the running program knows a, which is a part'],
+    [
+      'a script with unknown parts',
+      `${file}:give`,
+      ':4: the script depends on a, which is only known at run time',
+    ],
   ])('says what is wrong with %s', async (_title, word, message) => {
     await expect(namedScript(word)).rejects.toThrow(message);
   });

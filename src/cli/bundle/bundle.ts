@@ -7,7 +7,7 @@ import { scriptLinter } from '../../lint/lint.ts';
 import type { ProgramScript } from '../../project/embedded/program-script.ts';
 import { readText } from '../../project/file/read-text.ts';
 import { findScripts } from '../../project/find-scripts.ts';
-import { checkWhole, namedScript, scriptsIn } from '../../project/project.ts';
+import { checkWhole, findInProgram, scriptsIn } from '../../project/project.ts';
 import { readWhole } from '../../script/include/expand.ts';
 import { originOf, type WholeScript } from '../../script/include/whole-script.ts';
 import { isJavaScriptFile, splitProgramWord } from '../../script/program-word.ts';
@@ -89,10 +89,11 @@ type Scripts = ReadonlyMap<string, WholeScript>;
 async function readScripts(files: readonly string[]): Promise<Scripts> {
   const scripts = new Map<string, WholeScript>();
   for (const file of files) {
-    if (isNamed(file)) scripts.set(file, await namedScript(file));
+    const { file: program = file, name } = splitProgramWord(file) ?? {};
+    if (name !== undefined) scripts.set(file, exactly(await findInProgram(program, name)));
     if (isJavaScriptFile(file))
-      for (const script of await namedIn(file)) scripts.set(`${file}:${script.name}`, checkWhole(script));
-    if (isNamed(file) || isJavaScriptFile(file)) continue;
+      for (const script of await namedIn(file)) scripts.set(`${file}:${script.name}`, script);
+    if (name !== undefined || isJavaScriptFile(file)) continue;
     const script = await readWhole(file, (each) => readText(each, 'the script'));
     if (script.missing.length > 0) throw new Error(script.missing.join('\n'));
     scripts.set(file, script);
@@ -101,14 +102,39 @@ async function readScripts(files: readonly string[]): Promise<Scripts> {
   return scripts;
 }
 
-/** The scripts of a program that have a name, which a function of a module needs. */
+/** Generated code goes to production, so nothing in it may be guessed. @throws Error with the file and line of a guess */
+function exactly(script: ProgramScript): ProgramScript {
+  try {
+    return checkWhole(isJavaScriptFile(script.file) ? script.exact() : checkLiteral(script));
+  } catch (error) {
+    throw new Error(`${reasonOf(error)}. Pass such values in ARGV, or move the script to a .lua file.`);
+  }
+}
+
+/** In other languages, only a single string literal is certain. */
+function checkLiteral(script: ProgramScript): ProgramScript {
+  if (script.pieces.length === 1) return script;
+  throw new Error(`${placeOf(script)}: the exact text of this script is only known at run time`);
+}
+
+const placeOf = ({ file, origins }: ProgramScript): string =>
+  `${file}:${(origins.find((origin) => origin.file === file) ?? origins[0])?.line}`;
+
+/** The scripts of a source file that have a name, which a function of the module needs. @throws Error if two share one */
 async function namedIn(file: string): Promise<readonly ProgramScript[]> {
   const scripts = await scriptsIn(file);
-  const named = scripts.filter(({ name }) => name !== '');
-  for (const { name, origins } of scripts) {
-    const advice = `${file}:${origins[0]?.line}: this script has no name: put it into a constant`;
-    if (name === '' && named.length === 0) throw new Error(advice);
-    if (name === '') console.error(`Warning: ${advice}`);
+  const named = scripts.filter(({ name }) => name !== '').map(exactly);
+  for (const script of scripts.filter(({ name }) => name === '')) {
+    const advice = `${placeOf(script)}: this script has no name: put it into a constant`;
+    if (named.length === 0) throw new Error(advice);
+    console.error(`Warning: ${advice}`);
+  }
+  for (const script of named) {
+    const first = named.find(({ name }) => name === script.name);
+    if (first !== undefined && first.text !== script.text)
+      throw new Error(
+        `${placeOf(first)} and ${placeOf(script)}: two scripts are called ${script.name}. Rename one of them.`,
+      );
   }
   return named;
 }

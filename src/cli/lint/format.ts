@@ -1,18 +1,21 @@
 /** Findings as text, for people, editors and CI. */
 
-import { RULES, type RuleName } from '../../lint/finding/rule.ts';
-import type { FileFinding } from '../../project/check/file-finding.ts';
+import type { RuleName } from '../../lint/finding/rule.ts';
+import { RULES } from '../../lint/rule-table.ts';
+import type { FileDiagnostic } from '../../project/check/file-diagnostic.ts';
 import { annotationOf } from './github.ts';
 import { sarifOf } from './sarif.ts';
 
-type Format = (findings: readonly FileFinding[]) => string;
+type Format = (findings: readonly FileDiagnostic[]) => string;
+
+const JSON_FIELDS = ['file', 'line', 'column', 'severity', 'rule', 'message'];
 
 const FORMAT_OF = {
   text: lines(
     ({ file, line, column, severity, message, rule }) =>
       `${file}:${line}:${column} ${severity} ${message} (${rule})`,
   ),
-  json: (findings) => `${JSON.stringify(findings, undefined, 2)}\n`,
+  json: (findings) => `${JSON.stringify(findings, JSON_FIELDS, 2)}\n`,
   github: lines((finding) => annotationOf({ ...finding, title: finding.rule })),
   sarif,
   checkstyle,
@@ -21,19 +24,19 @@ const FORMAT_OF = {
 export type FormatName = keyof typeof FORMAT_OF;
 export const FORMATS = Object.keys(FORMAT_OF) as readonly FormatName[];
 
-export function formatFindings(format: FormatName, findings: readonly FileFinding[]): string {
+export function formatFindings(format: FormatName, findings: readonly FileDiagnostic[]): string {
   return FORMAT_OF[format](findings);
 }
 
-function lines(show: (finding: FileFinding) => string): Format {
+function lines(show: (finding: FileDiagnostic) => string): Format {
   return (findings) => findings.map((finding) => `${show(finding)}\n`).join('');
 }
 
 /** The XML of Checkstyle, which Jenkins, GitLab, reviewdog and others read. */
-function checkstyle(findings: readonly FileFinding[]): string {
-  const files = new Map<string, FileFinding[]>();
+function checkstyle(findings: readonly FileDiagnostic[]): string {
+  const files = new Map<string, FileDiagnostic[]>();
   for (const finding of findings) files.set(finding.file, [...(files.get(finding.file) ?? []), finding]);
-  const errors = (all: readonly FileFinding[]): string =>
+  const errors = (all: readonly FileDiagnostic[]): string =>
     all
       .map(
         ({ line, column, severity, message, rule }) =>
@@ -52,7 +55,7 @@ function inXml(text: string): string {
     .replace(/[<>&"'\t\r\n]/g, (each) => `&#${each.charCodeAt(0)};`);
 }
 
-function sarif(findings: readonly FileFinding[]): string {
+function sarif(findings: readonly FileDiagnostic[]): string {
   const rules = (Object.keys(RULES) as RuleName[]).map((rule) => ({
     rule,
     text: RULES[rule].summary,

@@ -1,4 +1,6 @@
 /** SARIF 2.1.0, which code scanning of GitHub and others read: what a tool has found, and the rules that it has. */
+import { isAbsolute } from 'node:path';
+import { pathToFileURL } from 'node:url';
 import { VERSION } from '../../base/package-version.ts';
 
 type Severity = 'error' | 'warning';
@@ -36,14 +38,16 @@ export function sarifOf(
   const log = {
     $schema: 'https://json.schemastore.org/sarif-2.1.0.json',
     version: '2.1.0',
-    runs: [{ tool: { driver }, results: findings.map(resultOf) }],
+    runs: [{ tool: { driver }, columnKind: 'utf16CodeUnits', results: findings.map(resultOf) }],
   };
   return `${JSON.stringify(log, undefined, 2)}\n`;
 }
 
 function resultOf({ rule, severity, message, file, line, column }: SarifFinding): object {
-  // encodeURI leaves what would end a path.
-  const uri = encodeURI(file).replace(/[?#]/g, encodeURIComponent);
+  // encodeURI keeps the characters that end a path, and the colon that would make its start a scheme.
+  const uri = isAbsolute(file)
+    ? pathToFileURL(file).href
+    : encodeURI(file).replace(/[?#:]/g, encodeURIComponent);
   const region = { startLine: line, startColumn: column };
   return {
     ruleId: rule,

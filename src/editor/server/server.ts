@@ -1,11 +1,14 @@
 /** The language server: answers an editor's requests, and tells it what is wrong whenever a text has changed. */
 import {
+  type ClientCapabilities,
   CodeActionKind,
   type Connection,
   DidChangeWatchedFilesNotification,
+  ErrorCodes,
   type InitializeParams,
   type InitializeResult,
   MessageType,
+  ResponseError,
   ShowMessageNotification,
   type TextDocumentPositionParams,
   TextDocumentSyncKind,
@@ -21,7 +24,7 @@ import { CheckQueue } from './check-queue.ts';
 import { codeLenses } from './feature/code-lens.ts';
 import { completions, explained } from './feature/completion.ts';
 import { definition } from './feature/definition.ts';
-import { diagnosticsOf } from './feature/diagnostic.ts';
+import { lintOpenFile, toDiagnostics } from './feature/diagnostic.ts';
 import { hover } from './feature/hover.ts';
 import { LastFindings } from './feature/last-finding.ts';
 import { codeActions } from './feature/quick-fix.ts';
@@ -45,6 +48,12 @@ const CAPABILITIES: InitializeResult['capabilities'] = {
   workspace: { workspaceFolders: { supported: true } },
 };
 
+/** The state of the protocol's life cycle, and what the editor supports. */
+interface Session {
+  phase: 'new' | 'running' | 'shut down';
+  client: ClientCapabilities;
+}
+
 export function startServer(connection: Connection): void {
   const documents = new TextDocuments(TextDocument);
   const files = new OpenFiles(documents);
@@ -60,10 +69,12 @@ export function startServer(connection: Connection): void {
     if (document === undefined) return;
     const { uri, version } = document;
     const lines = files.linesOf(path);
-    const found = await diagnosticsOf(path, project);
+    const linted = await lintOpenFile(path, project);
     // Otherwise the text has changed meanwhile, and is checked again.
     if (files.documentOf(path)?.version !== version) return;
-    const diagnostics = isProgram(path) ? found : last.with(path, { lines, diagnostics: found });
+    const found = toDiagnostics(path, linted, project);
+    const compiles = !linted.some(({ isFatal }) => isFatal);
+    const diagnostics = isProgram(path) ? found : last.with(path, { lines, diagnostics: found }, compiles);
     connection.sendDiagnostics({ uri, version, diagnostics: [...diagnostics] });
   }
 
@@ -76,12 +87,15 @@ export function startServer(connection: Connection): void {
       if (isConfiguration || project.wholesWith(path).some((whole) => wholes.has(whole))) checks.add(path);
   }
 
-  initialize(connection, project);
-  answerRequests(connection, project);
+  const session: Session = { phase: 'new', client: {} };
+  initialize(connection, project, session);
+  answerRequests(connection, project, session);
   connection.onDidChangeWatchedFiles(({ changes }) => readAgain(changes.map(({ uri }) => pathOf(uri))));
   documents.onDidSave(({ document }) => readAgain([files.pathOf(document.uri)]));
   documents.onDidOpen(({ document }) => files.add(document));
-  documents.onDidChangeContent(({ document }) => checks.add(files.pathOf(document.uri)));
+  documents.onDidChangeContent(({ document }) => {
+    if (session.phase === 'running') checks.add(files.pathOf(document.uri));
+  });
   documents.onDidClose(({ document }) => {
     last.forget(files.pathOf(document.uri));
     files.remove(document);
@@ -91,10 +105,10 @@ export function startServer(connection: Connection): void {
   connection.listen();
 }
 
-function initialize(connection: Connection, project: Project): void {
-  let canWatch = false;
+function initialize(connection: Connection, project: Project, session: Session): void {
   connection.onInitialize((params) => {
-    canWatch = params.capabilities.workspace?.didChangeWatchedFiles?.dynamicRegistration === true;
+    session.phase = 'running';
+    session.client = params.capabilities;
     project.open(foldersOf(params));
     // Our own extension says that it has commands to run and debug scripts.
     const canRun = params.initializationOptions?.canRun === true;
@@ -103,7 +117,11 @@ function initialize(connection: Connection, project: Project): void {
   });
   connection.onInitialized(() => {
     const watchers = [{ globPattern: '**/*.lua' }, { globPattern: `**/${FILE}` }];
-    if (canWatch) connection.client.register(DidChangeWatchedFilesNotification.type, { watchers });
+    if (session.client.workspace?.didChangeWatchedFiles?.dynamicRegistration === true)
+      connection.client.register(DidChangeWatchedFilesNotification.type, { watchers });
+  });
+  connection.onShutdown(() => {
+    session.phase = 'shut down';
   });
 }
 
@@ -112,21 +130,48 @@ function foldersOf({ workspaceFolders, rootUri }: InitializeParams): readonly st
   return uris.map((uri) => pathOf(uri).replace(/\/$/, ''));
 }
 
-function answerRequests(connection: Connection, project: Project): void {
+function answerRequests(connection: Connection, project: Project, session: Session): void {
   const at = ({ textDocument, position }: TextDocumentPositionParams): FilePlace =>
     placeOf(project.files.pathOf(textDocument.uri), position);
-  connection.onCompletion(async (params) => [...(await completions(at(params), project))]);
-  connection.onCompletionResolve((item) => explained(item));
-  connection.onSignatureHelp((params) => signatureHelp(at(params), project));
-  connection.onHover((params) => hover(at(params), project));
-  connection.onDefinition((params) => definition(at(params), project));
-  connection.onReferences(async (params) => [...(await references(at(params), project))]);
-  connection.onRenameRequest((params) => rename(at(params), params.newName, project));
-  connection.onCodeAction(async ({ textDocument, context }) => [
-    ...(await codeActions(project.files.pathOf(textDocument.uri), context.diagnostics, project)),
-  ]);
-  connection.onRequest('tidelock/words', ({ program }: { readonly program: string }) => wordNames(program));
-  connection.onCodeLens(({ textDocument }) => [
-    ...codeLenses(project.files.pathOf(textDocument.uri), project),
-  ]);
+  /** The protocol refuses requests before `initialize` and after `shutdown`. */
+  const served =
+    <Params, Result>(answer: (params: Params) => Result) =>
+    (params: Params): Result => {
+      if (session.phase === 'running') return answer(params);
+      throw session.phase === 'new'
+        ? new ResponseError(ErrorCodes.ServerNotInitialized, 'send initialize first')
+        : new ResponseError(ErrorCodes.InvalidRequest, 'the server has been shut down');
+    };
+  const hasMarkdown = (formats: readonly string[] | undefined): boolean =>
+    formats?.includes('markdown') === true;
+  connection.onCompletion(served(async (params) => [...(await completions(at(params), project))]));
+  connection.onCompletionResolve(
+    served((item) =>
+      explained(
+        item,
+        hasMarkdown(session.client.textDocument?.completion?.completionItem?.documentationFormat),
+      ),
+    ),
+  );
+  connection.onSignatureHelp(served((params) => signatureHelp(at(params), project)));
+  connection.onHover(
+    served((params) =>
+      hover(at(params), project, hasMarkdown(session.client.textDocument?.hover?.contentFormat)),
+    ),
+  );
+  connection.onDefinition(served((params) => definition(at(params), project)));
+  connection.onReferences(served(async (params) => [...(await references(at(params), project))]));
+  connection.onRenameRequest(served((params) => rename(at(params), params.newName, project)));
+  connection.onCodeAction(
+    served(async ({ textDocument, context }) => [
+      ...(await codeActions(project.files.pathOf(textDocument.uri), context.diagnostics, project)),
+    ]),
+  );
+  connection.onRequest(
+    'tidelock/words',
+    served(({ program }: { readonly program: string }) => wordNames(program)),
+  );
+  connection.onCodeLens(
+    served(({ textDocument }) => [...codeLenses(project.files.pathOf(textDocument.uri), project)]),
+  );
 }

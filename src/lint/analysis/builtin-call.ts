@@ -5,13 +5,14 @@ import type { Report } from '../finding/rule.ts';
 import { reportNoCommand } from '../rule/command-arguments.ts';
 import { checkDebugging } from '../rule/debugging.ts';
 import { checkLostDigits } from '../rule/lost-digits.ts';
+import { reportFirstArgument, reportMissingLogLevel } from '../rule/type-error.ts';
 import { checkUnpackLimit } from '../rule/unpack-limit.ts';
 import { NEEDED_BY } from '../sandbox/argument-type.ts';
 import type { Call } from '../syntax/tree.ts';
 import { iteratedBy, type Passed } from '../value/builtin.ts';
 import type { Frame, Settings } from '../value/frame.ts';
 import { orError } from '../value/reply.ts';
-import { changed, refusedTypes, TYPE, typeName, UNKNOWN, type Value } from '../value/value.ts';
+import { changed, refusedTypes, TYPE, UNKNOWN, type Value } from '../value/value.ts';
 import { wordOf } from '../value/word.ts';
 import { checkRequest } from './redis-call.ts';
 
@@ -56,9 +57,7 @@ function checkFirstArgument(name: string, { values, places }: Passed, report: Re
   const [at] = places;
   if (needed === undefined || value === undefined || at === undefined) return;
   const wrong = wrongTypes(value, needed);
-  if (wrong === 0) return;
-  const shown = name.slice(name.lastIndexOf('.') + 1);
-  report('type-error', at, `bad argument #1 to '${shown}' (${needed} expected, got ${typeName(wrong)})`);
+  if (wrong !== 0) reportFirstArgument(name, { needed, types: wrong, at }, report);
 }
 
 /** Numbers are also strings, and strings that look like numbers are also numbers. */
@@ -95,22 +94,25 @@ function callCommand(
 }
 
 /** The elements of a list, as arguments or results. */
-function unpacked({ values }: Passed, { at }: Call, { settings }: Surroundings): Value {
-  checkUnpackLimit(values, at, settings.report);
+function unpacked({ values }: Passed, call: Call, { settings }: Surroundings): Value {
+  checkUnpackLimit(values, call, settings.report);
   const [list] = values;
   const sources = list?.table === undefined ? UNKNOWN.sources : list.sources;
   return changed(UNKNOWN, { sources, rest: 'unknown' });
 }
 
 function iterate(name: string, { values: [value] }: Passed): Value {
-  return changed(UNKNOWN, { rest: 'unknown', elements: iteratedBy(name, value) });
+  return changed(UNKNOWN, {
+    rest: 'unknown',
+    elements: iteratedBy(name, value),
+    growsWith: value?.growsWith,
+  });
 }
 
 /** It takes a level, and then the message. */
-function checkLog({ values, isOpen }: Passed, { at }: Call, { settings }: Surroundings): undefined {
+function checkLog({ values, isOpen }: Passed, call: Call, { settings }: Surroundings): undefined {
   const isWrong =
     (values.length < 2 && !isOpen) ||
     (typeof values[0]?.constant === 'string' && toNumber(values[0].constant) === undefined);
-  if (isWrong)
-    settings.report('type-error', at, 'redis.log takes a level first: redis.log(redis.LOG_NOTICE, ...)');
+  if (isWrong) reportMissingLogLevel(call, settings.report);
 }

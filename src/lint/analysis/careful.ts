@@ -3,31 +3,52 @@
  * true, and `list and #list > 0`, where the first half is always true.
  */
 
-import type { Expression, Operation } from '../syntax/tree.ts';
+import { isSame, textOf } from '../syntax/request.ts';
+import type { Call, Expression, Operation } from '../syntax/tree.ts';
+import { calledName } from '../syntax/variable-use.ts';
 import { walk } from '../syntax/walk.ts';
 
-/** The tests among the parts of an `and` or `or` that another part completes. */
-export function carefulTests(e: Operation): readonly Expression[] {
+interface Tests {
+  /** Tests that another part of the condition completes. */
+  readonly completed: readonly Expression[];
+  /** Comparisons with nil or false whose subject another part uses. */
+  readonly guards: readonly Expression[];
+}
+
+/** Classifies the parts of an `and` or `or`. */
+export function classifyTests(e: Operation): Tests {
   const parts = partsOf(e, e.operator);
   const falsy = new Set(parts.map(falsySubject));
   const measured = new Set<string | undefined>();
+  const mentions: (string | undefined)[] = [];
   walk(parts, (node) => {
+    if (node.kind === 'name' || node.kind === 'index') mentions.push(keyOf(node));
     if (node.kind === 'unary' && node.operator === '#') measured.add(keyOf(node.operand));
-    if (
-      node.kind === 'call' &&
-      'callee' in node &&
-      node.callee.kind === 'name' &&
-      node.callee.name === 'next'
-    )
-      measured.add(keyOf(node.args[0]));
+    else if (node.kind === 'index' && node.key.kind === 'number') measured.add(keyOf(node.object));
+    else if (calledName(node) === 'next') measured.add(keyOf((node as Call).args[0]));
   });
-  return parts.flatMap((part) => {
+  const completed = parts.flatMap((part) => {
     const compared = comparedWith(part, 'nil');
     if (compared !== undefined) return falsy.has(compared) ? [part] : [];
+    if (parts.some((other) => areTwins(part, other))) return [part];
     const tested = part.kind === 'unary' && part.operator === 'not' ? part.operand : part;
     const key = keyOf(tested);
     return key !== undefined && measured.has(key) ? [tested] : [];
   });
+  const guards = parts.filter((part) => {
+    const subject = comparedWith(part, 'nil') ?? comparedWith(part, 'false');
+    return subject !== undefined && mentions.indexOf(subject) !== mentions.lastIndexOf(subject);
+  });
+  return { completed, guards };
+}
+
+/** `v == 0` and `v == '0'` */
+function areTwins(a: Expression, b: Expression): boolean {
+  if (a.kind !== 'binary' || b.kind !== 'binary' || a.right.kind === b.right.kind) return false;
+  const [one, other] = [textOf(a.right), textOf(b.right)];
+  return (
+    a.operator === b.operator && isSame(a.left, b.left) && one !== undefined && Number(one) === Number(other)
+  );
 }
 
 function partsOf(e: Expression, operator: string): readonly Expression[] {

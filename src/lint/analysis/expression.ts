@@ -4,8 +4,11 @@ import { checkAlwaysTrue } from '../rule/always-true.ts';
 import { reportEmptyObject } from '../rule/empty-object.ts';
 import { checkCaughtList, reportFlatList } from '../rule/flat-list.ts';
 import { Absences } from '../rule/missing-key.ts';
+import { isNilForFalse } from '../rule/never-equal.ts';
 import { reportPositionZero } from '../rule/position-zero.ts';
+import { checkAttempt, reportLibraryMethod } from '../rule/type-error.ts';
 import { reportUnknownFunction } from '../rule/unknown-function.ts';
+import { GrowingArrays } from '../rule/unpack-limit.ts';
 import { reportWriteInReadonly } from '../rule/write-in-readonly.ts';
 import { HOLE } from '../syntax/hole.ts';
 import { fixedValue, isDecoded } from '../syntax/json.ts';
@@ -41,13 +44,12 @@ import {
   single,
   TABLE,
   TYPE,
-  typeName,
   UNKNOWN,
   union,
   type Value,
 } from '../value/value.ts';
 import { checkBuiltinCall } from './builtin-call.ts';
-import { carefulTests } from './careful.ts';
+import { classifyTests } from './careful.ts';
 import { type Branches, joined, refined } from './condition.ts';
 import { GlobalNames } from './global-name.ts';
 import { operate } from './operation.ts';
@@ -62,13 +64,16 @@ export class ExpressionAnalyzer {
   readonly settled = new Set<Expression>();
   /** Tests that others complete, so that they are no mistakes. */
   readonly #careful = new Set<Expression>();
+  /** Comparisons with nil or false whose subject is used again in the same condition. */
+  readonly #guards = new Set<Expression>();
   /** Lists whose length the script has looked at. */
   #measured = new Set<Variable>();
   /** What the script knows of keys. */
   readonly absences: Absences;
+  readonly arrays = new GrowingArrays();
   environment: Environment = new Map();
   /** Local functions that keep their value. The environment is copied at each change, and large scripts have dozens of them. */
-  readonly functions = new Map<Variable, Value>();
+  functions = new Map<Variable, Value>();
   frame: Frame;
 
   /** `define` goes through the body of a function. */
@@ -142,15 +147,21 @@ export class ExpressionAnalyzer {
     return { values, places, isOpen, mayBeNothing };
   }
 
-  #lookUp({ variable, name, at }: Name): Value {
-    if (variable === undefined) return this.#names.find(name, at, this.frame.globals);
-    const value = this.#valueOf(variable);
+  #lookUp(e: Name): Value {
+    const { variable, name, at } = e;
+    if (variable === undefined) return this.#names.find(name, e, this.frame.globals);
+    const value = this.arrays.annotate(variable, this.#valueOf(variable));
     this.#settings.onVariable?.(at, value);
     return value;
   }
 
   #valueOf(variable: Variable): Value {
     return this.functions.get(variable) ?? this.environment.get(variable) ?? UNKNOWN;
+  }
+
+  /** The command whose unbounded reply determines the length of an array, if there is one. */
+  growthOf({ variable }: Name): string | undefined {
+    return variable && this.arrays.annotate(variable, this.#valueOf(variable)).growsWith;
   }
 
   /** KEYS as a whole, so that all its elements may be used. */
@@ -167,13 +178,13 @@ export class ExpressionAnalyzer {
     const wrong = refusedTypes(object, TYPE.table | TYPE.string, TYPE.true | TYPE.number | TYPE.function);
     if (wrong !== 0) {
       if (object.name !== undefined && wrong === TYPE.nil)
-        reportUnknownFunction(object.name, e.at, this.#settings);
-      else report('type-error', e.at, `attempt to index a ${typeName(wrong)} value`);
+        reportUnknownFunction(object.name, e.object, this.#settings);
+      else checkAttempt('index', { types: wrong, at: e.at }, report);
       return UNKNOWN;
     }
     const { table } = object;
     if (table?.kind === 'library')
-      return typeof key.constant === 'string' ? this.#names.member(table, key.constant, e.at) : UNKNOWN;
+      return typeof key.constant === 'string' ? this.#names.member(table, key.constant, e) : UNKNOWN;
     if (table?.kind === 'status') return key.constant === 'ok' ? STRING : UNKNOWN;
     if (table === undefined) {
       checkCaughtList(object, key, e.at, report);
@@ -188,7 +199,7 @@ export class ExpressionAnalyzer {
     const usage = list.table?.kind === 'words' ? list.table.usage : undefined;
     const shown = usage?.name ?? 'this reply';
     if (typeof position === 'number') {
-      if (position < 1) reportPositionZero(shown, e.at, report);
+      if (position < 1) reportPositionZero(shown, e, report);
       else if (usage?.positions.has(position) === false) usage.positions.set(position, e.at);
       return position < 1 ? NIL : elementAt(list, position);
     }
@@ -205,16 +216,18 @@ export class ExpressionAnalyzer {
     const args = hasLength ? this.measuredWithin(() => this.list(e.args)) : this.list(e.args);
     const wrong = refusedTypes(callee, TYPE.function | TYPE.table, TYPE.true | TYPE.number | TYPE.string);
     if (wrong !== 0) {
-      if (callee.name !== undefined) reportUnknownFunction(callee.name, e.at, this.#settings);
-      else this.#settings.report('type-error', e.at, `attempt to call a ${typeName(wrong)} value`);
+      if (callee.name !== undefined) reportUnknownFunction(callee.name, e.callee, this.#settings);
+      else checkAttempt('call', { types: wrong, at: e.at }, this.#settings.report);
     }
     const { definition, name } = callee;
     if (definition !== undefined) {
-      this.#settings.portability?.pass(definition.parameters, args.values);
+      this.#settings.portability?.pass(definition.body.parameters, args.values);
+      this.#settings.helpers?.addCall(definition.body, e, args);
       return this.#callDefined(definition, e.at);
     }
     if (name === undefined) return OPEN_RESULT;
     if (name === 'next' || name === 'table.getn') this.#measure(e.args[0]);
+    if (name === 'table.insert') this.arrays.add(e.args[0]);
     if (name === 'cjson.encode') this.#checkEncoded(e.args[0], args.values[0]);
     this.absences.pass(name, e, args.values);
     const result =
@@ -266,15 +279,11 @@ export class ExpressionAnalyzer {
   #method(e: Method): Value {
     const object = this.evaluate(e.object);
     const { values, isOpen } = this.list(e.args);
-    if (object.table?.kind === 'library') {
-      const { name } = object.table;
-      const advice = `write ${name}.${e.name}(...) with a dot`;
-      this.#settings.report('type-error', startOf(e), `${name} is no object: ${advice}`);
-    }
+    if (object.table?.kind === 'library') reportLibraryMethod(object.table.name, e, this.#settings.report);
     if (object.likely !== TYPE.string) return OPEN_RESULT;
     const strings = this.#names.stringLibrary;
-    const method = this.#names.member(strings, e.name, e.at);
-    if (method.types === TYPE.nil) reportUnknownFunction(`string.${e.name}`, e.at, this.#settings);
+    const method = this.#names.member(strings, e.name, e);
+    if (method.types === TYPE.nil) reportUnknownFunction(`string.${e.name}`, e, this.#settings);
     return resultOf(`string.${e.name}`, { values: [object, ...values], isOpen });
   }
 
@@ -285,8 +294,7 @@ export class ExpressionAnalyzer {
     const accepted = e.operator === '#' ? TYPE.string | TYPE.table : TYPE.string | TYPE.number;
     const wrong = refusedTypes(value, accepted);
     const what = e.operator === '#' ? 'get length of' : 'perform arithmetic on';
-    if (wrong !== 0)
-      this.#settings.report('type-error', e.at, `attempt to ${what} a ${typeName(wrong)} value`);
+    checkAttempt(what, { types: wrong, at: e.at }, this.#settings.report);
     if (e.operator === '-' && typeof value.constant === 'number') return constant(-value.constant);
     return e.operator === '-' ? changed(NUMBER, { fraction: value.fraction }) : NUMBER;
   }
@@ -299,12 +307,27 @@ export class ExpressionAnalyzer {
     if (e.operator === '==' || e.operator === '~=') this.absences.compare(e, left, right);
     else if (!/[<>]/.test(e.operator) || (left.types & right.types & ~FALSY) !== 0)
       for (const value of [left, right]) this.absences.use(value, e.at);
-    return operate(e, left, right, this.#careful.has(e) ? () => {} : this.#settings.report);
+    if (/[<>]/.test(e.operator)) this.arrays.compare(e);
+    const isHarmless = this.#careful.has(e) || this.#isRedundant(e, left, right);
+    return operate(e, left, right, isHarmless ? () => {} : this.#settings.report);
+  }
+
+  /** A nil check before a use of the same value is merely redundant, unless the value can be false instead. */
+  #isRedundant(e: Operation, left: Value, right: Value): boolean {
+    if (!this.#guards.has(e) && this.#settings.isFollowingCalls !== true) return false;
+    const isNilCheck = [left, right].some(({ types }) => (types & ~FALSY) === 0);
+    return isNilCheck && !isNilForFalse(left, right) && !isNilForFalse(right, left);
+  }
+
+  #noteTests(e: Operation): void {
+    const { completed, guards } = classifyTests(e);
+    for (const test of completed) this.#careful.add(test);
+    for (const test of guards) this.#guards.add(test);
   }
 
   /** `and` and `or`, whose right side is only evaluated for some values of the left one. */
   #choice(e: Operation): Value {
-    for (const test of carefulTests(e)) this.#careful.add(test);
+    this.#noteTests(e);
     const before = this.environment;
     const isAnd = e.operator === 'and';
     const { value, whenTrue, whenFalse } = this.branches(e.left, isAnd);
@@ -322,22 +345,23 @@ export class ExpressionAnalyzer {
    * What is known after a condition, for each of its results. `isTest`: the value decides what happens, so that one that
    * is always true is a mistake.
    */
-  branches(e: Expression, isTest = true): Branches {
+  branches(e: Expression, isTest = true, isNegated = false): Branches {
     if (e.kind === 'group') return this.branches(e.inner, isTest);
     if (e.kind === 'unary' && e.operator === 'not') {
-      const { whenTrue, whenFalse } = this.branches(e.operand);
+      const { whenTrue, whenFalse } = this.branches(e.operand, true, true);
       return { value: ofType(BOOLEAN), whenTrue: whenFalse, whenFalse: whenTrue };
     }
     if (e.kind === 'binary' && (e.operator === 'and' || e.operator === 'or'))
       return this.#bothBranches(e, isTest);
     const value = single(this.evaluate(e));
     if (isTest) this.absences.look(value);
-    if (isTest && !this.#careful.has(e)) checkAlwaysTrue(value, e.at, this.#settings.report);
+    if (isTest && !this.#careful.has(e))
+      checkAlwaysTrue(value, { condition: e, isNegated }, this.#settings.report);
     return refined(e, value, this.environment, (each) => this.#peek(each));
   }
 
   #bothBranches(e: Operation, isTest: boolean): Branches {
-    for (const test of carefulTests(e)) this.#careful.add(test);
+    this.#noteTests(e);
     const before = this.environment;
     const isAnd = e.operator === 'and';
     const left = this.branches(e.left, isTest || isAnd);

@@ -1,9 +1,11 @@
 /** Looks up global variables and the members of libraries. */
+
 import type { LuaTable } from '../../vm/index.ts';
 import { reportUnknownFunction } from '../rule/unknown-function.ts';
 import { reportUnknownGlobal } from '../rule/unknown-global.ts';
 import { memberOf } from '../sandbox/globals.ts';
 import { HOLE } from '../syntax/hole.ts';
+import type { Expression } from '../syntax/tree.ts';
 import type { Settings } from '../value/frame.ts';
 import {
   ofType,
@@ -30,7 +32,7 @@ export class GlobalNames {
     return memberOf(this.#settings.globals, 'string', '')?.table as LibraryFacts;
   }
 
-  find(name: string, at: number, globals: LuaTable): Value {
+  find(name: string, written: Expression, globals: LuaTable): Value {
     const { declared, assigned, isLibrary, target } = this.#settings;
     if (declared.has(name) || name.includes(HOLE)) return UNKNOWN;
     if (!isLibrary && name === 'KEYS') return wordsOf(this.keys);
@@ -42,16 +44,16 @@ export class GlobalNames {
       '',
     );
     if (known !== undefined) return known;
-    if (!assigned.has(name)) reportUnknownGlobal(name, at, globals, this.#settings);
+    if (!assigned.has(name)) reportUnknownGlobal({ name, written }, globals, this.#settings);
     return UNKNOWN;
   }
 
   /** A member of a library; nil with its name if there is none. */
-  member({ name: owner, members }: LibraryFacts, name: string, at: number): Value {
-    if (owner === '_G') return this.find(name, at, members);
+  member({ name: owner, members }: LibraryFacts, name: string, written: Expression): Value {
+    if (owner === '_G') return this.find(name, written, members);
     const known = memberOf(members, name, owner);
     if (known !== undefined) return known;
-    reportUnknownFunction(`${owner}.${name}`, at, this.#settings);
+    reportUnknownFunction(`${owner}.${name}`, written, this.#settings);
     return UNKNOWN;
   }
 }

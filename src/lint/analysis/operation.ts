@@ -1,10 +1,14 @@
 /** Looks at operators: the types that they accept, and what they return. */
+
 import { FOLD } from '../../vm/code/folding.ts';
 import { toNumber } from '../../vm/index.ts';
 import type { Report } from '../finding/rule.ts';
 import { checkLostDigits } from '../rule/lost-digits.ts';
 import { checkNeverEqual } from '../rule/never-equal.ts';
 import { checkStringOrder } from '../rule/string-order.ts';
+import { checkAttempt, reportNotNumeric } from '../rule/type-error.ts';
+import { fixedValue } from '../syntax/json.ts';
+import { requestIn, textOf } from '../syntax/request.ts';
 import type { Binary, Expression, Operation } from '../syntax/tree.ts';
 import { sourceOf } from '../value/builtin.ts';
 import {
@@ -17,7 +21,6 @@ import {
   refusedTypes,
   STRING,
   TYPE,
-  typeName,
   type Value,
 } from '../value/value.ts';
 
@@ -55,10 +58,12 @@ export function operate(e: Operation, left: Value, right: Value, report: Report)
 }
 
 function concatenate(e: Operation, left: Value, right: Value, report: Report): Value {
-  for (const value of [left, right]) {
-    const wrong = refusedTypes(value, TYPE.string | TYPE.number, ODD);
-    if (wrong !== 0) report('type-error', e.at, `attempt to concatenate a ${typeName(wrong)} value`);
-  }
+  for (const value of [left, right])
+    checkAttempt(
+      'concatenate',
+      { types: refusedTypes(value, TYPE.string | TYPE.number, ODD), at: e.at },
+      report,
+    );
   for (const value of [left, right]) checkLostDigits(value, e.at, report);
   const sources = sourceOf(left) | sourceOf(right);
   const isShort = typeof left.constant === 'string' && typeof right.constant === 'string';
@@ -77,14 +82,9 @@ function sizeOf(operator: Binary, left: Value, right: Value): number | undefined
 function calculate(e: Operation, left: Value, right: Value, report: Report): Value {
   for (const value of [left, right]) {
     const wrong = refusedTypes(value, TYPE.number | TYPE.string, ODD);
-    if (wrong !== 0)
-      report('type-error', e.at, `attempt to perform arithmetic on a ${typeName(wrong)} value`);
-    else if (typeof value.constant === 'string' && toNumber(value.constant) === undefined)
-      report(
-        'type-error',
-        e.at,
-        `attempt to perform arithmetic on a string value: '${value.constant}' is no number`,
-      );
+    checkAttempt('perform arithmetic on', { types: wrong, at: e.at }, report);
+    if (typeof value.constant === 'string' && toNumber(value.constant) === undefined)
+      reportNotNumeric(value.constant, e.at, report);
   }
   const fold = FOLDS[e.operator];
   if (typeof left.constant === 'number' && typeof right.constant === 'number' && fold !== undefined)
@@ -100,10 +100,15 @@ function calculate(e: Operation, left: Value, right: Value, report: Report): Val
   });
 }
 
-/** `#ARGV / 2`, `(#ARGV - 1) / 2`: callers give pairs. */
+/** `#ARGV / 3`, `(#ARGV - 1) / 2`, `#reply / 2`: the array consists of pairs or other groups. */
 function isPairCount(e: Expression, divisor: Value): boolean {
   if (e.kind === 'group') return isPairCount(e.inner, divisor);
   if (e.kind === 'binary' && /[-+]/.test(e.operator)) return isPairCount(e.left, divisor);
   const isLength = e.kind === 'unary' && e.operator === '#' && e.operand.kind === 'name';
-  return isLength && /^(?:KEYS|ARGV)$/.test(e.operand.name) && divisor.constant !== undefined;
+  if (!isLength || divisor.constant === undefined) return false;
+  const request = requestIn(fixedValue(e.operand));
+  const hasPairs =
+    request?.name === 'hgetall' ||
+    request?.args.some((arg) => /^WITH(?:SCORES|VALUES)$/i.test(textOf(arg) ?? ''));
+  return /^(?:KEYS|ARGV)$/.test(e.operand.name) || (hasPairs === true && divisor.constant === 2);
 }

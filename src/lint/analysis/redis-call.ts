@@ -1,4 +1,5 @@
 /** Checks a request that a script makes with redis.call, against the row of its command. */
+
 import { type ByteString, bytes } from '../../base/bytes.ts';
 import { commandTable } from '../../commands/table.ts';
 import type { Origin } from '../../compat/release.ts';
@@ -9,8 +10,10 @@ import type { Report } from '../finding/rule.ts';
 import type { Target } from '../finding/target.ts';
 import { shownName } from '../finding/usage.ts';
 import { checkCommandArguments } from '../rule/command-arguments.ts';
+import { checkJsonRoundTrip } from '../rule/json-round-trip.ts';
 import { reportNotInScript } from '../rule/not-in-script.ts';
 import { checkTooNew } from '../rule/too-new.ts';
+import { reportWrongArgument } from '../rule/type-error.ts';
 import { checkUndeclaredKeys } from '../rule/undeclared-key.ts';
 import { reportUnknownCommand, reportUnknownSubcommand } from '../rule/unknown-command.ts';
 import { checkWholeCollection } from '../rule/whole-collection.ts';
@@ -58,6 +61,7 @@ export function checkRequest(request: Words, at: number, around: CommandSurround
   }
   if (mayWrite(command)) {
     around.onWrite(shownName(fullName));
+    checkJsonRoundTrip(request.words, around.report);
     if (around.isReadonly) reportWriteInReadonly(`${shownName(fullName)} writes`, name.at, around.report);
   }
   if (checkCommandArguments(command, request, at, around)) {
@@ -66,7 +70,7 @@ export function checkRequest(request: Words, at: number, around: CommandSurround
     else around.portability.command(command, request, keys, around.isCaught === true);
   }
   const reply = pageOf(fullName) ?? replyOf(command, request);
-  checkWholeCollection(reply, command, request, around.report);
+  checkWholeCollection(reply, request, around.report);
   return reply;
 }
 
@@ -78,10 +82,6 @@ function checkType({ value, at }: Word, report: Report): void {
   reportWrongArgument(typeName(wrong), at, report);
 }
 
-export function reportWrongArgument(type: string, at: number, report: Report): void {
-  report('type-error', at, `redis.call takes only strings and numbers, not a ${type} value`);
-}
-
 /** The command of a request, or its subcommand. */
 function findCommand(request: Words, around: CommandSurroundings): Command | undefined {
   const [first, second] = request.words as readonly [Word, Word | undefined];
@@ -90,7 +90,7 @@ function findCommand(request: Words, around: CommandSurroundings): Command | und
   const container = commandTable.get(name);
   if (container === undefined) {
     const later = LATER_COMMANDS.get(name);
-    if (later === undefined) reportUnknownCommand(first.text as ByteString, first.at, around);
+    if (later === undefined) reportUnknownCommand(first, around);
     else checkTooNew({ ...later, fullName: name }, first.at, around);
     return undefined;
   }

@@ -6,6 +6,8 @@
 import { reportEndlessLoop } from '../rule/endless-loop.ts';
 import { checkGlobalWrite, reportTableWrite } from '../rule/global-write.ts';
 import { checkLostInReply } from '../rule/lost-in-reply.ts';
+import { reportMissingIterator } from '../rule/type-error.ts';
+import { arrayOfLength } from '../rule/unpack-limit.ts';
 import { reportUnreachable } from '../rule/unreachable.ts';
 import type {
   Assignment,
@@ -18,7 +20,8 @@ import type {
   Statement,
   Variable,
 } from '../syntax/tree.ts';
-import type { Environment, Frame, Settings } from '../value/frame.ts';
+import { walk } from '../syntax/walk.ts';
+import type { Environment, Frame, Helper, Settings } from '../value/frame.ts';
 import {
   changed,
   type Definition,
@@ -41,6 +44,22 @@ import { joined } from './condition.ts';
 import { ExpressionAnalyzer } from './expression.ts';
 import { usage, wordsOf } from './global-name.ts';
 
+interface LoopValues {
+  readonly values: readonly Value[];
+  /** The command whose unbounded reply the loop goes through. */
+  readonly growsWith?: string | undefined;
+}
+
+const NO_LOOP_VALUES: LoopValues = { values: [] };
+
+function hasBreak(block: Block): boolean {
+  let isFound = false;
+  walk(block, ({ kind }) => {
+    isFound ||= kind === 'break';
+  });
+  return isFound;
+}
+
 export class StatementAnalyzer {
   readonly #settings: Settings;
   readonly #expressions: ExpressionAnalyzer;
@@ -53,6 +72,22 @@ export class StatementAnalyzer {
     this.#settings = settings;
     this.#expressions = new ExpressionAnalyzer(settings, main, (body) => this.#define(body, undefined));
     this.usages = [this.#expressions.names.keys, this.#expressions.names.args];
+  }
+
+  /** Analyses a function of this script again, with known parameters. */
+  revisit({ body, environment, parameters }: Helper, settings: Settings): void {
+    const frame = {
+      globals: settings.globals,
+      isReply: false,
+      isReadonly: false,
+      returns: undefined,
+      writes: undefined,
+    };
+    const second = new StatementAnalyzer(settings, frame);
+    second.#expressions.functions = this.#expressions.functions;
+    second.#expressions.environment = environment;
+    second.#setAll(body.parameters, parameters);
+    second.block(body.block);
   }
 
   /** Goes through a block, and forgets its variables. Returns whether what follows it can be reached. */
@@ -150,6 +185,7 @@ export class StatementAnalyzer {
   #assignField({ object, key, at }: Extract<Expression, { kind: 'index' }>, value: Value): void {
     const table = this.#expressions.evaluate(object);
     this.#expressions.evaluate(key);
+    if (key.kind === 'binary' || key.kind === 'name') this.#expressions.arrays.add(object);
     if (table.table?.kind === 'library') reportTableWrite(table.table.name, at, this.#settings.report);
     else if (object.kind !== 'name' || object.variable === undefined) return;
     else if (key.kind === 'string' && REPLY_FIELDS.has(key.value))
@@ -159,7 +195,11 @@ export class StatementAnalyzer {
         object.at,
       );
     else if (table.table !== undefined)
-      this.#set(object.variable, changed(TABLE, { form: formOf(table) }), object.at);
+      this.#set(
+        object.variable,
+        changed(TABLE, { form: formOf(table), growsWith: table.growsWith }),
+        object.at,
+      );
     else if ((table.isMade === true || table.parameter !== undefined) && !isMade(value))
       this.#set(object.variable, changed(table, { isMade: undefined, parameter: undefined }), object.at);
   }
@@ -202,7 +242,7 @@ export class StatementAnalyzer {
   }
 
   #loop(loop: Loop): boolean {
-    const values = 'values' in loop ? this.#loopValues(loop) : [];
+    const { values, growsWith } = 'values' in loop ? this.#loopValues(loop) : NO_LOOP_VALUES;
     this.#forgetChanged(loop);
     const before = this.#expressions.environment;
     const state = { hasBreak: false, hasExit: false };
@@ -213,7 +253,8 @@ export class StatementAnalyzer {
       isEndless = whenFalse === undefined;
       this.#expressions.environment = whenTrue ?? before;
     } else if ('variables' in loop) this.#setAll(loop.variables, values);
-    const isDone = this.block(loop.block);
+    const command = growsWith !== undefined && !hasBreak(loop.block) ? growsWith : undefined;
+    const isDone = this.#expressions.arrays.inLoop(loop.at, command, () => this.block(loop.block));
     if (loop.kind === 'repeat' && isDone)
       isEndless = this.#expressions.branches(loop.condition).whenTrue === undefined;
     if (isDone && 'condition' in loop && !isEndless) isEndless = this.#isSettled(loop);
@@ -234,22 +275,22 @@ export class StatementAnalyzer {
   }
 
   /** The values of the variables of a `for`. */
-  #loopValues(loop: Extract<Loop, { variables: unknown }>): readonly Value[] {
+  #loopValues(loop: Extract<Loop, { variables: unknown }>): LoopValues {
     const { values, places } = this.#expressions.list(loop.values);
     if (loop.kind === 'numbers') {
       for (const [i, value] of values.entries()) this.#expressions.absences.use(value, places[i] ?? loop.at);
-      return [changed(NUMBER, { fraction: fractionOf(values) })];
+      const [, last, step] = loop.values;
+      const array = arrayOfLength(last);
+      // With a larger step, the loop goes through batches.
+      const isEach = step === undefined || (step.kind === 'number' && step.value <= 2);
+      const growsWith = array?.kind === 'name' && isEach ? this.#expressions.growthOf(array) : undefined;
+      return { values: [changed(NUMBER, { fraction: fractionOf(values) })], growsWith };
     }
     const [iterator] = values;
-    if (iterator?.table !== undefined) {
-      const advice = 'use ipairs(...) or pairs(...)';
-      this.#settings.report(
-        'type-error',
-        loop.values[0]?.at ?? loop.at,
-        `attempt to call a table value: ${advice}`,
-      );
-    }
-    return iterator?.elements ?? [];
+    const [written] = loop.values;
+    if (iterator?.table !== undefined && written !== undefined)
+      reportMissingIterator(written, this.#settings.report);
+    return { values: iterator?.elements ?? [], growsWith: iterator?.growsWith };
   }
 
   #forgetChanged({ at, end }: Loop): void {
@@ -289,7 +330,8 @@ export class StatementAnalyzer {
       writes: undefined,
     };
     expressions.frame = frame;
-    expressions.environment = new Map([...before].filter(([{ assignments }]) => assignments.length === 0));
+    const environment = new Map([...before].filter(([{ assignments }]) => assignments.length === 0));
+    expressions.environment = environment;
     this.#loops = [];
     if (callback !== undefined) this.#setWords(body);
     else if (this.#settings.portability !== undefined) this.#followParameters(body);
@@ -298,10 +340,10 @@ export class StatementAnalyzer {
     expressions.environment = before;
     this.#loops = loops;
     const { returns, writes } = frame;
-    const { parameters } = body;
+    this.#settings.helpers?.addFunction(body, environment);
     const nothing: Value = changed(NIL, { rest: 'unknown' });
-    if (returns === undefined) return { parameters, returns: nothing, writes };
-    return { parameters, returns: isOpen ? union(returns, nothing) : returns, writes };
+    if (returns === undefined) return { body, returns: nothing, writes };
+    return { body, returns: isOpen ? union(returns, nothing) : returns, writes };
   }
 
   /** What calls pass to parameters is found out later. */

@@ -1,4 +1,5 @@
 /** Calls the rules for which a syntax tree is enough: they do not ask what the values of variables can be. */
+
 import { commandTable } from '../../commands/table.ts';
 import type { Report, RuleName } from '../finding/rule.ts';
 import { checkEmptyList } from '../rule/empty-list.ts';
@@ -8,11 +9,14 @@ import { checkIdAsNumber } from '../rule/id-as-number.ts';
 import { checkJsonNull } from '../rule/json-null.ts';
 import { checkLostError } from '../rule/lost-error.ts';
 import { checkLostExpiry } from '../rule/lost-expiry.ts';
+import { type CallSite, checkMissingArguments } from '../rule/missing-argument.ts';
 import { checkNoExpiry, ENDS } from '../rule/no-expiry.ts';
 import { checkOneReply } from '../rule/one-reply.ts';
 import { checkPersistentKey } from '../rule/persistent-key.ts';
 import { checkSlowCommand } from '../rule/slow-command.ts';
+import { reportWrongArgument } from '../rule/type-error.ts';
 import { checkUnusedResult } from '../rule/unused-result.ts';
+import { checkValueInKeys } from '../rule/value-in-keys.ts';
 import { NEEDED_BY } from '../sandbox/argument-type.ts';
 import { fixedValue } from '../syntax/json.ts';
 import { madeLists } from '../syntax/made-list.ts';
@@ -20,13 +24,17 @@ import { areDifferent, isRequest, type Request, requestIn } from '../syntax/requ
 import type { Block, Call, Expression, Name, Variable } from '../syntax/tree.ts';
 import { calledName, Uses } from '../syntax/variable-use.ts';
 import type { Around } from '../syntax/walk.ts';
-import { reportWrongArgument } from './redis-call.ts';
 
 /** How far a command is followed back through variables and calls. */
 const MAX_STEPS = 6;
 
-/** `isOn` spares the time of a rule that few projects use. */
-export function checkTree(block: Block, report: Report, isOn: (rule: RuleName) => boolean): void {
+interface TreeOptions {
+  /** Saves the time of rules that few projects use. */
+  readonly isOn: (rule: RuleName) => boolean;
+  readonly calls: readonly CallSite[];
+}
+
+export function checkTree(block: Block, report: Report, { isOn, calls: callSites }: TreeOptions): void {
   const uses = new Uses(block);
   const calls: Call[] = [];
   for (const node of uses.nodes) {
@@ -46,7 +54,13 @@ export function checkTree(block: Block, report: Report, isOn: (rule: RuleName) =
   checkUsedAsTables(calls, uses, report);
   checkIdAsNumber(calls, uses, report);
   checkLostError(calls, uses, report);
-  checkJsonNull(uses, report);
+  if (isOn('json-null')) checkJsonNull(uses, report);
+  if (callSites.length > 0) checkMissingArguments(callSites, uses, report);
+  checkValueInKeys(
+    requests.filter((request) => request !== undefined),
+    uses,
+    report,
+  );
   const lists = madeLists(uses);
   checkEmptyObject(lists, report);
   checkEmptyList(lists, uses, report);

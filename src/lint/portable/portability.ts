@@ -11,7 +11,7 @@ import type { Fact, Rule, Target } from '../../portable/target/row.ts';
 import { allowsAllKeys, refusalOf, refusalOfFlag, refusalOfMember } from '../../portable/target/target.ts';
 import { flagsIn, touchedByCall, touchedByCommand } from '../../portable/touched-rule.ts';
 import { sha1Hex } from '../../script/redis-library.ts';
-import type { Report, RuleName } from '../finding/rule.ts';
+import { error, type Report, type RuleName, warning } from '../finding/rule.ts';
 import { shownName } from '../finding/usage.ts';
 import { HOLE } from '../syntax/hole.ts';
 import type { Block, Expression, Variable } from '../syntax/tree.ts';
@@ -21,6 +21,16 @@ import { describeKey, type Word, type Words } from '../value/word.ts';
 import { answersText, type Names } from './answer.ts';
 import { Guards } from './guard.ts';
 import { MadeKeys } from './made-key.ts';
+
+export const DIFFERS_ON_TARGET = warning(
+  'something that behaves differently on a `--target` service, such as SCAN on a cluster',
+);
+
+export const REFUSED_KEY = error(
+  'a key that is not passed in KEYS, on a `--target` service that rejects such keys',
+);
+
+export const REFUSED_BY_TARGET = error('a command or function that a `--target` service rejects');
 
 /** Something in the script that the targets are asked about. */
 interface Subject {
@@ -181,7 +191,11 @@ export class Portability implements ServiceCheck {
       this.#ask((target) => target.rules[rule], { at, text: TEXTS[rule] ?? rule, cure: cureOf(rule), rules });
     }
     for (const flag of this.#flags)
-      this.#ask((target) => refusalOfFlag(target, flag), { at, text: `the flag ${flag}`, cure: undefined });
+      this.#ask((target) => (flag === 'no-cluster' ? target.rules[flag] : refusalOfFlag(target, flag)), {
+        at,
+        text: `the flag ${flag}`,
+        cure: undefined,
+      });
   }
 
   #ask(
@@ -198,7 +212,7 @@ export class Portability implements ServiceCheck {
     const [failing, differing] = rules;
     const rule = answers.some(({ fact }) => fact.verdict === 'fails') ? failing : differing;
     const advice = cure === undefined ? '' : `. Cure: ${cure}`;
-    this.#report(rule, at, `${text}. ${answersText(answers, names)}${advice}`, cause);
+    this.#report(rule, at, `${text}. ${answersText(answers, names)}${advice}`, { cause });
   }
 }
 

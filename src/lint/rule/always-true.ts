@@ -1,16 +1,42 @@
-/** Finds replies as conditions that are always true, although the command can say no. */
-import type { Report } from '../finding/rule.ts';
+/** Finds replies used as conditions that are always true, although the command can answer "no". */
+import { wrap } from '../finding/fix.ts';
+import { type Report, warning } from '../finding/rule.ts';
+import { shownName } from '../finding/usage.ts';
+import { type Expression, spanOf } from '../syntax/tree.ts';
 import { BOOLEAN, TYPE, type Value } from '../value/value.ts';
 
-export function checkAlwaysTrue(value: Value, at: number, report: Report): void {
+export const ALWAYS_TRUE = warning(
+  'a condition that is always true, such as `if redis.call("EXISTS", key) then`',
+);
+
+/** `isNegated`: the condition is the operand of `not`, which binds tighter than the comparison that the fix adds. */
+export function checkAlwaysTrue(
+  value: Value,
+  { condition, isNegated }: { readonly condition: Expression; readonly isNegated: boolean },
+  report: Report,
+): void {
   if (!isAlwaysTrue(value)) return;
-  const { command = '', types } = value;
-  const name = command.replace('|', ' ').toUpperCase();
-  const advice =
-    types === TYPE.number
-      ? `${name} replies with a number, and 0 is true in Lua: compare it, as in == 1`
-      : `${name} replies with a list, and an empty one is true in Lua: look at its length`;
-  report('always-true', at, advice);
+  const name = shownName(value.command ?? '');
+  const [open, close] = isNegated ? ['(', ')'] : ['', ''];
+  const span = spanOf(condition);
+  if (value.types === TYPE.number)
+    report(
+      'always-true',
+      condition.at,
+      `${name} replies with a number, and 0 is true in Lua: compare it, as in == 1`,
+      {
+        fix: wrap('Compare it with 1', span, [open, ` == 1${close}`]),
+      },
+    );
+  else
+    report(
+      'always-true',
+      condition.at,
+      `${name} replies with a list, and an empty one is true in Lua: look at its length`,
+      {
+        fix: wrap('Check the length of the array', span, [`${open}#`, ` > 0${close}`]),
+      },
+    );
 }
 
 function isAlwaysTrue({ types, command, table }: Value): boolean {

@@ -5,14 +5,18 @@
 import { nearestName } from '../../base/option-name.ts';
 import { type Command, fitsArity } from '../../core/command/command.ts';
 import { readSyntax } from '../../core/command/syntax.ts';
-import type { Report } from '../finding/rule.ts';
+import { error, type Report } from '../finding/rule.ts';
 import { shownName, usageOf } from '../finding/usage.ts';
 import type { Settings } from '../value/frame.ts';
 import { type Expected, findConflict, findMismatch, type Mismatch } from '../value/syntax-match.ts';
-import type { Word, Words } from '../value/word.ts';
+import { respell, type Word, type Words } from '../value/word.ts';
 import { checkUnpacked } from './empty-list.ts';
 import { checkFractionArgument } from './fraction-argument.ts';
 import { reportTooNewOption } from './too-new.ts';
+
+export const COMMAND_ARGUMENTS = error(
+  'arguments that the command rejects: too few, an unknown option, or not a number',
+);
 
 export function reportNoCommand(at: number, report: Report): void {
   report('command-arguments', at, 'redis.call needs the name of a command');
@@ -56,7 +60,7 @@ export function checkCommandArguments(
   const { target } = around;
   const isTooNew = target && findMismatch(syntax, texts, { ...matching, target: undefined }) === undefined;
   if (isTooNew) reportTooNewOption(command, { at: place, text: wrong?.text, target }, around.report);
-  else around.report('command-arguments', place, mismatchText(command, mismatch, wrong));
+  else reportMismatch(command, { ...mismatch, wrong, at: place }, around.report);
   return false;
 }
 
@@ -66,12 +70,22 @@ const TYPE_TEXT: Partial<Record<Expected, string>> = {
   double: 'a number',
 };
 
-function mismatchText(command: Command, { wanted, options }: Mismatch, wrong: Word | undefined): string {
+function reportMismatch(
+  command: Command,
+  { wanted, options, wrong, at }: Mismatch & { readonly wrong: Word | undefined; readonly at: number },
+  report: Report,
+): void {
   const name = shownName(command.fullName);
-  if (wrong === undefined) return `an argument is missing at the end: ${usageOf(command)}`;
   const type = TYPE_TEXT[wanted.type];
-  if (type !== undefined) return `${wanted.name} of ${name} must be ${type}, not '${wrong.text}'`;
-  const meant = wrong.text === undefined ? undefined : nearestName(wrong.text, options);
-  if (meant !== undefined) return `${name} has no option '${wrong.text}': did you mean ${meant}?`;
-  return `'${wrong.text ?? '...'}' is not expected here: ${usageOf(command)}`;
+  const meant = wrong?.text === undefined ? undefined : nearestName(wrong.text, options);
+  if (wrong === undefined)
+    report('command-arguments', at, `an argument is missing at the end: ${usageOf(command)}`);
+  else if (type !== undefined)
+    report('command-arguments', at, `${wanted.name} of ${name} must be ${type}, not '${wrong.text}'`);
+  else if (meant === undefined)
+    report('command-arguments', at, `'${wrong.text ?? '...'}' is not expected here: ${usageOf(command)}`);
+  else
+    report('command-arguments', at, `${name} has no option '${wrong.text}': did you mean ${meant}?`, {
+      fix: respell(wrong, meant),
+    });
 }

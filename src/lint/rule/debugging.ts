@@ -1,5 +1,7 @@
 /** Finds calls that are only for the debugger. */
-import type { Report } from '../finding/rule.ts';
+import { type Report, warning } from '../finding/rule.ts';
+
+export const DEBUGGING = warning('a leftover debugger call, such as `redis.breakpoint()`');
 
 export function checkDebugging(name: string, at: number, report: Report): void {
   if (name === 'redis.breakpoint' || name === 'redis.debug')

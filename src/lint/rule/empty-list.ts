@@ -1,11 +1,15 @@
 /** Finds `unpack` of a list that may be empty, where the command then has too few arguments. */
 import { commandTable } from '../../commands/table.ts';
 import { type Command, fitsArity } from '../../core/command/command.ts';
-import type { Report } from '../finding/rule.ts';
+import { type Report, warning } from '../finding/rule.ts';
 import { shownName } from '../finding/usage.ts';
 import type { MadeList } from '../syntax/made-list.ts';
 import { isRequest, requestIn } from '../syntax/request.ts';
 import type { Uses } from '../syntax/variable-use.ts';
+
+export const EMPTY_LIST = warning(
+  '`unpack` of an array that may be empty, which leaves the command with too few arguments',
+);
 
 /** `redis.call('DEL', unpack(list))` */
 export function checkEmptyList(lists: readonly MadeList[], uses: Uses, report: Report): void {

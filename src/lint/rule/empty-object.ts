@@ -1,6 +1,10 @@
 /** Lists that may be empty in `cjson.encode`: they become {}, not []. */
-import type { Report } from '../finding/rule.ts';
+import { type Report, warning } from '../finding/rule.ts';
 import type { MadeList } from '../syntax/made-list.ts';
+
+export const EMPTY_OBJECT = warning(
+  '`cjson.encode` of an array that may be empty, which produces `{}` instead of `[]`',
+);
 
 export function checkEmptyObject(lists: readonly MadeList[], report: Report): void {
   for (const { encoded } of lists)
@@ -9,10 +13,13 @@ export function checkEmptyObject(lists: readonly MadeList[], report: Report): vo
         'empty-object',
         encoded.at,
         `if '${encoded.name}' is empty, this becomes {}, not []: write '[]' for it`,
+        { cause: 'cjson' },
       );
 }
 
 /** A reply, which has no name. */
 export function reportEmptyObject(at: number, report: Report): void {
-  report('empty-object', at, "if this list is empty, it becomes {}, not []: write '[]' for it");
+  report('empty-object', at, "if this list is empty, it becomes {}, not []: write '[]' for it", {
+    cause: 'cjson',
+  });
 }

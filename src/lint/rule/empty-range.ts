@@ -1,10 +1,14 @@
 /** Finds ranges whose end is before their beginning: by their values, and where those are not known, by how they are written. */
-import type { Report } from '../finding/rule.ts';
+import { type Report, warning } from '../finding/rule.ts';
 import { lastName } from '../syntax/json.ts';
 import { hasWord } from '../syntax/name-word.ts';
 import { endOf, isSame, type Request, rangeOptions, resolved, textOf } from '../syntax/request.ts';
 import type { Call, Expression } from '../syntax/tree.ts';
 import { calledName } from '../syntax/variable-use.ts';
+
+export const EMPTY_RANGE = warning(
+  'a range with its bounds reversed, such as `ZREVRANGEBYSCORE key -inf +inf`',
+);
 
 /** Commands with a range of scores or of texts behind the key. */
 const ORDERED = /^z(?:(?:rev|rem)?rangeby(?:score|lex)|(?:lex)?count)$/;

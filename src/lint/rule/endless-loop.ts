@@ -1,6 +1,8 @@
 /** A loop without an end: the server answers nobody else meanwhile. */
-import type { Report } from '../finding/rule.ts';
+import { error, type Report } from '../finding/rule.ts';
 import type { Expression, Loop } from '../syntax/tree.ts';
+
+export const ENDLESS_LOOP = error('an infinite loop, which blocks the server');
 
 /** `cursor`: the comparison at which the loop should end, if it has always the same result. */
 export function reportEndlessLoop(loop: Loop, cursor: Expression | undefined, report: Report): void {

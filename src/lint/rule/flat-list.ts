@@ -1,6 +1,10 @@
 /** A field of a reply that is a flat list, such as that of HGETALL. */
-import type { Report } from '../finding/rule.ts';
+import { type Report, warning } from '../finding/rule.ts';
 import { FORM, REPLY_FIELDS, type Value } from '../value/value.ts';
+
+export const FLAT_LIST = warning(
+  'a named field of a reply that is a flat array, such as the reply of HGETALL',
+);
 
 export function reportFlatList(
   { list, field }: { readonly list: string; readonly field: string },

@@ -1,11 +1,18 @@
 /** Finds quotients where a command takes only an integer. */
+
 import { bytes } from '../../base/bytes.ts';
 import type { Command } from '../../core/command/command.ts';
 import { readSyntax } from '../../core/command/syntax.ts';
-import type { Report } from '../finding/rule.ts';
+import { wrap } from '../finding/fix.ts';
+import { type Report, warning } from '../finding/rule.ts';
 import { shownName } from '../finding/usage.ts';
+import { spanOf } from '../syntax/tree.ts';
 import { findMismatch, type Matching } from '../value/syntax-match.ts';
 import type { Word } from '../value/word.ts';
+
+export const FRACTION_ARGUMENT = warning(
+  'a division where a command requires an integer: `redis.call("EXPIRE", key, ms / 1000)`',
+);
 
 /** What stands for a number that may have a fraction. */
 const SOME_FRACTION = bytes('0.5');
@@ -24,5 +31,7 @@ export function checkFractionArgument(
   const word = isWhole ? args[mismatch.index] : undefined;
   if (word === undefined) return;
   const advice = 'use math.floor(...) or math.ceil(...)';
-  report('fraction-argument', word.at, `${shownName(command.fullName)} takes an integer here: ${advice}`);
+  report('fraction-argument', word.at, `${shownName(command.fullName)} takes an integer here: ${advice}`, {
+    fix: word.written && wrap('Round it down', spanOf(word.written), ['math.floor(', ')']),
+  });
 }

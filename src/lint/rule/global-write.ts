@@ -1,8 +1,11 @@
 /** Finds assignments to global variables, and to tables that scripts cannot change. */
 
-import type { Report } from '../finding/rule.ts';
+import { insert } from '../finding/fix.ts';
+import { error, type Report } from '../finding/rule.ts';
 import { HOLE } from '../syntax/hole.ts';
 import type { Settings } from '../value/frame.ts';
+
+export const GLOBAL_WRITE = error('an assignment to a global or to a read-only table');
 
 /** `x = 1` without `local` */
 export function checkGlobalWrite(
@@ -11,7 +14,10 @@ export function checkGlobalWrite(
   { declared, report }: Pick<Settings, 'declared' | 'report'>,
 ): void {
   if (!declared.has(name) && !name.includes(HOLE))
-    report('global-write', at, `'${name}' is global, and scripts cannot set globals: declare it with local`);
+    report('global-write', at, `'${name}' is global, and scripts cannot set globals: declare it with local`, {
+      name,
+      fix: insert('Declare it with local', at, 'local '),
+    });
 }
 
 /** `string.trim = …` */

@@ -1,9 +1,11 @@
 /** Finds ids that became numbers and become text again: a number has 53 bits, and its text in JSON 14 digits. */
-import type { Report } from '../finding/rule.ts';
+import { type Report, warning } from '../finding/rule.ts';
 import { isDecoded, isDecodedField, isEncoded, lastName } from '../syntax/json.ts';
 import { isRequest } from '../syntax/request.ts';
 import type { Call, Expression, Name, Variable } from '../syntax/tree.ts';
 import { calledName, type Uses } from '../syntax/variable-use.ts';
+
+export const ID_AS_NUMBER = warning('an ID converted to a number and back, which keeps only 15 digits');
 
 /** `userId`, `order_id`, `jid`, but not `paid`. */
 const isId = (name = ''): boolean =>

@@ -1,10 +1,14 @@
 /** Finds a null of JSON that is taken for nil. */
-import type { Report } from '../finding/rule.ts';
+import { optional, type Report } from '../finding/rule.ts';
 import { decodedVariables, fixedValue, isDecoded, isDecodedField, lastName } from '../syntax/json.ts';
 import { isSame } from '../syntax/request.ts';
 import type { Call, Expression, Operation } from '../syntax/tree.ts';
 import { calledName, memberName, type Uses } from '../syntax/variable-use.ts';
 import { type Around, walk } from '../syntax/walk.ts';
+
+export const JSON_NULL = optional(
+  'a JSON value that is only compared with nil, although JSON null is `cjson.null`',
+);
 
 /** Comparisons with nil that a null passes. */
 export function checkJsonNull(uses: Uses, report: Report): void {

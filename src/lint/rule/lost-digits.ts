@@ -1,6 +1,10 @@
 /** Finds long numbers that become text, which has 14 digits of them. */
-import type { Report } from '../finding/rule.ts';
+import { type Report, warning } from '../finding/rule.ts';
 import { TYPE, type Value } from '../value/value.ts';
+
+export const LOST_DIGITS = warning(
+  'a large number converted with `..` or `tostring`, which keep only 14 digits',
+);
 
 /** Numbers from here on have more digits than their text. */
 const MANY_DIGITS = 1e14;

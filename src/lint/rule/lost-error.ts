@@ -1,10 +1,12 @@
 /** Finds errors of `pcall` and `redis.pcall` that nobody looks at: the script goes on as if all were well. */
 import { commandTable } from '../../commands/table.ts';
 import { mayWrite } from '../../core/command/request.ts';
-import type { Report } from '../finding/rule.ts';
+import { type Report, warning } from '../finding/rule.ts';
 import { isRequest, type Request, requestIn, textOf } from '../syntax/request.ts';
 import type { Call, Expression, Variable } from '../syntax/tree.ts';
 import { calledName, type Uses } from '../syntax/variable-use.ts';
+
+export const LOST_ERROR = warning('an error from `pcall` or `redis.pcall` that is never checked');
 
 /** Commands that do not mind the type of a key, and XGROUP, whose error says that the group is there. */
 const HARMLESS =
@@ -42,21 +44,18 @@ function checkReply(call: Call, uses: Uses, report: Report): void {
       'lost-error',
       call.at,
       'nobody looks at the error of this command: use redis.call, or look at the field err of the reply',
+      { cause: 'redis.pcall' },
     );
 }
 
-/** `local ok, result = pcall(…)`, where `ok` is not used, or no variable at all. */
+/** `local ok, result = pcall(…)`, where `ok` is not used. */
 function checkProtected(call: Call, uses: Uses, report: Report): void {
   const [callee, command] = call.args;
   const isSafe = command?.kind === 'string' && HARMLESS.test(command.value.toLowerCase());
   const around = uses.around(call);
   if (callee === undefined || isSafe || around === undefined) return;
-  const isAlone = around.kind === 'call' && 'call' in around;
-  if (
-    !isAlone &&
-    !(around.kind === 'local' && around.values.length === 1 && isUnlooked(around.variables, uses))
-  )
-    return;
+  // As a statement of its own, pcall is how a script ignores an error on purpose.
+  if (around.kind !== 'local' || around.values.length !== 1 || !isUnlooked(around.variables, uses)) return;
   report(
     'lost-error',
     call.at,

@@ -1,9 +1,11 @@
 /** Finds keys that SET leaves without the time to live that the script gives them elsewhere. */
-import type { Report } from '../finding/rule.ts';
+import { type Report, warning } from '../finding/rule.ts';
 import { areApart, type Branch, branchesAround, outcomeOf, returns } from '../syntax/branch.ts';
 import { isSame, type Request, requestIn, textOf } from '../syntax/request.ts';
 import type { Block, Expression } from '../syntax/tree.ts';
-import { calledName, type Uses } from '../syntax/variable-use.ts';
+import { calledName, isCallOfOwn, type Uses } from '../syntax/variable-use.ts';
+
+export const LOST_EXPIRY = warning('a SET that removes a TTL which the script has set or read');
 
 const GIVES_END = /^(?:p?expire(?:at)?|p?setex|getex)$/;
 const READS_END = /^p?(?:ttl|expiretime)$/;
@@ -87,6 +89,8 @@ export function isChoice({ name, args, call }: Request, plain: Request, uses: Us
 
 /** With which outcome of a comparison there is a value: true for `ttl > 0`, false for `ttl == 0`. */
 function presenceOf(e: Expression, isValue: (e: Expression) => boolean): boolean | undefined {
+  // A helper such as `is_nil(ttl)` may mean either.
+  if (e.kind === 'call' && isCallOfOwn(e)) return undefined;
   if (e.kind !== 'binary') return isValue(e) ? true : undefined;
   const isNothing = e.right.kind === 'nil' || e.right.kind === 'false' || Number(textOf(e.right)) <= 0;
   return isValue(e.left) && isNothing ? /^(?:~=|>=?)$/.test(e.operator) : undefined;

@@ -1,7 +1,12 @@
 /** Finds what the reply of a script will not have, although the script returns it. */
-import type { Report } from '../finding/rule.ts';
-import { type Expression, startOf } from '../syntax/tree.ts';
+import { replace } from '../finding/fix.ts';
+import { type Report, warning } from '../finding/rule.ts';
+import { type Expression, spanOf, startOf } from '../syntax/tree.ts';
 import { REPLY_FIELDS, TYPE, type Value } from '../value/value.ts';
+
+export const LOST_IN_REPLY = warning(
+  'a return value that the reply loses: fractions, named fields, and elements after a nil',
+);
 
 /** Checks what a script returns: the first expression has this value. `values` has those of the elements of tables. */
 export function checkLostInReply(
@@ -43,7 +48,9 @@ function checkReturned(
     if (itemValue === undefined) return;
     const isLast = items.slice(i + 1).every((later) => values.get(later)?.types === TYPE.nil);
     if ((itemValue.likely & TYPE.nil) !== 0 && !isLast)
-      report('lost-in-reply', startOf(item), 'the reply ends before a nil: use false for what is missing');
+      report('lost-in-reply', startOf(item), 'the reply ends before a nil: use false for what is missing', {
+        fix: item.kind === 'nil' ? replace('Write false', spanOf(item), 'false') : undefined,
+      });
     checkReturned(item, itemValue, values, report);
   });
 }

@@ -4,11 +4,15 @@
  * a use says nothing about a field with a name, unless the script writes that or asks for it.
  */
 
-import type { Report } from '../finding/rule.ts';
+import { type Report, warning } from '../finding/rule.ts';
 import { NEEDED_BY } from '../sandbox/argument-type.ts';
 import { COUNTS, isSame, LISTS, type Request, rangeOptions, requestIn, textOf } from '../syntax/request.ts';
 import { type Call, type Expression, type Operation, startOf } from '../syntax/tree.ts';
 import { FALSY, TYPE, type Value } from '../value/value.ts';
+
+export const MISSING_KEY = warning(
+  'a reply that is false for a missing key, used where false fails: `redis.call("GET", key) + 1`',
+);
 
 interface Key {
   readonly key: Expression;
@@ -123,7 +127,9 @@ export class Absences {
     if (key.isKnown && (field === undefined || key.lookedFor.size < 2)) return;
     if (key.isReported) return;
     key.isReported = true;
-    this.#report('missing-key', at, 'this fails if there is no such key or field: the reply is false then');
+    this.#report('missing-key', at, 'this fails if there is no such key or field: the reply is false then', {
+      cause: 'false',
+    });
   }
 
   /**

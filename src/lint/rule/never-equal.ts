@@ -1,23 +1,40 @@
 /** Finds comparisons whose result is always the same, because the two sides never have the same type. */
-import type { Report } from '../finding/rule.ts';
-import type { Operation } from '../syntax/tree.ts';
+import { replace } from '../finding/fix.ts';
+import { type Report, warning } from '../finding/rule.ts';
+import { type Operation, spanOf } from '../syntax/tree.ts';
 import { BOOLEAN, FALSY, SOURCE, TYPE, typeName, type Value } from '../value/value.ts';
+
+export const NEVER_EQUAL = warning(
+  'a comparison that always has the same result, such as `redis.call("GET", key) == nil`',
+);
 
 export function checkNeverEqual(e: Operation, left: Value, right: Value, report: Report): void {
   if ((left.types & right.types) !== 0) return;
   const result = e.operator === '==' ? 'always false' : 'always true';
+  const nil = [e.left, e.right].find(({ kind }) => kind === 'nil');
+  const isMissingReply = isNilForFalse(left, right) || isNilForFalse(right, left);
   report(
     'never-equal',
     e.at,
     `${result}: ${reasonOf(left, right) ?? reasonOf(right, left) ?? general(left, right)}`,
+    {
+      fix:
+        nil !== undefined && isMissingReply
+          ? replace('Compare it with false', spanOf(nil), 'false')
+          : undefined,
+    },
   );
+}
+
+/** Whether a reply that is false for a missing key is compared with nil. */
+export function isNilForFalse({ types, sources }: Value, other: Value): boolean {
+  return other.types === TYPE.nil && (types & TYPE.false) !== 0 && (sources & SOURCE.reply) !== 0;
 }
 
 /** Why a value never equals another one, for the usual mistakes. */
 function reasonOf(value: Value, other: Value): string | undefined {
-  const { types, command, table, sources } = value;
-  if (other.types === TYPE.nil && (types & TYPE.false) !== 0 && (sources & SOURCE.reply) !== 0)
-    return 'what does not exist is false in a script, not nil';
+  const { types, command, table } = value;
+  if (isNilForFalse(value, other)) return 'what does not exist is false in a script, not nil';
   if (table?.kind === 'status' && (other.types & TYPE.string) !== 0)
     return 'a status reply is a table, whose text is in the field ok';
   if (types === TYPE.number && (other.types & ~BOOLEAN) === 0 && command !== undefined)

@@ -1,5 +1,5 @@
 /** Finds counters and locks that never end. */
-import type { Report } from '../finding/rule.ts';
+import { type Report, warning } from '../finding/rule.ts';
 import { fixedValue, lastName } from '../syntax/json.ts';
 import { hasWord } from '../syntax/name-word.ts';
 import { isPresent } from '../syntax/presence.ts';
@@ -7,6 +7,10 @@ import { areDifferent, isRequest, isSame, type Request, requestIn, textOf } from
 import type { Call, Expression } from '../syntax/tree.ts';
 import { calledName, isCallOfOwn, type Uses } from '../syntax/variable-use.ts';
 import { givesEnd } from './lost-expiry.ts';
+
+export const NO_EXPIRY = warning(
+  'a rate limit or lock without a TTL, such as INCR without EXPIRE, or SETNX followed by EXPIRE',
+);
 
 /** Commands that give a key an end, or count down. */
 export const ENDS = /^(?:decr|decrby|p?expire(?:at)?|p?setex|getex|getdel|del|unlink|rename|restore|set)$/;

@@ -1,7 +1,9 @@
 /** A command that scripts may not call, such as BLPOP. */
 import type { Command } from '../../core/command/command.ts';
-import type { Report } from '../finding/rule.ts';
+import { error, type Report } from '../finding/rule.ts';
 import { shownName } from '../finding/usage.ts';
+
+export const NOT_IN_SCRIPT = error('a command that scripts may not call, such as `SUBSCRIBE`');
 
 export function reportNotInScript({ fullName }: Command, at: number, report: Report): void {
   report('not-in-script', at, `scripts may not call ${shownName(fullName)}`);

@@ -1,7 +1,11 @@
 /** Finds a second variable for one reply, which is always nil. */
-import type { Report } from '../finding/rule.ts';
+import { type Report, warning } from '../finding/rule.ts';
 import { isRequest } from '../syntax/request.ts';
 import type { Expression } from '../syntax/tree.ts';
+
+export const ONE_REPLY = warning(
+  'several variables for one reply: in `local a, b = redis.call("HMGET", ...)`, `b` is nil',
+);
 
 /** `local a, b = redis.call(…)` */
 export function checkOneReply(

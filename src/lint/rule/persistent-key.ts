@@ -2,13 +2,17 @@
  * Finds keys that a script may leave without a time to live, for projects in which all keys are meant to end. An EXPIRE that may follow is
  * taken to run when it is needed, as in `if count == 1`, and a key that is there already is taken to have its time to live.
  */
-import type { Report } from '../finding/rule.ts';
+import { optional, type Report } from '../finding/rule.ts';
 import { areApart, branchesAround } from '../syntax/branch.ts';
 import { isPresent } from '../syntax/presence.ts';
 import { isSame, type Request, resolved, textOf } from '../syntax/request.ts';
 import type { Call, Expression } from '../syntax/tree.ts';
 import type { Uses } from '../syntax/variable-use.ts';
 import { givesEnd, isChoice, REMOVES } from './lost-expiry.ts';
+
+export const PERSISTENT_KEY = optional(
+  'any key that may be left without a TTL, such as after `INCR` or `HSET` without `EXPIRE`',
+);
 
 /** Commands that make their key if it is not there, and else leave it its time to live. */
 const ADDS =

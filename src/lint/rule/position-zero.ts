@@ -1,6 +1,13 @@
 /** An element 0 of KEYS, ARGV or a reply, which begin with 1. */
-import type { Report } from '../finding/rule.ts';
+import { replace } from '../finding/fix.ts';
+import { type Report, warning } from '../finding/rule.ts';
+import { type Index, spanOf } from '../syntax/tree.ts';
 
-export function reportPositionZero(list: string, at: number, report: Report): void {
-  report('position-zero', at, `${list} begins with the element 1`);
+export const POSITION_ZERO = warning('index 0 of KEYS, ARGV or a reply; Lua arrays start at 1');
+
+export function reportPositionZero(list: string, { at, key }: Index, report: Report): void {
+  const isZero = key.kind === 'number' && key.value === 0;
+  report('position-zero', at, `${list} begins with the element 1`, {
+    fix: isZero ? replace('Use index 1', spanOf(key), '1') : undefined,
+  });
 }

@@ -1,14 +1,28 @@
 /** Finds comparisons by size of two strings, and those that fail, because the types differ: `type-error`. */
+
 import { toNumber } from '../../vm/index.ts';
-import type { Report } from '../finding/rule.ts';
-import type { Operation } from '../syntax/tree.ts';
+import { type Report, warning } from '../finding/rule.ts';
+import { fixedValue } from '../syntax/json.ts';
+import { textOf } from '../syntax/request.ts';
+import type { Expression, Operation } from '../syntax/tree.ts';
+import { calledName } from '../syntax/variable-use.ts';
 import { FALSY, TYPE, typeName, type Value } from '../value/value.ts';
+
+export const STRING_ORDER = warning(
+  '`<` or `>` between two strings, which compares them alphabetically: `"9" > "10"`',
+);
 
 /** Only two numbers or two strings can be compared. `a > b` is `b < a`, also in the messages of Lua. */
 export function checkStringOrder(e: Operation, left: Value, right: Value, report: Report): void {
   const [first, second] = e.operator.startsWith('<') ? [left, right] : [right, left];
   const [a, b] = [comparedTypes(first), comparedTypes(second)];
-  if (a === TYPE.string && b === TYPE.string && !isWord(first) && !isWord(second))
+  if (
+    a === TYPE.string &&
+    b === TYPE.string &&
+    !isWord(first) &&
+    !isWord(second) &&
+    ![e.left, e.right].some(isTextPart)
+  )
     report('string-order', e.at, "this compares two strings, and '9' > '10': use tonumber() first");
   const differs = (isOne(b) && (a & ~b) !== 0) || (isOne(a) && (b & ~a) !== 0);
   if (!differs || a === 0 || b === 0) return;
@@ -25,6 +39,17 @@ function comparedTypes({ types, likely }: Value): number {
 /** A constant that is no number: the order of letters is meant. */
 function isWord({ constant }: Value): boolean {
   return typeof constant === 'string' && toNumber(constant) === undefined;
+}
+
+/** A prefix, or a match that is not just digits, such as a date. Those are compared as text on purpose. */
+function isTextPart(e: Expression): boolean {
+  const source = fixedValue(e) ?? e;
+  if (source.kind !== 'call' && source.kind !== 'method') return false;
+  const name = source.kind === 'method' ? `string.${source.name}` : calledName(source);
+  if (name !== 'string.match')
+    return name === 'string.sub' || name === 'string.lower' || name === 'string.upper';
+  const pattern = source.args.at(-1);
+  return !/\(%d[+*]\)|^\^?%d[+*]\$?$/.test(textOf(fixedValue(pattern) ?? pattern) ?? '');
 }
 
 function isOne(types: number): boolean {

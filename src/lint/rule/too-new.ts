@@ -1,11 +1,13 @@
 /** Finds commands and options that `--target` does not have yet. */
 import { isIn, type Origin } from '../../compat/release.ts';
 import type { Command } from '../../core/command/command.ts';
-import type { Report } from '../finding/rule.ts';
+import { error, type Report } from '../finding/rule.ts';
 import { placesOf, type Target } from '../finding/target.ts';
 import { shownName } from '../finding/usage.ts';
 import type { Settings } from '../value/frame.ts';
 import type { Word } from '../value/word.ts';
+
+export const TOO_NEW = error('a command or option that is newer than the `--target` version');
 
 export function checkTooNew(
   command: Origin & Pick<Command, 'fullName'>,

@@ -1,7 +1,11 @@
 /** Finds keys that cannot come from KEYS. */
-import type { Report } from '../finding/rule.ts';
+import { optional, type Report } from '../finding/rule.ts';
 import { SOURCE } from '../value/value.ts';
 import { describeKey, type Word } from '../value/word.ts';
+
+export const UNDECLARED_KEY = optional(
+  'a key that is not passed in KEYS, so a cluster may store it on another node',
+);
 
 export function checkUndeclaredKeys(keys: readonly Word[], report: Report): void {
   for (const key of keys) {
@@ -10,7 +14,7 @@ export function checkUndeclaredKeys(keys: readonly Word[], report: Report): void
       'undeclared-key',
       key.at,
       `${describeKey(key)}, not in KEYS: it may be on another node of a cluster`,
-      key.text === undefined ? describeKey(key) : key.text.replace(/[^:]*$/, '') || key.text,
+      { cause: key.text === undefined ? describeKey(key) : key.text.replace(/[^:]*$/, '') || key.text },
     );
   }
 }

@@ -1,13 +1,16 @@
 /** A command or subcommand that does not exist, or that is only not known here: `unfamiliar-command`. */
-import type { ByteString } from '../../base/bytes.ts';
 import { nearestName } from '../../base/option-name.ts';
 import { commandTable } from '../../commands/table.ts';
 import { isIn, type Origin } from '../../compat/release.ts';
 import type { Command } from '../../core/command/command.ts';
-import type { Report } from '../finding/rule.ts';
+import { error, type Report, warning } from '../finding/rule.ts';
 import { shownName } from '../finding/usage.ts';
 import type { Settings } from '../value/frame.ts';
-import type { Word } from '../value/word.ts';
+import { respell, type Word } from '../value/word.ts';
+
+export const UNFAMILIAR_COMMAND = warning('an unknown command that may belong to a module or a newer server');
+
+export const UNKNOWN_COMMAND = error('a command or subcommand that does not exist');
 
 /** The last releases whose commands are all known here. */
 const KNOWN: Readonly<Record<string, Origin>> = {
@@ -17,27 +20,28 @@ const KNOWN: Readonly<Record<string, Origin>> = {
 
 /** A name that is like none is no slip: a newer server may have the command. */
 export function reportUnknownCommand(
-  name: ByteString,
-  at: number,
+  word: Word,
   { report, target }: Pick<Settings, 'report' | 'target'>,
 ): void {
+  const { at, text: name = '' } = word;
   const nearest = nearestName(name, commandTable.declaredNames)?.toUpperCase();
   const isSlip = nearest !== undefined && isMisspelt(name.toUpperCase(), nearest);
   const isNewer = target === undefined || isIn(target.release, KNOWN[target.release.product] ?? {});
   const text = withAdvice(`there is no command '${name}'`, isSlip ? nearest : undefined);
   if (!isSlip && isNewer)
     report('unfamiliar-command', at, `${text} in Redis 8.4 and Valkey 9.1: is it newer, or of a module?`);
-  else report('unknown-command', at, text);
+  else report('unknown-command', at, text, { fix: respell(word, isSlip ? nearest : undefined) });
 }
 
 export function reportUnknownSubcommand(
   { fullName, subcommands = [] }: Command,
-  { text, at }: Word,
+  word: Word,
   report: Report,
 ): void {
   const known = subcommands.map((each) => each.name.toUpperCase());
-  const wrong = `${shownName(fullName)} has no subcommand '${text}'`;
-  report('unknown-command', at, withAdvice(wrong, nearestName(text ?? '', known)));
+  const wrong = `${shownName(fullName)} has no subcommand '${word.text}'`;
+  const nearest = nearestName(word.text ?? '', known);
+  report('unknown-command', word.at, withAdvice(wrong, nearest), { fix: respell(word, nearest) });
 }
 
 /** Whether one letter is wrong, missing or too much, or two are exchanged. */

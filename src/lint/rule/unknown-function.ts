@@ -1,17 +1,18 @@
 /** A function that a library does not have, such as `table.unpack`. */
+import { error } from '../finding/rule.ts';
 import { memberOf, namesIn } from '../sandbox/globals.ts';
-import { withAdvice } from '../sandbox/replacement.ts';
+import { adviseOn } from '../sandbox/replacement.ts';
+import { type Expression, spanOf } from '../syntax/tree.ts';
 import type { Settings } from '../value/frame.ts';
 
-export function reportUnknownFunction(path: string, at: number, { globals, report }: Settings): void {
+export const UNKNOWN_FUNCTION = error('a library function that does not exist, such as `table.unpack`');
+
+export function reportUnknownFunction(path: string, e: Expression, { globals, report }: Settings): void {
   const owner = path.slice(0, path.lastIndexOf('.'));
   const table = memberOf(globals, owner, '')?.table;
   const known = table?.kind === 'library' ? namesIn(table.members).map((each) => `${owner}.${each}`) : [];
   const text = `there is no ${path}`;
-  const isLoading = known.includes(path);
-  report(
-    'unknown-function',
-    at,
-    isLoading ? `${text} while the library is loaded` : withAdvice(text, path, known),
-  );
+  const { suffix, details } = adviseOn(path, known, e.kind === 'index' ? spanOf(e) : undefined);
+  if (known.includes(path)) report('unknown-function', e.at, `${text} while the library is loaded`);
+  else report('unknown-function', e.at, text + suffix, details);
 }

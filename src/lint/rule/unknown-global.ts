@@ -1,18 +1,29 @@
 /** A global variable that scripts do not have, such as `os` or `print`. */
+
 import type { LuaTable } from '../../vm/index.ts';
+import { error } from '../finding/rule.ts';
 import { memberOf, namesIn } from '../sandbox/globals.ts';
-import { withAdvice } from '../sandbox/replacement.ts';
+import { adviseOn } from '../sandbox/replacement.ts';
+import { type Expression, spanOf } from '../syntax/tree.ts';
 import type { Settings } from '../value/frame.ts';
 
-/** `globals`: those at this place. */
-export function reportUnknownGlobal(name: string, at: number, globals: LuaTable, settings: Settings): void {
-  settings.report('unknown-global', at, textOn(name, globals, settings));
-}
+export const UNKNOWN_GLOBAL = error('a global that does not exist in scripts, such as `os` or `print`');
 
-function textOn(name: string, globals: LuaTable, { isLibrary, globals: usual }: Settings): string {
-  if (isLibrary && (name === 'KEYS' || name === 'ARGV'))
-    return `functions have no ${name}: they get it as their ${name === 'KEYS' ? 'first' : 'second'} parameter`;
-  if (globals !== usual && memberOf(usual, name, '') !== undefined)
-    return `there is no global '${name}' while the library is loaded, only inside its functions`;
-  return withAdvice(`there is no global '${name}'`, name, [...namesIn(usual), 'KEYS', 'ARGV']);
+/** `globals`: those that exist at this place. */
+export function reportUnknownGlobal(
+  { name, written }: { readonly name: string; readonly written: Expression },
+  globals: LuaTable,
+  { isLibrary, globals: usual, report }: Settings,
+): void {
+  const { at } = written;
+  const text = `there is no global '${name}'`;
+  if (isLibrary && (name === 'KEYS' || name === 'ARGV')) {
+    const position = name === 'KEYS' ? 'first' : 'second';
+    report('unknown-global', at, `functions have no ${name}: they get it as their ${position} parameter`);
+  } else if (globals !== usual && memberOf(usual, name, '') !== undefined)
+    report('unknown-global', at, `${text} while the library is loaded, only inside its functions`);
+  else {
+    const { suffix, details } = adviseOn(name, [...namesIn(usual), 'KEYS', 'ARGV'], spanOf(written));
+    report('unknown-global', at, text + suffix, details);
+  }
 }

@@ -1,14 +1,84 @@
 /** Finds `unpack` of a reply whose length depends on the data. */
-import type { Report } from '../finding/rule.ts';
-import type { Value } from '../value/value.ts';
 
-export function checkUnpackLimit(values: readonly Value[], at: number, report: Report): void {
-  const [list] = values;
-  if (list?.table?.kind !== 'list' || list.table.length !== 'unbounded' || values.length > 1) return;
-  const name = list.command?.toUpperCase();
+import { type Report, warning } from '../finding/rule.ts';
+import { shownName } from '../finding/usage.ts';
+import { fixedValue } from '../syntax/json.ts';
+import { isSame } from '../syntax/request.ts';
+import type { Call, Expression, Operation, Variable } from '../syntax/tree.ts';
+import { changed, type Value } from '../value/value.ts';
+
+export const UNPACK_LIMIT = warning(
+  '`unpack` of an array that grows with the data, which fails at about 8,000 elements',
+);
+
+/** Tracks the arrays of a script whose length depends on the data. */
+export class GrowingArrays {
+  /** Arrays that get an element for each element of an unbounded reply, and that reply's command. */
+  readonly #filled = new Map<Variable, string>();
+  /** Arrays whose length is compared with a limit. */
+  readonly #capped = new Set<Variable>();
+  /** The enclosing loops over unbounded replies. */
+  readonly #loops: { readonly at: number; readonly command: string }[] = [];
+
+  /** Runs `body`, which analyses a loop. `command` is set if the loop goes through an unbounded reply to its end. */
+  inLoop<Result>(at: number, command: string | undefined, body: () => Result): Result {
+    if (command === undefined) return body();
+    this.#loops.push({ at, command });
+    const result = body();
+    this.#loops.pop();
+    return result;
+  }
+
+  /** The script adds an element to an array. One that is ever replaced is a batch. */
+  add(array: Expression | undefined): void {
+    const variable = variableIn(array);
+    if (variable?.initial?.kind !== 'table' || variable.assignments.length > 0) return;
+    const loop = this.#loops.findLast(({ at }) => variable.at < at);
+    if (loop !== undefined) this.#filled.set(variable, loop.command);
+  }
+
+  /** The script compares two values with `<` or `>`. A comparison with 0 or 1 only tests for an empty array. */
+  compare({ left, right }: Operation): void {
+    for (const [side, limit] of [
+      [left, right],
+      [right, left],
+    ] as const) {
+      const variable = variableIn(arrayOfLength(side));
+      if (variable !== undefined && !(limit.kind === 'number' && limit.value <= 1))
+        this.#capped.add(variable);
+    }
+  }
+
+  /** Adds what is known here to the value of a variable. */
+  annotate(variable: Variable, value: Value): Value {
+    if (this.#filled.size === 0 && value.growsWith === undefined) return value;
+    const growsWith = this.#capped.has(variable)
+      ? undefined
+      : (value.growsWith ?? this.#filled.get(variable));
+    return growsWith === value.growsWith ? value : changed(value, { growsWith });
+  }
+}
+
+const variableIn = (e: Expression | undefined): Variable | undefined =>
+  e?.kind === 'name' ? e.variable : undefined;
+
+/** `list` in `#list`, also through a variable that holds the length. */
+export function arrayOfLength(e: Expression | undefined): Expression | undefined {
+  const length = fixedValue(e) ?? e;
+  return length?.kind === 'unary' && length.operator === '#' ? length.operand : undefined;
+}
+
+export function checkUnpackLimit([list]: readonly Value[], { at, args }: Call, report: Report): void {
+  const [array, first, last] = args;
+  const isToEnd = last === undefined || (first?.kind === 'number' && isSame(arrayOfLength(last), array));
+  if (list?.growsWith === undefined || !isToEnd) return;
+  // An array built from a hash usually holds the few fields of one record.
+  if (list.growsWith === 'hgetall' && list.table === undefined) return;
+  const name = shownName(list.growsWith);
   report(
     'unpack-limit',
     at,
-    `unpack fails with 8000 elements or more, which ${name} may return: go through them`,
+    `unpack fails with 8000 elements or more, which ${name} may return: process them in batches`,
+    { cause: name },
   );
 }

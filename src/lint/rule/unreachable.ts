@@ -1,5 +1,7 @@
 /** Code that never runs, such as that after `return`. */
-import type { Report } from '../finding/rule.ts';
+import { type Report, warning } from '../finding/rule.ts';
+
+export const UNREACHABLE = warning('code that can never run');
 
 export function reportUnreachable(at: number, report: Report): void {
   report('unreachable', at, 'this is never reached');

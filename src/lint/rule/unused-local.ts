@@ -1,7 +1,9 @@
 /** Finds local variables and functions that a script does not use. */
 
-import type { Report } from '../finding/rule.ts';
+import { type Report, warning } from '../finding/rule.ts';
 import type { Chunk } from '../syntax/tree.ts';
+
+export const UNUSED_LOCAL = warning('a local variable or function that is never used');
 
 export function checkUnusedLocal(chunk: Chunk, report: Report): void {
   if (isFragment(chunk)) return;
@@ -11,7 +13,7 @@ export function checkUnusedLocal(chunk: Chunk, report: Report): void {
     for (const { kind, name, at } of variables.slice(lastUsed + 1)) {
       if (name.startsWith('_')) continue;
       const what = kind === 'function' ? 'function' : 'variable';
-      report('unused-local', at, `the ${what} '${name}' is never used`);
+      report('unused-local', at, `the ${what} '${name}' is never used`, { name });
     }
   }
 }

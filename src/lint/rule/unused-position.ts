@@ -1,6 +1,10 @@
 /** Finds elements of KEYS and ARGV that are left out before one that is used. */
-import type { Report } from '../finding/rule.ts';
+import { type Report, warning } from '../finding/rule.ts';
 import type { WordUsage } from '../value/value.ts';
+
+export const UNUSED_POSITION = warning(
+  'an element of KEYS or ARGV that is skipped while later ones are used',
+);
 
 export function checkUnusedPosition({ name, positions, isOpen }: WordUsage, report: Report): void {
   if (isOpen) return;

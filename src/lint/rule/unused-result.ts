@@ -1,7 +1,10 @@
 /** Finds calls that do nothing but return a result, which nothing uses. */
-import type { Report } from '../finding/rule.ts';
+import { insert } from '../finding/fix.ts';
+import { type Report, warning } from '../finding/rule.ts';
 import type { Statement } from '../syntax/tree.ts';
 import { RESULT_OF } from '../value/builtin.ts';
+
+export const UNUSED_RESULT = warning('a discarded result, such as `redis.error_reply(...)` without `return`');
 
 /** `redis.error_reply(…)` as a statement. */
 export function checkUnusedResult({ call }: Extract<Statement, { kind: 'call' }>, report: Report): void {
@@ -10,8 +13,9 @@ export function checkUnusedResult({ call }: Extract<Statement, { kind: 'call' }>
   if (object.kind !== 'name' || object.variable !== undefined || key.kind !== 'string') return;
   const name = `${object.name}.${key.value}`;
   if (!RESULT_OF.has(name)) return;
-  const advice = name.endsWith('_reply')
-    ? `the script goes on: write return ${name}(...)`
-    : 'nothing uses its result';
-  report('unused-result', call.at, `${name} does nothing here, and ${advice}`);
+  const isReply = name.endsWith('_reply');
+  const advice = isReply ? `the script goes on: write return ${name}(...)` : 'nothing uses its result';
+  report('unused-result', call.at, `${name} does nothing here, and ${advice}`, {
+    fix: isReply ? insert('Return it', call.at, 'return ') : undefined,
+  });
 }

@@ -1,5 +1,7 @@
 /** A command that writes where the flag `no-writes` holds, also in a function that is called. */
-import type { Report } from '../finding/rule.ts';
+import { error, type Report } from '../finding/rule.ts';
+
+export const WRITE_IN_READONLY = error('a write command in a script or function with the `no-writes` flag');
 
 /** `what` says what happens: `SET writes`, `this calls SET`. */
 export function reportWriteInReadonly(what: string, at: number, report: Report): void {

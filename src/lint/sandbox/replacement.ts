@@ -1,14 +1,25 @@
 /** What to write instead of a name that scripts do not have. */
-import { nearestName } from '../../base/option-name.ts';
 
-/** What to use instead of functions that other Luas have. */
+import { nearestName } from '../../base/option-name.ts';
+import { replace } from '../finding/fix.ts';
+import type { Details } from '../finding/rule.ts';
+import type { Span } from '../syntax/tree.ts';
+
+/** Names from other Lua versions and languages that have a direct equivalent. */
+const EQUIVALENTS: Readonly<Record<string, string>> = {
+  'table.unpack': 'unpack',
+  'string.gfind': 'string.gmatch',
+  'cjson.parse': 'cjson.decode',
+  'cjson.stringify': 'cjson.encode',
+  bit32: 'bit',
+  null: 'nil',
+  undefined: 'nil',
+};
+
+/** Advice for names that have none. */
 const INSTEAD: Readonly<Record<string, string>> = {
-  'table.unpack': 'use unpack',
   'table.pack': 'use { ... }',
-  'string.gfind': 'use string.gmatch',
   'math.pow': 'use ^',
-  'cjson.parse': 'use cjson.decode',
-  'cjson.stringify': 'use cjson.encode',
   'math.mod': 'use %',
   os: "use redis.call('TIME')",
   print: 'use redis.log(redis.LOG_NOTICE, ...)',
@@ -17,23 +28,33 @@ const INSTEAD: Readonly<Record<string, string>> = {
   dofile: 'a script is one text',
   loadfile: 'a script is one text',
   utf8: 'it came with Lua 5.3',
-  bit32: 'use bit',
-  null: 'use nil',
-  undefined: 'use nil',
 };
 
-/** A text about this name, with what was meant if that can be told. */
-export function withAdvice(text: string, name: string, known: readonly string[]): string {
-  const advice = adviceOn(name, known);
-  return advice === undefined ? text : `${text}: ${advice}`;
+export interface Advice {
+  /** Goes at the end of the message; empty if there is no advice. */
+  readonly suffix: string;
+  readonly details: Details;
 }
 
-function adviceOn(name: string, known: readonly string[]): string | undefined {
-  if (Object.hasOwn(INSTEAD, name)) return INSTEAD[name];
-  // `_NAME` and the like are no functions.
+/** Advice for an unknown name. `span` is where it is written, unless it cannot simply be replaced there. */
+export function adviseOn(name: string, known: readonly string[], span: Span | undefined): Advice {
+  const isKnownMistake = Object.hasOwn(EQUIVALENTS, name) || Object.hasOwn(INSTEAD, name);
+  const advise = (text: string, meant?: string): Advice => ({
+    suffix: `: ${text}`,
+    details: {
+      name,
+      isKnownMistake,
+      fix: span && meant ? replace(`Write ${meant}`, span, meant) : undefined,
+    },
+  });
+  if (Object.hasOwn(EQUIVALENTS, name)) return advise(`use ${EQUIVALENTS[name]}`, EQUIVALENTS[name]);
+  if (Object.hasOwn(INSTEAD, name)) return advise(INSTEAD[name] as string);
+  // `_NAME` and the like are not functions.
   const nearest = nearestName(
     name,
     known.filter((each) => !/(^|\.)_/.test(each)),
   );
-  return nearest === undefined ? undefined : `did you mean ${nearest}?`;
+  return nearest === undefined
+    ? { suffix: '', details: { name } }
+    : advise(`did you mean ${nearest}?`, nearest);
 }

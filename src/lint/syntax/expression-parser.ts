@@ -2,7 +2,16 @@
 import { SYMBOL, TOKEN } from '../../vm/code/token.ts';
 import type { Scopes } from './scope.ts';
 import { Misread, type TokenReader } from './token-list.ts';
-import type { Binary, Block, Expression, FunctionBody, TableItem, Unary, Variable } from './tree.ts';
+import {
+  type Binary,
+  type Block,
+  type Expression,
+  type FunctionBody,
+  spanOf,
+  type TableItem,
+  type Unary,
+  type Variable,
+} from './tree.ts';
 
 /** How deep expressions and blocks may be nested. The VM allows 200 levels; a text that it refuses may have more. */
 const MAX_LEVELS = 250;
@@ -111,16 +120,17 @@ export class ExpressionParser {
 
   #simple(): Expression {
     const tokens = this.#tokens;
-    const { kind, start: at } = tokens.current;
+    const { kind, start: at, end } = tokens.current;
     const literal = LITERALS.get(kind);
     if (literal !== undefined) {
       tokens.take();
-      return { kind: literal, at };
+      return { kind: literal, at, end };
     }
-    if (kind === TOKEN.NUMBER) return { kind: 'number', at, value: tokens.take().number };
-    if (kind === TOKEN.STRING) return { kind: 'string', at, value: tokens.take().text };
+    if (kind === TOKEN.NUMBER) return { kind: 'number', at, end, value: tokens.take().number };
+    if (kind === TOKEN.STRING) return { kind: 'string', at, end, value: tokens.take().text };
     if (kind === SYMBOL.BRACE_OPEN) return this.#table();
-    if (tokens.skip(TOKEN.FUNCTION)) return { kind: 'function', at, body: this.function('plain', at) };
+    if (tokens.skip(TOKEN.FUNCTION))
+      return { kind: 'function', at, body: this.function('plain', at), end: tokens.lastEnd };
     return this.suffixed();
   }
 
@@ -136,18 +146,18 @@ export class ExpressionParser {
           e = this.field(e);
           break;
         case SYMBOL.BRACKET_OPEN:
-          e = { kind: 'index', at: e.at, object: e, key: this.#key() };
+          e = { kind: 'index', at: e.at, object: e, key: this.#key(), end: tokens.lastEnd };
           break;
         case SYMBOL.COLON: {
           tokens.take();
           const name = tokens.expect(TOKEN.NAME).text;
-          e = { kind: 'method', at, object: e, name, args: this.#arguments() };
+          e = { kind: 'method', at, object: e, name, args: this.#arguments(), end: tokens.lastEnd };
           break;
         }
         case SYMBOL.PAREN_OPEN:
         case SYMBOL.BRACE_OPEN:
         case TOKEN.STRING:
-          e = { kind: 'call', at: e.at, callee: e, args: this.#arguments() };
+          e = { kind: 'call', at: e.at, callee: e, args: this.#arguments(), end: tokens.lastEnd };
           break;
         default:
           return e;
@@ -161,20 +171,20 @@ export class ExpressionParser {
     if (!tokens.skip(SYMBOL.PAREN_OPEN)) return this.name();
     const inner = this.read();
     tokens.expect(SYMBOL.PAREN_CLOSE);
-    return { kind: 'group', at, inner };
+    return { kind: 'group', at, inner, end: tokens.lastEnd };
   }
 
   name(): Expression {
-    const { text: name, start: at } = this.#tokens.expect(TOKEN.NAME);
+    const { text: name, start: at, end } = this.#tokens.expect(TOKEN.NAME);
     const variable = this.#scopes.read(name, at);
-    return { kind: 'name', at, name, variable };
+    return { kind: 'name', at, end, name, variable };
   }
 
   /** `.name`, or `:name` in the name of a function */
   field(object: Expression): Expression {
     this.#tokens.take();
-    const { text: value, start: at } = this.#tokens.expect(TOKEN.NAME);
-    return { kind: 'index', at: object.at, object, key: { kind: 'string', at, value } };
+    const { text: value, start: at, end } = this.#tokens.expect(TOKEN.NAME);
+    return { kind: 'index', at: object.at, object, key: { kind: 'string', at, end, value }, end };
   }
 
   #key(): Expression {
@@ -203,7 +213,7 @@ export class ExpressionParser {
       if (!tokens.skip(SYMBOL.COMMA) && !tokens.skip(SYMBOL.SEMICOLON)) break;
     }
     tokens.expect(SYMBOL.BRACE_CLOSE);
-    return { kind: 'table', at, items };
+    return { kind: 'table', at, items, end: tokens.lastEnd };
   }
 
   #tableItem(): TableItem {
@@ -211,8 +221,8 @@ export class ExpressionParser {
     let key: Expression | undefined;
     if (tokens.kind === SYMBOL.BRACKET_OPEN) key = this.#key();
     else if (tokens.kind === TOKEN.NAME && tokens.following === SYMBOL.EQUALS) {
-      const { text: value, start: at } = tokens.take();
-      key = { kind: 'string', at, value };
+      const { text: value, start: at, end } = tokens.take();
+      key = { kind: 'string', at, end, value };
     }
     if (key !== undefined) tokens.expect(SYMBOL.EQUALS);
     return { key, value: this.read() };
@@ -248,6 +258,6 @@ export class ExpressionParser {
   }
 }
 
-function opaque({ at }: Expression): Expression {
-  return { kind: 'opaque', at };
+function opaque(e: Expression): Expression {
+  return { kind: 'opaque', at: e.at, end: spanOf(e).end };
 }

@@ -26,9 +26,17 @@ export function madeLists(uses: Uses): readonly MadeList[] {
     if (added.length === 0 || roles.some(({ role }) => role === 'unknown')) continue;
     const isFiltered = (used: Name): boolean =>
       added.every(({ name }) => aroundOnly(name, used, uses).some(isFilter));
+    // A condition around the use alone often is a flag, or the length of another list that is filled with this one.
+    const isFlagged = (used: Name): boolean =>
+      added.every(({ name }) => aroundOnly(used, name, uses).some(({ kind }) => kind === 'if'));
+    const isSafe = (used: Name): boolean =>
+      isGuarded(used, isFiltered(used), uses) ||
+      isFlagged(used) ||
+      (!isFiltered(used) &&
+        added.some(({ name }) => aroundOnly(name, used, uses).some((loop) => hasCheckedSource(loop, uses))));
     const mayBeEmpty = roles.filter(
       ({ name: used, role }) =>
-        (role === 'encoded' || (role === 'unpacked' && !isGuarded(used, isFiltered(used), uses))) &&
+        (role === 'encoded' || (role === 'unpacked' && !isSafe(used))) &&
         added.every(({ name }) => mayBeLeftOut(aroundOnly(name, used, uses), role)),
     );
     lists.push({
@@ -156,6 +164,34 @@ function mayBeLeftOut(parts: readonly Around[], role: Role): boolean {
       return role === 'encoded' || !around.values.some(isGiven);
   }
   return false;
+}
+
+/** Whether a loop copies from KEYS or ARGV, or goes through something whose size the script has compared before. */
+function hasCheckedSource(loop: Around, uses: Uses): boolean {
+  if (loop.kind !== 'each' && loop.kind !== 'numbers') return false;
+  const isCompared = (name: Name): boolean => {
+    const parent = uses.around(name);
+    const comparison = parent?.kind === 'unary' && parent.operator === '#' ? uses.around(parent) : parent;
+    return (
+      name.at < loop.at &&
+      comparison?.kind === 'binary' &&
+      /^(?:[=~]=|[<>]=?)$/.test(comparison.operator) &&
+      /^[01]$/.test(textOf(comparison.right) ?? '')
+    );
+  };
+  let isChecked = false;
+  walk(loop.values, (node) => {
+    isChecked ||=
+      node.kind === 'name' && node.variable !== undefined && uses.of(node.variable).some(isCompared);
+  });
+  walk(loop.block, (node) => {
+    isChecked ||=
+      node.kind === 'index' &&
+      node.object.kind === 'name' &&
+      /^(?:KEYS|ARGV)$/.test(node.object.name) &&
+      node.key.kind !== 'number';
+  });
+  return isChecked;
 }
 
 /** What stands around a part, but not around another one; the nearest first. */

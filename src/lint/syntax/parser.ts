@@ -164,7 +164,12 @@ class StatementParser {
     if (isMethod) target = this.#expressions.field(target);
     this.#noteTarget(target);
     const body = this.#expressions.function(isMethod ? 'method' : 'plain', at);
-    return { kind: 'assignment', at: target.at, targets: [target], values: [{ kind: 'function', at, body }] };
+    return {
+      kind: 'assignment',
+      at: target.at,
+      targets: [target],
+      values: [{ kind: 'function', at, body, end: this.#tokens.lastEnd }],
+    };
   }
 
   #localFunction(at: number): Statement {
@@ -219,7 +224,13 @@ function elementOf(iterator: Expression | undefined, variable: Variable | undefi
   const object = iterator?.kind === 'call' && isList ? iterator.args[0] : undefined;
   if (object === undefined || variable === undefined) return undefined;
   const { at } = object;
-  return { kind: 'index', at, object, key: { kind: 'name', at, name: variable.name, variable } };
+  return {
+    kind: 'index',
+    at,
+    end: at,
+    object,
+    key: { kind: 'name', at, end: at, name: variable.name, variable },
+  };
 }
 
 function isCallOf(name: string, e: Expression | undefined): boolean {

@@ -30,20 +30,26 @@ export interface FunctionBody {
 }
 
 export type Expression =
-  | { readonly kind: 'nil' | 'true' | 'false' | 'varargs'; readonly at: number }
+  | { readonly kind: 'nil' | 'true' | 'false' | 'varargs'; readonly at: number; readonly end: number }
   /** Too long to be looked at. */
-  | { readonly kind: 'opaque'; readonly at: number }
-  | { readonly kind: 'number'; readonly at: number; readonly value: number }
-  | { readonly kind: 'string'; readonly at: number; readonly value: string }
-  | { readonly kind: 'function'; readonly at: number; readonly body: FunctionBody }
+  | { readonly kind: 'opaque'; readonly at: number; readonly end: number }
+  | { readonly kind: 'number'; readonly at: number; readonly end: number; readonly value: number }
+  | { readonly kind: 'string'; readonly at: number; readonly end: number; readonly value: string }
+  | { readonly kind: 'function'; readonly at: number; readonly end: number; readonly body: FunctionBody }
   | Name
   | Index
   | Call
   | Method
-  | { readonly kind: 'group'; readonly at: number; readonly inner: Expression }
+  | { readonly kind: 'group'; readonly at: number; readonly end: number; readonly inner: Expression }
   | { readonly kind: 'unary'; readonly at: number; readonly operator: Unary; readonly operand: Expression }
   | Operation
   | TableConstructor;
+
+/** A range of offsets in the source; `end` is exclusive. */
+export interface Span {
+  readonly start: number;
+  readonly end: number;
+}
 
 /** Where an expression begins. */
 export function startOf(e: Expression): number {
@@ -53,9 +59,18 @@ export function startOf(e: Expression): number {
   return first.at;
 }
 
+/** The text that an expression covers. */
+export function spanOf(e: Expression): Span {
+  let last = e;
+  while (last.kind === 'binary' || last.kind === 'unary')
+    last = last.kind === 'binary' ? last.right : last.operand;
+  return { start: startOf(e), end: last.end };
+}
+
 export interface Name {
   readonly kind: 'name';
   readonly at: number;
+  readonly end: number;
   readonly name: string;
   /** Undefined for a global variable. */
   readonly variable: Variable | undefined;
@@ -64,6 +79,7 @@ export interface Name {
 export interface Index {
   readonly kind: 'index';
   readonly at: number;
+  readonly end: number;
   readonly object: Expression;
   readonly key: Expression;
 }
@@ -71,6 +87,7 @@ export interface Index {
 export interface Call {
   readonly kind: 'call';
   readonly at: number;
+  readonly end: number;
   readonly callee: Expression;
   readonly args: readonly Expression[];
 }
@@ -79,6 +96,7 @@ export interface Call {
 export interface Method {
   readonly kind: 'method';
   readonly at: number;
+  readonly end: number;
   readonly object: Expression;
   readonly name: string;
   readonly args: readonly Expression[];
@@ -101,6 +119,7 @@ export interface Operation {
 export interface TableConstructor {
   readonly kind: 'table';
   readonly at: number;
+  readonly end: number;
   readonly items: readonly TableItem[];
 }
 

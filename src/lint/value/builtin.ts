@@ -8,6 +8,7 @@ import {
   ofType,
   SOURCE,
   STRING,
+  single,
   TYPE,
   UNKNOWN,
   type Value,
@@ -41,7 +42,8 @@ function sourcesOf({ values, isOpen }: Arguments): number {
 }
 
 /** The strings in a table of the script may come from anywhere. */
-export function sourceOf({ sources, table, types }: Value): number {
+export function sourceOf({ sources, table, types, isMade }: Value): number {
+  if (isMade === true) return sources;
   if (table?.kind === 'words') return SOURCE[table.usage.source];
   return sources | ((types & TYPE.table) === 0 || table !== undefined ? 0 : SOURCE.unknown);
 }
@@ -80,14 +82,33 @@ function toText(args: Arguments): Value {
   return changed(STRING, { sources: sourcesOf(args), isMade, parameter, fraction: fractionOf(args.values) });
 }
 
+function encode(args: Arguments): Value {
+  const json = args.values[0]?.json === 'decoded' ? 'encoded again' : undefined;
+  return changed(STRING, { sources: sourcesOf(args), isMade: true, json });
+}
+
+/** Unpacked data comes from wherever the packed string came from. */
+function decode(name: string, args: Arguments): Value {
+  const sources = sourcesOf(args);
+  const isStored = name === 'cjson.decode' && (sources & (SOURCE.reply | SOURCE.unknown)) !== 0;
+  return changed(OPEN_RESULT, { sources, isMade: true, json: isStored ? 'decoded' : undefined });
+}
+
+/** `pcall(cjson.decode, text)` returns a flag and the decoded value. */
+function callProtected({ values: [callee, ...values], isOpen }: Arguments): Value {
+  if (callee?.name !== 'cjson.decode') return OPEN_RESULT;
+  return changed(BOOLEAN, { rest: [single(decode(callee.name, { values, isOpen }))] });
+}
+
 /** By the names of the functions. All others return something unknown. */
 const RESULTS: readonly (readonly [Result, string])[] = [
   [
     always(STRING),
     `type string.format string.sub string.rep string.lower string.upper string.reverse string.char table.concat
-    cjson.encode cmsgpack.pack struct.pack redis.sha1hex bit.tohex`,
+    cmsgpack.pack struct.pack redis.sha1hex bit.tohex`,
   ],
   [toText, 'tostring'],
+  [encode, 'cjson.encode'],
   [
     always(NUMBER),
     `math.fmod string.len table.getn table.maxn bit.band bit.bor bit.bxor bit.bnot bit.lshift
@@ -108,13 +129,12 @@ export const RESULT_OF: ReadonlyMap<string, Result> = new Map(
   RESULTS.flatMap(([result, names]) => names.split(/\s+/).map((name): [string, Result] => [name, result])),
 );
 export const OPEN_RESULT: Value = changed(UNKNOWN, { rest: 'unknown' });
-/** Data, as they were packed. */
-const DECODED: Value = changed(OPEN_RESULT, { isMade: true });
 const DECODES = /^(?:cjson\.decode|cmsgpack\.unpack\w*|struct\.unpack)$/;
 
 /** What is known of the result of a function with this name. */
 export function resultOf(name: string, args: Arguments): Value {
-  return RESULT_OF.get(name)?.(args) ?? (DECODES.test(name) ? DECODED : OPEN_RESULT);
+  if (name === 'pcall') return callProtected(args);
+  return RESULT_OF.get(name)?.(args) ?? (DECODES.test(name) ? decode(name, args) : OPEN_RESULT);
 }
 
 /** The elements that `ipairs` or `pairs` go through: what the variables of the loop get. */

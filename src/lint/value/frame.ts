@@ -1,9 +1,11 @@
 /** What holds in the function that is being looked at, and what is found out about it. */
+
 import type { Command } from '../../core/command/command.ts';
 import type { LuaTable } from '../../vm/index.ts';
 import type { Report } from '../finding/rule.ts';
 import type { Target } from '../finding/target.ts';
-import type { Expression, FunctionBody, Variable } from '../syntax/tree.ts';
+import type { Call, Expression, FunctionBody, Variable } from '../syntax/tree.ts';
+import type { Arguments } from './builtin.ts';
 import type { Value } from './value.ts';
 import type { Word, Words } from './word.ts';
 
@@ -38,6 +40,21 @@ export interface ServiceCheck {
   pass(parameters: readonly Variable[], values: readonly Value[]): void;
 }
 
+/** A function of the script, and what is needed to analyse it again. */
+export interface Helper {
+  readonly body: FunctionBody;
+  /** The variables around its definition. */
+  readonly environment: Environment;
+  /** The values of its parameters, over all calls. */
+  readonly parameters: readonly Value[];
+}
+
+/** Is told about the script's own functions and their calls. */
+export interface HelperCalls {
+  addFunction(body: FunctionBody, environment: Environment): void;
+  addCall(body: FunctionBody, call: Call, args: Arguments): void;
+}
+
 /** What does not change while a script is looked at. */
 export interface Settings {
   readonly report: Report;
@@ -52,6 +69,10 @@ export interface Settings {
   readonly target: Target | undefined;
   /** Undefined if no service or other server is a target. */
   readonly portability?: ServiceCheck | undefined;
+  /** Collects what is passed to the script's own functions. */
+  readonly helpers?: HelperCalls;
+  /** A function is being analysed again, with the values that its callers pass. */
+  readonly isFollowingCalls?: boolean;
   /** Global variables that the user has declared. */
   readonly declared: ReadonlySet<string>;
   /** Those that the script assigns to: that is an error, and to read them is none of its own. */

@@ -2,9 +2,11 @@
  * The Lua values that commands return to scripts, as their rows tell. (With redis.setresp(3) they are others.) RESP2 has doubles
  * as strings, and the elements of inner lists one after another.
  */
+
 import type { Command } from '../../core/command/command.ts';
 import { type ListLength, type ReplyCase, type ReplyForm, readReply } from '../../core/command/reply-form.ts';
 import { type Argument, readSyntax } from '../../core/command/syntax.ts';
+import { isSame } from '../syntax/request.ts';
 import { isOptional } from './syntax-match.ts';
 import { changed, FORM, formOf, NUMBER, ofType, SOURCE, STRING, TYPE, UNKNOWN, type Value } from './value.ts';
 import type { Words } from './word.ts';
@@ -18,9 +20,34 @@ export function replyOf(command: Command, request: Words): Value {
   const values = cases.map(({ form }) => luaValue(form, request));
   const value =
     cases.length === 1 ? (values[0] as Value) : chosen(values, cases, optionsOf(command, request));
-  if (value === UNKNOWN) return value;
+  const growsWith = isUnbounded(command.fullName, value, request) ? command.fullName : undefined;
+  if (value === UNKNOWN) return growsWith === undefined ? value : changed(value, { growsWith });
   const repliedAt = value.table?.kind === 'list' ? request.words[0]?.at : value.repliedAt;
-  return changed(value, { command: command.fullName, repliedAt });
+  return changed(value, { command: command.fullName, repliedAt, growsWith });
+}
+
+/** Commands that return everything that matches, and the option that limits them. */
+const LIMITED_BY: readonly (readonly [commands: RegExp, option: string])[] = [
+  [/^(?:z(?:rev)?rangeby(?:score|lex)|sort(?:_ro)?|z(?:diff|inter|union))$/, 'LIMIT'],
+  [/^(?:x(?:rev)?range|geosearch|georadius\w*)$/, 'COUNT'],
+];
+
+/** Whether the length of a reply depends only on the data. */
+function isUnbounded(name: string, { table }: Value, { words, isOpen }: Words): boolean {
+  if (table?.kind === 'list' && table.length === 'unbounded') return true;
+  const options = (): readonly (string | undefined)[] =>
+    words.slice(2).map(({ text }) => text?.toUpperCase());
+  const isByValue = name === 'zrange' && options().some((each) => each === 'BYSCORE' || each === 'BYLEX');
+  const limit = isByValue ? 'LIMIT' : LIMITED_BY.find(([commands]) => commands.test(name))?.[1];
+  // From a position to the end of the collection.
+  if (limit === undefined)
+    return /^(?:l|z|zrev)range$/.test(name) && Number(words[2]?.text) >= 0 && Number(words[3]?.text) < 0;
+  const [, , from, to] = words;
+  if (isOpen || isSame(from?.written, to?.written) || options().includes('STORE')) return false;
+  const at = options().indexOf(limit);
+  return at < 0
+    ? !options().slice(2).includes(undefined)
+    : limit === 'LIMIT' && Number(options()[at + 2]) < 0;
 }
 
 /** `values`: one for each of the cases. */
@@ -123,7 +150,7 @@ function whatever(values: readonly Value[]): Value {
 
 /** The same from redis.pcall, which returns errors as tables. Whoever calls it looks at them, so they are not likely. */
 export function orError(value: Value): Value {
-  if (value === UNKNOWN) return value;
+  if (value.types === UNKNOWN.types) return value;
   return changed(value, {
     types: value.types | TYPE.table,
     table: undefined,

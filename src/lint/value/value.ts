@@ -1,6 +1,6 @@
 /** What is known of a Lua value before the script runs. */
 import type { LuaTable } from '../../vm/index.ts';
-import type { Variable } from '../syntax/tree.ts';
+import type { FunctionBody, Variable } from '../syntax/tree.ts';
 
 /** The types of values, one bit each; true and false are two. */
 export const TYPE = {
@@ -57,6 +57,10 @@ export interface Value {
   readonly command?: string | undefined;
   /** Where the command stands whose reply it is, or an element of that, or the number in one that may be false. */
   readonly repliedAt?: number | undefined;
+  /** The command that makes this array grow with the data: it is that reply, or was built from it. */
+  readonly growsWith?: string | undefined;
+  /** Marks a table decoded from stored JSON, and the string that it is encoded to. */
+  readonly json?: 'decoded' | 'encoded again' | undefined;
   /** About how large a number is, or the number in a string. */
   readonly size?: number | undefined;
   /** Whether a number, or that in a string, has a fraction. It is only possible after a division by a constant. */
@@ -107,7 +111,7 @@ export interface WordUsage {
 
 /** What is known of a function of the script. */
 export interface Definition {
-  readonly parameters: readonly Variable[];
+  readonly body: FunctionBody;
   readonly returns: Value;
   /** The first command in it that writes. */
   readonly writes: string | undefined;
@@ -132,6 +136,8 @@ export function changed(value: Value, facts?: Partial<Value>): Value {
     definition: value.definition,
     command: value.command,
     repliedAt: value.repliedAt,
+    growsWith: value.growsWith,
+    json: value.json,
     size: value.size,
     fraction: value.fraction,
     elements: value.elements,
@@ -192,6 +198,9 @@ export function union(a: Value, b: Value): Value {
     definition: same('definition'),
     command: same('command'),
     repliedAt: a.repliedAt ?? b.repliedAt,
+    growsWith: a.growsWith ?? b.growsWith,
+    // A table that the script itself may have created is in cjson's format already.
+    json: (a.types & ~FALSY) === 0 ? b.json : (b.types & ~FALSY) === 0 ? a.json : same('json'),
     size: same('size'),
     fraction: fractionOf([a, b]),
     elements: same('elements'),

@@ -1,6 +1,8 @@
 /** The words of a request as a script writes them: some are constants, of others only little is known. */
+
 import { type ByteString, bytes } from '../../base/bytes.ts';
 import { formatG } from '../../base/number/number.ts';
+import { type Fix, replace } from '../finding/fix.ts';
 import type { Expression } from '../syntax/tree.ts';
 import { SOURCE, type Value } from './value.ts';
 
@@ -39,4 +41,13 @@ export function describeKey({ text, value }: Pick<Word, 'text' | 'value'>): stri
 function textOf({ constant }: Value): ByteString | undefined {
   if (constant === undefined) return undefined;
   return typeof constant === 'string' ? bytes(constant) : formatG(constant, 17);
+}
+
+/** The fix that replaces a misspelt word, if it is written as a string literal. */
+export function respell({ written, text = bytes('') }: Word, meant: string | undefined): Fix | undefined {
+  if (meant === undefined || written?.kind !== 'string') return undefined;
+  const isPlain = written.end - written.at === text.length + 2;
+  return isPlain
+    ? replace(`Write ${meant}`, { start: written.at + 1, end: written.end - 1 }, meant)
+    : undefined;
 }

@@ -3,10 +3,11 @@ import { fromText } from '../../base/bytes.ts';
 import { commandTable } from '../../commands/table.ts';
 import type { Command } from '../../core/command/command.ts';
 import { commandOf, nextAfter, replyText } from '../../lint/editor/command.ts';
-import { type Cure, cureOf } from '../../lint/editor/cure.ts';
 import { namesAfter } from '../../lint/editor/name.ts';
 import { nameAt } from '../../lint/editor/outline.ts';
 import { requestAt } from '../../lint/editor/request.ts';
+import { mapFix } from '../../lint/finding/fix.ts';
+import type { Place } from '../../lint/finding/place.ts';
 import { shownName, usageOf } from '../../lint/finding/usage.ts';
 import { scriptLinter } from '../../lint/lint.ts';
 import { makeSandboxes, type Sandboxes } from '../../lint/sandbox/globals.ts';
@@ -68,11 +69,12 @@ export class Assistant {
   findingsIn(text: string, server: string): readonly Finding[] {
     const find = scriptLinter(server === '' ? {} : { target: server });
     const lines = text.split('\n');
-    return find(fromText(text)).map(({ line, column, severity, message, rule }) => {
-      const at = lines.slice(0, line - 1).reduce((sum, each) => sum + each.length + 1, column - 1);
-      const cure: Cure | undefined = cureOf(text, at, { rule, message });
-      return { line, column, severity, message, ...(cure !== undefined && { cure }) };
-    });
+    const offsetOf = ({ line, column }: Place): number =>
+      lines.slice(0, line - 1).reduce((sum, each) => sum + each.length + 1, column - 1);
+    return find(fromText(text)).map(({ line, column, severity, message, fix }) => ({
+      ...{ line, column, severity, message },
+      ...(fix && { cure: mapFix(fix, offsetOf) }),
+    }));
   }
 }
 

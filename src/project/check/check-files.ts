@@ -1,39 +1,32 @@
 /** Checks Lua files and the scripts in programs, and says in which file each finding is. */
 import { readFileSync } from 'node:fs';
+import { resolve } from 'node:path';
 import { type ByteString, bytes, toText } from '../../base/bytes.ts';
 import { reasonOf } from '../../base/system-error.ts';
-import { BYTE_ORDER_MARK, type Finding } from '../../lint/lint.ts';
+import type { Place } from '../../lint/finding/place.ts';
+import type { Diagnostic, ScriptContext } from '../../lint/lint.ts';
+import { UTF8_MARK } from '../../lint/rule/byte-order-mark.ts';
+import { NOT_CHECKED_BECAUSE } from '../../lint/rule/not-checked.ts';
 import { readWhole } from '../../script/include/expand.ts';
 import { originOf, type WholeScript } from '../../script/include/whole-script.ts';
 import { Programs } from '../embedded/program.ts';
-import { isProgram, readPrograms } from '../embedded/read-programs.ts';
+import type { ProgramScript } from '../embedded/program-script.ts';
+import { isProgram, readWithLuaFiles } from '../embedded/read-programs.ts';
+import type { FilePlace } from '../embedded/text.ts';
 import { readAsText, readEncoded, readOpen, type TextOf } from '../file/read-text.ts';
 import type { FoundFile } from '../find-scripts.ts';
 import type { Linters } from './config-file.ts';
-import { type FileFinding, withLineIn } from './file-finding.ts';
-import { declaredIn, Parts } from './fragment.ts';
-import { ProgramLinter, type Unjudged } from './program-findings.ts';
-
-/** A Lua file without any of these is no Redis script, but belongs to another program. */
-const OF_REDIS =
-  /\b(?:redis|server)\s*\.\s*\w+\s*\(|\b(?:KEYS|ARGV)\s*\[|\b(?:KEYS|ARGV)\b(?=\s*[),])|^#!lua\b/;
-/** So does one with any of these, such as those for nginx, which may use a client called `redis`. */
-const REQUIRE = /\brequire\s*\(?\s*['"]/;
-const SERVER = /\b(ngx|kong)\s*\.\s*\w/;
-/** The globals of further programs, which are also words that a script may use for its own variables. */
-const HOST = /\b(vim|love|box)\s*\.\s*\w/g;
-/** Notes have lines for `redis-cli`. */
-const NOTES = /^[ \t]*(?:redis-cli|eval)\s+["'\w-]/im;
-/** Definitions for lua-language-server, such as those of `tidelock definitions`, never run. */
-const DEFINITIONS = /^---\s*@meta\b/;
-const COMMENT = /--(?:\[\[[\s\S]*?\]\]|.*)/g;
+import { type FileDiagnostic, placeInFile } from './file-diagnostic.ts';
+import { Fragments, notChecked } from './fragment.ts';
+import { ProgramLinter } from './program-findings.ts';
+import { CALLS_COMMANDS, DEFINITIONS, findOtherHost, findOtherServer, isOfRedis } from './redis-lua.ts';
 
 export interface Checked {
-  readonly findings: readonly FileFinding[];
-  readonly unjudged: readonly Unjudged[];
-  /** How many files were checked. */
-  readonly count: number;
-  /** Why others were not: a line for each. */
+  /** Includes a `not-checked` diagnostic for every script that was skipped. */
+  readonly diagnostics: readonly FileDiagnostic[];
+  /** The number of files with scripts. */
+  readonly fileCount: number;
+  /** A message for each file that could not be read. */
   readonly failures: readonly string[];
 }
 
@@ -41,7 +34,7 @@ export interface CheckOptions {
   readonly linters: Pick<Linters, 'for'>;
   readonly language?: string | undefined;
   readonly textOf?: TextOf | undefined;
-  /** Whether other Lua of the project, which may have these files as parts, declares a name. */
+  /** Whether a header elsewhere in the project declares a name. */
   readonly isAround?: (name: string) => boolean;
 }
 
@@ -49,80 +42,75 @@ export async function checkFiles(
   files: readonly FoundFile[],
   { linters, language, textOf = () => undefined, isAround }: CheckOptions,
 ): Promise<Checked> {
-  const findings = new Map<string, FileFinding>();
-  const add = (finding: FileFinding): unknown => findings.set(JSON.stringify(finding), finding);
   const { scripts, others, sources, failures } = await readFiles(files, { language, textOf });
   const programs = new Programs('.', textOf);
-  const embedded = readPrograms(sources, programs, language);
-  const texts = [...scripts.values(), ...embedded].map(({ text }) => text);
-  const partsOfAll = new Parts([...texts, ...others], [...sources.values()], isAround);
-  const inPrograms = new ProgramLinter((path) => linters.for(path), { programs, parts: partsOfAll }).lint(
-    embedded,
+  const given = new Set(files.map(({ path }) => resolve(shownFile(path))));
+  const found = readWithLuaFiles(sources, programs, language).filter(({ pieces }) =>
+    pieces.some(({ file }) => given.has(resolve(file.path))),
   );
-  inPrograms.findings.forEach(add);
-  const unjudged = [...inPrograms.unjudged];
+  const embedded = found.filter((script) => !isLuaFile(script));
+  const texts = [...scripts.values(), ...embedded].map(({ text }) => text);
+  const fragments = new Fragments([...texts, ...others], [...sources.values()], isAround);
+  const inPrograms = new ProgramLinter((path) => linters.for(path), { programs, fragments }).lint(embedded);
+  const diagnostics = [...inPrograms.diagnostics];
   const named = new Set(files.filter(({ isNamed }) => isNamed).map(({ path }) => path));
-  // A part is checked in the scripts that include it, where its names exist. Without one of its parts, a script is not checked.
-  const parts = new Set([...scripts.values()].flatMap(({ included }) => [...included]));
-  const whole = [...scripts].filter(([, { missing }]) => missing.length === 0);
-  for (const [file, script] of whole) {
-    if (parts.has(file)) continue;
-    const foreign = ofOtherServer(file, script);
-    if (foreign !== undefined) {
-      unjudged.push(foreign);
-      continue;
-    }
-    const found = linters.for(file)(script.text);
-    const part = named.has(file) ? undefined : partsOfAll.reasonIn(script.text, found);
-    if (part !== undefined) {
-      const { line, column } = part.finding;
-      unjudged.push({ ...originOf(script, line), column, reason: part.reason });
-      continue;
-    }
-    for (const finding of found) {
-      const placed = placeIn(script, file, finding);
-      if (placed !== undefined) add(placed);
-    }
+  // An included file is checked in the scripts that include it, where its names exist.
+  const included = [...scripts.values()].flatMap((script) => [...script.included]);
+  const parts = new Set([...included, ...inPrograms.checkedFiles].map((path) => resolve(path)));
+  const complete = [...scripts].filter(([, { missing }]) => missing.length === 0);
+  for (const [file, script] of complete) {
+    if (parts.has(resolve(file))) continue;
+    const calls = found
+      .filter((each) => isLuaFile(each) && resolve(each.pieces[0]?.file.path ?? '') === resolve(file))
+      .flatMap((each) => each.calls);
+    const revise = reviserFor(script.text, fragments, named.has(file));
+    diagnostics.push(...placeAll(linters.for(file)(script.text, { calls, revise }), script, file));
   }
-  const checked = new Set(whole.flatMap(([file, { included }]) => [file, ...included]));
+  const checked = new Set(complete.flatMap(([file, script]) => [file, ...script.included]));
   for (const { file } of embedded) checked.add(file);
-  return {
-    findings: inOrder([...findings.values()]),
-    unjudged,
-    count: checked.size,
-    failures,
+  return { diagnostics: sortedOnce(diagnostics), fileCount: checked.size, failures };
+}
+
+/** Whether a source file uses a Lua file as it is. */
+function isLuaFile({ pieces }: ProgramScript): boolean {
+  return pieces.length === 1 && pieces[0]?.file.path.endsWith('.lua') === true;
+}
+
+/** A file that the user names is taken as a complete script. */
+function reviserFor(
+  text: string,
+  fragments: Fragments,
+  isNamed: boolean,
+): NonNullable<ScriptContext['revise']> {
+  const host = isNamed ? findOtherServer(text) : findOtherHost(text);
+  if (host !== undefined)
+    return () => [notChecked({ line: 1, column: 1 }, NOT_CHECKED_BECAUSE.otherHost(host))];
+  return (found) => (isNamed ? found : fragments.revise(text, found, 'unknown'));
+}
+
+/** An included file may have functions that only other scripts use. */
+function placeAll(
+  found: readonly Diagnostic[],
+  script: WholeScript,
+  file: string,
+): readonly FileDiagnostic[] {
+  const locate = ({ line, column }: Place): FilePlace => {
+    const origin = originOf(script, line);
+    return { file: shownFile(origin.file), line: origin.line, column };
   };
+  return found
+    .filter(({ rule, line }) => rule !== 'unused-local' || originOf(script, line).file === file)
+    .map((diagnostic) => placeInFile(diagnostic, locate));
 }
 
-/** File by file, from the top: scripts that are put together have their findings in the order of their pieces. */
-function inOrder(findings: readonly FileFinding[]): readonly FileFinding[] {
-  const ranks = new Map([...new Set(findings.map(({ file }) => file))].map((file, i) => [file, i]));
-  const rankOf = ({ file }: FileFinding): number => ranks.get(file) ?? 0;
-  return findings.toSorted((a, b) => rankOf(a) - rankOf(b) || a.line - b.line || a.column - b.column);
-}
-
-/** Whether Lua is a script of Redis, and not that of another program. */
-export function isOfRedis(text: string): boolean {
-  return OF_REDIS.test(text) && !isOfOthers(text);
-}
-
-function isOfOthers(text: string): boolean {
-  const code = text.replace(COMMENT, '');
-  const hosts = [...code.matchAll(HOST)].map(([, name = '']) => name);
-  const declared = hosts.length === 0 ? [] : declaredIn(code);
-  const hasHost = hosts.some((name) => !declared.includes(name));
-  return hasHost || DEFINITIONS.test(text) || [REQUIRE, SERVER, NOTES].some((pattern) => pattern.test(code));
-}
-
-/**
- * Hooks of git name every Lua file that has changed, so that one for nginx or Kong is not judged even then. A script that only
- * uses `require` or `ngx` by mistake is.
- */
-function ofOtherServer(file: string, { text }: WholeScript): Unjudged | undefined {
-  const code = text.replace(COMMENT, '');
-  const name = SERVER.exec(code)?.[1];
-  if (name === undefined || (OF_REDIS.test(code) && !REQUIRE.test(code))) return undefined;
-  return { file: shownFile(file), line: 1, column: 1, reason: `Lua of another program, which has '${name}'` };
+/** Sorts file by file, and keeps one of the diagnostics that a shared fragment gets from each script that includes it. */
+function sortedOnce(all: readonly FileDiagnostic[]): readonly FileDiagnostic[] {
+  const unique = new Map(
+    all.map((each) => [`${resolve(each.file)}:${each.line}:${each.column} ${each.rule}`, each]),
+  );
+  const ranks = new Map([...new Set(all.map(({ file }) => file))].map((file, i) => [file, i]));
+  const rankOf = ({ file }: FileDiagnostic): number => ranks.get(file) ?? 0;
+  return [...unique.values()].sort((a, b) => rankOf(a) - rankOf(b) || a.line - b.line || a.column - b.column);
 }
 
 interface ReadFiles {
@@ -156,7 +144,10 @@ async function readFiles(
       const isMarked = (file: string): boolean => file === path && textOf(file) === undefined;
       const script = await readWhole(path, (file) => (isMarked(file) ? readMarked(file) : read(file)));
       if (!isNamed && !isOfRedis(script.text)) {
-        if (!isOfOthers(script.text)) others.push(script.text);
+        if (DEFINITIONS.test(script.text)) continue;
+        if (findOtherHost(script.text) === undefined) others.push(script.text);
+        // Lua for another program that calls commands may be, or contain, a script. It is reported as not checked.
+        else if (CALLS_COMMANDS.test(script.text)) scripts.set(path, script);
         continue;
       }
       scripts.set(path, script);
@@ -179,17 +170,7 @@ function readProgram(path: string): string {
 /** A file that is no plain UTF-8 keeps a mark, for the rule. What is piped may have got it on the way. */
 async function readMarked(file: string): Promise<ByteString> {
   const { text, isEncoded } = await readEncoded(file, 'the script');
-  return isEncoded && file !== '-' ? bytes(BYTE_ORDER_MARK + text) : text;
-}
-
-/** Says where in its own file a finding is. A part may have functions that only other scripts use. */
-function placeIn({ origins }: WholeScript, script: string, finding: Finding): FileFinding | undefined {
-  const { file, line } = origins[finding.line - 1] ?? { file: script, line: finding.line };
-  if (file !== script && finding.rule === 'unused-local') return undefined;
-  return withLineIn({ file: shownFile(file), ...finding, line }, (other) => {
-    const origin = origins[other - 1] ?? { file: script, line: other };
-    return { ...origin, file: shownFile(origin.file) };
-  });
+  return isEncoded && file !== '-' ? bytes(UTF8_MARK + text) : text;
 }
 
 function shownFile(file: string): string {

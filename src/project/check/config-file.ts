@@ -114,7 +114,7 @@ function optionsOf(all: readonly Settings[], words: LintOptions): LintOptions {
   const target = words.target ?? all.findLast((each) => each.target !== undefined)?.target;
   return {
     ...(target !== undefined && { target }),
-    rules: Object.assign({}, ...all.map(({ rules }) => rules)),
+    rules: Object.assign({}, ...all.map(({ rules }) => rules), words.rules),
     globals: [...all.flatMap(({ globals = [] }) => globals), ...(words.globals ?? [])],
     ...(words.ignore !== undefined && { ignore: words.ignore }),
   };

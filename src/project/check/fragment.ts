@@ -1,99 +1,149 @@
 /**
- * Recognises texts that are only parts of scripts, which a program joins in a way that is not seen here: they use variables that
- * others declare. Templates of other languages are none of our scripts, either.
+ * Recognises fragments: pieces of Lua that an application joins in a way the linter cannot follow. The evidence accepted is
+ * visible joining, a header that declares the missing name, being such a header, or several missing names. A fragment is still checked; only the
+ * names it gets from elsewhere are reported as `not-checked` instead of as errors.
  */
-import type { Finding } from '../../lint/lint.ts';
+import { readDraftTokens } from '../../lint/editor/token.ts';
+import type { Place } from '../../lint/finding/place.ts';
+import type { RuleName } from '../../lint/finding/rule.ts';
+import type { Diagnostic } from '../../lint/lint.ts';
+import { NOT_CHECKED_BECAUSE } from '../../lint/rule/not-checked.ts';
+import { codeOnly } from '../../lint/syntax/code-only.ts';
+import { parseDraft } from '../../lint/syntax/parser.ts';
+import type { Block, Statement } from '../../lint/syntax/tree.ts';
+import { calledName, memberName } from '../../lint/syntax/variable-use.ts';
 
-/** What `local` declares. */
-const LOCAL = /\blocal\s+(?:function\s+)?([\w\s,]+)/g;
-/** What older servers let a script add to a library: `redis.exists = function…`. */
-const MEMBER = /\b((?:redis|string|table|math)\.\w+)\s*=(?!=)/g;
 /** ERB, Jinja and the like. */
 const TEMPLATE = /<%|\{%|\{\{\s*[\w.]+\s*\}\}/;
-/** What `format` of Python replaces, where Lua has no table: `if {condition} redis`, `math.{name}`, or a line of its own. */
-const FORMAT = /(?:\b(?:if|not|and|or|while|until|then|do|else)\s+|\w\.)\{\w+\}|^[ \t]*\{\w+\}[ \t]*$/m;
-/** What a program replaces, as in `%s` and `@key`. */
-const PLACEHOLDER = /near '[%@$?{]/;
-/** The same where nothing else says that the program replaces something: Lua has no such characters. */
-const FOREIGN = /near '[@$]/;
-const FILLED = 'a template, which the program fills in';
-
-interface PartReason<Each extends Finding> {
-  readonly finding: Each;
-  readonly reason: string;
-}
-
-/** The finding that shows even a text that is run to be a template, which the called function fills in. */
-export function templateIn<Each extends Finding>(findings: readonly Each[]): PartReason<Each> | undefined {
-  const finding = findings.find(({ rule, message }) => rule === 'syntax' && FOREIGN.test(message));
-  return finding && { finding, reason: FILLED };
-}
-
-/** The names that a script declares, and that others may use of which it is a part. */
-export function declaredIn(text: string): readonly string[] {
-  const locals = [...text.matchAll(LOCAL)].flatMap(([, names = '']) => names.match(/\w+/g) ?? []);
-  return [...locals, ...[...text.matchAll(MEMBER)].map(([, name = '']) => name)];
-}
-
-/** So many names that nobody declares are no slips: the program puts something before the text. */
+/** A field of Python's `format` where Lua has no table: `if {condition} redis`, `math.{name}`, a command's argument, or a line of its own. */
+const FORMAT =
+  /(?:\b(?:if|not|and|or|while|until|then|do|else)\s+|\w\.)\{\w+\}|\.p?call\([^()]*,\s*\{\w+\}|^[ \t]*\{\w+\}[ \t]*$/m;
+/** The first token of a placeholder such as `%s` or `@key`. */
+const PLACEHOLDER = /^[%@$?{]/;
+/** Characters that Lua lacks. They mark a template even if the text is run directly. */
+const FOREIGN = /^[@$]/;
+/** This many undeclared names are not typos: the application puts something before the text. */
 const MANY_NAMES = 3;
+/** Calls that prepare a script without doing its work. */
+const PREPARES = /^(?:table\.\w+|setmetatable|(?:redis|server)\.(?:replicate_commands|setresp)|cjson\.\w+)$/;
 
-export class Parts {
+const MISSING: ReadonlySet<RuleName> = new Set(['unknown-global', 'unknown-function', 'global-write']);
+/** The rest of the script may use what a fragment does not. */
+const UNUSED: ReadonlySet<RuleName> = new Set(['unused-local', 'unused-position']);
+
+export function notChecked({ line, column }: Place, message: string): Diagnostic {
+  return { line, column, severity: 'warning', rule: 'not-checked', message };
+}
+
+/** The names that a header declares. Empty for a script that does something by itself. */
+export function declaredByHeader(text: string): readonly string[] {
+  const { block } = parseDraft(readDraftTokens(text));
+  return doesWork(block) ? [] : block.statements.flatMap(declaredBy);
+}
+
+function doesWork({ statements }: Block): boolean {
+  return statements.some((statement) => {
+    if (statement.kind === 'call') return !PREPARES.test(calledName(statement.call) ?? '');
+    if (statement.kind === 'if')
+      return (
+        statement.clauses.some(({ block }) => doesWork(block)) ||
+        doesWork(statement.otherwise ?? { statements: [] })
+      );
+    return statement.kind === 'return' || ('block' in statement && doesWork(statement.block));
+  });
+}
+
+function declaredBy(statement: Statement): readonly string[] {
+  if (statement.kind === 'local') return statement.variables.map(({ name }) => name);
+  if (statement.kind === 'function') return [statement.variable.name];
+  // Older servers let a script extend a library: `function table.extend(…)`.
+  return statement.kind === 'assignment' ? statement.targets.map((target) => memberName(target) ?? '') : [];
+}
+
+/** What the application shows about a text: it is run as it is, it is joined with unknown code, or neither. */
+export type Usage = 'whole' | 'joined' | 'unknown';
+
+export class Fragments {
   readonly #texts: readonly string[];
-  #declared: ReadonlySet<string> | undefined;
-  readonly #programs: readonly string[];
-  readonly #isAround: (name: string) => boolean;
+  readonly #sources: readonly string[];
+  readonly #isDeclaredAround: (name: string) => boolean;
+  readonly #declared = new Map<string, readonly string[]>();
 
   /**
-   * @param texts all that are checked together @param programs which may add functions to them
-   * @param isAround whether other scripts of the project declare a name
+   * @param texts all the Lua that is checked together
+   * @param sources the application's source files, which may generate functions
+   * @param isDeclaredAround whether a header that is not among `texts` declares a name
    */
   constructor(
     texts: readonly string[],
-    programs: readonly string[] = [],
-    isAround: (name: string) => boolean = () => false,
+    sources: readonly string[] = [],
+    isDeclaredAround: (name: string) => boolean = () => false,
   ) {
     this.#texts = texts;
-    this.#programs = programs;
-    this.#isAround = isAround;
+    this.#sources = sources;
+    this.#isDeclaredAround = isDeclaredAround;
   }
 
-  /** The finding that shows a text to be a part of others, and why; undefined for a whole script. */
-  reasonIn<Each extends Finding>(text: string, findings: readonly Each[]): PartReason<Each> | undefined {
-    if (findings.length === 0) return undefined;
-    const fault = findings.find(({ rule }) => rule === 'syntax');
-    if (fault !== undefined && (TEMPLATE.test(text) || PLACEHOLDER.test(fault.message)))
-      return { finding: fault, reason: FILLED };
-    const global = findings.find(({ rule }) => rule === 'unknown-global');
-    if ((fault ?? global) !== undefined && FORMAT.test(text))
-      return { finding: (fault ?? global) as Each, reason: FILLED };
-    const own = new Set(declaredIn(text));
-    for (const finding of findings) {
-      const name = /'([^']*)'|no (\w+\.\w+)/.exec(finding.message)?.find((each, i) => i > 0 && each) ?? '';
-      const isMissing = finding.rule === 'unknown-global' || finding.rule === 'unknown-function';
-      if (isMissing && this.#isDeclared(name) && !own.has(name))
-        return { finding, reason: `a part of other scripts, which have the variable '${name}'` };
-      if (finding.rule === 'unknown-global' && this.#isAdded(name, text))
-        return { finding, reason: `a program here mentions the function '${name}', and may add it` };
-    }
-    // A message that ends with the name has no advice, as there is on `os` and on slips.
-    const unknown = findings.filter(({ message }) => /^there is no global '\w+'$/.test(message));
-    const names = new Set(unknown.map(({ message }) => message.split("'")[1] ?? ''));
-    return global !== undefined && [...names].filter((name) => !own.has(name)).length >= MANY_NAMES
-      ? { finding: global, reason: `a part of a script, whose other parts declare ${[...names].join(', ')}` }
-      : undefined;
+  /** Replaces the diagnostics that only arise because a text is a fragment or a template. */
+  revise(text: string, found: readonly Diagnostic[], usage: Usage): readonly Diagnostic[] {
+    const placeholder = findPlaceholder(text, found, usage);
+    if (placeholder !== undefined) return [notChecked(placeholder, NOT_CHECKED_BECAUSE.template())];
+    if (usage === 'whole') return found;
+    const missing = found.filter(({ rule, name }) => MISSING.has(rule) && name !== undefined);
+    const foreign = this.#findForeign(text, missing, usage);
+    const [first] = foreign;
+    if (first === undefined && usage === 'unknown') return found;
+    const rest = found.filter((each) => !foreign.includes(each) && !UNUSED.has(each.rule));
+    const names = [...new Set(foreign.map(({ name }) => name ?? ''))];
+    return first === undefined ? rest : [notChecked(first, NOT_CHECKED_BECAUSE.foreignNames(names)), ...rest];
   }
 
-  #isDeclared(name: string): boolean {
-    this.#declared ??= new Set(this.#texts.flatMap(declaredIn));
-    return this.#declared.has(name) || this.#isAround(name);
+  /** The diagnostics about names that other code probably declares. */
+  #findForeign(text: string, missing: readonly Diagnostic[], usage: Usage): readonly Diagnostic[] {
+    if (missing.length === 0) return [];
+    const isProvided = ({ name = '' }: Diagnostic): boolean =>
+      this.#isInHeader(name, text) || this.#isGenerated(name, text);
+    const unexplained = missing.filter((each) => each.rule !== 'unknown-function' && !isProvided(each));
+    const read = unexplained.filter(
+      ({ rule, isKnownMistake, fix }) => rule === 'unknown-global' && !isKnownMistake && fix === undefined,
+    );
+    const isOpen =
+      usage === 'joined' ||
+      new Set(read.map(({ name }) => name)).size >= MANY_NAMES ||
+      this.#declaredBy(text).length > 0;
+    return missing.filter((each) =>
+      unexplained.includes(each) ? isOpen && !each.isKnownMistake : isProvided(each),
+    );
   }
 
-  /** Whether a function with a long name, which the text calls, is named in a program. */
-  #isAdded(name: string, text: string): boolean {
-    const isCalled = /[a-z]_[a-z]/.test(name) && new RegExp(`\\b${name}\\s*\\(`).test(text);
-    // The program that has the text calls the function, too, in that very text.
+  #isInHeader(name: string, own: string): boolean {
+    const declares = (text: string): boolean =>
+      text !== own && text.includes(name) && this.#declaredBy(text).includes(name);
+    return this.#texts.some(declares) || this.#isDeclaredAround(name);
+  }
+
+  #declaredBy(text: string): readonly string[] {
+    const names = this.#declared.get(text) ?? declaredByHeader(text);
+    this.#declared.set(text, names);
+    return names;
+  }
+
+  /** Whether the application names a function that the text calls. Short names would match by chance. */
+  #isGenerated(name: string, text: string): boolean {
+    if (!/^\w*[a-z]_[a-z]\w*$/.test(name) || !new RegExp(`\\b${name}\\s*\\(`).test(text)) return false;
+    // A source file that contains the text also contains the call.
     const named = new RegExp(`\\b(?:function|def)\\s+${name}\\b|${name}\\b(?!\\s*\\()`);
-    return isCalled && this.#programs.some((program) => program.includes(name) && named.test(program));
+    return this.#sources.some((source) => source.includes(name) && named.test(source));
   }
+}
+
+/** The diagnostic that a placeholder causes, if the text is a template. */
+function findPlaceholder(text: string, found: readonly Diagnostic[], usage: Usage): Diagnostic | undefined {
+  const fault = found.find(({ isFatal }) => isFatal);
+  if (usage === 'whole') return FOREIGN.test(fault?.name ?? '') ? fault : undefined;
+  const first = fault ?? found.find(({ rule }) => rule === 'unknown-global');
+  if (first === undefined) return undefined;
+  const code = codeOnly(text);
+  const isBroken = fault !== undefined && (TEMPLATE.test(code) || PLACEHOLDER.test(fault.name ?? ''));
+  return isBroken || FORMAT.test(code) ? first : undefined;
 }

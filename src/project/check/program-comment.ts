@@ -4,8 +4,8 @@
  */
 import { bytes } from '../../base/bytes.ts';
 import { type Directives, readDirectives } from '../../lint/comment.ts';
+import { Places } from '../../lint/finding/place.ts';
 import type { RuleName } from '../../lint/finding/rule.ts';
-import { Places } from '../../lint/place.ts';
 import { textOf } from '../embedded/declaration.ts';
 import type { Program } from '../embedded/program.ts';
 import { type Known, lastUpTo } from '../embedded/text.ts';

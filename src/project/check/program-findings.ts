@@ -1,106 +1,111 @@
 /**
- * Checks the scripts in the strings of programs. Of what only the running program knows, nothing is an error: if a script cannot be
- * judged because of that, it is said once.
+ * Checks the scripts in the strings of source files. A value that is only known at run time is never an error; if it keeps a
+ * script from being checked, the script is reported as `not-checked`.
  */
 import { fromText, LINE_BREAK } from '../../base/bytes.ts';
-import type { RuleName } from '../../lint/finding/rule.ts';
-import type { Finding, ScriptLinter } from '../../lint/lint.ts';
+import type { Place } from '../../lint/finding/place.ts';
+import type { Diagnostic, ScriptLinter } from '../../lint/lint.ts';
+import { NOT_CHECKED_BECAUSE } from '../../lint/rule/not-checked.ts';
+import { describeUnknownRule } from '../../lint/rule/syntax.ts';
 import { asLua, HOLE } from '../../lint/syntax/hole.ts';
-import { originOf } from '../../script/include/whole-script.ts';
 import { type Assembled, assemble } from '../embedded/assembled.ts';
 import type { Programs } from '../embedded/program.ts';
 import type { ProgramScript } from '../embedded/program-script.ts';
-import type { FilePlace, SourceFile, Unknown } from '../embedded/text.ts';
-import { type FileFinding, withLineIn } from './file-finding.ts';
-import { type Parts, templateIn } from './fragment.ts';
+import type { Piece, SourceFile, Unknown } from '../embedded/text.ts';
+import { type FileDiagnostic, placeInFile } from './file-diagnostic.ts';
+import { type Fragments, notChecked } from './fragment.ts';
 import { ProgramComments } from './program-comment.ts';
 
-/** A script that could not be judged, and why. */
-export interface Unjudged extends FilePlace {
-  readonly reason: string;
-}
-
 export interface ProgramFindings {
-  readonly findings: readonly FileFinding[];
-  readonly unjudged: readonly Unjudged[];
+  readonly diagnostics: readonly FileDiagnostic[];
+  /** The files whose text was checked as part of a script. */
+  readonly checkedFiles: ReadonlySet<string>;
 }
 
-/** Rules about names, which an unknown part of a script may declare or use. */
-const ABOUT_NAMES = new Set<RuleName>(['unknown-global', 'global-write', 'unused-local', 'unused-position']);
+/** A diagnostic, and the string or file that it points into. */
+interface Placed {
+  readonly diagnostic: FileDiagnostic;
+  readonly piece: Piece;
+}
 
 export class ProgramLinter {
   readonly #linterOf: (path: string) => ScriptLinter;
   readonly #programs: Programs;
-  readonly #parts: Parts;
+  readonly #fragments: Fragments;
   readonly #comments = new Map<string, ProgramComments | undefined>();
 
   constructor(
     linterOf: (path: string) => ScriptLinter,
-    { programs, parts }: { readonly programs: Programs; readonly parts: Parts },
+    { programs, fragments }: { readonly programs: Programs; readonly fragments: Fragments },
   ) {
     this.#linterOf = linterOf;
-    this.#parts = parts;
+    this.#fragments = fragments;
     this.#programs = programs;
   }
 
   lint(scripts: readonly ProgramScript[]): ProgramFindings {
-    const findings: FileFinding[] = [];
-    const unjudged: Unjudged[] = [];
-    for (const script of scripts) {
-      const found = this.#lintScript(script);
-      if ('reason' in found) unjudged.push(found);
-      else findings.push(...found.findings);
-    }
-    for (const path of new Set(scripts.map(({ file }) => file))) findings.push(...this.#wrongComments(path));
-    return { findings, unjudged };
+    const checkedFiles = new Set<string>();
+    const placed = scripts.flatMap((script) => this.#lintScript(script, checkedFiles));
+    const diagnostics = placed
+      .filter((each) => each.diagnostic.rule !== 'unused-local' || isUnusedEverywhere(each, placed, scripts))
+      .map(({ diagnostic }) => diagnostic);
+    for (const path of new Set(scripts.map(({ file }) => file)))
+      diagnostics.push(...this.#wrongComments(path));
+    return { diagnostics, checkedFiles };
   }
 
   /** Comments that name a rule that does not exist. */
-  #wrongComments(path: string): readonly FileFinding[] {
+  #wrongComments(path: string): readonly FileDiagnostic[] {
     const file = this.#programs.at(path)?.file;
     return (this.#commentsOf(path)?.unknown ?? []).map(({ at, name }) => ({
+      ...(file as SourceFile).placeOf(at),
       severity: 'error',
       rule: 'syntax',
-      message: `there is no rule '${name}'`,
-      ...(file as SourceFile).placeOf(at),
+      message: describeUnknownRule(name),
     }));
   }
 
-  #lintScript(script: ProgramScript): Unjudged | { readonly findings: readonly FileFinding[] } {
+  #lintScript(script: ProgramScript, checkedFiles: Set<string>): readonly Placed[] {
     const assembled = assemble(script.pieces, asLua);
-    const globals = this.#commentsOf(script.file)?.globals ?? [];
-    const found = this.#linterOf(script.file)(fromText(assembled.text), globals).map((finding) => ({
-      ...finding,
-      at: offsetOf(assembled.text, finding),
-    }));
-    const fault = found.find(({ rule }) => rule === 'syntax');
-    if (fault !== undefined && !script.isCertain) return { findings: [] };
-    const unknown = fault === undefined ? undefined : unknownBefore(script, assembled, fault.at);
-    if (unknown !== undefined) return unjudged(unknown);
-    const hasUnknownLines = assembled.text.includes(`${HOLE}()`);
-    // Names that nobody declares are no sign of a part if unknown lines may declare them.
-    const isWhole = script.isRun || (hasUnknownLines && fault === undefined);
-    const part = isWhole ? templateIn(found) : this.#parts.reasonIn(assembled.text, found);
-    if (part !== undefined) return { ...assembled.placeOf(part.finding.at), reason: part.reason };
-    return {
-      findings: found
-        .filter(({ rule }) => !hasUnknownLines || !ABOUT_NAMES.has(rule))
-        .flatMap((finding) => this.#placed(finding, assembled))
-        .map((finding) => withLineIn(finding, (line) => originOf(script, line))),
+    const lines = new Lines(assembled.text);
+    const isShown = (diagnostic: Diagnostic): boolean =>
+      !this.#isSilenced(diagnostic, script, { assembled, lines });
+    const revise = (all: readonly Diagnostic[]): readonly Diagnostic[] => {
+      const fault = all.find(({ isFatal }) => isFatal);
+      if (fault === undefined) for (const { file } of script.pieces) checkedFiles.add(file.path);
+      // Prose that mentions `redis.call` does not compile either.
+      else if (!script.isCertain) return [];
+      const cause = fault && findUnknownBefore(assembled, lines.offsetOf(fault));
+      if (cause !== undefined)
+        return [
+          notChecked(lines.placeOf(cause.at), NOT_CHECKED_BECAUSE.runtimeValue(cause.piece.expression)),
+        ].filter(isShown);
+      const hasUnknownLines = fault === undefined && assembled.text.includes(`${HOLE}()`);
+      const usage = hasUnknownLines || script.isAppended ? 'joined' : script.isRun ? 'whole' : 'unknown';
+      return this.#fragments.revise(assembled.text, all.filter(isShown), usage).filter(isShown);
     };
+    const globals = this.#commentsOf(script.file)?.globals ?? [];
+    return this.#linterOf(script.file)(fromText(assembled.text), {
+      globals,
+      calls: script.calls,
+      revise,
+    }).map((each) => ({
+      diagnostic: placeInFile(withSafeFix(each, { assembled, lines }), (place) =>
+        assembled.placeOf(lines.offsetOf(place)),
+      ),
+      piece: assembled.pieceAt(lines.offsetOf(each)),
+    }));
   }
 
-  /** The finding at its place in the program, unless a comment silences it there. */
-  #placed(
-    { at, ...finding }: Finding & { readonly at: number },
-    assembled: Assembled,
-  ): readonly FileFinding[] {
-    const place = assembled.placeOf(at);
-    const piece = assembled.pieceAt(at);
-    const isSilent =
-      piece.kind === 'known' &&
-      this.#commentsOf(place.file)?.isIgnored(finding.rule, place.line, piece) === true;
-    return isSilent ? [] : [{ ...finding, ...place }];
+  /** Whether a comment of the source file silences a diagnostic. */
+  #isSilenced(diagnostic: Diagnostic, { pieces }: ProgramScript, { assembled, lines }: Text): boolean {
+    const at = lines.offsetOf(diagnostic);
+    const own = assembled.pieceAt(at);
+    const piece = own.kind === 'known' ? own : pieces.find((each) => each.kind === 'known');
+    const { file, line } = assembled.placeOf(at);
+    return (
+      piece?.kind === 'known' && this.#commentsOf(file)?.isIgnored(diagnostic.rule, line, piece) === true
+    );
   }
 
   #commentsOf(path: string): ProgramComments | undefined {
@@ -112,40 +117,78 @@ export class ProgramLinter {
   }
 }
 
-/** Longer expressions are cut. */
-const MAX_SHOWN = 60;
-
-function unjudged({ file, offset, expression }: Unknown): Unjudged {
-  const text = expression.replace(/\s+/g, ' ');
-  const shown = text.length > MAX_SHOWN ? `${text.slice(0, MAX_SHOWN)}…` : text;
-  return { ...file.placeOf(offset), reason: `only the running program knows ${shown}` };
+interface Text {
+  readonly assembled: Assembled;
+  readonly lines: Lines;
 }
 
-/** What may be the cause of a syntax error: something unknown in its line or right before it, or a whole line before it. */
-function unknownBefore(
-  { unknown }: ProgramScript,
+/** Drops a fix that would reach from one string into another. */
+function withSafeFix(diagnostic: Diagnostic, { assembled, lines }: Text): Diagnostic {
+  const isInOnePiece = diagnostic.fix?.edits.every(({ start, end }) => {
+    const piece = assembled.pieceAt(lines.offsetOf(start));
+    return piece.kind === 'known' && piece === assembled.pieceAt(lines.offsetOf(end));
+  });
+  return isInOnePiece === false ? { ...diagnostic, fix: undefined } : diagnostic;
+}
+
+/** A local of a shared fragment is only unused if every script that includes the fragment leaves it unused. */
+function isUnusedEverywhere(
+  { diagnostic, piece }: Placed,
+  all: readonly Placed[],
+  scripts: readonly ProgramScript[],
+): boolean {
+  const isSamePiece = (other: Piece): boolean =>
+    other.kind === 'known' &&
+    piece.kind === 'known' &&
+    other.start === piece.start &&
+    other.file.path === piece.file.path;
+  const reports = all.filter(
+    ({ diagnostic: { rule, file, line, column } }) =>
+      rule === diagnostic.rule &&
+      file === diagnostic.file &&
+      line === diagnostic.line &&
+      column === diagnostic.column,
+  );
+  return reports.length >= scripts.filter(({ pieces }) => pieces.some(isSamePiece)).length;
+}
+
+/** The run-time value that may have caused a syntax error: one in its line or just before it, or a whole earlier line. */
+function findUnknownBefore(
   { text, pieceAt }: Assembled,
   at: number,
-): Unknown | undefined {
-  if (unknown.length === 0) return undefined;
+): { readonly piece: Unknown; readonly at: number } | undefined {
   const lineStart = text.lastIndexOf('\n', at - 1) + 1;
-  const holes = [...text.matchAll(new RegExp(`${HOLE}(\\(\\))?`, 'g'))];
-  const cause = holes.find(
+  const cause = [...text.matchAll(new RegExp(`${HOLE}(\\(\\))?`, 'g'))].find(
     ({ index, 0: hole, 1: isLine }) =>
       index <= at &&
       (isLine !== undefined || index >= lineStart || text.slice(index + hole.length, at).trim() === ''),
   );
-  const piece = cause === undefined ? undefined : pieceAt(cause.index);
-  return piece?.kind === 'unknown' ? piece : undefined;
+  const piece = cause && pieceAt(cause.index);
+  return cause !== undefined && piece?.kind === 'unknown' ? { piece, at: cause.index } : undefined;
 }
 
-/** The offset of a place in a text, which has the line breaks of Lua. */
-function offsetOf(text: string, { line, column }: Finding): number {
-  let start = 0;
-  const lineEnds = text.matchAll(LINE_BREAK);
-  for (let i = 1; i < line; i++) {
-    const end = lineEnds.next().value;
-    if (end !== undefined) start = end.index + end[0].length;
+/** Converts between offsets and positions in a text with Lua's line breaks. */
+class Lines {
+  readonly #text: string;
+  #starts: readonly number[] | undefined;
+
+  constructor(text: string) {
+    this.#text = text;
   }
-  return start + column - 1;
+
+  get #lineStarts(): readonly number[] {
+    return (this.#starts ??= [
+      0,
+      ...[...this.#text.matchAll(LINE_BREAK)].map((end) => end.index + end[0].length),
+    ]);
+  }
+
+  offsetOf({ line, column }: Place): number {
+    return (this.#lineStarts[line - 1] ?? this.#text.length) + column - 1;
+  }
+
+  placeOf(offset: number): Place {
+    const index = this.#lineStarts.findLastIndex((start) => start <= offset);
+    return { line: index + 1, column: offset - (this.#lineStarts[index] ?? 0) + 1 };
+  }
 }

@@ -1,9 +1,12 @@
 /**
  * Evaluates expressions of a program that are constant texts, as the program does it: strings, templates with other constants
  * in them, `+`, `join`, functions that return a template. What depends on anything else is unknown.
+ * The linter and the debugger also accept likely values, such as the first branch of a ternary; the `exact` mode does not.
  * It is long because it is one recursive descent, in which each kind of expression needs all others.
  */
+
 import { type Declaration, type Position, textOf } from './declaration.ts';
+import { endsExpression, isFixedField, isFixedVariable, isHidden } from './exactness.ts';
 import { languageOf } from './host-language.ts';
 import { Program, type Programs } from './program.ts';
 import { type Known, type Piece, readSpan, type SourceFile } from './text.ts';
@@ -17,16 +20,17 @@ import {
   plainText,
   replaced,
   type Scope,
+  trimmed,
   UNKNOWN,
   type Value,
   wholeOf,
 } from './value.ts';
 
-/** Where names are looked up: `scripts` only in files that may have a script, which are few. */
-export type Reach = 'scripts' | 'all';
+/** `scripts` looks names up only in the few files that may have a script. `exact` is like `all`, but never guesses. */
+export type Reach = 'scripts' | 'all' | 'exact';
 
 /** A value, and the index of the token after it. */
-interface Evaluated {
+export interface Evaluated {
   readonly value: Value;
   readonly next: number;
 }
@@ -55,6 +59,7 @@ const READS_FILE = /^(?:readFileSync|readFile|readLua\w*|loadLua\w*)$/;
 export class Constants {
   readonly #programs: Programs;
   readonly #reach: Reach;
+  readonly #isExact: boolean;
   readonly #known = new Map<Declaration, Value>();
   /** How many terms are being evaluated, one within another, and how many were for this expression. */
   #nesting = 0;
@@ -63,19 +68,30 @@ export class Constants {
   constructor(programs: Programs, reach: Reach) {
     this.#programs = programs;
     this.#reach = reach;
+    this.#isExact = reach === 'exact';
   }
 
   /** The value of the expression that begins at a token, without what follows a `?` or a comparison. */
   at(program: Program, position: Position): Evaluated {
     this.#terms = 0;
-    return this.#sum(position.tokens, position.index, { program, given: NO_VALUES, depth: 0 });
+    const scope = { program, given: NO_VALUES, depth: 0 };
+    return this.#isExact
+      ? this.#choice(position.tokens, position.index, scope)
+      : this.#sum(position.tokens, position.index, scope);
+  }
+
+  /** A value that is only likely. */
+  #guess(value: Value): Value {
+    return this.#isExact ? UNKNOWN : value;
   }
 
   /** The value of a variable, with all that is added to it; undefined if nothing is. */
   withAdditions(program: Program, name: string, offset: number): Value | undefined {
     const declaration = program.declarations.at(name, offset);
     const isAdded = declaration !== undefined && declaration.added.length > 0;
-    return isAdded ? this.#declared(declaration, { program, given: NO_VALUES, depth: 0 }) : undefined;
+    if (!isAdded) return undefined;
+    const isCertain = !this.#isExact || isFixedVariable(program, name, declaration, declaration.block.end);
+    return isCertain ? this.#declared(declaration, { program, given: NO_VALUES, depth: 0 }) : UNKNOWN;
   }
 
   /** Terms with `+` between them. */
@@ -86,7 +102,9 @@ export class Constants {
       if (right.next === next + 1) break;
       const span = [tokens[next + 1], tokens[right.next - 1]] as const;
       const before = [tokens[start], tokens[next - 1]] as const;
+      const isArithmetic = [value, right.value].every((each) => each.kind === 'text' && each.isNumber);
       value = joined([this.#pieces(value, before, scope), this.#pieces(right.value, span, scope)]);
+      if (isArithmetic) value = this.#guess(value);
       next = right.next;
     }
     return { value, next };
@@ -137,10 +155,10 @@ export class Constants {
     const next = start + 1;
     if (token === undefined) return { value: UNKNOWN, next: start };
     if (token.kind === 'string') return { value: this.#string(token, scope), next };
-    if (token.kind === 'number') return { value: { kind: 'text', pieces: [wordOf(token, scope)] }, next };
+    if (token.kind === 'number') return { value: this.#number([wordOf(token, scope)]), next };
     const number = token.text === '-' ? tokens[next] : undefined;
     if (number?.kind === 'number')
-      return { value: joined([[wordOf(token, scope), wordOf(number, scope)]]), next: next + 1 };
+      return { value: this.#number([wordOf(token, scope), wordOf(number, scope)]), next: next + 1 };
     if (token.text === '(') {
       const inner = this.#choice(tokens, next, scope);
       return textOf(tokens[inner.next]) === ')'
@@ -156,9 +174,20 @@ export class Constants {
     return { value: UNKNOWN, next: start };
   }
 
+  /** A number is its own text, unless JavaScript prints it differently, as it does `1e3` and `0x10`. */
+  #number(pieces: readonly Known[]): Value {
+    const value: Value = { kind: 'text', pieces, isNumber: true };
+    const text = plainText(value);
+    return String(Number(text)) === text ? value : this.#guess(value);
+  }
+
   /** `a ? b : c`: one of two texts, of which the first is taken. */
   #choice(tokens: readonly Token[], start: number, scope: Scope): Evaluated {
     const first = this.#sum(tokens, start, scope);
+    if (this.#isExact)
+      return first.value.kind === 'function' || endsExpression(tokens, first.next)
+        ? first
+        : { ...first, value: UNKNOWN };
     if (/^(?:&&|\|\||\?\?)$/.test(textOf(tokens[first.next]) ?? '')) {
       const second = this.#choice(tokens, first.next + 1, scope);
       return { value: either(first.value, second.value), next: second.next };
@@ -189,6 +218,8 @@ export class Constants {
       const isSpread = textOf(tokens[i]) === '...';
       const { value, next } = this.#choice(tokens, isSpread ? i + 1 : i, scope);
       const after = nextAfter(tokens, i, end - 1);
+      // The items behind an unknown spread have unknown positions.
+      if (this.#isExact && isSpread && value.kind !== 'list') return { value: UNKNOWN, next: end };
       if (next !== after) items.push(UNKNOWN);
       else if (!isSpread) items.push(value);
       else
@@ -209,19 +240,29 @@ export class Constants {
     if (token === undefined) return undefined;
     if (token.kind === 'string')
       return scope.program.file.source[token.start] === '`' && tokens[at - 1]?.kind === 'word'
-        ? { value: this.#string(token, scope), next: at + 1 }
+        ? {
+            value: token.isRaw ? this.#string(token, scope) : this.#guess(this.#string(token, scope)),
+            next: at + 1,
+          }
         : undefined;
     switch (token.text) {
       case '!':
         return { value, next: at + 1 };
       case 'as':
       case 'satisfies':
-        return { value, next: afterType(tokens, at + 1) };
+        return {
+          value,
+          next:
+            /^(?:const|string)$/.test(textOf(tokens[at + 1]) ?? '') && textOf(tokens[at + 2]) !== '['
+              ? at + 2
+              : afterType(tokens, at + 1),
+        };
       case '.':
       case '?.':
         return this.#member(tokens, at + 1, value, scope);
       case '[': {
-        const key = value.kind === 'members' ? plainText(this.#sum(tokens, at + 1, scope).value) : undefined;
+        const key =
+          value.kind === 'members' ? plainText(this.#choice(tokens, at + 1, scope).value) : undefined;
         const isKnown = value.kind === 'members' && key !== undefined;
         return { value: isKnown ? value.member(key) : UNKNOWN, next: endOf(tokens, at) };
       }
@@ -239,33 +280,36 @@ export class Constants {
       const next = endOf(tokens, at + 1);
       if (value.kind === 'text' && /^replace(?:All)?$/.test(name))
         return { value: this.#replace(value.pieces, { tokens, index: at }, scope), next };
-      if (value.kind === 'text' && HARMLESS.test(name)) return { value, next };
+      if (value.kind === 'text' && HARMLESS.test(name))
+        return { value: this.#isExact ? exactly(value, name) : value, next };
       if (value.kind === 'list' && name === 'filter' && textOf(tokens[at + 2]) === 'Boolean')
-        return { value: { kind: 'list', items: value.items.filter((item) => plainText(item) !== '') }, next };
+        return { value: { kind: 'list', items: value.items.filter((item) => !isFalsy(item)) }, next };
       if (value.kind === 'list' && name === 'join')
         return { value: this.#join(value.items, tokens, at + 1, scope), next };
       if (value.kind === 'text' && name === 'concat') {
         const others = this.#list(tokens, at + 1, scope).value;
+        if (others.kind !== 'list') return { value: UNKNOWN, next };
         return {
-          value: this.#join(
-            [value, ...(others.kind === 'list' ? others.items : [])],
-            tokens,
-            undefined,
-            scope,
-          ),
+          value: this.#join([value, ...others.items], tokens, undefined, scope),
           next,
         };
       }
       if (value.kind !== 'members') return { value: UNKNOWN, next: at + 1 };
     }
-    if (value.kind === 'text' && HARMLESS.test(name)) return { value, next: at + 1 };
+    if (value.kind === 'text' && HARMLESS.test(name)) return { value: this.#guess(value), next: at + 1 };
     if (value.kind === 'members') return { value: value.member(name), next: at + 1 };
     // `this.name`, `Limiter.name`
     const { program } = scope;
     const found = program.declarations.byName.get(name) ?? [];
     const [only, another] = found;
     const isOwn = value.kind === 'unknown' && only !== undefined && another === undefined;
-    return { value: isOwn ? this.#declared(only, { ...scope, given: NO_VALUES }) : UNKNOWN, next: at + 1 };
+    const isCertain =
+      isOwn &&
+      (!this.#isExact || isFixedField(program, textOf(tokens[at - 2]) ?? '', only, tokens[at]?.start ?? 0));
+    return {
+      value: isCertain ? this.#declared(only, { ...scope, given: NO_VALUES }) : UNKNOWN,
+      next: at + 1,
+    };
   }
 
   /** `replace('__TTL__', ttl)` fills in a placeholder. What other patterns replace is taken for blanks and comments. */
@@ -276,17 +320,26 @@ export class Constants {
     // A regular expression is no token.
     const [, word, flags] =
       PLAIN_PATTERN.exec(source.slice(tokens[index + 1]?.end, tokens[comma]?.start)) ?? [];
-    const sought = word?.replaceAll('\\', '') ?? plainText(this.#sum(tokens, index + 2, scope).value) ?? '';
-    if (!/\w/.test(sought)) return { kind: 'text', pieces };
+    const sought =
+      word?.replaceAll('\\', '') ?? plainText(this.#choice(tokens, index + 2, scope).value) ?? '';
+    const before: Value = { kind: 'text', pieces };
+    if (!/\w/.test(sought)) return this.#guess(before);
     const last = nextAfter(tokens, comma + 1, end);
     const { value, next } = this.#choice(tokens, comma + 1, scope);
     const by = this.#pieces(next === last ? value : UNKNOWN, [tokens[comma + 1], tokens[last - 1]], scope);
     const isAll = flags === 'g' || textOf(tokens[index]) === 'replaceAll' || languageOf(path) !== undefined;
-    return replaced(pieces, { sought, by, isAll });
+    const result = replaced(pieces, { sought, by, isAll });
+    const [text, replacement] = [plainText(before), plainText(value)];
+    if (!this.#isExact || plainText(result) === undefined) return result;
+    // `$&` in the replacement, or a placeholder that spans two pieces, makes JavaScript's result differ.
+    const real =
+      replacement === undefined ? text : text?.[isAll ? 'replaceAll' : 'replace'](sought, replacement);
+    return real === plainText(result) && !/\\\w/.test(word ?? '') ? result : UNKNOWN;
   }
 
   #join(items: readonly Value[], tokens: readonly Token[], open: number | undefined, scope: Scope): Value {
-    const separator = open === undefined ? undefined : this.#sum(tokens, open + 1, scope).value;
+    const separator = open === undefined ? undefined : this.#choice(tokens, open + 1, scope).value;
+    if (this.#isExact && separator !== undefined && separator.kind !== 'text') return UNKNOWN;
     const between = separator?.kind === 'text' ? separator.pieces : [];
     const range = [tokens[open ?? 0], tokens[open ?? 0]] as const;
     return joined(items.flatMap((item, i) => [i === 0 ? [] : between, this.#pieces(item, range, scope)]));
@@ -309,11 +362,23 @@ export class Constants {
       const { tokens: inner, index } = body;
       return this.#choice(inner, index, { ...around, given, depth: scope.depth + 1 }).value;
     }
-    if (BUILDS_TEXT.test(name)) return /\D/.test(plainText(first) ?? '') ? first : joined([]);
+    if (BUILDS_TEXT.test(name)) return this.#guess(/\D/.test(plainText(first) ?? '') ? first : joined([]));
     if (name === 'require' || name === 'import') return this.#file(plainText(first), scope.program);
-    if (READS_FILE.test(name)) return this.#readFile(items, scope.program);
-    if (MAKES_PATH.test(name)) return pathOf(items);
-    return items.length === 1 && PASSES_ON.test(name) ? first : UNKNOWN;
+    // Other paths are relative to a directory that is only known at run time.
+    const isBesideFile = (): boolean =>
+      tokens
+        .slice(open, endOf(tokens, open))
+        .some((token) => /^(?:__dirname|meta)$/.test(textOf(token) ?? ''));
+    if (READS_FILE.test(name)) {
+      const text = this.#readFile(items, scope.program);
+      return name.startsWith('readFile') && isBesideFile() ? text : this.#guess(text);
+    }
+    if (MAKES_PATH.test(name))
+      return items.filter(({ kind }) => kind !== 'text').length <= 1 && isBesideFile()
+        ? pathOf(items)
+        : this.#guess(pathOf(items));
+    if (items.length !== 1 || !PASSES_ON.test(name)) return UNKNOWN;
+    return name === 'freeze' || name === 'String' ? first : this.#guess(first);
   }
 
   /** A Lua file that the program reads: its name is the last text among the arguments. */
@@ -342,10 +407,13 @@ export class Constants {
     const shown = exports.get(name) ?? name;
     if (typeof shown !== 'string') return this.#imported(shown, program, depth + 1);
     const own = program.declarations.at(shown, Number.POSITIVE_INFINITY);
-    if (own !== undefined) return this.#declared(own, scope);
+    if (own !== undefined) return this.#variable(shown, { declaration: own, at: own.block.end }, scope);
     if (program.declarations.imports.has(shown)) return this.#name(shown, 0, scope);
     const common = program.declarations.at('exports', Number.POSITIVE_INFINITY);
-    const all = common === undefined ? UNKNOWN : this.#declared(common, scope);
+    const all =
+      common === undefined
+        ? UNKNOWN
+        : this.#variable('exports', { declaration: common, at: common.block.end }, scope);
     if (all.kind === 'members') return all.member(name);
     for (const from of passedOn) {
       const value = this.#imported({ from, name }, program, depth + 1);
@@ -371,9 +439,19 @@ export class Constants {
     if (given !== undefined) return given;
     const { program, depth } = scope;
     const declaration = program.declarations.at(name, at);
-    if (declaration !== undefined) return this.#declared(declaration, scope);
+    if (declaration !== undefined) return this.#variable(name, { declaration, at }, scope);
     const imported = program.declarations.imports.get(name);
-    return imported === undefined ? UNKNOWN : this.#imported(imported, program, depth + 1);
+    if (imported === undefined || (this.#isExact && isHidden(program, name, at))) return UNKNOWN;
+    return this.#imported(imported, program, depth + 1);
+  }
+
+  #variable(
+    name: string,
+    { declaration, at }: { readonly declaration: Declaration; readonly at: number },
+    scope: Scope,
+  ): Value {
+    const isCertain = !this.#isExact || isFixedVariable(scope.program, name, declaration, at);
+    return isCertain ? this.#declared(declaration, scope) : UNKNOWN;
   }
 
   /** The value that a name has, with all that is added to it. */
@@ -397,7 +475,8 @@ export class Constants {
       const pieces = this.#pieces(isSure ? added.value : UNKNOWN, range, scope);
       return isLine ? asLine(pieces) : pieces;
     });
-    const value = all.length === 0 || own.kind !== 'text' ? own : joined([own.pieces, ...all]);
+    const sum = all.length === 0 || own.kind !== 'text' ? own : joined([own.pieces, ...all]);
+    const value = all.length > 0 && own.kind === 'text' && own.isNumber ? this.#guess(sum) : sum;
     this.#known.set(declaration, value);
     return value;
   }
@@ -415,6 +494,8 @@ export class Constants {
         if (key !== name || scope.depth > MAX_DEPTH) continue;
         const inner = { ...scope, depth: scope.depth + 1 };
         const isShort = textOf(tokens[i + 1]) !== ':';
+        if (this.#isExact && (mayBeOverridden(tokens, i, end - 1) || textOf(tokens[i + 1]) === '('))
+          return UNKNOWN;
         return isShort && token !== undefined
           ? this.#name(name, token.start, inner)
           : this.#choice(tokens, i + 2, inner).value;
@@ -464,6 +545,23 @@ function pathOf(parts: readonly Value[]): Value {
   return names.length === 0
     ? UNKNOWN
     : joined(names.map((name, i) => (i < names.length - 1 ? endedBy(name, '/') : name)));
+}
+
+/** The result of a method that leaves a script the same to Lua, as far as it can be computed here. */
+function exactly(text: Value, method: string): Value {
+  if (/^trim(?:Start|End|Left|Right)?$/.test(method)) return trimmed(text, method);
+  return method === 'toString' || method === 'valueOf' ? text : UNKNOWN;
+}
+
+function isFalsy(value: Value): boolean {
+  return plainText(value) === (value.kind === 'text' && value.isNumber ? '0' : '');
+}
+
+/** Whether a spread or a computed key follows the property at this index. */
+function mayBeOverridden(tokens: readonly Token[], property: number, end: number): boolean {
+  for (let i = property; i < end; i = nextAfter(tokens, i, end) + 1)
+    if (/^(?:\.\.\.|\[)$/.test(textOf(tokens[i]) ?? '')) return true;
+  return false;
 }
 
 function isTokens(part: unknown): part is readonly Token[] {

@@ -1,29 +1,11 @@
 /** Finds the files of the user that an import means without a relative path: by `paths` of tsconfig.json, or in a workspace. */
 import { existsSync, readFileSync, realpathSync } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
-
-/** What is read of tsconfig.json and package.json. Users write them, so nothing is sure of their types. */
-interface Settings {
-  readonly extends?: unknown;
-  readonly main?: unknown;
-  readonly compilerOptions?: {
-    readonly baseUrl?: unknown;
-    readonly paths?: Readonly<Record<string, unknown>>;
-  };
-}
-
-/** A name, which may have a `*`, and the whole path that it stands for. */
-type Alias = readonly [name: string, path: string];
-
-/** Configurations may extend each other in a circle. */
-const MAX_EXTENDS = 5;
-/** A string, which is kept, or what tsconfig.json has beyond JSON. */
-const COMMENT = /("(?:[^"\\]|\\.)*")|\/\/.*|\/\*[\s\S]*?\*\/|^\uFEFF/g;
-const LAST_COMMA = /("(?:[^"\\]|\\.)*")|,(?=\s*[}\]])/g;
+import { createPathsMatcher, type PathsMatcher, parseTsconfig } from 'get-tsconfig';
 
 export class ImportAliases {
   readonly #root: string;
-  readonly #aliases = new Map<string, readonly Alias[]>();
+  readonly #matchers = new Map<string, PathsMatcher>();
   readonly #packages = new Map<string, string | undefined>();
 
   constructor(root: string) {
@@ -33,24 +15,19 @@ export class ImportAliases {
   /** The paths that a name may mean in a folder, the likeliest first, perhaps without an ending. All are from the root. */
   pathsOf(name: string, folder: string): readonly string[] {
     const from = resolve(this.#root, folder);
-    const aliased = this.#aliasesIn(from).flatMap(([alias, path]) => {
-      const [start = '', end] = alias.split('*');
-      if (end === undefined) return alias === name ? [path] : [];
-      const rest = name.slice(start.length, name.length - end.length);
-      return name.startsWith(start) && name.endsWith(end) ? [path.split('*').join(rest)] : [];
-    });
+    const aliased = this.#matcherFor(from)(name);
     return [...aliased, ...this.#inWorkspace(name, from)].map((path) => relative(this.#root, path));
   }
 
-  #aliasesIn(folder: string): readonly Alias[] {
-    let aliases = this.#aliases.get(folder);
-    if (aliases === undefined) {
+  #matcherFor(folder: string): PathsMatcher {
+    let matcher = this.#matchers.get(folder);
+    if (matcher === undefined) {
       const file = ['tsconfig.json', 'jsconfig.json'].map((name) => join(folder, name)).find(existsSync);
-      if (file !== undefined) aliases = aliasesOf(file);
-      else aliases = dirname(folder) === folder ? [] : this.#aliasesIn(dirname(folder));
-      this.#aliases.set(folder, aliases);
+      if (file !== undefined) matcher = readMatcher(file);
+      else matcher = dirname(folder) === folder ? NO_ALIASES : this.#matcherFor(dirname(folder));
+      this.#matchers.set(folder, matcher);
     }
-    return aliases;
+    return matcher;
   }
 
   /** Sources come before what was built of them: there people look for their lines. */
@@ -59,7 +36,7 @@ export class ImportAliases {
     const folder = own === undefined ? undefined : this.#packageFrom(from, own);
     if (folder === undefined) return [];
     const names = file ?? 'index';
-    const main = file === undefined ? settingsIn(join(folder, 'package.json')).main : undefined;
+    const main = file === undefined ? readMain(folder) : undefined;
     return [`src/${names}`, ...(typeof main === 'string' ? [main] : []), names].map((each) =>
       join(folder, each),
     );
@@ -79,23 +56,21 @@ export class ImportAliases {
   }
 }
 
-/** Those with the longest beginning come first, as for TypeScript. */
-function aliasesOf(file: string, depth = 0): readonly Alias[] {
-  const { compilerOptions, extends: base } = settingsIn(file);
-  const { paths, baseUrl } = compilerOptions ?? {};
-  if (!paths && typeof base === 'string' && base.startsWith('.') && depth < MAX_EXTENDS)
-    return aliasesOf(resolve(dirname(file), base.replace(/(?:\.json)?$/, '.json')), depth + 1);
-  const folder = resolve(dirname(file), typeof baseUrl === 'string' ? baseUrl : '.');
-  return Object.entries(paths ?? {})
-    .sort(([a], [b]) => `${b}*`.indexOf('*') - `${a}*`.indexOf('*'))
-    .flatMap(([name, all]) => [all].flat().map((path): Alias => [name, resolve(folder, String(path))]));
+const NO_ALIASES: PathsMatcher = () => [];
+
+/** If a file is broken, its imports stay unknown, and the scripts that need them are reported as not checked. */
+function readMatcher(path: string): PathsMatcher {
+  try {
+    return createPathsMatcher({ path, config: parseTsconfig(path) }) ?? NO_ALIASES;
+  } catch {
+    return NO_ALIASES;
+  }
 }
 
-function settingsIn(file: string): Settings {
+function readMain(folder: string): unknown {
   try {
-    return JSON.parse(readFileSync(file, 'utf8').replace(COMMENT, '$1').replace(LAST_COMMA, '$1')) ?? {};
+    return JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8').replace(/^\uFEFF/, '')).main;
   } catch {
-    // Other tools say what is wrong with it; here its imports stay unknown.
-    return {};
+    return undefined;
   }
 }

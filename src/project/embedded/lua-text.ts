@@ -1,4 +1,5 @@
 /** Tells Lua from other texts that mention it, such as help and messages. It need not compile. */
+import { codeOnly } from '../../lint/syntax/code-only.ts';
 
 /** How lines of Lua begin or end, and those of prose do not. `const` is a slip for `local`. */
 const LINES: readonly RegExp[] = [
@@ -34,6 +35,7 @@ export function looksLikeLua(text: string): boolean {
 }
 
 export function isJavaScript(text: string): boolean {
-  const code = text.replace(/(['"])(?:\\.|(?!\1)[^\\\n])*\1|--\[\[[\s\S]*?\]\]|--.*/g, "''");
+  if (!NO_LUA.test(text)) return false;
+  const code = codeOnly(text);
   return NO_LUA.test(code) && (PROGRAM.test(code) || !ONLY_LUA.test(code));
 }

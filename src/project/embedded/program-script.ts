@@ -1,9 +1,12 @@
 /** The scripts of programs, each once: a text that others take in is a part of them, not a script of its own. */
+
 import { bytes, fromText } from '../../base/bytes.ts';
+import type { CallSite } from '../../lint/rule/missing-argument.ts';
 import type { Origin, WholeScript } from '../../script/include/whole-script.ts';
 import { type Assembled, assemble, type Fill } from './assembled.ts';
 import { looksLikeLua } from './lua-text.ts';
-import type { ScriptText } from './script-text.ts';
+import type { Programs } from './program.ts';
+import { evaluateExactly, isAppended, type ScriptText } from './script-text.ts';
 import type { Piece, Unknown } from './text.ts';
 
 /** A script that stands in strings of a program. Its text is what the program sends. */
@@ -21,9 +24,15 @@ export interface ProgramScript extends WholeScript {
   readonly isCertain: boolean;
   /** The program runs it as it is. */
   readonly isRun: boolean;
+  /** The program appends it to something else. */
+  readonly isAppended: boolean;
+  /** The calls that run it, as far as the source shows them. */
+  readonly calls: readonly CallSite[];
+  /** The same script without guessed values: they are `unknown` there. */
+  exact(): ProgramScript;
 }
 
-export function programScripts(texts: readonly ScriptText[]): readonly ProgramScript[] {
+export function programScripts(texts: readonly ScriptText[], programs: Programs): readonly ProgramScript[] {
   const byPieces = new Map<string, ScriptText>();
   for (const text of texts) {
     const key = idsOf(text.pieces).join();
@@ -34,7 +43,9 @@ export function programScripts(texts: readonly ScriptText[]): readonly ProgramSc
   const users = new Map<string, ScriptText[]>();
   for (const text of all)
     for (const id of new Set(idsOf(text.pieces))) users.set(id, [...(users.get(id) ?? []), text]);
-  return all.filter((text) => !isPart(text, users) && !isMention(text, users)).map(scriptOf);
+  return all
+    .filter((text) => !isPart(text, users) && !isMention(text, users))
+    .map((text) => scriptOf(text, programs));
 }
 
 /** Where the pieces of a text begin. */
@@ -46,7 +57,13 @@ function idsOf(pieces: readonly Piece[]): readonly string[] {
 
 function merged(a: ScriptText, b: ScriptText): ScriptText {
   const evidence = [a, b].find((each) => each.evidence === 'run')?.evidence ?? a.evidence ?? b.evidence;
-  return { ...a, name: a.name === '' ? b.name : a.name, aliases: [...(a.aliases ?? []), b.name], evidence };
+  return {
+    ...a,
+    name: a.name === '' ? b.name : a.name,
+    aliases: [...(a.aliases ?? []), b.name],
+    evidence,
+    calls: [...(a.calls ?? []), ...(b.calls ?? [])],
+  };
 }
 
 const ownText = ({ pieces }: ScriptText): string =>
@@ -79,7 +96,8 @@ function isMention(text: ScriptText, users: ReadonlyMap<string, readonly ScriptT
 
 const asWritten: Fill = ({ expression }) => `\${${expression}}`;
 
-function scriptOf({ program, pieces, name, aliases = [], evidence }: ScriptText): ProgramScript {
+function scriptOf(text: ScriptText, programs: Programs): ProgramScript {
+  const { program, pieces, name, aliases = [], evidence, calls = [] } = text;
   const { path } = program.file;
   const assembled = assemble(pieces, asWritten);
   const origins = originsOf(assembled);
@@ -89,8 +107,11 @@ function scriptOf({ program, pieces, name, aliases = [], evidence }: ScriptText)
     names: [...new Set([name, ...aliases])].filter((each) => each !== ''),
     pieces,
     unknown: pieces.filter((piece) => piece.kind === 'unknown'),
-    isCertain: evidence !== undefined || looksLikeLua(ownText({ program, pieces, name, evidence })),
+    isCertain: evidence !== undefined || looksLikeLua(ownText(text)),
     isRun: evidence === 'run',
+    isAppended: isAppended(text.position),
+    calls,
+    exact: () => scriptOf({ ...text, pieces: evaluateExactly(text, programs) }, programs),
     text: bytes(fromText(assembled.text)),
     origins,
     included: new Set(origins.map(({ file }) => file).filter((file) => file !== path)),

@@ -27,9 +27,11 @@ export class Program {
   }
 
   get tokens(): readonly Token[] {
-    const { source } = this.file;
+    const { source, path } = this.file;
     this.#tokens ??=
-      this.#language === undefined ? readTokens(source) : readForeignTokens(source, this.#language);
+      this.#language === undefined
+        ? readTokens(source, !/\.[cm]?ts$/.test(path))
+        : readForeignTokens(source, this.#language);
     return this.#tokens;
   }
 
@@ -107,7 +109,8 @@ export class Programs {
   }
 
   #isThere(path: string): boolean {
-    return this.#read.has(path) || (/\.\w+$/.test(path) && existsSync(resolve(this.#root, path)));
+    if (this.#read.has(path) || this.#textOf(path) !== undefined) return true;
+    return /\.\w+$/.test(path) && existsSync(resolve(this.#root, path));
   }
 
   #open(path: string): Program | SourceFile | undefined {

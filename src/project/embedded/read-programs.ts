@@ -23,6 +23,16 @@ export function readPrograms(
   programs: Programs,
   language?: string,
 ): readonly ProgramScript[] {
+  const scripts = readWithLuaFiles(files, programs, language);
+  return scripts.filter(({ pieces }) => pieces.some(({ file }) => files.has(file.path)));
+}
+
+/** The same, including the scripts that consist only of imported files. */
+export function readWithLuaFiles(
+  files: ReadonlyMap<string, string>,
+  programs: Programs,
+  language?: string,
+): readonly ProgramScript[] {
   const own = [...files].filter(([, source]) => !WRITTEN.test(source));
   const read = own.map(([path, source]) =>
     programs.add(path, source, isProgram(path) ? undefined : language),
@@ -36,8 +46,7 @@ export function readPrograms(
       return imported instanceof Program && imported.mayHaveScript;
     }) || /\.lua\b/.test(file.source);
   const users = read.filter((program) => !program.mayHaveScript && isUser(program));
-  const scripts = programScripts([...withScripts, ...users].flatMap(scriptFinder(programs)));
-  return scripts.filter(({ pieces }) => pieces.some(({ file }) => files.has(file.path)));
+  return programScripts([...withScripts, ...users].flatMap(scriptFinder(programs)), programs);
 }
 
 /** Finds the paths in imports that may be of one of these files, by the last part of their names. */

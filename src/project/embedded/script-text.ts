@@ -2,7 +2,9 @@
  * Finds the scripts in a program: texts that call commands, or that something says to be Lua. A text that others take in is only a
  * part of them.
  */
-import { Constants } from './constant.ts';
+import type { CallSite } from '../../lint/rule/missing-argument.ts';
+import { findCallSites } from './call-site.ts';
+import { Constants, type Evaluated } from './constant.ts';
 import { nameIndex, type Position, textOf } from './declaration.ts';
 import { isJavaScript, looksLikeLua } from './lua-text.ts';
 import type { Program, Programs } from './program.ts';
@@ -19,6 +21,9 @@ export interface ScriptText {
   readonly aliases?: readonly string[];
   /** What says that it is Lua: a call or an option that runs it, or only its name. */
   readonly evidence: 'run' | 'name' | undefined;
+  /** Where its expression starts. */
+  readonly position: Position;
+  readonly calls?: readonly CallSite[];
 }
 
 const CALLS = /\b(?:redis|server)\s*\.\s*p?call\b|^\s*#!lua\b.*\n/;
@@ -39,6 +44,9 @@ const REQUEST = /^(?:eval|eval_ro|load)$/i;
 const FIELD = /^(?:lua|SCRIPT)$/;
 /** Variables, tags and comments that promise Lua. */
 const LUA_NAME = /lua|script/i;
+/** Functions that search for their argument, often in a test. It is an excerpt, not a script. */
+const SEARCHES =
+  /^(?:to(?:Contain|Match|Include)|stringContaining|includes?|[cC]ontains?|(?:last)?[iI]ndexOf|(?:starts|ends)[wW]ith)$/;
 /** How many tokens before a text are looked at. */
 const BEFORE = 4;
 
@@ -46,7 +54,24 @@ const BEFORE = 4;
 export function scriptFinder(programs: Programs): (program: Program) => readonly ScriptText[] {
   const near = new Constants(programs, 'scripts');
   const all = new Constants(programs, 'all');
-  return (program) => textsOf(program, [near, all]).filter(isScript);
+  return (program) => textsOf(program, [near, all]).filter(isScript).map(withCalls);
+}
+
+function withCalls(text: ScriptText): ScriptText {
+  const { program, position, name, evidence } = text;
+  return evidence === 'run' ? { ...text, calls: findCallSites(program, position, name) } : text;
+}
+
+/** Evaluates a script again without guessing. Whatever is not certain becomes an unknown piece. */
+export function evaluateExactly({ program, position }: ScriptText, programs: Programs): readonly Piece[] {
+  const { file } = program;
+  const { tokens, index } = position;
+  const offset = tokens[index]?.start ?? 0;
+  const constants = new Constants(programs, 'exact');
+  const value =
+    constants.withAdditions(program, nameBefore(file.source, tokens, index), offset) ??
+    constants.at(program, position).value;
+  return value.kind === 'text' ? value.pieces : [{ kind: 'unknown', expression: '', file, offset }];
 }
 
 /** All texts of a program, as far as it knows them itself. */
@@ -97,7 +122,10 @@ function textAt(
   const isBeginning = before === undefined || (before.kind !== 'string' && OPENS.test(before.text));
   if (!isBeginning && tokens[index]?.kind !== 'string') return undefined;
   const name = nameBefore(program.file.source, tokens, index);
-  const first = constants.at(program, position);
+  if (textOf(before) === '(' && SEARCHES.test(textOf(tokens[index - 2]) ?? '')) return undefined;
+  const first = orStringAlone(constants.at(program, position), position, (alone) =>
+    constants.at(program, alone),
+  );
   const { next } = first;
   const value =
     constants.withAdditions(program, name, tokens[index]?.start ?? 0) ?? inLines(first.value, program, index);
@@ -110,7 +138,18 @@ function textAt(
         ? 'name'
         : undefined;
   const owner = FIELD.test(name) ? ownerOf(program, tokens, index) : '';
-  return { script: { program, pieces: value.pieces, name: owner || name, evidence }, next };
+  return { script: { program, pieces: value.pieces, name: owner || name, evidence, position }, next };
+}
+
+/** If an unknown method follows a string, as in `'…'.format(…)`, the string is still worth checking. */
+function orStringAlone(
+  found: Evaluated,
+  { tokens, index }: Position,
+  evaluate: (position: Position) => Evaluated,
+): Evaluated {
+  const token = tokens[index];
+  if (found.value.kind === 'text' || token?.kind !== 'string') return found;
+  return { value: evaluate({ tokens: [token], index: 0 }).value, next: index + 1 };
 }
 
 /** A line that is no script alone: `if … then`. */
@@ -204,4 +243,13 @@ function isScript({ pieces, evidence }: ScriptText): boolean {
   // Scripts for a shell or a browser have such names, too.
   const isLua = evidence === 'run' ? !isJavaScript(text) : evidence === 'name' && looksLikeLua(text);
   return isLua && MENTIONS.test(text) && /\n|\breturn\b/.test(text);
+}
+
+/** `parts.push(text)`, `script += text` */
+export function isAppended({ tokens, index }: Position): boolean {
+  const before = textOf(tokens[index - 1]);
+  return (
+    before === '+=' ||
+    (before === '(' && /^(?:push|unshift|add|append\w*|WriteString)$/i.test(textOf(tokens[index - 2]) ?? ''))
+  );
 }

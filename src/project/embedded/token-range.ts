@@ -53,3 +53,18 @@ export function parametersIn(tokens: readonly Token[], open: number, end: number
     names.push(textOf(tokens[i]) ?? '');
   return names;
 }
+
+/** The index of the bracket around a token, or -1. */
+export function findEnclosing(tokens: readonly Token[], index: number): number {
+  let open = index - 1;
+  while (
+    open >= 0 &&
+    !(
+      tokens[open]?.kind === 'mark' &&
+      /^[([{]$/.test(textOf(tokens[open]) ?? '') &&
+      endOf(tokens, open) > index
+    )
+  )
+    open--;
+  return open;
+}

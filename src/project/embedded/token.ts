@@ -1,8 +1,8 @@
 /**
- * Reads the source of JavaScript and TypeScript as tokens: words, marks and strings. That is all that is needed to see which
- * texts a program puts together; a parser would do much more, and none that reads TypeScript is small. In rare cases a token
- * may be wrong (an apostrophe in the text of JSX), but only up to the end of its line.
+ * Reads JavaScript and TypeScript as words, marks and strings, using js-tokens. That is enough to see which strings a program
+ * puts together; a parser would do much more, and none that reads TypeScript is small.
  */
+import jsTokens, { type JSXToken, type Token as JsToken } from 'js-tokens';
 
 export interface PlainToken {
   readonly kind: 'word' | 'number' | 'mark';
@@ -32,109 +32,116 @@ export interface Span {
   readonly end: number;
 }
 
-/** How deep templates may be nested. */
-const MAX_LEVELS = 50;
+/** Type parameters, which js-tokens would read as a JSX tag: `<T,>`, `<T extends U>`, `<T>(`. */
+const TYPE_PARAMETERS = /<(?=(?:const )?[A-Z]\w*(?:,| extends | = )|(?:[A-Z]|T[A-Z]\w*)>\()/g;
 
-const BLANK = /(?:\s+|\/\/.*|\/\*[\s\S]*?(?:\*\/|$))+/y;
-const WORD = /[A-Za-z_$#@\x80-\uffff][\w$\x80-\uffff]*/y;
-const NUMBER = /\.?\d(?:[\w.]|(?<=[eE])[-+])*/y;
-const PLAIN_STRING = /'(?:[^'\\\n]|\\[\s\S])*'|"(?:[^"\\\n]|\\[\s\S])*"/y;
-const REGULAR_EXPRESSION = /\/(?:[^/\\\n[]|\\.|\[(?:[^\]\\\n]|\\.)*\])+\/[a-z]*/y;
-const MARK = /=>|\.\.\.|\?\.(?!\d)|&&=?|\|\|=?|\?\?=?|\+\+|--|[-+*/%&|^=!<>]=+|[\s\S]/y;
-/** After these words a slash begins a regular expression; after others it divides. */
-const BEFORE_EXPRESSION = /^(?:return|typeof|case|in|of|do|else|await|yield|throw|void|delete)$/;
+/** `mayHaveJsx` must be false for .ts files, where `<T>value` is a type assertion. */
+export function readTokens(source: string, mayHaveJsx = false): readonly Token[] {
+  // Every JSX element ends with one of these.
+  if (mayHaveJsx && /<\/|\/>/.test(source)) {
+    const reader = new TokenReader(source);
+    const tokens = reader.read(jsTokens(source.replace(TYPE_PARAMETERS, '^'), { jsx: true }));
+    if (reader.isJsxIntact) return tokens;
+  }
+  return new TokenReader(source).read(jsTokens(source));
+}
 
-export function readTokens(source: string): readonly Token[] {
-  return new TokenReader(source).tokens(0);
+/** The tokens of the file, or of one `${…}` in a template. */
+interface Level {
+  readonly tokens: Token[];
+  /** The indexes of the open brackets. */
+  readonly open: number[];
+  /** The template that the expression is in. */
+  readonly template?: { readonly start: number; readonly parts: (Span | readonly Token[])[] };
 }
 
 class TokenReader {
+  /** False if something was mistaken for a JSX tag, which would hide the code after it. */
+  isJsxIntact = true;
   readonly #source: string;
-  #at = 0;
+  readonly #outer: Level[] = [];
+  #level: Level = { tokens: [], open: [] };
 
   constructor(source: string) {
     this.#source = source;
   }
 
-  /** Reads up to the end, or in a template up to the `}` after what it takes in. */
-  tokens(level: number): readonly Token[] {
-    const found: Token[] = [];
-    const open: number[] = [];
-    for (;;) {
-      this.#match(BLANK);
-      if (this.#at >= this.#source.length) return found;
-      const token = this.#token(found.at(-1), level);
-      if (token === undefined) continue;
-      if (token.kind === 'mark') {
-        if (/^[({[]$/.test(token.text)) open.push(found.length);
-        else if (/^[)}\]]$/.test(token.text)) {
-          const index = open.pop();
-          if (index === undefined && level > 0) return found;
-          if (index !== undefined)
-            found[index] = { ...(found[index] as PlainToken), after: found.length + 1 };
-        }
-      }
-      found.push(token);
+  read(tokens: Iterable<JsToken | JSXToken>): readonly Token[] {
+    let start = 0;
+    for (const token of tokens) {
+      const end = start + token.value.length;
+      this.#add(token, start, end);
+      start = end;
+    }
+    return (this.#outer[0] ?? this.#level).tokens;
+  }
+
+  #add(token: JsToken | JSXToken, start: number, end: number): void {
+    switch (token.type) {
+      case 'IdentifierName':
+      case 'PrivateIdentifier':
+      case 'NumericLiteral':
+        this.#level.tokens.push({
+          kind: token.type === 'NumericLiteral' ? 'number' : 'word',
+          text: token.value,
+          start,
+          end,
+        });
+        break;
+      case 'Punctuator':
+      case 'JSXPunctuator':
+        // `>>` closes two lists of type arguments.
+        if (token.value === '>>' || token.value === '>>>')
+          for (let at = start; at < end; at++) this.#mark('>', at);
+        else this.#mark(token.value, start);
+        break;
+      case 'StringLiteral':
+      case 'NoSubstitutionTemplate':
+        if (token.closed) this.#string({ start, end }, [{ start: start + 1, end: end - 1 }]);
+        break;
+      case 'TemplateHead':
+        this.#outer.push(this.#level);
+        this.#level = {
+          tokens: [],
+          open: [],
+          template: { start, parts: [{ start: start + 1, end: end - 2 }] },
+        };
+        break;
+      case 'TemplateMiddle':
+        this.#level.template?.parts.push(this.#level.tokens, { start: start + 1, end: end - 2 });
+        this.#level = { ...this.#level, tokens: [], open: [] };
+        break;
+      case 'TemplateTail':
+        this.#endTemplate({ start: start + 1, end: end - 1 });
+        break;
+      case 'JSXInvalid':
+      case 'JSXText':
+        if (token.type === 'JSXInvalid' || end === this.#source.length) this.isJsxIntact = false;
     }
   }
 
-  /** The next token; undefined for a regular expression. */
-  #token(before: Token | undefined, level: number): Token | undefined {
-    const start = this.#at;
-    const character = this.#source[start] as string;
-    if (character === '`' && level < MAX_LEVELS) return this.#template(level);
-    if ((character === "'" || character === '"') && this.#match(PLAIN_STRING) !== undefined)
-      return {
-        kind: 'string',
-        start,
-        end: this.#at,
-        parts: [{ start: start + 1, end: this.#at - 1 }],
-        isRaw: false,
-      };
-    if (character === '/' && mayBegin(before) && this.#match(REGULAR_EXPRESSION) !== undefined)
-      return undefined;
-    const kind =
-      this.#match(WORD) !== undefined ? 'word' : this.#match(NUMBER) !== undefined ? 'number' : 'mark';
-    if (kind === 'mark') this.#match(MARK);
-    return { kind, text: this.#source.slice(start, this.#at), start, end: this.#at };
-  }
-
-  /** Goes on after what a pattern finds here. */
-  #match(pattern: RegExp): true | undefined {
-    pattern.lastIndex = this.#at;
-    if (!pattern.test(this.#source)) return undefined;
-    this.#at = pattern.lastIndex;
-    return true;
-  }
-
-  #template(level: number): StringToken {
-    const start = this.#at++;
-    const parts: (Span | readonly Token[])[] = [];
-    let from = this.#at;
-    for (; this.#at < this.#source.length && this.#source[this.#at] !== '`'; this.#at++) {
-      if (this.#source[this.#at] === '\\') this.#at++;
-      else if (this.#source.startsWith('${', this.#at)) {
-        parts.push({ start: from, end: this.#at });
-        this.#at += 2;
-        parts.push(this.tokens(level + 1));
-        from = this.#at--;
-      }
+  #mark(text: string, start: number): void {
+    const { tokens, open } = this.#level;
+    if (text === '(' || text === '[' || text === '{') open.push(tokens.length);
+    else if (text === ')' || text === ']' || text === '}') {
+      const index = open.pop();
+      if (index !== undefined) tokens[index] = { ...(tokens[index] as PlainToken), after: tokens.length + 1 };
     }
-    parts.push({ start: from, end: Math.min(this.#at, this.#source.length) });
-    this.#at++;
-    return {
-      kind: 'string',
-      start,
-      end: this.#at,
-      parts,
-      isRaw: /String\.raw\s*$/.test(this.#source.slice(Math.max(0, start - 20), start)),
-    };
+    tokens.push({ kind: 'mark', text, start, end: start + text.length });
   }
-}
 
-/** Whether an expression may begin after this token. */
-function mayBegin(before: Token | undefined): boolean {
-  if (before === undefined) return true;
-  if (before.kind === 'word') return BEFORE_EXPRESSION.test(before.text);
-  return before.kind === 'mark' && !/^(?:[)\]}]|\+\+|--)$/.test(before.text);
+  #endTemplate(last: Span): void {
+    const { template, tokens } = this.#level;
+    const outer = this.#outer.pop();
+    if (template === undefined || outer === undefined) return;
+    this.#level = outer;
+    this.#string({ start: template.start, end: last.end + 1 }, [...template.parts, tokens, last]);
+  }
+
+  #string({ start, end }: Span, parts: StringToken['parts']): void {
+    const isRaw =
+      this.#source[start] === '`' &&
+      /String\.raw\s*$/.test(this.#source.slice(Math.max(0, start - 20), start));
+    this.#level.tokens.push({ kind: 'string', start, end, parts, isRaw });
+  }
 }

@@ -4,7 +4,7 @@ import type { Program } from './program.ts';
 import { type Known, offsetIn, type Piece, type SourceFile } from './text.ts';
 
 export type Value =
-  | { readonly kind: 'text'; readonly pieces: readonly Piece[] }
+  | { readonly kind: 'text'; readonly pieces: readonly Piece[]; readonly isNumber?: true }
   | { readonly kind: 'list'; readonly items: readonly Value[] }
   /** An object, or a file with what it exports. */
   | { readonly kind: 'members'; readonly member: (name: string) => Value }
@@ -80,6 +80,21 @@ function partOf(piece: Known, from: number, to: number): Known {
     start: offsetIn(piece, from),
     ...(offsets && { offsets }),
   };
+}
+
+/** The text after `trim`, `trimStart` or `trimEnd`; unknown unless all of it is known. */
+export function trimmed(value: Value, method: string): Value {
+  const text = plainText(value);
+  if (text === undefined || value.kind !== 'text') return UNKNOWN;
+  let from = /End|Right/.test(method) ? 0 : text.length - text.trimStart().length;
+  let to = /Start|Left/.test(method) ? text.length : text.trimEnd().length;
+  const parts = (value.pieces as readonly Known[]).map((piece) => {
+    const part = partOf(piece, Math.max(0, from), Math.max(0, to));
+    from -= piece.value.length;
+    to -= piece.value.length;
+    return part;
+  });
+  return joined([parts]);
 }
 
 function isBlank(pieces: readonly Piece[]): boolean {

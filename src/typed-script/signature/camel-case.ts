@@ -9,10 +9,11 @@ const RESERVED = new Set(
   ).split(' '),
 );
 
-/** @example toCamelCase('take-token') // 'takeToken' */
+/** Converts `take-token` and `TAKE_TOKEN` to `takeToken`. */
 export function toCamelCase(name: string): string {
+  const mixed = name === name.toUpperCase() ? name.toLowerCase() : name;
   // macOS separates letters from their accents in the names of files.
-  const [first = '', ...rest] = name.normalize('NFC').match(/[\p{L}\p{N}]+/gu) ?? [];
+  const [first = '', ...rest] = mixed.normalize('NFC').match(/[\p{L}\p{N}]+/gu) ?? [];
   const head = /^[A-Z0-9]+$/.test(first)
     ? first.toLowerCase()
     : first.charAt(0).toLowerCase() + first.slice(1);

@@ -262,3 +262,28 @@ it.each<[title: string, files: Record<string, string | Buffer>, words: readonly 
   expect(code).toBe(1);
   expect(stderr.trim().split('\n').at(-1)).toBe(message);
 });
+
+it.each([
+  [
+    'a value of the environment',
+    `const STAGE = env.STAGE ?? 'dev';\nconst A = "return redis.call('GET', '" + STAGE + "')";`,
+    'a.ts:2: the script depends on STAGE',
+  ],
+  [
+    'two scripts with one name',
+    `{ const lua = "return redis.call('TIME')"; }\n{ const lua = "return redis.call('PING')"; }`,
+    'a.ts:1 and a.ts:2: two scripts are called lua',
+  ],
+])('refuses %s, with file and line', async (_title, source, message) => {
+  await write({ 'a.ts': source });
+  expect(await run('a.ts', '--out', 'out.ts')).toMatchObject({
+    code: 1,
+    stderr: expect.stringContaining(message),
+  });
+});
+
+it('turns a constant in capitals into camelCase', async () => {
+  await write({ 'a.ts': `const DROP_LOCK_IF_OWNED = "return redis.call('DEL', KEYS[1])";` });
+  await run('a.ts', '--out', 'out.ts');
+  expect(written('out.ts')).toContain('export const dropLockIfOwned =');
+});

@@ -1,3 +1,4 @@
+import { resolve } from 'node:path';
 import { expect, it } from 'vitest';
 import { sarifOf } from '../../../src/cli/lint/sarif.ts';
 
@@ -7,6 +8,7 @@ it('has all that SARIF 2.1.0 requires, with paths as references', () => {
   const log = sarifOf('a tool', rules, [
     { ...finding, file: 'lua/a #1?.lua', line: 2, column: 3 },
     { ...finding, file: 'b.lua', line: 1 },
+    { ...finding, file: resolve('/c.lua'), line: 1 },
   ]);
   const resultAt = (uri: string, region: object): object => ({
     ruleId: 'syntax',
@@ -32,9 +34,11 @@ it('has all that SARIF 2.1.0 requires, with paths as references', () => {
             ],
           },
         },
+        columnKind: 'utf16CodeUnits',
         results: [
           resultAt('lua/a%20%231%3F.lua', { startLine: 2, startColumn: 3 }),
           resultAt('b.lua', { startLine: 1 }),
+          resultAt(expect.stringMatching(/^file:\/\/\/.*c\.lua$/), { startLine: 1 }),
         ],
       },
     ],

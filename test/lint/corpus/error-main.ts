@@ -41,17 +41,21 @@ function readTable(): Entry[] {
 async function lint({ name, root, paths }: Repository): Promise<Linted> {
   // Imports are resolved from the folder in which lint is called.
   process.chdir(root);
-  const { findings, unjudged, count, failures } = await checkFiles(await findScripts(paths, 'all'), {
+  const { diagnostics, fileCount, failures } = await checkFiles(await findScripts(paths, 'all'), {
     linters: new Linters({}, root),
   });
   if (failures.length > 0) throw new Error(failures.join('\n'));
-  const errors = findings
+  const errors = diagnostics
     .filter(({ severity }) => severity === 'error')
     .map(({ file, line, rule, message }) => ({
       place: `${name} ${relative(root, file).replaceAll('\\', '/')}:${line} ${rule}`,
       text: message,
     }));
-  return { errors, files: count, skipped: unjudged.length };
+  return {
+    errors,
+    files: fileCount,
+    skipped: diagnostics.filter(({ rule }) => rule === 'not-checked').length,
+  };
 }
 
 /** Prints the figures, and says whether they hold. */

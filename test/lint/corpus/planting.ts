@@ -2,11 +2,12 @@
 import { readFileSync } from 'node:fs';
 import { fromText, toText } from '../../../src/base/bytes.ts';
 import type { Chance } from '../../../src/lab/world/chance.ts';
-import { RULES, type Rule, type RuleName } from '../../../src/lint/finding/rule.ts';
+import type { Rule, RuleName } from '../../../src/lint/finding/rule.ts';
 import { type ScriptLinter, scriptLinter } from '../../../src/lint/lint.ts';
+import { RULES } from '../../../src/lint/rule-table.ts';
 import { makeSandboxes } from '../../../src/lint/sandbox/globals.ts';
 import { checkFiles } from '../../../src/project/check/check-files.ts';
-import { declaredIn } from '../../../src/project/check/fragment.ts';
+import { declaredByHeader } from '../../../src/project/check/fragment.ts';
 import { Programs } from '../../../src/project/embedded/program.ts';
 import { isProgram, readPrograms } from '../../../src/project/embedded/read-programs.ts';
 import { SourceFile } from '../../../src/project/embedded/text.ts';
@@ -67,9 +68,12 @@ export async function scriptsIn(files: readonly string[]): Promise<readonly Scri
 
 export class Planter {
   readonly #vm = makeSandboxes().vm;
-  readonly #linters = [{}, { 'whole-collection': 'warning', 'persistent-key': 'warning' } as const].map(
-    (rules) => scriptLinter({ rules }),
-  );
+  readonly #linters = [
+    {},
+    Object.fromEntries(
+      (Object.keys(RULES) as RuleName[]).filter(isOptIn).map((name) => [name, 'warning' as const]),
+    ),
+  ].map((rules) => scriptLinter({ rules }));
   /** The texts of all repositories so far, without blanks. */
   readonly #seen = new Set<string>();
 
@@ -86,8 +90,8 @@ export class Planter {
   /** Tries these kinds in the scripts of one repository. */
   async plant(all: readonly Script[], kinds: readonly Kind[], chance: Chance): Promise<readonly Trial[]> {
     const scripts = all.flatMap((script) => this.#whole(script).map((parsed) => ({ script, parsed })));
-    // As in a run over the repository, a name that another script declares makes a text look like a part.
-    const declared = new Set(all.flatMap(({ text }) => declaredIn(text)));
+    // As in a run over the repository, a name that a header declares makes a text look like a fragment.
+    const declared = new Set(all.flatMap(({ text }) => declaredByHeader(text)));
     const trials: Trial[] = [];
     for (const kind of kinds) {
       const own = chance.fork(kind.name);
@@ -157,12 +161,12 @@ async function isFound({ kind, change, host, linter, declared }: Check): Promise
     const file = new SourceFile(host.path, edited(host.source, edits));
     const moved = (at: number): number =>
       edits.reduce((sum, { start, end, text }) => (end <= at ? sum + text.length - (end - start) : sum), at);
-    const { findings } = await checkFiles([{ path: file.path, isNamed: false }], {
+    const { diagnostics } = await checkFiles([{ path: file.path, isNamed: false }], {
       linters: { for: () => linter },
       textOf: (path) => (path === file.path ? file.source : undefined),
       isAround: (name) => declared.has(name),
     });
-    const offsets = findings
+    const offsets = diagnostics
       .filter((each) => each.file === file.path && kind.rules.includes(each.rule))
       .map((each) => file.offsetOf(each));
     return offsets.filter((at) => spans.some(({ start, end }) => moved(start) <= at && at <= moved(end)))

@@ -1,11 +1,12 @@
 /** What is known of scripts that are being written: half of a statement must not hide the rest. */
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { cureOf } from '../../../src/lint/editor/cure.ts';
+import { fromText } from '../../../src/base/bytes.ts';
 import { namesAfter } from '../../../src/lint/editor/name.ts';
 import { outlineOf } from '../../../src/lint/editor/outline.ts';
 import { requestAt } from '../../../src/lint/editor/request.ts';
-import { lintScript } from '../../../src/lint/lint.ts';
+import { mapFix } from '../../../src/lint/finding/fix.ts';
+import { lintScript, scriptLinter } from '../../../src/lint/lint.ts';
 import { makeSandboxes } from '../../../src/lint/sandbox/globals.ts';
 import { typeText } from '../../../src/lint/value/type-text.ts';
 
@@ -64,6 +65,9 @@ describe('a cure removes its finding', () => {
     ],
     ["return redis.call('GET', KEYS[1]) == nil", "return redis.call('GET', KEYS[1]) == false"],
     ["redis.error_reply('no')", "return redis.error_reply('no')"],
+    ["return not redis.call('EXISTS', KEYS[1])", "return not (redis.call('EXISTS', KEYS[1]) == 1)"],
+    ["return nil == redis.call('GET', KEYS[1])", "return false == redis.call('GET', KEYS[1])"],
+    ["return 'é' .. table.unpack(KEYS)", "return 'é' .. unpack(KEYS)"],
     ['return KEYS[0]', 'return KEYS[1]'],
     ["return redis:call('GET', KEYS[1])", "return redis.call('GET', KEYS[1])"],
     ["redis.log('x')", "redis.log(redis.LOG_NOTICE, 'x')"],
@@ -77,10 +81,9 @@ describe('a cure removes its finding', () => {
       "for _, x in ipairs(redis.call('LRANGE', KEYS[1], 0, 9)) do redis.call('DEL', x) end",
     ],
   ])('in %s', (source, cured) => {
-    const found = lintScript(source);
-    const [finding] = found;
-    const cure = finding && cureOf(source, finding.column - 1, finding);
-    const edits = [...(cure?.edits ?? [])].reverse();
+    const [finding] = scriptLinter({})(fromText(source));
+    const fix = finding?.fix && mapFix(finding.fix, ({ column }) => column - 1);
+    const edits = [...(fix?.edits ?? [])].reverse();
     expect(
       edits.reduce((text, { start, end, text: by }) => text.slice(0, start) + by + text.slice(end), source),
     ).toBe(cured);

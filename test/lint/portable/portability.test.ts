@@ -24,14 +24,14 @@ end
 local id = redis.call('INCR', KEYS[1])
 store(KEYS[2], options[1] .. id, id)
 return id`,
-      { cluster: [], dragonfly: ['3 refused-key'], garnet: ['4 refused-by-target'] },
+      { cluster: ['3 undeclared-key'], dragonfly: ['3 refused-key'], garnet: ['4 refused-by-target'] },
     ],
     [
       "adds a job to its parent, whose queue is in the job's data",
       `local parent = cjson.decode(ARGV[1]).parent
 redis.call('SADD', parent.key .. ':dependencies', KEYS[1])
 return redis.call('LPUSH', KEYS[2], ARGV[2])`,
-      { cluster: [], dragonfly: ['2 refused-key'] },
+      { cluster: ['2 undeclared-key'], dragonfly: ['2 refused-key'] },
     ],
     [
       'makes the key of a lock of ARGV',
@@ -258,7 +258,7 @@ redis.call('DEL', job.key)
 for _, key in ipairs(cmsgpack.unpack(ARGV[2])) do redis.call('DEL', key) end
 return KEYS[1]`;
   expect(lintScript(source, { target: 'dragonfly' })).toMatchObject([
-    { line: 3, rule: 'refused-key', message: expect.stringMatching(/as 1 more/) },
+    { line: 3, rule: 'refused-key', message: expect.stringMatching(/and 1 more/) },
   ]);
 });
 
@@ -270,4 +270,15 @@ twice(KEYS[1])
 return twice(ARGV[1] .. ':a')`;
   expect(found(source, 'dragonfly')).toEqual(['2 refused-key']);
   expect(found(source.replace("ARGV[1] .. ':a'", 'KEYS[2]'), 'dragonfly')).toEqual([]);
+});
+
+it.each([
+  ['dragonfly', "'HPERSIST', KEYS[1], 'FIELDS', 1, 'a'"],
+  ['dragonfly', "'VCARD', KEYS[1]"],
+  ['garnet', "'HGETDEL', KEYS[1], 'FIELDS', 1, 'a'"],
+  ['garnet', "'SPUBLISH', KEYS[1], 'a'"],
+])('knows that %s lacks %s', (target, words) => {
+  expect(lintScript(`return redis.call(${words})`, { target })).toMatchObject([
+    { rule: 'refused-by-target' },
+  ]);
 });

@@ -3,7 +3,9 @@ import { expect, it } from 'vitest';
 import { lintScript } from '../../../src/lint.ts';
 
 const found = (source: string): readonly string[] =>
-  lintScript(source).map(({ line, column, rule }) => `${line}:${column} ${rule}`);
+  lintScript(source, { ignore: ['unpack-limit'] }).map(
+    ({ line, column, rule }) => `${line}:${column} ${rule}`,
+  );
 
 const old = "local old = redis.call('ZRANGEBYSCORE', KEYS[1], 0, ARGV[1])\n";
 const remove = "return redis.call('ZREM', KEYS[1], unpack(old))";

@@ -3,7 +3,9 @@ import { expect, it } from 'vitest';
 import { lintScript } from '../../../src/lint.ts';
 
 const found = (source: string): readonly string[] =>
-  lintScript(source).map(({ line, column, rule }) => `${line}:${column} ${rule}`);
+  lintScript(source, { rules: { 'json-null': 'warning' } }).map(
+    ({ line, column, rule }) => `${line}:${column} ${rule}`,
+  );
 
 it.each([
   [

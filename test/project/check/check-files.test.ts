@@ -1,7 +1,8 @@
 /** Which Lua files are scripts of Redis, and where their findings are. */
 import { expect, it } from 'vitest';
-import { type Checked, checkFiles, isOfRedis } from '../../../src/project/check/check-files.ts';
+import { type Checked, checkFiles } from '../../../src/project/check/check-files.ts';
 import { Linters } from '../../../src/project/check/config-file.ts';
+import { isOfRedis } from '../../../src/project/check/redis-lua.ts';
 
 it.each([
   ['a script', "return redis.call('GET', KEYS[1])", true],
@@ -32,18 +33,18 @@ it.each([
   ['nor is a plugin of Kong', 'return kong.response.exit(429)', 0],
   ['a script that uses nginx by mistake is', "return redis.call('SET', KEYS[1], ngx.now())", 1],
 ])('even if it is named, %s', async (_title, text, errors) => {
-  const { findings, unjudged } = await check({ 'a.lua': text });
-  expect([findings.length, unjudged.length]).toEqual([errors, 1 - errors]);
+  const { diagnostics } = await check({ 'a.lua': text });
+  expect(diagnostics.map(({ rule }) => rule)).toEqual([errors === 1 ? 'unknown-global' : 'not-checked']);
 });
 
 it.each([
   ['a string', { 'a.ts': "\n\nconst A = `\nif KEYS[1] then\nredis.call('PING')`;" }, 'at line 4'],
   ['an included file', { 'a.lua': '--- @include "b"\nreturn 1', 'b.lua': 'if KEYS[1] then' }, 'at b.lua:1'],
 ])('says where a block that is not closed begins in %s', async (_title, files, place) => {
-  expect((await check(files)).findings[0]?.message).toContain(`(to close 'if' ${place})`);
+  expect((await check(files)).diagnostics[0]?.message).toContain(`(to close 'if' ${place})`);
 });
 
 it('has findings in the order of the file, not in that of the pieces', async () => {
   const source = `const B = "redis.call('GETT') ";\nconst A = "redis.call('SETT') " + B;`;
-  expect((await check({ 'a.ts': source })).findings.map(({ line }) => line)).toEqual([1, 2]);
+  expect((await check({ 'a.ts': source })).diagnostics.map(({ line }) => line)).toEqual([1, 2]);
 });

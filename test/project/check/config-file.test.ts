@@ -46,7 +46,7 @@ it('warns of folders that are not there', () => {
 });
 
 it('comes after the command line', () => {
-  write('{ "target": "redis7.0", "rules": { "unused-local": "error" } }');
+  write('{ "target": "redis7.0", "rules": { "unused-local": "error", "undeclared-key": "warning" } }');
   expect(found('a.lua', { target: 'redis7.4', globals: ['shared'], ignore: ['unused-local'] })).toEqual([
     'warning undeclared-key',
   ]);

@@ -1,9 +1,8 @@
 /** What is found in the scripts of programs, as `line:column rule`. */
 // biome-ignore-all lint/suspicious/noTemplateCurlyInString: these are programs in strings
 import { describe, expect, it } from 'vitest';
-import { fromText } from '../../../src/base/bytes.ts';
 import { scriptLinter } from '../../../src/lint/lint.ts';
-import { Parts } from '../../../src/project/check/fragment.ts';
+import { Fragments } from '../../../src/project/check/fragment.ts';
 import { ProgramLinter } from '../../../src/project/check/program-findings.ts';
 import { Programs } from '../../../src/project/embedded/program.ts';
 import { readPrograms } from '../../../src/project/embedded/read-programs.ts';
@@ -13,11 +12,13 @@ const linter = scriptLinter({});
 function lint(source: string): { readonly found: readonly string[]; readonly unjudged: readonly string[] } {
   const programs = new Programs('.');
   const scripts = readPrograms(new Map([['a.ts', source]]), programs);
-  const parts = new Parts(scripts.map(({ text }) => text));
-  const { findings, unjudged } = new ProgramLinter(() => linter, { programs, parts }).lint(scripts);
+  const fragments = new Fragments(scripts.map(({ text }) => text));
+  const { diagnostics } = new ProgramLinter(() => linter, { programs, fragments }).lint(scripts);
+  const findings = diagnostics.filter(({ rule }) => rule !== 'not-checked');
+  const unjudged = diagnostics.filter(({ rule }) => rule === 'not-checked');
   return {
     found: findings.map(({ line, column, rule }) => `${line}:${column} ${rule}`),
-    unjudged: unjudged.map(({ line, column, reason }) => `${line}:${column} ${reason}`),
+    unjudged: unjudged.map(({ line, column, message }) => `${line}:${column} ${message}`),
   };
 }
 
@@ -110,17 +111,17 @@ describe('what only the running program knows is no error', () => {
     [
       'an operator',
       "const A = (op) => `return redis.call('GET', KEYS[1]) ${op} 1`;",
-      '1:56 only the running program knows op',
+      '1:56 not checked: the script depends on op, which is only known at run time',
     ],
     [
       'the end of the line before',
       "let a = `local n = redis.call('GET', KEYS[1])`;\nif (b) {\n  a += `\n    or 1`;\n}\na += `\nif n then return n end`;",
-      '3:8 only the running program knows ` or 1`',
+      '3:8 not checked: the script depends on ` or 1`, which is only known at run time',
     ],
     [
       'lines that open a block',
       "const A = (head) => `\n${head}\n  redis.call('DEL', KEYS[1])\nend`;",
-      '2:3 only the running program knows head',
+      '2:3 not checked: the script depends on head, which is only known at run time',
     ],
   ])('%s', (_title, source, expected) => {
     expect(lint(source)).toEqual({ found: [], unjudged: [expected] });
@@ -128,7 +129,7 @@ describe('what only the running program knows is no error', () => {
 
   it('nor are names that unknown lines may declare', () => {
     const source = "const A = (head) => `\n${head}\nreturn redis.call('GET', key)`;";
-    expect(lint(source)).toEqual({ found: [], unjudged: [] });
+    expect(lint(source)).toEqual({ found: [], unjudged: [expect.stringMatching(/^3:26 partly checked/)] });
   });
 
   it('nor names that an unknown text ends', () => {
@@ -139,53 +140,26 @@ describe('what only the running program knows is no error', () => {
 
   it('nor a template, whose names stand where Lua has no table', () => {
     const source = `const A = "if {condition} redis.call('GET', KEYS[1]) then return 1 end";`;
-    expect(lint(source)).toEqual({ found: [], unjudged: ['1:27 a template, which the program fills in'] });
+    expect(lint(source)).toEqual({
+      found: [],
+      unjudged: ['1:27 not checked: this is a template, and is not valid Lua until your code fills it in'],
+    });
   });
 
   it('nor a template for a function that fills it in, whose lines are a list', () => {
     const source = `const A = minifyScript(['if redis.call("GET", $key) then', '  return 1', 'end']);`;
-    expect(lint(source)).toEqual({ found: [], unjudged: ['1:47 a template, which the program fills in'] });
-  });
-
-  it('nor functions that a program names, and may add', () => {
-    const text = "add_job(KEYS[1])\nreturn redis.call('GET', KEYS[1])";
-    const reasonWith = (program: string): string | undefined =>
-      new Parts([text], [program]).reasonIn(text, linter(fromText(text)))?.reason;
-    expect(reasonWith("FUNCTIONS = { 'add_job': ADD }")).toBe(
-      "a program here mentions the function 'add_job', and may add it",
-    );
-    expect(reasonWith('')).toBeUndefined();
-    expect(reasonWith(`const TAKE = \`${text}\`;`)).toBeUndefined();
-  });
-
-  it('nor names of the scripts to which a part belongs', () => {
-    const source =
-      "parts.push(`redis.call('DEL', key)`);\nconst B = `local key = KEYS[1]\nreturn redis.call('GET', key)`;";
     expect(lint(source)).toEqual({
       found: [],
-      unjudged: ["1:31 a part of other scripts, which have the variable 'key'"],
+      unjudged: ['1:47 not checked: this is a template, and is not valid Lua until your code fills it in'],
     });
   });
-});
 
-it('a script with many unknown names is a part, one with few is wrong', () => {
-  const reasonIn = (text: string): string | undefined =>
-    new Parts([text]).reasonIn(text, linter(fromText(text)))?.reason;
-  expect(reasonIn("redis.call('SET', log .. shard, limit)")).toBe(
-    'a part of a script, whose other parts declare log, shard, limit',
-  );
-  expect(reasonIn("redis.call('SET', log .. shard, shard)")).toBeUndefined();
-  expect(reasonIn("print(os.time(), io.read(), redis.call('GET', KEY[1]))")).toBeUndefined();
-});
-
-it('a function that another script adds to a library is no error', () => {
-  const text = "return redis.mine('a')";
-  const reasonWith = (other: string): string | undefined =>
-    new Parts([text, other]).reasonIn(text, linter(fromText(text)))?.reason;
-  expect(reasonWith('redis.mine = function() end')).toBe(
-    "a part of other scripts, which have the variable 'redis.mine'",
-  );
-  expect(reasonWith('if redis.mine == nil then return end')).toBeUndefined();
+  it('nor names in a string that is appended to a script', () => {
+    expect(lint("parts.push(`redis.call('DEL', key)`);")).toEqual({
+      found: [],
+      unjudged: [expect.stringMatching(/^1:31 .* gets key from/)],
+    });
+  });
 });
 
 describe('a comment of the program silences', () => {
@@ -231,8 +205,8 @@ describe('a comment of the program silences', () => {
   });
 });
 
-it('a text after other arguments of `evalWrite` is a whole script, although another has its missing variable', () => {
-  const other = `const other = "local start = redis.call('GET', KEYS[1]) return start";\n`;
+it('a text after other arguments of `evalWrite` is a whole script, although a header has its missing variable', () => {
+  const other = `const other = "local start = redis.call('GET', KEYS[1])";\n`;
   const call = (name: string) =>
     `${other}executor.${name}(nameOf(key), codec,\n"return redis.call('LINDEX', KEYS[1], start)", keys);`;
   expect(lint(call('evalWrite'))).toEqual({ found: ['3:39 unknown-global'], unjudged: [] });
@@ -254,5 +228,8 @@ it('a file is searched for scripts if it imports a part of one, not a file of th
 it('judges a script whose unknown lines may declare what other scripts have, too', () => {
   const other = "const A = `local now = 1 return redis.call('ECHO', now)`;";
   const program = `${other}\nconst B = \`\${head()}\nreturn redis.call('GETT', now)\`;`;
-  expect(lint(program)).toEqual({ found: ['3:19 unknown-command'], unjudged: [] });
+  expect(lint(program)).toEqual({
+    found: ['3:19 unknown-command'],
+    unjudged: [expect.stringMatching(/^3:27 partly checked/)],
+  });
 });

@@ -5,6 +5,7 @@ import { dirname, join } from 'node:path';
 import { PassThrough } from 'node:stream';
 import { pathToFileURL } from 'node:url';
 import {
+  type ClientCapabilities,
   createConnection,
   createProtocolConnection,
   type Diagnostic,
@@ -27,6 +28,13 @@ import { startServer } from '../../../src/editor/server/server.ts';
 /** Marks the cursor in a text. */
 const CURSOR = '¦';
 
+const MARKDOWN: ClientCapabilities = {
+  textDocument: {
+    hover: { contentFormat: ['markdown'] },
+    completion: { completionItem: { documentationFormat: ['markdown'] } },
+  },
+};
+
 export class Editor {
   readonly folder: string;
   readonly connection: ProtocolConnection;
@@ -42,6 +50,13 @@ export class Editor {
 
   /** Opens a folder with these files. */
   static async start(files: Readonly<Record<string, string>> = {}): Promise<Editor> {
+    const editor = Editor.connect(files);
+    await editor.initialize(MARKDOWN);
+    return editor;
+  }
+
+  /** The same, without the `initialize` request. */
+  static connect(files: Readonly<Record<string, string>> = {}): Editor {
     const folder = mkdtempSync(join(tmpdir(), 'tidelock-editor-'));
     for (const [name, text] of Object.entries(files)) {
       mkdirSync(dirname(join(folder, name)), { recursive: true });
@@ -61,16 +76,20 @@ export class Editor {
       editor.messages.push(message);
     });
     connection.listen();
+    return editor;
+  }
+
+  async initialize(capabilities: ClientCapabilities): Promise<void> {
+    const { connection, folder } = this;
     const uri = pathToFileURL(folder).href;
     const workspaceFolders = [{ uri, name: 'test' }];
     await connection.sendRequest(InitializeRequest.type, {
       processId: null,
       rootUri: uri,
-      capabilities: {},
+      capabilities,
       workspaceFolders,
     });
     await connection.sendNotification(InitializedNotification.type, {});
-    return editor;
   }
 
   uriOf(name: string): string {

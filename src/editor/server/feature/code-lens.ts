@@ -1,6 +1,6 @@
 /** Offers to run and debug each script, above it. Only an editor that knows these two commands gets them. */
 import type { CodeLens } from 'vscode-languageserver/node';
-import { isOfRedis } from '../../../project/check/check-files.ts';
+import { isOfRedis } from '../../../project/check/redis-lua.ts';
 import { isProgram } from '../../../project/embedded/read-programs.ts';
 import { rangeOf } from '../project/location.ts';
 import type { Project } from '../project/project.ts';

@@ -18,3 +18,14 @@ export function commandText(command: Command, words: readonly (string | undefine
     value: ['```', usageOf(command), '```', summary, '', ...facts.map((fact) => `- ${fact}`)].join('\n'),
   };
 }
+
+/** The same content for an editor that cannot render Markdown. */
+export function toPlainText({ value }: MarkupContent): MarkupContent {
+  return {
+    kind: 'plaintext',
+    value: value
+      .replace(/^```\w*\n?/gm, '')
+      .replaceAll('`', '')
+      .trimEnd(),
+  };
+}

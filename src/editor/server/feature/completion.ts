@@ -8,7 +8,7 @@ import type { FilePlace } from '../../../project/embedded/text.ts';
 import { rangeOf } from '../project/location.ts';
 import type { Project } from '../project/project.ts';
 import { type Script, spanOf } from '../project/script.ts';
-import { commandText } from './command-text.ts';
+import { commandText, toPlainText } from './command-text.ts';
 
 const KINDS: Readonly<Record<KnownName['kind'], CompletionItemKind>> = {
   variable: CompletionItemKind.Variable,
@@ -28,10 +28,12 @@ export async function completions(place: FilePlace, project: Project): Promise<r
 }
 
 /** The same with what a command does: the editor asks for that when the user looks at it. */
-export function explained(item: CompletionItem): CompletionItem {
+export function explained(item: CompletionItem, isMarkdown: boolean): CompletionItem {
   const words = typeof item.data === 'string' ? item.data.split('|') : [];
   const command = commandOf(words);
-  return command === undefined ? item : { ...item, documentation: commandText(command, words) };
+  if (command === undefined) return item;
+  const text = commandText(command, words);
+  return { ...item, documentation: isMarkdown ? text : toPlainText(text) };
 }
 
 /** What a word of a request can be: nothing is known of one that is made of others. */

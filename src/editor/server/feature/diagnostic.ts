@@ -1,8 +1,10 @@
 /** What `tidelock lint` finds, as an editor shows it. */
+
 import { existsSync } from 'node:fs';
 import { type Diagnostic, DiagnosticSeverity, DiagnosticTag } from 'vscode-languageserver/node';
 import type { RuleName } from '../../../lint/finding/rule.ts';
 import { checkFiles } from '../../../project/check/check-files.ts';
+import type { FileDiagnostic } from '../../../project/check/file-diagnostic.ts';
 import { isProgram } from '../../../project/embedded/read-programs.ts';
 import type { FilePlace } from '../../../project/embedded/text.ts';
 import { includedBy } from '../../../script/include/expand.ts';
@@ -14,10 +16,10 @@ const MAX_WHOLES = 5;
 /** Rules about code that could be left out, which editors show in grey. */
 const UNNECESSARY = new Set<RuleName>(['unused-local', 'unreachable']);
 
-/** What is wrong in a file that the editor has open. */
-export async function diagnosticsOf(path: string, project: Project): Promise<readonly Diagnostic[]> {
+/** The linter's diagnostics for a file that the editor has open. */
+export async function lintOpenFile(path: string, project: Project): Promise<readonly FileDiagnostic[]> {
   const files = isProgram(path) ? [path] : project.wholesWith(path).slice(0, MAX_WHOLES);
-  const { findings, unjudged } = await checkFiles(
+  const { diagnostics } = await checkFiles(
     files.map((file) => ({ path: file, isNamed: false })),
     {
       linters: project.lintersFor(path),
@@ -25,10 +27,18 @@ export async function diagnosticsOf(path: string, project: Project): Promise<rea
       isAround: (name) => project.isDeclaredAround(path, name),
     },
   );
+  return diagnostics.filter(({ file }) => file === path);
+}
+
+/** Converts them to the protocol's form. */
+export function toDiagnostics(
+  path: string,
+  found: readonly FileDiagnostic[],
+  project: Project,
+): readonly Diagnostic[] {
   const lines = project.files.linesOf(path);
   const at = (place: Pick<FilePlace, 'line' | 'column'>) =>
     rangeOf({ start: { file: path, ...place }, end: { file: path, ...endOf(place, lines) } });
-  const isHere = ({ file }: FilePlace): boolean => file === path;
   return [
     ...missingParts(path, lines).map(({ line, part }) => ({
       range: { start: { line, character: 0 }, end: { line, character: lines[line]?.length ?? 0 } },
@@ -36,19 +46,18 @@ export async function diagnosticsOf(path: string, project: Project): Promise<rea
       source: 'tidelock',
       message: `there is no file ${part}`,
     })),
-    ...findings.filter(isHere).map(({ rule, severity, message, ...place }) => ({
-      range: at(place),
-      severity: severity === 'error' ? DiagnosticSeverity.Error : DiagnosticSeverity.Warning,
+    ...found.map(({ rule, severity, message, line, column }) => ({
+      range: at({ line, column }),
+      severity:
+        severity === 'error'
+          ? DiagnosticSeverity.Error
+          : rule === 'not-checked'
+            ? DiagnosticSeverity.Information
+            : DiagnosticSeverity.Warning,
       source: 'tidelock',
       code: rule,
       message,
       ...(UNNECESSARY.has(rule) && { tags: [DiagnosticTag.Unnecessary] }),
-    })),
-    ...unjudged.filter(isHere).map(({ reason, ...place }) => ({
-      range: at(place),
-      severity: DiagnosticSeverity.Information,
-      source: 'tidelock',
-      message: `not judged: ${reason}`,
     })),
   ];
 }

@@ -1,5 +1,5 @@
 /** Says what a command does, and what a variable is. */
-import type { Hover } from 'vscode-languageserver/node';
+import type { Hover, MarkupContent } from 'vscode-languageserver/node';
 import { commandOf } from '../../../lint/editor/command.ts';
 import { nameAt } from '../../../lint/editor/outline.ts';
 import { requestAt } from '../../../lint/editor/request.ts';
@@ -9,16 +9,25 @@ import type { FilePlace } from '../../../project/embedded/text.ts';
 import { rangeOf } from '../project/location.ts';
 import type { Project } from '../project/project.ts';
 import { type Script, spanOf } from '../project/script.ts';
-import { commandText } from './command-text.ts';
+import { commandText, toPlainText } from './command-text.ts';
 
-export async function hover(place: FilePlace, project: Project): Promise<Hover | undefined> {
+interface MarkdownHover extends Hover {
+  readonly contents: MarkupContent;
+}
+
+export async function hover(
+  place: FilePlace,
+  project: Project,
+  isMarkdown: boolean,
+): Promise<MarkdownHover | undefined> {
   const found = await project.at(place);
   if (found === undefined) return undefined;
   const { script, offset } = found;
-  return variableAt(script, offset, project) ?? commandAt(script, offset);
+  const shown = variableAt(script, offset, project) ?? commandAt(script, offset);
+  return shown === undefined || isMarkdown ? shown : { ...shown, contents: toPlainText(shown.contents) };
 }
 
-function variableAt(script: Script, offset: number, { sandboxes }: Project): Hover | undefined {
+function variableAt(script: Script, offset: number, { sandboxes }: Project): MarkdownHover | undefined {
   const use = nameAt(script.text, offset, sandboxes);
   if (use === undefined) return undefined;
   const { at, variable, value } = use;
@@ -31,7 +40,7 @@ function variableAt(script: Script, offset: number, { sandboxes }: Project): Hov
 }
 
 /** The command, if this is a constant word of a request: its name, or an option. */
-function commandAt(script: Script, offset: number): Hover | undefined {
+function commandAt(script: Script, offset: number): MarkdownHover | undefined {
   const request = requestAt(script.text, offset);
   const word = request?.words[request.index];
   if (request === undefined || word?.text === undefined) return undefined;

@@ -14,9 +14,9 @@ export class LastFindings {
   readonly #checked = new Map<string, Checked>();
 
   /** What to show of a Lua file that has these lines and findings now. */
-  with(path: string, now: Checked): readonly Diagnostic[] {
+  with(path: string, now: Checked, compiles: boolean): readonly Diagnostic[] {
     const last = this.#checked.get(path);
-    if (!now.diagnostics.some(isFault)) {
+    if (compiles) {
       this.#checked.set(path, now);
       return now.diagnostics;
     }
@@ -26,11 +26,6 @@ export class LastFindings {
   forget(path: string): void {
     this.#checked.delete(path);
   }
-}
-
-/** A comment that names a wrong rule is a syntax error, too, but does not keep the script from being checked. */
-function isFault({ code, message }: Diagnostic): boolean {
-  return code === 'syntax' && !`${message}`.startsWith('there is no rule');
 }
 
 /** The findings in lines before and after those that have changed. */

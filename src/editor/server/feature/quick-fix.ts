@@ -1,4 +1,4 @@
-/** Changes that remove a finding: its cure, or a comment that silences it. */
+/** Code actions for a diagnostic: the fix that its rule provides, and a comment that silences it. */
 import {
   type CodeAction,
   CodeActionKind,
@@ -6,46 +6,41 @@ import {
   type TextEdit,
   type WorkspaceEdit,
 } from 'vscode-languageserver/node';
-import { cureOf } from '../../../lint/editor/cure.ts';
-import { RULES, type RuleName } from '../../../lint/finding/rule.ts';
+import type { Fix } from '../../../lint/finding/fix.ts';
 import { isProgram } from '../../../project/embedded/read-programs.ts';
-import { placeOf, rangeOf } from '../project/location.ts';
+import type { FilePlace } from '../../../project/embedded/text.ts';
+import { rangeOf } from '../project/location.ts';
 import type { Project } from '../project/project.ts';
-import { spanOf } from '../project/script.ts';
+import { lintOpenFile } from './diagnostic.ts';
 
-/** The changes for what an editor shows at a place of a file. */
 export async function codeActions(
   path: string,
   diagnostics: readonly Diagnostic[],
   project: Project,
 ): Promise<readonly CodeAction[]> {
-  const actions: CodeAction[] = [];
-  for (const diagnostic of diagnostics) {
-    const rule = diagnostic.code;
-    if (diagnostic.source !== 'tidelock' || typeof rule !== 'string' || !Object.hasOwn(RULES, rule)) continue;
-    const cure = await cureAt(path, diagnostic, project);
-    if (cure !== undefined) actions.push({ ...cure, diagnostics: [diagnostic], isPreferred: true });
-    if (!isProgram(path)) actions.push({ ...silence(path, diagnostic, project), diagnostics: [diagnostic] });
-  }
-  return actions;
+  const own = diagnostics.filter(({ source, code }) => source === 'tidelock' && typeof code === 'string');
+  // The file is checked again, because the editor's diagnostics may be older than its text.
+  const current = own.length === 0 ? [] : await lintOpenFile(path, project);
+  return own.flatMap((diagnostic) => {
+    const { line, character } = diagnostic.range.start;
+    const fix = current.find(
+      (each) => each.rule === diagnostic.code && each.line === line + 1 && each.column === character + 1,
+    )?.fix;
+    const actions = [
+      ...(fix ? [toAction(fix, project)] : []),
+      ...(isProgram(path) ? [] : [silence(path, diagnostic, project)]),
+    ];
+    return actions.map((action) => ({ ...action, diagnostics: [diagnostic] }));
+  });
 }
 
-async function cureAt(
-  path: string,
-  { range, code, message }: Diagnostic,
-  project: Project,
-): Promise<CodeAction | undefined> {
-  const found = await project.at(placeOf(path, range.start));
-  const text = typeof message === 'string' ? message : message.value;
-  const cure = found && cureOf(found.script.text, found.offset, { rule: code as RuleName, message: text });
-  if (found === undefined || cure === undefined) return undefined;
+function toAction({ title, edits }: Fix<FilePlace>, { files }: Project): CodeAction {
   const changes: Record<string, TextEdit[]> = {};
-  for (const edit of cure.edits) {
-    const span = spanOf(found.script, edit);
-    const uri = project.files.uriOf(span.start.file);
-    changes[uri] = [...(changes[uri] ?? []), { range: rangeOf(span), newText: edit.text }];
+  for (const edit of edits) {
+    const uri = files.uriOf(edit.start.file);
+    changes[uri] = [...(changes[uri] ?? []), { range: rangeOf(edit), newText: edit.text }];
   }
-  return { title: cure.title, kind: CodeActionKind.QuickFix, edit: { changes } };
+  return { title, kind: CodeActionKind.QuickFix, edit: { changes }, isPreferred: true };
 }
 
 /** In a program, the text of a script stays as it is: there, the user writes the comment where it reads best. */

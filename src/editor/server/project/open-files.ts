@@ -39,8 +39,15 @@ export class OpenFiles {
     return this.#documents.get(this.#uris.get(path) ?? '');
   }
 
+  /**
+   * The text, changed so that our lines and columns are the editor's: a byte-order mark becomes a space, and a lone CR, which
+   * ends a line in the protocol, becomes LF.
+   */
   textOf(path: string): string | undefined {
-    return this.documentOf(path)?.getText();
+    return this.documentOf(path)
+      ?.getText()
+      .replace(/\r(?!\n)/g, '\n')
+      .replace(/^\uFEFF(#.*|--.*)?/, (_, head = '') => (head === '' ? ' ' : `${head} `));
   }
 
   linesOf(path: string): readonly string[] {

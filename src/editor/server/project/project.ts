@@ -4,7 +4,7 @@ import { dirname, isAbsolute, join } from 'node:path';
 import { reasonOf } from '../../../base/system-error.ts';
 import { makeSandboxes, type Sandboxes } from '../../../lint/sandbox/globals.ts';
 import { Linters } from '../../../project/check/config-file.ts';
-import { declaredIn } from '../../../project/check/fragment.ts';
+import { declaredByHeader } from '../../../project/check/fragment.ts';
 import { Programs } from '../../../project/embedded/program.ts';
 import type { ProgramScript } from '../../../project/embedded/program-script.ts';
 import { isProgram, readPrograms } from '../../../project/embedded/read-programs.ts';
@@ -15,11 +15,8 @@ import { includedFiles, readWhole } from '../../../script/include/expand.ts';
 import type { OpenFiles } from './open-files.ts';
 import { type Script, scriptInProgram, scriptOfFiles } from './script.ts';
 
-/** The Lua files of a folder: what they include, and the names that they declare. */
-type LuaFiles = ReadonlyMap<
-  string,
-  { readonly includes: readonly string[]; readonly declared: ReadonlySet<string> }
->;
+/** The Lua files of a folder: what they include, and their text. */
+type LuaFiles = ReadonlyMap<string, { readonly includes: readonly string[]; readonly text: string }>;
 
 export class Project {
   readonly files: OpenFiles;
@@ -78,10 +75,10 @@ export class Project {
     }
   }
 
-  /** Whether another Lua file around this one declares a name. */
+  /** Whether a header file around this one declares a name. */
   isDeclaredAround(path: string, name: string): boolean {
     return [...this.#luaFilesAround(path)].some(
-      ([file, { declared }]) => file !== path && declared.has(name),
+      ([file, { text }]) => file !== path && text.includes(name) && declaredByHeader(text).includes(name),
     );
   }
 
@@ -144,9 +141,7 @@ export class Project {
         const path = join(folder, name).replaceAll('\\', '/');
         try {
           const text = this.#textOf(path) ?? readAsText(readFileSync(path));
-          return [
-            [path, { includes: includedFiles(path, text), declared: new Set(declaredIn(text)) }] as const,
-          ];
+          return [[path, { includes: includedFiles(path, text), text }] as const];
         } catch {
           return []; // It has just been removed, or belongs to somebody else.
         }

@@ -1,5 +1,5 @@
 /** Lines and columns of offsets in a source. */
-import { type ByteString, bytes, LINE_BREAK, toText } from '../base/bytes.ts';
+import { type ByteString, bytes, LINE_BREAK, toText } from '../../base/bytes.ts';
 
 export interface Place {
   /** From 1. */

@@ -1,0 +1,87 @@
+/**
+ * Follows values into the script's own functions. The first pass analyses each function with unknown parameters and records its
+ * calls. Each function is then analysed once more, callers first, with the union of the values that it receives (a
+ * context-insensitive analysis), so the cost is at most twice that of the first pass.
+ */
+import type { Report, RuleName } from '../finding/rule.ts';
+import type { Call, FunctionBody } from '../syntax/tree.ts';
+import type { Arguments } from '../value/builtin.ts';
+import type { Environment, HelperCalls, Settings } from '../value/frame.ts';
+import { changed, FALSY, NIL, SOURCE, TYPE, UNKNOWN, union, type Value } from '../value/value.ts';
+import type { StatementAnalyzer } from './statement.ts';
+
+/** Rules that only depend on values. The others also need the order of commands, which a second pass does not see. */
+const FOLLOWING_RULES: ReadonlySet<RuleName> = new Set([
+  'type-error',
+  'never-equal',
+  'string-order',
+  'always-true',
+  'unpack-limit',
+  'lost-digits',
+  'fraction-argument',
+  'flat-list',
+  'position-zero',
+  'json-round-trip',
+]);
+
+export class CallFollower implements HelperCalls {
+  /** In the order in which their definitions end, so callees precede their callers. */
+  readonly #functions = new Map<FunctionBody, Environment>();
+  readonly #calls = new Map<FunctionBody, Map<Call, Arguments>>();
+
+  addFunction(body: FunctionBody, environment: Environment): void {
+    this.#functions.set(body, environment);
+  }
+
+  addCall(body: FunctionBody, call: Call, args: Arguments): void {
+    this.#calls.set(body, (this.#calls.get(body) ?? new Map()).set(call, args));
+  }
+
+  /** Runs the second pass. `first` has analysed the whole script with these settings. */
+  follow(first: StatementAnalyzer, settings: Settings): void {
+    const report: Report = (rule, ...rest) => {
+      if (FOLLOWING_RULES.has(rule)) settings.report(rule, ...rest);
+    };
+    const second = { ...settings, report, portability: undefined, isFollowingCalls: true };
+    for (const body of [...this.#functions.keys()].reverse()) {
+      const parameters = this.#parametersOf(body);
+      const environment = this.#functions.get(body) as Environment;
+      if (parameters.some(isInformative)) first.revisit({ body, environment, parameters }, second);
+    }
+  }
+
+  #parametersOf(body: FunctionBody): readonly Value[] {
+    const calls = this.#calls.get(body);
+    if (calls === undefined) return [];
+    const passed = [...calls.values()];
+    // A function that is also stored, passed on or called recursively has callers that were not seen.
+    const isEscaping = [...calls.keys()].some(
+      ({ callee }) => callee.kind !== 'name' || callee.variable?.reads !== calls.size,
+    );
+    return body.parameters.map((_, i) => {
+      const values = passed.map(({ values, isOpen }) => values[i] ?? (isOpen ? UNKNOWN : NIL));
+      return joinArguments(isEscaping ? [...values, UNKNOWN] : values);
+    });
+  }
+}
+
+/**
+ * What a function can rely on in a parameter. If callers pass different types, other parameters may tell them apart, so no type
+ * is assumed. Constants and missing arguments select branches, and other scripts that share the function pass other ones.
+ */
+function joinArguments(values: readonly Value[]): Value {
+  const all = values.reduce(union);
+  const { growsWith, json } = all;
+  const types = all.types & ~FALSY;
+  const isOneType = types === TYPE.string || types === TYPE.number || types === TYPE.table;
+  if (!isOneType || values.every(({ constant }) => constant !== undefined))
+    return changed(UNKNOWN, { growsWith, json });
+  return changed(all, { likely: all.likely & ~TYPE.nil, repliedAt: undefined });
+}
+
+/** Whether a second pass can find anything with this value. Key names and the script's own tables do not. */
+function isInformative({ types, sources, table, growsWith, json }: Value): boolean {
+  if (growsWith !== undefined || json !== undefined || table !== undefined) return true;
+  if (types === UNKNOWN.types || (types & TYPE.table) !== 0) return false;
+  return (types & TYPE.number) !== 0 || (sources & SOURCE.keys) === 0;
+}

@@ -1,0 +1,26 @@
+/** Checks the `#!lua` line with the server's own parser. */
+import { type ByteString, bytes } from '../../base/bytes.ts';
+import { ErrorReply } from '../../base/reply.ts';
+import { readLibraryHead } from '../../script/function/library-head.ts';
+import { hasHead, readHead } from '../../script/shebang.ts';
+import { error, type Report } from '../finding/rule.ts';
+
+export const FIRST_LINE = error('the server rejects a flag or library name in the `#!lua` line');
+
+/** Returns the rest of the script, which begins with the line break. */
+export function checkFirstLine(
+  source: ByteString,
+  { isLibrary, acceptsKeyLocking }: { readonly isLibrary: boolean; readonly acceptsKeyLocking: boolean },
+  report: Report,
+): ByteString {
+  if (!hasHead(source)) return source;
+  try {
+    return (isLibrary ? readLibraryHead(source) : readHead(source, { product: 'redis', acceptsKeyLocking }))
+      .body;
+  } catch (failure) {
+    if (!(failure instanceof ErrorReply)) throw failure;
+    report('first-line', 0, failure.text.replace(/^ERR /, ''));
+    const end = source.indexOf('\n');
+    return bytes(end < 0 ? '' : source.slice(end));
+  }
+}

@@ -1,0 +1,36 @@
+/** Loads a library as FUNCTION LOAD does. That runs its top level, which cannot call commands. */
+import type { ByteString } from '../../base/bytes.ts';
+import { ErrorReply } from '../../base/reply.ts';
+import { Functions } from '../../script/function/functions.ts';
+import { Random } from '../../vm/stdlib/random.ts';
+import type { Places } from '../finding/place.ts';
+import { error, type Report } from '../finding/rule.ts';
+import { NO_HOST } from '../sandbox/globals.ts';
+import { HOLE } from '../syntax/hole.ts';
+
+export const LIBRARY = error('`FUNCTION LOAD` rejects the library');
+
+export function checkLibrary(
+  source: ByteString,
+  { places, acceptsKeyLocking }: { readonly places: Places; readonly acceptsKeyLocking: boolean },
+  report: Report,
+): void {
+  // It is loaded as in Redis 7.0, which lacks Valkey's `server` table.
+  if (/\bserver\s*\./.test(source) || source.includes(HOLE)) return;
+  try {
+    new Functions(NO_HOST, new Random(), { acceptsKeyLocking: () => acceptsKeyLocking }).load(source, {
+      replace: false,
+    });
+  } catch (failure) {
+    if (!(failure instanceof ErrorReply)) throw failure;
+    const { 1: line, 2: message = failure.text } = /user_function:(\d+): (.*)$/s.exec(failure.text) ?? [];
+    const at = line === undefined ? findOnlyRegistration(source) : places.startOf(Number(line));
+    report('library', at, message.replace(/^ERR (Error registering functions: (ERR )?)?/, ''));
+  }
+}
+
+/** The offset at which the library registers its function, or 0 if it registers several. */
+function findOnlyRegistration(source: string): number {
+  const [first, second] = [...source.matchAll(/\bredis\s*\.\s*register_function\b/g)];
+  return first === undefined || second !== undefined ? 0 : first.index;
+}

@@ -1,0 +1,58 @@
+/** Reports values of the wrong type, mostly in the words that Lua itself would use at run time. */
+import { insert, replace, wrap } from '../finding/fix.ts';
+import { error, type Report } from '../finding/rule.ts';
+import { type Call, type Expression, type Method, spanOf, startOf } from '../syntax/tree.ts';
+import { typeName } from '../value/value.ts';
+
+export const TYPE_ERROR = error(
+  'an operation on a value of the wrong type, such as `redis.call("GET", key) > 10`',
+);
+
+type Action = 'index' | 'call' | 'concatenate' | 'get length of' | 'perform arithmetic on';
+
+/** `types`: the bits of TYPE that the operation rejects. Nothing is reported if there are none. */
+export function checkAttempt(
+  action: Action,
+  { types, at }: { readonly types: number; readonly at: number },
+  report: Report,
+): void {
+  if (types !== 0) report('type-error', at, `attempt to ${action} a ${typeName(types)} value`);
+}
+
+export function reportNotNumeric(text: string, at: number, report: Report): void {
+  report('type-error', at, `attempt to perform arithmetic on a string value: '${text}' is no number`);
+}
+
+export function reportWrongArgument(type: string, at: number, report: Report): void {
+  report('type-error', at, `redis.call takes only strings and numbers, not a ${type} value`);
+}
+
+export function reportFirstArgument(
+  name: string,
+  { needed, types, at }: { readonly needed: string; readonly types: number; readonly at: number },
+  report: Report,
+): void {
+  const shown = name.slice(name.lastIndexOf('.') + 1);
+  report('type-error', at, `bad argument #1 to '${shown}' (${needed} expected, got ${typeName(types)})`);
+}
+
+/** `redis:call(…)` */
+export function reportLibraryMethod(library: string, e: Method, report: Report): void {
+  report('type-error', startOf(e), `${library} is no object: write ${library}.${e.name}(...) with a dot`, {
+    fix: replace('Write a dot', { start: e.at, end: e.at + 1 }, '.'),
+  });
+}
+
+/** `redis.log('text')` */
+export function reportMissingLogLevel({ at, args: [first] }: Call, report: Report): void {
+  report('type-error', at, 'redis.log takes a level first: redis.log(redis.LOG_NOTICE, ...)', {
+    fix: first && insert('Log it as a notice', startOf(first), 'redis.LOG_NOTICE, '),
+  });
+}
+
+/** `for _, value in reply do` */
+export function reportMissingIterator(table: Expression, report: Report): void {
+  report('type-error', table.at, 'attempt to call a table value: use ipairs(...) or pairs(...)', {
+    fix: wrap('Iterate with ipairs', spanOf(table), ['ipairs(', ')']),
+  });
+}

@@ -1,0 +1,142 @@
+/**
+ * Decides whether a name is certain to have the value that its declaration shows. The evaluator works on tokens and knows
+ * neither parameters nor mutation, so these checks are conservative: in doubt, a value is not exact.
+ */
+import { type Declaration, textOf } from './declaration.ts';
+import type { Program } from './program.ts';
+import { lastUpTo } from './text.ts';
+import type { Token } from './token.ts';
+import { endOf, findEnclosing } from './token-range.ts';
+
+const ASSIGNS = /^(?:(?:[-+*/%&|^]|\*\*|&&|\|\||\?\?)?=|\+\+|--)$/;
+const DECLARES = /^(?:const|let|var)$/;
+const MUTATES = /^(?:push|pop|shift|unshift|splice|sort|reverse|fill|copyWithin)$/;
+
+/** Whether an expression ends before the token at this index, so that no operator was overlooked. */
+export function endsExpression(tokens: readonly Token[], index: number): boolean {
+  const token = tokens[index];
+  if (token === undefined) return true;
+  if (token.kind === 'word') return !/^(?:in|instanceof)$/.test(token.text);
+  return /^[;,)\]}]$/.test(textOf(token) ?? '');
+}
+
+/** Whether the variable used at `offset` is this declaration, and nothing has changed it. */
+export function isFixedVariable(
+  { tokens }: Program,
+  name: string,
+  declaration: Declaration,
+  offset: number,
+): boolean {
+  const own = lastUpTo(tokens, declaration.at, ({ start }) => start);
+  const isExport = textOf(tokens[own - 2]) === 'exports' || name === 'exports' || name === 'default';
+  const isVariable =
+    declaration.member !== undefined ||
+    textOf(tokens[own]) === 'function' ||
+    /^(?:const|let|var|,)$/.test(textOf(tokens[own - 1]) ?? '');
+  if (!isVariable && !isExport) return false;
+  const added = new Set(declaration.added.map(({ value }) => value.index - 2));
+  return tokens.every((token, i) => {
+    const isOwn = token.start >= declaration.at && i <= Math.max(own + 1, declaration.value.index - 2);
+    if (token.kind !== 'word' || token.text !== name || isOwn) return true;
+    if (textOf(tokens[i - 1]) === '.') return !isExport || !isChanged(tokens, i);
+    if (added.has(i)) return isStatementStart(tokens, i) && token.start < offset;
+    return isBinding(tokens, i) ? !shadows(tokens, i, declaration, offset) : !isChanged(tokens, i);
+  });
+}
+
+/** Whether a parameter or another binding hides an imported name at `offset`. */
+export function isHidden({ tokens }: Program, name: string, offset: number): boolean {
+  return tokens.some(
+    (token, i) => textOf(token) === name && isBinding(tokens, i) && shadows(tokens, i, undefined, offset),
+  );
+}
+
+/** Whether `owner.name` at `offset` is a field with an initialiser, of the enclosing or the named class. */
+export function isFixedField(
+  { tokens }: Program,
+  owner: string,
+  { at, block }: Declaration,
+  offset: number,
+): boolean {
+  const own = lastUpTo(tokens, at, ({ start }) => start);
+  const keyword = tokens.findLastIndex((token, i) => i < own && textOf(token) === 'class');
+  const body = tokens.find((token, i) => i > keyword && textOf(token) === '{');
+  if (keyword < 0 || body?.start !== block.start) return false;
+  const isOwner =
+    owner === 'this' ? block.start < offset && offset < block.end : owner === textOf(tokens[keyword + 1]);
+  const name = textOf(tokens[own]);
+  return isOwner && !tokens.some((token, i) => i !== own && textOf(token) === name && isChanged(tokens, i));
+}
+
+/** Whether the name at this index is assigned to, or something inside its value is. */
+function isChanged(tokens: readonly Token[], index: number): boolean {
+  if (/^(?:\+\+|--|delete)$/.test(textOf(tokens[index - 1]) ?? '') || textOf(tokens[index - 2]) === 'assign')
+    return true;
+  for (let i = index + 1; ; ) {
+    const text = textOf(tokens[i]) ?? '';
+    if (text === '[') i = endOf(tokens, i);
+    else if (text !== '.') return ASSIGNS.test(text);
+    else if (MUTATES.test(textOf(tokens[i + 1]) ?? '')) return true;
+    else i += 2;
+  }
+}
+
+/** Not the body of an `if` or a loop without braces. */
+function isStatementStart(tokens: readonly Token[], index: number): boolean {
+  return tokens[index - 1]?.kind === 'string' || /^[;}]$/.test(textOf(tokens[index - 1]) ?? '');
+}
+
+/** The index of the parenthesis that opens the parameter list with this token, or -1. */
+function findParameterList(tokens: readonly Token[], index: number): number {
+  let open = findEnclosing(tokens, index);
+  // A destructuring pattern starts a parameter.
+  while (open >= 0 && textOf(tokens[open]) !== '(' && /^[(,:[]$/.test(textOf(tokens[open - 1]) ?? ''))
+    open = findEnclosing(tokens, open);
+  if (textOf(tokens[open]) !== '(' || /^(?:if|while|switch|for)$/.test(textOf(tokens[open - 1]) ?? ''))
+    return -1;
+  return /^(?:=>|[{:])$/.test(textOf(tokens[endOf(tokens, open)]) ?? '') ? open : -1;
+}
+
+/** Whether the name at this index declares a variable or a parameter. */
+function isBinding(tokens: readonly Token[], index: number): boolean {
+  const before = textOf(tokens[index - 1]) ?? '';
+  if (DECLARES.test(before) || textOf(tokens[index + 1]) === '=>') return true;
+  if (before === '=' || before === '.') return false;
+  return (
+    DECLARES.test(textOf(tokens[findEnclosing(tokens, index) - 1]) ?? '') ||
+    findParameterList(tokens, index) >= 0
+  );
+}
+
+/** Whether the binding at this index may be in scope at `offset`, and is nearer than the declaration. */
+function shadows(
+  tokens: readonly Token[],
+  index: number,
+  declaration: Declaration | undefined,
+  offset: number,
+): boolean {
+  const { start } = tokens[index] as Token;
+  if (start > offset || (declaration !== undefined && start < declaration.block.start)) return false;
+  const list = findParameterList(tokens, index);
+  if (list >= 0 || textOf(tokens[index + 1]) === '=>')
+    return offset < findFunctionEnd(tokens, list < 0 ? index + 1 : endOf(tokens, list));
+  let block = findEnclosing(tokens, index);
+  while (block >= 0 && (textOf(tokens[block]) !== '{' || DECLARES.test(textOf(tokens[block - 1]) ?? '')))
+    block = findEnclosing(tokens, block);
+  return block < 0 || offset < (tokens[endOf(tokens, block) - 1] as Token).end;
+}
+
+/** The offset at which a function ends at the latest, given the index after its parameters. */
+function findFunctionEnd(tokens: readonly Token[], after: number): number {
+  for (let i = after; i < tokens.length; i++) {
+    const token = tokens[i] as Token;
+    const text = textOf(token) ?? '';
+    if (/^[;)\]}]$/.test(text)) return token.start;
+    if (!/^[([{]$/.test(text)) continue;
+    // Braces after these marks belong to the return type.
+    const isBody = text === '{' && !/^[:<|&,?]$/.test(textOf(tokens[i - 1]) ?? '');
+    i = endOf(tokens, i) - 1;
+    if (isBody) return (tokens[i] as Token).end;
+  }
+  return Number.POSITIVE_INFINITY;
+}
