@@ -32,7 +32,10 @@ const ADVICE: Readonly<Record<Rule, Advice>> = {
     problem: 'not every server reads a first line with #!lua',
     cure: 'leave it out, unless the script needs its flags',
   },
-  'no-cluster': { problem: 'the flag no-cluster excludes clusters' },
+  'no-cluster': {
+    problem: 'the flag no-cluster excludes clusters',
+    cure: 'remove the flag, and pass every key in KEYS',
+  },
   'declared-key': { problem: 'the target reads how keys are written' },
   'undeclared-key': { problem: 'the key is not in KEYS', cure: 'pass it in KEYS' },
   'foreign-key': FOREIGN,

@@ -48,9 +48,10 @@ export function judge(
   target: Target,
   { command, touched, flags = [], sha, isProtected = false }: Doing,
 ): Judgement {
-  // Whoever excludes clusters knows why: what else would fail there is no matter.
+  // The script never starts there, so its commands do not matter.
   const exclusion = flags.includes('no-cluster') ? target.rules['no-cluster'] : undefined;
-  if (exclusion !== undefined) return judgementOf(target, 'no-cluster', exclusion);
+  if (exclusion !== undefined)
+    return command === undefined ? judgementOf(target, 'no-cluster', exclusion) : FINE;
   const allowsKeys = allowsAllKeys(target, { flags, sha });
   const ofRules = touched
     .filter(({ rule }) => !(allowsKeys && OF_UNDECLARED_KEYS.has(rule)))

@@ -101,10 +101,10 @@ describe('a command of a script', () => {
       ['ok', 'unknown', 'ok'],
     ],
     [
-      'uses other keys, but excludes clusters',
+      'uses other keys, but never starts on a cluster',
       { declared: keysOf('a'), hasShebang: true, flags: ['no-cluster'] },
       'GET b',
-      ['unknown', 'fails', 'fails'],
+      ['ok', 'fails', 'fails'],
     ],
     ['empties the database', { declared: keysOf('a') }, 'FLUSHALL', ['differs', 'ok', 'fails']],
   ];
@@ -150,7 +150,7 @@ describe('a call', () => {
     [
       'of a script that excludes clusters',
       { declared: keysOf('a'), hasShebang: true, flags: ['no-cluster'] },
-      ['unknown', 'ok', 'fails'],
+      ['fails', 'ok', 'fails'],
     ],
   ];
   it.each(rows)('%s', (_, call, verdicts) => {

@@ -1,6 +1,8 @@
 /** What recorded scripts did, judged for each target: findings with their places, and one result for each file or package. */
+
 import { createHash } from 'node:crypto';
 import type { ByteString } from '../../base/bytes.ts';
+import { codeOnly } from '../../lint/syntax/code-only.ts';
 import { cureOf } from '../../portable/explanation.ts';
 import { type Judgement, judge, worstOf } from '../../portable/judge.ts';
 import type { RecordedScript, SeenUse } from '../../portable/record/use-recorder.ts';
@@ -16,6 +18,8 @@ export type Judgements = ReadonlyMap<string, Judgement>;
 export interface ScriptPlace {
   /** A file, a package, or the first words of a script that is in neither. */
   readonly name: string;
+  /** The script's own name in reports, if its file has several: `limit.ts:TAKE`, or `limit.ts:12`. */
+  readonly script?: string | undefined;
   readonly kind: 'file' | 'package' | 'elsewhere';
   /** The line in the file for one of the script; undefined if it is in another file. */
   readonly lineOf: (line: number) => number | undefined;
@@ -92,7 +96,8 @@ function mainRuleOf(judgements: Judgements): Rule | undefined {
 }
 
 function judgeScript({ source, flags, uses }: RecordedScript, targets: readonly Target[]): readonly Judged[] {
-  const lines = source.split('\n');
+  const code = codeOnly(source);
+  const lines = code.split('\n');
   const sha = createHash('sha1').update(source).digest('hex');
   const membersFor = guardedLines(source);
   return [
@@ -101,7 +106,7 @@ function judgeScript({ source, flags, uses }: RecordedScript, targets: readonly 
       const isReached = (target: Target): boolean =>
         !members.some((member) => refusalOfMember(target, member)?.verdict === 'fails');
       const isProtected =
-        use.line === 0 ? !/\.\s*call\b/.test(source) : /\bpcall\b/.test(lines[use.line - 1] ?? '');
+        use.line === 0 ? !/\.\s*call\b/.test(code) : /\bpcall\b/.test(lines[use.line - 1] ?? '');
       const judgeFor = (target: Target): Judgement =>
         isReached(target) ? judge(target, { ...use, flags, sha, isProtected }) : { verdict: 'ok' };
       return judgedOf(use, judgeFor, targets);
@@ -133,8 +138,7 @@ function merged(a: Judged, b: Judged): Judged {
  * The members of `redis` that are called, from the text: also those in lines that did not run. One that is also mentioned
  * without a call is asked for first, and no matter.
  */
-function membersIn(lines: readonly string[]): readonly (SeenUse & { readonly command: string })[] {
-  const code = lines.map((line) => line.replace(/--.*/, ''));
+function membersIn(code: readonly string[]): readonly (SeenUse & { readonly command: string })[] {
   const mentioned = new Set(code.flatMap((line) => line.match(/\bredis\.\w+\b(?!\s*\()/g) ?? []));
   return code.flatMap((line, i) =>
     [...line.matchAll(/\bredis\.\w+(?=\s*\()/g)]
@@ -148,7 +152,7 @@ function ofMember(target: Target, member: string): Judgement {
   return fact === undefined ? { verdict: 'ok' } : { source: target.source, ...fact, rule: 'member' };
 }
 
-/** A file or a package with scripts, and the worst that each target says to them. */
+/** A script, or a package with scripts, and the worst verdict of each target. */
 export interface Result {
   readonly place: ScriptPlace;
   readonly verdicts: ReadonlyMap<string, Verdict>;
@@ -163,8 +167,8 @@ export function resultsOf(
   const results = new Map<string, { readonly place: ScriptPlace; readonly judged: Judged[] }>();
   for (const [script, lines] of scripts)
     for (const place of placesOf(script).filter(({ firstLine }) => firstLine !== undefined)) {
-      const result = results.get(place.name) ?? { place, judged: [] };
-      results.set(place.name, result);
+      const result = results.get(place.script ?? place.name) ?? { place, judged: [] };
+      results.set(place.script ?? place.name, result);
       result.judged.push(...lines);
     }
   return [...results.values()].map(({ place, judged }) => {

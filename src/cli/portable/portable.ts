@@ -2,6 +2,7 @@
  * `tidelock portable`: runs a command whose engines write what their scripts did (portable/record/), and says on which targets
  * they would fail.
  */
+
 import { existsSync, writeFileSync } from 'node:fs';
 import { toText } from '../../base/bytes.ts';
 import { reasonOf } from '../../base/system-error.ts';
@@ -9,6 +10,9 @@ import type { USE_FOLDER } from '../../engine/script/watched-scripts.ts';
 import { worstOf } from '../../portable/judge.ts';
 import type { RecordedScript } from '../../portable/record/use-recorder.ts';
 import type { Target } from '../../portable/target/row.ts';
+import { CALLS_COMMANDS } from '../../project/check/redis-lua.ts';
+import type { ProgramScript } from '../../project/embedded/program-script.ts';
+import { isProgram } from '../../project/embedded/read-programs.ts';
 import { EXCLUDE, PROGRAMS } from '../../project/file/find-files.ts';
 import { type Project, projectReader } from '../../project/project.ts';
 import type { TlsOptions } from '../data/connection.ts';
@@ -17,7 +21,7 @@ import { NOTHING_RAN, runWithFolder } from '../terminal/run-command.ts';
 import { findingsOf, judgeScripts, type PlacesOf, resultsOf, type ScriptPlace } from './finding.ts';
 import { packagesOf } from './installed-package.ts';
 import { watchServer } from './monitor.ts';
-import { type FormatName, formatReport } from './report.ts';
+import { type FormatName, formatReport, type NotRun } from './report.ts';
 
 interface PortableOptions extends TlsOptions {
   readonly target: readonly Target[];
@@ -63,7 +67,7 @@ export async function portable(words: readonly string[], options: PortableOption
   const judged = judgeScripts(scripts, targets);
   const findings = findingsOf(judged, placesFor);
   const results = resultsOf(judged, placesFor, targets);
-  const report = { targets, findings, results, notRun: notRunOf(project(), [...places.values()].flat()) };
+  const report = { targets, findings, results, notRun: findNotRun(project(), places) };
   const text = formatReport(format, report);
   if (output === undefined) process.stdout.write(text);
   else writeReport(output, text);
@@ -104,11 +108,14 @@ function placesOf(
     // Parts of a script are shorter than the file that includes them.
     const most = Math.max(...sent.map(({ lines }) => lines.size));
     const whole = sent.find(({ lines }) => lines.size === most);
+    const [script] = findBestMatches(source, project);
     const files = sent.map((file): ScriptPlace => {
       const { path, lines } = file;
       const firstLine = file === whole ? Math.min(...lines.values()) : undefined;
       const textOf = (line: number): string => project.textOf(path, line);
-      return { name: path, kind: 'file', lineOf: (line) => lines.get(line), firstLine, textOf };
+      const own =
+        file === whole && script !== undefined && isProgram(path) ? nameScript(script, project) : undefined;
+      return { name: path, script: own, kind: 'file', lineOf: (line) => lines.get(line), firstLine, textOf };
     });
     places.set(source, files);
   }
@@ -133,10 +140,38 @@ function firstWordsOf(source: string): string {
   return `'${code.trim().slice(0, MOST_LETTERS)}…'`;
 }
 
-/** The user's scripts of which nothing ran. */
-function notRunOf({ luaFiles, scripts }: Project, places: readonly ScriptPlace[]): readonly string[] {
-  const ran = new Set(places.map(({ name }) => name));
-  const files = luaFiles.filter(({ source }) => /\b(redis|server)\s*\.\s*p?call\b/.test(source));
-  const programs = scripts.filter(({ isCertain }) => isCertain).map(({ file }) => file);
-  return [...new Set([...files.map(({ path }) => path), ...programs])].filter((path) => !ran.has(path));
+/** The scripts in strings that a text is. One with run-time values may match other scripts too, so exact matches win. */
+function findBestMatches(source: string, project: Project): readonly ProgramScript[] {
+  const matches = project.scriptsOf(source);
+  const exact = matches.filter(({ unknown }) => unknown.length === 0);
+  return exact.length > 0 ? exact : matches;
+}
+
+/** The file, plus the script's name or line if the file has several. */
+function nameScript(script: ProgramScript, { scripts }: Project): string {
+  const { file, name } = script;
+  const others = scripts.filter((other) => other !== script && other.file === file);
+  if (others.length === 0) return file;
+  return name === '' || others.some((other) => other.name === name)
+    ? `${file}:${firstLine(script)}`
+    : `${file}:${name}`;
+}
+
+const firstLine = ({ file, origins }: ProgramScript): number =>
+  origins.find((origin) => origin.file === file)?.line ?? 1;
+
+/** @param places of the texts that ran */
+function findNotRun(
+  project: Project,
+  places: ReadonlyMap<string, readonly ScriptPlace[]>,
+): readonly NotRun[] {
+  const ranFiles = new Set([...places.values()].flat().map(({ name }) => name));
+  const ranScripts = new Set([...places.keys()].flatMap((source) => findBestMatches(source, project)));
+  const files = project.luaFiles
+    .filter(({ path, source }) => !ranFiles.has(path) && CALLS_COMMANDS.test(source))
+    .map(({ path }) => ({ name: path, file: path, line: 1 }));
+  const embedded = project.scripts
+    .filter((script) => script.isCertain && !ranScripts.has(script))
+    .map((script) => ({ name: nameScript(script, project), file: script.file, line: firstLine(script) }));
+  return [...files, ...embedded];
 }

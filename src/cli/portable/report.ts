@@ -7,12 +7,19 @@ import { type Annotation, annotationOf } from '../lint/github.ts';
 import { type SarifFinding, sarifOf } from '../lint/sarif.ts';
 import type { Finding, Result } from './finding.ts';
 
+export interface NotRun {
+  /** The file, and the script's name or line if the file has several. */
+  readonly name: string;
+  readonly file: string;
+  readonly line: number;
+}
+
 export interface Report {
   readonly targets: readonly Target[];
   readonly findings: readonly Finding[];
   readonly results: readonly Result[];
-  /** Files and lines of scripts that did not run. */
-  readonly notRun: readonly string[];
+  /** The project's scripts that did not run. */
+  readonly notRun: readonly NotRun[];
 }
 
 type Format = (report: Report) => string;
@@ -116,7 +123,7 @@ function datedOf(source: Source | undefined): string {
 
 function tableOf({ targets, results }: Report): string {
   const rows = results.map(({ place, verdicts }) => [
-    place.name,
+    place.script ?? place.name,
     ...targets.map(({ name }) => WORDS[verdicts.get(name) ?? 'ok']),
     settingFor(place.name, verdicts),
   ]);
@@ -156,7 +163,7 @@ function remarksOf({ targets, findings, results, notRun }: Report): readonly str
   );
   const remarks = targets.flatMap(({ remark }) => remark ?? []);
   const others = notRun.length > MOST_NAMES ? [`and ${notRun.length - MOST_NAMES} others`] : [];
-  const names = [...notRun.slice(0, MOST_NAMES), ...others].join(', ');
+  const names = [...notRun.slice(0, MOST_NAMES).map(({ name }) => name), ...others].join(', ');
   const missing = notRun.length === 0 ? [] : [`Did not run, so nothing is known of: ${names}`];
   const isAnyElsewhere = results.some(({ place }) => place.kind === 'elsewhere');
   const elsewhere = isAnyElsewhere ? [ELSEWHERE] : [];
@@ -178,25 +185,40 @@ function jsonOf(report: Report): string {
     ),
   }));
   const scripts = report.results.map(({ place, verdicts }) => ({
-    name: place.name,
+    name: place.script ?? place.name,
     verdicts: Object.fromEntries(verdicts),
   }));
-  return `${JSON.stringify({ findings, scripts, notRun: report.notRun }, undefined, 2)}\n`;
+  return `${JSON.stringify({ findings, scripts, notRun: report.notRun.map(({ name }) => name) }, undefined, 2)}\n`;
 }
 
 function githubOf(report: Report): string {
-  return notesOf(report)
-    .map((note) => `${annotationOf(note)}\n`)
-    .join('');
+  return [...notesOf(report), ...notRunNotes(report)].map((note) => `${annotationOf(note)}\n`).join('');
 }
 
 function sarifOfReport(report: Report): string {
   const rules = RULES.map((rule) => ({ rule, text: problemOf(rule), severity: 'error' as const }));
-  const findings = notesOf(report).map((note) => ({ ...note, message: `${note.title}\n${note.message}` }));
-  return sarifOf('tidelock portable', rules, findings);
+  const notRun = { rule: 'not-run', text: NOT_RUN, severity: 'warning' as const };
+  const findings = [...notesOf(report), ...notRunNotes(report)].map((note) => ({
+    ...note,
+    message: `${note.title}\n${note.message}`,
+  }));
+  return sarifOf('tidelock portable', [...rules, notRun], findings);
 }
 
 interface Note extends Annotation, SarifFinding {}
+
+const NOT_RUN = 'this script did not run, so it was not checked';
+
+function notRunNotes({ notRun }: Report): readonly Note[] {
+  return notRun.map(({ file, line }) => ({
+    file,
+    line,
+    rule: 'not-run',
+    severity: 'warning',
+    title: 'not run',
+    message: NOT_RUN,
+  }));
+}
 
 /** What CI systems show at a line of a file. */
 function notesOf(report: Report): readonly Note[] {

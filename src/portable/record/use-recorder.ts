@@ -2,9 +2,11 @@
  * UseRecorder: remembers what the scripts of a process do that not every server allows, each kind once for a line. Who reads
  * it decides for which targets that matters.
  */
+
 import type { ByteString } from '../../base/bytes.ts';
 import type { Command } from '../../core/command/command.ts';
 import type { Point, Probe } from '../../vm/code/probe.ts';
+import { OP, opOf } from '../../vm/code/proto.ts';
 import {
   areInSeveralSlots,
   hasOneKey,
@@ -66,10 +68,13 @@ export class UseRecorder implements Probe {
     this.#onNew = onNew;
   }
 
-  before({ proto: { chunk, lines }, pc, isBeginning, name }: Point): string {
+  before({ proto: { chunk, lines, code }, pc, isBeginning, name }: Point): string {
     // What a script compiles itself has no line of its own.
     const isUsers = chunk.name === '@user_script' || chunk.name === '@user_function';
-    return isBeginning && isUsers ? `${name(this.#cells)}[0]=${lines[pc]};` : '';
+    // A helper that computes an argument has changed the line by the time the command is called.
+    const op = opOf(code[pc] as number);
+    const isCall = op === OP.CALL || op === OP.TAILCALL;
+    return (isBeginning || isCall) && isUsers ? `${name(this.#cells)}[0]=${lines[pc]};` : '';
   }
 
   /** What is remembered of a text with these flags; the same object each time. */

@@ -18,12 +18,7 @@ const CROSS_SLOT = "CROSSSLOT Keys in request don't hash to the same slot";
 
 const CLUSTER_RULES: Target['rules'] = {
   'several-slots': fails(CROSS_SLOT),
-  // It is refused, but whoever sets this flag knows that.
-  'no-cluster': {
-    verdict: 'unknown',
-    reply: "ERR Can not run script on cluster, 'no-cluster' flag is set.",
-    note: "its flag 'no-cluster' excludes clusters",
-  },
+  'no-cluster': fails("ERR Can not run script on cluster, 'no-cluster' flag is set."),
   'foreign-key': { verdict: 'some-nodes', reply: NON_LOCAL },
   'foreign-key-of-strict': fails('ERR Script attempted to access keys that do not hash to the same slot'),
   'command-across-slots': fails(NON_LOCAL),
@@ -163,7 +158,9 @@ export const TARGETS: readonly Target[] = [
     },
     commands: [
       ['flushall flushdb move', fails('not allowed from script')],
-      ['lcs object swapdb geosearchstore migrate', fails()],
+      ['lcs object swapdb geosearchstore migrate msetex delifeq waitaof', fails()],
+      ['hpexpire hexpireat hpexpireat hpttl hexpiretime hpersist hgetdel', fails()],
+      ['vadd vemb vismember vrem vgetattr vsetattr vcard vdim vinfo vlinks vrandmember vsim', fails()],
     ],
     members: [
       [
@@ -205,7 +202,9 @@ export const TARGETS: readonly Target[] = [
         'xadd xack xautoclaim xclaim xdel xgroup xinfo xlen xpending xrange xread xreadgroup xrevrange xsetid xtrim',
         fails(),
       ],
-      ['sort sort_ro copy touch randomkey move', fails()],
+      ['sort sort_ro copy touch randomkey move msetex digest delex delifeq waitaof', fails()],
+      ['hgetex hsetex hgetdel', fails()],
+      ['spublish', fails(undefined, { note: 'scripts may not call it' })],
     ],
     members: [['set_repl breakpoint debug', fails()]],
     remark:

@@ -98,3 +98,16 @@ it.each([
     stderr: expect.stringContaining(reason),
   });
 });
+
+it('has a row for each script of a file, and names those that did not run', async () => {
+  const project = join(folder, 'several');
+  mkdirSync(project);
+  writeFileSync(join(folder, 'count.txt'), "return redis.call('INCR', KEYS[1])");
+  writeFileSync(
+    join(project, 'a.ts'),
+    `const COUNT = "return redis.call('INCR', KEYS[1])";\nconst TOTAL = "return redis.call('GET', 'all')";`,
+  );
+  const { stdout } = await tidelock.run(['portable', '--root', project, ...running('count.txt', 'a')]);
+  expect(stdout).toContain('a.ts:COUNT  ok\n');
+  expect(stdout).toContain('Did not run, so nothing is known of: a.ts:TOTAL\n');
+});

@@ -42,7 +42,12 @@ function report(format: FormatName, targetNames: string, scripts: Readonly<Recor
   const judged = judgeScripts(recorded, targets);
   const findings = findingsOf(judged, placesOf);
   const results = resultsOf(judged, placesOf, targets);
-  return formatReport(format, { targets, findings, results, notRun: ['lua/old.lua'] });
+  return formatReport(format, {
+    targets,
+    findings,
+    results,
+    notRun: [{ name: 'lua/old.lua', file: 'lua/old.lua', line: 1 }],
+  });
 }
 
 const LIMIT: Ran = {
@@ -128,7 +133,7 @@ it('JSON has the verdict of each target, and GitHub one annotation for a line', 
   ]);
   expect(notRun).toEqual(['lua/old.lua']);
   expect(report('github', 'cluster dragonfly', { 'lua/limit.lua': LIMIT })).toMatch(
-    /^::error file=lua\/limit\.lua,line=2,col=19,title=cluster%3A some nodes%2C dragonfly%3A fails::GET user:1:refill: .*\n$/,
+    /^::error file=lua\/limit\.lua,line=2,col=19,title=cluster%3A some nodes%2C dragonfly%3A fails::GET user:1:refill: .*\n::warning file=lua\/old\.lua,line=1,.*did not run.*\n$/,
   );
 });
 
@@ -144,6 +149,7 @@ it('SARIF has what GitHub shows, with a rule for each kind of use', () => {
       },
       locations: [{ physicalLocation: { region: { startLine: 2, startColumn: 19 } } }],
     },
+    { ruleId: 'not-run', level: 'warning' },
   ]);
 });
 

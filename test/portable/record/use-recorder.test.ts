@@ -89,3 +89,13 @@ it('has what is called by its SHA1, also after the cache was emptied', () => {
   }
   expect(recorder.take()).toMatchObject([[0, { flags: ['allow-undeclared-keys'], uses: [{}, { line: 2 }] }]]);
 });
+
+it('records the line of the command, not that of a helper which makes its key', () => {
+  const { engine, recorder } = recorded();
+  engine.eval(
+    "local function key()\n  return '{a}1'\nend\nredis.call('DEL', key())\nreturn redis.call('GET', key())",
+    ['{a}'],
+    [],
+  );
+  expect(usesOf(recorder)).toEqual(['0 call', '4 DEL undeclared-key={a}1', '5 GET undeclared-key={a}1']);
+});
