@@ -159,7 +159,7 @@ export const TARGETS: readonly Target[] = [
     commands: [
       ['flushall flushdb move', fails('not allowed from script')],
       ['lcs object swapdb geosearchstore migrate msetex delifeq waitaof', fails()],
-      ['hpexpire hexpireat hpexpireat hpttl hexpiretime hpersist hgetdel', fails()],
+      ['hpexpire hexpireat hpexpireat hpttl hexpiretime hpersist hgetdel xackdel xdelex', fails()],
       ['vadd vemb vismember vrem vgetattr vsetattr vcard vdim vinfo vlinks vrandmember vsim', fails()],
     ],
     members: [
@@ -203,7 +203,7 @@ export const TARGETS: readonly Target[] = [
         fails(),
       ],
       ['sort sort_ro copy touch randomkey move msetex digest delex delifeq waitaof', fails()],
-      ['hgetex hsetex hgetdel', fails()],
+      ['hgetex hsetex hgetdel xackdel xdelex', fails()],
       ['spublish', fails(undefined, { note: 'scripts may not call it' })],
     ],
     members: [['set_repl breakpoint debug', fails()]],
