@@ -12,11 +12,37 @@ import { engineOfTests, type Hooks, serveTests } from './testing/setup.ts';
 export const engine = engineOfTests(servers);
 export { servers };
 
-/** Jest calls what a set-up file exports, and waits for it. */
+interface JestGlobals extends Hooks {
+  beforeAll(hook: () => Promise<void>): void;
+  readonly expect: { getState(): { readonly currentTestName?: string } };
+}
+
+/** Jest defines this object in every module. The method is new in Jest 30. */
+declare const jest: { readonly advanceTimersToNextFrame?: unknown } | undefined;
+
+const STARTED = Symbol.for('tidelock.jest-setup');
+const home = globalThis as unknown as Partial<JestGlobals> & { [STARTED]?: Promise<void> };
+
+/** With `injectGlobals: false`, they have to be imported. */
+function jestGlobals(): JestGlobals {
+  return (home.beforeEach === undefined ? installed('@jest/globals') : home) as JestGlobals;
+}
+
+function start(isSynchronous: boolean): Promise<void> {
+  const { beforeEach, afterEach } = jestGlobals();
+  return (home[STARTED] ??= serveTests(servers, { beforeEach, afterEach, isSynchronous }, process.env));
+}
+
+/** Jest 30 calls what a setup file exports, and waits for it. */
 async function setUp(): Promise<void> {
-  const globals = globalThis as unknown as Partial<Hooks>;
-  const hooks = globals.beforeEach === undefined ? installed('@jest/globals') : globals;
-  await serveTests(servers, hooks as Hooks, process.env);
+  await start(false);
+}
+
+// Earlier versions ignore the export and load the test file immediately, whose imports may already read the variables.
+const isBeforeJest30 = typeof jest !== 'undefined' && jest.advanceTimersToNextFrame === undefined;
+if (isBeforeJest30 && home[STARTED] === undefined && home.expect?.getState().currentTestName === undefined) {
+  const started = start(true);
+  jestGlobals().beforeAll(() => started);
 }
 
 export default Object.assign(setUp, { engine, servers });

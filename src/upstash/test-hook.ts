@@ -1,6 +1,6 @@
 /** Connects `@upstash/redis` and `@vercel/kv` to the embedded servers of tests. It is loaded only in projects that use them. */
 import { RealWorld } from '../base/world.ts';
-import type { ListenOptions, Server } from '../server/server.ts';
+import type { ListenOptions } from '../server/server.ts';
 import { isLoopback } from './access.ts';
 import { upstashUrls, upstashVariables } from './environment.ts';
 import { upstashUrlOf } from './recognize.ts';
@@ -10,14 +10,8 @@ interface Address {
   readonly port?: number;
 }
 
-interface Engine {
-  listen(options: ListenOptions): Promise<Server>;
-}
-
 /** The part of `servers` (src/testing/servers.ts) that is used here. */
 interface Servers {
-  addEntrance(engine: Engine, entrance: { open(): Promise<void>; close(): Promise<void> }): Promise<void>;
-  addListeningAddress(engine: Engine, address: Address): void;
   listensAt(address: Address): boolean;
   isReal(address: Address): boolean;
   fetch(address: Address, request: Request): Promise<Response>;
@@ -45,28 +39,20 @@ export function registerUpstash(servers: Servers, environment: Environment): voi
   hookFetch(servers, environment, { replacesLocal: true });
 }
 
-/** For the setup files: points the variables at `engine`. The port is for child processes and fetch polyfills. */
-export async function serveUpstash(
+/**
+ * For the setup files: points the variables at the test file's engine, on which `serve` opens a port. The port is for
+ * child processes and fetch polyfills.
+ */
+export function serveUpstash(
   servers: Servers,
-  engine: Engine,
   environment: Environment,
+  serve: (options: ListenOptions, announce: (port: number) => void) => Promise<void>,
 ): Promise<void> {
   const token = new RealWorld().randomName(16);
-  let server: Server | undefined;
-  let port = 0;
-  await servers.addEntrance(engine, {
-    async open() {
-      server = await engine.listen({ port, http: { token } });
-      server.unref();
-      port = server.port;
-    },
-    async close() {
-      await server?.close();
-    },
+  return serve({ http: { token } }, (port) => {
+    Object.assign(environment, upstashVariables(`http://127.0.0.1:${port}`, token));
+    hookFetch(servers, environment, { remote: { port } });
   });
-  servers.addListeningAddress(engine, { port });
-  Object.assign(environment, upstashVariables(`http://127.0.0.1:${port}`, token));
-  hookFetch(servers, environment, { remote: { port } });
 }
 
 /** Answers the SDK's requests in this process, so that they work under fake timers and never reach the real service. */

@@ -1,4 +1,4 @@
-/** `tidelock/register` in Jest 29 and 30, in the situations that real projects create. */
+/** `tidelock/register` and `tidelock/jest` in Jest 29 and 30, in the situations that real projects create. */
 import { cpSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { beforeAll, describe, expect, inject, it } from 'vitest';
@@ -108,6 +108,7 @@ describe.each([29, 30])('Jest %i', (version) => {
       `jest-environment-jsdom@${version}`,
       'ioredis@5',
       'redis@5',
+      '@upstash/redis@1',
     ];
     await run(
       folder,
@@ -131,6 +132,18 @@ describe.each([29, 30])('Jest %i', (version) => {
     const output = await jest([], flag, '--no-cache');
     expect(output).toMatch(/Tests: +7 passed, 7 total/);
     expect(output).not.toMatch(/Error|Warning|JEST-01|did not exit|failed to exit/);
+  });
+
+  it('tidelock/jest sets the variables before imports run, and rolls each test back', async () => {
+    write(
+      'setup.spec.js',
+      `const redis = new (require('ioredis'))(process.env.REDIS_URL ?? 'redis://127.0.0.1:1');
+      const upstash = require('@upstash/redis').Redis.fromEnv();
+      test.each([1, 2])('starts empty', async () => expect([await redis.incr('n'), await upstash.incr('n')]).toEqual([1, 2]));
+      afterAll(() => redis.disconnect());`,
+    );
+    const config = { transform: {}, testMatch: ['**/setup.spec.js'], setupFilesAfterEnv: ['tidelock/jest'] };
+    expect(await jest([], '--config', JSON.stringify(config))).toMatch(/Tests: +2 passed, 2 total/);
   });
 
   it('passes with ES modules', async () => {

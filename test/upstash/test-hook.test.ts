@@ -5,8 +5,9 @@ import { join } from 'node:path';
 import { Redis } from '@upstash/redis';
 import { afterEach, beforeEach, expect, it, onTestFinished, vi } from 'vitest';
 import { Servers } from '../../src/testing/servers.ts';
+import { engineOfTests, serveTests } from '../../src/testing/setup.ts';
 import { usesUpstash } from '../../src/upstash/environment.ts';
-import { registerUpstash, serveUpstash } from '../../src/upstash/test-hook.ts';
+import { registerUpstash } from '../../src/upstash/test-hook.ts';
 import { until } from '../support/until.ts';
 
 const realFetch = fetch;
@@ -50,10 +51,9 @@ it('register gives each database its own engine, and leaves other requests alone
 });
 
 it('the setup files replace real credentials and hard-coded hosts, and open a port for other processes', async () => {
-  const engine = servers.at();
-  onTestFinished(() => engine.close());
+  onTestFinished(() => engineOfTests(servers).close());
   const environment: Record<string, string> = { UPSTASH_REDIS_REST_URL: 'https://real.upstash.io' };
-  await serveUpstash(servers, engine, environment);
+  await serveTests(servers, { beforeEach: () => {}, afterEach: () => {} }, environment);
   const { UPSTASH_REDIS_REST_URL: url, UPSTASH_REDIS_REST_TOKEN: token } = environment;
   expect(await connect(url, token).incr('n')).toBe(1);
   expect(await connect('https://real.upstash.io').incr('n')).toBe(2);
