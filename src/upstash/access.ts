@@ -1,5 +1,4 @@
 /** Decides who may use the HTTP server: holders of the token, and never a web page. */
-import { timingSafeEqual } from 'node:crypto';
 import type { IncomingMessage } from 'node:http';
 import type { Core } from '../core/core.ts';
 import { RestError, splitTarget } from './request.ts';
@@ -13,16 +12,15 @@ export function isLoopback(host: string): boolean {
 
 /** Returns the check for each request, which throws a RestError. */
 export function accessCheck(core: Core, token: string | undefined): (request: IncomingMessage) => void {
-  const expected = token === undefined ? undefined : Buffer.from(token);
   return (request) => {
     const { origin, 'sec-fetch-site': site = 'none', host = '' } = request.headers;
     // Browsers add these headers, and a page cannot remove them. `none` means that the user typed the URL.
     if (origin !== undefined || site !== 'none')
       throw new RestError(403, 'ERR requests from web pages are not allowed');
-    if (expected === undefined ? !core.users.default.isOpen : !matches(givenToken(request), expected))
+    if (token === undefined ? !core.users.default.isOpen : !matches(givenToken(request), token))
       throw new RestError(401, 'WRONGPASS invalid or missing auth token');
     // Without a token, a page could reach us under its own host name by DNS rebinding.
-    if (expected === undefined && !isLoopback(host.replace(/:\d+$/, '')))
+    if (token === undefined && !isLoopback(host.replace(/:\d+$/, '')))
       throw new RestError(403, 'ERR without a token, the host in the URL must be localhost or 127.0.0.1');
   };
 }
@@ -32,9 +30,10 @@ function givenToken({ headers: { authorization = '' }, url = '' }: IncomingMessa
   return new URLSearchParams(splitTarget(url)[1]).get('_token') ?? '';
 }
 
-/** Compares in constant time. */
-function matches(token: string, expected: Buffer): boolean {
-  const given = Buffer.from(token);
-  const isSameLength = given.length === expected.length;
-  return timingSafeEqual(isSameLength ? given : expected, expected) && isSameLength;
+/** Compares in constant time. `timingSafeEqual` would need a new Buffer for each request. */
+function matches(given: string, token: string): boolean {
+  let difference = given.length ^ token.length;
+  for (let i = 0; i < given.length; i++)
+    difference |= given.charCodeAt(i) ^ token.charCodeAt(i % token.length);
+  return difference === 0;
 }

@@ -5,6 +5,7 @@ import type { Core } from '../core/core.ts';
 import { TcpListener } from '../server/listener.ts';
 import { DEFAULT_HOST, type ListenOptions, retainFilesSoon, type Server } from '../server/server.ts';
 import { accessCheck, isLoopback } from './access.ts';
+import type { Send } from './dialect.ts';
 import { checkMethod, MAX_BODY_BYTES, parseRequest, tooLarge } from './request.ts';
 import { type RestResponse, responseHeaders, STREAM_HEADERS } from './response.ts';
 import { type EventSink, failureResponse, openEventStream, restSession } from './rest-session.ts';
@@ -22,7 +23,7 @@ export async function listenHttp(core: Core, options: ListenOptions): Promise<Se
     throw new TypeError(`the HTTP server needs a token to listen on ${hosts.join(' ')}`);
   if (token === undefined && !core.users.default.isOpen)
     throw new TypeError('the HTTP server needs a token, because the engine has a password');
-  const checkAccess = accessCheck(core, token);
+  const site: Site = { core, checkAccess: accessCheck(core, token), idleSessions: [] };
   const sockets = new Set<Socket>();
   let keepsProcess = true;
   const accept = (socket: Socket): void => {
@@ -42,7 +43,7 @@ export async function listenHttp(core: Core, options: ListenOptions): Promise<Se
   };
   const create = () =>
     createServer({ keepAliveTimeout: KEEP_ALIVE_MS }, (request, response) => {
-      void serve(core, { request, response, checkAccess });
+      void serve(site, request, response);
     }).on('connection', accept);
   const tcp = new TcpListener({ accept, create, backlog: core.config['tcp-backlog'] });
   await tcp.open({ port, hosts });
@@ -68,14 +69,19 @@ export async function listenHttp(core: Core, options: ListenOptions): Promise<Se
   };
 }
 
-interface Exchange {
-  readonly request: IncomingMessage;
-  readonly response: ServerResponse;
+interface Site {
+  readonly core: Core;
   readonly checkAccess: (request: IncomingMessage) => void;
+  /** A request leaves no state in its session, and creating one costs more than most commands. */
+  readonly idleSessions: Send[];
 }
 
 /** Never rejects. After an early error, Node discards the rest of the body, so the client can still read the response. */
-async function serve(core: Core, { request, response, checkAccess }: Exchange): Promise<void> {
+async function serve(
+  { core, checkAccess, idleSessions }: Site,
+  request: IncomingMessage,
+  response: ServerResponse,
+): Promise<void> {
   const send = (answer: RestResponse): void => {
     response.writeHead(answer.status, responseHeaders(answer, core.stats.commandsProcessed)).end(answer.body);
   };
@@ -85,7 +91,11 @@ async function serve(core: Core, { request, response, checkAccess }: Exchange): 
     checkAccess(request);
     const call = parseRequest({ target, headers, body: await readBody(request) });
     if (call.kind === 'stream') response.on('close', openEventStream(core, call.argv, eventSink(response)));
-    else send(await runCall(call, restSession(core)));
+    else {
+      const session = idleSessions.pop() ?? restSession(core);
+      send(await runCall(call, session));
+      idleSessions.push(session);
+    }
   } catch (error) {
     send(failureResponse(core, error));
   }

@@ -1,4 +1,4 @@
-/** Connects REST requests to an engine. Each request has its own session, because the protocol is stateless. */
+/** Connects REST requests to an engine. A session serves one request at a time. */
 import { type ByteString, toText } from '../base/bytes.ts';
 import { ErrorReply, type Reply } from '../base/reply.ts';
 import { type Peer, Session, SILENT_PEER } from '../core/client/session.ts';
@@ -29,9 +29,9 @@ export function restSession(core: Core): Send {
     true,
   );
   session.isUpstash = true;
-  session.user = core.users.default;
-  session.refreshGuard();
   return async (commands) => {
+    session.user = core.users.default;
+    session.refreshGuard();
     const replies: Reply[] = [];
     for (const argv of commands) {
       const reply = execute(core, session, argv);
