@@ -47,7 +47,7 @@ for (const { what, run } of WORKLOADS) {
     [COMMANDS, () => run(ours)],
     [COMMANDS, () => run(mock)],
   ]);
-  addRow(what, rates, 0.25);
+  addRow(what, rates, 0.2);
 }
 printTable('An ioredis client on tidelock, per second of CPU time', rows);
 

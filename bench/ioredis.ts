@@ -1,5 +1,5 @@
 /**
- * Claim: with an in-process engine, an ioredis client takes at most 1.3 times as long as on a stream that answers instantly.
+ * Goal: with an in-process engine, an ioredis client takes at most 1.3 times as long as on a stream that answers instantly.
  * That stream parses and stores nothing, so it measures ioredis itself: no server can be faster. Also compares the same
  * client on redis-server over loopback, if that is installed.
  * Run: npx tsx bench/ioredis.ts
