@@ -112,6 +112,7 @@ export function scriptLinter(options: LintOptions): ScriptLinter {
     target: versions[0],
     services,
     globals,
+    validRequests: new Set(),
     severities: new Map(
       (Object.keys(RULES) as RuleName[]).map((rule) => [
         rule,
@@ -121,7 +122,9 @@ export function scriptLinter(options: LintOptions): ScriptLinter {
   };
   const setups = [
     setup,
-    ...versions.slice(1).map((version) => ({ ...setup, target: version, services: [] })),
+    ...versions
+      .slice(1)
+      .map((version) => ({ ...setup, target: version, services: [], validRequests: new Set<string>() })),
   ];
   return (source, context = {}) => joined(setups.map((each) => new Linter(source, each, context).findings()));
 }
@@ -142,6 +145,7 @@ interface Setup {
   readonly target: Target | undefined;
   readonly services: Targets['services'];
   readonly globals: readonly string[];
+  readonly validRequests: Set<string>;
   readonly severities: ReadonlyMap<RuleName, Severity | 'off'>;
 }
 
@@ -251,6 +255,7 @@ class Linter {
       portability,
       declared: new Set([...globals, ...(this.#context.globals ?? []), ...directives.globals]),
       helpers,
+      validRequests: this.#setup.validRequests,
       assigned: chunk.assignedGlobals,
       isLibrary,
       globals: isLibrary ? sandboxes.function : sandboxes.script,

@@ -108,6 +108,11 @@ export class LuaVm {
     });
   }
 
+  /** Parses a text without preparing it to run. @throws LuaError for a syntax error */
+  check(source: string, chunkName: string): void {
+    withinMemory(() => parse(source, chunkName, FROM_OUTSIDE));
+  }
+
   #interpret(proto: Proto): LuaFunction {
     const watched =
       this.watch?.(proto) ??

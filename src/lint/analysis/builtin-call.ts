@@ -73,7 +73,8 @@ function callCommand(
   { settings, frame }: Surroundings,
   isCaught: boolean,
 ): Value {
-  const { report, target, portability, hasOtherReplies } = settings;
+  const { report, target, portability, validRequests, hasOtherReplies } = settings;
+  for (const arg of args) settings.helpers?.addPlainUse(arg);
   if (values.length === 0) {
     if (!isOpen) reportNoCommand(at, report);
     return UNKNOWN;
@@ -86,6 +87,7 @@ function callCommand(
     report,
     target,
     portability,
+    validRequests,
     isCaught,
     isReadonly: frame.isReadonly,
     onWrite,

@@ -307,7 +307,8 @@ export class ExpressionAnalyzer {
     if (e.operator === '==' || e.operator === '~=') this.absences.compare(e, left, right);
     else if (!/[<>]/.test(e.operator) || (left.types & right.types & ~FALSY) !== 0)
       for (const value of [left, right]) this.absences.use(value, e.at);
-    if (/[<>]/.test(e.operator)) this.arrays.compare(e);
+    if (e.operator === '..') for (const side of [e.left, e.right]) this.#settings.helpers?.addPlainUse(side);
+    else if (/[<>]/.test(e.operator)) this.arrays.compare(e);
     const isHarmless = this.#careful.has(e) || this.#isRedundant(e, left, right);
     return operate(e, left, right, isHarmless ? () => {} : this.#settings.report);
   }

@@ -4,7 +4,7 @@
  * context-insensitive analysis), so the cost is at most twice that of the first pass.
  */
 import type { Report, RuleName } from '../finding/rule.ts';
-import type { Call, FunctionBody } from '../syntax/tree.ts';
+import type { Call, Expression, FunctionBody, Variable } from '../syntax/tree.ts';
 import type { Arguments } from '../value/builtin.ts';
 import type { Environment, HelperCalls, Settings } from '../value/frame.ts';
 import { changed, FALSY, NIL, SOURCE, TYPE, UNKNOWN, union, type Value } from '../value/value.ts';
@@ -28,9 +28,15 @@ export class CallFollower implements HelperCalls {
   /** In the order in which their definitions end, so callees precede their callers. */
   readonly #functions = new Map<FunctionBody, Environment>();
   readonly #calls = new Map<FunctionBody, Map<Call, Arguments>>();
+  readonly #plainUses = new Map<Variable, Set<Expression>>();
 
   addFunction(body: FunctionBody, environment: Environment): void {
     this.#functions.set(body, environment);
+  }
+
+  addPlainUse(e: Expression): void {
+    if (e.kind !== 'name' || e.variable?.kind !== 'parameter') return;
+    this.#plainUses.set(e.variable, (this.#plainUses.get(e.variable) ?? new Set()).add(e));
   }
 
   addCall(body: FunctionBody, call: Call, args: Arguments): void {
@@ -46,7 +52,11 @@ export class CallFollower implements HelperCalls {
     for (const body of [...this.#functions.keys()].reverse()) {
       const parameters = this.#parametersOf(body);
       const environment = this.#functions.get(body) as Environment;
-      if (parameters.some(isInformative)) first.revisit({ body, environment, parameters }, second);
+      const matters = (value: Value, i: number): boolean => {
+        const parameter = body.parameters[i] as Variable;
+        return isInformative(value, this.#plainUses.get(parameter)?.size === parameter.reads);
+      };
+      if (parameters.some(matters)) first.revisit({ body, environment, parameters }, second);
     }
   }
 
@@ -79,9 +89,11 @@ function joinArguments(values: readonly Value[]): Value {
   return changed(all, { likely: all.likely & ~TYPE.nil, repliedAt: undefined });
 }
 
-/** Whether a second pass can find anything with this value. Key names and the script's own tables do not. */
-function isInformative({ types, sources, table, growsWith, json }: Value): boolean {
+/** Whether a second pass can find anything with this value. Key names and the script's own tables do not help. */
+function isInformative(value: Value, isOnlyPassedOn: boolean): boolean {
+  const { types, sources, table, growsWith, json, fraction, size } = value;
   if (growsWith !== undefined || json !== undefined || table !== undefined) return true;
   if (types === UNKNOWN.types || (types & TYPE.table) !== 0) return false;
+  if (isOnlyPassedOn) return fraction !== undefined || Boolean(size);
   return (types & TYPE.number) !== 0 || (sources & SOURCE.keys) === 0;
 }

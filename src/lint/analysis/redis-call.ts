@@ -30,6 +30,7 @@ export interface CommandSurroundings {
   readonly isReadonly: boolean;
   /** Undefined if only versions of servers are targets. */
   readonly portability?: ServiceCheck | undefined;
+  readonly validRequests?: Set<string> | undefined;
   /** It is called with redis.pcall. */
   readonly isCaught?: boolean;
   /** Called for a command that writes. */
@@ -39,11 +40,7 @@ export interface CommandSurroundings {
 /** What stands for a word that is not constant where only its position matters. It is no number and no option. */
 const ANY_WORD = bytes('\0');
 /** Commands that this package does not have: they are not checked, but they are not unknown either. */
-const LATER_COMMANDS: ReadonlyMap<string, Origin> = new Map([
-  ['xackdel', { since: '8.2.0' }],
-  ['xdelex', { since: '8.2.0' }],
-  ['vrange', { since: '8.4.0' }],
-]);
+const LATER_COMMANDS: ReadonlyMap<string, Origin> = new Map([['vrange', { since: '8.4.0' }]]);
 /** What redis.call accepts. */
 const ACCEPTED = TYPE.string | TYPE.number;
 

@@ -27,7 +27,7 @@ export function checkCommandArguments(
   command: Command,
   request: Words,
   at: number,
-  around: Pick<Settings, 'report' | 'target'>,
+  around: Pick<Settings, 'report' | 'target' | 'validRequests'>,
 ): boolean {
   const { words, isOpen } = request;
   const isTooMany = command.arity > 0 && words.length > command.arity;
@@ -44,7 +44,9 @@ export function checkCommandArguments(
   const syntax = readSyntax(command);
   const matching = { isOpen, target: around.target };
   const texts = args.map(({ text }) => text);
-  const mismatch = findMismatch(syntax, texts, matching);
+  const shape = JSON.stringify([command.fullName, isOpen, texts]);
+  const mismatch = around.validRequests?.has(shape) ? undefined : findMismatch(syntax, texts, matching);
+  if (mismatch === undefined) around.validRequests?.add(shape);
   if (mismatch === undefined) {
     const conflict = findConflict(syntax, texts);
     if (conflict !== undefined) {

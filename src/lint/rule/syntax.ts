@@ -21,7 +21,7 @@ export function checkSyntax(
   report: Report,
 ): boolean {
   try {
-    vm.read(body, '@user_script');
+    vm.check(body, '@user_script');
     return true;
   } catch (failure) {
     if (!(failure instanceof LuaError)) throw failure;

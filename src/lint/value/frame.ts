@@ -52,6 +52,8 @@ export interface Helper {
 /** Is told about the script's own functions and their calls. */
 export interface HelperCalls {
   addFunction(body: FunctionBody, environment: Environment): void;
+  /** A parameter is used where any string or number will do: in `..`, or as an argument of a command. */
+  addPlainUse(e: Expression): void;
   addCall(body: FunctionBody, call: Call, args: Arguments): void;
 }
 
@@ -69,6 +71,8 @@ export interface Settings {
   readonly target: Target | undefined;
   /** Undefined if no service or other server is a target. */
   readonly portability?: ServiceCheck | undefined;
+  /** The requests that are known to match their command's syntax. Scripts of one project repeat them often. */
+  readonly validRequests?: Set<string> | undefined;
   /** Collects what is passed to the script's own functions. */
   readonly helpers?: HelperCalls;
   /** A function is being analysed again, with the values that its callers pass. */

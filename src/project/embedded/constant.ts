@@ -55,6 +55,7 @@ const PASSES_ON = /(?:dedent|indent|trim|lua|^String|^freeze$|minif)/i;
 /** Functions that make the path of a file, from a folder and names. */
 const MAKES_PATH = /^(?:join|resolve|URL|fileURLToPath)$/;
 const READS_FILE = /^(?:readFileSync|readFile|readLua\w*|loadLua\w*)$/;
+const KNOWN_CALLS = [/^(?:require|import)$/, BUILDS_TEXT, PASSES_ON, MAKES_PATH, READS_FILE];
 
 export class Constants {
   readonly #programs: Programs;
@@ -351,6 +352,8 @@ export class Constants {
     { value, name }: { readonly value: Value; readonly name: string },
     scope: Scope,
   ): Value {
+    // Most calls in a file have nothing to do with scripts, and their arguments are the bulk of the work.
+    if (value.kind !== 'function' && !KNOWN_CALLS.some((pattern) => pattern.test(name))) return UNKNOWN;
     const args = this.#list(tokens, open, scope).value;
     const items = args.kind === 'list' ? args.items : [];
     const [first = UNKNOWN] = items;

@@ -61,6 +61,8 @@ const NO_ALIASES: PathsMatcher = () => [];
 /** If a file is broken, its imports stay unknown, and the scripts that need them are reported as not checked. */
 function readMatcher(path: string): PathsMatcher {
   try {
+    // The library takes 12 ms to load, and most projects have no aliases.
+    if (!/"(?:paths|baseUrl|extends)"/.test(readFileSync(path, 'utf8'))) return NO_ALIASES;
     return createPathsMatcher({ path, config: parseTsconfig(path) }) ?? NO_ALIASES;
   } catch {
     return NO_ALIASES;

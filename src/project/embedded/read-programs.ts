@@ -44,7 +44,7 @@ export function readWithLuaFiles(
     [...file.source.matchAll(imports)].some(({ 1: path }) => {
       const imported = programs.imported(file, path as string);
       return imported instanceof Program && imported.mayHaveScript;
-    }) || /\.lua\b/.test(file.source);
+    }) || /\.lua['"`?]/.test(file.source);
   const users = read.filter((program) => !program.mayHaveScript && isUser(program));
   return programScripts([...withScripts, ...users].flatMap(scriptFinder(programs)), programs);
 }

@@ -121,6 +121,9 @@ function textAt(
   const before = tokens[index - 1];
   const isBeginning = before === undefined || (before.kind !== 'string' && OPENS.test(before.text));
   if (!isBeginning && tokens[index]?.kind !== 'string') return undefined;
+  const token = tokens[index];
+  if (token?.kind === 'number' || (token?.kind === 'mark' && token.text !== '(' && token.text !== '['))
+    return undefined;
   const name = nameBefore(program.file.source, tokens, index);
   if (textOf(before) === '(' && SEARCHES.test(textOf(tokens[index - 2]) ?? '')) return undefined;
   const first = orStringAlone(constants.at(program, position), position, (alone) =>
@@ -128,7 +131,7 @@ function textAt(
   );
   const { next } = first;
   const value =
-    constants.withAdditions(program, name, tokens[index]?.start ?? 0) ?? inLines(first.value, program, index);
+    constants.withAdditions(program, name, token?.start ?? 0) ?? inLines(first.value, program, index);
   if (value.kind !== 'text' || next === index || !value.pieces.some(({ kind }) => kind === 'known'))
     return undefined;
   const evidence =
