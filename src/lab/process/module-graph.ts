@@ -30,12 +30,14 @@ interface CompiledFile {
 const RESOLVED = new WeakMap<CompiledFiles, Map<string, string>>();
 
 /** Gets the globals of a process, and returns the function of the module. */
-type Outer = (...globals: unknown[]) => (...module: unknown[]) => void;
+type Outer = (...globals: unknown[]) => (...module: unknown[]) => unknown;
 
 interface Module {
   exports: unknown;
   readonly filename: string;
   readonly id: string;
+  /** The promise of a module with top-level await. */
+  evaluation?: unknown;
 }
 
 /** The parameters of a module's function, for CommonJS and for ES modules. */
@@ -66,6 +68,12 @@ export interface GraphOptions {
    * itself. Default none.
    */
   readonly given?: (name: string) => unknown;
+  /** Finds the file for a name. Default: as Node does. */
+  readonly resolve?: typeof resolveModule;
+  /** Translates a file to CommonJS. Default: with esbuild. */
+  readonly translate?: typeof translate;
+  /** Whether a translated file uses top-level await, so that it must be loaded with `evaluate`. Default none. */
+  readonly isAsync?: (file: string) => boolean;
 }
 
 /** The modules of one process. */
@@ -78,10 +86,12 @@ export class ModuleGraph {
   readonly #resolved: Map<string, string>;
   readonly #monitor: ProcessMonitor;
   readonly #given: (name: string) => unknown;
+  readonly #options: GraphOptions;
 
   constructor(world: World, options: GraphOptions = {}) {
     const { compiled = new Map(), network = NO_NETWORK, monitor = NO_MONITOR, env = {} } = options;
     this.#compiled = compiled;
+    this.#options = options;
     this.#monitor = monitor;
     this.#given = options.given ?? (() => undefined);
     this.#resolved = RESOLVED.get(compiled) ?? new Map();
@@ -108,6 +118,13 @@ export class ModuleGraph {
   require(name: string, from: string): unknown {
     const builtin = this.#builtin(name);
     return builtin === undefined ? this.#moduleOf(name, from, 'require').exports : builtin;
+  }
+
+  /** Loads a file, waits for its top-level await, and returns its exports. */
+  async evaluate(file: string): Promise<{ readonly exports: unknown }> {
+    const module = this.#moduleOf(file, file, 'require');
+    await module.evaluation;
+    return module;
   }
 
   /** What an ES module gets for an import: another ES module as it is, CommonJS as Node presents it. */
@@ -141,7 +158,7 @@ export class ModuleGraph {
     const label = `${way}\0${dirname(from)}\0${name}`;
     let file = this.#resolved.get(label);
     if (file === undefined) {
-      file = resolveModule(name, from, way);
+      file = (this.#options.resolve ?? resolveModule)(name, from, way);
       if (!isAbsolute(file)) throw new ForbiddenModule(name, from);
       this.#resolved.set(label, file);
     }
@@ -163,7 +180,8 @@ export class ModuleGraph {
     const { outer, isEsModule } = this.#compile(file);
     const inner = outer(...this.#values);
     if (isEsModule) {
-      inner(module.exports, (name: string) => this.#import(name, file), module, importMetaOf(file));
+      const importFrom = (name: string) => this.#import(name, file);
+      module.evaluation = inner(module.exports, importFrom, module, importMetaOf(file));
       return;
     }
     const require = (name: string) => this.require(name, file);
@@ -176,10 +194,12 @@ export class ModuleGraph {
     if (compiled === undefined) {
       const { isEsModule, loader } = kindOf(file);
       const text = readFileSync(file, 'utf8').replace(/^#!.*/, '');
-      const body = loader === undefined ? text : this.#monitor.aside(() => translate(text, loader, file));
+      const { translate: toCommonJs = translate, isAsync } = this.#options;
+      const body = loader === undefined ? text : this.#monitor.aside(() => toCommonJs(text, loader, file));
+      const keyword = isAsync?.(file) ? 'async function' : 'function';
       const given = isEsModule ? ES_MODULE : COMMON_JS;
       const mode = isEsModule ? "'use strict';" : '';
-      const source = `(function (${this.#names.join(', ')}) { return function (${given}) { ${mode}${body}\n}; })`;
+      const source = `(function (${this.#names.join(', ')}) { return ${keyword} (${given}) { ${mode}${body}\n}; })`;
       compiled = { outer: evaluateHere(source, file) as Outer, isEsModule };
       this.#compiled.set(file, compiled);
     }

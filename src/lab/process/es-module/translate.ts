@@ -33,9 +33,15 @@ export function kindOf(file: string): FileKind {
   return KINDS[ending] ?? COMMON_JS;
 }
 
+export interface Translation {
+  readonly code: string;
+  /** The source map as JSON, if one was asked for. */
+  readonly map: string;
+}
+
 /** The part of esbuild that is used here. */
 interface Esbuild {
-  transformSync(source: string, options: object): { readonly code: string };
+  transformSync(source: string, options: object): Translation;
 }
 
 /**
@@ -43,8 +49,12 @@ interface Esbuild {
  * level
  */
 export function translate(source: string, loader: NonNullable<FileKind['loader']>, file: string): string {
-  const { code } = loadEsbuild(file).transformSync(source, {
-    loader,
+  return transform(source, file, { loader }).code;
+}
+
+/** The same with further options for esbuild. */
+export function transform(source: string, file: string, options: object): Translation {
+  return loadEsbuild(file).transformSync(source, {
     format: 'cjs',
     platform: 'node',
     target: 'node20',
@@ -54,8 +64,8 @@ export function translate(source: string, loader: NonNullable<FileKind['loader']
     // A dynamic import must use the loader of the process, not that of Node.
     supported: { 'dynamic-import': false },
     logLevel: 'silent',
+    ...options,
   });
-  return code;
 }
 
 function loadEsbuild(file: string): Esbuild {
