@@ -25,6 +25,7 @@ const SCRIPTS = [
   'structs',
   'wire',
   'lab',
+  'race',
   'editor',
   'tools',
 ];

@@ -248,7 +248,7 @@ export const PARTS: Parts = {
     'core/memory/eviction.ts': ['core/memory/memory-limits.ts'],
   },
   // Only an exploration that loads a module needs what Node has besides sockets and timers.
-  'race-modules': { 'race/caller/fresh-module.ts': ['race/explore.ts'] },
+  'race-modules': { 'race/load/fresh-module.ts': ['race/explore.ts'] },
   replication: { [REPLICATION]: [ENVIRONMENT] },
   replica: {
     'replication/state/info.ts': [REPLICATION, 'replication/master/connected-replicas.ts'],

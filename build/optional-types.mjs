@@ -7,10 +7,10 @@ import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 // tsup has joined these.
 rmSync('dist/declaration', { recursive: true });
 
-const OPTIONAL = /^import .* from '(fast-check)';$/gm;
+const OPTIONAL = /^import .* from '(fast-check|ioredis|redis)';$/gm;
 
 for (const name of readdirSync('dist').filter((file) => /\.d\.c?ts$/.test(file))) {
   const text = readFileSync(`dist/${name}`, 'utf8');
-  if (OPTIONAL.test(text))
+  if (text.search(OPTIONAL) >= 0)
     writeFileSync(`dist/${name}`, text.replace(OPTIONAL, '// @ts-ignore: $1 is an optional peer\n$&'));
 }

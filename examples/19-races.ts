@@ -1,6 +1,6 @@
 /**
- * A race that no test shows, because a test runs one order of commands: two customers buy the last ticket. All orders are tried, first
- * with code that reads and then writes, and then with a script that does both at once.
+ * A race condition that ordinary tests miss, because they run only one interleaving: two customers buy the last ticket. `explore` tries
+ * all interleavings, first of code that reads and then writes, and then of a script that does both atomically.
  * Run: npm run example -- examples/19-races.ts
  */
 import type { Redis } from 'ioredis';
@@ -27,4 +27,4 @@ const race = await explore({ setup, clients: [buy, buy] }).catch((found: RaceFou
 console.log('message' in race ? race.message : 'no race');
 
 const { tried } = await explore({ setup, clients: [buyAtOnce, buyAtOnce] });
-console.log(`\nwith a script: no race in ${tried} orders`);
+console.log(`\nwith a script: no race in ${tried} schedules`);

@@ -1,97 +1,152 @@
-/** The options of `explore`, and their checks. */
+/** The options of `explore`, and their validation. */
 import { checkOptions, optionNames } from '../base/option-name.ts';
 import type { Engine } from '../engine/engine.ts';
-import type { ClientChoice } from './caller/client.ts';
-import { FAULTS, type Fault } from './order/fault.ts';
+import type { ClientChoice } from './redis/client.ts';
+import { isPlainObject } from './runtime/value-text.ts';
+import { FAULTS, type Fault } from './schedule/move.ts';
+import type { StepTargets } from './step/instrument.ts';
 
-// biome-ignore lint/suspicious/noExplicitAny: the client is of the library that `client` chooses, in the user's version.
-type Client = any;
-// biome-ignore lint/suspicious/noExplicitAny: each caller may return something else.
-type Result = any;
+// biome-ignore lint/suspicious/noExplicitAny: results, loaded modules and custom clients have types that only the user knows.
+type Untyped = any;
 
-/** The data while an order runs, for the rule `always`: synchronous calls. */
+/** Synchronous access to the data in the middle of a schedule, for `always`. */
 export type RaceView = Pick<Engine, 'call' | 'callBuffer'>;
 
-/** What `explore` takes. */
-export interface ExploreOptions {
+/** The options of `explore`. `Client` is what the callers, `setup` and `finally` are given. */
+export interface ExploreOptions<Client = Untyped> {
   /**
-   * The code of the callers, which runs as if each were a process of its own. Each gets a client of its own, connected to an
-   * embedded Redis.
+   * One function for each concurrent caller, such as a request. Each is given its own client of an embedded Redis, and may use
+   * your application's client instead.
    */
-  readonly clients: readonly ((redis: Client, second: Client) => unknown)[];
+  readonly clients: readonly ((redis: Client, second: Untyped) => unknown)[];
+  /** Callers that need not finish, such as a queue worker. They start first, and are stopped after each schedule. */
+  readonly background?: readonly ((redis: Client, second: Untyped) => unknown)[];
   /**
-   * A module of the application, which is loaded anew for each call, and which the callers get instead of a client: for code with
-   * clients, caches or counters of its own. A caller with a second parameter gets a client there. A path from the current folder, or a URL.
+   * Other shared resources whose async calls are interleaved too: a `pg` pool, PGlite, Prisma, Drizzle, `fetch`, or any object
+   * with async methods. Pass a function if `setup` creates them.
+   *
+   * @example
+   * explore({ steps: { db, mailer }, setup: resetDatabase, clients: [() => signUp('ada'), () => signUp('ada')] })
+   */
+  readonly steps?: StepTargets | (() => StepTargets);
+  /** Runs before every schedule, when Redis is empty. Seed the data here, and reset your database and mocks. */
+  readonly setup?: (redis: Client) => unknown;
+  /**
+   * An invariant for the end of every schedule, which fails if it throws or returns false. `results` contains what the callers
+   * returned, or undefined for those that threw. Default: the outcome must equal that of some serial execution.
+   */
+  readonly finally?: (redis: Client, results: readonly Untyped[]) => unknown;
+  /** A synchronous invariant that is checked after every step. It fails if it throws or returns false. */
+  readonly always?: (view: RaceView) => unknown;
+  /**
+   * Recognises results that mean "I did nothing, try again", for the default check. Errors, `null`, `false` and HTTP 409, 423
+   * and 429 always count as such refusals.
+   */
+  readonly refused?: (result: Untyped) => unknown;
+  /**
+   * A module that is loaded afresh for every call, as if each caller were a separate process. The callers are given its exports,
+   * and a client as their second argument. A path from the working directory, or a URL.
    *
    * @example
    * explore({ load: './src/seats.ts', clients: [({ reserve }) => reserve('alice'), ({ reserve }) => reserve('bob')] })
    */
   readonly load?: string | URL;
-  /** Writes the first data. */
-  readonly setup?: (redis: Client) => unknown;
-  /**
-   * A rule for the end of each order: it is broken if this throws or returns false. `results` has what the callers have returned,
-   * undefined for those that threw. Default: results and data must be those of some order of whole calls.
-   */
-  readonly finally?: (redis: Client, results: readonly Result[]) => unknown;
-  /** A rule for the data after each command, synchronous: it is broken if this throws or returns false. */
-  readonly always?: (view: RaceView) => unknown;
-  /** What the callers get: a client of the installed `ioredis` or `redis`, or what this function returns. Default `ioredis`. */
+  /** The library of the clients that are handed out, or a function that creates one. Default: `ioredis` if it is installed. */
   readonly client?: ClientChoice;
-  /** The callers use one client, as the requests of one web server do. Default false. */
+  /** The clients that are handed out share one connection, as the requests of one web server do. Default false. */
   readonly sharesClient?: boolean;
-  /** What may go wrong besides the order, once in each: a rule should then say what is right. Default nothing. */
+  /** The faults to inject, at most one in each schedule. Default none. */
   readonly faults?: readonly Fault[];
-  /** Runs only this order, such as `abba`: the one that a RaceFound has. */
+  /** Runs only the schedule with this replay code, such as `abba`. */
   readonly order?: string;
-  /** How long it may take to try orders. Default 4; with more, the test may need a longer timeout. */
+  /** The time limit of the search. Default 4, which fits the test timeout of Vitest and Jest, or none if `schedules` is set. */
   readonly seconds?: number;
+  /** The most schedules to try. Unlike `seconds`, this checks the same on every machine. Default: no limit. */
+  readonly schedules?: number;
 }
 
 const NAMES = optionNames<ExploreOptions>({
   clients: true,
-  load: true,
+  background: true,
+  steps: true,
   setup: true,
   finally: true,
   always: true,
+  refused: true,
+  load: true,
   client: true,
   sharesClient: true,
   faults: true,
   order: true,
   seconds: true,
+  schedules: true,
 });
 
 const ALIASES = {
   callers: 'clients',
+  workers: 'background',
   module: 'load',
   before: 'setup',
+  beforeEach: 'setup',
   invariant: 'always',
   check: 'finally',
   timeout: 'seconds',
+  iterations: 'schedules',
+  numRuns: 'schedules',
 };
 
-/** More callers than letters have no names, and nobody could read the order. */
-const MOST_CALLERS = 26;
+/** Each caller is named by a letter. */
+const MAX_CALLERS = 26;
 
-/** @throws TypeError that says which option is wrong, and what it takes */
+const isFunction = (value: unknown): boolean => typeof value === 'function';
+
+/** @throws TypeError or RangeError that names the wrong option */
 export function checkExploreOptions(options: ExploreOptions): void {
   checkOptions(options, NAMES, { what: 'explore', aliases: ALIASES });
-  const { clients, client = 'ioredis', seconds = 1, faults = [], order, load } = options ?? {};
-  if (!Array.isArray(clients) || clients.length === 0 || clients.some((each) => typeof each !== 'function'))
+  const {
+    clients,
+    background = [],
+    client = 'ioredis',
+    faults = [],
+    order,
+    load,
+    steps = [],
+  } = options ?? {};
+  if (!Array.isArray(background) || !background.every(isFunction))
+    throw new TypeError('background must be an array of functions');
+  if (!Array.isArray(clients) || clients.length + background.length === 0 || !clients.every(isFunction))
     throw new TypeError(
       'explore needs the callers as functions: explore({ clients: [(redis) => reserve(redis), …] })',
     );
-  if (clients.length > MOST_CALLERS) throw new RangeError(`explore takes up to ${MOST_CALLERS} callers`);
-  for (const name of ['setup', 'finally', 'always'] as const)
-    if (options[name] !== undefined && typeof options[name] !== 'function')
-      throw new TypeError(`${name} is a function`);
-  if (typeof client !== 'function' && client !== 'ioredis' && client !== 'redis')
-    throw new TypeError("client is 'ioredis', 'redis', or a function that returns a client");
+  if (clients.length + background.length > MAX_CALLERS)
+    throw new RangeError(`explore takes up to ${MAX_CALLERS} callers`);
+  for (const name of ['setup', 'finally', 'always', 'refused'] as const)
+    if (options[name] !== undefined && !isFunction(options[name]))
+      throw new TypeError(`${name} must be a function`);
+  if (!isFunction(client) && client !== 'ioredis' && client !== 'redis')
+    throw new TypeError("client must be 'ioredis', 'redis', or a function that returns a client");
   if (load !== undefined && typeof load !== 'string' && !(load instanceof URL))
-    throw new TypeError('load is the path of a module, or its URL');
+    throw new TypeError('load must be the path or URL of a module');
   if (!Array.isArray(faults) || faults.some((each) => !FAULTS.includes(each)))
-    throw new TypeError(`faults is a list of ${FAULTS.map((each) => `'${each}'`).join(', ')}`);
+    throw new TypeError(`faults must be an array of ${FAULTS.map((each) => `'${each}'`).join(', ')}`);
   if (order !== undefined && typeof order !== 'string')
-    throw new TypeError("order is a text with a letter for each step, such as 'abba'");
-  if (!(seconds > 0)) throw new RangeError(`seconds is a number above 0, not ${seconds}`);
+    throw new TypeError("order must be a replay code, such as 'abba'");
+  if (!isFunction(steps) || steps === (globalThis.fetch as unknown)) checkStepTargets(steps);
+  const { seconds = 1, schedules = 1 } = options;
+  if (!(seconds > 0)) throw new RangeError(`seconds must be a number above 0, not ${seconds}`);
+  if (!Number.isInteger(schedules) || schedules < 1)
+    throw new RangeError(`schedules must be an integer above 0, not ${schedules}`);
+}
+
+/** @throws TypeError unless it is an array or a plain object that contains objects */
+export function checkStepTargets(steps: unknown): asserts steps is StepTargets {
+  if (!(Array.isArray(steps) || isPlainObject(steps)))
+    throw new TypeError(
+      'steps must list the shared objects, as in steps: { db, mailer } or steps: [db, mailer]',
+    );
+  for (const [name, value] of Object.entries(steps))
+    if (Object(value) !== value)
+      throw new TypeError(
+        `steps: ${name} is ${value}. If \`setup\` creates it, pass a function: steps: () => ({ db })`,
+      );
 }

@@ -66,9 +66,14 @@ const EXPECTED: Readonly<Record<string, readonly RegExp[]>> = {
     /ERR lua\/token-bucket\.lua:20: attempt to compare nil with number/,
   ],
   '19-races.ts': [
-    /The calls return \[true, true\]/,
+    /the calls returned \[true, true\]/,
     /a buy +b buy\n/,
-    /with a script: no race in \d+ orders/,
+    /with a script: no race in \d+ schedules/,
+  ],
+  '20-stale-cache.ts': [
+    /^Race condition: price is 10/,
+    /DEL price → 0 +examples\/20-stale-cache\.ts:\d+/,
+    /with generations: no race in \d+ schedules, which cover all/,
   ],
 };
 

@@ -45,7 +45,7 @@ it('finds a race', async () => {
   for (const client of ['ioredis', 'redis'])
     await explore({ client, clients: [add, add] }).then(
       () => { throw new Error('no race was found'); },
-      (error) => { if (!error.message.includes('total is 1 and not 2')) throw error; },
+      (error) => { if (!error.message.includes('total is 1, but')) throw error; },
     );
 });
 `;

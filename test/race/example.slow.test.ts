@@ -115,8 +115,8 @@ const EXAMPLES: Readonly<Record<string, ExploreOptions>> = {
     client: connected,
     clients: ['ada', 'bob'].map((name) => async (client: object) => {
       const store = new Sessions({ client });
-      await store.set(name, { cookie: {} } as never);
-      return store.get(name);
+      await store.set('session', { cookie: {}, name } as never);
+      return (await store.get('session')) !== null;
     }),
   },
   '05-clients.ts': {
@@ -198,8 +198,8 @@ const EXAMPLES: Readonly<Record<string, ExploreOptions>> = {
   '14-keyv.ts': {
     clients: ['ada', 'bob'].map((name) => async () => {
       const cache = new Keyv(new KeyvRedis('redis://127.0.0.1:7000'));
-      await cache.set(name, 1, 1_000);
-      return cache.get(name);
+      await cache.set('visitor', name, 1_000);
+      return cache.has('visitor');
     }),
   },
   '15-socket-io.ts': {
@@ -240,7 +240,8 @@ it('is known of each example', () => {
   const files = readdirSync(new URL('../../examples', import.meta.url)).filter((name) =>
     name.endsWith('.ts'),
   );
-  expect(Object.keys(EXAMPLES)).toEqual(files.sort());
+  // This one explores itself, with a database.
+  expect([...Object.keys(EXAMPLES), '20-stale-cache.ts'].sort()).toEqual(files.sort());
 });
 
 it.each(Object.entries(EXAMPLES))('%s holds in all orders', async (_, options) => {

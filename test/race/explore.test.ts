@@ -1,8 +1,10 @@
 /** The options of `explore`, and what it says of wrong ones. */
 import type { Redis } from 'ioredis';
-import { describe, expect, it, vi } from 'vitest';
+import { afterEach, describe, expect, it, vi } from 'vitest';
 import { explore } from '../../src/race.ts';
 import { messageOf, reserve } from '../support/race/reserve.ts';
+
+afterEach(() => vi.unstubAllEnvs());
 
 it('`always` sees the data between two commands of one caller', async () => {
   const move = async (redis: Redis) => {
@@ -14,7 +16,7 @@ it('`always` sees the data between two commands of one caller', async () => {
     clients: [move],
     always: (view) => Number(view.call('GET', 'from')) + Number(view.call('GET', 'to')) === 9,
   });
-  expect(await messageOf(rule)).toMatch(/^The rule `always` is broken\.\n/);
+  expect(await messageOf(rule)).toMatch(/^The `always` check returned false\.\n/);
 });
 
 it('leads from its error to the line of the test', async () => {
@@ -35,9 +37,8 @@ it('says of an order from the environment that it may be for another test', asyn
   vi.stubEnv('TIDELOCK_ORDER', 'abbbaa');
   const once = (redis: Redis) => redis.incr('seats');
   await expect(explore({ clients: [once, once] })).rejects.toThrow(
-    /^TIDELOCK_ORDER=abbbaa does not fit here: caller b has ended .+ run only that one, as with -t 'its name'$/,
+    /^TIDELOCK_ORDER=abbbaa does not fit this test: caller b has finished .+ select that one with -t 'its name'$/,
   );
-  vi.unstubAllEnvs();
 });
 
 describe('bad input', () => {
@@ -45,9 +46,13 @@ describe('bad input', () => {
     [{}, /^explore needs the callers as functions/],
     [{ clients: [] }, /^explore needs the callers as functions/],
     [{ clients: [() => {}], callers: [] }, /^explore has no option 'callers': did you mean 'clients'\?/],
-    [{ clients: [() => {}], client: 'valkey' }, /^client is 'ioredis', 'redis', or a function/],
-    [{ clients: [() => {}], seconds: 0 }, /^seconds is a number above 0, not 0/],
-    [{ clients: [() => {}], setup: 'SET a 1' }, /^setup is a function/],
+    [{ clients: [() => {}], client: 'valkey' }, /^client must be 'ioredis', 'redis', or a function/],
+    [{ clients: [() => {}], seconds: 0 }, /^seconds must be a number above 0, not 0/],
+    [{ clients: [() => {}], setup: 'SET a 1' }, /^setup must be a function/],
+    [{ clients: [() => {}], schedules: 1.5 }, /^schedules must be an integer above 0/],
+    [{ clients: [() => {}], steps: { db: undefined } }, /^steps: db is undefined. If `setup` creates it/],
+    [{ clients: [() => {}], steps: new Map() }, /^steps must list the shared objects/],
+    [{ clients: [() => {}], steps: { send: async () => {} } }, /^steps: send is a function, which can't be/],
   ])('%j is refused with a sentence', async (options, message) => {
     await expect(explore(options as never)).rejects.toThrow(message);
   });
@@ -55,13 +60,13 @@ describe('bad input', () => {
   it('tells of a call that throws whatever comes first', async () => {
     const misspelt = (redis: Redis) => (redis as unknown as { gett(key: string): unknown }).gett('seats');
     await expect(explore({ clients: [reserve('alice'), misspelt] })).rejects.toThrow(
-      /^caller b throws in all orders of whole calls, so there is nothing to compare: TypeError: redis.gett is not a function/,
+      /^Caller b throws in every serial execution, so there is nothing to compare: TypeError: redis.gett is not a function/,
     );
   });
 
   it('tells of callers that use no client of the explorer', async () => {
     await expect(explore({ clients: [() => 1, () => 2] })).rejects.toThrow(
-      /^no caller has sent a command to the explorer: /,
+      /^Nothing was checked: no caller sent a Redis command/,
     );
   });
 
@@ -69,7 +74,7 @@ describe('bad input', () => {
     const misspelt = (redis: Redis) => (redis as unknown as { gett(key: string): unknown }).gett('seats');
     const error: Error = await explore({ clients: [misspelt, misspelt], ...rules }).catch((reason) => reason);
     expect(error.message).toBe(
-      'caller a throws before anybody has sent a command to the explorer: TypeError: redis.gett is not a function',
+      'Caller a throws before anything has reached Redis: TypeError: redis.gett is not a function',
     );
     expect(error.cause).toBeInstanceOf(TypeError);
   });

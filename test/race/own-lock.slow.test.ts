@@ -49,6 +49,6 @@ it.each<readonly [string, ExploreOptions]>([
 
 it('permits for more than one do not keep them apart, which is seen', async () => {
   await expect(explore({ setup: begin, ...twice({ permits: 2 }) })).rejects.toThrow(
-    /^The rule `finally` is broken/,
+    /^The `finally` check returned false/,
   );
 });

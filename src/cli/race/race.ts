@@ -1,27 +1,42 @@
-/** `tidelock race`: explores the callers that a file exports, with modules of its own for each call. */
+/** `tidelock race`: explores the callers that a file exports. Each call gets a fresh copy of the file. */
 import { writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { RealWorld } from '../../base/world.ts';
-import { moduleLoader } from '../../race/caller/fresh-module.ts';
-import { quoted } from '../../race/environment.ts';
+import { quoteForShell } from '../../race/environment.ts';
 import { explore } from '../../race/explore.ts';
+import { ModuleLoader } from '../../race/load/fresh-module.ts';
 import type { ExploreOptions } from '../../race/option.ts';
 import { RaceFound } from '../../race/report/race-found.ts';
 import { fail } from '../terminal/output.ts';
 
-/** What a file may export: options of `explore`. */
-type Exports = Partial<Omit<ExploreOptions, 'load' | 'order' | 'seconds'>>;
-type Words = Pick<ExploreOptions, 'seconds' | 'faults' | 'order'> & { readonly svg?: string };
+type Flags = Pick<ExploreOptions, 'seconds' | 'schedules' | 'faults' | 'order'> & { readonly svg?: string };
+/** The options of `explore` that a file may export, by name or in its default export. */
+type Exports = Partial<ExploreOptions> & { readonly default?: Partial<ExploreOptions> };
 
-const OPTIONS = ['setup', 'finally', 'always', 'client', 'sharesClient', 'faults'] as const;
+const OPTIONS = [
+  'setup',
+  'finally',
+  'always',
+  'refused',
+  'steps',
+  'client',
+  'sharesClient',
+  'faults',
+] as const;
 
-export async function race(file: string, { svg, ...words }: Words): Promise<void> {
+export async function race(file: string, { svg, ...flags }: Flags): Promise<void> {
   try {
-    const { tried, runs, summary } = await explore({ ...optionsOf(resolve(file)), ...words });
-    console.log(`No race: ${summary}. ${tried} tried, with ${runs} runs of the code.`);
+    const { tried, isComplete } = await explore({ ...(await readOptions(resolve(file))), ...flags });
+    const scope = flags.order === undefined ? 'any interleaving' : `the schedule ${flags.order}`;
+    const count = `${tried} ${tried === 1 ? 'schedule' : 'schedules'} tried`;
+    console.log(
+      isComplete
+        ? `No race in ${scope} (${count}).`
+        : `No race found, but the search is incomplete (${count}).`,
+    );
   } catch (error) {
     if (error instanceof RaceFound) {
-      const again = `npx tidelock race ${file} --order ${quoted(error.order)}`;
+      const again = `npx tidelock race ${file} --order ${quoteForShell(error.order)}`;
       console.log(error.message.replace(/TIDELOCK_ORDER=.*$/, () => again));
       if (svg !== undefined) writeFileSync(svg, error.svg);
       process.exitCode = 1;
@@ -32,20 +47,25 @@ export async function race(file: string, { svg, ...words }: Words): Promise<void
   }
 }
 
+function unwrapDefault(exports: Exports): Partial<ExploreOptions> {
+  return exports.clients === undefined ? (exports.default ?? exports) : exports;
+}
+
 /** @throws Error for a file without callers */
-function optionsOf(path: string): ExploreOptions {
-  const exported = moduleLoader(path, process.env)(new RealWorld()) as Exports & {
-    readonly default?: Exports;
-  };
-  const own = exported.clients === undefined ? (exported.default ?? exported) : exported;
+async function readOptions(path: string): Promise<ExploreOptions> {
+  const loader = new ModuleLoader(path, process.env);
+  await loader.prepare();
+  const own = unwrapDefault((await loader.load(new RealWorld())).exports as Exports);
   if (!Array.isArray(own.clients))
     throw new Error(`${path} exports no \`clients\`: export const clients = [(redis) => …, (redis) => …]`);
   const options = Object.fromEntries(
     OPTIONS.flatMap((name) => (own[name] === undefined ? [] : [[name, own[name]]])),
   );
-  const clients = own.clients.map((_, index) => (module: typeof exported, redis: unknown) => {
-    const { clients = [] } = module.clients === undefined ? (module.default ?? {}) : module;
-    return clients[index]?.(redis, undefined);
-  });
-  return { ...options, clients, load: path };
+  const callers = (list: 'clients' | 'background') =>
+    (own[list] ?? []).map(
+      (_, index) => (copy: Exports, redis: unknown) => unwrapDefault(copy)[list]?.[index]?.(redis, undefined),
+    );
+  // The objects in `steps` belong to this copy of the file, so the callers must come from it too.
+  if (own.steps !== undefined) return { ...options, clients: own.clients, background: own.background ?? [] };
+  return { ...options, clients: callers('clients'), background: callers('background'), load: path };
 }

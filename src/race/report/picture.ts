@@ -1,7 +1,8 @@
-/** An order as a picture: an SVG that needs no other file, in the colours of the lab. */
+/** Draws a schedule as a self-contained SVG, in the colours of the lab. */
 import { escapeMarkup } from '../../lab/picture/escape.ts';
 import { COLOURS, THEME } from '../../lab/picture/style.ts';
-import type { Row } from './row.ts';
+import type { Row, Table } from './row.ts';
+import { columnWidths } from './table-text.ts';
 
 const TOP = 14;
 const LEFT = 34;
@@ -23,20 +24,28 @@ text{fill:var(--fg)}.dim{fill:var(--dim)}.mark{fill:var(--dim);text-anchor:end}
 .life{stroke:var(--c);stroke-opacity:.35}.step{fill:var(--c);fill-opacity:.14;stroke:var(--c);stroke-opacity:.6}
 .ends{fill:var(--c);fill-opacity:.3;stroke:var(--c)}.time{stroke:var(--dim);stroke-dasharray:3 3}`;
 
-/** Where the columns are. */
 interface Layout {
+  /** The left edge of each caller's column, and last that of the source locations. */
   readonly lefts: readonly number[];
   readonly width: number;
 }
 
-export function drawOrder(title: string, rows: readonly Row[]): string {
+export function drawSchedule(title: string, table: Table): string {
+  const { callers, rows } = table;
   const lines = title.match(TITLE_LINE) ?? [];
-  const layout = layOut(lines, rows);
+  const layout = layOut(lines, table);
   const headHeight = lines.length * TITLE_HEIGHT;
-  const height = headHeight + topOf(rows.length) + PADDING;
-  const life = layout.lefts.map((left, column) => {
-    const x = left + 3;
-    return `<line class="life ${colourOf(column)}" x1="${x}" x2="${x}" y1="${topOf(1)}" y2="${topOf(rows.length - 1)}"/>`;
+  const bottom = topOf(rows.length + 1);
+  const height = headHeight + bottom + LINE + PADDING;
+  const columns = callers.map(({ title: name, ending }, column) => {
+    const x = layout.lefts[column] ?? 0;
+    const colour = colourOf(column);
+    const life = `<line class="life ${colour}" x1="${x + 3}" x2="${x + 3}" y1="${topOf(1)}" y2="${bottom}"/>`;
+    return (
+      write(name, `name ${colour}`, [x, topOf(0)]) +
+      life +
+      (ending && box(ending, `ends ${colour}`, [x, bottom]))
+    );
   });
   return `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 ${layout.width} ${height}" width="${layout.width}" height="${height}" role="img">
 <title>${escapeMarkup(title)}</title>
@@ -44,20 +53,22 @@ export function drawOrder(title: string, rows: readonly Row[]): string {
 ${STYLE}</style>
 ${lines.map((line, at) => `<text class="title" x="${PADDING}" y="${20 + at * TITLE_HEIGHT}">${escapeMarkup(line)}</text>`).join('\n')}
 <g transform="translate(0 ${headHeight})">
-${life.join('\n')}
-${rows.map((row, at) => drawRow(row, topOf(at), layout)).join('\n')}
+${columns.join('\n')}
+${rows.map((row, at) => drawRow(row, topOf(at + 1), layout)).join('\n')}
 </g>
 </svg>
 `;
 }
 
-function layOut(title: readonly string[], rows: readonly Row[]): Layout {
-  const own = rows.filter(({ kind }) => kind !== 'all');
+function layOut(title: readonly string[], table: Table): Layout {
   const lefts: number[] = [];
   let left = LEFT;
-  for (const column of (rows[0]?.cells ?? []).keys()) {
+  for (const letters of [
+    ...columnWidths(table),
+    Math.max(0, ...table.rows.map(({ location }) => location.length)),
+  ]) {
     lefts.push(left);
-    left += widthOf(Math.max(...own.map(({ cells }) => cells[column]?.length ?? 0))) + GAP;
+    left += widthOf(letters) + GAP;
   }
   return {
     lefts,
@@ -65,24 +76,28 @@ function layOut(title: readonly string[], rows: readonly Row[]): Layout {
   };
 }
 
-function drawRow({ kind, mark, cells }: Row, top: number, { lefts, width }: Layout): string {
-  const write = (x: number, style: string, words: string): string =>
-    `<text class="${style}" x="${x}" y="${top + BOX / 2 + 4}">${escapeMarkup(words)}</text>`;
-  const number = write(LEFT - PADDING, 'mark', mark);
-  if (kind === 'all') {
-    const y = top + BOX;
-    const line = `<line class="time" x1="${LEFT}" x2="${width - PADDING}" y1="${y}" y2="${y}"/>`;
-    return number + line + write(LEFT + 2 * PADDING, 'dim', cells.join(''));
+function drawRow({ mark, column, text, location }: Row, top: number, { lefts, width }: Layout): string {
+  const number = write(mark, 'mark', [LEFT - PADDING, top]);
+  if (column === undefined) {
+    const line = `<line class="time" x1="${LEFT}" x2="${width - PADDING}" y1="${top + BOX}" y2="${top + BOX}"/>`;
+    return number + line + write(text, 'dim', [LEFT + 2 * PADDING, top]);
   }
-  const drawn = cells.map((cell, column) => {
-    const x = lefts[column] ?? 0;
-    if (cell === '') return '';
-    if (kind === 'names') return write(x, `name ${colourOf(column)}`, cell);
-    const style = `${kind} ${colourOf(column)}`;
-    const box = `<rect class="${style}" x="${x}" y="${top}" width="${widthOf(cell.length)}" height="${BOX}" rx="3"/>`;
-    return box + write(x + PADDING, '', cell);
-  });
-  return number + drawn.join('');
+  return (
+    number +
+    box(text, `step ${colourOf(column)}`, [lefts[column] ?? 0, top]) +
+    write(location, 'dim', [lefts.at(-1) ?? 0, top])
+  );
+}
+
+type Point = readonly [x: number, top: number];
+
+function write(text: string, style: string, [x, top]: Point): string {
+  return `<text class="${style}" x="${x}" y="${top + BOX / 2 + 4}">${escapeMarkup(text)}</text>`;
+}
+
+function box(text: string, style: string, [x, top]: Point): string {
+  const frame = `<rect class="${style}" x="${x}" y="${top}" width="${widthOf(text.length)}" height="${BOX}" rx="3"/>`;
+  return frame + write(text, '', [x + PADDING, top]);
 }
 
 function topOf(row: number): number {

@@ -1,15 +1,13 @@
-/** RaceFound: the error of an exploration that has found an order in which something goes wrong. Its message shows the order. */
+/** The error that reports a failing schedule, and the first sentence of its message. */
 import { isError, recogniseCopies } from '../../base/error.ts';
-import type { Problem } from '../judge/judge.ts';
-import type { Outcome, WholeCalls } from '../judge/serializable.ts';
-import { codeOf, letterOf } from '../order/order-code.ts';
-import type { Finding } from '../search/search.ts';
-import { columnsOf } from './columns.ts';
-import { drawOrder } from './picture.ts';
-import { rowsOf } from './row.ts';
+import type { Outcome } from '../check/outcome.ts';
+import { compareEffects, type Difference, type SerialOutcomes } from '../check/serial-outcomes.ts';
+import { callerLetter } from '../runtime/actor.ts';
+import type { Problem } from '../search/runner.ts';
+import { excerpt } from './excerpt.ts';
 
-/** So many results of whole calls are shown. */
-const MOST_SHOWN = 6;
+/** The most alternatives or differences that a headline lists. */
+const MAX_LISTED = 4;
 
 interface RaceFacts {
   readonly order: string;
@@ -19,17 +17,17 @@ interface RaceFacts {
 }
 
 /**
- * The error with which `explore` rejects when it has found an order of commands in which something goes wrong: the shortest
- * one. The message shows it, with a column for each caller.
+ * The error with which `explore` rejects when a schedule fails. Its message shows every step with its file and line. If an
+ * invariant has thrown, that error is the `cause`.
  */
 export class RaceFound extends Error {
   static {
     recogniseCopies(RaceFound, 'RaceFound');
   }
   override readonly name = 'RaceFound';
-  /** The order as a short text, such as `abba`, for the option `order`. */
+  /** The replay code of the schedule, such as `abba`. Pass it as the `order` option to run only this schedule. */
   readonly order: string;
-  /** How many beginnings of orders were tried until then. */
+  /** The number of schedules that were run. */
   readonly tried: number;
   readonly #draw: () => string;
 
@@ -40,76 +38,86 @@ export class RaceFound extends Error {
     this.#draw = draw;
   }
 
-  /** A picture of the order: the text of an SVG file. */
+  /** A picture of the schedule, as the contents of an SVG file. */
   get svg(): string {
     return this.#draw();
   }
 }
 
-/** What the message says besides the order. */
-interface Circumstances {
-  /** What the callers are called. */
-  readonly names: readonly string[];
-  readonly whole: WholeCalls;
-  readonly tried: number;
-  /** The command that runs an order again. */
-  readonly again: (code: string) => string;
-}
-
-export function raceFound(finding: Finding, { names, whole, tried, again }: Circumstances): RaceFound {
-  const { problem, order } = finding;
-  const cause = problem.kind === 'rule' ? problem.error : undefined;
-  const code = codeOf(order.steps);
-  const end = `${tried} ${tried === 1 ? 'order' : 'orders'} tried. Again, also in a debugger: ${again(code)}`;
-  const title = headline(problem, whole);
-  const rows = rowsOf(finding, names);
-  const draw = (): string => drawOrder(title, rows);
-  return new RaceFound(`${title}\n\n${columnsOf(rows)}\n\n${end}`, { order: code, tried, cause, draw });
-}
-
-function headline(problem: Problem, whole: WholeCalls): string {
+export function describeProblem(problem: Problem): string {
   switch (problem.kind) {
     case 'stuck':
-      return `${listOf(problem.callers.map(letterOf))} ${problem.callers.length > 1 ? 'wait' : 'waits'} for ever.`;
-    case 'rule':
-      return `The rule \`${problem.rule}\` is broken${reasonOf(problem.error)}.`;
-    case 'not whole':
-      return unexplained(problem.outcome, whole);
+      return problem.callers.length > 1
+        ? `Callers ${list(problem.callers.map(callerLetter))} never finish.`
+        : `Caller ${list(problem.callers.map(callerLetter))} never finishes.`;
+    case 'invariant':
+      return `The \`${problem.name}\` check ${describeFailure(problem.error)}.`;
+    case 'not serializable':
+      return `Race condition: ${describeMismatch(problem.outcome, problem.serial)}.`;
     default:
       return problem satisfies never;
   }
 }
 
-function reasonOf(error: unknown): string {
-  if (error === undefined) return '';
-  return `: ${isError(error) ? error.message.trim().replace(/\.$/, '') : String(error)}`;
+function describeFailure(error: unknown): string {
+  if (error === undefined) return 'returned false';
+  return `failed: ${isError(error) ? error.message.trim().replace(/\.$/, '') : String(error)}`;
 }
 
-/** What was compared, and how it differs. */
-function unexplained(own: Outcome, whole: WholeCalls): string {
-  const nearest = whole.nearest(own);
+function describeMismatch(actual: Outcome, serial: SerialOutcomes): string {
+  const nearest = serial.nearest(actual);
   if (nearest === undefined) {
-    const all = [...new Set(whole.results.map((results) => `[${results.join(', ')}]`))];
-    const shown = all.length > MOST_SHOWN ? [...all.slice(0, MOST_SHOWN), '…'] : all;
-    return `The calls return [${own.results.join(', ')}], which no order of whole calls gives: one after another, they return ${listOf(shown, 'or')}.`;
+    const own = actual.results.filter((each) => each !== undefined);
+    const all = [...new Set([...own, ...serial.results.flat()])];
+    const show = (results: readonly string[]) => `[${results.map((each) => excerpt(each, all)).join(', ')}]`;
+    return `the calls returned ${show(own)}, but one at a time they return ${list(serial.results.map(show), 'or')}`;
   }
-  const values = whole.differences(own, nearest).map((name) => {
-    const [value, wanted] = [whole.valueIn(own, name), whole.valueIn(nearest, name)];
-    const key = name.replace(/^0 /, '');
-    if (value.text !== wanted.text)
-      return `${key} is ${value.text ?? 'missing'} and not ${wanted.text ?? 'missing'}`;
-    return `${key} ${value.canExpire ? 'expires' : 'never expires'}`;
-  });
-  const refused = nearest.results.indexOf(undefined);
-  if (refused >= 0 && !own.hasDeaths)
-    return `Caller ${letterOf(refused)} ${verbOf(own.results[refused])}, as if it had done nothing, but ${listOf(values)}.`;
-  return `The calls leave data that no order of whole calls leaves: ${listOf(values)}.`;
+  const differences = compareEffects(actual, nearest).map(describeDifference);
+  const [found, expected] = [0, 1].map((side) => list(differences.map((pair) => pair[side] as string)));
+  const refused = actual.results.findIndex(
+    (result, at) => result !== undefined && nearest.results[at] === undefined,
+  );
+  if (refused < 0) return `${found}, but if the calls run one at a time, ${expected}`;
+  const result = actual.results[refused] as string;
+  const verb = result === 'throws' ? 'threw' : `returned ${excerpt(result, [])}`;
+  return `caller ${callerLetter(refused)} ${verb} as if it had done nothing, but ${found}. Without that call, ${expected}`;
 }
 
-function verbOf(result: string | undefined): string {
-  return result === 'throws' ? result : `returns ${result}`;
+/** Returns what happened, and what a serial execution gives. */
+function describeDifference(
+  difference: Difference,
+  _at: number,
+  all: readonly Difference[],
+): readonly [string, string] {
+  if (difference.kind === 'write') {
+    const call = excerpt(
+      difference.call,
+      all.map((each) => (each.kind === 'write' ? each.call : '')),
+    );
+    return [
+      `${call} ${times(difference.actual)}`,
+      `${all.length > 1 ? call : 'it'} ${times(difference.expected)}`,
+    ];
+  }
+  const { name, actual, expected } = difference;
+  const key = name.replace(/^0 /, '');
+  const subject = all.length > 1 ? key : 'it';
+  if (actual.text === expected.text)
+    return actual.canExpire
+      ? [`${key} has a TTL`, `${subject} has none`]
+      : [`${key} has no TTL`, `${subject} has one`];
+  const texts = [actual.text ?? 'missing', expected.text ?? 'missing'] as const;
+  return [`${key} is ${excerpt(texts[0], texts)}`, `${subject} is ${excerpt(texts[1], texts)}`];
 }
 
-function listOf(items: readonly string[], word = 'and'): string {
-  return items.length < 2 ? items.join('') : `${items.slice(0, -1).join(', ')} ${word} ${items.at(-1)}`;
+function times(count: number): string {
+  return ['never runs', 'runs once', 'runs twice'][count] ?? `runs ${count} times`;
+}
+
+function list(all: readonly string[], conjunction = 'and'): string {
+  const items =
+    all.length > MAX_LISTED ? [...all.slice(0, MAX_LISTED), `${all.length - MAX_LISTED} more`] : all;
+  return items.length < 2
+    ? items.join('')
+    : `${items.slice(0, -1).join(', ')} ${conjunction} ${items.at(-1)}`;
 }

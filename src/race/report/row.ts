@@ -1,79 +1,132 @@
-/** The lines that show an order: the callers, what has happened, and how each call has ended. */
-import { toText } from '../../base/bytes.ts';
-import { showEndInFull } from '../judge/call-end.ts';
-import { showReply, showRequests } from '../order/reply-text.ts';
-import type { RequestStep, Step } from '../order/step.ts';
-import type { Finding } from '../search/search.ts';
+/** The rows of a report: what each caller did, and where in the source. */
+import { describeEnding } from '../check/call-result.ts';
+import { callerLetter, type Step } from '../runtime/actor.ts';
+import { type CallSite, findCallSite, type SourceMapper } from '../runtime/source-line.ts';
+import type { TraceEvent } from '../schedule/execution.ts';
+import type { Run } from '../search/runner.ts';
+import { excerpt } from './excerpt.ts';
 
-/** The columns share so many characters, but each has at least LEAST_WIDTH. */
-const WHOLE_WIDTH = 130;
-const LEAST_WIDTH = 24;
-/** If the last steps are repeated so often, they are shown once. A repetition has at most LONGEST_PERIOD steps. */
-const MOST_REPETITIONS = 10;
-const LONGEST_PERIOD = 8;
-const ARROW = ' → ';
-const REMARKS = { 'lost reply': ', which is lost', lag: ' from a replica that lags' } as const;
+/** A loop of up to MAX_PERIOD steps is folded if it runs at least MIN_ROUNDS times. */
+const MIN_ROUNDS = 3;
+const MAX_PERIOD = 8;
+const FAULT_REMARKS = { 'lost reply': ', but the reply is lost', lag: ' from a lagging replica' } as const;
 
-/** A line. Its number, if it has one, and a text for each caller; `all` has one for all of them. */
 export interface Row {
-  readonly kind: 'names' | 'step' | 'all' | 'ends';
+  /** The number of the step; empty for a folded loop. */
   readonly mark: string;
-  readonly cells: readonly string[];
+  /** The index into `Table.callers`; undefined if the row concerns all of them. */
+  readonly column: number | undefined;
+  readonly text: string;
+  readonly location: string;
 }
 
-/** @param names what the callers are called */
-export function rowsOf({ order, problem }: Finding, names: readonly string[]): readonly Row[] {
-  const { steps, ends, dead } = order;
-  const stuck = problem.kind === 'stuck' ? problem.callers : [];
-  const last = ends.map((end, caller) => {
-    if (stuck.includes(caller)) return 'waits for ever';
-    return dead.has(caller) || end === undefined ? '' : showEndInFull(end);
-  });
-  const most = Math.max(LEAST_WIDTH, Math.floor(WHOLE_WIDTH / names.length));
-  const rows: readonly Row[] = [
-    { kind: 'names', mark: '', cells: names },
-    ...withoutRepetitions(steps.map((step, at) => rowOf(step, String(at + 1)))),
-    { kind: 'ends', mark: '', cells: last },
-  ];
-  return rows.map((row) =>
-    row.kind === 'all' ? row : { ...row, cells: names.map((_, at) => shorten(row.cells[at] ?? '', most)) },
+export interface Table {
+  /** The callers that took part, with how each has ended. */
+  readonly callers: readonly { readonly letter: string; readonly title: string; readonly ending: string }[];
+  readonly rows: readonly Row[];
+}
+
+/** @param names the names of the callers' functions */
+export function buildTable(
+  { events, endings, problem, moves }: Run,
+  names: readonly string[],
+  mapper: SourceMapper,
+): Table {
+  const steps = events.filter((event) => event.kind === 'step');
+  const callers = [...names.keys()].filter((caller) =>
+    moves.some((move) => 'caller' in move && move.caller === caller),
   );
+  const requests = [...new Set(steps.map(describeRequest))];
+  const replies = [...new Set(steps.map((step) => step.reply?.() ?? ''))];
+  const toRow = (event: TraceEvent): Omit<Row, 'mark'> => {
+    if (event.kind === 'wait') return { column: undefined, text: `${event.ms} ms pass`, location: '' };
+    if (event.kind === 'expiry') return { column: undefined, text: `${event.key} expires`, location: '' };
+    if (event.kind === 'crash')
+      return { column: callers.indexOf(event.caller), text: 'crashes', location: '' };
+    const reply =
+      event.reply && `${event.wasBlocked ? 'blocks, then ' : ''}${excerpt(event.reply(), replies)}`;
+    const text = `${excerpt(describeRequest(event), requests)} → ${reply ?? 'blocks'}${event.fault ? FAULT_REMARKS[event.fault] : ''}`;
+    return { column: callers.indexOf(event.actor.index), text, location: '' };
+  };
+  const endingTexts = endings.map((ending) =>
+    ending === undefined ? '' : describeEnding(ending).replace(/\s*\n\s*/g, ' '),
+  );
+  const describeCaller = (caller: number) => {
+    const isBackground = steps.some(({ actor }) => actor.index === caller && actor.role === 'background');
+    const ending = isBackground ? 'in the background' : excerpt(endingTexts[caller] ?? '', endingTexts);
+    const isStuck = problem?.kind === 'stuck' && problem.callers.includes(caller);
+    const letter = callerLetter(caller);
+    return {
+      letter,
+      title: `${letter} ${names[caller]}`.trim(),
+      ending: isStuck ? 'never finishes' : ending,
+    };
+  };
+  const rows = events.map((event, at) => ({ mark: String(at + 1), ...toRow(event) }));
+  // Reading a stack is slow, so only the steps that remain after folding are located.
+  const folded = foldLoops(rows, events);
+  const shown = folded.map(({ mark }) => events[Number(mark) - 1]);
+  const locations = locate(
+    shown.filter((event) => event?.kind === 'step'),
+    mapper,
+  );
+  return {
+    callers: callers.map(describeCaller),
+    rows: folded.map((row, at) => ({ ...row, location: locations.get(shown[at]) ?? '' })),
+  };
 }
 
-/** Who polls for ever does the same again and again. */
-function withoutRepetitions(rows: readonly Row[]): readonly Row[] {
-  for (let period = 1; period <= LONGEST_PERIOD; period++) {
-    let at = rows.length - 1;
-    while (at >= period && textOf(rows[at]) === textOf(rows[at - period])) at--;
-    const times = Math.floor((rows.length - 1 - at) / period);
-    if (times < MOST_REPETITIONS) continue;
-    return [...rows.slice(0, at + 1), { kind: 'all', mark: '', cells: [`… and so on, ${times} times`] }];
+/** `SET seats 0`, or `MULTI INCR visits; EXPIRE visits 10 EXEC`. */
+function describeRequest({ operations }: Step): string {
+  const texts = operations.map((operation) => operation.describe());
+  return texts[0] === 'MULTI' && texts.at(-1) === 'EXEC'
+    ? `MULTI ${texts.slice(1, -1).join('; ')} EXEC`
+    : texts.join('; ');
+}
+
+/** A package's line is added where the user's line alone doesn't tell the steps apart. */
+function locate(steps: readonly Step[], mapper: SourceMapper): ReadonlyMap<TraceEvent | undefined, string> {
+  const sites = steps.map(({ operations }) => findCallSite(operations[0]?.stack, mapper));
+  const describe = ({ user, library, isIndirect }: CallSite): string => {
+    if (user === undefined || library === undefined) return user ?? library ?? '';
+    const isAmbiguous = isIndirect || sites.some((other) => other.user === user && other.library !== library);
+    return isAmbiguous ? `${user} via ${library}` : user;
+  };
+  return new Map(steps.map((step, at) => [step, describe(sites[at] as CallSite)]));
+}
+
+/** Shows the first round of a polling loop, and counts the others. Sleeps match whatever their length, because of jitter. */
+function foldLoops(rows: readonly Row[], events: readonly TraceEvent[]): readonly Row[] {
+  const keys = rows.map(({ column, text }, at) =>
+    events[at]?.kind === 'wait' ? 'wait' : `${column} ${text.replace(/\d{13}/g, '')}`,
+  );
+  const folded: Row[] = [];
+  for (let at = 0; at < rows.length; ) {
+    const { period, rounds } = findLoop(keys, at);
+    const end = at + period * rounds;
+    folded.push(...rows.slice(at, at + period));
+    if (rounds > 1) {
+      const ms = events
+        .slice(at + period, end)
+        .reduce((sum, event) => sum + (event.kind === 'wait' ? event.ms : 0), 0);
+      const what = period === 1 ? `step ${at + 1} repeats` : `steps ${at + 1}-${at + period} repeat`;
+      const text = `… ${what} ${rounds - 1} more times${ms > 0 ? `, for ${ms} ms` : ''}`;
+      folded.push({ mark: '', column: undefined, text, location: '' });
+    }
+    at = end;
   }
-  return rows;
+  return folded;
 }
 
-function textOf(row: Row | undefined): string {
-  return row?.cells.join('\n') ?? '';
-}
-
-function rowOf(step: Step, mark: string): Row {
-  if (step.kind === 'wait') return { kind: 'all', mark, cells: [`${step.ms} ms pass`] };
-  if (step.kind === 'expiry') return { kind: 'all', mark, cells: [`${toText(step.key)} expires`] };
-  const cells: string[] = [];
-  cells[step.caller] = step.kind === 'crash' ? 'dies' : showExchange(step);
-  return { kind: 'step', mark, cells };
-}
-
-function showExchange({ requests, reply, isLate, fault }: RequestStep): string {
-  const answer = reply === undefined ? 'waits' : `${isLate ? 'waits, then ' : ''}${showReply(reply)}`;
-  const remark = fault === undefined ? '' : REMARKS[fault];
-  return `${showRequests(requests)}${ARROW}${answer}${remark}`;
-}
-
-/** Of a long request the end is left out, and the reply stays. */
-function shorten(text: string, width: number): string {
-  if (text.length <= width) return text;
-  const reply = text.slice(Math.max(0, text.lastIndexOf(ARROW)));
-  const kept = reply.length < width / 2 ? reply : '';
-  return `${text.slice(0, width - kept.length - 1)}…${kept}`;
+function findLoop(
+  keys: readonly string[],
+  from: number,
+): { readonly period: number; readonly rounds: number } {
+  for (let period = 1; period <= MAX_PERIOD; period++) {
+    let end = from + period;
+    while (end < keys.length && keys[end] === keys[end - period]) end++;
+    const rounds = Math.floor((end - from) / period);
+    if (rounds >= MIN_ROUNDS) return { period, rounds };
+  }
+  return { period: 1, rounds: 1 };
 }

@@ -1,82 +1,73 @@
-/** Replay: really runs the callers in the one order that a code describes, one at a time, as for a debugger. */
+/** Runs the one schedule that a replay code describes. */
+import { toText } from '../../base/bytes.ts';
+import { callerLetter } from '../runtime/actor.ts';
+import type { Execution } from '../schedule/execution.ts';
+import { defaultMove, type Move } from '../schedule/move.ts';
+import type { ReplayCode, Token } from '../schedule/replay-code.ts';
+import { lastRunner, type Run, type Runner, type Strategy } from './runner.ts';
 
-import { showEnd } from '../judge/call-end.ts';
-import type { Problem } from '../judge/judge.ts';
-import type { Order } from '../order/order.ts';
-import { codeOf, letterOf, readCode, type Token } from '../order/order-code.ts';
-import type { Move } from '../order/step.ts';
-import type { TrialEngine } from '../order/trial-engine.ts';
-import { goOn } from './default-order.ts';
-import { type Finding, MOST_MOVES, Search, type SearchTerms } from './search.ts';
-
-/** Returns what is wrong with the order, if anything is. @throws RangeError for a code that does not fit the callers */
-export async function replay(
-  tokens: readonly Token[],
-  terms: SearchTerms,
-  judgeEnd = (order: Order) => judgeAlone(order, terms),
-): Promise<Finding | undefined> {
-  const { engine, callers, judge } = terms;
-  let moves = 0;
-  let last: number | undefined;
-  let early: Problem | undefined;
-  const order = await callers.perform((each) => {
-    if (moves > 0) early = judge.afterStep();
-    if (early !== undefined || moves > MOST_MOVES + tokens.length) return undefined;
-    const token = tokens[moves++];
-    const move = token === undefined ? goOn(each, last) : moveOf(token, each, engine);
-    if (move?.kind === 'request') last = move.caller;
-    return move;
-  });
-  const problem = early ?? (await judgeEnd(order));
-  return problem && { problem, order };
-}
-
-/** Really runs the callers in an order that was found. Returns whether it ends in the same way. */
-export async function isReal({ order, problem }: Finding, terms: SearchTerms): Promise<boolean> {
-  const tokens = readCode(codeOf(order.steps));
-  const again = await replay(tokens, terms, (each) => terms.judge.atEnd(each));
-  const endsOf = ({ ends }: Order) => ends.map((end) => end && showEnd(end)).join('\n');
-  return again?.problem.kind === problem.kind && endsOf(again.order) === endsOf(order);
-}
-
-/** What is right is only tried afterwards, so that a debugger stops in this order first. */
-async function judgeAlone(order: Order, terms: SearchTerms): Promise<Problem | undefined> {
-  const { judge } = terms;
-  if (!order.isEnd || !judge.comparesWholeCalls) return judge.atEnd(order);
-  const outcome = judge.outcomeOf(order);
-  const whole = { ...terms, faults: [], mostSwitches: 0, untilMs: Number.POSITIVE_INFINITY };
-  await new Search(whole).run();
-  return judge.compare(outcome);
-}
-
-function moveOf(token: Token, order: Order, engine: TrialEngine): Move {
-  switch (token.kind) {
-    case 'wait':
-      return { kind: 'wait', untilMs: engine.clock.ms + token.ms };
-    case 'expiry': {
-      const place = engine.expiring.find(({ key }) => key === token.key);
-      if (place === undefined) throw new RangeError(`order: no key ${token.key} can expire at this point`);
-      return { kind: 'expiry', db: place.db, key: place.key };
-    }
-    case 'crash':
-      return token;
-    case 'request': {
-      const { caller, choice, fault } = token;
-      const move = order.at[caller] && order.requestsOf(caller)[choice];
-      if (move === undefined) throw new RangeError(`order: ${reasonOf(order, caller)}`);
-      return fault === undefined ? move : { ...move, fault };
-    }
-    default:
-      return token satisfies never;
+/** @throws RangeError if the code doesn't fit the callers */
+export async function replay(runner: Runner, { tokens, omitsOthers }: ReplayCode): Promise<Run> {
+  const isMentioned = (caller: number) =>
+    tokens.some((token) => 'caller' in token && token.caller === caller);
+  const callers = runner.everyone.callers.filter((caller) => !omitsOthers || isMentioned(caller));
+  for (let plan = tokens; ; ) {
+    const strategy = new Replay(runner, plan);
+    const run = await runner.run({ callers, othersFollow: false }, strategy, 'report');
+    if (strategy.misfit === undefined) return run;
+    if (strategy.lateSleeper === undefined) throw new RangeError(`order: ${strategy.misfit}`);
+    // In the codes of tidelock 0.1, a caller that begins by sleeping does so from the start, without a letter.
+    plan = [{ kind: 'start', caller: strategy.lateSleeper }, ...plan];
   }
 }
 
-function reasonOf(order: Order, caller: number): string {
-  const name = letterOf(caller);
-  const steps = order.steps.length;
-  const moment = order.at[caller];
-  if (moment === undefined) return `there is no caller ${name}`;
-  if (order.isOver(caller)) return `caller ${name} has ended after ${steps} steps, and has no further one`;
-  const sleeps = Number.isFinite(moment.wakesMs) ? `, but sleeps: let time pass with +${moment.wakesMs}` : '';
-  return `caller ${name} sends nothing after ${steps} steps${sleeps}`;
+class Replay implements Strategy {
+  /** Why a token could not be followed. */
+  misfit: string | undefined;
+  /** A caller that was started after time had passed, and then had no step. */
+  lateSleeper: number | undefined;
+  readonly #runner: Runner;
+  readonly #tokens: readonly Token[];
+  #at = 0;
+
+  constructor(runner: Runner, tokens: readonly Token[]) {
+    this.#runner = runner;
+    this.#tokens = tokens;
+  }
+
+  choose(moves: readonly Move[], execution: Execution): Move | undefined {
+    const token = this.#tokens[this.#at];
+    if (token === undefined || this.misfit !== undefined)
+      return defaultMove(moves, lastRunner(execution.moves));
+    if (token.kind === 'step' && execution.actors[token.caller]?.hasStarted === false)
+      return { kind: 'start', caller: token.caller };
+    this.#at++;
+    const move = this.#toMove(token, execution);
+    if (typeof move !== 'string') return move;
+    this.misfit = move;
+    return this.choose(moves, execution);
+  }
+
+  /** Returns the reason if the token doesn't fit. */
+  #toMove(token: Token, { actors, events, moves, nowMs }: Execution): Move | string {
+    const { host, stage } = this.#runner.sandbox;
+    if (token.kind === 'wait') return token;
+    if (token.kind === 'expiry') {
+      const place = host.server.expiring.find(({ key }) => toText(key) === token.key);
+      return place === undefined
+        ? `no key ${token.key} can expire at this point`
+        : { kind: 'expiry', ...place };
+    }
+    const actor = actors[token.caller];
+    const name = `caller ${callerLetter(token.caller)}`;
+    if (actor === undefined) return `there is no ${name}`;
+    if (token.kind === 'start') return actor.hasStarted ? `${name} has already started` : token;
+    if (token.kind === 'crash' || token.choice < actor.ready.length) return token;
+    if (actor.isFinished) return `${name} has finished after ${events.length} steps, and has no further one`;
+    const isStartedHere = moves.at(-1)?.kind === 'start' && this.#tokens[this.#at - 2]?.kind !== 'start';
+    if (isStartedHere && moves.some(({ kind }) => kind === 'wait')) this.lateSleeper = token.caller;
+    const sleepsMs = stage.clock.wakesAtMs(actor) - nowMs;
+    const advice = Number.isFinite(sleepsMs) ? `, because it is asleep: let time pass with +${sleepsMs}` : '';
+    return `${name} has no step to make after ${events.length} steps${advice}`;
+  }
 }

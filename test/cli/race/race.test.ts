@@ -31,8 +31,8 @@ export const clients = [add, add];`;
 
 it('shows a race', async () => {
   const [text, code] = await run(ADD);
-  expect(text).toMatch(/^The calls leave data that no order of whole calls leaves: total is 1 and not 2\.\n/);
-  expect(text).toMatch(/Again, also in a debugger: npx tidelock race .*\.race\.ts --order abba$/);
+  expect(text).toMatch(/^Race condition: total is 1, but if the calls run one at a time, it is 2\.\n/);
+  expect(text).toMatch(/To reproduce: npx tidelock race .*\.race\.ts --order abba$/);
   expect(code).toBe(1);
 });
 
@@ -40,7 +40,7 @@ it('says what it has tried where there is none', async () => {
   const [text, code] = await run(`${ADD}\nexport const setup = (redis: any) => redis.set('total', 3);`, {
     order: 'aabb',
   });
-  expect(text).toBe('No race: the order aabb. 1 tried, with 7 runs of the code.');
+  expect(text).toBe('No race in the schedule aabb (1 schedule tried).');
   expect(code).toBeUndefined();
 });
 

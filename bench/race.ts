@@ -1,0 +1,34 @@
+/**
+ * Claim: a schedule of ten steps costs at most 2 ms, including the callers' own Redis clients.
+ * Run: npm run bench -- race
+ */
+import { Redis } from 'ioredis';
+import { explore } from 'tidelock/race';
+
+const ROUNDS = 7;
+const shared = new Redis({ lazyConnect: true });
+const store = { total: 0, add: async () => ++store.total };
+
+async function fiveTimes(step: () => Promise<unknown>): Promise<void> {
+  for (let i = 0; i < 5; i++) await step();
+}
+
+/** Two callers with five conflicting steps each have 252 interleavings, none of which can be skipped. */
+const CASES: Readonly<Record<string, (redis: Redis) => Promise<unknown>>> = {
+  'a new ioredis client for each caller': (redis) => redis.incr('total'),
+  "the application's own client": () => shared.incr('total'),
+  'a mock in `steps`': () => store.add(),
+};
+
+for (const [name, step] of Object.entries(CASES)) {
+  const caller = () =>
+    step.length > 0 ? (redis: Redis) => fiveTimes(() => step(redis)) : () => fiveTimes(() => step(shared));
+  let bestMs = Number.POSITIVE_INFINITY;
+  for (let round = 0; round < ROUNDS; round++) {
+    const before = process.cpuUsage();
+    const { tried } = await explore({ steps: { store }, clients: [caller(), caller()], schedules: 1_000 });
+    const { user, system } = process.cpuUsage(before);
+    bestMs = Math.min(bestMs, (user + system) / 1000 / tried);
+  }
+  console.log(`${name.padEnd(40)} ${bestMs.toFixed(2)} ms of CPU time per schedule`);
+}

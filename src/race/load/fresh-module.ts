@@ -1,0 +1,120 @@
+/**
+ * Loads the application's modules afresh for every run of a caller, so that each has its own clients, caches and counters.
+ * CommonJS packages, Node's own modules and the test's mocks are shared.
+ */
+import { existsSync, readFileSync, realpathSync } from 'node:fs';
+import { createRequire, isBuiltin } from 'node:module';
+import { resolve } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { createPathsMatcher, getTsconfig, type PathsMatcher } from 'get-tsconfig';
+import type { World } from '../../base/world.ts';
+import { resolveModule, type Way } from '../../lab/process/es-module/resolve.ts';
+import { kindOf } from '../../lab/process/es-module/translate.ts';
+import { type CompiledFiles, ModuleGraph } from '../../lab/process/module-graph.ts';
+import { type Network, NO_NETWORK } from '../../lab/process/network.ts';
+import type { Frame } from '../runtime/source-line.ts';
+import { findMock } from './module-mocks.ts';
+import { Translator } from './translator.ts';
+
+const PACKAGE = /[\\/]node_modules[\\/]/;
+/** A dependency in CommonJS, which is what all files are translated to. */
+const REQUIRE = /\brequire\(\s*(['"])([^'"]+)\1\s*\)/g;
+
+export class ModuleLoader {
+  readonly #entry: string;
+  readonly #env: NodeJS.ProcessEnv;
+  readonly #aliases: PathsMatcher | undefined;
+  readonly #translator: Translator;
+  readonly #compiled: CompiledFiles = new Map();
+  readonly #visited = new Set<string>();
+  readonly #mocks = new Map<string, unknown>();
+  /** The modules with top-level await, each after those that it imports. */
+  readonly #asyncModules: string[] = [];
+
+  /** @throws Error if the file doesn't exist */
+  constructor(file: string | URL, env: NodeJS.ProcessEnv) {
+    const path = /^file:/.test(String(file)) ? fileURLToPath(file) : resolve(String(file));
+    if (!existsSync(path))
+      throw new Error(
+        `load: there is no file ${path}. A path is relative to the working directory. For one relative to the test, use new URL('./file.ts', import.meta.url)`,
+      );
+    this.#entry = createRequire(path).resolve(realpathSync(path));
+    this.#env = env;
+    // Most modules load without their tsconfig.json, so a broken one is no reason to stop.
+    const tsconfig = attempt(() => getTsconfig(path));
+    this.#aliases = (tsconfig && attempt(() => createPathsMatcher(tsconfig))) ?? undefined;
+    this.#translator = new Translator(tsconfig?.config.compilerOptions ?? {});
+  }
+
+  /** Looks for mocks and top-level await among the imports. Must be called before `load`. */
+  async prepare(): Promise<void> {
+    await this.#visit(this.#entry);
+  }
+
+  /** Returns the module in a wrapper, because its exports may include a `then`. */
+  async load(world: World, network: Network = NO_NETWORK): Promise<{ readonly exports: unknown }> {
+    const graph = new ModuleGraph(world, {
+      network,
+      compiled: this.#compiled,
+      env: this.#env,
+      given: (name) => this.#findShared(name),
+      resolve: (name, from, way) => this.#resolve(name, from, way),
+      translate: (source, loader, file) => this.#translator.translate(source, loader, file),
+      isAsync: (file) => this.#translator.isAsync(file),
+    });
+    for (const file of this.#asyncModules) await graph.evaluate(file);
+    return graph.evaluate(this.#entry);
+  }
+
+  mapToSource(frame: Frame): Frame | undefined {
+    return this.#translator.mapToSource(frame);
+  }
+
+  #findShared(name: string): unknown {
+    const file = isBuiltin(name) ? `node:${name}` : name;
+    if (this.#mocks.has(file)) return this.#mocks.get(file);
+    return isShared(file) ? createRequire(this.#entry)(file) : undefined;
+  }
+
+  #resolve(name: string, from: string, way: Way): string {
+    const isOwnAlias = !/^[./]/.test(name) && !PACKAGE.test(from);
+    for (const target of isOwnAlias ? (this.#aliases?.(name) ?? []) : []) {
+      const file = attempt(() => resolveModule(target, from, way));
+      if (file !== undefined) return file;
+    }
+    return resolveModule(name, from, way);
+  }
+
+  async #visit(file: string): Promise<void> {
+    if (this.#visited.has(file)) return;
+    this.#visited.add(file);
+    const mock = await findMock(file);
+    if (mock !== undefined) this.#mocks.set(file, mock.exports);
+    if (mock !== undefined || isBuiltin(file) || isShared(file) || /\.(json|node)$/.test(file)) return;
+    const { loader, isEsModule } = kindOf(file);
+    const source = readFileSync(file, 'utf8').replace(/^#!.*/, '');
+    // An import that fails here may never be needed. If it is, loading reports the error.
+    const code =
+      loader === undefined ? source : attempt(() => this.#translator.translate(source, loader, file));
+    for (const [, , name = ''] of code?.matchAll(REQUIRE) ?? []) {
+      const way = isEsModule ? 'import' : 'require';
+      const dependency = isBuiltin(name)
+        ? name.replace(/^(node:)?/, 'node:')
+        : attempt(() => this.#resolve(name, file, way));
+      if (dependency !== undefined) await this.#visit(dependency);
+    }
+    if (this.#translator.isAsync(file)) this.#asyncModules.push(file);
+  }
+}
+
+function isShared(file: string): boolean {
+  return isBuiltin(file) ? file !== 'node:module' : PACKAGE.test(file) && !kindOf(file).isEsModule;
+}
+
+function attempt<Result>(work: () => Result): Result | undefined {
+  try {
+    return work();
+  } catch {
+    return undefined;
+  }
+}

@@ -1,0 +1,192 @@
+/**
+ * The server's end of a client's virtual socket. Handshake commands are answered at once. Any other command of a caller becomes
+ * an operation that waits for the scheduler, unless it has waited inside the client already (see shared-clients.ts).
+ */
+import { nextTick, nextTurn } from '../../base/event-loop.ts';
+import type { Reply } from '../../base/reply.ts';
+import type { Command } from '../../core/command/command.ts';
+import type { ClientConnection, SocketEvents } from '../../lab/process/network.ts';
+import { RequestDecoder } from '../../wire/decoder.ts';
+import { ReplyWriter } from '../../wire/encoder.ts';
+import type { Actor, Operation, Step } from '../runtime/actor.ts';
+import type { Context, Stage } from '../runtime/stage.ts';
+import { Channel } from './channel.ts';
+import { commandName } from './request-text.ts';
+import type { Argv, RedisServer, Request } from './server.ts';
+
+const HANDSHAKE = new Set(
+  'hello auth select client info ping command cluster readonly readwrite quit'.split(' '),
+);
+
+/** Whether a command concerns the connection rather than the data. */
+export function isHandshake(name: string): boolean {
+  return HANDSHAKE.has(name);
+}
+
+/** The part of the RedisHost that its connections use. */
+export interface ConnectionHost {
+  readonly stage: Stage;
+  readonly server: RedisServer;
+  readonly connections: Set<Connection>;
+  readonly successor: ConnectionHost;
+  claim(name: string): Step | undefined;
+  createOperation(actor: Actor, argv: Argv, own: Pick<Operation, 'lane' | 'isReady' | 'run'>): Operation;
+  noteFixedOrder(): void;
+}
+
+interface Queued {
+  readonly request: Request;
+  readonly context: Context;
+  /** Missing for a request that runs as soon as those before it have. */
+  readonly operation?: Operation;
+}
+
+export class Connection implements ClientConnection {
+  readonly localPort = 1;
+  readonly opener: Actor;
+  /** A later schedule has used it, so it belongs to a client that the application keeps. */
+  isLongLived = false;
+  /** With `sharesClient`: the channel on which the commands of all callers run. */
+  pooled: Channel | undefined;
+  readonly #events: SocketEvents;
+  readonly #writer = new ReplyWriter();
+  #host: ConnectionHost;
+  #decoder: RequestDecoder<Command>;
+  #channel: Channel;
+  #isSuspended = false;
+  #isInTransaction = false;
+  #queue: Queued[] = [];
+
+  constructor(host: ConnectionHost, events: SocketEvents) {
+    this.#host = host;
+    this.#events = events;
+    this.opener = host.stage.context.actor;
+    this.#channel = new Channel(host.server, host.stage);
+    this.#decoder = new RequestDecoder(host.server.names);
+    nextTurn(() => events.opened());
+  }
+
+  get channel(): Channel {
+    return this.pooled ?? this.#channel;
+  }
+
+  write(input: Buffer): void {
+    if (this.#isSuspended) this.#resume();
+    this.#host.stage.stir();
+    this.#decoder.feed(input, 0, input.length);
+    while (this.#decoder.next()) this.#accept({ argv: this.#decoder.argv, command: this.#decoder.command });
+    this.#decoder.retain();
+  }
+
+  #accept(request: Request): void {
+    const { stage } = this.#host;
+    const name = commandName(request.argv[0]);
+    const released = this.#host.claim(name);
+    const isFree = this.#queue.length === 0 && !this.channel.isBlocked;
+    const isAboutData = this.#isInTransaction || !isHandshake(name);
+    if (name === 'multi' || name === 'exec' || name === 'discard') this.#isInTransaction = name === 'multi';
+    if (released !== undefined) this.#channel.isShared = true;
+    if (released !== undefined && isFree) {
+      this.#run({ request, context: { actor: released.actor } }, released);
+      return;
+    }
+    const actor = released?.actor ?? stage.scheduled;
+    if (actor === undefined || !isAboutData) {
+      this.#queue.push({ request, context: stage.context });
+      this.#runUnscheduled();
+    } else this.#hold(request, actor);
+  }
+
+  #hold(request: Request, actor: Actor): void {
+    const operation = this.#host.createOperation(actor, request.argv, {
+      lane: this,
+      isReady: () => this.#queue[0] === queued && !this.channel.isBlocked,
+      run: (step) => {
+        // A lost reply has dropped the rest of a transaction.
+        if (this.#queue[0] !== queued) return;
+        this.#queue.shift();
+        this.#run(queued, step);
+        this.#runUnscheduled();
+      },
+    });
+    const queued = { request, context: { actor }, operation };
+    if (this.#queue.some((each) => each.operation !== undefined && each.context.actor !== actor))
+      this.#host.noteFixedOrder();
+    this.#queue.push(queued);
+    actor.hold(operation);
+  }
+
+  /** Replies come in the order of requests, so these wait behind any that are held. */
+  #runUnscheduled(): void {
+    while (
+      this.#queue[0] !== undefined &&
+      this.#queue[0].operation === undefined &&
+      !this.#channel.isBlocked
+    ) {
+      const queued = this.#queue.shift() as Queued;
+      this.#run(queued, undefined);
+    }
+  }
+
+  #run({ request, context }: Queued, step: Step | undefined): void {
+    const channel = step === undefined ? this.#channel : this.channel;
+    const { resp, db } = this.#channel.session;
+    Object.assign(channel.session, { resp, db });
+    if (/^[ps]?subscribe$/.test(commandName(request.argv[0]))) context.actor.isSubscribed = true;
+    const isLost = step?.fault === 'lost reply';
+    channel.run(request, step ?? context.step, (reply) => {
+      if (!isLost) this.#send(reply, channel, context);
+    });
+    if (isLost && channel.session.transaction === undefined) this.#break(context);
+  }
+
+  /** Clients expect a reply only after `write` has returned, and the engine may be in the middle of a command. */
+  #send(reply: Reply, { session }: Channel, context: Context): void {
+    this.#writer.write(reply, session.resp);
+    const data = Buffer.from(this.#writer.view());
+    this.#writer.reset();
+    context.actor.activity++;
+    nextTick(() => {
+      if (this.#isSuspended || context.actor.hasCrashed) return;
+      this.#host.stage.run(context, () => this.#events.received(data));
+      this.#runUnscheduled();
+    });
+  }
+
+  #break(context: Context): void {
+    this.close();
+    nextTick(() => this.#host.stage.run(context, () => this.#events.failed('ECONNRESET')));
+  }
+
+  /** Frees the session without telling the client, which would reconnect. The client's next write resumes it. */
+  suspend(): void {
+    this.close();
+    this.#isSuspended = true;
+  }
+
+  #resume(): void {
+    const { resp, db } = this.#channel.session;
+    this.#host = this.#host.successor;
+    const { server, stage } = this.#host;
+    this.#channel = new Channel(server, stage);
+    this.#decoder = new RequestDecoder(server.names);
+    this.#channel.session.resp = resp;
+    server.select(this.#channel.session, db.index);
+    this.pooled = undefined;
+    this.#isSuspended = false;
+    this.isLongLived = true;
+    this.#host.connections.add(this);
+  }
+
+  end(): void {
+    this.close();
+    nextTurn(() => this.#events.ended());
+  }
+
+  close(): void {
+    for (const { context, operation } of this.#queue.splice(0))
+      if (operation !== undefined) context.actor.withdraw([operation]);
+    this.#channel.disconnect();
+    this.#host.connections.delete(this);
+  }
+}

@@ -1,0 +1,51 @@
+/**
+ * Reads the data at the end of a schedule in a form that can be compared: without expiry times, and without the order of sets
+ * and hashes, which no client may rely on.
+ */
+import type { ByteString } from '../../base/bytes.ts';
+import { MapReply, type Reply, SetReply, type Status } from '../../base/reply.ts';
+import { showInFull } from './reply-text.ts';
+import { type KeyPlace, type RedisServer, resourceName } from './server.ts';
+
+/** A key's value as a string, which is undefined if the key doesn't exist. */
+export interface Value {
+  readonly text: string | undefined;
+  readonly canExpire: boolean;
+}
+
+const READERS: Readonly<Record<string, (key: ByteString) => readonly string[]>> = {
+  string: (key) => ['GET', key],
+  list: (key) => ['LRANGE', key, '0', '-1'],
+  set: (key) => ['SMEMBERS', key],
+  hash: (key) => ['HGETALL', key],
+  zset: (key) => ['ZRANGE', key, '0', '-1', 'WITHSCORES'],
+  stream: (key) => ['XRANGE', key, '-', '+'],
+};
+
+/** Values by the resource names of their keys. */
+export type FinalData = ReadonlyMap<string, Value>;
+
+/** The bookkeeping of tidelock's own locks, which depends on who came first. */
+const LOCK_BOOKKEEPING = /^lock:(permit:\d+:)?(record(:|$)|gone:|token:\{)/;
+
+export function readFinalData(server: RedisServer): FinalData {
+  const places = server.keys.filter(({ key }) => !LOCK_BOOKKEEPING.test(key));
+  return new Map(places.map((place) => [resourceName(place), readValue(server, place)]));
+}
+
+function readValue(server: RedisServer, { db, key }: KeyPlace): Value {
+  const type = (server.ask(db, 'TYPE', key) as Status).text;
+  if (type === 'none') return { text: undefined, canExpire: false };
+  const read = READERS[type]?.(key) ?? ['DUMP', key];
+  const canExpire = (server.ask(db, 'PTTL', key) as number) >= 0;
+  return { text: showInFull(sorted(server.ask(db, ...read))), canExpire };
+}
+
+function sorted(reply: Reply): Reply {
+  if (reply instanceof SetReply) return new SetReply([...reply.items].sort());
+  if (!(reply instanceof MapReply)) return reply;
+  const pairs = reply.flat.flatMap((field, at) =>
+    at % 2 === 0 ? [[field, reply.flat[at + 1] as Reply] as const] : [],
+  );
+  return new MapReply(pairs.sort(([a], [b]) => (String(a) < String(b) ? -1 : 1)).flat());
+}

@@ -1,0 +1,186 @@
+/** Connects the process's Redis clients to the embedded server, whatever address they were given. */
+import dns from 'node:dns';
+import dnsPromises from 'node:dns/promises';
+import net from 'node:net';
+import tls from 'node:tls';
+import { ManualWorld } from '../../base/world.ts';
+import { FLAGS } from '../../core/command/command.ts';
+import type { Network } from '../../lab/process/network.ts';
+import { virtualDns } from '../../lab/process/virtual-net.ts';
+import { type ConnectOptions, type SocketSite, VirtualSocket } from '../../lab/process/virtual-socket.ts';
+import type { Actor, CallStack, Operation, Step } from '../runtime/actor.ts';
+import type { Method, Patches } from '../runtime/patches.ts';
+import type { Stage } from '../runtime/stage.ts';
+import { Channel } from './channel.ts';
+import { Connection } from './connection.ts';
+import { commandName, RequestText } from './request-text.ts';
+import { type Argv, RedisServer, SERVER_ADDRESS } from './server.ts';
+
+/** Recognises a client library in a call stack. */
+const CLIENT_LIBRARY = /[\\/]node_modules[\\/][^:]*(redis|valkey)/i;
+/** The host of the latest exploration. Connections that an earlier one has left behind move to it. */
+const LATEST = Symbol.for('tidelock.race.host');
+const home = globalThis as { [LATEST]?: RedisHost };
+
+export interface HostOptions {
+  readonly hasReplica: boolean;
+  readonly sharesClient: boolean;
+}
+
+export class RedisHost {
+  readonly stage: Stage;
+  readonly server: RedisServer;
+  readonly text = new RequestText();
+  readonly connections = new Set<Connection>();
+  readonly network: Network;
+  /** Callers have queued commands on one connection of a client that the explorer can't reorder. */
+  hasFixedOrder = false;
+  /** Called before a client connects. Its library may have been loaded only just now. */
+  onConnect = (): void => {};
+  readonly #sharesClient: boolean;
+  /** Its clock never moves, so sockets never time out. */
+  readonly #site: SocketSite;
+  #pool: Channel | undefined;
+  /** Commands that a shared client is about to send for a step. */
+  #released: { readonly name: string; readonly step: Step }[] = [];
+  /** The call stacks of commands that are on their way from a client to its socket. */
+  #stacks: { readonly actor: Actor; readonly name: string; readonly stack: CallStack }[] = [];
+
+  constructor(stage: Stage, { hasReplica, sharesClient }: HostOptions) {
+    this.stage = stage;
+    this.server = new RedisServer(stage, { hasReplica });
+    this.#sharesClient = sharesClient;
+    this.network = {
+      localAddress: SERVER_ADDRESS.host,
+      resolve: () => SERVER_ADDRESS.host,
+      connect: (_peer, events) => this.#add(new Connection(this, events)),
+    };
+    this.#site = { world: new ManualWorld(), network: this.network };
+    home[LATEST] = this;
+  }
+
+  get successor(): RedisHost {
+    return home[LATEST] ?? this;
+  }
+
+  #add(connection: Connection): Connection {
+    const { opener } = connection;
+    const isFirst = ![...this.connections].some((each) => each.opener === opener);
+    if (this.#sharesClient && opener.role !== 'hook' && isFirst) {
+      this.#pool ??= Object.assign(new Channel(this.server, this.stage), { isShared: true });
+      connection.pooled = this.#pool;
+    }
+    this.connections.add(connection);
+    this.stage.stir();
+    return connection;
+  }
+
+  patchNetwork(patches: Patches): void {
+    const open = (...args: readonly unknown[]) => {
+      this.onConnect();
+      const socket = this.openSocket();
+      const listener = args.find((each) => typeof each === 'function') as (() => void) | undefined;
+      return listener === undefined ? socket : socket.once('connect', listener);
+    };
+    const names = virtualDns(this.#site) as { lookup: Method; promises: { lookup: Method } };
+    patches.wrap(net, 'connect', divertTo(open));
+    patches.wrap(net, 'createConnection', divertTo(open));
+    patches.wrap(tls, 'connect', divertTo(open));
+    patches.wrap(dns, 'lookup', divertTo(names.lookup));
+    patches.wrap(dnsPromises, 'lookup', divertTo(names.promises.lookup));
+  }
+
+  openSocket(): VirtualSocket {
+    const socket = new VirtualSocket(this.#site, {});
+    socket.once('connect', () => socket.emit('secureConnect'));
+    return socket.open(SERVER_ADDRESS);
+  }
+
+  createOperation(actor: Actor, argv: Argv, own: Pick<Operation, 'lane' | 'isReady' | 'run'>): Operation {
+    const name = commandName(argv[0]);
+    const at = this.#stacks.findIndex((each) => each.actor === actor && each.name === name);
+    const { isTracing } = this.stage;
+    const isRead = () => ((this.server.find(argv)?.mask ?? 0) & FLAGS.readonly) !== 0;
+    return {
+      lane: own.lane,
+      isReady: own.isReady,
+      run: own.run,
+      name,
+      batch: this.stage.batch,
+      stack: at < 0 ? this.stage.captureStack() : this.#stacks.splice(at, 1)[0]?.stack,
+      allows: (fault) => fault === 'lost reply' || (this.server.isReplicaBehind && isRead()),
+      describe: () => this.text.show(argv, isTracing),
+    };
+  }
+
+  /** Remembers the call stack of a command, which the client may write to its socket much later. */
+  noteCallSite(actor: Actor, name: string): void {
+    const stack = this.stage.captureStack();
+    if (stack !== undefined) this.#stacks.push({ actor, name, stack });
+  }
+
+  /** Whether a lane is the connection that all callers share because of `sharesClient`. */
+  isPooled(lane: object | undefined): boolean {
+    return lane instanceof Connection && lane.pooled !== undefined;
+  }
+
+  noteFixedOrder(): void {
+    this.hasFixedOrder = true;
+  }
+
+  /** Announces a command that has waited inside its client, so that it doesn't wait again at the socket. */
+  release(name: string, step: Step): void {
+    this.#released.push({ name, step });
+  }
+
+  claim(name: string): Step | undefined {
+    return this.#released[0]?.name === name ? this.#released.shift()?.step : undefined;
+  }
+
+  get #channels(): readonly Channel[] {
+    return [...this.connections].map(({ channel }) => channel);
+  }
+
+  /** When the next blocking command times out; Infinity if none will. */
+  get nextTimeoutAtMs(): number {
+    return Math.min(...this.#channels.map(({ timesOutAtMs }) => timesOutAtMs));
+  }
+
+  timeOutBlockedCommands(): void {
+    for (const channel of this.#channels)
+      if (channel.timesOutAtMs <= this.stage.clock.elapsedMs) channel.timeOut();
+  }
+
+  /** Drops the connections that only this caller uses. */
+  disconnect(actor: Actor): void {
+    for (const connection of this.connections)
+      if (connection.opener === actor && !connection.isLongLived) connection.suspend();
+  }
+
+  /** Ends a schedule. Clients that the application keeps stay connected, with their subscriptions. */
+  endSchedule(): void {
+    for (const connection of this.connections)
+      if (!connection.isLongLived && connection.opener.isRetired) connection.suspend();
+      else connection.channel.reset();
+    this.#pool?.disconnect();
+    this.#pool = undefined;
+    this.#released = [];
+    this.#stacks = [];
+  }
+
+  close(): void {
+    for (const connection of this.connections) connection.suspend();
+  }
+}
+
+/** Redis clients get `replacement`, and all other code gets the original function. */
+function divertTo(replacement: Method): (original: Method) => Method {
+  return (original) =>
+    (...args) =>
+      isForRedis(args[0]) ? replacement(...args) : original(...args);
+}
+
+function isForRedis(target: unknown): boolean {
+  const port = typeof target === 'object' ? (target as ConnectOptions | null)?.port : target;
+  return Number(port) === SERVER_ADDRESS.port || CLIENT_LIBRARY.test(new Error('call site').stack ?? '');
+}

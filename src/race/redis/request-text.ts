@@ -1,0 +1,57 @@
+/** Formats Redis commands for people. A script appears by name, because its source would hide its arguments. */
+import { createHash } from 'node:crypto';
+import { showWord } from './reply-text.ts';
+import type { Argv } from './server.ts';
+
+const EVAL = /^eval(sha)?(_ro)?$/;
+/** A first comment that is short enough to be a name, such as `-- reserve-stock.lua`. */
+const NAME_COMMENT = /^\s*--+ *([\w.:/-]{1,40})(?::| *\r?\n)/;
+const SHA_PREFIX_LENGTH = 7;
+
+/** The name of a command in lower case. EVALSHA counts as EVAL, since clients switch between the two. */
+export function commandName(name: unknown): string {
+  return String(name).toLowerCase().replace('evalsha', 'eval');
+}
+
+export class RequestText {
+  readonly #shas = new Map<string, string>();
+  readonly #names = new Map<string, string>();
+
+  /** Records the name that a client library has for a script. */
+  nameScript(sha: string, name: string): void {
+    this.#names.set(sha, name);
+  }
+
+  /** Names are learned over time, so a text that is compared between schedules must do without them. */
+  show(argv: Argv, useNames: boolean): string {
+    const [name = '', first = '', ...rest] = argv;
+    const upper = name.toUpperCase();
+    const match = EVAL.exec(name.toLowerCase());
+    if (match !== null) {
+      const script = this.#scriptName(match[1] === undefined ? this.#sha(first) : first, useNames);
+      return [
+        upper.replace('SHA', ''),
+        script,
+        ...rest.slice(1).map((word) => showWord(word as Argv[0])),
+      ].join(' ');
+    }
+    if (upper === 'SCRIPT' && first.toUpperCase() === 'LOAD')
+      return `SCRIPT LOAD ${this.#scriptName(this.#sha(rest[0] ?? ''), useNames)}`;
+    return [upper, ...argv.slice(1).map(showWord)].join(' ');
+  }
+
+  #sha(source: string): string {
+    const known = this.#shas.get(source);
+    if (known !== undefined) return known;
+    const sha = createHash('sha1').update(source, 'latin1').digest('hex');
+    this.#shas.set(source, sha);
+    const name = NAME_COMMENT.exec(source)?.[1];
+    if (name !== undefined && !this.#names.has(sha)) this.#names.set(sha, name);
+    return sha;
+  }
+
+  #scriptName(sha: string, useNames: boolean): string {
+    const name = useNames ? this.#names.get(sha) : undefined;
+    return `<${name ?? `script ${sha.slice(0, SHA_PREFIX_LENGTH)}`}>`;
+  }
+}

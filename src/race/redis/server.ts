@@ -1,0 +1,198 @@
+/** The embedded Redis on which schedules run. It is emptied before each one, and records which keys each step touches. */
+import { type ByteString, bytes } from '../../base/bytes.ts';
+import { nextTurn } from '../../base/event-loop.ts';
+import type { Reply } from '../../base/reply.ts';
+import type { World } from '../../base/world.ts';
+import { type Peer, type Session, SILENT_PEER } from '../../core/client/session.ts';
+import { type Command, FLAGS } from '../../core/command/command.ts';
+import type { EffectGroup } from '../../core/command/effect.ts';
+import { keyPositions } from '../../core/command/key-spec.ts';
+import { Engine } from '../../engine/engine.ts';
+import { optionsOfTests } from '../../engine/option/environment.ts';
+import { namesOf } from '../../server/command-names.ts';
+import { commandsOfServer } from '../../testing/client-commands.ts';
+import { clusterCommand } from '../../testing/cluster.ts';
+import type { NameTable } from '../../wire/name-table.ts';
+import { Footprint } from '../runtime/actor.ts';
+import type { Stage } from '../runtime/stage.ts';
+
+/** Where clients believe their server to be, whatever address they were given. */
+export const SERVER_ADDRESS = { host: '127.0.0.1', port: 6379 };
+
+/** Resources that stand for shared state other than a key. Key names start with their database number. */
+export const ALL_KEYS = 'all keys';
+const CHANNELS = 'pub/sub channels';
+const REPLICATION = 'replication';
+
+export type Argv = readonly ByteString[];
+
+export interface KeyPlace {
+  readonly db: number;
+  readonly key: ByteString;
+}
+
+export function resourceName({ db, key }: KeyPlace): string {
+  return `${db} ${key}`;
+}
+
+export class RedisServer {
+  readonly engine: Engine;
+  readonly names: NameTable<Command>;
+  /** Counts the commands, scripts and transactions that have changed data. */
+  writes = 0;
+  readonly #inspector: Session;
+  /** For the `lag` fault: a replica that always lacks the last write. */
+  readonly #replica: RedisServer | undefined;
+  #unreplicated: EffectGroup | undefined;
+  #footprint: Footprint | undefined;
+
+  constructor(stage: Stage, { hasReplica = false } = {}) {
+    this.engine = new Engine({ world: engineWorld(stage), ...optionsOfTests() });
+    const { core } = this.engine;
+    this.#replica = hasReplica ? new RedisServer(stage) : undefined;
+    this.#inspector = this.open(SILENT_PEER);
+    this.#inspector.resp = 3;
+    // Any credentials are accepted, and cluster clients find a single node.
+    const commands = commandsOfServer(core);
+    const cluster = clusterCommand(SERVER_ADDRESS);
+    this.names = namesOf({ get: (name) => (name === 'cluster' ? cluster : commands.get(name)) });
+    // Every command passes here, including those of transactions and scripts.
+    const invoke = core.executor.invoke.bind(core.executor);
+    core.executor.invoke = (command, argv) => {
+      if (this.#footprint !== undefined)
+        noteKeys(this.#footprint, core.executor.ctx.db.index, { command, argv });
+      return invoke(command, argv);
+    };
+    core.effects.listen((group) => {
+      this.writes++;
+      this.replicate();
+      this.#unreplicated = group;
+    });
+  }
+
+  open(peer: Peer): Session {
+    const session = this.engine.core.clients.open(peer);
+    session.terms = { maySuspend: false };
+    return session;
+  }
+
+  close(session: Session): void {
+    this.engine.core.clients.close(session);
+  }
+
+  select(session: Session, db: number): void {
+    session.db = this.engine.core.keyspace.databases[db] ?? session.db;
+  }
+
+  find(argv: Argv): Command | undefined {
+    return this.engine.core.commands.find(argv[0] as ByteString);
+  }
+
+  /** Runs a command and adds its keys to `footprint`. Returns undefined if the command blocks. */
+  execute(session: Session, request: Request, footprint?: Footprint): Reply | undefined {
+    const { executor } = this.engine.core;
+    if (footprint === undefined) return executor.execute(session, request.command, request.argv);
+    const { writes } = this;
+    const own = new Footprint();
+    this.#footprint = own;
+    const reply = executor.execute(session, request.command, request.argv);
+    this.#footprint = undefined;
+    const hasWritten = this.writes !== writes || reply === undefined;
+    if (this.#replica !== undefined) footprint[hasWritten ? 'writes' : 'reads'].add(REPLICATION);
+    for (const name of own.reads) footprint.reads.add(name);
+    for (const name of own.intents) {
+      footprint.intents.add(name);
+      footprint[hasWritten || name === CHANNELS ? 'writes' : 'reads'].add(name);
+    }
+    footprint.isGlobal ||= own.isGlobal;
+    return reply;
+  }
+
+  get isReplicaBehind(): boolean {
+    return this.#replica !== undefined && this.#unreplicated !== undefined;
+  }
+
+  readFromReplica({ db }: Session, { argv }: Request, footprint: Footprint): Reply | undefined {
+    footprint.isGlobal = true;
+    return this.#replica?.ask(db.index, ...argv);
+  }
+
+  /** Lets the replica catch up. */
+  replicate(): void {
+    for (const { db, argv } of this.#unreplicated ?? []) this.#replica?.ask(db, ...argv);
+    this.#unreplicated = undefined;
+  }
+
+  /** Ends the wait of a blocking command, as its timeout does. */
+  timeOut(session: Session): void {
+    const { waiter } = session;
+    if (waiter !== undefined) this.engine.core.executor.endWait(session, waiter.block.timeoutReply);
+  }
+
+  /** Runs a command of the explorer itself. */
+  ask(db: number, ...words: readonly string[]): Reply {
+    const argv = words.map(bytes);
+    this.select(this.#inspector, db);
+    return this.execute(this.#inspector, { argv, command: this.find(argv) }) as Reply;
+  }
+
+  get keys(): readonly KeyPlace[] {
+    return this.engine.core.keyspace.databases.flatMap((database) =>
+      database.keys(() => true).map((key) => ({ db: database.index, key })),
+    );
+  }
+
+  /** The keys that have a TTL. */
+  get expiring(): readonly KeyPlace[] {
+    return this.keys.filter(({ db, key }) => (this.ask(db, 'PTTL', key) as number) >= 0);
+  }
+
+  /** Scripts stay cached, because clients that outlive a schedule remember having loaded them. */
+  reset(): void {
+    this.ask(0, 'FLUSHALL');
+    this.ask(0, 'FUNCTION', 'FLUSH');
+  }
+}
+
+export interface Request {
+  readonly argv: Argv;
+  readonly command: Command | undefined;
+}
+
+/** The engine needs no timers, because the scheduler ends blocking commands itself. */
+function engineWorld(stage: Stage): World {
+  return {
+    nowMs: () => stage.clock.nowMs,
+    nowMicros: () => stage.clock.nowMs * 1000,
+    monotonicMs: () => stage.clock.elapsedMs,
+    // Constant, so that the choice of SPOP depends on the data alone.
+    random: () => 0.5,
+    randomName: (size) => '00'.repeat(size),
+    setTimer: () => ({ cancel: () => {} }),
+    defer: nextTurn,
+  };
+}
+
+function noteKeys(
+  footprint: Footprint,
+  db: number,
+  { command, argv }: { command: Command; argv: Argv },
+): void {
+  // The keys that a script declares matter only if its commands use them.
+  if (command.group === 'scripting') return;
+  if (command.group === 'pubsub') footprint.intents.add(CHANNELS);
+  let count = 0;
+  for (const spec of command.keys ?? []) {
+    const flags = spec.flagsOf?.(argv) ?? spec.flags;
+    if (flags.includes('not_key')) continue;
+    for (const at of keyPositions([spec], argv) ?? []) {
+      footprint[flags.startsWith('RO') ? 'reads' : 'intents'].add(
+        resourceName({ db, key: argv[at] as ByteString }),
+      );
+      count++;
+    }
+  }
+  if (count > 0 || (command.mask & (FLAGS.write | FLAGS.readonly)) === 0) return;
+  footprint.isGlobal = true;
+  footprint[command.mask & FLAGS.write ? 'intents' : 'reads'].add(ALL_KEYS);
+}

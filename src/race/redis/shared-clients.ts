@@ -1,0 +1,119 @@
+/**
+ * Schedules the commands of clients that several callers share, such as an application's module-level client.
+ *
+ * Replies on a connection come in the order of requests, so commands can't be reordered once they are on the socket. They are
+ * therefore held inside the client, by hooks in its library, and sent only when the scheduler picks them. A client that
+ * connected before the exploration is redialled to the embedded server at its first command, and back again at the end.
+ */
+import { type ByteString, fromBuffer, fromText } from '../../base/bytes.ts';
+import type { Actor } from '../runtime/actor.ts';
+import type { VirtualClock } from '../runtime/clock.ts';
+import { isHandshake } from './connection.ts';
+import type { RedisHost } from './host.ts';
+import { commandName } from './request-text.ts';
+
+/** The same view of a client, whichever library it is from. */
+export interface ClientControl {
+  readonly client: object;
+  isReady(): boolean;
+  /** It was closed on purpose, and rejects all commands. */
+  isClosed(): boolean;
+  /** Replaces its connection with a new one, without reporting an error. */
+  redial(): void;
+  /** Disconnects it until its next command, if the library can do that. */
+  rest?(): void;
+}
+
+export interface OutgoingCommand {
+  readonly name: unknown;
+  /** The command and its arguments. */
+  words(): readonly unknown[];
+  /** Hands the command to the client library. */
+  send(): void;
+}
+
+interface Usage {
+  /** The actor that connected the client, if one did. */
+  readonly owner: Actor | undefined;
+  /** Identifies the schedule in which it connected. */
+  readonly clock: VirtualClock;
+}
+
+/** Exists when `tidelock/register` is active (see testing/servers.ts). */
+const SERVERS = Symbol.for('tidelock.servers');
+
+export class SharedClients {
+  readonly host: RedisHost;
+  /** Clients that are connected to the embedded server. */
+  readonly #usages = new WeakMap<object, Usage>();
+  /** Clients that outlive the exploration, and whether they had a server before it. */
+  readonly #borrowed = new Map<object, { readonly control: ClientControl; readonly hadServer: boolean }>();
+
+  constructor(host: RedisHost) {
+    this.host = host;
+  }
+
+  noteConnect(client: object): void {
+    const { origin: owner, clock } = this.host.stage;
+    if (!this.#usages.has(client)) this.#usages.set(client, { owner, clock });
+  }
+
+  /** Makes sure that a client is connected to the embedded server. Returns whether the running actor shares it. */
+  adopt(control: ClientControl): boolean {
+    const { stage } = this.host;
+    const { client } = control;
+    const usage = this.#usages.get(client);
+    if (usage === undefined) {
+      this.#usages.set(client, { owner: undefined, clock: stage.clock });
+      this.#borrowed.set(client, { control, hadServer: control.isReady() });
+      stage.runUnscheduled(() => control.redial());
+      stage.hasLearned = true;
+      return true;
+    }
+    if (usage.clock !== stage.clock && stage.scheduled !== undefined && !this.#borrowed.has(client))
+      this.#borrowed.set(client, { control, hadServer: false });
+    return usage.owner !== stage.context.actor;
+  }
+
+  /** Returns whether the command is held. If it is not, the client must send it now. */
+  intercept(control: ClientControl, command: OutgoingCommand): boolean {
+    const { host } = this;
+    const name = commandName(command.name);
+    const actor = host.stage.scheduled;
+    const lane = control.client;
+    const mustQueue = actor?.pending.some((each) => each.lane === lane) === true;
+    if ((isHandshake(name) && !mustQueue) || control.isClosed()) return false;
+    const isShared = this.adopt(control);
+    if (actor === undefined) return false;
+    if (!isShared) {
+      host.noteCallSite(actor, name);
+      return false;
+    }
+    const operation = host.createOperation(actor, command.words().map(toBytes), {
+      lane,
+      isReady: () => control.isReady() || control.isClosed(),
+      run: (step) => {
+        if (control.isReady()) host.release(name, step);
+        host.stage.run({ actor }, () => command.send());
+      },
+    });
+    actor.hold(operation);
+    return true;
+  }
+
+  /** Reconnects borrowed clients to their own server, and returns them. One that had no server would retry for ever. */
+  giveBack(): readonly ClientControl[] {
+    const reconnecting: ClientControl[] = [];
+    for (const { control, hadServer } of this.#borrowed.values()) {
+      if (control.isClosed()) continue;
+      if (hadServer || SERVERS in globalThis) reconnecting.push(control);
+      else control.rest?.();
+    }
+    for (const control of reconnecting) control.redial();
+    return reconnecting;
+  }
+}
+
+function toBytes(word: unknown): ByteString {
+  return ArrayBuffer.isView(word) ? fromBuffer(word as Uint8Array) : fromText(String(word));
+}

@@ -1,0 +1,60 @@
+/** Prints a schedule with a column for each caller, or as a list if the columns would be too wide for a terminal. */
+import type { Table } from './row.ts';
+
+const MAX_WIDTH = 130;
+const GAP = '   ';
+/** In the list, locations are aligned only behind steps up to this long. */
+const MAX_ALIGNED_WIDTH = 80;
+
+export function printTable(table: Table): string {
+  const lines = asColumns(table);
+  return (lines.every(({ length }) => length <= MAX_WIDTH) ? lines : asList(table)).join('\n');
+}
+
+/** The width of each caller's column, in characters. */
+export function columnWidths({ callers, rows }: Table): readonly number[] {
+  return callers.map(({ title, ending }, at) =>
+    Math.max(
+      title.length,
+      ending.length,
+      ...rows.filter(({ column }) => column === at).map(({ text }) => text.length),
+    ),
+  );
+}
+
+function markWidth({ rows }: Table): number {
+  return Math.max(1, ...rows.map(({ mark }) => mark.length));
+}
+
+function asColumns(table: Table): readonly string[] {
+  const widths = columnWidths(table);
+  const line = (mark: string, body: string) => `${mark.padStart(markWidth(table))}  ${body}`.trimEnd();
+  const join = (cells: readonly string[]) => cells.map((cell, at) => cell.padEnd(widths[at] ?? 0)).join(GAP);
+  return [
+    line('', join(table.callers.map(({ title }) => title))),
+    ...table.rows.map(({ mark, column, text, location }) =>
+      line(
+        mark,
+        column === undefined ? text : join([...widths.map((_, at) => (at === column ? text : '')), location]),
+      ),
+    ),
+    line('', join(table.callers.map(({ ending }) => ending))),
+  ];
+}
+
+function asList(table: Table): readonly string[] {
+  const { callers, rows } = table;
+  const width = Math.max(
+    0,
+    ...rows.map(({ text }) => text.length).filter((length) => length <= MAX_ALIGNED_WIDTH),
+  );
+  const line = (mark: string, body: string) => `${mark.padStart(markWidth(table))}  ${body}`.trimEnd();
+  return [
+    ...rows.map(({ mark, column, text, location }) =>
+      line(mark, `${callers[column ?? -1]?.letter ?? ' '}  ${text.padEnd(width)}${GAP}${location}`),
+    ),
+    ...callers
+      .filter(({ ending }) => ending !== '')
+      .map(({ letter, ending }) => line('', `${letter}  ${ending}`)),
+  ];
+}

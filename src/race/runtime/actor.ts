@@ -1,0 +1,149 @@
+/** An actor is one run of a caller, of `setup` or of `finally`. Its operations wait here until the scheduler picks them. */
+import { ManualWorld } from '../../base/world.ts';
+
+/** How a call has ended. */
+export type Ending =
+  | { readonly kind: 'returned'; readonly value: unknown }
+  | { readonly kind: 'threw'; readonly error: unknown };
+
+/** A call stack, linked to those of the promises that the actor created before it. V8 formats `stack` only when it is read. */
+export interface CallStack {
+  readonly error: { readonly stack?: string };
+  readonly previous: CallStack | undefined;
+}
+
+/** A Redis command, or a call of a method in `steps`, that has been issued but has not run yet. */
+export interface Operation {
+  /** A connection or resource. An actor's operations on one lane run in the order in which they were issued. */
+  readonly lane: object;
+  /** The command in lower case, or `db.query`. */
+  readonly name: string;
+  /** Redis commands that were issued together, as in a pipeline, have the same number. */
+  readonly batch?: number;
+  /** The call stack, which is recorded only when a failure is confirmed. */
+  readonly stack: CallStack | undefined;
+  /** False while its connection is blocked or reconnecting. */
+  isReady(): boolean;
+  /** Whether a fault can affect it. */
+  allows(fault: OperationFault): boolean;
+  /** The operation with its arguments. */
+  describe(): string;
+  run(step: Step): void;
+}
+
+export type OperationFault = 'lost reply' | 'lag';
+
+/** The resources that a step has touched: Redis keys, or names for other shared state. */
+export class Footprint {
+  readonly reads = new Set<string>();
+  readonly writes = new Set<string>();
+  /** Resources that it would have written in another state, such as the key of a failed `SET NX`. */
+  readonly intents = new Set<string>();
+  /** It may affect any other step: it woke another caller, moved the clock or used all keys. */
+  isGlobal = false;
+
+  /** Whether the two steps give the same result in either order. */
+  commutesWith(other: Footprint): boolean {
+    if (this.isGlobal || other.isGlobal) return false;
+    const touches = (footprint: Footprint, name: string) =>
+      footprint.reads.has(name) || footprint.writes.has(name);
+    return (
+      ![...this.writes].some((name) => touches(other, name)) &&
+      ![...other.writes].some((name) => touches(this, name))
+    );
+  }
+}
+
+/** One atomic step of a schedule: an operation, or all the commands of a transaction. */
+export class Step {
+  readonly kind = 'step';
+  readonly footprint = new Footprint();
+  readonly actor: Actor;
+  /** The index of its lane among the actor's lanes that were ready. */
+  readonly choice: number;
+  readonly fault: OperationFault | undefined;
+  operations: readonly Operation[] = [];
+  /** Describes the reply. Undefined while the step is in progress. */
+  reply: (() => string) | undefined;
+  /** The step was blocked, so other steps ran before its reply. */
+  wasBlocked = false;
+  /** The actor's next command completes this step: it is inside MULTI, or resends a script after NOSCRIPT. */
+  continuation: 'transaction' | 'script' | undefined;
+
+  constructor(actor: Actor, choice: number, fault?: OperationFault) {
+    this.actor = actor;
+    this.choice = choice;
+    this.fault = fault;
+  }
+}
+
+export type Role = 'client' | 'background' | 'hook';
+
+export class Actor {
+  /** The position among the callers; -1 for a hook. */
+  readonly index: number;
+  readonly role: Role;
+  /** Each caller has its own seed: with a common one, two locks would get the same token. */
+  readonly random: ManualWorld;
+  pending: Operation[] = [];
+  /** Blocking Redis commands that wait for a key. */
+  readonly blocked = new Set<Step>();
+  /** Calls of methods in `steps` that have begun and not finished. */
+  readonly calls = new Set<Step>();
+  /** The calls in `steps` that changed something, described for the default check. */
+  readonly writes: string[] = [];
+  /** Releases what a server would release if the process died: its connections and transactions. */
+  readonly onCrash: (() => unknown)[] = [];
+  ending: Ending | undefined;
+  /** The stack of the latest promise that it has created, while a failure is confirmed. */
+  lastStack: CallStack | undefined;
+  hasStarted = false;
+  hasCrashed = false;
+  isSubscribed = false;
+  /** Whether its operations wait for the scheduler. They don't in hooks, or once the schedule is over. */
+  isScheduled: boolean;
+  /** Its run is over. Sockets and servers that it opened may outlive it and serve later actors. */
+  isRetired = false;
+  /** Counts everything observable that it does. */
+  activity = 0;
+
+  constructor(index: number, role: Role) {
+    this.index = index;
+    this.role = role;
+    this.isScheduled = role !== 'hook';
+    this.random = new ManualWorld({ seed: index + 1 });
+  }
+
+  hold(operation: Operation): void {
+    this.pending.push(operation);
+    this.activity++;
+  }
+
+  withdraw(operations: readonly Operation[]): void {
+    this.pending = this.pending.filter((each) => !operations.includes(each));
+  }
+
+  /** The first operation of each lane, if it can run now. */
+  get ready(): readonly Operation[] {
+    if (this.hasCrashed) return [];
+    return this.pending.filter(
+      (each, at) => this.pending.findIndex(({ lane }) => lane === each.lane) === at && each.isReady(),
+    );
+  }
+
+  /** It has crashed, or it has returned and everything that it issued has run. */
+  get isFinished(): boolean {
+    return this.hasCrashed || (this.ending !== undefined && this.ready.length === 0);
+  }
+}
+
+const FIRST_LETTER = 'a'.charCodeAt(0);
+
+/** Callers are called a, b, c and so on. */
+export function callerLetter(index: number): string {
+  return String.fromCharCode(FIRST_LETTER + index);
+}
+
+export function callerIndex(letter: string): number {
+  return letter.charCodeAt(0) - FIRST_LETTER;
+}

@@ -1,0 +1,80 @@
+/** The virtual clock of one schedule. It moves only when the scheduler says so. */
+import type { Timer } from '../../base/world.ts';
+import type { Actor } from './actor.ts';
+
+/** The wall clock at the start of every schedule. */
+const START_MS = 1_700_000_000_000;
+/** Node fires no timer earlier. */
+const MIN_DELAY_MS = 1;
+
+export class VirtualTimer implements Timer {
+  readonly owner: Actor;
+  readonly atMs: number;
+  readonly callback: () => void;
+  /** Time never passes for the sake of an unreferenced timer. */
+  isReferenced = true;
+  /** The timer of an `AbortSignal.timeout`: unreferenced, but it can end a wait for Redis. */
+  isDeadline = false;
+  readonly #timers: Set<VirtualTimer>;
+
+  constructor(timers: Set<VirtualTimer>, owner: Actor, due: { atMs: number; callback: () => void }) {
+    this.#timers = timers.add(this);
+    this.owner = owner;
+    this.atMs = due.atMs;
+    this.callback = due.callback;
+  }
+
+  cancel(): void {
+    this.#timers.delete(this);
+  }
+
+  ref(): void {
+    this.isReferenced = true;
+  }
+
+  unref(): void {
+    this.isReferenced = false;
+  }
+}
+
+export class VirtualClock {
+  /** Milliseconds since the start of the schedule. */
+  elapsedMs = 0;
+  readonly #timers = new Set<VirtualTimer>();
+
+  get nowMs(): number {
+    return START_MS + this.elapsedMs;
+  }
+
+  setTimer(owner: Actor, callback: () => void, delayMs: number): VirtualTimer {
+    const atMs = this.elapsedMs + Math.max(MIN_DELAY_MS, Math.trunc(delayMs));
+    return new VirtualTimer(this.#timers, owner, { atMs, callback });
+  }
+
+  /** When a timer will wake the actor; Infinity if none will. */
+  wakesAtMs(actor: Actor): number {
+    const waitsForRedis = actor.blocked.size > 0 || actor.isSubscribed;
+    let atMs = Number.POSITIVE_INFINITY;
+    for (const timer of this.#timers)
+      if (timer.owner === actor && (timer.isReferenced || (timer.isDeadline && waitsForRedis)))
+        atMs = Math.min(atMs, timer.atMs);
+    return atMs;
+  }
+
+  /** When the next referenced timer fires, whoever has set it. */
+  get nextAtMs(): number {
+    const timers = [...this.#timers].filter(({ isReferenced, owner }) => isReferenced && !owner.hasCrashed);
+    return Math.min(...timers.map(({ atMs }) => atMs));
+  }
+
+  /** Removes and returns the first timer that is due by `untilMs`, and moves the clock to it. */
+  takeDue(untilMs: number): VirtualTimer | undefined {
+    let first: VirtualTimer | undefined;
+    for (const timer of this.#timers)
+      if (timer.atMs <= untilMs && !timer.owner.hasCrashed && timer.atMs < (first?.atMs ?? untilMs + 1))
+        first = timer;
+    first?.cancel();
+    if (first !== undefined) this.elapsedMs = Math.max(this.elapsedMs, first.atMs);
+    return first;
+  }
+}

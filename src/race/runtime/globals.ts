@@ -1,0 +1,95 @@
+/** Replaces the process's clocks, timers and random numbers with deterministic ones, wherever code can find them. */
+import { AsyncResource } from 'node:async_hooks';
+import crypto from 'node:crypto';
+import timers from 'node:timers';
+import timersPromises from 'node:timers/promises';
+import { microtask, nextTick, nextTurn, startTimeout, stopTimeout } from '../../base/event-loop.ts';
+import { drawName, type Timer, type World } from '../../base/world.ts';
+import { virtualDate } from '../../lab/process/virtual-date.ts';
+import { virtualCrypto } from '../../lab/process/virtual-random.ts';
+import { abortSignalOf, virtualTimers } from '../../lab/process/virtual-timer.ts';
+import type { Patches } from './patches.ts';
+import type { Stage } from './stage.ts';
+
+const NS_PER_MS = 1_000_000;
+const NS_PER_S = 1_000_000_000n;
+
+/** The time and the random numbers of whichever actor is running. */
+export function createWorld(stage: Stage): World {
+  const world: World = {
+    nowMs: () => stage.clock.nowMs,
+    nowMicros: () => stage.clock.nowMs * 1000,
+    monotonicMs: () => stage.clock.elapsedMs,
+    random: () => {
+      stage.hasDrawnRandom = true;
+      return stage.context.actor.random.random();
+    },
+    randomName: (bytes) => drawName(world.random, bytes),
+    defer: (callback) => void nextTurn(callback),
+    setTimer: (callback, delayMs) => {
+      const { actor, isInsideCall } = stage.context;
+      // A database driver's timeouts measure real I/O.
+      if (isInsideCall === true) return realTimer(callback, delayMs);
+      stage.stir();
+      const scope = new AsyncResource('VirtualTimer');
+      return stage.clock.setTimer(actor, () => scope.runInAsyncScope(callback), delayMs);
+    },
+  };
+  return world;
+}
+
+function realTimer(callback: () => void, delayMs: number): Timer & { ref(): void; unref(): void } {
+  const timeout = startTimeout(callback, delayMs);
+  return { cancel: () => stopTimeout(timeout), ref: () => timeout.ref(), unref: () => timeout.unref() };
+}
+
+export function patchTime(stage: Stage, world: World, patches: Patches): void {
+  const { globals, promises } = virtualTimers(world);
+  const Signal = abortSignalOf({
+    setTimer: (callback, delayMs) => Object.assign(world.setTimer(callback, delayMs), { isDeadline: true }),
+  });
+  // A timer may be older than the exploration.
+  const clear = (name: 'clearTimeout' | 'clearInterval') => {
+    const [clearReal, clearVirtual] = [globalThis[name], globals[name] as (timer: unknown) => void];
+    return (timer: unknown): void => {
+      clearVirtual(timer);
+      if (typeof timer === 'object' && timer !== null) clearReal(timer as NodeJS.Timeout);
+    };
+  };
+  const own = {
+    setTimeout: globals.setTimeout,
+    setInterval: globals.setInterval,
+    clearTimeout: clear('clearTimeout'),
+    clearInterval: clear('clearInterval'),
+    // The test may have installed fake ones, which would stall the clients.
+    setImmediate: nextTurn,
+    clearImmediate: (immediate?: NodeJS.Immediate) => immediate?.[Symbol.dispose]?.(),
+  };
+  const bigint = (): bigint => BigInt(Math.round(stage.clock.elapsedMs * NS_PER_MS));
+  const hrtime = ([seconds, nanos]: readonly [number, number] = [0, 0]): [number, number] => {
+    const elapsed = bigint() - BigInt(seconds) * NS_PER_S - BigInt(nanos);
+    return [Number(elapsed / NS_PER_S), Number(elapsed % NS_PER_S)];
+  };
+  patches.assign(globalThis, { ...own, Date: virtualDate(world), queueMicrotask: microtask });
+  patches.assign(timers, own);
+  patches.assign(timersPromises, { setTimeout: promises.setTimeout, setInterval: promises.setInterval });
+  patches.assign(performance, { now: world.monotonicMs });
+  patches.assign(process, { hrtime: Object.assign(hrtime, { bigint }), nextTick });
+  patches.assign(AbortSignal, { timeout: Signal.timeout });
+}
+
+export function patchRandom(world: World, patches: Patches): void {
+  const own = virtualCrypto(world);
+  const { randomBytes, pseudoRandomBytes, randomFillSync, randomFill, randomInt, randomUUID } = own;
+  patches.assign(Math, { random: world.random });
+  patches.assign(crypto, {
+    randomBytes,
+    pseudoRandomBytes,
+    randomFillSync,
+    randomFill,
+    randomInt,
+    randomUUID,
+  });
+  // `getRandomValues` of node:crypto calls this one.
+  patches.assign(globalThis.crypto, { getRandomValues: own.webcrypto.getRandomValues, randomUUID });
+}

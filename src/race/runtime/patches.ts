@@ -1,0 +1,39 @@
+/** Temporary replacements of object properties, all undone when an exploration ends. */
+
+// biome-ignore lint/suspicious/noExplicitAny: a wrapper declares the arguments of the function that it replaces.
+export type Method = (this: any, ...args: any[]) => unknown;
+
+export class Patches {
+  readonly #undo: (() => void)[] = [];
+
+  define(owner: object, name: PropertyKey, descriptor: PropertyDescriptor): void {
+    const before = Object.getOwnPropertyDescriptor(owner, name);
+    Object.defineProperty(owner, name, {
+      configurable: true,
+      enumerable: before?.enumerable ?? false,
+      ...descriptor,
+    });
+    this.#undo.push(() => {
+      if (before === undefined) Reflect.deleteProperty(owner, name);
+      else Object.defineProperty(owner, name, before);
+    });
+  }
+
+  assign(owner: object, values: Readonly<Record<string, unknown>>): void {
+    for (const [name, value] of Object.entries(values)) this.define(owner, name, { value, writable: true });
+  }
+
+  /** Replaces a method, if `owner` has it. */
+  wrap(owner: object, name: string, wrapper: (original: Method) => Method): void {
+    const original: unknown = Reflect.get(owner, name);
+    if (typeof original === 'function') this.assign(owner, { [name]: wrapper(original as Method) });
+  }
+
+  onUndo(undo: () => void): void {
+    this.#undo.push(undo);
+  }
+
+  undo(): void {
+    for (const undo of this.#undo.splice(0).reverse()) undo();
+  }
+}

@@ -1,0 +1,146 @@
+/**
+ * Decides when the callers have come to rest, so that the scheduler can make its next move.
+ *
+ * That is certain when each caller has finished, or waits for an operation or a timer. A caller that waits for anything else
+ * may be slow, or blocked by another caller on a row lock or a mutex. Serial schedules run first and nobody can be blocked in
+ * them, so they show how long slow things take. A wait that is much longer counts as blocked.
+ *
+ * Real time is counted in naps of a millisecond rather than read from a clock, because a debugger may stop the process.
+ */
+import type { Actor } from './actor.ts';
+import type { RealIo } from './real-io.ts';
+import type { Stage } from './stage.ts';
+
+/** The longest wait for a caller that nobody else can unblock. */
+export const MAX_WAIT_MS = 5_000;
+/** The shortest wait before a query to another process counts as blocked. */
+const MIN_BLOCKED_MS = 15;
+/** How long a socket outside `steps` may delay a caller that has something else to do. */
+const MAX_SIDE_WAIT_MS = 200;
+/** A reply from another process may come in several chunks, so a timer fires only after this much silence. */
+const SILENCE_MS = 3;
+/** After this many turns of the event loop without progress, the explorer sleeps between turns. */
+const MAX_SPINS = 20;
+
+export class Quiescence {
+  /** Multiplies all waits. It is raised when a schedule did not repeat itself. */
+  patience = 1;
+  /** Whether a caller was ever taken to be blocked on no better evidence than time. */
+  hasGuessed = false;
+  readonly #stage: Stage;
+  readonly #io: RealIo;
+  /** The activity count at which each actor was taken to be blocked. */
+  readonly #blocked = new WeakMap<Actor, number>();
+  #slowestMs = 0;
+  #onQuiet: (() => void)[] = [];
+
+  constructor(stage: Stage, io: RealIo) {
+    this.#stage = stage;
+    this.#io = io;
+  }
+
+  /** Resolves when the clients that are connecting have become ready. */
+  untilQuiet(): Promise<void> {
+    return new Promise((resolve) => this.#onQuiet.push(resolve));
+  }
+
+  /**
+   * Returns when every actor has come to rest or seems blocked.
+   * @param mayUnblock false if the last move can't have released a lock in another process
+   */
+  async settle(actors: readonly Actor[], mayUnblock = true): Promise<void> {
+    let isAlone = false;
+    for (let waitedMs = 0; ; ) {
+      await this.#drain();
+      if (this.#onQuiet.length > 0) {
+        for (const resolve of this.#onQuiet.splice(0)) resolve();
+        continue;
+      }
+      if (isAlone) this.#slowestMs = Math.max(this.#slowestMs, waitedMs);
+      const silent = actors.filter((actor) => this.isSilent(actor));
+      isAlone = silent.length > 0 && !this.canBeBlocked(silent, actors);
+      const undecided = silent.filter((actor) => mayUnblock || this.#blocked.get(actor) !== actor.activity);
+      const limitMs = Math.max(isAlone ? MAX_WAIT_MS : this.#blockedAfterMs(undecided), this.#socketWaitMs());
+      if (waitedMs >= limitMs) {
+        this.hasGuessed ||= silent.length > 0;
+        for (const actor of silent) this.#blocked.set(actor, actor.activity);
+        this.#io.giveUp();
+        return;
+      }
+      const { activity } = this.#stage;
+      await this.#stage.nap();
+      if (activity === this.#stage.activity) waitedMs++;
+    }
+  }
+
+  /** Waits in real time for silent actors when no move is left. Returns whether anything happened. */
+  async awaitProgress(actors: readonly Actor[], limitMs: number): Promise<boolean> {
+    const progress = () => actors.reduce((sum, { activity }) => sum + activity, 0);
+    const before = progress();
+    for (let waitedMs = 0; waitedMs < limitMs && progress() === before; waitedMs++) await this.#stage.nap();
+    return progress() !== before;
+  }
+
+  /** Whether the actor waits for something that the scheduler can't provide. */
+  isSilent(actor: Actor): boolean {
+    if (!actor.hasStarted || actor.hasCrashed) return false;
+    if (actor.calls.size > 0) return true;
+    return actor.role !== 'background' && actor.ending === undefined && !this.#waitsForScheduler(actor);
+  }
+
+  #waitsForScheduler(actor: Actor): boolean {
+    return (
+      actor.pending.length > 0 ||
+      actor.blocked.size > 0 ||
+      actor.isSubscribed ||
+      Number.isFinite(this.#stage.clock.wakesAtMs(actor))
+    );
+  }
+
+  /** Whether another caller may be holding what the silent ones wait for. */
+  canBeBlocked(silent: readonly Actor[], actors: readonly Actor[]): boolean {
+    const isUnderWay = (actor: Actor) =>
+      actor.hasStarted && (actor.role === 'background' || !actor.isFinished);
+    // A call can wait for its own caller: a stepped `fetch` to a server in this process does.
+    const waitsForItself = (actor: Actor) => actor.pending.length > 0;
+    return (
+      silent.some(waitsForItself) || actors.filter((each) => isUnderWay(each) || each.hasCrashed).length > 1
+    );
+  }
+
+  #blockedAfterMs(silent: readonly Actor[]): number {
+    if (silent.length === 0) return this.patience > 1 ? 1 : 0;
+    const leastMs = this.#io.awaited.length > 0 ? MIN_BLOCKED_MS : 1;
+    return Math.min(MAX_WAIT_MS, (leastMs + 2 * this.#slowestMs) * this.patience);
+  }
+
+  /** How long to wait for sockets outside `steps`. A timeout around one may fire only once it has really passed. */
+  #socketWaitMs(): number {
+    if (!this.#io.hasSockets) return 0;
+    const { clock } = this.#stage;
+    const waits = this.#io.awaited
+      .filter(({ isInsideCall }) => isInsideCall !== true)
+      .map(({ actor }) =>
+        actor.ending !== undefined || actor.pending.length > 0
+          ? MAX_SIDE_WAIT_MS
+          : Math.min(MAX_WAIT_MS, clock.wakesAtMs(actor) - clock.elapsedMs),
+      );
+    const { active } = this.#stage;
+    const hasTimeout = active.pending.length === 0 && active.ending === undefined;
+    const mayGetMore = hasTimeout && (active.role === 'hook' || this.#io.uncontrolled.size > 0);
+    return Math.max(mayGetMore ? SILENCE_MS : 0, ...waits);
+  }
+
+  /** Runs the event loop until it has nothing left to do right away. */
+  async #drain(): Promise<void> {
+    const stage = this.#stage;
+    for (let quiet = 0, spins = 0; quiet < (this.#io.hasSockets ? 3 : 1) * this.patience; spins++) {
+      const { activity } = stage;
+      await stage.turn();
+      const isWorking = this.#io.isWorking;
+      quiet = isWorking || (this.#io.hasSockets && activity !== stage.activity) ? 0 : quiet + 1;
+      if (spins > MAX_WAIT_MS) return;
+      if (isWorking && spins > MAX_SPINS) await stage.nap();
+    }
+  }
+}

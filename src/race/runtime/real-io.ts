@@ -1,0 +1,156 @@
+/**
+ * Watches the I/O that the explorer doesn't control: real sockets, files and the thread pool. Virtual time must not pass while
+ * a caller waits for any of it, and a search is incomplete if callers share state behind a real socket.
+ */
+import { createHook } from 'node:async_hooks';
+import { subscribe, unsubscribe } from 'node:diagnostics_channel';
+import net, { type Server, type Socket } from 'node:net';
+import type { Actor } from './actor.ts';
+import type { Method, Patches } from './patches.ts';
+import type { Context, Stage } from './stage.ts';
+
+/** Work that the event loop finishes by itself, as `getActiveResourcesInfo` names it. */
+const SHORT_WORK = /^(Immediate|FSReq|CloseReq|GetAddrInfo)/;
+
+export class RealIo {
+  /** The addresses that callers have talked to outside `steps`. */
+  readonly uncontrolled = new Set<string>();
+  /** Whether any real socket has been used. Loopback data needs extra turns of the event loop to arrive. */
+  hasSockets = false;
+  readonly #stage: Stage;
+  /** Sockets that are connecting, or that have sent something and received nothing since. */
+  readonly #unanswered = new Map<Socket, Context>();
+  /** The client ports of connections that a server in this process has accepted. */
+  readonly #localPorts = new Set<number | undefined>();
+  readonly #servers = new Map<Server, Actor>();
+  #cryptoJobs = 0;
+
+  constructor(stage: Stage, patches: Patches) {
+    this.#stage = stage;
+    this.#watchSockets(patches);
+    this.#watchServers(patches);
+    this.#watchCrypto(patches);
+  }
+
+  /** Whether the event loop or the thread pool has work that will finish soon. */
+  get isWorking(): boolean {
+    return this.#cryptoJobs > 0 || process.getActiveResourcesInfo().some((each) => SHORT_WORK.test(each));
+  }
+
+  /** The sockets that wait for another process, with the code that used them. */
+  get awaited(): readonly (Context & { readonly address: string })[] {
+    for (const socket of this.#unanswered.keys())
+      if (socket.destroyed || this.#isLocal(socket)) this.#unanswered.delete(socket);
+    return [...this.#unanswered].map(([socket, context]) => ({ ...context, address: addressOf(socket) }));
+  }
+
+  /** Stops waiting for answers that may never come, as from a metrics collector. */
+  giveUp(): void {
+    for (const [socket, { isInsideCall }] of this.#unanswered) if (!isInsideCall) this.#answered(socket);
+  }
+
+  /** Closes the servers of callers that never finished, such as supertest's. They would keep the process alive. */
+  closeAbandonedServers(): void {
+    for (const [server, owner] of this.#servers)
+      if (owner.ending === undefined || owner.role === 'background') {
+        server.close();
+        (server as { closeAllConnections?(): void }).closeAllConnections?.();
+      }
+    this.#servers.clear();
+    this.#unanswered.clear();
+  }
+
+  #isLocal(socket: Socket): boolean {
+    return (
+      Boolean((socket as { server?: unknown }).server) ||
+      (socket.localAddress === socket.remoteAddress && this.#localPorts.has(socket.localPort))
+    );
+  }
+
+  #sent(socket: Socket): void {
+    if ('_isStdio' in socket) return;
+    this.hasSockets = true;
+    this.#unanswered.set(socket, this.#stage.context);
+    this.#stage.stir();
+  }
+
+  #answered(socket: Socket): void {
+    const context = this.#unanswered.get(socket);
+    this.#unanswered.delete(socket);
+    if (context?.actor.isScheduled && !context.isInsideCall && !this.#isLocal(socket))
+      this.uncontrolled.add(addressOf(socket));
+  }
+
+  #watchSockets(patches: Patches): void {
+    const io = this;
+    const sending = (original: Method) =>
+      function (this: Socket, ...args: unknown[]) {
+        io.#sent(this);
+        return original.apply(this, args);
+      };
+    for (const name of ['connect', '_write', '_writev']) patches.wrap(net.Socket.prototype, name, sending);
+    patches.wrap(
+      net.Socket.prototype,
+      'push',
+      (original) =>
+        function (this: Socket, ...args: unknown[]) {
+          io.#answered(this);
+          io.#stage.stir();
+          return original.apply(this, args);
+        },
+    );
+  }
+
+  #watchServers(patches: Patches): void {
+    const accepted = (message: unknown) => {
+      this.#localPorts.add((message as { socket: Socket }).socket.remotePort ?? 0);
+      this.#stage.stir();
+    };
+    const requested = (message: unknown) => {
+      accepted(message);
+      this.#stage.enterActive();
+    };
+    const listeners = { 'net.server.socket': accepted, 'http.server.request.start': requested };
+    for (const [channel, listener] of Object.entries(listeners)) {
+      subscribe(channel, listener);
+      patches.onUndo(() => unsubscribe(channel, listener));
+    }
+    const io = this;
+    patches.wrap(
+      net.Server.prototype,
+      'listen',
+      (original) =>
+        function (this: Server, ...args: unknown[]) {
+          const { actor } = io.#stage.context;
+          if (actor.role !== 'hook') io.#servers.set(this, actor);
+          return original.apply(this, args);
+        },
+    );
+  }
+
+  /** Node lists no crypto jobs among its active resources. An asynchronous job is one that gets an `ondone` callback. */
+  #watchCrypto(patches: Patches): void {
+    const hook = createHook({
+      init: (_id, type, _trigger, job: object) => {
+        if (type === 'PROMISE') this.#stage.notePromise();
+        if (!type.endsWith('REQUEST')) return;
+        const set = (ondone: Method) => {
+          this.#cryptoJobs++;
+          const value = (...args: unknown[]) => {
+            this.#cryptoJobs--;
+            this.#stage.stir();
+            return ondone.apply(job, args);
+          };
+          Object.defineProperty(job, 'ondone', { value, writable: true });
+        };
+        Object.defineProperty(job, 'ondone', { set, configurable: true });
+      },
+    }).enable();
+    patches.onUndo(() => hook.disable());
+  }
+}
+
+function addressOf({ remoteAddress, remotePort, connecting }: Socket): string {
+  if (remoteAddress !== undefined) return `${remoteAddress}:${remotePort}`;
+  return connecting ? 'a socket that is still connecting' : 'a local socket or pipe';
+}

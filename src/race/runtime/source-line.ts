@@ -1,0 +1,85 @@
+/** Finds the user's file and line in a call stack. */
+import { relative } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import type { CallStack } from './actor.ts';
+
+const FRAME = /^\s*at (?:async )?(?:.*? \()?((?:file:\/\/|[A-Za-z]:)?[\\/].*?)(?:\?[^:]*)?:(\d+):(\d+)\)?$/;
+const PACKAGE = /^.*[\\/]node_modules[\\/]/;
+/** Drivers and clients: their lines say nothing about the application. */
+const DRIVER =
+  /^(ioredis\w*|iovalkey|redis\d*|@redis|@node-redis|@upstash|pg|pg-pool|postgres|drizzle-orm|@prisma|\.prisma|tinyspy|@vitest|jest-mock)[\\/]/;
+/** The directory with tidelock's own code. */
+const OWN_DIRECTORY = /^.*[\\/](?:src(?=[\\/]race[\\/])|dist)[\\/]/.exec(toPath(import.meta.url))?.[0];
+
+const MAX_EARLIER_STACKS = 500;
+
+export interface Frame {
+  readonly file: string;
+  readonly line: number;
+  readonly column: number;
+}
+
+/** Maps a position in transformed code to its source, or returns undefined if it doesn't know the file. */
+export type SourceMapper = (frame: Frame) => Frame | undefined;
+
+/** The frames of a stack, innermost first, without those of Node and tidelock. */
+export function parseFrames(stack: string): readonly Frame[] {
+  return stack.split('\n').flatMap((text) => {
+    const [, path, line, column] = FRAME.exec(text) ?? [];
+    if (path === undefined) return [];
+    const file = toPath(path);
+    return OWN_DIRECTORY !== undefined && file.startsWith(OWN_DIRECTORY)
+      ? []
+      : [{ file, line: Number(line), column: Number(column) }];
+  });
+}
+
+function toPath(location: string): string {
+  return location.startsWith('file:') ? fileURLToPath(location) : location;
+}
+
+export function isUserFrame({ file }: Frame): boolean {
+  return !PACKAGE.test(file);
+}
+
+export interface CallSite {
+  /** The innermost line of the user's code, such as `src/seats.ts:12`. */
+  readonly user: string | undefined;
+  /** The line of a package that has issued the operation on the user's behalf. */
+  readonly library: string | undefined;
+  /** The user's line was not on the stack: it is the last one that ran before. */
+  readonly isIndirect: boolean;
+}
+
+export function findCallSite(stack: CallStack | undefined, mapper: SourceMapper): CallSite {
+  const frames = callerFrames(stack);
+  const at = frames.findIndex(isUserFrame);
+  const frame = frames[at] ?? findEarlierUserFrame(stack?.previous);
+  const user = frame && (mapper(frame) ?? frame);
+  const library = frames
+    .slice(0, at < 0 ? undefined : at)
+    .map(({ file, line }) => `${file.replace(PACKAGE, '')}:${line}`)
+    .find((place) => !DRIVER.test(place));
+  return { user: user && `${relative(process.cwd(), user.file)}:${user.line}`, library, isIndirect: at < 0 };
+}
+
+/** V8 appends the async functions that await this one. Beyond the explorer's own, they lead to the test rather than the caller. */
+function callerFrames(stack: CallStack | undefined): readonly Frame[] {
+  const lines = stack?.error.stack?.split('\n') ?? [];
+  const end = lines.findIndex(
+    (line) => line.includes('at async ') && parseFrames(line).length === 0 && FRAME.test(line),
+  );
+  return parseFrames(lines.slice(0, end < 0 ? undefined : end).join('\n'));
+}
+
+function findEarlierUserFrame(latest: CallStack | undefined): Frame | undefined {
+  for (
+    let stack = latest, depth = 0;
+    stack !== undefined && depth < MAX_EARLIER_STACKS;
+    stack = stack.previous, depth++
+  ) {
+    const frame = callerFrames(stack).find(isUserFrame);
+    if (frame !== undefined) return frame;
+  }
+  return undefined;
+}

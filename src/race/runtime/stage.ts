@@ -1,0 +1,130 @@
+/**
+ * The stage knows whose code is running. All callers share one process, and often one copy of the application, so
+ * AsyncLocalStorage tells them apart.
+ */
+import { AsyncLocalStorage } from 'node:async_hooks';
+import { nextTurn, startTimeout, stopTimeout } from '../../base/event-loop.ts';
+import { Actor, type CallStack, type Step } from './actor.ts';
+import { VirtualClock } from './clock.ts';
+
+/** Deep enough to reach the application from inside a client library. */
+const MAX_STACK_FRAMES = 60;
+const MAX_TRACED_PROMISES = 10_000;
+
+export interface Context {
+  readonly actor: Actor;
+  /** The code is the implementation of a method in `steps`, which runs unscheduled and with real timers. */
+  readonly isInsideCall?: boolean;
+  readonly step?: Step | undefined;
+}
+
+export class Stage {
+  clock = new VirtualClock();
+  /** The actor that the scheduler resumed last. Code without a context belongs to it. */
+  active = new Actor(-1, 'hook');
+  /** The number of calls in `steps` that are in progress. */
+  openCalls = 0;
+  /** Whether the run records what a report needs: call stacks, replies and the names of scripts. */
+  isTracing = false;
+  /** An operation escaped the scheduler in this run, but won't in the next, so the run must be repeated. */
+  hasLearned = false;
+  hasDrawnRandom = false;
+  /** Counts turns of the event loop. Commands that are issued in one turn form a batch. */
+  batch = 0;
+  /** Counts all observable events. */
+  activity = 0;
+  readonly #storage = new AsyncLocalStorage<Context>();
+  /** Runs the explorer's own work with clients, such as reconnecting them. */
+  readonly #housekeeper = new Actor(-1, 'hook');
+  #tracedPromises = 0;
+  #wake: (() => void) | undefined;
+
+  get context(): Context {
+    const context = this.#storage.getStore();
+    if (context !== undefined && !context.actor.isRetired) return context;
+    return { actor: this.active, isInsideCall: context?.isInsideCall ?? this.openCalls > 0 };
+  }
+
+  /** The actor whose code is running, if its operations must wait for the scheduler. */
+  get scheduled(): Actor | undefined {
+    const { actor, isInsideCall } = this.context;
+    return actor.isScheduled && isInsideCall !== true ? actor : undefined;
+  }
+
+  /** The actor that started the running code, without guessing. */
+  get origin(): Actor | undefined {
+    return this.#storage.getStore()?.actor;
+  }
+
+  run<Result>(context: Context, work: () => Result): Result {
+    return this.#storage.run(context, work);
+  }
+
+  runUnscheduled<Result>(work: () => Result): Result {
+    return this.run({ actor: this.#housekeeper }, work);
+  }
+
+  /** Attributes an incoming HTTP request to the caller that is running. */
+  enterActive(): void {
+    this.#storage.enterWith({ actor: this.active });
+  }
+
+  captureStack(): CallStack | undefined {
+    if (!this.isTracing) return undefined;
+    const { stackTraceLimit } = Error;
+    Error.stackTraceLimit = MAX_STACK_FRAMES;
+    const error = new Error('call site');
+    Error.stackTraceLimit = stackTraceLimit;
+    return { error, previous: this.context.actor.lastStack };
+  }
+
+  /**
+   * Records where promises are created. A query builder or an automatic pipeline issues its operation with none of the user's
+   * code on the stack, but the user's `await` has created a promise just before.
+   */
+  notePromise(): void {
+    if (!this.isTracing || this.#tracedPromises++ > MAX_TRACED_PROMISES) return;
+    const actor = this.scheduled;
+    if (actor !== undefined) actor.lastStack = this.captureStack();
+  }
+
+  beginSchedule(isTracing: boolean): void {
+    Object.assign(this, { clock: new VirtualClock(), isTracing, hasLearned: false, openCalls: 0 });
+    this.#tracedPromises = 0;
+  }
+
+  /** Notes that something has happened, and ends a `nap`. */
+  stir(): void {
+    this.activity++;
+    this.#wake?.();
+  }
+
+  /** Waits for one turn of the event loop. */
+  turn(): Promise<void> {
+    return new Promise((resolve) =>
+      nextTurn(() => {
+        this.batch++;
+        resolve();
+      }),
+    );
+  }
+
+  /** Waits for a real millisecond, or until something happens. */
+  nap(): Promise<void> {
+    return new Promise((resolve) => {
+      const wake = () => {
+        this.#wake = undefined;
+        stopTimeout(timeout);
+        resolve();
+      };
+      const timeout = startTimeout(wake, 1);
+      this.#wake = wake;
+    });
+  }
+
+  /** Turns off context tracking, which slows down all promises of the process. */
+  close(): void {
+    this.#storage.disable();
+    this.active = this.#housekeeper;
+  }
+}

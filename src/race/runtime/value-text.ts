@@ -1,0 +1,57 @@
+/** Formats JavaScript values, both for people and to compare the results of two schedules. */
+import { isError } from '../../base/error.ts';
+
+/** Thrown for a value whose JSON would hide its contents. */
+export class OpaqueValue extends Error {}
+
+/** JSON, extended with Map, Set, BigInt and errors. An opaque value is shown by its class. */
+export function showValue(value: unknown): string {
+  try {
+    return serialize(value, false);
+  } catch {
+    return describeClass(value);
+  }
+}
+
+/** @throws OpaqueValue if two different values could have the same string */
+export function showValueExactly(value: unknown): string {
+  if (typeof value === 'function') throw new OpaqueValue('a function');
+  try {
+    return serialize(value, true);
+  } catch (error) {
+    throw error instanceof OpaqueValue
+      ? error
+      : new OpaqueValue(`${describeClass(value)} that can't be serialised`);
+  }
+}
+
+function serialize(root: unknown, isExact: boolean): string {
+  const replace = (_name: string, value: unknown): unknown => {
+    if (typeof value === 'bigint') return `${value}n`;
+    if (typeof value !== 'object' || value === null || Array.isArray(value)) return value;
+    if (isError(value)) return { ...value, error: `${value.name}: ${value.message}` };
+    const tag = Object.prototype.toString.call(value);
+    if (tag === '[object Map]' || tag === '[object Set]' || tag === '[object Headers]')
+      return [...(value as Iterable<unknown>)];
+    if (tag === '[object ArrayBuffer]') return [...new Uint8Array(value as ArrayBuffer)];
+    if (isPlainObject(value) || Object.keys(value).length > 0) return value;
+    if (isExact) throw new OpaqueValue(describeClass(value));
+    return describeClass(value);
+  };
+  return JSON.stringify(root, replace) ?? String(root);
+}
+
+/** Whether it is an object literal, from any realm. */
+export function isPlainObject(value: unknown): value is Readonly<Record<string, unknown>> {
+  if (typeof value !== 'object' || value === null) return false;
+  const prototype: unknown = Object.getPrototypeOf(value);
+  return prototype === null || Object.getPrototypeOf(prototype) === null;
+}
+
+export function isThenable(value: unknown): value is PromiseLike<unknown> {
+  return typeof (value as Partial<PromiseLike<unknown>> | undefined)?.then === 'function';
+}
+
+function describeClass(value: unknown): string {
+  return `an instance of ${(value as object | undefined)?.constructor?.name ?? 'Object'}`;
+}

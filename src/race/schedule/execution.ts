@@ -1,0 +1,341 @@
+/** One real run of the callers: lists the moves that are possible, makes the one that is chosen, and cleans up afterwards. */
+import { toText } from '../../base/bytes.ts';
+import { resourceName } from '../redis/server.ts';
+import { Actor, callerLetter, Footprint, type Operation, Step } from '../runtime/actor.ts';
+import { STEPS_RESOURCE } from '../step/held-call.ts';
+import { type Fault, isFault, type Move } from './move.ts';
+import type { Sandbox } from './sandbox.ts';
+
+/** A schedule with more moves than this is taken to be endless. */
+export const MAX_MOVES = 3_000;
+/**
+ * After this many polls with no write in between, virtual time stops advancing and another caller must run. Otherwise a retry
+ * loop would make the schedule endless. The same limit applies to a loop that doesn't sleep.
+ */
+const MAX_IDLE_POLLS = 10;
+/** How long background callers may keep working, in virtual time, while no other caller is running. */
+const BACKGROUND_GRACE_MS = 1_000;
+/** How long callers that block each other get to resolve that. PostgreSQL detects a deadlock after 1 s. */
+const DEADLOCK_WAIT_MS = 1_500;
+/** Limits for letting unfinished callers run to their end after the schedule. */
+const MAX_CLEANUP_ROUNDS = 20;
+const MAX_CLEANUP_WAIT_MS = 500;
+
+export interface Caller {
+  readonly role: 'client' | 'background';
+  run(): unknown;
+}
+
+export interface ExecutionOptions {
+  readonly callers: readonly Caller[];
+  readonly faults: readonly Fault[];
+  /** With `sharesClient`, all callers are in one process and crash together. */
+  readonly isOneProcess: boolean;
+}
+
+/** An entry in the report of a schedule. */
+export type TraceEvent =
+  | Step
+  | { readonly kind: 'wait'; readonly ms: number }
+  | { readonly kind: 'crash'; readonly caller: number }
+  | { readonly kind: 'expiry'; readonly key: string };
+
+export class Execution {
+  readonly actors: readonly Actor[];
+  readonly moves: Move[] = [];
+  readonly events: TraceEvent[] = [];
+  readonly #sandbox: Sandbox;
+  readonly #options: ExecutionOptions;
+  #hasFault = false;
+  /** The number of sleeps in a row between which callers have sent commands but changed nothing. */
+  #idlePolls = 0;
+  #writesAtLastWait: number;
+  #hasSteppedSinceWait = false;
+  /** How often each operation has run since the last write, to detect loops that spin without sleeping. */
+  readonly #repeats = new Map<string, number>();
+  #spinning: Actor | undefined;
+  #clientRanAtMs: number;
+
+  constructor(sandbox: Sandbox, options: ExecutionOptions) {
+    this.#sandbox = sandbox;
+    this.#options = options;
+    this.actors = options.callers.map(({ role }, index) => new Actor(index, role));
+    this.#writesAtLastWait = this.#writes;
+    this.#clientRanAtMs = this.nowMs;
+  }
+
+  get nowMs(): number {
+    return this.#sandbox.stage.clock.elapsedMs;
+  }
+
+  get #writes(): number {
+    return this.actors.reduce((sum, { writes }) => sum + writes.length, this.#sandbox.host.server.writes);
+  }
+
+  async startBackgroundCallers(): Promise<void> {
+    for (const actor of this.actors) if (actor.role === 'background') await this.#start(actor);
+  }
+
+  /** The callers that are in the middle of their work. */
+  get running(): readonly Actor[] {
+    return this.actors.filter((actor) =>
+      actor.role === 'client' ? actor.hasStarted && !actor.isFinished : actor.ready.length > 0,
+    );
+  }
+
+  /** The caller that must go on: it has just started, or is in the middle of a pipeline. */
+  get pinned(): { readonly caller: number; readonly choice: number | undefined } | undefined {
+    const move = this.moves.at(-1);
+    if (move?.kind === 'start')
+      return this.#actor(move.caller).ready.length > 0
+        ? { caller: move.caller, choice: undefined }
+        : undefined;
+    const step = this.events.at(-1);
+    if (step?.kind !== 'step' || this.#options.faults.includes('split pipeline')) return undefined;
+    const { lane, batch } = step.operations.at(-1) as Operation;
+    const choice = step.actor.ready.findIndex((each) => each.lane === lane && each.batch === batch);
+    return batch === undefined || choice < 0 ? undefined : { caller: step.actor.index, choice };
+  }
+
+  /** The possible moves, except for starting callers outside `startable`. */
+  possibleMoves(startable: (caller: number) => boolean): readonly Move[] {
+    const { pinned } = this;
+    if (pinned !== undefined) {
+      const steps = this.#stepsOf(this.#actor(pinned.caller));
+      return steps.filter((move) => move.kind === 'step' && move.choice === (pinned.choice ?? move.choice));
+    }
+    const starts = this.actors
+      .filter(({ hasStarted, hasCrashed, index }) => !hasStarted && !hasCrashed && startable(index))
+      .map(({ index }): Move => ({ kind: 'start', caller: index }));
+    const steps = this.actors.flatMap((actor) => (actor === this.#spinning ? [] : this.#stepsOf(actor)));
+    const wait = steps.length > 0 ? undefined : this.#nextWait(starts.length > 0);
+    // It makes no difference at which round of a polling loop another caller starts.
+    const isPolling = this.#idlePolls > 0 && this.#writesAtLastWait === this.#writes;
+    const moves = wait === undefined ? [...steps, ...starts] : [wait, ...(isPolling ? [] : starts)];
+    if (moves.length === 0 && this.#spinning !== undefined) moves.push(...this.#stepsOf(this.#spinning));
+    return moves.length === 0 ? moves : [...moves, ...this.#otherFaults()];
+  }
+
+  #stepsOf({ ready, index: caller }: Actor): readonly Move[] {
+    const faults = (['lost reply', 'lag'] as const).filter((fault) => this.#allows(fault));
+    return ready.flatMap((operation, choice): Move[] => [
+      { kind: 'step', caller, choice },
+      ...faults
+        .filter((fault) => operation.allows(fault))
+        .map((fault) => ({ kind: 'step' as const, caller, choice, fault })),
+    ]);
+  }
+
+  /** A schedule has at most one fault. */
+  #allows(fault: Fault): boolean {
+    return !this.#hasFault && this.#options.faults.includes(fault);
+  }
+
+  #otherFaults(): readonly Move[] {
+    const crashes = this.#allows('crash') ? this.running : [];
+    const expiries = this.#allows('expiry') ? this.#sandbox.host.server.expiring : [];
+    return [
+      ...crashes.map(({ index }): Move => ({ kind: 'crash', caller: index })),
+      ...expiries.map((place): Move => ({ kind: 'expiry', ...place })),
+    ];
+  }
+
+  /** Time passes only when no running caller can do anything else, and only while that may help. */
+  #nextWait(canStart: boolean): Move | undefined {
+    const { stage, host } = this.#sandbox;
+    const sleepers = this.actors.filter(
+      (actor) => !actor.hasCrashed && (actor.role === 'background' || !actor.isFinished),
+    );
+    let atMs = Math.min(host.nextTimeoutAtMs, ...sleepers.map((actor) => stage.clock.wakesAtMs(actor)));
+    const isIdle = this.#idlePolls >= MAX_IDLE_POLLS;
+    if (!this.running.some(({ role }) => role === 'client')) {
+      const hasBackground = sleepers.some(({ role }) => role === 'background');
+      if (!hasBackground || isIdle || atMs > this.#clientRanAtMs + BACKGROUND_GRACE_MS) return undefined;
+    } else if (canStart) {
+      if ((isIdle && host.server.expiring.length === 0) || this.moves.length > MAX_MOVES / 2)
+        return undefined;
+    } else if (!Number.isFinite(atMs)) atMs = stage.clock.nextAtMs;
+    return Number.isFinite(atMs) ? { kind: 'wait', ms: atMs - this.nowMs } : undefined;
+  }
+
+  /** Makes a move, waits until the callers have come to rest, and returns what the move has touched. */
+  async make(move: Move): Promise<Footprint> {
+    const before = this.actors.map(({ activity }) => activity);
+    const writes = this.#writes;
+    this.moves.push(move);
+    this.#hasFault ||= isFault(move);
+    const footprint = await this.#dispatch(move);
+    await this.#awaitBlockedCallers();
+    const mover = 'caller' in move ? this.#actor(move.caller) : undefined;
+    footprint.isGlobal ||= this.actors.some(
+      (actor) => actor !== mover && actor.activity !== before[actor.index],
+    );
+    if (mover?.role === 'client' || this.running.some(({ role }) => role === 'client'))
+      this.#clientRanAtMs = this.nowMs;
+    this.#detectSpinning(move, writes);
+    return footprint;
+  }
+
+  async #dispatch(move: Move): Promise<Footprint> {
+    if (move.kind === 'step') return this.#step(new Step(this.#actor(move.caller), move.choice, move.fault));
+    const footprint = new Footprint();
+    if (move.kind === 'start') {
+      await this.#start(this.#actor(move.caller));
+      return footprint;
+    }
+    footprint.isGlobal = true;
+    if (move.kind === 'wait') await this.#wait(move.ms);
+    else if (move.kind === 'crash') await this.#crash(move.caller);
+    else {
+      this.events.push({ kind: 'expiry', key: toText(move.key) });
+      footprint.writes.add(resourceName(move));
+      this.#sandbox.host.server.ask(move.db, 'DEL', move.key);
+    }
+    await this.#settle();
+    return footprint;
+  }
+
+  async #start(actor: Actor): Promise<void> {
+    this.#sandbox.start(actor, (this.#options.callers[actor.index] as Caller).run);
+    await this.#settle();
+  }
+
+  async #step(step: Step): Promise<Footprint> {
+    const { actor } = step;
+    const { stage } = this.#sandbox;
+    this.events.push(step);
+    this.#hasSteppedSinceWait = true;
+    let next = actor.ready[step.choice];
+    for (let parts = 0; next !== undefined && parts < MAX_MOVES; parts++) {
+      const { lane } = next;
+      const group = this.#atomicGroup(actor.pending.filter((each) => each.lane === lane));
+      // After NOSCRIPT, a client may load the script in a command that later schedules won't need.
+      if (step.continuation === 'script' && next.name === 'script') stage.hasLearned = true;
+      step.operations = step.continuation === 'transaction' ? [...step.operations, ...group] : group;
+      step.continuation = undefined;
+      stage.active = actor;
+      actor.withdraw(group);
+      for (const operation of group) operation.run(step);
+      await this.#sandbox.quiescence.settle(this.actors, step.footprint.writes.has(STEPS_RESOURCE));
+      next = step.continuation === undefined ? undefined : actor.ready.find((each) => each.lane === lane);
+    }
+    step.wasBlocked ||= step.reply === undefined;
+    return step.footprint;
+  }
+
+  /** The operations at the head of a lane that run as one step. */
+  #atomicGroup(queue: readonly Operation[]): readonly Operation[] {
+    // A client that all callers share sends whatever one of them has queued in one piece.
+    if (this.#sandbox.host.isPooled(queue[0]?.lane)) return queue;
+    const size =
+      queue[0]?.name === 'multi'
+        ? queue.findIndex(({ name }) => name === 'exec' || name === 'discard') + 1
+        : 1;
+    return queue.slice(0, Math.max(1, size));
+  }
+
+  async #wait(ms: number): Promise<void> {
+    const writes = this.#writes;
+    this.#idlePolls =
+      this.#hasSteppedSinceWait && writes === this.#writesAtLastWait ? this.#idlePolls + 1 : 0;
+    this.#writesAtLastWait = writes;
+    this.#hasSteppedSinceWait = false;
+    this.events.push({ kind: 'wait', ms });
+    await this.#sandbox.passTime(this.nowMs + ms);
+  }
+
+  async #crash(caller: number): Promise<void> {
+    this.events.push({ kind: 'crash', caller });
+    for (const actor of this.#options.isOneProcess ? this.actors : [this.#actor(caller)]) {
+      actor.hasCrashed = true;
+      await this.#releaseResources(actor);
+    }
+  }
+
+  async #releaseResources(actor: Actor): Promise<void> {
+    const { host, stage } = this.#sandbox;
+    host.disconnect(actor);
+    const releases = actor.onCrash
+      .splice(0)
+      .map((release) => stage.run({ actor, isInsideCall: true }, async () => release()));
+    // A rollback that is queued behind a blocked query happens only when that query goes on.
+    let isDone = releases.length === 0 || actor.calls.size > 0;
+    void Promise.allSettled(releases).then(() => (isDone = true));
+    for (let waitedMs = 0; !isDone && waitedMs < MAX_CLEANUP_WAIT_MS; waitedMs++) await stage.nap();
+  }
+
+  #detectSpinning(move: Move, writesBefore: number): void {
+    const step = this.events.at(-1);
+    if (move.kind !== 'step' || step?.kind !== 'step' || this.#writes !== writesBefore) {
+      this.#repeats.clear();
+      this.#spinning = undefined;
+      return;
+    }
+    const name = `${move.caller} ${step.operations[0]?.describe()}`;
+    const count = (this.#repeats.get(name) ?? 0) + 1;
+    this.#repeats.set(name, count);
+    if (count > MAX_IDLE_POLLS) this.#spinning = step.actor;
+  }
+
+  #settle(): Promise<void> {
+    return this.#sandbox.quiescence.settle(this.actors);
+  }
+
+  /** @throws Error if a caller hangs although no other caller can be blocking it */
+  async #awaitBlockedCallers(): Promise<void> {
+    const { quiescence } = this.#sandbox;
+    for (;;) {
+      const silent = this.actors.find((actor) => quiescence.isSilent(actor));
+      if (silent === undefined) return;
+      if (!quiescence.canBeBlocked([silent], this.actors))
+        throw this.#sandbox.describeHang(`Caller ${callerLetter(silent.index)}`, silent);
+      if (this.possibleMoves(() => true).length > 0) return;
+      if (!(await quiescence.awaitProgress(this.actors, DEADLOCK_WAIT_MS))) return;
+      await this.#settle();
+    }
+  }
+
+  /**
+   * Lets unfinished callers run on unscheduled, so that they release what the next schedule needs: pool connections, row locks
+   * and mutexes. Background callers are only stopped.
+   */
+  async cleanUp(): Promise<void> {
+    const { host, io } = this.#sandbox;
+    const unfinished = this.actors.filter(
+      (actor) => actor.role === 'client' && actor.hasStarted && (actor.hasCrashed || !actor.isFinished),
+    );
+    for (const actor of this.actors) if (actor.role === 'background') await this.#stop(actor);
+    for (const actor of unfinished) Object.assign(actor, { isScheduled: false, hasCrashed: false });
+    for (let round = 0; round < MAX_CLEANUP_ROUNDS; round++) if (!(await this.#runOn(unfinished))) break;
+    for (const actor of unfinished) await this.#stop(actor);
+    for (const actor of this.actors) actor.isRetired = true;
+    io.closeAbandonedServers();
+    host.endSchedule();
+  }
+
+  async #stop(actor: Actor): Promise<void> {
+    actor.hasCrashed = true;
+    await this.#releaseResources(actor);
+  }
+
+  /** Returns whether another round may help. */
+  async #runOn(actors: readonly Actor[]): Promise<boolean> {
+    const { stage, quiescence, io } = this.#sandbox;
+    if (actors.every(({ isFinished }) => isFinished)) return false;
+    for (const actor of actors)
+      for (let next = actor.ready[0]; next !== undefined; next = actor.ready[0]) {
+        actor.withdraw([next]);
+        next.run(new Step(actor, 0));
+      }
+    await quiescence.settle([]);
+    for (let waitedMs = 0; io.awaited.length > 0 && waitedMs < MAX_CLEANUP_WAIT_MS; waitedMs++)
+      await stage.nap();
+    const wakesAtMs = Math.min(...actors.map((actor) => stage.clock.wakesAtMs(actor)));
+    if (Number.isFinite(wakesAtMs)) await this.#sandbox.passTime(wakesAtMs);
+    return Number.isFinite(wakesAtMs) || actors.some(({ ready, calls }) => ready.length + calls.size > 0);
+  }
+
+  #actor(index: number): Actor {
+    return this.actors[index] as Actor;
+  }
+}

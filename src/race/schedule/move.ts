@@ -1,0 +1,54 @@
+/** The scheduler's choices. A schedule is a sequence of moves. */
+import type { KeyPlace } from '../redis/server.ts';
+import type { OperationFault } from '../runtime/actor.ts';
+
+/**
+ * What may go wrong besides the interleaving: a caller crashes between two steps, a key expires early, a connection breaks
+ * before the reply arrives, a lagging replica answers a read, or another caller runs in the middle of a pipeline.
+ */
+export type Fault = 'crash' | 'expiry' | 'lost reply' | 'lag' | 'split pipeline';
+
+export const FAULTS: readonly Fault[] = ['crash', 'expiry', 'lost reply', 'lag', 'split pipeline'];
+
+export type Move =
+  /** A caller runs up to its first operation. */
+  | { readonly kind: 'start'; readonly caller: number }
+  /** A caller's next operation runs. `choice` is the index among its operations that are ready. */
+  | {
+      readonly kind: 'step';
+      readonly caller: number;
+      readonly choice: number;
+      readonly fault?: OperationFault | undefined;
+    }
+  | { readonly kind: 'wait'; readonly ms: number }
+  | { readonly kind: 'crash'; readonly caller: number }
+  | ({ readonly kind: 'expiry' } & KeyPlace);
+
+/** A string that is equal for equal moves. */
+export function moveId(move: Move): string {
+  if (move.kind === 'step') return `${move.caller}.${move.choice}${move.fault ?? ''}`;
+  if (move.kind === 'expiry') return `expiry ${move.db} ${move.key}`;
+  return move.kind === 'wait' ? 'wait' : `${move.kind} ${move.caller}`;
+}
+
+export function isFault(move: Move): boolean {
+  return (
+    move.kind === 'crash' || move.kind === 'expiry' || (move.kind === 'step' && move.fault !== undefined)
+  );
+}
+
+/** The caller that the move lets run. */
+export function runner(move: Move | undefined): number | undefined {
+  return move?.kind === 'start' || move?.kind === 'step' ? move.caller : undefined;
+}
+
+/** Avoids a context switch for as long as possible: `last` goes on, then other running callers, then time, then a new caller. */
+export function defaultMove(moves: readonly Move[], last: number | undefined): Move | undefined {
+  const steps = moves.filter((move) => move.kind === 'step' && move.fault === undefined);
+  return (
+    steps.find((move) => runner(move) === last) ??
+    steps[0] ??
+    moves.find(({ kind }) => kind === 'wait') ??
+    moves.find(({ kind }) => kind === 'start')
+  );
+}

@@ -1,0 +1,85 @@
+/**
+ * The replay code of a schedule, such as `abbbaa`: one letter for each step of a caller.
+ *
+ * After a letter, `!` crashes the caller, `?` loses the reply, `~` reads from a lagging replica, a number from 2 picks another of
+ * its connections, and `0` only starts it. `+50` lets 50 ms pass, and `-key` expires a key. A final `.` leaves out the callers
+ * that have no letter. Users keep these codes in their tests, so their meaning must never change.
+ */
+import { toText } from '../../base/bytes.ts';
+import { callerIndex, callerLetter } from '../runtime/actor.ts';
+import type { Move } from './move.ts';
+
+export type Token = Exclude<Move, { kind: 'expiry' }> | { readonly kind: 'expiry'; readonly key: string };
+
+export interface ReplayCode {
+  readonly tokens: readonly Token[];
+  /** Callers without a letter don't run. */
+  readonly omitsOthers: boolean;
+}
+
+const MARKS = { 'lost reply': '?', lag: '~' } as const;
+/** A tail that is repeated at least ten times. */
+const REPETITION = /(.{1,40}?)\1{9,}$/;
+const TOKEN =
+  /(?<letter>[a-z])(?<line>\d*)(?<mark>[!?~]?)|\+(?<ms>\d+(?:\.\d+)?)|-(?:"(?<quoted>[^"]*)"|(?<key>\S+))|(?<stop>\.$)|\s+/y;
+
+export function formatCode(moves: readonly Move[], { omitsOthers = false, isEndless = false } = {}): string {
+  const code = moves.map((move, at) => formatMove(move, moves[at + 1])).join('');
+  // A schedule continues by itself after its last letter, so an endless polling loop needs only one round.
+  return `${isEndless ? code.replace(REPETITION, '$1') : code}${omitsOthers ? '.' : ''}`.trim();
+}
+
+function formatMove(move: Move, next: Move | undefined): string {
+  switch (move.kind) {
+    case 'start':
+      return next?.kind === 'step' && next.caller === move.caller ? '' : `${callerLetter(move.caller)}0`;
+    case 'step':
+      return `${callerLetter(move.caller)}${move.choice > 0 ? move.choice + 1 : ''}${move.fault ? MARKS[move.fault] : ''}`;
+    case 'crash':
+      return `${callerLetter(move.caller)}!`;
+    case 'wait':
+      return `+${move.ms}`;
+    case 'expiry': {
+      const key = toText(move.key);
+      return `-${/\s/.test(key) ? `"${key}"` : key} `;
+    }
+    default:
+      return move satisfies never;
+  }
+}
+
+/** @throws TypeError that shows where the code is wrong */
+export function parseCode(code: string): ReplayCode {
+  const tokens: Token[] = [];
+  let omitsOthers = false;
+  for (TOKEN.lastIndex = 0; TOKEN.lastIndex < code.length; ) {
+    const at = TOKEN.lastIndex;
+    const groups = TOKEN.exec(code)?.groups;
+    if (groups === undefined)
+      throw new TypeError(
+        `order must have one letter for each step of a caller, as in 'abba', but contains ${JSON.stringify(code.slice(at))}`,
+      );
+    omitsOthers = groups.stop !== undefined;
+    const token = parseToken(groups);
+    if (token !== undefined) tokens.push(token);
+  }
+  return { tokens, omitsOthers };
+}
+
+function parseToken({
+  letter,
+  line,
+  mark,
+  ms,
+  quoted,
+  key = quoted,
+}: Record<string, string | undefined>): Token | undefined {
+  if (ms !== undefined) return { kind: 'wait', ms: Number(ms) };
+  if (key !== undefined) return { kind: 'expiry', key };
+  if (letter === undefined) return undefined;
+  const caller = callerIndex(letter);
+  if (mark === '!') return { kind: 'crash', caller };
+  if (line === '0') return { kind: 'start', caller };
+  const fault = mark === '?' ? 'lost reply' : mark === '~' ? 'lag' : undefined;
+  return { kind: 'step', caller, choice: line ? Number(line) - 1 : 0, fault };
+}

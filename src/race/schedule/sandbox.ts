@@ -1,0 +1,139 @@
+/** Takes over the process for one exploration, and runs the user's functions in it. */
+import { syncBuiltinESMExports } from 'node:module';
+import { nextTurn } from '../../base/event-loop.ts';
+import type { World } from '../../base/world.ts';
+import { ClientHooks } from '../redis/client-hooks.ts';
+import { type HostOptions, RedisHost } from '../redis/host.ts';
+import { SharedClients } from '../redis/shared-clients.ts';
+import { patchUpstash } from '../redis/upstash.ts';
+import { Actor, type Ending } from '../runtime/actor.ts';
+import { createWorld, patchRandom, patchTime } from '../runtime/globals.ts';
+import { Patches } from '../runtime/patches.ts';
+import { MAX_WAIT_MS, Quiescence } from '../runtime/quiescence.ts';
+import { RealIo } from '../runtime/real-io.ts';
+import { Stage } from '../runtime/stage.ts';
+import { StepInstruments } from '../step/instrument.ts';
+
+/** How long clients get to reconnect to their own server at the end. */
+const MAX_RECONNECT_MS = 1_000;
+/** A hook that sleeps this often will never finish. */
+const MAX_HOOK_SLEEPS = 100_000;
+
+interface SandboxOptions extends HostOptions {
+  readonly environment: NodeJS.ProcessEnv;
+}
+
+export class Sandbox {
+  readonly stage = new Stage();
+  readonly world: World = createWorld(this.stage);
+  readonly host: RedisHost;
+  readonly io: RealIo;
+  readonly quiescence: Quiescence;
+  readonly steps: StepInstruments;
+  readonly #patches = new Patches();
+  readonly #clients: SharedClients;
+  readonly #hooks: ClientHooks;
+
+  /** `close` must be called to give the process back. */
+  static async open(options: SandboxOptions): Promise<Sandbox> {
+    // A client that was created just now opens its socket in the next turn, and must not be caught halfway.
+    await new Promise<void>((resolve) => nextTurn(() => resolve()));
+    return new Sandbox(options);
+  }
+
+  private constructor(options: SandboxOptions) {
+    const [stage, patches] = [this.stage, this.#patches];
+    this.host = new RedisHost(stage, options);
+    this.#clients = new SharedClients(this.host);
+    this.#hooks = new ClientHooks(this.#clients, patches);
+    this.steps = new StepInstruments(stage, patches);
+    this.io = new RealIo(stage, patches);
+    this.quiescence = new Quiescence(stage, this.io);
+    patchTime(stage, this.world, patches);
+    patchRandom(this.world, patches);
+    this.host.patchNetwork(patches);
+    patchUpstash(this.host, options.environment, patches);
+    this.host.onConnect = () => this.hookClients();
+    syncBuiltinESMExports();
+  }
+
+  /** Hooks the client libraries that have been loaded since the last call. */
+  hookClients(): void {
+    this.#hooks.hookLoadedLibraries();
+  }
+
+  start(actor: Actor, work: () => unknown): void {
+    const { stage } = this;
+    const end = (ending: Ending) => {
+      actor.ending = ending;
+      actor.activity++;
+      stage.stir();
+    };
+    actor.hasStarted = true;
+    stage.active = actor;
+    stage
+      .run({ actor }, async () => work())
+      .then(
+        (value) => end({ kind: 'returned', value }),
+        (error) => end({ kind: 'threw', error }),
+      );
+  }
+
+  /** Runs `setup` or `finally` to its end. Its commands run at once, and time passes whenever it sleeps. */
+  async runHook(name: string, work: () => unknown): Promise<Ending> {
+    const actor = new Actor(-1, 'hook');
+    this.start(actor, work);
+    for (let sleeps = 0; sleeps < MAX_HOOK_SLEEPS; sleeps++) {
+      await this.quiescence.settle([actor]);
+      const wakesAtMs = this.stage.clock.wakesAtMs(actor);
+      if (actor.ending !== undefined || !Number.isFinite(wakesAtMs)) break;
+      await this.passTime(wakesAtMs);
+    }
+    actor.isRetired = true;
+    if (actor.ending === undefined) throw this.describeHang(name, actor);
+    return actor.ending;
+  }
+
+  /** Moves the clock, and fires the timers and Redis timeouts that become due. */
+  async passTime(untilMs: number): Promise<void> {
+    const { stage } = this;
+    for (
+      let timer = stage.clock.takeDue(untilMs);
+      timer !== undefined;
+      timer = stage.clock.takeDue(untilMs)
+    ) {
+      if (!timer.owner.isRetired) stage.active = timer.owner;
+      timer.owner.activity++;
+      timer.callback();
+      if (timer.isReferenced) await stage.turn();
+    }
+    stage.clock.elapsedMs = untilMs;
+    this.host.timeOutBlockedCommands();
+  }
+
+  describeHang(name: string, actor: Actor): Error {
+    const waited = `${name} has waited ${MAX_WAIT_MS / 1000} s`;
+    const [call] = actor.calls;
+    if (call !== undefined)
+      return new Error(`${waited} for ${call.operations[0]?.describe()}, which never finished`);
+    const sockets = [...this.io.uncontrolled].join(', ');
+    const hint =
+      sockets === ''
+        ? ''
+        : `, or an answer from ${sockets}. If that is a database, add its client to \`steps\``;
+    return new Error(
+      `${waited} for something other than Redis, a timer or a method in \`steps\`. It may be a promise that nobody resolves${hint}`,
+    );
+  }
+
+  async close(): Promise<void> {
+    this.#patches.undo();
+    syncBuiltinESMExports();
+    this.stage.close();
+    const reconnecting = this.#clients.giveBack();
+    this.host.close();
+    const isDone = () => reconnecting.every((client) => client.isReady() || client.isClosed());
+    for (let waitedMs = 0; waitedMs < MAX_RECONNECT_MS && !isDone(); waitedMs++) await this.stage.nap();
+    await this.host.server.engine.close();
+  }
+}

@@ -1,0 +1,70 @@
+/** Compares two runs of the same schedule, and explains what to do if they differ. */
+import type { Outcome } from '../check/outcome.ts';
+import { compareEffects } from '../check/serial-outcomes.ts';
+import { callerLetter, type Step } from '../runtime/actor.ts';
+import type { Run } from './runner.ts';
+
+const MAX_QUOTED_LENGTH = 200;
+const ADVICE =
+  '`setup` runs before every schedule and must reset everything that the callers change: caches, counters, mocks, database rows and sequences.';
+
+/** Describes the first difference in what the callers did: in the `names` of their steps, or also in the `values`. */
+export function findDifference(first: Run, second: Run, detail: 'names' | 'values'): string | undefined {
+  const length = Math.max(first.log.length, second.log.length);
+  for (let at = 0; at < length; at++) {
+    const [a, b] = [first.log[at], second.log[at]];
+    if (a?.caller === b?.caller && a?.[detail] === b?.[detail]) continue;
+    const letter = callerLetter((a ?? b)?.caller ?? 0);
+    return `caller ${letter} continued with ${quote(a?.values)} the first time, and with ${quote(b?.values)} the second time`;
+  }
+  return undefined;
+}
+
+export function findOutcomeDifference(first: Outcome, second: Outcome): string | undefined {
+  const caller = first.results.findIndex((result, at) => result !== second.results[at]);
+  if (caller >= 0)
+    return `caller ${callerLetter(caller)} returned ${quote(first.results[caller])} and then ${quote(second.results[caller])}`;
+  const [difference] = compareEffects(first, second);
+  if (difference === undefined) return undefined;
+  if (difference.kind === 'write') return `only one of the runs called ${quote(difference.call)}`;
+  const { name, actual, expected } = difference;
+  return `${name.replace(/^0 /, '')} ended up as ${quote(actual.text)} and then as ${quote(expected.text)}`;
+}
+
+function quote(text: string | undefined): string {
+  if (text === undefined) return 'nothing';
+  return `\`${text.length > MAX_QUOTED_LENGTH ? `${text.slice(0, MAX_QUOTED_LENGTH)}…` : text}\``;
+}
+
+export function nondeterminismError(difference: string, { isOnlyValues = false } = {}): Error {
+  const alternative = isOnlyValues
+    ? 'If the value is meant to differ, as a database timestamp is, check the outcome yourself in `finally`.'
+    : 'If the callers use a database or another service, add its client to `steps`.';
+  return new Error(
+    `The test is not deterministic: in two runs of the same schedule, ${difference}.\n${ADVICE} ${alternative}`,
+  );
+}
+
+export function leakError(cause: unknown): Error {
+  return new Error(
+    `State leaks from one schedule into the next: a schedule that passed at first fails when it is repeated.\n${ADVICE}`,
+    { cause },
+  );
+}
+
+/** Describes the Redis commands that only the very first run has sent, as when it has filled a cache in memory. */
+export function findSkippedWork(first: Run, later: Run): string | undefined {
+  const usesData = ({ footprint }: Step) => footprint.reads.size + footprint.writes.size > 0;
+  const commands = ({ events }: Run) =>
+    events
+      .flatMap((event) => (event.kind === 'step' && usesData(event) ? event.operations : []))
+      .filter(({ batch }) => batch !== undefined);
+  const remaining = commands(later).map(({ name }) => name);
+  const skipped = commands(first).find(
+    ({ name }) => remaining.splice(remaining.indexOf(name) >>> 0, 1).length === 0,
+  );
+  return (
+    skipped &&
+    `only the first schedule sent ${quote(skipped.describe())}, so the application keeps state that \`setup\` doesn't reset`
+  );
+}

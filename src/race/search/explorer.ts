@@ -1,0 +1,256 @@
+/** Decides which schedules to run, in what order, and confirms and shrinks a failure before it is reported. */
+import { describeThrown } from '../check/call-result.ts';
+import type { SerialOutcomes } from '../check/serial-outcomes.ts';
+import { callerLetter } from '../runtime/actor.ts';
+import type { Move } from '../schedule/move.ts';
+import type { ReplayCode } from '../schedule/replay-code.ts';
+import { Budget } from './budget.ts';
+import { ContextBoundedSearch, Divergence } from './context-bounding.ts';
+import {
+  findDifference,
+  findOutcomeDifference,
+  findSkippedWork,
+  leakError,
+  nondeterminismError,
+} from './determinism.ts';
+import { randomStrategy } from './random-schedules.ts';
+import { replay } from './replay.ts';
+import { type Detail, follow, Restart, type Run, type Runner, type Scope } from './runner.ts';
+import { dropCallers, removeSwitches } from './shrink.ts';
+
+/** With more callers than this, pairs are explored first. */
+const MAX_CALLERS_WITHOUT_PAIRS = 3;
+const MAX_PAIR_PREEMPTIONS = 2;
+/** The shares of the budget at which the pairs and the systematic search stop. Random schedules get the rest. */
+const PAIR_SHARE = 0.5;
+const SEARCH_SHARE = 0.7;
+/** Invariants may look at memory, which the reductions know nothing about, so a few random schedules double-check them. */
+const MAX_EXTRA_SCHEDULES = 10;
+const MAX_RESTARTS = 100;
+const MAX_PATIENCE = 16;
+const MAX_SHRINK_SECONDS = 0.5;
+const UNLIMITED = Number.POSITIVE_INFINITY;
+
+/** How far a search that found nothing has come. */
+export interface Coverage {
+  /** All schedules with up to this many preemptions have passed. */
+  readonly bound: number;
+  /** The same for every pair of callers, if pairs were explored. */
+  readonly pairBound: number | undefined;
+  readonly randomSchedules: number;
+  /** The number of schedules that were checked and are not serial. */
+  readonly interleavings: number;
+}
+
+export class Explorer {
+  /** Set if later schedules have skipped work that the first one did. */
+  skippedWork: string | undefined;
+  readonly #runner: Runner;
+  readonly #options = { reduces: true, hasStableValues: true };
+  readonly #searches = new Map<string, ContextBoundedSearch>();
+
+  constructor(runner: Runner) {
+    this.#runner = runner;
+  }
+
+  /** Returns a failing run, or the coverage if there is none. */
+  search(): Promise<Run | Coverage> {
+    return this.#withRestarts(async () => {
+      const result = (await this.#calibrate()) ?? (await this.#explore());
+      return 'moves' in result ? this.#confirm(result) : result;
+    });
+  }
+
+  /** The serial executions run only afterwards, so that a debugger stops in this schedule first. */
+  replay(code: ReplayCode): Promise<Run> {
+    return this.#withRestarts(async () => {
+      const run = await replay(this.#runner, code);
+      const checked = await this.#check(run);
+      if (checked.problem?.kind === 'not serializable')
+        this.#compareRuns(run, await replay(this.#runner, code));
+      return checked;
+    });
+  }
+
+  async #withRestarts<Result>(work: () => Promise<Result>): Promise<Result> {
+    for (let restarts = 0; restarts < MAX_RESTARTS; restarts++) {
+      this.#searches.clear();
+      try {
+        return await work().catch((error: unknown) => this.#diagnose(error));
+      } catch (error) {
+        if (!(error instanceof Restart)) throw error;
+      }
+    }
+    throw nondeterminismError('the callers kept using new clients or new methods');
+  }
+
+  /** Runs the first serial schedule twice, to find out early whether the test repeats itself. */
+  async #calibrate(): Promise<Run | undefined> {
+    const runner = this.#runner;
+    const run = await runner.run(runner.everyone, follow([]), 'log');
+    if (run.problem !== undefined) return run;
+    const again = await this.#repeat(run);
+    if (again.problem !== undefined) return again;
+    this.skippedWork ??= findSkippedWork(runner.first as Run, again);
+    // The very first run may differ from all others because it initialises things.
+    if (run === runner.first && findDifference(run, again, 'values') !== undefined) throw new Restart();
+    this.#compareRuns(run, again);
+    return undefined;
+  }
+
+  #repeat({ scope, moves }: Run, detail: Detail = 'log'): Promise<Run> {
+    return this.#runner.run(scope, follow(moves), detail);
+  }
+
+  /** @throws Restart after adapting to a difference between two runs of a schedule, or Error if that is impossible */
+  #compareRuns(first: Run, second: Run): void {
+    const { sandbox, randomNames } = this.#runner;
+    const difference = findDifference(first, second, 'names');
+    if (difference !== undefined) {
+      // A caller that seemed to be at rest may only have been slow.
+      if (sandbox.quiescence.patience >= MAX_PATIENCE) throw nondeterminismError(difference);
+      sandbox.quiescence.patience *= 4;
+      throw new Restart();
+    }
+    const outcomes = first.outcome && second.outcome && findOutcomeDifference(first.outcome, second.outcome);
+    if (outcomes === undefined && findDifference(first, second, 'values') === undefined) return;
+    const text = ({ log, outcome }: Run) => JSON.stringify([log, [...(outcome?.data ?? [])]]);
+    const hasLearned = randomNames.learn(text(first), text(second));
+    if (outcomes !== undefined && !hasLearned) throw nondeterminismError(outcomes, { isOnlyValues: true });
+    if (!this.#options.hasStableValues && outcomes === undefined) return;
+    this.#options.hasStableValues = false;
+    throw new Restart();
+  }
+
+  /** Finds out why a schedule has diverged from the state graph. */
+  async #diagnose(error: unknown): Promise<never> {
+    if (!(error instanceof Divergence)) throw error;
+    this.#compareRuns(await this.#repeat(error.run), await this.#repeat(error.run));
+    const { quiescence } = this.#runner.sandbox;
+    // The schedule is repeatable, so either a wait was misjudged once, or callers share state that no footprint shows.
+    if (quiescence.hasGuessed && quiescence.patience === 1) quiescence.patience *= 4;
+    else if (this.#options.reduces) this.#options.reduces = false;
+    else throw nondeterminismError('the callers behaved differently from before');
+    throw new Restart();
+  }
+
+  #searchOf(scope: Scope): ContextBoundedSearch {
+    const name = JSON.stringify(scope);
+    const search = this.#searches.get(name) ?? new ContextBoundedSearch(this.#runner, scope, this.#options);
+    this.#searches.set(name, search);
+    return search;
+  }
+
+  async #explore(): Promise<Run | Coverage> {
+    const runner = this.#runner;
+    const pairs = this.#pairs().map((scope) => this.#searchOf(scope));
+    for (let bound = 1; bound <= MAX_PAIR_PREEMPTIONS; bound++)
+      for (const pair of pairs) {
+        const failure = runner.budget.isSpent(PAIR_SHARE) ? undefined : await pair.explore(bound, PAIR_SHARE);
+        if (failure !== undefined) return failure;
+      }
+    const search = this.#searchOf(runner.everyone);
+    const serialFailure = await search.explore(0, SEARCH_SHARE);
+    if (serialFailure !== undefined) return serialFailure;
+    if (search.bound >= 0) this.#rejectConstantErrors(search.serial);
+    const failure = await search.explore(UNLIMITED, SEARCH_SHARE);
+    if (failure !== undefined) return failure;
+    const randomSchedules = await this.#sample(search);
+    if (typeof randomSchedules !== 'number') return randomSchedules;
+    return {
+      bound: search.bound,
+      pairBound: pairs.length === 0 ? undefined : Math.min(...pairs.map(({ bound }) => bound)),
+      randomSchedules,
+      interleavings: [search, ...pairs].reduce(
+        (sum, { interleavings }) => sum + interleavings,
+        randomSchedules,
+      ),
+    };
+  }
+
+  /** One pair for each combination of functions. An invariant may rely on all callers, so the others run afterwards. */
+  #pairs(): readonly Scope[] {
+    const { everyone, scenario, usesDefaultCheck } = this.#runner;
+    const { callers } = everyone;
+    if (callers.length <= MAX_CALLERS_WITHOUT_PAIRS) return [];
+    const pairs = new Map<string, Scope>();
+    for (const second of callers)
+      for (const first of callers.slice(0, second)) {
+        const name = [scenario.twins[first], scenario.twins[second]].sort().join();
+        if (!pairs.has(name)) pairs.set(name, { callers: [first, second], othersFollow: !usesDefaultCheck });
+      }
+    return [...pairs.values()];
+  }
+
+  /** A caller that always throws is more likely a broken test than correct code. */
+  #rejectConstantErrors(serial: SerialOutcomes): void {
+    const { first, contention, usesDefaultCheck } = this.#runner;
+    for (const [caller, ending] of first?.endings.entries() ?? []) {
+      if (
+        ending?.kind !== 'threw' ||
+        !(contention.isEmpty || (usesDefaultCheck && serial.alwaysThrows(caller)))
+      )
+        continue;
+      const when = contention.isEmpty
+        ? 'before anything has reached Redis'
+        : 'in every serial execution, so there is nothing to compare';
+      throw new Error(`Caller ${callerLetter(caller)} throws ${when}: ${describeThrown(ending.error)}`, {
+        cause: ending.error,
+      });
+    }
+  }
+
+  /** Runs random schedules. Returns how many have passed, or the first that fails. */
+  async #sample({ bound, skipped }: ContextBoundedSearch): Promise<Run | number> {
+    const runner = this.#runner;
+    // The default check needs all serial outcomes.
+    if (runner.usesDefaultCheck && (bound < 0 || bound === UNLIMITED)) return 0;
+    const limit = bound === UNLIMITED ? Math.min(skipped, MAX_EXTRA_SCHEDULES) : UNLIMITED;
+    const strategy = randomStrategy();
+    let count = 0;
+    for (; count < limit && !runner.budget.isSpent(); count++) {
+      const run = await this.#check(await runner.run(runner.everyone, strategy));
+      if (run.problem === undefined) continue;
+      const time = new Budget(MAX_SHRINK_SECONDS, UNLIMITED);
+      return removeSwitches(run, this.#attempt, () => time.isSpent());
+    }
+    return count;
+  }
+
+  /** Applies the default check to a run. */
+  async #check(run: Run): Promise<Run> {
+    const { outcome } = run;
+    if (outcome === undefined) return run;
+    const search = this.#searchOf(run.scope);
+    const serialFailure = await search.explore(0, UNLIMITED);
+    if (serialFailure !== undefined) return serialFailure;
+    const { serial } = search;
+    return serial.explains(outcome)
+      ? run
+      : { ...run, problem: { kind: 'not serializable', outcome, serial } };
+  }
+
+  readonly #attempt = async (scope: Scope, plan: readonly Move[]): Promise<Run> =>
+    this.#check(await this.#runner.run(scope, follow(plan)));
+
+  /** Shrinks a failure and runs it again with call stacks. A failure that doesn't repeat itself is no finding. */
+  async #confirm(failure: Run): Promise<Run> {
+    const runner = this.#runner;
+    const { problem } = failure;
+    const first = runner.first as Run;
+    if (problem?.kind === 'invariant' && first.problem === undefined) {
+      const again = await runner.run(runner.everyone, follow([]));
+      if (again.problem?.kind === 'invariant') throw leakError(again.problem.error);
+    }
+    const shrunk =
+      problem?.kind === 'stuck' ? failure : await dropCallers(failure, runner.everyone, this.#attempt);
+    const traced = await this.#repeat(shrunk, 'report');
+    const isRepeated =
+      traced.outcome && shrunk.outcome && findOutcomeDifference(traced.outcome, shrunk.outcome) === undefined;
+    // The outcome may differ from all serial ones only because it contains something random.
+    if (problem?.kind === 'not serializable' && !isRepeated) throw new Divergence(shrunk);
+    const checked = await this.#check(traced);
+    if (checked.problem?.kind !== problem?.kind) throw new Divergence(shrunk);
+    return checked;
+  }
+}

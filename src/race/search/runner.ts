@@ -1,0 +1,232 @@
+/** Runs one schedule from `setup` to `finally`, with a strategy that picks the moves, and checks the user's invariants. */
+import { type CallResult, describeThrown } from '../check/call-result.ts';
+import { captureOutcome, type Outcome } from '../check/outcome.ts';
+import { RandomNames } from '../check/random-names.ts';
+import type { SerialOutcomes } from '../check/serial-outcomes.ts';
+import { callerLetter, type Ending, type Footprint } from '../runtime/actor.ts';
+import { Execution, type ExecutionOptions, MAX_MOVES, type TraceEvent } from '../schedule/execution.ts';
+import { defaultMove, type Move, moveId, runner } from '../schedule/move.ts';
+import type { Sandbox } from '../schedule/sandbox.ts';
+import type { Budget } from './budget.ts';
+import { Contention } from './contention.ts';
+import { describeActor } from './state-key.ts';
+
+/** The user's test, as the runner needs it. */
+export interface Scenario extends ExecutionOptions {
+  /** For each caller, the first caller that is the same function. */
+  readonly twins: readonly number[];
+  /** Runs `setup` and instruments `steps`. */
+  prepare(): Promise<void>;
+  readonly always: (() => unknown) | undefined;
+  readonly finally: ((results: readonly unknown[]) => Promise<Ending>) | undefined;
+  readonly refused: ((result: unknown) => unknown) | undefined;
+}
+
+/** Which callers take part. Background callers always do. */
+export interface Scope {
+  readonly callers: readonly number[];
+  /** The other callers run too, one at a time, once these can't go on. */
+  readonly othersFollow: boolean;
+}
+
+export type Problem =
+  | { readonly kind: 'not serializable'; readonly outcome: Outcome; readonly serial: SerialOutcomes }
+  /** `error` is undefined if the invariant returned false. */
+  | { readonly kind: 'invariant'; readonly name: 'always' | 'finally'; readonly error: unknown }
+  | { readonly kind: 'stuck'; readonly callers: readonly number[] };
+
+export interface Run {
+  readonly scope: Scope;
+  readonly moves: readonly Move[];
+  readonly events: readonly TraceEvent[];
+  /** Undefined for callers that have not finished, or have crashed. */
+  readonly endings: readonly (Ending | undefined)[];
+  /** If asked for: what the callers were about to do after each move. */
+  readonly log: readonly LogEntry[];
+  /** For the default check. */
+  readonly outcome: Outcome | undefined;
+  readonly problem: Problem | undefined;
+}
+
+export interface LogEntry {
+  readonly caller: number;
+  readonly names: string;
+  readonly values: string;
+}
+
+/** How much a run records: a `log` to compare it with another run, or also everything for a `report`. */
+export type Detail = 'none' | 'log' | 'report';
+
+export interface Strategy {
+  /** Returns undefined to end the schedule. */
+  choose(moves: readonly Move[], execution: Execution): Move | undefined;
+  observe?(move: Move, footprint: Footprint): void;
+}
+
+/** Thrown when the run has taught the explorer to control something new, so earlier results are out of date. */
+export class Restart extends Error {}
+
+export class Runner {
+  readonly sandbox: Sandbox;
+  readonly scenario: Scenario;
+  readonly budget: Budget;
+  readonly contention = new Contention();
+  readonly randomNames = new RandomNames();
+  /** How often a caller has been run. */
+  callerRuns = 0;
+  /** The very first run, even if it was discarded. */
+  first: Run | undefined;
+
+  constructor(sandbox: Sandbox, scenario: Scenario, budget: Budget) {
+    this.sandbox = sandbox;
+    this.scenario = scenario;
+    this.budget = budget;
+  }
+
+  get usesDefaultCheck(): boolean {
+    return this.scenario.always === undefined && this.scenario.finally === undefined;
+  }
+
+  get everyone(): Scope {
+    const callers = this.scenario.callers.flatMap(({ role }, index) => (role === 'client' ? [index] : []));
+    return { callers, othersFollow: false };
+  }
+
+  captureOutcome(execution: Execution): Outcome {
+    return this.randomNames.mask(captureOutcome(execution, this.sandbox.host.server, this.scenario.refused));
+  }
+
+  /** @throws Restart */
+  async run(scope: Scope, strategy: Strategy, detail: Detail = 'none'): Promise<Run> {
+    const { stage, host } = this.sandbox;
+    stage.beginSchedule(detail === 'report');
+    host.server.reset();
+    await this.scenario.prepare();
+    host.server.replicate();
+    const execution = new Execution(this.sandbox, this.scenario);
+    let run: Run;
+    try {
+      run = await this.#play(execution, scope, strategy, detail);
+    } finally {
+      await execution.cleanUp();
+    }
+    this.budget.used++;
+    this.callerRuns += execution.actors.filter(({ hasStarted }) => hasStarted).length;
+    // The first run may load modules and open connections.
+    if (this.first === undefined) this.budget.restartClock();
+    this.first ??= run;
+    if (!stage.hasLearned) return run;
+    this.sandbox.io.uncontrolled.clear();
+    throw new Restart();
+  }
+
+  async #play(execution: Execution, scope: Scope, strategy: Strategy, detail: Detail): Promise<Run> {
+    const { actors, moves, events } = execution;
+    const log: LogEntry[] = [];
+    await execution.startBackgroundCallers();
+    let problem: Problem | undefined;
+    while (problem === undefined) {
+      const possible = moves.length < MAX_MOVES ? possibleMoves(execution, scope) : [];
+      const move = strategy.choose(possible, execution);
+      // Nobody can observe the middle of a pipeline, unless a replayed schedule splits it.
+      const isInsidePipeline = move !== undefined && execution.pinned?.caller === (runner(move) ?? -1);
+      if (!isInsidePipeline) problem = this.#checkAlways();
+      if (move === undefined || problem !== undefined) break;
+      const footprint = await execution.make(move);
+      if (move.kind === 'step') this.contention.record(move.caller, footprint);
+      strategy.observe?.(move, footprint);
+      const actor = actors[runner(move) ?? -1];
+      if (actor !== undefined && detail !== 'none')
+        log.push({
+          caller: actor.index,
+          names: describeActor(actor, false),
+          values: describeActor(actor, true),
+        });
+    }
+    const endings = actors.map(({ ending, hasCrashed }) => (hasCrashed ? undefined : ending));
+    const run = { scope, moves, events: events.map(freeze), endings, log, outcome: undefined, problem };
+    return problem === undefined ? { ...run, ...(await this.#checkEnd(execution, run)) } : run;
+  }
+
+  #checkAlways(): Problem | undefined {
+    try {
+      return this.scenario.always?.() === false
+        ? { kind: 'invariant', name: 'always', error: undefined }
+        : undefined;
+    } catch (error) {
+      return { kind: 'invariant', name: 'always', error };
+    }
+  }
+
+  async #checkEnd(execution: Execution, { endings, scope }: Run): Promise<Partial<Run>> {
+    for (const { role, ending, index } of execution.actors)
+      if (role === 'background' && ending?.kind === 'threw')
+        throw new Error(`Background caller ${callerLetter(index)} throws ${describeThrown(ending.error)}`, {
+          cause: ending.error,
+        });
+    const stuck = execution.running.filter(({ role }) => role === 'client').map(({ index }) => index);
+    // They may be waiting for a caller that was left out.
+    if (stuck.length > 0)
+      return omitsCallers(scope, this.everyone) ? {} : { problem: { kind: 'stuck', callers: stuck } };
+    if (this.usesDefaultCheck) return { outcome: this.captureOutcome(execution) };
+    const results = this.everyone.callers.map((caller) => {
+      const ending = endings[caller];
+      return ending?.kind === 'returned' ? (ending.value as CallResult).value : undefined;
+    });
+    const verdict = await this.scenario.finally?.(results);
+    if (verdict === undefined || (verdict.kind === 'returned' && verdict.value !== false)) return {};
+    return {
+      problem: {
+        kind: 'invariant',
+        name: 'finally',
+        error: verdict.kind === 'threw' ? verdict.error : undefined,
+      },
+    };
+  }
+}
+
+export function omitsCallers(scope: Scope, everyone: Scope): boolean {
+  return !scope.othersFollow && scope.callers.length < everyone.callers.length;
+}
+
+/** Cleaning up may still complete a step that was blocked at the end of the schedule. */
+function freeze(event: TraceEvent): TraceEvent {
+  return event.kind === 'step' && event.reply === undefined ? { ...event } : event;
+}
+
+function possibleMoves(execution: Execution, { callers, othersFollow }: Scope): readonly Move[] {
+  if (!othersFollow) return execution.possibleMoves((caller) => callers.includes(caller));
+  const moves = execution.possibleMoves(() => true);
+  const isOthersTurn = execution.actors.some(
+    ({ role, hasStarted, index }) => role === 'client' && hasStarted && !callers.includes(index),
+  );
+  const own = isOthersTurn
+    ? []
+    : moves.filter((move) => move.kind !== 'start' || callers.includes(move.caller));
+  if (defaultMove(own, undefined) !== undefined) return own;
+  const next = defaultMove(moves, lastRunner(execution.moves));
+  return next === undefined ? [] : [next];
+}
+
+export function lastRunner(moves: readonly Move[]): number | undefined {
+  return runner(moves.findLast((move) => runner(move) !== undefined));
+}
+
+/** Makes the planned moves that are possible, skips the others, and then avoids context switches. */
+export function follow(plan: readonly Move[]): Strategy {
+  let at = 0;
+  return {
+    choose(moves, execution) {
+      for (; at < plan.length; at++) {
+        const planned = plan[at] as Move;
+        const start = moves.find((move) => move.kind === 'start' && move.caller === runner(planned));
+        if (start !== undefined && planned.kind === 'step') return start;
+        const move = moves.find((each) => moveId(each) === moveId(planned));
+        if (move === undefined) continue;
+        at++;
+        return move;
+      }
+      return defaultMove(moves, lastRunner(execution.moves));
+    },
+  };
+}

@@ -1,0 +1,77 @@
+/** Shrinks a failing schedule to fewer callers, context switches and faults, as long as it fails in the same way. */
+import { isFault, type Move, runner } from '../schedule/move.ts';
+import type { Run, Scope } from './runner.ts';
+
+/** The most schedules that shrinking may run. */
+const MAX_ATTEMPTS = 300;
+
+/** Runs a plan as far as it is possible, and checks the result. */
+export type Attempt = (scope: Scope, plan: readonly Move[]) => Promise<Run>;
+
+/** Leaves out the callers that a race doesn't need. */
+export async function dropCallers(failure: Run, everyone: Scope, attempt: Attempt): Promise<Run> {
+  let best = failure;
+  const tryOnly = async (callers: readonly number[]): Promise<void> => {
+    const scope = { callers, othersFollow: false };
+    const run = await attempt(scope, best.moves);
+    if (run.problem?.kind !== best.problem?.kind) return;
+    // An invariant may fail merely because a caller is missing.
+    if (run.problem?.kind === 'invariant' && (await attempt(scope, [])).problem !== undefined) return;
+    best = run;
+  };
+  if (failure.scope.othersFollow) await tryOnly(failure.scope.callers);
+  else
+    for (const caller of everyone.callers.toReversed()) {
+      const { callers } = best.scope;
+      if (callers.length > 2 && callers.includes(caller))
+        await tryOnly(callers.filter((each) => each !== caller));
+    }
+  return best;
+}
+
+/** Moves the steps of each caller together. */
+export async function removeSwitches(failure: Run, attempt: Attempt, isLate: () => boolean): Promise<Run> {
+  let best = failure;
+  for (let attempts = 0, at = 0; attempts < MAX_ATTEMPTS && at < best.moves.length && !isLate(); at++)
+    for (const plan of simplerPlans(best.moves, at)) {
+      attempts++;
+      const run = await attempt(best.scope, plan);
+      if (run.problem?.kind !== best.problem?.kind || complexity(run.moves) >= complexity(best.moves))
+        continue;
+      best = run;
+      at = -1;
+      break;
+    }
+  return best;
+}
+
+/** Plans without the fault at `at`, or in which the block of steps that begins there is joined with the caller's later ones. */
+function simplerPlans(moves: readonly Move[], at: number): readonly (readonly Move[])[] {
+  const move = moves[at] as Move;
+  if (isFault(move)) return [moves.toSpliced(at, 1)];
+  const isOwn = (each: Move | undefined): boolean => runner(each) === runner(move);
+  if (at > 0 && isOwn(moves[at - 1])) return [];
+  const end = endOfBlock(moves, at);
+  const next = moves.findIndex((each, index) => index >= end && isOwn(each));
+  if (next < 0) return [];
+  const nextEnd = endOfBlock(moves, next);
+  const [before, block, between] = [moves.slice(0, at), moves.slice(at, end), moves.slice(end, next)];
+  const rest = moves.slice(end);
+  return [
+    [...before, ...block, ...rest.filter(isOwn), ...rest.filter((each) => !isOwn(each))],
+    [...before, ...block, ...moves.slice(next, nextEnd), ...between, ...moves.slice(nextEnd)],
+    [...before, ...between, ...block, ...moves.slice(next)],
+  ];
+}
+
+function endOfBlock(moves: readonly Move[], from: number): number {
+  let end = from;
+  while (end < moves.length && runner(moves[end]) === runner(moves[from])) end++;
+  return end;
+}
+
+/** The number of context switches and faults. */
+function complexity(moves: readonly Move[]): number {
+  return moves.filter((move, at) => isFault(move) || (at > 0 && runner(move) !== runner(moves[at - 1])))
+    .length;
+}

@@ -1,0 +1,67 @@
+/**
+ * Identifies the states of a run by their happens-before history, as the CHESS checker does. Two schedules reach the same state
+ * if every step has seen the same writes and every caller has reacted in the same way.
+ */
+import { describeEnding } from '../check/call-result.ts';
+import type { Actor, Footprint } from '../runtime/actor.ts';
+import type { Execution } from '../schedule/execution.ts';
+import { type Move, moveId } from '../schedule/move.ts';
+
+/** Gives each distinct history a small number. */
+export class HistoryTable {
+  readonly #numbers = new Map<string, number>();
+
+  number(history: string): number {
+    const known = this.#numbers.get(history);
+    if (known !== undefined) return known;
+    this.#numbers.set(history, this.#numbers.size + 1);
+    return this.#numbers.size;
+  }
+}
+
+/** What a caller is about to do, with or without the arguments. */
+export function describeActor({ pending, ending, role }: Actor, withValues: boolean): string {
+  const parts = pending.map((each) => (withValues ? each.describe() : each.name));
+  if (ending !== undefined && role === 'client')
+    parts.push(withValues ? describeEnding(ending) : ending.kind);
+  return parts.join('; ') || 'waits';
+}
+
+export class StateKey {
+  readonly #table: HistoryTable;
+  readonly #execution: Execution;
+  readonly #usesValues: boolean;
+  readonly #histories: number[];
+  readonly #lastWrites = new Map<string, number>();
+  /** The last step that everything after it depends on. */
+  #barrier = 0;
+
+  constructor(table: HistoryTable, execution: Execution, usesValues: boolean) {
+    this.#table = table;
+    this.#execution = execution;
+    this.#usesValues = usesValues;
+    this.#histories = execution.actors.map(() => 0);
+  }
+
+  get value(): string {
+    return `${this.#histories} ${this.#barrier} ${this.#execution.pinned?.caller}`;
+  }
+
+  /** Records a move that has been made, and returns how the callers have reacted. */
+  advance(move: Move, footprint: Footprint): string {
+    const { actors } = this.#execution;
+    if (footprint.isGlobal || !('caller' in move)) {
+      const reaction = actors.map((actor) => describeActor(actor, this.#usesValues)).join(' | ');
+      this.#barrier = this.#table.number(`${this.value} ${moveId(move)} ${reaction}`);
+      return reaction;
+    }
+    const reaction = describeActor(actors[move.caller] as Actor, this.#usesValues);
+    const seen = [...footprint.reads, ...footprint.writes].map((name) => this.#lastWrites.get(name) ?? 0);
+    const history = this.#table.number(
+      `${this.#histories[move.caller]} ${this.#barrier} ${moveId(move)} ${seen} ${reaction}`,
+    );
+    this.#histories[move.caller] = history;
+    for (const name of footprint.writes) this.#lastWrites.set(name, history);
+    return reaction;
+  }
+}

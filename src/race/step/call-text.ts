@@ -1,0 +1,101 @@
+/** Describes the calls of methods in `steps`, and guesses from their names and SQL whether they change anything. */
+import { isError } from '../../base/error.ts';
+import { showValue } from '../runtime/value-text.ts';
+
+const SQL_START =
+  /^\s*(select|insert|update|delete|with|begin|start|commit|end|rollback|savepoint|release|set|show|merge|truncate|lock|call|create|drop|alter)\b/i;
+const SQL_CONTROL = /^(begin|start|commit|end|rollback|savepoint|release|set|show|lock)\b/i;
+const SQL_CHANGE = /\b(insert into|delete from|merge into|update \S+ set)\b/i;
+const SQL_SIDE_EFFECT = /\bfor (no key |key )?(update|share)\b|lock|nextval|setval/i;
+/** Method names that suggest a read. Only the default check relies on this guess. */
+const READING_METHOD =
+  /^(get|find|read|list|fetch|select|count|has|exists|is|load|lookup|search|query|aggregate|group|retrieve|check|verify|connect|acquire|transaction)(?![a-z])(?!.*(Or|And)[A-Z])/;
+
+export interface CallText {
+  /** The call with its arguments. */
+  readonly text: string;
+  /** The statement, if the call runs SQL. */
+  readonly sql: string | undefined;
+  /** It certainly changes nothing and locks nothing, so it commutes with other such calls. */
+  readonly isPureRead: boolean;
+  /** It probably changes something. */
+  readonly isWrite: boolean;
+}
+
+interface SqlQuery {
+  readonly text?: unknown;
+  readonly sql?: unknown;
+  readonly values?: unknown;
+}
+
+/** @param name such as `db.query` */
+export function describeCall(name: string, allArgs: readonly unknown[]): CallText {
+  const args = allArgs.filter((each) => typeof each !== 'function');
+  if (name === 'fetch') return describeFetch(args[0], args[1] as RequestInit | undefined);
+  const query = Object(args[0]) as SqlQuery;
+  const statement = [args[0], query.text, query.sql].find((each) => typeof each === 'string');
+  if (typeof statement === 'string' && SQL_START.test(statement) && /\s|^[a-z]{3,8};?$/i.test(statement))
+    if (/\.(query|execute|exec|unsafe|raw|run|all|\$\w+)$/.test(name))
+      return describeSql(statement, args[1] ?? query.values);
+  const isWrite = !READING_METHOD.test(name.slice(name.lastIndexOf('.') + 1).replace('$', ''));
+  return { text: `${name}(${args.map(showValue).join(', ')})`, sql: undefined, isPureRead: false, isWrite };
+}
+
+function describeSql(statement: string, values: unknown): CallText {
+  const sql = statement.trim().replace(/\s+/g, ' ');
+  const isSelect = /^(select|with)\b/i.test(sql) && !SQL_CHANGE.test(sql);
+  return {
+    text: Array.isArray(values) && values.length > 0 ? `${sql} ${showValue(values)}` : sql,
+    sql,
+    isPureRead: isSelect && /\bfrom\b/i.test(sql) && !SQL_SIDE_EFFECT.test(sql),
+    isWrite: !isSelect && !SQL_CONTROL.test(sql),
+  };
+}
+
+function describeFetch(input: unknown, init: RequestInit | undefined): CallText {
+  const request = Object(input) as Partial<Request>;
+  const method = (init?.method ?? request.method ?? 'GET').toUpperCase();
+  const body = typeof init?.body === 'string' ? ` ${init.body}` : '';
+  const text = `fetch ${method} ${request.url ?? String(input)}${body}`;
+  return { text, sql: undefined, isPureRead: false, isWrite: method !== 'GET' && method !== 'HEAD' };
+}
+
+interface SqlResult {
+  readonly rows?: unknown;
+  readonly rowCount?: unknown;
+  readonly affectedRows?: unknown;
+  readonly count?: unknown;
+}
+
+function countChangedRows(result: unknown): unknown {
+  const { rowCount, affectedRows, count } = Object(result) as SqlResult;
+  return rowCount ?? affectedRows ?? count;
+}
+
+/** Whether the result says that a conditional write, such as `UPDATE … WHERE version = 3`, did nothing. */
+export function changedNothing(result: unknown): boolean {
+  return result === false || countChangedRows(result) === 0;
+}
+
+export function describeResult({ sql, isWrite }: CallText, result: unknown): string {
+  if (result === undefined || isConnection(result)) return 'done';
+  const { rows = result, status } = Object(result) as SqlResult & Partial<Response>;
+  if (sql !== undefined && Array.isArray(rows)) {
+    if (SQL_CONTROL.test(sql)) return 'done';
+    const count = countChangedRows(result);
+    return isWrite && rows.length === 0 ? `${count} ${count === 1 ? 'row' : 'rows'}` : showValue(rows);
+  }
+  return typeof (result as Partial<Response> | null)?.arrayBuffer === 'function'
+    ? `HTTP ${status}`
+    : showValue(result);
+}
+
+export function describeError(error: unknown): string {
+  return `throws ${isError(error) ? error.message.trim().split('\n').at(-1) : showValue(error)}`;
+}
+
+/** Whether a value is a database connection or a transaction, whose own calls must be steps too. */
+export function isConnection(value: unknown): value is object {
+  const { query, execute, unsafe } = Object(value) as Readonly<Record<string, unknown>>;
+  return [query, execute, unsafe].some((each) => typeof each === 'function');
+}

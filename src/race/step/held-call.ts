@@ -1,0 +1,175 @@
+/**
+ * One call of an async method in `steps`. It begins when the scheduler picks it, and its step lasts until it settles.
+ *
+ * A call with a callback, such as `db.transaction(async (tx) => …)`, is split: the first step ends when the callback is called,
+ * the callback runs as the caller's own code, and a second step lets the call commit or roll back.
+ */
+import type { Actor, CallStack, Footprint, Step } from '../runtime/actor.ts';
+import type { Stage } from '../runtime/stage.ts';
+import { isThenable } from '../runtime/value-text.ts';
+import { type CallText, changedNothing, describeError, describeResult, isConnection } from './call-text.ts';
+
+/** All of `steps` counts as one resource, because two objects may be backed by the same database. */
+export const STEPS_RESOURCE = 'steps';
+const POOL_RESOURCE = 'connection pool';
+
+const CRASHED = 'the caller has crashed';
+
+export interface CallTerms {
+  readonly name: string;
+  readonly lane: object;
+  readonly text: CallText;
+  /** The call is on a connection that a pool has handed out. */
+  readonly isOwnConnection: boolean;
+  readonly args: readonly unknown[];
+  /** The call stack, if the call was built earlier. */
+  readonly stack?: CallStack | undefined;
+  /** Makes the real call. */
+  invoke(args: readonly unknown[]): unknown;
+  /** Called with each connection or transaction that the call hands out. */
+  onConnection(connection: object): void;
+}
+
+export class HeldCall {
+  /** Settles as the real call does. */
+  readonly promise: Promise<unknown>;
+  readonly #stage: Stage;
+  readonly #actor: Actor;
+  readonly #terms: CallTerms;
+  readonly #stack: CallStack | undefined;
+  #step: Step | undefined;
+  #returnsPromise = false;
+
+  constructor(stage: Stage, actor: Actor, terms: CallTerms) {
+    this.#stage = stage;
+    this.#actor = actor;
+    this.#terms = terms;
+    this.#stack = terms.stack ?? stage.captureStack();
+    this.promise = new Promise((resolve) => {
+      this.#hold(terms.name, terms.text.text, (step) => resolve(this.#invoke(step)));
+    });
+  }
+
+  #hold(name: string, text: string, proceed: (step: Step) => void): void {
+    const { lane, args, text: call } = this.#terms;
+    this.#actor.hold({
+      lane,
+      name,
+      stack: this.#stack,
+      isReady: () => true,
+      allows: (fault) => fault === 'lost reply' && call.isWrite && typeof args.at(-1) !== 'function',
+      describe: () => text,
+      run: (step) => {
+        this.#begin(step);
+        proceed(step);
+      },
+    });
+  }
+
+  #begin(step: Step): void {
+    this.#step = step;
+    this.#actor.calls.add(step);
+    this.#stage.openCalls++;
+    this.#noteFootprint(step.footprint);
+  }
+
+  #noteFootprint({ reads, writes, intents }: Footprint): void {
+    const { name, text, isOwnConnection } = this.#terms;
+    // Other connections can't notice a transaction before its first statement.
+    if (isOwnConnection && /^(begin|start transaction)\b/i.test(text.sql ?? '')) return;
+    if (/\.(connect|getConnection)$/.test(name)) writes.add(POOL_RESOURCE);
+    else if (text.isPureRead) reads.add(STEPS_RESOURCE);
+    else for (const set of [writes, intents]) set.add(STEPS_RESOURCE);
+  }
+
+  #end(reply: () => string): void {
+    const step = this.#step;
+    if (step === undefined) return;
+    this.#step = undefined;
+    // The caller may modify the result before the report is written.
+    const text = this.#stage.isTracing ? reply() : '';
+    step.reply = () => text;
+    this.#actor.calls.delete(step);
+    this.#actor.activity++;
+    this.#stage.openCalls = Math.max(0, this.#stage.openCalls - 1);
+    this.#stage.stir();
+  }
+
+  async #invoke(step: Step): Promise<unknown> {
+    const { args, text, invoke, onConnection } = this.#terms;
+    const last = args.at(-1);
+    const given =
+      typeof last === 'function' ? [...args.slice(0, -1), this.#wrapCallback(last as Callback)] : args;
+    try {
+      const result = await this.#stage.run({ actor: this.#actor, isInsideCall: true, step }, () => {
+        const returned = invoke(given);
+        this.#returnsPromise = isThenable(returned);
+        // A lazy query starts in `then`, which must be called in this context.
+        return isThenable(returned)
+          ? new Promise((resolve, reject) => returned.then(resolve, reject))
+          : returned;
+      });
+      // A Node-style call is over only when it calls back.
+      if (given !== args && !this.#returnsPromise) return result;
+      if (isConnection(result)) onConnection(result);
+      if (text.isWrite && given === args && !changedNothing(result)) this.#actor.writes.push(text.text);
+      this.#end(() => describeResult(text, result));
+      if (step.fault === 'lost reply')
+        throw Object.assign(new Error('read ECONNRESET'), { code: 'ECONNRESET' });
+      return result;
+    } catch (error) {
+      this.#end(() => describeError(error));
+      throw error;
+    } finally {
+      // A crashed caller must not go on. Its operations run only when the schedule is over.
+      if (this.#actor.hasCrashed && this.#actor.isScheduled)
+        await new Promise<void>((resolve) => this.#hold('resume', '', () => resolve(this.#end(() => ''))));
+    }
+  }
+
+  #wrapCallback(callback: Callback): Callback {
+    const actor = this.#actor;
+    const { text, onConnection } = this.#terms;
+    return (...args) => {
+      const [error, result] = args;
+      const isNodeStyle = error === undefined || error === null;
+      if (isNodeStyle && text.isWrite && !changedNothing(result)) actor.writes.push(text.text);
+      this.#end(() => (isNodeStyle ? describeResult(text, result) : 'begins'));
+      // A transaction that was blocked when its caller crashed must not keep its locks.
+      if (actor.hasCrashed && this.#returnsPromise) return Promise.reject(new Error(CRASHED));
+      for (const each of args) if (isConnection(each)) onConnection(each);
+      const writesBefore = actor.writes.length;
+      const returned = this.#stage.run({ actor }, () => callback(...args));
+      return isThenable(returned) && this.#returnsPromise
+        ? this.#holdCommit(returned, writesBefore)
+        : returned;
+    };
+  }
+
+  #holdCommit(body: PromiseLike<unknown>, writesBefore: number): Promise<unknown> {
+    const actor = this.#actor;
+    const { name } = this.#terms;
+    return new Promise((resolve, reject) => {
+      const rollBack = (error: unknown) => {
+        actor.writes.length = Math.min(actor.writes.length, writesBefore);
+        reject(error);
+      };
+      const onCrash = () => rollBack(new Error(CRASHED));
+      actor.onCrash.push(onCrash);
+      const finish = (verb: string, proceed: () => void) => {
+        const run = () => {
+          actor.onCrash.splice(actor.onCrash.indexOf(onCrash) >>> 0, 1);
+          proceed();
+        };
+        if (actor.isScheduled) this.#hold(`${name} ${verb}`, `${name} ${verb}`, run);
+        else run();
+      };
+      body.then(
+        (value) => finish('commits', () => resolve(value)),
+        (error) => finish('rolls back', () => rollBack(error)),
+      );
+    });
+  }
+}
+
+type Callback = (...args: unknown[]) => unknown;
