@@ -28,3 +28,16 @@ it('finds that the SDK repeats a request whose reply is lost', async () => {
   const message = await messageOf(explore({ clients: [() => redis.incr('count')], faults: ['lost reply'] }));
   expect(message).toMatch(/^Race condition: the calls returned \[2\]/);
 });
+
+it('passes a limiter of @upstash/ratelimit, which loads its script in the first schedule only', async () => {
+  const { Ratelimit } = await import('@upstash/ratelimit');
+  const limit = async (own: Redis) =>
+    (await new Ratelimit({ redis: own, limiter: Ratelimit.slidingWindow(1, '1 m') }).limit('user')).success;
+  const exploration = await explore({
+    client: () => new Redis({ url: 'https://example.upstash.io', token: 'any' }),
+    seconds: 60,
+    clients: [limit, limit],
+    finally: (_, results) => expect(results.filter(Boolean)).toHaveLength(1),
+  });
+  expect(exploration.isComplete).toBe(true);
+});
