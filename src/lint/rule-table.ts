@@ -22,7 +22,7 @@ import { LOST_ERROR } from './rule/lost-error.ts';
 import { LOST_EXPIRY } from './rule/lost-expiry.ts';
 import { LOST_IN_REPLY } from './rule/lost-in-reply.ts';
 import { MISSING_ARGUMENT } from './rule/missing-argument.ts';
-import { MISSING_KEY } from './rule/missing-key.ts';
+import { MISSING_FIELD, MISSING_KEY } from './rule/missing-key.ts';
 import { NEVER_EQUAL } from './rule/never-equal.ts';
 import { NO_EXPIRY } from './rule/no-expiry.ts';
 import { NOT_CHECKED } from './rule/not-checked.ts';
@@ -85,6 +85,7 @@ export const RULES: Readonly<Record<RuleName, Rule>> = {
   'empty-range': EMPTY_RANGE,
   'unused-result': UNUSED_RESULT,
   'missing-key': MISSING_KEY,
+  'missing-field': MISSING_FIELD,
   'one-reply': ONE_REPLY,
   'id-as-number': ID_AS_NUMBER,
   'json-null': JSON_NULL,

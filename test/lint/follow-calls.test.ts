@@ -114,6 +114,13 @@ it.each<[string, string, string | undefined]>([
     "local l = redis.call('LRANGE', KEYS[1], 0, 9)\nif l and l[1] == ARGV[1] then return 1 end",
     undefined,
   ],
+  ['a nil check before an equality', `local v = ${GET}\nreturn v ~= nil and v == ARGV[1]`, undefined],
+  ['a field of a hash is assumed to exist', "return redis.call('HGET', KEYS[1], 'n') + 1", undefined],
+  [
+    'strings of one length are ordered',
+    'local a, b = ARGV[1], ARGV[2]\nif #a ~= #b then return #a < #b end\nreturn a < b',
+    undefined,
+  ],
   ['prefixes are ordered as text', 'return string.sub(ARGV[1], 1, 3) > ARGV[2]', undefined],
   [
     'pairs are counted',

@@ -151,7 +151,7 @@ describe('a mistake is found, and what is right is not', () => {
     [
       'JSON that may not be there',
       "return cjson.decode(redis.call('HGET', KEYS[1], 'job')).id",
-      '1:21 missing-key',
+      '1:21 missing-field',
       "local job = redis.call('HGET', KEYS[1], 'job')\nif not job then return nil end\nreturn cjson.decode(job).id",
     ],
     [
@@ -181,7 +181,7 @@ describe('a mistake is found, and what is right is not', () => {
     [
       'one field after another one of the same key was compared',
       "if redis.call('HGET', KEYS[1], 'state') ~= 'open' then return 0 end\nreturn redis.call('HGET', KEYS[1], 'n') + 1",
-      '2:41 missing-key',
+      '2:41 missing-field',
       "if not redis.call('HGET', KEYS[1], 'state') then return 0 end\nreturn redis.call('HGET', KEYS[1], 'n') + 1",
     ],
     [
@@ -377,7 +377,7 @@ describe('a mistake is found, and what is right is not', () => {
       // The lists that may be empty are also unbounded.
       const options: LintOptions = finding.endsWith('empty-list')
         ? { ignore: ['unpack-limit'] }
-        : { rules: { 'json-null': 'warning' } };
+        : { rules: { 'json-null': 'warning', 'missing-field': 'warning' } };
       expect(found(wrong, options)).toEqual([finding]);
       expect(found(right, options)).toEqual([]);
     });

@@ -29,7 +29,11 @@ export function classifyTests(e: Operation): Tests {
   });
   const completed = parts.flatMap((part) => {
     const compared = comparedWith(part, 'nil');
-    if (compared !== undefined) return falsy.has(compared) ? [part] : [];
+    // In `v ~= nil and v == wanted`, false fails the second test.
+    const isOnlyEqual = (other: Expression): boolean =>
+      other.kind === 'binary' && other.operator === '==' && other !== part && keyOf(other.left) === compared;
+    if (compared !== undefined)
+      return falsy.has(compared) || (e.operator === 'and' && parts.some(isOnlyEqual)) ? [part] : [];
     if (parts.some((other) => areTwins(part, other))) return [part];
     const tested = part.kind === 'unary' && part.operator === 'not' ? part.operand : part;
     const key = keyOf(tested);

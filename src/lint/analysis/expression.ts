@@ -309,7 +309,14 @@ export class ExpressionAnalyzer {
       for (const value of [left, right]) this.absences.use(value, e.at);
     if (e.operator === '..') for (const side of [e.left, e.right]) this.#settings.helpers?.addPlainUse(side);
     else if (/[<>]/.test(e.operator)) this.arrays.compare(e);
-    const isHarmless = this.#careful.has(e) || this.#isRedundant(e, left, right);
+    // Digit strings of the same length are in numerical order.
+    const areLengthsKnown = [e.left, e.right].every(
+      (side) => side.kind === 'name' && side.variable && this.#measured.has(side.variable),
+    );
+    const isHarmless =
+      this.#careful.has(e) ||
+      this.#isRedundant(e, left, right) ||
+      (areLengthsKnown && /[<>]/.test(e.operator));
     return operate(e, left, right, isHarmless ? () => {} : this.#settings.report);
   }
 

@@ -57,6 +57,7 @@ export type RuleName =
   | 'empty-range'
   | 'unused-result'
   | 'missing-key'
+  | 'missing-field'
   | 'one-reply'
   | 'id-as-number'
   | 'json-null'

@@ -4,7 +4,7 @@
  * a use says nothing about a field with a name, unless the script writes that or asks for it.
  */
 
-import { type Report, warning } from '../finding/rule.ts';
+import { optional, type Report, warning } from '../finding/rule.ts';
 import { NEEDED_BY } from '../sandbox/argument-type.ts';
 import { COUNTS, isSame, LISTS, type Request, rangeOptions, requestIn, textOf } from '../syntax/request.ts';
 import { type Call, type Expression, type Operation, startOf } from '../syntax/tree.ts';
@@ -12,6 +12,10 @@ import { FALSY, TYPE, type Value } from '../value/value.ts';
 
 export const MISSING_KEY = warning(
   'a reply that is false for a missing key, used where false fails: `redis.call("GET", key) + 1`',
+);
+
+export const MISSING_FIELD = optional(
+  'the same for a hash field; most scripts can rely on the fields of their own hashes',
 );
 
 interface Key {
@@ -44,6 +48,8 @@ export class Absences {
   readonly #present = new Set<number>();
   /** The fields of HGET by its places, if they are constants. */
   readonly #fieldAt = new Map<number | undefined, string>();
+  /** Places of commands that read fields of a hash. */
+  readonly #ofHashes = new Set<number | undefined>();
   /** Places of ZRANGE with BYSCORE. */
   readonly #byScore = new Set<number | undefined>();
   /** Places of ranges whose LIMIT leaves out the first elements. */
@@ -127,7 +133,8 @@ export class Absences {
     if (key.isKnown && (field === undefined || key.lookedFor.size < 2)) return;
     if (key.isReported) return;
     key.isReported = true;
-    this.#report('missing-key', at, 'this fails if there is no such key or field: the reply is false then', {
+    const rule = this.#ofHashes.has(repliedAt) ? 'missing-field' : 'missing-key';
+    this.#report(rule, at, 'this fails if there is no such key or field: the reply is false then', {
       cause: 'false',
     });
   }
@@ -176,6 +183,7 @@ export class Absences {
     }
     this.#keyAt.set(at, known);
     known.requestCount++;
+    if (name === 'hget' || name === 'hmget') this.#ofHashes.add(at);
     const options = LISTS.test(name) ? rangeOptions(args) : [];
     if (options.includes('BYSCORE')) this.#byScore.add(at);
     if (options.includes('LIMIT') && options[options.indexOf('LIMIT') + 1] !== '0') this.#laterPages.add(at);

@@ -41,11 +41,12 @@ function isWord({ constant }: Value): boolean {
   return typeof constant === 'string' && toNumber(constant) === undefined;
 }
 
-/** A prefix, or a match that is not just digits, such as a date. Those are compared as text on purpose. */
+/** A prefix, an explicit `tostring`, or a match that is not just digits, such as a date. Those are compared as text on purpose. */
 function isTextPart(e: Expression): boolean {
   const source = fixedValue(e) ?? e;
   if (source.kind !== 'call' && source.kind !== 'method') return false;
   const name = source.kind === 'method' ? `string.${source.name}` : calledName(source);
+  if (name === 'tostring') return true;
   if (name !== 'string.match')
     return name === 'string.sub' || name === 'string.lower' || name === 'string.upper';
   const pattern = source.args.at(-1);

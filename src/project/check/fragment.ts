@@ -10,7 +10,7 @@ import type { Diagnostic } from '../../lint/lint.ts';
 import { NOT_CHECKED_BECAUSE } from '../../lint/rule/not-checked.ts';
 import { codeOnly } from '../../lint/syntax/code-only.ts';
 import { parseDraft } from '../../lint/syntax/parser.ts';
-import type { Block, Statement } from '../../lint/syntax/tree.ts';
+import type { Block, Expression, Statement } from '../../lint/syntax/tree.ts';
 import { calledName, memberName } from '../../lint/syntax/variable-use.ts';
 
 /** ERB, Jinja and the like. */
@@ -38,19 +38,34 @@ export function notChecked({ line, column }: Place, message: string): Diagnostic
 /** The names that a header declares. Empty for a script that does something by itself. */
 export function declaredByHeader(text: string): readonly string[] {
   const { block } = parseDraft(readDraftTokens(text));
-  return doesWork(block) ? [] : block.statements.flatMap(declaredBy);
+  return doesWork(block, block) ? [] : block.statements.flatMap(declaredBy);
 }
 
-function doesWork({ statements }: Block): boolean {
+function doesWork({ statements }: Block, top: Block): boolean {
   return statements.some((statement) => {
     if (statement.kind === 'call') return !PREPARES.test(calledName(statement.call) ?? '');
     if (statement.kind === 'if')
       return (
-        statement.clauses.some(({ block }) => doesWork(block)) ||
-        doesWork(statement.otherwise ?? { statements: [] })
+        statement.clauses.some(({ block }) => doesWork(block, top)) ||
+        doesWork(statement.otherwise ?? { statements: [] }, top)
       );
-    return statement.kind === 'return' || ('block' in statement && doesWork(statement.block));
+    if (statement.kind === 'return') return !isModule(statement.values[0], top);
+    return 'block' in statement && doesWork(statement.block, top);
   });
+}
+
+/** A table of functions, which a file returns so that it can also be loaded with `require`. No script replies with one. */
+function isModule(value: Expression | undefined, { statements }: Block): boolean {
+  const variable = value?.kind === 'name' ? value.variable : undefined;
+  if (variable?.initial?.kind !== 'table') return false;
+  const addsFunction = (statement: Statement): boolean => {
+    const [target] =
+      statement.kind === 'assignment' && statement.values[0]?.kind === 'function' ? statement.targets : [];
+    return target?.kind === 'index' && target.object.kind === 'name' && target.object.variable === variable;
+  };
+  return (
+    variable.initial.items.some((item) => item.value.kind === 'function') || statements.some(addsFunction)
+  );
 }
 
 function declaredBy(statement: Statement): readonly string[] {
@@ -92,10 +107,17 @@ export class Fragments {
     const missing = found.filter(({ rule, name }) => MISSING.has(rule) && name !== undefined);
     const foreign = this.#findForeign(text, missing, usage);
     const [first] = foreign;
-    if (first === undefined && usage === 'unknown') return found;
+    if (first === undefined && usage === 'unknown')
+      return found.filter((each) => !this.#mayBeUsedElsewhere(each, text));
     const rest = found.filter((each) => !foreign.includes(each) && !UNUSED.has(each.rule));
     const names = [...new Set(foreign.map(({ name }) => name ?? ''))];
     return first === undefined ? rest : [notChecked(first, NOT_CHECKED_BECAUSE.foreignNames(names)), ...rest];
+  }
+
+  /** A header declares names for others, and a text without `return` may be one statement of a longer script. */
+  #mayBeUsedElsewhere({ rule, name = '' }: Diagnostic, text: string): boolean {
+    if (rule === 'unused-local') return this.#declaredBy(text).includes(name);
+    return rule === 'unused-position' && !/\breturn\b/.test(codeOnly(text));
   }
 
   /** The diagnostics about names that other code probably declares. */

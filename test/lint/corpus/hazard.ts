@@ -246,7 +246,7 @@ export const HAZARDS: readonly Kind[] = [
   {
     name: 'missing',
     title: 'a missing key in `+` or `..`',
-    rules: ['missing-key'],
+    rules: ['missing-key', 'missing-field'],
     changes: (s) =>
       s
         .requests(READS)
@@ -255,7 +255,7 @@ export const HAZARDS: readonly Kind[] = [
   {
     name: 'decode',
     title: 'a missing key in `cjson.decode`',
-    rules: ['missing-key'],
+    rules: ['missing-key', 'missing-field'],
     changes: (s) =>
       s
         .requests(READS)

@@ -3,7 +3,9 @@ import { expect, it } from 'vitest';
 import { lintScript } from '../../../src/lint.ts';
 
 const found = (source: string): readonly string[] =>
-  lintScript(source).map(({ line, column, rule }) => `${line}:${column} ${rule}`);
+  lintScript(source, { rules: { 'missing-field': 'warning' } }).map(
+    ({ line, column, rule }) => `${line}:${column} ${rule}`,
+  );
 
 const fields = `local mode, kind, size = ${['mode', 'kind', 'size'].map((field) => `redis.call('HGET', KEYS[1], '${field}')`).join(', ')}\n`;
 const owner = "local token, owner = ARGV[1], redis.call('GET', KEYS[1])\n";
@@ -12,25 +14,25 @@ it.each([
   [
     'a field of a key that is there',
     "if redis.call('EXISTS', KEYS[1]) == 0 then return end\nreturn redis.call('HGET', KEYS[1], 'n') + 1",
-    '2:41 missing-key',
+    '2:41 missing-field',
     "if redis.call('HEXISTS', KEYS[1], 'n') == 0 then return end\nreturn redis.call('HGET', KEYS[1], 'n') + 1",
   ],
   [
     'a field of a key that was written',
     "redis.call('HSET', KEYS[1], 'at', 0)\nreturn redis.call('HGET', KEYS[1], 'n') + 1",
-    '2:41 missing-key',
+    '2:41 missing-field',
     "redis.call('HSET', KEYS[1], 'at', 0, 'n', 0)\nreturn redis.call('HGET', KEYS[1], 'n') + 1",
   ],
   [
     'a field beside two that are looked for',
     `${fields}if not mode or not kind then return end\nreturn size + 1`,
-    '3:13 missing-key',
+    '3:13 missing-field',
     `${fields}if not mode then return kind end\nreturn size + 1`,
   ],
   [
     'a field beside one that may be missing',
     `${fields}if mode == false then kind = 'plain' end\nreturn { kind, size + 1 }`,
-    '3:21 missing-key',
+    '3:21 missing-field',
     `${fields}if mode == false then redis.call('HSET', KEYS[1], 'mode', kind) end\nreturn (size or 0) + 1`,
   ],
   [

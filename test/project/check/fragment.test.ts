@@ -77,6 +77,24 @@ it.each<[string, Files, readonly string[]]>([
     { 'a.py': "FUNCTIONS = { 'add_job': ADD }", 'b.lua': 'return add_job(KEYS[1])' },
     ['b.lua:1 not-checked'],
   ],
+  [
+    'a module is a header',
+    {
+      'a.lua': 'local tools = {}\nfunction tools.one() return 1 end\nif not KEYS then return tools end',
+      'b.lua': 'return tools.one(KEYS[1])',
+    },
+    ['b.lua:1 not-checked'],
+  ],
+  [
+    'the names of a header are not unused',
+    { 'a.lua': "redis.replicate_commands()\nlocal now = redis.call('TIME')" },
+    [],
+  ],
+  [
+    'one statement need not use every argument',
+    { 'a.go': "set := `redis.call('SET', KEYS[1], ARGV[1], 'PX', ARGV[3])`" },
+    [],
+  ],
   ['a template is not checked', { 'a.lua': "return redis.call('GET', %s)" }, ['a.lua:1 not-checked']],
   [
     'a comment that looks like one changes nothing',
