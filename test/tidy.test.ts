@@ -169,7 +169,7 @@ const PACKAGES: Readonly<Record<string, readonly string[]>> = {
   'node:fs/promises': ['persistence', 'cli', 'project'],
   'node:http': ['upstash', 'cli'],
   'node:events': ['server', 'group', 'client', 'lab', 'race'],
-  'node:stream': ['server', 'persistence', 'lab'],
+  'node:stream': ['server', 'testing', 'persistence', 'lab'],
   'node:path': ['upstash', 'script', 'persistence', 'cli', 'lab', 'race', 'editor', 'project'],
   'node:os': ['platform', 'persistence', 'server', 'cli'],
   'node:child_process': ['cli', 'editor'],
@@ -249,7 +249,7 @@ const RESTRICTED: readonly (readonly [RegExp, RegExp, string])[] = [
   [/\bMath\.random\b/, /^base\/world/, 'use the random numbers of a World'],
   [
     /(?<!\.)\bset(Timeout|Interval)\((?!\))/,
-    /^(base\/event-loop|testing\/fake-timer|cli\/|lab\/process\/virtual-|playground\/page\/)/,
+    /^(base\/event-loop|testing\/fake-timer|server\/in-process-socket|cli\/|lab\/process\/virtual-|playground\/page\/)/,
     'use a timer of a World',
   ],
   [

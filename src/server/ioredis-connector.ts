@@ -72,7 +72,7 @@ export function socketless(
  * The stream that ioredis writes to. It emits nothing during `write`, because ioredis queues a command only after
  * writing it.
  */
-class SocketlessStream extends EventEmitter implements Runnable {
+export class SocketlessStream extends EventEmitter implements Runnable {
   /**
    * Whether it is still connecting. When it is not, ioredis would wait for process.nextTick, which fake timers may
    * stop.

@@ -8,6 +8,7 @@ export interface ConnectOptions {
   readonly host?: string | undefined;
   readonly port?: number | string | undefined;
   readonly path?: string | undefined;
+  readonly signal?: AbortSignal | undefined;
 }
 
 const DEFAULT_PORT = 6379;

@@ -54,7 +54,7 @@ export function embedNodeRedis(real: Factories, servers: Servers): Factories {
   if (!('createCluster' in real)) return WITHOUT_CLIENTS;
   hookSockets();
   const embed = (options?: ClientOptions): ClientOptions =>
-    withRoute(options, (address) => ({ path: servers.pathTo(address) }));
+    withRoute(options, (given) => servers.openSocket(given));
   const { createClient, createClientPool, createCluster, createSentinel } = real as unknown as Readonly<
     Record<keyof Factories, (options: object, pool?: object) => object>
   >;
@@ -89,7 +89,7 @@ export function embedClusterOptions(options: ClusterOptions, servers: Servers): 
     rootNodes: addresses.map((address) => ({ socket: toHostAndPort(address) })),
     defaults: withRoute(
       defaults,
-      (address) => servers.findClusterNode(addresses, address) ?? { path: servers.refusedPath },
+      (given) => servers.findClusterNode(addresses, toAddress(given)) ?? { path: servers.refusedPath },
     ),
   };
 }

@@ -1,10 +1,11 @@
 /** Records which realms have loaded `tidelock/register`, so that the process-wide hooks know whose servers to use. */
-import type { Address } from './address.ts';
+import type { Duplex } from 'node:stream';
+import type { Address, ConnectOptions } from './address.ts';
 import { mainGlobal, oncePerProcess } from './realm.ts';
 
 /** The methods of `Servers` that decide where a socket goes. */
 export interface Router {
-  pathTo(address: Address): string;
+  openSocket(options: ConnectOptions): Duplex | { readonly path: string };
   isReal(address: Address): boolean;
   listensAt(address: Address): boolean;
 }

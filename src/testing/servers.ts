@@ -12,9 +12,11 @@ import { Engine } from '../engine/engine.ts';
 import { applyConfig } from '../engine/option/config-option.ts';
 import { optionsOfTests } from '../engine/option/environment.ts';
 import type { Snapshot } from '../engine/snapshot.ts';
-import { type SocketlessOptions, socketless } from '../server/ioredis-connector.ts';
+import { namesOf } from '../server/command-names.ts';
+import { InProcessSocket } from '../server/in-process-socket.ts';
+import { type SocketlessOptions, SocketlessStream, socketless } from '../server/ioredis-connector.ts';
 import { fetchFromEngine } from '../upstash/fetch.ts';
-import { type Address, normalizeAddress } from './address.ts';
+import { type Address, type ConnectOptions, normalizeAddress, toAddress } from './address.ts';
 import { commandsOfSentinel, commandsOfServer, type Node } from './client-commands.ts';
 import { commandsOfNode } from './cluster.ts';
 import { FakeTimerWorld } from './fake-timer.ts';
@@ -276,9 +278,19 @@ export class Servers {
   connect(address: Address, via: readonly Address[] = [address]): SocketlessOptions {
     if (this.#gate !== undefined) return this.#gate.connector('pathTo', address, via);
     const engine = this.at(address);
-    const commands = this.#commands.get(engine) ?? commandsOfServer(engine.core);
-    this.#commands.set(engine, commands);
-    return this.#socketless(engine, commands, via);
+    return this.#socketless(engine, this.#commandsOf(engine), via);
+  }
+
+  /** Opens a connection for a client that has asked for a socket. In a worker thread, returns where to open one. @internal */
+  openSocket(options: ConnectOptions): InProcessSocket | { readonly path: string } {
+    const address = toAddress(options);
+    if (this.#gate !== undefined) return { path: this.pathTo(address) };
+    const engine = this.at(address);
+    const refusedAt = this.isReachable([address]) ? undefined : options;
+    return new InProcessSocket(
+      new SocketlessStream(engine.core, namesOf(this.#commandsOf(engine)), refusedAt),
+      options.signal,
+    );
   }
 
   /** The same for a cluster client with these addresses; `node` is the address that it is told for its node. */
@@ -315,6 +327,12 @@ export class Servers {
     return this.isReachable(sentinels)
       ? this.#socketOf(this.at({ host: name }), 'sentinel')
       : this.refusedPath;
+  }
+
+  #commandsOf(engine: Engine): CommandsByName {
+    const commands = this.#commands.get(engine) ?? commandsOfServer(engine.core);
+    this.#commands.set(engine, commands);
+    return commands;
   }
 
   #exists(place: string): boolean {

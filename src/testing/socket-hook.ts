@@ -4,6 +4,7 @@
  */
 import { syncBuiltinESMExports } from 'node:module';
 import net, { type Socket } from 'node:net';
+import type { Duplex } from 'node:stream';
 import tls from 'node:tls';
 import { connectionRefused } from '../server/refused-connection.ts';
 import { type Address, type ConnectOptions, normalizeAddress, toAddress } from './address.ts';
@@ -11,16 +12,14 @@ import { identifyCaller } from './connect-caller.ts';
 import { mainGlobal, oncePerProcess } from './realm.ts';
 import { findRegistration, type Router } from './registration.ts';
 
-/** Chooses where a connection to an address really goes. */
-export type Route = (
-  address: Address,
-) => { readonly path: string } | { readonly host: string; readonly port: number };
+/** Opens the connection that a client has asked for, or says where to open it instead. */
+export type Route = (options: ConnectOptions) => Duplex | ConnectOptions;
 
 /** A socket option that holds a `Route`. It works without `tidelock/register`. */
 export const ROUTE = Symbol.for('tidelock.route');
 
 type Connect = (...args: unknown[]) => Socket;
-type SocketOptions = ConnectOptions & { readonly [ROUTE]?: Route; readonly signal?: AbortSignal };
+type SocketOptions = ConnectOptions & { readonly [ROUTE]?: Route };
 
 /** The start of a command in RESP: an array of bulk strings. Some clients write the array's header by itself. */
 const RESP_COMMAND = /^\*\d+\r\n(\$\d|$)/;
@@ -38,7 +37,9 @@ export function hookSockets(): void {
 
 function intercept(original: Connect, connectPlain: Connect): Connect {
   const redirect = (options: SocketOptions, route: Route, args: readonly unknown[]): Socket => {
-    const socket = connectPlain({ ...route(toAddress(options)), signal: options.signal });
+    const target = route(options);
+    const socket =
+      'write' in target ? (target as Socket) : connectPlain({ ...target, signal: options.signal });
     const listener = args.at(-1);
     if (typeof listener === 'function') socket.once('connect', () => listener.call(socket));
     // Embedded servers have no certificates, so the handshake is skipped.
@@ -54,7 +55,7 @@ function intercept(original: Connect, connectPlain: Connect): Connect {
     if (caller === 'trusted') return original(...args);
     if (caller === 'unknown') return refuseRedisCommands(original(...args), options, servers);
     if (servers.isReal(toAddress(options))) return original(...args);
-    return redirect(options, (address) => ({ path: servers.pathTo(address) }), args);
+    return redirect(options, (given) => servers.openSocket(given), args);
   };
 }
 

@@ -67,6 +67,25 @@ describe.each(MAJORS)('%s without a server', (_name, real) => {
     expect(await (await open(other.duplicate({ database: 0 }))).get('key')).toBe('elsewhere');
   });
 
+  it('connects many clients without a turn of the event loop for each', async () => {
+    const first = await open(createClient());
+    let turns = 0;
+    let counter = setImmediate(function count() {
+      turns++;
+      counter = setImmediate(count);
+    });
+    await Promise.all(Array.from({ length: 60 }, () => open(first.duplicate())));
+    clearImmediate(counter);
+    expect(turns).toBeLessThan(30);
+  });
+
+  it('applies socketTimeout', async () => {
+    const client = await createClient({ socket: { socketTimeout: 1_000 } })
+      .on('error', () => {})
+      .connect();
+    await expect(client.blPop('empty', 0)).rejects.toThrow('Socket timeout');
+  });
+
   it('has pools', async () => {
     const pool = await open(createClientPool({}, { minimum: 2, maximum: 4 }));
     await Promise.all(Array.from({ length: 20 }, () => pool.incr('n')));

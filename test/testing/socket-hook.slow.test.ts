@@ -47,7 +47,7 @@ it("keeps a client's options, and adds no process listeners for connections", as
     const open = (port) => require('redis').createClient({ url: 'redis://cache:' + port }).connect();
     const first = await open(1);
     const before = listeners();
-    const others = await Promise.all(Array.from({ length: 20 }, (_, index) => open(2 + index)));
+    const others = await Promise.all(Array.from({ length: 20 }, (_, index) => first.duplicate({ url: 'redis://cache:' + (2 + index), socket: {} }).connect()));
     console.log(first.options.url, first.options.socket.host, first.options.socket.port, listeners() > before);
     for (const client of [first, ...others]) client.destroy();
     const { options } = new (require('ioredis'))('redis://cache:6380', { data: { key: 'value' } });

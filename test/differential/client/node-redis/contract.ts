@@ -2,9 +2,11 @@
 import { EventEmitter } from 'node:events';
 import * as redis from 'redis';
 import type { Engine } from '../../../../src/engine/engine.ts';
+import { namesOf } from '../../../../src/server/command-names.ts';
+import { InProcessSocket } from '../../../../src/server/in-process-socket.ts';
+import { SocketlessStream } from '../../../../src/server/ioredis-connector.ts';
 import { embedNodeRedis, type Factories } from '../../../../src/testing/node-redis-client.ts';
 import type { Servers } from '../../../../src/testing/servers.ts';
-import { localSocket } from '../../../../src/testing/unix-socket.ts';
 import type { Open } from '../../../support/client/call-row.ts';
 import { clientContract } from '../../../support/client/contract.ts';
 import type { Place } from '../../../support/client/place.ts';
@@ -40,20 +42,13 @@ const LEFT_OUT = [
 
 export function nodeRedisContract(version: string, module: Factories, options: object = {}): void {
   const isNewest = module.createClient === redis.createClient;
-  const paths = new Map<Engine, string>();
-  const pathTo = (engine: Engine): string => {
-    const known = paths.get(engine);
-    if (known !== undefined) return known;
-    const socket = localSocket(engine.core, engine.core.commands);
-    void socket.open();
-    paths.set(engine, socket.path);
-    return socket.path;
-  };
+  const openSocket = ({ core }: Engine) =>
+    new InProcessSocket(new SocketlessStream(core, namesOf(core.commands)));
   const clientOf = ({ port, engine }: Place): Client => {
     const { createClient } =
       engine === undefined
         ? module
-        : embedNodeRedis(module, { pathTo: () => pathTo(engine) } as unknown as Servers);
+        : embedNodeRedis(module, { openSocket: () => openSocket(engine) } as unknown as Servers);
     const socket = { ...(port !== undefined && { port }), reconnectStrategy: false as const };
     return createClient({ ...options, ...(isNewest && { scripts }), socket }) as unknown as Client;
   };
