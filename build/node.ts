@@ -175,11 +175,9 @@ function writeEntry(name: string): void {
   );
 }
 
-/** The scripts of the locks, for other programs: whole. */
+/** Writes the scripts of the locks with their parts included, beside the frozen ones of version 0.1. */
 async function writeScripts(): Promise<void> {
   const [from, to] = [join(SRC, 'redlock/lua'), join(ROOT, 'lua/redlock')];
-  rmSync(to, { recursive: true, force: true });
-  mkdirSync(to);
   for (const name of readdirSync(from).filter((each) => each.endsWith('.lua')))
     writeFileSync(join(to, name), await wholeLua(join(from, name)));
 }

@@ -5,12 +5,22 @@
 import { type LockClient, toInstance, toInstances } from './client/to-instance.ts';
 import { RedisFence, type RedisFenceOptions } from './redlock/fence/redis-fence.ts';
 import { worldOfClients } from './redlock/followed-clock.ts';
+import { Election, type ElectOptions } from './redlock/job/election.ts';
+import {
+  type ForceReleaseOptions,
+  forceRelease,
+  type InspectOptions,
+  inspect,
+  type LockHolder,
+} from './redlock/job/inspect.ts';
+import { type RunOnceOptions, runOnce } from './redlock/job/run-once.ts';
 import type { Lock } from './redlock/lock.ts';
-import { checkedRedlockOptions, lockOptionsOf } from './redlock/option-check.ts';
-import type { LockOptions, RedlockOptions } from './redlock/quorum/option.ts';
-import { QuorumLocks } from './redlock/quorum-locks.ts';
+import { checkedNames, checkedRedlockOptions, lockOptionsOf } from './redlock/option-check.ts';
+import { LONGEST_MS, type LockOptions, type RedlockOptions, whole } from './redlock/quorum/option.ts';
+import { type Outcome, QuorumLocks } from './redlock/quorum-locks.ts';
 import type { Quorum } from './redlock/round/quorum.ts';
 import type { LockCounters } from './redlock/telemetry/event-reporter.ts';
+import type { LockCallback } from './redlock/using.ts';
 
 export type { EmbeddedEngine } from './client/engine.ts';
 export type { Instance, Script, Unsubscribe } from './client/instance.ts';
@@ -30,6 +40,9 @@ export {
 } from './redlock/fence/sql-fence.ts';
 export type { ExtendOptions } from './redlock/hold/held-lock.ts';
 export type { Release } from './redlock/hold/release.ts';
+export type { Election, ElectOptions } from './redlock/job/election.ts';
+export type { ForceReleaseOptions, InspectOptions, LockHolder } from './redlock/job/inspect.ts';
+export type { RunOnceOptions } from './redlock/job/run-once.ts';
 export type { Lock } from './redlock/lock.ts';
 export type {
   Backoff,
@@ -38,6 +51,7 @@ export type {
   RestartSign,
   RetryDelay,
 } from './redlock/quorum/option.ts';
+export type { Outcome } from './redlock/quorum-locks.ts';
 export {
   LockLost,
   LockUnavailable,
@@ -68,23 +82,32 @@ export {
   type TelemetryTracer,
   type TelemetryValue,
 } from './redlock/telemetry/open-telemetry.ts';
+export type { LockCallback } from './redlock/using.ts';
 
-/** A function that runs while the lock is held. */
-type Routine<T> = (lock: Lock) => Promise<T> | T;
+/** Options of the calls that don't wait for a lock. */
+export type TryOptions = Omit<LockOptions, 'waitMs' | 'retry'>;
+
+/** Options of `adopt`. `ttlMs` defaults to the TTL with which the sender acquired the lock. */
+export type AdoptOptions = Pick<LockOptions, 'ttlMs' | 'waitMs' | 'label' | 'maxHoldMs' | 'signal'>;
+
+/** Options of `close`. */
+export interface CloseOptions {
+  /** How long running callbacks keep their locks, ms. Default 10,000. */
+  readonly timeoutMs?: number;
+}
+
+const HOLDING = ['ttlMs', 'label', 'maxHoldMs', 'signal'] as const;
 
 /**
- * Locks on a quorum of instances: the Redlock algorithm, with fencing tokens, protection against restarts, and a signal
- * that notifies the holder of its deadline.
+ * Distributed locks on one Redis or on a quorum of several: the Redlock algorithm, with fencing tokens, a grace period
+ * after restarts and failovers, and a signal that tells the holder when its lock is lost.
  *
- * No two clients hold the same lock, as long as the rates of all clocks are within the stated bound and no more instances
- * lose their data than tolerated. But no lock can ensure that a holder notices its deadline before its next write, because
- * a process may be stopped between a check and a write. That is what fencing tokens are for.
- * Source: "Distributed Locks with Redis" of the Redis documentation.
+ * No lock can ensure that its holder notices the deadline before its next write, because a process can be paused between a
+ * check and a write. Use the fencing token where that matters.
  *
  * @example
- * const locks = new Redlock([engineA, ioredisB, nodeRedisC]);
- * await using lock = await locks.acquire('orders:42', { ttlMs: 10_000 });
- * await locks.using('orders:42', async (lock) => { … }); // extends by itself
+ * const locks = new Redlock([new Redis(process.env.REDIS_URL)]);
+ * await locks.using('orders:42', async (lock) => { … }); // renews the lock, and releases it
  */
 export class Redlock {
   readonly #locks: QuorumLocks;
@@ -148,57 +171,179 @@ export class Redlock {
   }
 
   /**
-   * One attempt, without waiting: undefined if the lock is not available now.
+   * Acquires a lock without waiting. Resolves to undefined only if someone else holds it.
    *
    * @example
    * const lock = await locks.tryAcquire('nightly-report');
    * if (lock === undefined) return; // another process has it
-   * @throws as `acquire`, except LockUnavailable
+   * @throws LockUnavailable if Redis is down, refuses the request, or is in its grace period
    */
   async tryAcquire(
     resources: string | readonly string[],
-    options?: Omit<LockOptions, 'waitMs' | 'retry'> | number,
+    options?: TryOptions | number,
   ): Promise<Lock | undefined> {
     return this.#locks.tryAcquire(resources, lockOptionsOf(options));
   }
 
   /**
-   * Runs a routine while holding a lock, which is extended as long as the routine takes and then released. Returns the
-   * routine's result or throws its error. If the lock is lost, `lock.signal` aborts, and a routine that does not end soon
-   * after that is not waited for.
+   * Runs a callback under a lock, which is renewed for as long as the callback takes and then released. Returns the
+   * callback's result or throws its error. If the lock is lost, `lock.signal` aborts, and the callback has one second to
+   * stop before `using` rejects.
    *
    * @example
    * const sum = await locks.using('orders:42', { ttlMs: 5_000 }, async (lock) => {
    *   const order = await load({ signal: lock.signal });
    *   return charge(order, lock.token);
    * });
-   * @throws LockLost if the lock was lost before the routine had ended, and as `acquire`
+   * @throws LockLost if the lock was lost before the callback finished, and as `acquire`
    */
-  using<T>(resources: string | readonly string[], routine: Routine<T>): Promise<T>;
+  using<T>(resources: string | readonly string[], callback: LockCallback<T>): Promise<T>;
   using<T>(
     resources: string | readonly string[],
     options: LockOptions | number,
-    routine: Routine<T>,
+    callback: LockCallback<T>,
   ): Promise<T>;
   using<T>(
     resources: string | readonly string[],
     ttlMs: number,
     options: LockOptions,
-    routine: Routine<T>,
+    callback: LockCallback<T>,
   ): Promise<T>;
   async using<T>(
     resources: string | readonly string[],
-    ...rest: readonly (LockOptions | number | Routine<T>)[]
+    ...rest: readonly (LockOptions | number | LockCallback<T>)[]
   ): Promise<T> {
-    const routine = rest.at(-1);
-    if (typeof routine !== 'function') throw new TypeError('using needs a routine, as its last argument');
     const [options, more] = rest.slice(0, -1) as [(LockOptions | number)?, LockOptions?];
-    return this.#locks.using(resources, lockOptionsOf(options, more), routine);
+    const callback = callbackOf<T>('using', rest.at(-1));
+    return this.#locks.using(resources, lockOptionsOf(options, more), callback);
   }
 
-  /** Releases all held locks, rejects all waiting calls, and ends the subscriptions. The clients stay open. */
-  close(): Promise<void> {
-    return this.#locks.close();
+  /**
+   * As `using`, but skips the callback if someone else holds the lock.
+   *
+   * @example
+   * const { ran } = await locks.tryUsing('rebuild-index', rebuildIndex);
+   * @throws LockUnavailable for an outage, as `tryAcquire`; LockLost as `using`
+   */
+  tryUsing<T>(resources: string | readonly string[], callback: LockCallback<T>): Promise<Outcome<T>>;
+  tryUsing<T>(
+    resources: string | readonly string[],
+    options: TryOptions | number,
+    callback: LockCallback<T>,
+  ): Promise<Outcome<T>>;
+  async tryUsing<T>(
+    resources: string | readonly string[],
+    ...rest: readonly (TryOptions | number | LockCallback<T>)[]
+  ): Promise<Outcome<T>> {
+    const [options] = rest.slice(0, -1) as [(TryOptions | number)?];
+    const callback = callbackOf<T>('tryUsing', rest.at(-1));
+    return this.#locks.tryUsing(resources, lockOptionsOf(options), callback);
+  }
+
+  /**
+   * Runs a periodic job on one process per period. Call it from every process's scheduler: the first call of a period runs
+   * the callback under the lock `name`, and the others are skipped. So is a call while the previous run is still going on.
+   *
+   * A call may be a quarter of a period early or late without losing its turn. A run uses up its period even if the
+   * callback throws or its process dies.
+   *
+   * @example
+   * cron.schedule('0 * * * *', () => locks.runOnce('hourly-report', { periodMs: 3_600_000 }, buildReport));
+   * @throws LockUnavailable for an outage, as `tryAcquire`; LockLost as `using`
+   */
+  async runOnce<T>(name: string, options: RunOnceOptions, callback: LockCallback<T>): Promise<Outcome<T>> {
+    if (typeof options !== 'object' || options === null)
+      throw new TypeError('runOnce needs { periodMs } as its second argument');
+    checkedNames(options, ['periodMs', ...HOLDING], 'runOnce');
+    return runOnce(this.#locks, nameOf(name), options, callbackOf<T>('runOnce', callback));
+  }
+
+  /**
+   * Takes part in a leader election until you resign or close the locks. The callback is called whenever this process
+   * becomes the leader. When it loses the lead, `lock.signal` aborts; once the callback has stopped, the process campaigns
+   * again. A callback that returns stays the leader, and one that throws steps down.
+   *
+   * @example
+   * const election = locks.elect('scheduler', async ({ signal }) => {
+   *   while (!signal.aborted) await dispatchDueJobs({ signal });
+   * });
+   * process.once('SIGTERM', () => election.resign());
+   * @throws RangeError, TypeError for invalid arguments
+   */
+  elect(name: string, callback: LockCallback<unknown>, options: ElectOptions = {}): Election {
+    checkedNames(options, ['onError', ...HOLDING], 'elect');
+    return new Election(this.#locks, nameOf(name), callbackOf('elect', callback), options);
+  }
+
+  /**
+   * Takes over a lock that another process has handed on with `lock.transfer()`. It gets a new fencing token. With a
+   * callback, the lock is renewed and released as by `using`.
+   *
+   * @example
+   * new Worker('export', (job) => locks.adopt(job.data.ticket, (lock) => runExport(job, lock)));
+   * @throws LockLost if the lock has been adopted before, as by a job that is delivered twice, or has expired
+   * @throws LockUnavailable for an outage; the ticket is then still valid
+   * @throws TypeError for a damaged ticket, or one for locks with another `prefix`
+   */
+  adopt(ticket: string, options?: AdoptOptions): Promise<Lock>;
+  adopt<T>(ticket: string, callback: LockCallback<T>): Promise<T>;
+  adopt<T>(ticket: string, options: AdoptOptions, callback: LockCallback<T>): Promise<T>;
+  async adopt<T>(
+    ticket: string,
+    ...rest: readonly (AdoptOptions | LockCallback<T> | undefined)[]
+  ): Promise<Lock | T> {
+    const [first = {}, second] = rest;
+    const options = typeof first === 'function' ? {} : checkedNames(first, ['waitMs', ...HOLDING], 'adopt');
+    const callback = typeof first === 'function' ? first : second;
+    if (callback === undefined) return this.#locks.adopt(ticket, options);
+    return this.#locks.usingAdopted(ticket, options, callbackOf<T>('adopt', callback));
+  }
+
+  /**
+   * Reports who holds a lock; undefined if it is free. This is an observation: the holder may change at any time.
+   *
+   * @example
+   * await locks.inspect('nightly-report'); // { label: 'web-7:4211', token: 1795706613003, remainingMs: 8120, readers: 0 }
+   * @throws LockUnavailable if Redis is down, or is in its grace period and doesn't have the lock
+   */
+  async inspect(name: string, options: InspectOptions = {}): Promise<LockHolder | undefined> {
+    return inspect(this.#locks, nameOf(name), checkedNames(options, ['slot'], 'inspect'));
+  }
+
+  /**
+   * Removes the holder with this fencing token, and no other. Its signal aborts within about two seconds; until then it
+   * may go on working beside the next holder. Resolves to false if that holder no longer has the lock.
+   *
+   * @example
+   * const holder = await locks.inspect('nightly-report');
+   * if (holder) await locks.forceRelease('nightly-report', { token: holder.token });
+   * @throws LockUnavailable for an outage; RangeError for a lock that readers hold
+   */
+  async forceRelease(name: string, options: ForceReleaseOptions): Promise<boolean> {
+    if (options?.token === undefined)
+      throw new TypeError(
+        'forceRelease needs { token }, the fencing token of the holder to remove: inspect() reports it',
+      );
+    return forceRelease(this.#locks, nameOf(name), checkedNames(options, ['token', 'slot'], 'forceRelease'));
+  }
+
+  /**
+   * Shuts the locks down: rejects waiting calls, ends elections, and aborts the signal of every lock. Callbacks that are
+   * running keep their locks until they finish, or until `timeoutMs` has passed. Then all locks are released. Your Redis
+   * clients stay open. Inside a callback, `close` resolves at once, and the rest happens when the callback returns.
+   *
+   * @example
+   * process.once('SIGTERM', async () => {
+   *   await locks.close();
+   *   await redis.quit();
+   * });
+   */
+  async close(options?: CloseOptions): Promise<void> {
+    // `close` may be passed as a listener, and then gets the event's arguments.
+    const timeoutMs = options?.timeoutMs;
+    await this.#locks.close(
+      timeoutMs === undefined ? undefined : whole('timeoutMs', timeoutMs, 0, LONGEST_MS),
+    );
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -216,4 +361,17 @@ export class Redlock {
  */
 export function redisFence(client: LockClient, options: RedisFenceOptions = {}): RedisFence {
   return new RedisFence(toInstance(client, 'guarded'), options);
+}
+
+/** @throws TypeError if it is not a function */
+function callbackOf<T>(method: string, callback: unknown): LockCallback<T> {
+  if (typeof callback !== 'function')
+    throw new TypeError(`${method} needs a callback, got ${typeof callback}`);
+  return callback as LockCallback<T>;
+}
+
+/** @throws TypeError if it is not a string */
+function nameOf(name: string): string {
+  if (typeof name !== 'string') throw new TypeError(`the name of a lock is a string, got ${typeof name}`);
+  return name;
 }

@@ -171,7 +171,7 @@ const PACKAGES: Readonly<Record<string, readonly string[]>> = {
   'node:events': ['server', 'group', 'client', 'lab', 'race'],
   'node:stream': ['server', 'testing', 'persistence', 'lab'],
   'node:path': ['upstash', 'script', 'persistence', 'cli', 'lab', 'race', 'editor', 'project'],
-  'node:os': ['platform', 'persistence', 'server', 'cli'],
+  'node:os': ['platform', 'persistence', 'server', 'redlock', 'cli'],
   'node:child_process': ['cli', 'editor'],
   'node:worker_threads': ['script'],
   'node:url': ['cli', 'editor', 'lab', 'race'],

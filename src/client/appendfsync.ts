@@ -2,6 +2,7 @@
  * Whether a server has each write on its disk before it answers: then a process that loads its log has lost nothing. The
  * answer is for one run of the server, because the next one may have other settings.
  */
+import type { Instance } from './instance.ts';
 
 /** Sends one command, without any change. */
 export type Send = (words: readonly string[]) => Promise<unknown>;
@@ -12,6 +13,11 @@ const SYNCED: Readonly<Record<string, string>> = {
   appendfsync: 'always',
   'no-appendfsync-on-rewrite': 'no',
 };
+
+/** What an Instance can find out about its server outside of scripts. */
+export function factsOf(send: Send): Required<Pick<Instance, 'syncedRun' | 'info'>> {
+  return { syncedRun: () => syncedRunOf(send), info: async () => String(await send(['INFO'])) };
+}
 
 /** The run id of such a server; undefined for others, and if this user may not ask. */
 export async function syncedRunOf(send: Send): Promise<string | undefined> {

@@ -2,12 +2,14 @@
  * Makes an Instance from an embedded engine: scripts run synchronously, without a promise or a socket. The engine may
  * come from another copy of this package, so its objects are never checked with `instanceof`.
  */
-import { fromText, toText } from '../base/bytes.ts';
+import { type ByteString, fromText, toText } from '../base/bytes.ts';
 import type { Push, Reply } from '../base/reply.ts';
 import type { Core } from '../core/core.ts';
-import { type Plain, SYNCHRONOUS_PEER, type Word } from '../engine/plain-reply.ts';
+import { type Plain, SYNCHRONOUS_PEER, toPlainText, type Word } from '../engine/plain-reply.ts';
+import { factsOf, type Send } from './appendfsync.ts';
 import type { Instance, Script, Unsubscribe } from './instance.ts';
 import { isNoScript } from './reply-word.ts';
+import { type AofConnection, waitingForDisk } from './wait-aof.ts';
 
 /**
  * The part of an engine that is used here; `Engine` of this package has it. Its core is only an object here, because the
@@ -16,15 +18,19 @@ import { isNoScript } from './reply-word.ts';
 export interface EmbeddedEngine {
   /** @internal */
   readonly core: object;
+  call?(...words: string[]): unknown;
   evalsha(sha1: string, keys: readonly Word[], args: readonly Word[]): Plain<string>;
   eval(source: string, keys: readonly Word[], args: readonly Word[]): Plain<string>;
 }
 
 export function engineInstance(engine: EmbeddedEngine, name: string): Instance {
+  const core = engine.core as Core;
   return {
     name,
     evaluate: (script, keys, args) => evaluateIn(engine, script, keys, args),
-    subscribe: (channel, onMessage) => Promise.resolve(subscribe(engine.core as Core, channel, onMessage)),
+    subscribe: (channel, onMessage) => Promise.resolve(subscribe(core, channel, onMessage)),
+    evaluateOnDisk: waitingForDisk({ lend: (use) => withSession(core, use), onLost: () => {} }),
+    ...factsOf(async (words) => engine.call?.(...words)),
   };
 }
 
@@ -40,6 +46,26 @@ export function evaluateIn(
   } catch (error) {
     if (!isNoScript(error)) throw error;
     return engine.eval(source, keys, args);
+  }
+}
+
+/** Lends a session that can wait for a reply, as WAITAOF needs. */
+async function withSession<T>(core: Core, use: (connection: AofConnection) => Promise<T>): Promise<T> {
+  let answer = (_: Reply) => {};
+  const session = core.clients.open({ ...SYNCHRONOUS_PEER, answer: (reply) => answer(reply) });
+  const send: Send = async (words) => {
+    const argv = words.map(fromText);
+    const reply = core.executor.execute(session, core.commands.find(argv[0] as ByteString), argv);
+    const problem = core.logSync.beforeReplies?.();
+    return toPlainText(problem ?? reply ?? (await new Promise<Reply>((resolve) => (answer = resolve))));
+  };
+  try {
+    return await use({
+      send,
+      evaluate: ({ source }, keys, args) => send(['EVAL', source, String(keys.length), ...keys, ...args]),
+    });
+  } finally {
+    core.clients.close(session);
   }
 }
 

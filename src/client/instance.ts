@@ -53,6 +53,16 @@ export interface Instance {
    */
   syncedRun?(): Promise<string | undefined>;
   /**
+   * The reply to INFO, sent by the client itself. Optional: with it, locks can identify a server that refuses INFO in
+   * scripts, as Redis Cloud does.
+   */
+  info?(): Promise<string>;
+  /**
+   * Calls back whenever the client has reconnected. Must not keep `listener` from being garbage-collected. Optional: with
+   * it, a grace period starts and holders reclaim their locks right after a restart, not at their next request.
+   */
+  onReconnect?(listener: () => void): void;
+  /**
    * Listens to a channel; resolves when the server has confirmed the subscription. Optional: without it, waiting
    * callers try again when the lock should have expired. On a cluster, the subscription must be sharded (SSUBSCRIBE).
    * @param onLost to be called once when messages may have been missed, for instance after a lost connection. The

@@ -3,7 +3,7 @@
  * 6, also with Sentinel or a Cluster, iovalkey, and any other object with such `eval` and `evalsha` methods.
  */
 
-import { type Send, syncedRunOf } from './appendfsync.ts';
+import { factsOf, type Send } from './appendfsync.ts';
 import { type CommandSender, commandClassOf, evalshaMaker } from './evalsha-command.ts';
 import type { Instance, Script } from './instance.ts';
 import { clusterSource, type DuplicableClient, type NodeMap, plainSource } from './ioredis-subscription.ts';
@@ -22,7 +22,7 @@ interface IoredisClient extends EvalClient, DuplicableClient {
   readonly isCluster?: boolean;
   readonly options?: IoredisOptions;
   call(command: string, ...words: string[]): Promise<unknown>;
-  on(event: string, listener: () => void): unknown;
+  on(event: string | symbol, listener: () => void): unknown;
 }
 
 interface IoredisOptions {
@@ -65,7 +65,7 @@ export function ioredisInstance(client: EvalClient, name: string): Instance {
     ...instance,
     isCluster,
     subscribe: (...listening) => subscriber.listen(...listening),
-    close: () => subscriber.close(),
+    close: subscriber.close,
     ...(isCluster ? {} : diskOf(client, evaluate)),
   };
 }
@@ -77,7 +77,7 @@ function diskOf(client: IoredisClient, evaluate: Instance['evaluate']) {
       lend: lending({ evaluate, send }),
       onLost: (callback) => client.on('close', callback),
     }),
-    syncedRun: () => syncedRunOf(send),
+    ...factsOf(send),
   };
 }
 

@@ -3,7 +3,7 @@
  * Sentinel, or a cluster.
  */
 
-import { type Send, syncedRunOf } from './appendfsync.ts';
+import { factsOf, type Send, syncedRunOf } from './appendfsync.ts';
 import type { Instance, Script } from './instance.ts';
 import {
   type ClientCluster,
@@ -93,7 +93,7 @@ function plainInstance(client: PlainClient, name: string): Instance {
     name: addressOf(client) ?? name,
     evaluate,
     evaluateOnDisk: onDiskOf(client, commands, evaluate),
-    syncedRun: () => syncedRunOf(sendOf(commands)),
+    ...factsOf(sendOf(commands)),
     ...subscribing(singleSource(client, namesAt(keyAt(commands)))),
   };
 }
@@ -111,6 +111,7 @@ function poolInstance(pool: Pool, name: string): Instance {
         return known(...call);
       }),
     syncedRun: () => pool.execute((client) => syncedRunOf(sendOf(client))),
+    info: async () => String(await pool.execute((client) => client.sendCommand(['INFO']))),
     ...subscribing(poolSource(pool as ClientPool, namesAt(keyAt(pool)))),
   };
 }
@@ -147,7 +148,7 @@ function subscribing(source: SubscriptionSource): Pick<Instance, 'subscribe' | '
   const subscriber = new Subscriber(source);
   return {
     subscribe: (...listening) => subscriber.listen(...listening),
-    close: () => subscriber.close(),
+    close: subscriber.close,
   };
 }
 

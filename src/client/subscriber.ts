@@ -1,7 +1,8 @@
 /**
  * The subscriptions of one instance. Each server gets one connection, which is used for nothing else and never
  * reconnects: clients differ in what they subscribe to again after a loss, and none reports whether that succeeded.
- * When a connection is lost, it is closed and its listeners are notified; the next listener opens a new one.
+ * When a connection is lost, it is closed and its listeners are notified; the next listener opens a new one. A
+ * connection is also closed with its last subscription, so that it doesn't keep the process running.
  */
 
 import type { Unsubscribe } from './instance.ts';
@@ -90,12 +91,12 @@ export class Subscriber {
   }
 
   /** Closes every connection; its listeners are not notified. */
-  close(): void {
+  readonly close = (): void => {
     for (const { channels, lose } of [...this.#connections.values()]) {
       for (const { listeners } of channels.values()) listeners.clear();
       lose();
     }
-  }
+  };
 
   #connectionFor(name: string): Connection {
     const server = this.#source.serverOf(name);
@@ -147,7 +148,11 @@ function join(connection: Connection, name: string, listener: Listener): Channel
 
 function leave(connection: Connection, name: string, channel: Channel): void {
   if (!forget(connection, name, channel)) return;
-  const { leaving, opened } = connection;
+  const { leaving, opened, channels, lose } = connection;
+  if (channels.size === 0) {
+    lose();
+    return;
+  }
   const left = channel.confirmed
     .then(async () => (await opened).unsubscribe(name))
     // The subscription was never confirmed, or the connection is lost and the subscription with it.
@@ -193,7 +198,7 @@ export function namesAt(
 
 /**
  * Uses sharded pub/sub, or plain pub/sub if the server does not have it (Redis before 7.0). Releases are published
- * for both (release.lua).
+ * for both (release-v2.lua).
  */
 export function shardedOr(plain: SubscribedConnection, sharded: SubscribedConnection): SubscribedConnection {
   let chosen = sharded;

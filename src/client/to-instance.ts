@@ -2,7 +2,7 @@
  * Makes an Instance from any supported client. Clients are recognised by their methods, so that no client library has
  * to be imported.
  */
-import { connectionErrorOf } from './connection-error.ts';
+import { type Emitter, watchOf } from './connection-watch.ts';
 import { type EmbeddedEngine, engineInstance } from './engine.ts';
 import type { Instance } from './instance.ts';
 import { type EvalClient, ioredisInstance, sentinelGroupOf } from './ioredis.ts';
@@ -59,9 +59,13 @@ export function toInstances(clients: readonly LockClient[]): readonly Instance[]
 
 function watched(client: object, instance: Instance): Instance {
   if (!has(client, 'on')) return instance;
+  const watch = watchOf(client as Emitter);
+  // A connection for subscriptions would keep the process running after the client has quit.
+  if (instance.close !== undefined) watch.ends.add(instance.close);
   return {
     ...instance,
-    connectionError: connectionErrorOf(client as Parameters<typeof connectionErrorOf>[0]),
+    connectionError: () => watch.error,
+    onReconnect: (listener) => watch.reconnects.add(listener),
   };
 }
 

@@ -36,6 +36,8 @@ export function contentsOf(snapshot: Snapshot): Core {
 export function copyInto(copy: Core, original: Core): void {
   try {
     copy.copyFrom(original);
+    // Locks take another run id for a restart, and would wait for a grace period.
+    copy.identity.runId = original.identity.runId;
   } catch (error) {
     throw error instanceof ErrorReply ? new CommandError(error) : error;
   }

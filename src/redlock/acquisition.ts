@@ -1,267 +1,300 @@
 /**
- * Acquisition: one caller's attempt to get a lock, in rounds with waits in between. The kind of lock decides what
- * each round asks for. This file has what all kinds share: the rounds, the recovery of instances that do not vote,
- * and the waiting.
+ * One caller's way to a lock, for every kind of lock (kind/):
+ *
+ * 1. Wait for its turn among the callers of this process.
+ * 2. Ask the instances in a round. If some have lost data, help them recover, and ask again.
+ * 3. If the lock is held, wait for its release or expiry; after any other refusal, back off. Then repeat from 2, until
+ *    `waitMs` has passed.
  */
-
 import type { LockKind } from './kind/lock-kind.ts';
 import type { Cancellation } from './quorum/cancellation.ts';
-import type { Terms } from './quorum/option.ts';
-import type { QuorumContext } from './quorum/quorum-context.ts';
+import { patienceOf, type Terms } from './quorum/option.ts';
 import type { Recovery } from './quorum/recovery.ts';
 import { RoundRunner } from './quorum/round-runner.ts';
-import { LockUnavailable, type UnavailableReason, type Verdict } from './round/error.ts';
-import { adviceOf } from './unavailable-message.ts';
-import type { Listener, ReleaseFeed } from './wait/release-feed.ts';
+import { isContended, LockUnavailable, type UnavailableReason, type Verdict } from './round/error.ts';
+import { adviceOf, graceLeftMs } from './unavailable-message.ts';
+import type { LocalQueue, Turn } from './wait/local-queue.ts';
 import { retryDelayMs } from './wait/retry.ts';
-import { holderValue } from './wait/seniority.ts';
-import { sleep } from './wait/sleep.ts';
+import { sleep, wakerOf } from './wait/sleep.ts';
+import { Waiter, type WaiterServices } from './wait/waiter.ts';
 
-/** How many rounds may follow immediately because instances have recovered; starting a new quorum takes one. */
+/** How many rounds may follow at once because instances have recovered; starting a new quorum takes one. */
 const MAX_RECOVERIES = 3;
-/**
- * A random delay up to this is added to the expiry time in a refusal, so that waiting clients do not all try at once.
- */
-const EXPIRY_JITTER_MS = 10;
+/** How often a call that doesn't wait repeats a round that it has lost to a rival which may have lost it, too. */
+const MAX_SPLITS = 3;
+/** A random delay up to this is added to the time in a refusal, so that waiting clients don't all ask at once. */
+const JITTER_MS = 10;
+/** The longest grace period that the default `waitMs` is extended for. */
+const MAX_GRACE_MS = 30_000;
 
-/** What all acquisitions of one quorum share. */
-export interface SharedServices {
-  readonly context: QuorumContext;
+/** The services that all acquisitions of one quorum share. */
+export interface SharedServices extends WaiterServices {
   readonly recovery: Recovery;
-  readonly releaseFeed: ReleaseFeed;
-  /** A new name for a holder, never used before. */
-  readonly nextName: () => string;
+  readonly localQueue: LocalQueue;
+  /** A new value for a holder with this label. */
+  readonly nextValue: (label: string) => string;
+  /** When the last grace period that kept a caller from its lock ends, by the monotonic clock. */
+  graceEndsAtMs: number;
 }
 
-/** What an acquisition is created with. */
 export interface AcquisitionTerms {
   readonly resources: readonly string[];
   readonly terms: Terms;
   readonly lockKind: LockKind;
-  /** A round that was lost already: the acquisition goes on from there. */
-  readonly first: RoundRunner | undefined;
+  /** The caller has its turn already, and has lost one round. */
+  readonly begun: { readonly turn: Turn; readonly lost: RoundRunner } | undefined;
 }
 
+/** A lock that has been granted. */
+export interface Acquired {
+  readonly won: RoundRunner;
+  readonly turn: Turn;
+  readonly attempts: number;
+  readonly waitedMs: number;
+}
+
+/** A single attempt keeps nobody waiting, so it needs no turn. */
+const NO_TURN: Turn = { yieldsToOthers: () => false, leave: () => {} };
+
 export class Acquisition {
-  readonly resources: readonly string[];
-  readonly terms: Terms;
-  readonly lockKind: LockKind;
+  attempts = 0;
   readonly #services: SharedServices;
+  readonly #given: AcquisitionTerms;
+  readonly #terms: Terms;
   readonly #startMs: number;
   readonly #cancellation: Cancellation;
-  #attempts = 0;
-  #listener: Listener | undefined;
+  readonly #waiter: Waiter;
   #reason: UnavailableReason = 'queued';
   #last: RoundRunner | undefined;
-  /** The round that was made before this acquisition. */
-  #first: RoundRunner | undefined;
-  #isBehind = false;
   /** How many rounds in a row ended with split votes. */
   #splits = 0;
 
-  constructor(services: SharedServices, { resources, terms, lockKind, first }: AcquisitionTerms) {
+  constructor(services: SharedServices, given: AcquisitionTerms) {
+    const { terms, lockKind, begun } = given;
     this.#services = services;
-    this.resources = resources;
-    this.terms = terms;
-    this.lockKind = lockKind;
-    this.#startMs = first?.lease.since.monotonicMs ?? services.context.settings.world.monotonicMs();
-    this.#first = first;
+    this.#given = given;
+    this.#terms = terms;
+    this.#startMs = begun?.lost.lease.since.monotonicMs ?? this.#nowMs();
     this.#cancellation = services.context.cancellations.of(terms.signal);
-  }
-
-  get attempts(): number {
-    return this.#attempts;
-  }
-
-  /** The channels with releases that it waits for. */
-  get channels(): readonly string[] {
-    return this.lockKind.channels;
-  }
-
-  get waitedMs(): number {
-    return this.#services.context.settings.world.monotonicMs() - this.#startMs;
-  }
-
-  /** What the instances answered in the last round. */
-  get verdicts(): readonly Verdict[] {
-    return this.#last?.verdicts ?? [];
+    this.#waiter = new Waiter(services, {
+      ttlMs: terms.ttlMs,
+      channels: lockKind.channels,
+      queued: lockKind.queued,
+    });
   }
 
   /**
-   * Makes rounds, with waits in between, until one is won. @throws LockUnavailable when the time is over; the
-   * signal's reason
+   * The turn of the caller ends at once if it gets no lock, and otherwise with the lock.
+   * @throws LockUnavailable when the time is over; the signal's reason
    */
-  async acquire(): Promise<RoundRunner> {
-    const { waitMs } = this.terms;
-    const isBusy = this.#first === undefined && this.#services.releaseFeed.isBusy(this.lockKind.channels);
-    if (isBusy) await this.#awaitTurn(await this.#open());
-    for (;;) {
-      const won = await this.attempt();
-      if (won !== undefined) return won;
-      if (this.waitedMs < waitMs) await this.#wait();
-      if (this.waitedMs >= waitMs) throw this.unavailable();
+  async run(): Promise<Acquired> {
+    const { lockKind, begun } = this.#given;
+    let turn =
+      begun?.turn ??
+      (this.#terms.waitMs === 0 ? NO_TURN : this.#services.localQueue.enterNow(lockKind.queues));
+    let won: RoundRunner | undefined;
+    try {
+      turn ??= await this.#awaitTurn();
+      won = await this.#askUntilWon(begun?.lost);
+      return { won, turn, attempts: this.attempts, waitedMs: this.#nowMs() - this.#startMs };
+    } catch (error) {
+      this.#reportRefusal(error);
+      throw error;
+    } finally {
+      this.#waiter.close(won !== undefined);
+      if (turn !== undefined) lockKind.over(won !== undefined);
+      if (won === undefined || !lockKind.keepsTurn) turn?.leave();
     }
   }
 
-  /** One attempt without waiting: one round, or for a semaphore one for each permit that is tried. */
-  async attempt(): Promise<RoundRunner | undefined> {
-    let recoveries = 0;
-    for (;;) {
-      const runner = this.#takeFirst() ?? (await this.#ask(recoveries));
-      if (runner === undefined) return undefined;
-      runner.report(this.resources, this.#attempts);
+  async #awaitTurn(): Promise<Turn> {
+    const { localQueue, context } = this.#services;
+    let giveUp = () => {};
+    let turn: Turn | undefined;
+    const entered = localQueue.enter(
+      this.#given.lockKind.queues,
+      new Promise((resolve) => (giveUp = resolve)),
+    );
+    const waker = wakerOf(entered.then((mine) => (turn = mine)));
+    while (turn === undefined && this.#leftMs() > 0 && !this.#cancellation.isCancelled)
+      await sleep(context.settings.world, this.#leftMs(), this.#cancellation, waker);
+    giveUp();
+    turn ??= await entered;
+    if (this.#cancellation.isCancelled) turn?.leave();
+    this.#cancellation.throwIfCancelled();
+    if (turn === undefined) throw this.#unavailable();
+    return turn;
+  }
+
+  /** @param lost a round that was lost before this acquisition began */
+  async #askUntilWon(lost: RoundRunner | undefined): Promise<RoundRunner> {
+    const { releaseFeed } = this.#services;
+    if (lost === undefined && this.#terms.waitMs > 0 && releaseFeed.isActive) {
+      this.#waiter.resume();
+      const yieldMs = releaseFeed.yieldMs(this.#given.lockKind.channels);
+      if (yieldMs > 0) await this.#sleep(Math.min(yieldMs, this.#leftMs()), false);
+    }
+    for (let first = lost; ; first = undefined) {
+      const won = await this.#attempt(first);
+      if (won !== undefined) return won;
+      // Rivals can split the votes so that nobody wins. Giving up then would report a free lock as taken.
+      const mustRepeat = this.#terms.waitMs === 0 && this.#splits > 0 && this.#splits <= MAX_SPLITS;
+      if (mustRepeat) await this.#sleep(this.#backoffMs(), false);
+      else if (this.#leftMs() > 0) await this.#awaitRelease();
+      const handedOver = this.#waiter.place?.takeLock();
+      if (handedOver !== undefined) return this.#decided(handedOver);
+      if (!mustRepeat && this.#leftMs() <= 0) throw this.#unavailable();
+    }
+  }
+
+  /** Asks without waiting: one round, or more if instances have recovered or a semaphore has other permits to try. */
+  async #attempt(lost: RoundRunner | undefined): Promise<RoundRunner | undefined> {
+    const { lockKind } = this.#given;
+    if (lost === undefined && lockKind.mayAsk !== undefined && !(await this.#isFirstInLine()))
+      return undefined;
+    for (let [runner, recoveries] = [lost, 0]; ; runner = undefined) {
+      runner = this.#decided(runner ?? (await this.#round()));
       if (runner.isWon) return runner;
-      this.#reason = runner.round.isLate ? 'too-late' : 'refused';
+      this.#noteRefusal(runner);
       this.#cancellation.throwIfCancelled();
-      if ((await this.#hasRecovered(runner)) && recoveries++ < MAX_RECOVERIES) continue;
+      // The first call of a process is slow: it connects and loads the scripts.
+      const wasCold = runner.round.isLate && this.attempts === 1 && this.#terms.waitMs === 0;
+      const isChanged = wasCold || (await this.#services.recovery.recover(runner.verdicts, this.#firstKey()));
+      this.#cancellation.throwIfCancelled();
+      if (isChanged && recoveries++ < MAX_RECOVERIES) continue;
       recoveries = 0;
-      const again = await this.lockKind.refused(this.verdicts);
+      const again = await lockKind.refused(runner.verdicts);
       this.#cancellation.throwIfCancelled();
       if (!again) return undefined;
     }
   }
 
-  /** One round; undefined if it is not this caller's turn. */
-  async #ask(recoveries: number): Promise<RoundRunner | undefined> {
+  /** Resolves when the round is decided. */
+  async #round(): Promise<RoundRunner> {
+    const { context, nextValue } = this.#services;
+    const { ttlMs, minValidityMs, label, waitMs } = this.#terms;
+    const { lockKind, resources } = this.#given;
     this.#cancellation.throwIfCancelled();
-    if (this.lockKind.mayAsk !== undefined && recoveries === 0 && !(await this.#mayAsk())) return undefined;
-    const runner = this.#runner();
-    await this.#traced(runner);
-    return runner;
-  }
-
-  #takeFirst(): RoundRunner | undefined {
-    const first = this.#first;
-    if (first === undefined) return undefined;
-    this.#first = undefined;
-    this.#last = first;
-    this.#attempts = 1;
-    return first;
-  }
-
-  /** Whether instances have started to vote again after this round, so that another one should follow immediately. */
-  async #hasRecovered({ verdicts, claim }: RoundRunner): Promise<boolean> {
-    const hasRecovered = await this.#services.recovery.recover(verdicts, claim.resources[0]?.lock ?? '');
-    this.#cancellation.throwIfCancelled();
-    return hasRecovered;
-  }
-
-  async #mayAsk(): Promise<boolean> {
-    // A release that is published from now on may change the position in the queue that is read next.
-    this.#listener?.waiter.rearm();
-    const isFirst = await this.lockKind.mayAsk?.();
-    this.#cancellation.throwIfCancelled();
-    this.#isBehind = isFirst === false;
-    if (this.#isBehind) this.#reason = 'behind';
-    return !this.#isBehind;
-  }
-
-  /** The error with the answers so far: a round may be decided before all instances have answered. */
-  unavailable(): LockUnavailable {
-    const { resources, attempts, verdicts } = this;
-    const { context, recovery } = this.#services;
-    const { quorum, batchers, settings } = context;
-    const key = this.#last?.claim.resources[0]?.lock ?? '';
-    const advice = adviceOf(verdicts, {
-      quorum,
-      missing: recovery.missing(key),
-      record: batchers[0]?.recordBeside(key) ?? '',
-      nowMs: settings.world.nowMs(),
-    });
-    const reason = this.#reason;
-    return new LockUnavailable({ resources, reason, verdicts, quorum: quorum.votes, attempts, advice });
-  }
-
-  /** Ends the acquisition, with or without a lock. */
-  over(isAcquired: boolean): void {
-    this.#listener?.close();
-    this.lockKind.over(isAcquired);
-  }
-
-  #runner(): RoundRunner {
-    const { ttlMs, minValidityMs } = this.terms;
-    this.#attempts++;
-    this.#listener?.waiter.rearm();
-    const { claim, request } = this.lockKind.ask(
-      holderValue(this.#services.nextName(), this.#listener?.waiter.heard ?? 0),
-    );
-    this.#last = new RoundRunner(this.#services.context, {
-      claim,
-      request,
+    this.#waiter.rearm();
+    const ask = lockKind.ask(nextValue(label));
+    const patienceMs = patienceOf(context.settings, waitMs === 0 ? undefined : this.#leftMs());
+    const terms = {
+      ...ask,
       ttlMs,
       minValidityMs,
       givesBack: true,
       cancellation: this.#cancellation,
-      asked: this.#services.context.firstAsked.of(claim.resources[0]?.lock ?? ''),
-    });
-    return this.#last;
-  }
-
-  #traced(runner: RoundRunner): Promise<void> {
-    const { reporter } = this.#services.context;
-    if (!reporter.hasSpans) return runner.run();
-    const describe = () => {
-      const { phase, token } = runner.round;
-      return { outcome: phase, attempt: this.#attempts, token };
+      patienceMs,
     };
-    return reporter.span({ operation: 'round', resources: this.resources, describe }, () => runner.run());
+    const runner =
+      this.#waiter.place?.round(terms) ??
+      new RoundRunner(context, {
+        ...terms,
+        asked: context.firstAsked.of(ask.claim.resources[0]?.lock ?? ''),
+      });
+    const describe = () => ({ outcome: runner.round.phase, attempt: this.attempts + 1, token: runner.token });
+    await context.reporter.span({ operation: 'round', resources, describe }, () => runner.run());
+    return runner;
   }
 
-  /**
-   * Waits for an event that may change the result of the next round. If the lock is held, that is its release, or its
-   * expiry if no release is published. After a split vote, and if no releases can be received, it is a delay.
-   */
-  async #wait(): Promise<void> {
+  #decided(runner: RoundRunner): RoundRunner {
+    this.#last = runner;
+    runner.report(this.#given.resources, ++this.attempts);
+    return runner;
+  }
+
+  #noteRefusal({ round, verdicts }: RoundRunner): void {
+    const has = (kind: Verdict['kind']) => verdicts.some((verdict) => verdict.kind === kind);
+    this.#reason = round.isLate && !has('held') ? 'too-late' : 'refused';
+    this.#splits = has('granted') && (has('held') || has('lost')) ? this.#splits + 1 : 0;
+    const graceMs = graceLeftMs(verdicts, this.#services.context.quorum);
+    if (graceMs > 0 && graceMs <= MAX_GRACE_MS) this.#services.graceEndsAtMs = this.#nowMs() + graceMs;
+  }
+
+  /** For a fair lock. */
+  async #isFirstInLine(): Promise<boolean> {
+    // A release that is published from now on may change the position in the queue that is read next.
+    this.#waiter.rearm();
+    const isFirst = (await this.#given.lockKind.mayAsk?.()) !== false;
+    this.#cancellation.throwIfCancelled();
+    if (!isFirst) [this.#reason, this.#splits] = ['behind', 0];
+    return isFirst;
+  }
+
+  /** Waits for an event that may change the result of the next round. */
+  async #awaitRelease(): Promise<void> {
+    const { settings, quorum } = this.#services.context;
+    const { longestWaitMs } = this.#given.lockKind;
+    // A caller that is behind others has not asked for the lock, so earlier answers are out of date.
+    const verdicts = this.#reason === 'behind' ? [] : (this.#last?.verdicts ?? []);
+    const heldMs = verdicts.flatMap((one) => (one.kind === 'held' && one.pttlMs >= 0 ? [one.pttlMs] : []));
+    const isTaken = this.#reason === 'behind' || verdicts.some(({ kind }) => kind === 'held');
+    const isSplit = verdicts.some(({ kind }) => kind === 'granted');
+    if (isTaken && !isSplit && (await this.#waiter.listen(verdicts))) return;
+    const graceMs = graceLeftMs(verdicts, quorum);
+    const knownMs =
+      isTaken && !isSplit && this.#waiter.hearsReleases ? heldMs : graceMs > 0 ? [graceMs] : undefined;
+    const delayMs =
+      knownMs === undefined
+        ? this.#backoffMs()
+        : Math.min(...knownMs, longestWaitMs) + settings.world.random() * JITTER_MS;
+    await this.#sleep(Math.min(delayMs, this.#leftMs()), !isSplit || this.#waiter.place !== undefined);
+  }
+
+  /** After a split vote, the delay depends on the number of splits only: a holder's refusals say nothing about rivals. */
+  #backoffMs(): number {
     const { world } = this.#services.context.settings;
-    const { terms, verdicts } = this;
-    const leftMs = terms.waitMs - this.waitedMs;
-    // A caller that is behind others in the queue has not asked for the lock, so earlier answers are out of date.
-    const answers = this.#isBehind ? [] : verdicts;
-    const heldMs = answers.flatMap((verdict) => (verdict.kind === 'held' ? [verdict.pttlMs] : []));
-    const isSplit = answers.some(({ kind }) => kind === 'granted');
-    this.#splits = isSplit ? this.#splits + 1 : 0;
-    if (this.#isBehind || (heldMs.length > 0 && !isSplit)) {
-      const isNew = await this.#listen();
-      if (isNew) return;
-      if (this.#listener?.hearsQuorum === true) {
-        const { longestWaitMs } = this.lockKind;
-        const endsMs = Math.min(...heldMs.map((ms) => (ms < 0 ? longestWaitMs : ms)), longestWaitMs);
-        const delayMs = endsMs + world.random() * EXPIRY_JITTER_MS;
-        await sleep(world, Math.min(delayMs, leftMs), this.#cancellation, this.#listener.waiter);
-        this.#cancellation.throwIfCancelled();
-        return;
-      }
-    }
-    // For a split vote, the delay depends on the number of splits only: rounds that were refused by a holder do not
-    // show how many clients compete.
-    const delayMs = retryDelayMs(terms.retry, isSplit ? this.#splits : this.#attempts, () => world.random());
-    await sleep(world, Math.min(delayMs, leftMs), this.#cancellation);
+    return retryDelayMs(this.#terms.retry, this.#splits || this.attempts, () => world.random());
+  }
+
+  async #sleep(ms: number, wakesAtRelease: boolean): Promise<void> {
+    const { world } = this.#services.context.settings;
+    await sleep(world, ms, this.#cancellation, wakesAtRelease ? this.#waiter : undefined);
     this.#cancellation.throwIfCancelled();
   }
 
-  /** Lets callers that are already waiting go first. */
-  async #awaitTurn({ waiter }: Listener): Promise<void> {
-    const { waitMs } = this.terms;
-    waiter.checkTurn();
-    await sleep(this.#services.context.settings.world, waitMs - this.waitedMs, this.#cancellation, waiter);
-    this.#cancellation.throwIfCancelled();
+  /** The time that the caller will still wait. By default, it begins after a grace period. */
+  #leftMs(): number {
+    const { waitMs, waitsOutGrace } = this.#terms;
+    const graceMs = waitsOutGrace ? this.#services.graceEndsAtMs - this.#startMs : 0;
+    return this.#startMs + Math.min(Math.max(graceMs, 0), MAX_GRACE_MS + waitMs) + waitMs - this.#nowMs();
   }
 
-  /** Starts listening to releases; true if that is new, because a release may have been missed before. */
-  async #listen(): Promise<boolean> {
-    if (this.#listener !== undefined) return false;
-    const listener = await this.#open();
-    this.#cancellation.throwIfCancelled();
-    return listener.hearsQuorum;
+  #nowMs(): number {
+    return this.#services.context.settings.world.monotonicMs();
   }
 
-  /**
-   * Opens the subscription. If others of this process listen already, this is done before the first round, so that no
-   * release is missed.
-   */
-  async #open(): Promise<Listener> {
-    const listener = await this.#services.releaseFeed.listen(this.lockKind, this.terms.ttlMs);
-    this.#listener = listener;
-    return listener;
+  #firstKey(): string {
+    return this.#last?.claim.resources[0]?.lock ?? '';
+  }
+
+  /** The error with the answers so far: a round may be decided before all instances have answered. */
+  #unavailable(): LockUnavailable {
+    const { context, recovery } = this.#services;
+    const evidence = {
+      reason: this.#reason,
+      verdicts: this.#last?.verdicts ?? [],
+      quorum: context.quorum.votes,
+    };
+    const advice = isContended(evidence)
+      ? []
+      : adviceOf(evidence.verdicts, context.quorum, recovery.missing(this.#firstKey()));
+    return new LockUnavailable({
+      ...evidence,
+      resources: this.#given.resources,
+      attempts: this.attempts,
+      advice,
+    });
+  }
+
+  #reportRefusal(error: unknown): void {
+    this.#services.context.reporter.report('refusal', () => ({
+      kind: 'refusal',
+      resources: this.#given.resources,
+      reason: error instanceof LockUnavailable ? error.reason : 'aborted',
+      attempts: this.attempts,
+      waitedMs: this.#nowMs() - this.#startMs,
+      verdicts: this.#last?.verdicts ?? [],
+    }));
   }
 }

@@ -41,6 +41,16 @@ export class Lock {
     this.token = heldLock.token;
   }
 
+  /** @internal */
+  get held(): HeldLock {
+    return this.#heldLock;
+  }
+
+  /** @internal */
+  get isNested(): boolean {
+    return this.#isNested;
+  }
+
   /**
    * The number of a semaphore's permit, from 0; undefined for other locks. Tokens only increase within a permit, so a
    * protected resource must store them for each permit separately.
@@ -49,7 +59,7 @@ export class Lock {
     return this.#heldLock.slot;
   }
 
-  /** Aborts when the lock ends, at the latest at its deadline; the reason is a LockLost. */
+  /** Aborts when the lock is released or lost, at the latest at its deadline, and on `close()`. The reason is a LockLost. */
   get signal(): AbortSignal {
     return this.#heldLock.signal;
   }
@@ -110,6 +120,22 @@ export class Lock {
     if (!this.#isNested) return this.#heldLock.release();
     this.#left ??= { wasHeld: this.#heldLock.isHeld, verdicts: [] };
     return Promise.resolve(this.#left);
+  }
+
+  /**
+   * Hands the lock to another process, such as a background job. Resolves to a ticket for `locks.adopt`. You no longer
+   * hold the lock afterwards: `release()` and the end of `using` leave it in place, and it expires unless it is adopted.
+   *
+   * @param options a number is how long the lock waits to be adopted, ms. Default: its TTL, counted from now
+   * @throws as `extend`, in which case you still hold the lock if it isn't lost
+   * @throws RangeError for a shared lock, and for one that was entered again with `reentrant`
+   * @example
+   * await queue.add('export', { ticket: await lock.transfer({ ttlMs: 60_000 }) });
+   */
+  async transfer(options: ExtendOptions | number = {}): Promise<string> {
+    if (this.#isNested)
+      throw new RangeError('a reentrant lock can only be transferred by the call that acquired it');
+    return this.#heldLock.transfer(extendOptionsOf(options));
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

@@ -10,7 +10,14 @@ import type { FaultBudget } from './round/quorum.ts';
 type Names<Options> = { readonly [Name in keyof Required<Options>]: true };
 
 const EXTEND: Names<ExtendOptions> = { ttlMs: true, minValidityMs: true, signal: true };
-const SHARED = { ttlMs: true, minValidityMs: true, waitMs: true, retry: true } as const;
+const SHARED = {
+  ttlMs: true,
+  minValidityMs: true,
+  waitMs: true,
+  retry: true,
+  label: true,
+  maxHoldMs: true,
+} as const;
 const LOCK: Names<LockOptions> = {
   ...SHARED,
   signal: true,
@@ -74,6 +81,16 @@ export function checkedRedlockOptions(options: RedlockOptions): RedlockOptions {
 export function lockOptionsOf(given: LockOptions | number = {}, more?: LockOptions): LockOptions {
   if (typeof given !== 'number') return checked(given, LOCK, 'a lock');
   return { ...checked(more ?? {}, LOCK, 'a lock'), ttlMs: given };
+}
+
+/** @throws TypeError for an option that is not one of these */
+export function checkedNames<Options extends object>(
+  options: Options,
+  names: readonly (keyof Options & string)[],
+  what: string,
+): Options {
+  checkOptions(options, names, { what, aliases: { ...ALIASES, period: 'periodMs', interval: 'periodMs' } });
+  return options;
 }
 
 /** The same for an extension. */

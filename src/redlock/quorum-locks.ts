@@ -1,57 +1,66 @@
 /**
- * QuorumLocks: from the call of a user to a Lock. What differs between kinds of locks is in kind/. Here, the callers
- * of this process take turns, and held locks are managed.
+ * The life of a lock, from the call to the release. To audit it, read in this order:
+ *
+ * 1. `#acquire` here, and acquisition.ts: rounds and waits until a round is won.
+ * 2. round/round.ts: when the votes of a round make a lock. lua/acquire-v2.lua casts them.
+ * 3. hold/held-lock.ts: the deadline, extensions and the release.
+ * 4. lua/check.lua: when a server may have lost locks, and for how long it then grants none.
  */
-
-import { slotOf } from '../client/hash-slot.ts';
 import type { Instance } from '../client/instance.ts';
-import { Acquisition, type SharedServices } from './acquisition.ts';
+import { type Acquired, Acquisition, type AcquisitionTerms, type SharedServices } from './acquisition.ts';
 import { HeldLock, type HeldLockOwner } from './hold/held-lock.ts';
 import { type Coverage, Scopes } from './hold/reentrant.ts';
-import { keysOf, type ResourceKeys } from './instance/key.ts';
-import { acquireRequest, type Claim, wantRequest } from './instance/request.ts';
-import { FairKind } from './kind/fair.ts';
-import { ExclusiveKind, type LockKind, SharedKind } from './kind/lock-kind.ts';
-import { PermitKind, slotsOf } from './kind/semaphore.ts';
+import { parseTicket } from './hold/ticket.ts';
+import type { ResourceKeys } from './instance/key.ts';
+import { acquireRequest, type Claim, releaseRequest } from './instance/request.ts';
+import { AdoptedKind } from './kind/adopted.ts';
+import type { LockKind } from './kind/lock-kind.ts';
 import { Lock } from './lock.ts';
-import { type LockOptions, type RedlockOptions, resourcesOf, type Terms, termsOf } from './quorum/option.ts';
+import { isPlainMutex, kindOf, type LockRequest, parseRequest } from './lock-request.ts';
+import { type LockOptions, patienceOf, type RedlockOptions } from './quorum/option.ts';
 import { buildContext, type QuorumContext, type Safeguards } from './quorum/quorum-context.ts';
 import { Recovery } from './quorum/recovery.ts';
 import { RoundRunner } from './quorum/round-runner.ts';
 import { LockUnavailable } from './round/error.ts';
 import type { Quorum } from './round/quorum.ts';
 import type { LockCounters } from './telemetry/event-reporter.ts';
-import { keepAlive, runWhileHeld } from './using.ts';
-import { LocalQueue, type Turn } from './wait/local-queue.ts';
+import { isAwaitedByCallback, keepAlive, type LockCallback, runWhileHeld } from './using.ts';
+import { LocalQueue } from './wait/local-queue.ts';
+import { inboxOf, parseHandOver } from './wait/queue-place.ts';
 import { ReleaseFeed } from './wait/release-feed.ts';
-import { sleep, type Waker } from './wait/sleep.ts';
+import { sleep, wakerOf } from './wait/sleep.ts';
 
 const VALUE_BYTES = 12;
+/** How long `close` waits for running callbacks by default. */
+const CLOSE_TIMEOUT_MS = 10_000;
+
+/** The result of a call that runs a callback only if it gets the lock. */
+export type Outcome<T> = { readonly ran: true; readonly value: T } | { readonly ran: false };
 
 export class QuorumLocks {
-  readonly #context: QuorumContext;
+  readonly context: QuorumContext;
   readonly #services: SharedServices;
-  readonly #releaseFeed: ReleaseFeed;
-  readonly #queue = new LocalQueue();
-  readonly #held = new Set<HeldLock>();
+  /** By value. */
+  readonly #held = new Map<string, HeldLock>();
+  /** The calls of `using` that have their lock, and have not released it yet. */
+  readonly #running = new Set<Promise<unknown>>();
   readonly #owner: HeldLockOwner = {
-    onEnd: (heldLock, reason) => {
-      const { turn } = heldLock.terms;
-      this.#held.delete(heldLock);
+    onEnd: (held, reason) => {
+      const { turn } = held.terms;
+      this.#held.delete(held.value);
       // By now, instances that were not needed have answered, too.
-      this.#recover(heldLock.won);
+      this.#recover(held.won);
       // Otherwise the next caller of this process asks when the release is published, and clients of other processes
       // that wait for it go first.
       if (reason !== 'released' || !turn.yieldsToOthers()) turn.leave();
     },
     onNotified: ({ terms, claim }, listeners) => {
-      this.#releaseFeed.noteOwnRelease(terms.channels, claim, listeners);
+      this.#services.releaseFeed.noteOwnRelease(terms.channels, claim.resources, listeners);
       terms.turn.leave();
     },
   };
-  readonly #id: string;
-  readonly #hasCluster: boolean;
   #scopes: Scopes | undefined;
+  #closing: Promise<void> | undefined;
   #claims = 0;
 
   /** @param without safety measures that are switched off, only for tests of this package */
@@ -60,179 +69,140 @@ export class QuorumLocks {
     options: RedlockOptions = {},
     without: Partial<Safeguards> = {},
   ) {
-    this.#context = buildContext(instances, options, without);
-    this.#id = this.#context.settings.world.randomName(VALUE_BYTES);
-    this.#releaseFeed = new ReleaseFeed(this.#context);
+    const context = buildContext(instances, options, without, () => {
+      for (const held of [...this.#held.values()]) held.reassert();
+    });
+    const client = context.settings.world.randomName(VALUE_BYTES);
+    this.context = context;
     this.#services = {
-      context: this.#context,
-      recovery: new Recovery(this.#context),
-      releaseFeed: this.#releaseFeed,
-      nextName: () => `${this.#id}-${++this.#claims}`,
+      context,
+      client,
+      recovery: new Recovery(context),
+      releaseFeed: new ReleaseFeed(context),
+      localQueue: new LocalQueue(),
+      nextValue: (label) => `${client}-${++this.#claims}@${label}`,
+      onStray: (keys, message, instance) => this.#passOn(keys, message, instance),
+      graceEndsAtMs: Number.NEGATIVE_INFINITY,
     };
-    this.#hasCluster = instances.some(({ isCluster }) => isCluster === true);
   }
 
   get quorum(): Quorum {
-    return this.#context.quorum;
+    return this.context.quorum;
   }
 
   get instances(): readonly string[] {
-    return this.#context.batchers.map(({ instance }) => instance.name);
+    return this.context.batchers.map(({ instance }) => instance.name);
   }
 
   get counters(): LockCounters {
-    return this.#context.reporter.counters(this.#held.size);
+    return this.context.reporter.counters(this.#held.size);
   }
 
-  /**
-   * Makes rounds until the lock is acquired or the time is over. Callers of this process take turns. Most locks are mutexes
-   * that nobody else holds or waits for, and one round is all that they need: these have one promise, because each costs a new
-   * process as much as a message. If the round is lost, an Acquisition goes on from there.
-   */
+  /** The lock with this value, if it is held through this object. */
+  findHeld(value: string): HeldLock | undefined {
+    return this.#held.get(value);
+  }
+
+  /** @throws LockUnavailable if the lock can't be had in time */
   acquire(resources: string | readonly string[], options: LockOptions = {}): Promise<Lock> {
-    return new Promise((resolve) => this.#acquire(this.#requestOf(resources, options), resolve));
+    return new Promise((resolve) => this.#acquire(parseRequest(this.context, resources, options), resolve));
   }
 
-  #acquire(request: LockRequest, resolve: (lock: Lock | Promise<Lock>) => void): void {
-    const turn = this.#isPlain(request) ? this.#queue.enterNow(request.resources) : undefined;
-    if (turn === undefined) {
-      resolve(this.#enter(request));
-      return;
-    }
-    const first = this.#firstRound(request);
-    first.start(() => {
-      if (!first.isWon) resolve(this.#goOn(request, { turn, first }));
-      else if (this.#context.cancellations.isClosed)
-        resolve(this.#refuseClosed(this.#grant(request, first, turn)));
-      else resolve(new Lock(this.#grant(request, first, turn)));
-    });
-  }
-
-  /** Enters the lock of a surrounding scope again, or acquires a new one. */
-  async #enter(request: LockRequest): Promise<Lock> {
-    const entered = request.terms.reentrant ? await this.#reenter(request) : undefined;
-    return entered ?? new Lock((await this.#run(request, 'acquire')) as HeldLock);
-  }
-
-  async #goOn(request: LockRequest, begun: Begun): Promise<Lock> {
-    await undefined; // The releases of the lost round are sent first.
-    return new Lock((await this.#run(request, 'acquire', begun)) as HeldLock);
-  }
-
-  /** The lock of a first round. */
-  #grant(request: LockRequest, won: RoundRunner, turn: Turn): HeldLock {
-    const { resources, keys } = request;
-    won.report(resources, 1);
-    const channels = [(keys[0] as ResourceKeys).lock];
-    return this.#holdLock(won, turn, { resources, channels, attempts: 1, waitedMs: won.tookMs });
-  }
-
-  /** One attempt without waiting; undefined if the lock is not available. */
+  /** One attempt; undefined if someone else has the lock. @throws LockUnavailable for an outage */
   async tryAcquire(
     resources: string | readonly string[],
     options: LockOptions = {},
   ): Promise<Lock | undefined> {
-    const request = this.#requestOf(resources, { ...options, waitMs: 0 });
-    const entered = request.terms.reentrant ? await this.#reenter(request) : undefined;
-    if (entered !== undefined) return entered;
-    const heldLock = await this.#run(request, 'attempt');
-    return heldLock === undefined ? undefined : new Lock(heldLock);
+    return this.acquire(resources, { ...options, waitMs: 0 }).catch(ignoreContention);
   }
 
-  /** Runs a routine under a lock, which is extended as long as the routine takes. */
+  /** Runs a callback under a lock, which is extended for as long as the callback takes. */
   async using<T>(
     resources: string | readonly string[],
     options: LockOptions,
-    routine: (lock: Lock) => Promise<T> | T,
+    callback: LockCallback<T>,
   ): Promise<T> {
-    const request = this.#requestOf(resources, options);
-    const { world } = this.#context.settings;
-    const entered = request.terms.reentrant ? await this.#reenter(request) : undefined;
-    const isScope = request.terms.reentrant && entered === undefined;
-    const heldLock = isScope ? ((await this.#run(request, 'acquire')) as HeldLock) : undefined;
-    const lock =
-      heldLock === undefined
-        ? (entered ?? (await new Promise<Lock>((resolve) => this.#acquire(request, resolve))))
-        : new Lock(heldLock);
-    const stop = keepAlive(lock, world);
-    const run = () => runWhileHeld(lock, world, routine);
-    try {
-      if (heldLock === undefined) return await run();
-      return await this.#scopesOf().run(heldLock, coverageOf(request), run);
-    } finally {
-      stop();
-      await lock.release();
+    return this.#use(await this.acquire(resources, options), options, callback);
+  }
+
+  /** As `using`, but skips the callback if someone else has the lock. */
+  async tryUsing<T>(
+    resources: string | readonly string[],
+    options: LockOptions,
+    callback: LockCallback<T>,
+  ): Promise<Outcome<T>> {
+    const lock = await this.tryAcquire(resources, options);
+    return lock === undefined
+      ? { ran: false }
+      : { ran: true, value: await this.#use(lock, options, callback) };
+  }
+
+  /** Takes over a transferred lock. @throws LockLost if it has expired, or has been adopted before */
+  async adopt(text: string, options: LockOptions = {}): Promise<Lock> {
+    const { settings } = this.context;
+    const ticket = parseTicket(text, settings.prefix);
+    const ttlMs = options.ttlMs ?? Math.min(ticket.ttlMs, settings.maxTtlMs);
+    const request = parseRequest(this.context, ticket.resources, { ...options, ttlMs });
+    return this.#negotiate(request, new AdoptedKind(this.context, request, ticket));
+  }
+
+  /** As `adopt`, and then as `using`. */
+  async usingAdopted<T>(text: string, options: LockOptions, callback: LockCallback<T>): Promise<T> {
+    return this.#use(await this.adopt(text, options), {}, callback);
+  }
+
+  /**
+   * Rejects waiting calls and aborts the signals of all locks. Running callbacks keep their locks until they finish or
+   * the time is over; then everything is released.
+   */
+  async close(timeoutMs = CLOSE_TIMEOUT_MS): Promise<void> {
+    this.#closing ??= this.#shutDown(timeoutMs);
+    if (this.#running.size > 0 && (await isAwaitedByCallback())) return;
+    await this.#closing;
+  }
+
+  /**
+   * Most locks are mutexes that nobody else holds or waits for, and need one round. They get it without an Acquisition,
+   * and with a single promise, because in a new process each promise costs as much as a message.
+   */
+  #acquire(request: LockRequest, resolve: (lock: Lock | Promise<Lock>) => void): void {
+    const turn = this.#seemsUncontended(request)
+      ? this.#services.localQueue.enterNow(request.resources)
+      : undefined;
+    if (turn === undefined) {
+      resolve(this.#reenter(request) ?? this.#negotiate(request, this.#kindOf(request)));
+      return;
     }
+    const round = this.#firstRound(request);
+    round.start(() => {
+      if (round.isWon) {
+        round.report(request.resources, 1);
+        const channels = [(request.keys[0] as ResourceKeys).lock];
+        resolve(this.#hold(request, { won: round, turn, attempts: 1, waitedMs: round.tookMs }, channels));
+      } else {
+        // In a microtask, so that the releases of the lost round are sent first.
+        const begun = { turn, lost: round };
+        resolve(Promise.resolve().then(() => this.#negotiate(request, this.#kindOf(request), begun)));
+      }
+    });
   }
 
-  /** Releases all held locks, rejects all waiting calls, and closes what was opened here. */
-  async close(): Promise<void> {
-    const { sharedTimer, endOfTick, endOfTurn, batchers, cancellations } = this.#context;
-    cancellations.close();
-    sharedTimer.cancelAll();
-    await Promise.all([...this.#held].map((heldLock) => heldLock.release()));
-    this.#releaseFeed.close();
-    sharedTimer.fireAll();
-    await Promise.all([endOfTick.over(), endOfTurn.over()]); // Sends the releases and cancellations that follow from this.
-    await Promise.all(batchers.map((batcher) => batcher.close()));
-    sharedTimer.rest();
-  }
-
-  /** @throws RangeError, TypeError for invalid arguments; the signal's reason if it has aborted */
-  #requestOf(given: string | readonly string[], options: LockOptions): LockRequest {
-    this.#context.cancellations.throwIfClosed();
-    const { settings } = this.#context;
-    const resources = resourcesOf(given);
-    const terms = termsOf(settings, options);
-    const { permits } = terms;
-    if (permits > 0 && resources.length > 1)
-      throw new RangeError(`permits need exactly one resource, got ${resources.length}`);
-    const first = resources[0] ?? '';
-    const keys =
-      permits > 0
-        ? slotsOf(settings.prefix, first, permits)
-        : resources.length === 1
-          ? [keysOf(settings.prefix, first)]
-          : resources.map((resource) => keysOf(settings.prefix, resource));
-    if (this.#hasCluster) assertOneSlot(keys);
-    terms.signal?.throwIfAborted();
-    return { resources, keys, terms };
-  }
-
-  /** A handle on the lock of a surrounding scope, extended if necessary; undefined if there is none. */
-  async #reenter(request: LockRequest): Promise<Lock | undefined> {
-    const { terms } = request;
-    const heldLock = this.#scopes?.find(coverageOf(request));
-    if (heldLock === undefined) return undefined;
-    const lock = new Lock(heldLock, { isNested: true });
-    if (heldLock.lessThan(terms.ttlMs)) {
-      const { ttlMs, minValidityMs, signal } = terms;
-      await heldLock.extend(
-        signal === undefined ? { ttlMs, minValidityMs } : { ttlMs, minValidityMs, signal },
-      );
-    }
-    return lock;
-  }
-
-  /** The locks were closed when this one had just been acquired. @throws Error that says so */
-  async #refuseClosed(heldLock: HeldLock): Promise<never> {
-    await heldLock.release();
-    throw this.#context.cancellations.closedError;
-  }
-
-  #isPlain({ terms, keys }: LockRequest): boolean {
-    const isMutex = !terms.isShared && terms.permits === 0 && !terms.isFair && !terms.reentrant;
-    if (!isMutex || keys.length > 1 || terms.waitMs === 0) return false;
-    const { reporter } = this.#context;
+  #seemsUncontended(request: LockRequest): boolean {
+    const { reporter } = this.context;
+    const { releaseFeed, client } = this.#services;
+    if (!isPlainMutex(request) || request.terms.reentrant) return false;
+    // Listeners expect their events in the async context of the caller.
     if (reporter.isHeard('round') || reporter.isHeard('grant')) return false;
-    return !this.#releaseFeed.isBusy([(keys[0] as ResourceKeys).lock]);
+    if (!releaseFeed.isActive) return true;
+    const keys = request.keys[0] as ResourceKeys;
+    return !releaseFeed.isOpen(inboxOf(keys, client)) && releaseFeed.yieldMs([keys.lock]) <= 0;
   }
 
   #firstRound({ resources, keys, terms }: LockRequest): RoundRunner {
-    const { ttlMs, minValidityMs, signal } = terms;
-    const { hints, cancellations, firstAsked } = this.#context;
-    const claim: Claim = { resources: keys, value: this.#services.nextName() };
-    return new RoundRunner(this.#context, {
+    const { ttlMs, minValidityMs, signal, label, waitMs } = terms;
+    const { hints, cancellations, firstAsked, settings } = this.context;
+    const claim: Claim = { resources: keys, value: this.#services.nextValue(label) };
+    return new RoundRunner(this.context, {
       claim,
       request: acquireRequest(claim, ttlMs, hints.of(resources)),
       ttlMs,
@@ -240,168 +210,139 @@ export class QuorumLocks {
       givesBack: true,
       cancellation: signal === undefined ? undefined : cancellations.of(signal),
       asked: firstAsked.of((keys[0] as ResourceKeys).lock),
+      patienceMs: patienceOf(settings, waitMs),
     });
   }
 
-  /** Runs one acquisition, in a span if there is telemetry, and reports a refusal. */
-  #run(request: LockRequest, way: Way, begun?: Begun): Promise<HeldLock | undefined> {
+  /** Runs an Acquisition, in a span if there is telemetry. */
+  #negotiate(request: LockRequest, lockKind: LockKind, begun?: AcquisitionTerms['begun']): Promise<Lock> {
     const { resources, terms } = request;
-    const { reporter } = this.#context;
-    const lockKind = this.#lockKind(request);
-    const acquisition = new Acquisition(this.#services, { resources, terms, lockKind, first: begun?.first });
-    const run = () => this.#runInTurn(acquisition, way, begun?.turn);
+    const acquisition = new Acquisition(this.#services, { resources, terms, lockKind, begun });
+    const run = async () => this.#hold(request, await acquisition.run(), lockKind.channels);
+    const { reporter } = this.context;
     if (!reporter.hasSpans) return run();
-    const describe = (heldLock: HeldLock | undefined) => ({
-      outcome: heldLock === undefined ? 'refused' : 'granted',
-      token: heldLock?.token ?? 0,
+    // A single attempt that finds the lock taken is no error.
+    let refusal: unknown;
+    const traced = () =>
+      run().catch((error: unknown) => {
+        refusal = error;
+        if (terms.waitMs > 0) throw error;
+        return ignoreContention(error);
+      });
+    const describe = (lock: Lock | undefined) => ({
+      outcome: lock === undefined ? 'refused' : 'granted',
+      token: lock?.token ?? 0,
       attempts: acquisition.attempts,
     });
-    return reporter.span({ operation: 'acquire', resources, describe }, run);
+    return reporter
+      .span({ operation: 'acquire', resources, describe }, traced)
+      .then((lock) => lock ?? Promise.reject(refusal));
   }
 
-  /** The turn ends at once if no lock was acquired, otherwise when the lock ends. */
-  async #runInTurn(acquisition: Acquisition, way: Way, begun?: Turn): Promise<HeldLock | undefined> {
-    let turn = begun;
-    let won: RoundRunner | undefined;
-    try {
-      turn ??= this.#turnNow(acquisition) ?? (await this.#takeTurn(acquisition));
-      won = await acquisition[way]();
-      if (won === undefined) this.#reportRefusal(acquisition, acquisition.unavailable());
-    } catch (error) {
-      this.#reportRefusal(acquisition, error);
-      throw error;
-    } finally {
-      if (won === undefined || !acquisition.lockKind.keepsTurn) turn?.leave();
-      if (turn !== undefined) acquisition.over(won !== undefined);
-    }
-    if (won === undefined) return undefined;
-    const heldLock = this.#holdLock(won, turn, acquisition);
-    if (this.#context.cancellations.isClosed) await this.#refuseClosed(heldLock);
-    return heldLock;
+  #kindOf(request: LockRequest): LockKind {
+    return kindOf(this.context, request, () => `${this.#services.client}-${++this.#claims}`);
   }
 
-  #reportRefusal(acquisition: Acquisition, error: unknown): void {
-    const { resources, attempts, waitedMs, verdicts } = acquisition;
-    const reason = error instanceof LockUnavailable ? error.reason : 'aborted';
-    this.#context.reporter.report('refusal', () => ({
-      kind: 'refusal',
+  /** Turns a won round into a lock. Rejects if the locks have been closed meanwhile. */
+  #hold(
+    { resources, terms }: LockRequest,
+    acquired: Acquired,
+    channels: readonly string[],
+  ): Lock | Promise<never> {
+    const { won, turn, attempts, waitedMs } = acquired;
+    const { reporter, cancellations } = this.context;
+    const { maxHoldMs } = terms;
+    const held = new HeldLock(this.context, won, {
       resources,
-      reason,
-      attempts,
-      waitedMs,
-      verdicts,
-    }));
-  }
-
-  #lockKind({ keys, terms, resources }: LockRequest): LockKind {
-    const { ttlMs, permits, isShared, waitMs } = terms;
-    const { hints, batchers } = this.#context;
-    const given = { keys, ttlMs, hint: () => hints.of(resources) };
-    if (permits > 0) return new PermitKind(this.#context, given);
-    if (isShared) return new SharedKind(given);
-    const want = (ms: number) => {
-      for (const batcher of batchers) batcher.send(wantRequest(keys, ms), () => {});
-    };
-    const exclusive = new ExclusiveKind(given, waitMs === 0 ? undefined : want);
-    if (!terms.isFair) return exclusive;
-    return new FairKind(this.#context, exclusive, { keys, ttlMs, waiter: this.#services.nextName() });
-  }
-
-  /** The turn of a caller that is first, or that would not wait anyway. */
-  #turnNow(acquisition: Acquisition): Turn | undefined {
-    return acquisition.terms.waitMs === 0 ? NO_TURN : this.#queue.enterNow(acquisition.lockKind.queues);
-  }
-
-  /** @throws LockUnavailable if the time is over before it is this caller's turn; the signal's reason */
-  async #takeTurn(acquisition: Acquisition): Promise<Turn> {
-    const { waitMs, signal } = acquisition.terms;
-    const { queues } = acquisition.lockKind;
-    const cancellation = this.#context.cancellations.of(signal);
-    let endWait = () => {};
-    const waker: Waker = {
-      onWake: (wake) => {
-        endWait = wake;
-        return () => {};
-      },
-    };
-    const stop = sleep(this.#context.settings.world, waitMs, cancellation, waker);
-    const turn = await this.#queue.enter(queues, stop);
-    endWait();
-    if (cancellation.isCancelled) turn?.leave();
-    cancellation.throwIfCancelled();
-    if (turn === undefined) throw acquisition.unavailable();
-    return turn;
-  }
-
-  #holdLock(won: RoundRunner, turn: Turn, how: Acquired): HeldLock {
-    const { resources, channels } = how;
-    const heldLock = new HeldLock(this.#context, won, { resources, channels, turn, owner: this.#owner });
-    this.#held.add(heldLock);
-    this.#context.reporter.report('grant', () => ({
-      kind: 'grant',
-      resources,
-      value: heldLock.value,
-      token: heldLock.token,
-      attempts: how.attempts,
-      waitedMs: how.waitedMs,
-      validityMs: heldLock.remainingMs,
-    }));
+      channels,
+      turn,
+      maxHoldMs,
+      owner: this.#owner,
+    });
+    this.#held.set(held.value, held);
+    reporter.report('grant', () => {
+      const { value, token, remainingMs } = held;
+      return { kind: 'grant', resources, value, token, attempts, waitedMs, validityMs: remainingMs };
+    });
     this.#recover(won);
-    return heldLock;
+    if (!cancellations.isClosed) return new Lock(held);
+    return held.release().then(() => Promise.reject(cancellations.closedError));
   }
 
-  /** Handles instances that do not vote, without keeping the holder waiting. */
+  /** A handle on the lock of a surrounding `using`, extended if necessary; undefined if there is none. */
+  #reenter({ resources, terms }: LockRequest): Promise<Lock> | undefined {
+    const { reentrant, permits, isShared, ttlMs, minValidityMs, signal } = terms;
+    const held = reentrant ? this.#scopes?.find({ resources, permits, isShared }) : undefined;
+    if (held === undefined) return undefined;
+    const lock = new Lock(held, { isNested: true });
+    if (!held.lessThan(ttlMs)) return Promise.resolve(lock);
+    return held.extend({ ttlMs, minValidityMs, ...(signal !== undefined && { signal }) }).then(() => lock);
+  }
+
+  /** Runs a callback under a lock, and releases that. */
+  #use<T>(lock: Lock, options: LockOptions, callback: LockCallback<T>): Promise<T> {
+    const { world } = this.context.settings;
+    const run = async () => {
+      const stop = keepAlive(lock.held, world);
+      try {
+        return await runWhileHeld(lock, world, callback);
+      } finally {
+        stop();
+        await lock.release();
+        this.#running.delete(finished);
+        finish();
+      }
+    };
+    // Registered before the callback starts, which may call `close`.
+    let finish = () => {};
+    const finished = new Promise<void>((resolve) => (finish = resolve));
+    this.#running.add(finished);
+    if (options.reentrant !== true || lock.isNested) return run();
+    // The outermost reentrant call: nested calls find the lock through its scope.
+    const coverage: Coverage = {
+      resources: lock.resources,
+      permits: options.permits ?? 0,
+      isShared: options.shared ?? false,
+    };
+    this.#scopes ??= new Scopes();
+    return this.#scopes.run(lock.held, coverage, run);
+  }
+
+  /** Releases a grant that an instance has handed to a caller who no longer waits for it. */
+  #passOn(keys: ResourceKeys, message: string, instance: number): void {
+    const value = parseHandOver(message)?.value;
+    if (value === undefined || this.#held.has(value)) return;
+    const request = releaseRequest({ resources: [keys], value }, 'if-held', this.context.settings.ttlMs);
+    this.context.batchers[instance]?.send(request, () => {});
+  }
+
+  /** Helps instances that do not vote, without keeping the holder waiting. */
   #recover(won: RoundRunner): void {
     if (won.hasRefusal)
       void this.#services.recovery.recover(won.verdicts, won.claim.resources[0]?.lock ?? '');
   }
 
-  #scopesOf(): Scopes {
-    this.#scopes ??= new Scopes();
-    return this.#scopes;
+  async #shutDown(timeoutMs: number): Promise<void> {
+    const { sharedTimer, endOfTick, endOfTurn, batchers, cancellations, renewals, settings } = this.context;
+    cancellations.close();
+    sharedTimer.cancelAll();
+    if (this.#running.size > 0) {
+      for (const held of [...this.#held.values()])
+        held.interrupt('is about to be released: close() was called');
+      await sleep(settings.world, timeoutMs, undefined, wakerOf(Promise.all(this.#running)));
+    }
+    renewals.close();
+    await Promise.all([...this.#held.values()].map((held) => held.release()));
+    this.#services.releaseFeed.close();
+    sharedTimer.fireAll();
+    await Promise.all([endOfTick.over(), endOfTurn.over()]); // Sends the releases that follow from this.
+    await Promise.all(batchers.map((batcher) => batcher.close()));
+    sharedTimer.rest();
   }
 }
 
-/** One attempt, or as many as the time allows. */
-type Way = 'attempt' | 'acquire';
-
-/** What a call asks for. */
-interface LockRequest {
-  readonly resources: readonly string[];
-  readonly keys: readonly ResourceKeys[];
-  readonly terms: Terms;
-}
-
-function coverageOf({ resources, terms }: LockRequest): Coverage {
-  const { permits, isShared } = terms;
-  return { resources, permits, isShared };
-}
-
-/** How a lock was acquired. */
-interface Acquired {
-  readonly resources: readonly string[];
-  /** The channels that are listened to while it is waited for. */
-  readonly channels: readonly string[];
-  readonly attempts: number;
-  readonly waitedMs: number;
-}
-
-/** What was done for a call before its acquisition: a turn taken, and one round lost. */
-interface Begun {
-  readonly turn: Turn;
-  readonly first: RoundRunner;
-}
-
-/** A single attempt keeps nobody waiting, so it needs no turn. */
-const NO_TURN: Turn = { yieldsToOthers: () => false, leave: () => {} };
-
-/** @throws RangeError for resources that a cluster stores in different slots */
-function assertOneSlot(keys: readonly ResourceKeys[]): void {
-  const [first, ...others] = keys;
-  if (first === undefined) return;
-  const apart = others.find(({ lock }) => slotOf(lock) !== slotOf(first.lock));
-  if (apart === undefined) return;
-  throw new RangeError(
-    `${first.resource} and ${apart.resource} lie in different hash slots of the cluster: give them one {tag}`,
-  );
+/** @throws the error, unless it only says that someone else has the lock */
+function ignoreContention(error: unknown): undefined {
+  if (error instanceof LockUnavailable && error.isContention) return undefined;
+  throw error;
 }

@@ -1,88 +1,107 @@
-/** Automatic extension of locks, and routines that run while a lock is held. */
+/** Runs callbacks under a lock that is renewed for them, and knows which callbacks are running. */
 import { isError } from '../base/error.ts';
 import type { Timer, World } from '../base/world.ts';
+import type { HeldLock } from './hold/held-lock.ts';
 import type { Lock } from './lock.ts';
 import { LockLost } from './round/error.ts';
 
-/**
- * A lock is extended when this share of its remaining time has passed. If that fails, there is time for several more
- * attempts.
- */
+/** A function that runs while a lock is held. */
+export type LockCallback<T> = (lock: Lock) => Promise<T> | T;
+
+/** A lock is extended when this share of its remaining time has passed, which leaves time for several more attempts. */
 const EXTEND_AFTER_SHARE = 0.5;
 const SHORTEST_DELAY_MS = 5;
+/** When its lock is lost, a callback has this long to stop by itself, so that its own error can be reported. */
+const LOSS_GRACE_MS = 1_000;
+/** How many causes are followed to find the last one. */
+const MAX_CAUSES = 16;
+/** How many async frames `isAwaitedByCallback` looks at. */
+const MAX_FRAMES = 200;
 
 /** Extends a lock again and again until it is stopped or the lock is lost. Returns the function that stops it. */
-export function keepAlive(lock: Lock, world: World): () => void {
-  const stopping = new AbortController();
+export function keepAlive(held: HeldLock, world: World): () => void {
+  let stopping: AbortController | undefined;
   let timer: Timer | undefined;
   const schedule = () => {
-    const delayMs = Math.max(lock.remainingMs * EXTEND_AFTER_SHARE, SHORTEST_DELAY_MS);
-    timer = world.setTimer(() => void extend(), delayMs);
+    const delayMs = Math.max(held.remainingMs * EXTEND_AFTER_SHARE, SHORTEST_DELAY_MS);
+    if (held.isHeld && held.mayExtend) timer = world.setTimer(() => void extend(), delayMs);
   };
   const extend = async () => {
+    stopping ??= new AbortController();
     try {
-      await lock.extend({ signal: stopping.signal });
+      await held.extend({ signal: stopping.signal });
     } catch (error) {
-      // A loss is reported by the lock's own signal. After any other error, extending is tried again in the remaining
-      // time.
+      // The lock's own signal reports a loss. After any other error, there is another attempt in the remaining time.
       if (error instanceof LockLost) return;
     }
-    if (!stopping.signal.aborted && lock.isHeld) schedule();
+    if (!stopping.signal.aborted) schedule();
   };
   schedule();
   return () => {
     timer?.cancel();
-    stopping.abort();
+    stopping?.abort();
   };
 }
 
-/** When its lock is lost, a routine has this long to end by itself, so that its own error can be reported. */
-const LOSS_GRACE_MS = 1_000;
-
 /**
- * Runs a routine while a lock is held. If the routine fails, its own error is thrown, with the loss of the lock as
- * the cause. If the routine does not end soon after the loss, it is not waited for.
- * @throws LockLost if the lock was lost before the routine had ended; if the routine then fails, the loss is the
- * cause of its error
+ * Runs a callback while a lock is held. A callback that doesn't stop soon after the lock is lost is not waited for.
+ * @throws LockLost if the lock was lost before the callback finished; if the callback throws, its own error, with the
+ * loss as the cause
  */
-export async function runWhileHeld<T>(
-  lock: Lock,
-  world: World,
-  routine: (lock: Lock) => Promise<T> | T,
-): Promise<T> {
-  const { signal } = lock;
+export async function runWhileHeld<T>(lock: Lock, world: World, callback: LockCallback<T>): Promise<T> {
+  const { held, signal } = lock;
   let timer: Timer | undefined;
-  let isGivenUp = false;
-  let onAbort = () => {};
+  let [isGivenUp, isOver] = [false, false];
   const loss = new Promise<never>((_, reject) => {
-    onAbort = () => {
-      const giveUp = () => {
-        isGivenUp = true;
-        reject(signal.reason);
-      };
-      timer = world.setTimer(giveUp, LOSS_GRACE_MS, { keepsAlive: true });
+    const giveUp = () => {
+      isGivenUp = true;
+      reject(held.loss);
     };
-    signal.addEventListener('abort', onAbort, { once: true });
+    held.onEnd(() => {
+      if (!isOver && !held.isTransferred) timer = world.setTimer(giveUp, LOSS_GRACE_MS, { keepsAlive: true });
+    });
   });
-  const running = (async () => routine(lock))();
+  const running = runCallback(lock, callback);
   running.catch((error: unknown) => {
-    if (isGivenUp) signal.reason.cause ??= error;
-    else if (signal.aborted) addCause(error, signal.reason);
+    if (isGivenUp && held.loss !== undefined) held.loss.cause ??= error;
+    else if (signal.aborted && !held.isTransferred) addCause(error, signal.reason);
   });
   try {
     const result = await Promise.race([running, loss]);
-    lock.ensureValid();
+    if (!held.isTransferred) lock.ensureValid();
     return result;
   } finally {
+    isOver = true;
     timer?.cancel();
-    signal.removeEventListener('abort', onAbort);
   }
 }
 
-/** How many causes are followed to find the last one. */
-const MAX_CAUSES = 16;
+/** A method, because minifiers keep its name, which `isAwaitedByCallback` looks for. */
+const marked = {
+  async tidelockCallback<T>(lock: Lock, callback: LockCallback<T>): Promise<T> {
+    return await callback(lock);
+  },
+};
 
-/** Reports both errors: the loss is added as the cause at the end of the routine's own chain of causes. */
+/** Calls a user's callback in a way that `isAwaitedByCallback` recognises. */
+export const runCallback = marked.tidelockCallback;
+
+/**
+ * Whether a lock's callback is awaiting the caller, which then must not wait for that callback in turn. V8's async stack
+ * trace shows exactly that. AsyncLocalStorage could tell, too, but before Node 24 it slows down every promise of the
+ * process. Where an async stack trace is not available, the answer is false, so callers also need a time limit.
+ */
+export async function isAwaitedByCallback(): Promise<boolean> {
+  // The trace has the awaiting functions only after they have been suspended.
+  await undefined;
+  const limit = Error.stackTraceLimit;
+  Error.stackTraceLimit = MAX_FRAMES;
+  const { stack = '' } = new Error();
+  Error.stackTraceLimit = limit;
+  return stack.includes(marked.tidelockCallback.name);
+}
+
+/** Reports both errors: the loss is added as the cause at the end of the callback's own chain of causes. */
 function addCause(error: unknown, loss: unknown): void {
   let last = error;
   for (let depth = 0; depth < MAX_CAUSES && isError(last); depth++) {

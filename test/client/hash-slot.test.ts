@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { slotOf, tagOfSlot } from '../../src/client/hash-slot.ts';
+import { slotOf } from '../../src/client/hash-slot.ts';
 
 describe('the slot of a key', () => {
   it.each([
@@ -16,13 +16,5 @@ describe('the slot of a key', () => {
     ['é', 10180],
   ])('of %o is %i', (key, slot) => {
     expect(slotOf(key)).toBe(slot);
-  });
-
-  it.each([0, 1, 8191, 16383])('%i has a tag', (slot) => {
-    expect(slotOf(`{${tagOfSlot(slot)}}`)).toBe(slot);
-  });
-
-  it('16384 has none', () => {
-    expect(() => tagOfSlot(16_384)).toThrow(RangeError);
   });
 });

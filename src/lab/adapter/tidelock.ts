@@ -46,7 +46,7 @@ export function tidelockAdapter({
     tells: { byUs: 1_000, afterJumpUs: LOOK_EVERY_US },
     start: ({ world, instances, terms }: PortContext) => {
       const { ttlMs, waitMs, clockRateBound } = terms;
-      const options = { world, ttlMs, waitMs, clockRateBound, maxTtlMs: LIVES * ttlMs, ...locks };
+      const options = { world, ttlMs, waitMs, clockRateBound, maxTtlMs: LIVES * ttlMs, label: '', ...locks };
       return library(new QuorumLocks(instances, options, without), kind);
     },
     readLock,

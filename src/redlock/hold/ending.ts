@@ -10,23 +10,25 @@ export class Ending {
   readonly reason: LossReason;
   readonly verdicts: readonly Verdict[];
   readonly at: Moment;
+  readonly detail: string | undefined;
   readonly #resources: readonly string[];
   #loss: LockLost | undefined;
 
   constructor(
     resources: readonly string[],
-    { reason, verdicts, at }: Pick<Ending, 'reason' | 'verdicts' | 'at'>,
+    { reason, verdicts, at, detail }: Pick<Ending, 'reason' | 'verdicts' | 'at' | 'detail'>,
   ) {
     this.reason = reason;
     this.verdicts = verdicts;
     this.at = at;
+    this.detail = detail;
     this.#resources = resources;
   }
 
   /** Created only when it is needed: an error with its stack trace took a third of the time of acquire and release. */
   get loss(): LockLost {
-    const { reason, verdicts, at } = this;
-    this.#loss ??= new LockLost({ resources: this.#resources, reason, verdicts, atMs: at.wallMs });
+    const { reason, verdicts, at, detail } = this;
+    this.#loss ??= new LockLost({ resources: this.#resources, reason, verdicts, atMs: at.wallMs, detail });
     return this.#loss;
   }
 }

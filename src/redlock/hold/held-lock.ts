@@ -5,10 +5,10 @@
 import type { Timer } from '../../base/world.ts';
 import { type Claim, extendRequest, joinRequest } from '../instance/request.ts';
 import type { Timed } from '../instance/shared-timer.ts';
-import { minValidityOf, signalOf, ttlOf } from '../quorum/option.ts';
+import { minValidityOf, patienceOf, SHORTEST_TTL_MS, signalOf, ttlOf } from '../quorum/option.ts';
 import { driftOf, type QuorumContext } from '../quorum/quorum-context.ts';
 import { RoundRunner, type RoundTerms } from '../quorum/round-runner.ts';
-import { LockUnavailable, type LossReason, type Verdict } from '../round/error.ts';
+import { type LockLost, LockUnavailable, type LossReason, type Verdict } from '../round/error.ts';
 import { readersOf } from '../round/quorum.ts';
 import { missingOf } from '../round/round.ts';
 import {
@@ -23,7 +23,9 @@ import { cannotVote, readVote } from '../round/vote.ts';
 import type { ExtensionEvent } from '../telemetry/event.ts';
 import type { Turn } from '../wait/local-queue.ts';
 import { Ending, newSignal } from './ending.ts';
+import { Reassertion } from './reassertion.ts';
 import { type Release, releaseClaim } from './release.ts';
+import { formatTicket } from './ticket.ts';
 
 /** The deadline is checked at least this often, because a timer does not notice when the wall clock jumps. */
 const CHECK_EVERY_MS = 1_000;
@@ -46,7 +48,7 @@ export interface ExtendOptions {
   readonly signal?: AbortSignal;
 }
 
-/** What a HeldLock is given besides its round. */
+/** The terms of a HeldLock, besides its round. */
 export interface HeldLockTerms {
   /** The names that the caller used. */
   readonly resources: readonly string[];
@@ -55,6 +57,8 @@ export interface HeldLockTerms {
   /** The turn of its caller among those of this process. */
   readonly turn: Turn;
   readonly owner: HeldLockOwner;
+  /** Extensions don't go beyond this time after the grant, ms. */
+  readonly maxHoldMs: number;
 }
 
 /** Hears what happens to the locks that it has given out. */
@@ -77,7 +81,11 @@ export class HeldLock implements Timed {
   /** When its timer is set. Most locks are released before. */
   readonly dueAtMs: number;
   readonly #context: QuorumContext;
+  /** Whether it has been handed to another process, which holds it now. */
+  isTransferred = false;
   #runner: RoundRunner;
+  #reassertion: Reassertion | undefined;
+  #onEnd: (() => void)[] | undefined;
   /** The instances without the lock have been asked to join, so any of them may have it now. */
   #hasAskedAll = false;
   #lease: Lease;
@@ -152,26 +160,79 @@ export class HeldLock implements Timed {
     if (this.#ending !== undefined) throw this.#ending.loss;
   }
 
+  /** Whether `maxHoldMs` allows a longer lease than the current one. */
+  get mayExtend(): boolean {
+    const { since, ttlMs } = this.#lease;
+    return elapsedMs(this.won.lease.since, since) + ttlMs + SHORTEST_TTL_MS < this.terms.maxHoldMs;
+  }
+
+  /** Why the lock is no longer held; undefined while it is. */
+  get loss(): LockLost | undefined {
+    return this.#ending?.loss;
+  }
+
+  /** Calls back when the lock is no longer held. */
+  onEnd(callback: () => void): void {
+    this.#onEnd ??= [];
+    this.#onEnd.push(callback);
+  }
+
+  /** Asks the holder to stop, by aborting its signal. The lock is still held, and can be extended. */
+  interrupt(detail: string): void {
+    const at = momentOf(this.#context.settings.world);
+    this.#signal ??= newSignal(this.#ending);
+    this.#signal.abort(new Ending(this.resources, { reason: 'released', verdicts: [], at, detail }).loss);
+  }
+
+  /** Confirms the lock now, which reclaims it on a server that has lost it. */
+  reassert(): void {
+    if (this.#checkDeadline() || !this.#context.safeguards.reasserts) return;
+    this.#reassertionOf().send();
+  }
+
+  /** Extends the lock, ends it here, and leaves it on the servers. Resolves to the ticket with which it can be adopted. */
+  async transfer(options: ExtendOptions): Promise<string> {
+    if (this.claim.mode === 'shared') throw new RangeError("a shared lock can't be transferred");
+    await this.extend(options);
+    this.ensureValid();
+    this.isTransferred = true;
+    this.#releasing = Promise.resolve({ wasHeld: false, verdicts: [] });
+    this.#end('released', [], undefined, 'was transferred');
+    this.notified(0);
+    const { resources, value, token, slot } = this;
+    const { ttlMs } = this.won.lease;
+    return formatTicket({ prefix: this.#context.settings.prefix, resources, value, token, ttlMs, slot });
+  }
+
+  /** Ends the lock because it has been removed from the servers. */
+  lose(verdicts: readonly Verdict[] = []): void {
+    this.#end('lost', verdicts);
+  }
+
   /** Repeated if an instance whose vote was needed did not have the lock yet. */
   async extend(options: ExtendOptions): Promise<number> {
     this.ensureValid();
-    const { settings, cancellations } = this.#context;
-    const ttlMs = ttlOf(settings, options.ttlMs ?? this.#lease.ttlMs);
-    const minValidityMs = minValidityOf(settings, ttlMs, options.minValidityMs);
-    const cancellation = cancellations.of(
-      options.signal === undefined ? undefined : signalOf(options.signal),
-    );
+    const { settings, renewals } = this.#context;
+    const wantedMs = ttlOf(settings, options.ttlMs ?? this.#lease.ttlMs);
+    const minValidityMs = minValidityOf(settings, wantedMs, options.minValidityMs);
+    if (!this.mayExtend) return this.remainingMs;
+    const heldMs = elapsedMs(this.won.lease.since, momentOf(settings.world));
+    const ttlMs = Math.min(wantedMs, Math.floor(this.terms.maxHoldMs - heldMs));
+    const cancellation = renewals.of(options.signal === undefined ? undefined : signalOf(options.signal));
     cancellation.throwIfCancelled();
     this.#joinRemaining();
     for (let tries = 1; ; tries++) {
       const runner = this.#extension({ ttlMs, minValidityMs, cancellation });
       await this.#runExtension(runner);
       const { round } = runner;
-      if (this.#ending === undefined && round.phase === 'won') {
+      // Instances may have let it reclaim the lock, which only proves something while the old lease lasts.
+      if (!this.#checkDeadline() && round.phase === 'won') {
         const leftMs = this.#take(runner);
         this.#reportExtension(runner, 'extended');
         return leftMs;
       }
+      for (const [index, { kind }] of runner.verdicts.entries())
+        if (kind === 'granted') this.#onPlaced(index);
       this.ensureValid();
       cancellation.throwIfCancelled();
       const failure = this.#extensionFailure(runner, round.isLate);
@@ -185,7 +246,8 @@ export class HeldLock implements Timed {
     return new RoundRunner(this.#context, {
       ...terms,
       claim: this.claim,
-      request: extendRequest(this.claim, terms.ttlMs),
+      request: extendRequest(this.claim, { ttlMs: terms.ttlMs, token: this.token, action: 'extend' }),
+      patienceMs: Math.min(patienceOf(this.#context.settings), this.#leftMs()),
       givesBack: false,
       asked: this.#context.everyone,
     });
@@ -296,29 +358,54 @@ export class HeldLock implements Timed {
       verdicts,
       quorum: this.#context.quorum.votes,
       attempts: 1,
+      action: 'extend',
     });
   }
 
   /** Asks instances without the lock to join, so that it is held by more than a bare majority. */
   #joinMissing(missing: readonly number[]): void {
     if (this.#ending !== undefined) return;
-    const { world } = this.#context.settings;
-    const ttlMs = Math.floor(this.#lease.ttlMs - elapsedMs(this.#lease.since, momentOf(world)));
+    const ttlMs = this.#ttlLeftMs();
     if (ttlMs <= 0) return;
     this.#hasAskedAll = true;
     for (const index of missing)
       this.#context.batchers[index]?.send(joinRequest(this.claim, ttlMs, this.token), (answer) => {
         const vote = readVote(answer);
         if (cannotVote(vote)) this.#context.batchers[index]?.suspect();
-        if (vote.kind === 'granted' && this.#ending !== undefined)
-          this.won.pendingReleases.releaseLate(index);
+        if (vote.kind === 'granted') this.#onPlaced(index);
       });
   }
 
-  /** The lock is held for longer than most: it is brought to all instances, and its deadline is watched. */
+  /** An instance has the lock's key, perhaps written after the release. */
+  #onPlaced(instance: number): void {
+    if (this.#releasing !== undefined && !this.isTransferred) this.won.pendingReleases.releaseLate(instance);
+  }
+
+  /** The time after which the instances may forget the lock. */
+  #ttlLeftMs(): number {
+    return Math.floor(
+      this.#lease.ttlMs - elapsedMs(this.#lease.since, momentOf(this.#context.settings.world)),
+    );
+  }
+
+  #reassertionOf(): Reassertion {
+    this.#reassertion ??= new Reassertion(this.#context, {
+      request: () => {
+        this.#hasAskedAll = true;
+        return extendRequest(this.claim, { ttlMs: this.#ttlLeftMs(), token: this.token, action: 'assert' });
+      },
+      isHeld: () => !this.#checkDeadline(),
+      onPlaced: (instance) => this.#onPlaced(instance),
+      onLost: (verdicts) => this.lose(verdicts),
+    });
+    return this.#reassertion;
+  }
+
+  /** The lock is held for longer than most: it is brought to all instances, watched and confirmed. */
   onDue(): void {
     this.#joinRemaining();
     if (this.#timer === undefined) this.#onTimer();
+    if (this.#ending === undefined && this.#context.safeguards.reasserts) this.#reassertionOf().schedule();
   }
 
   #watch(): void {
@@ -348,14 +435,17 @@ export class HeldLock implements Timed {
     reason: LossReason,
     verdicts: readonly Verdict[] = [],
     at = momentOf(this.#context.settings.world),
+    detail = reason === 'expired' && !this.mayExtend ? 'has reached its maxHoldMs' : undefined,
   ): Ending {
     if (this.#ending !== undefined) return this.#ending;
-    const ending = new Ending(this.resources, { reason, verdicts, at });
+    const ending = new Ending(this.resources, { reason, verdicts, at, detail });
     this.#ending = ending;
+    this.#reassertion?.stop();
     this.#timer?.cancel();
     this.#context.sharedTimer.delete(this);
-    this.won.over();
+    if (!this.isTransferred) this.won.over();
     this.#signal?.abort(ending.loss);
+    if (this.#onEnd !== undefined) for (const callback of this.#onEnd) callback();
     this.terms.owner.onEnd(this, reason);
     if (reason !== 'released') this.#reportLoss(reason, ending);
     return ending;

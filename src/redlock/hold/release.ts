@@ -1,13 +1,14 @@
 /**
  * Releases a lock at every instance that was asked for it, whether it is believed to hold the lock or not. Never
- * rejects. One of the instances, the notifier, publishes the release to the waiting clients; notifications from the
+ * rejects. Each instance hands the lock to the first waiter in its queue. If there is none, one of the instances, the
+ * notifier, publishes the release to other waiting clients; notifications from the
  * others would only repeat it. If the notifier did not hold the lock, or does not answer, the others publish it.
  */
 
 import { type Claim, type Request, releaseRequest } from '../instance/request.ts';
 import type { Listener, RequestBatcher } from '../instance/request-batcher.ts';
 import type { Timed } from '../instance/shared-timer.ts';
-import { instanceTimeoutOf } from '../quorum/option.ts';
+import { instanceTimeoutOf, patienceOf } from '../quorum/option.ts';
 import type { PendingReleases } from '../quorum/pending-releases.ts';
 import type { QuorumContext } from '../quorum/quorum-context.ts';
 import { listenersOf, type ReleaseVerdict, readRelease, releasedIn } from '../round/release-vote.ts';
@@ -79,10 +80,10 @@ class ClaimRelease implements Timed {
 
   /** The notifier comes last, so that the clients that it wakes find the lock free at the others. */
   send(): void {
-    const { lock, notifier } = this.#terms;
+    const { lock, notifier, ttlMs } = this.#terms;
     const { claim } = lock;
-    this.#sendToOthers(releaseRequest(claim, 'nobody'), this.#hear);
-    this.#send(notifier, releaseRequest(claim, 'if-held'), (answer, index) =>
+    this.#sendToOthers(releaseRequest(claim, 'queue', ttlMs), this.#hear);
+    this.#send(notifier, releaseRequest(claim, 'if-held', ttlMs), (answer, index) =>
       this.#hearNotifier(answer, index),
     );
     this.#context.sharedTimer.add(this);
@@ -96,11 +97,23 @@ class ClaimRelease implements Timed {
       this.#terms.lock.notified(0);
     }
     if (this.#isDecided) return;
-    if (this.dueAtMs >= this.#endMs) this.#decide();
+    const endMs = this.dueAtMs < this.#endMs ? this.#endMs : this.#patientEndMs();
+    if (this.dueAtMs >= endMs || this.#context.sharedTimer.isClosing) this.#decide();
     else {
-      this.dueAtMs = this.#endMs;
+      this.dueAtMs = endMs;
       this.#context.sharedTimer.add(this);
     }
+  }
+
+  /** Slow answers are waited for, unless the clients of so many instances know that they are disconnected. */
+  #patientEndMs(): number {
+    const { batchers, settings } = this.#context;
+    const { asked, nowMs, ttlMs } = this.#terms;
+    const expected = asked.filter(
+      (index) =>
+        this.#answers[index] === undefined && batchers[index]?.instance.connectionError?.() === undefined,
+    );
+    return expected.length < this.#missing ? this.#endMs : nowMs + Math.min(patienceOf(settings, 0), ttlMs);
   }
 
   /** Most answers: an instance has released all resources, which does not decide it yet. */
@@ -145,7 +158,7 @@ class ClaimRelease implements Timed {
 
   /** The notifier has failed: the others publish the release. */
   #notifyAgain(): void {
-    this.#sendToOthers(releaseRequest(this.#terms.lock.claim, 'always'), () => {});
+    this.#sendToOthers(releaseRequest(this.#terms.lock.claim, 'always', 0), () => {});
   }
 
   #sendToOthers(request: Request, listener: Listener): void {

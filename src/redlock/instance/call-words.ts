@@ -1,32 +1,39 @@
 /** The keys and arguments of a call: those that every call of the script begins with, then those of its requests. */
+import { witnessKey } from './key.ts';
 import type { CallWords, Request } from './request.ts';
+import type { Sign } from './restart-check.ts';
 import type { ScriptName } from './script.ts';
 
-/** What every call of a script begins with, before the requests. */
+/** The beginning of every call of a script, before the requests. */
 export interface CallHead {
-  /** The first key is the record of the instance. */
-  readonly hasRecord: boolean;
+  /** The keys that come first: none, the record of the instance, or the record and its witness. */
+  readonly keys?: 'record' | 'witness';
   readonly args: readonly string[];
-  /** The answer is a vote. It only counts if the server is still the process that its record names. */
-  readonly looksForRestart?: boolean;
-  /**
-   * How long the instance may take until its writes are on disk, ms; the answer only counts after that. Default: not
-   * waited for.
-   */
+  /** An answer shows that the instance takes part in rounds again. */
+  readonly isVote?: boolean;
+  /** The answer is only valid if it comes from the server process that the client has checked. */
+  readonly needsCheck?: boolean;
+  /** How long the instance may take to get the writes on disk, ms; the answer only counts after that. Default: no wait. */
   readonly onDiskWithinMs?: number | undefined;
 }
 
-export type CallHeads = Readonly<Record<ScriptName, CallHead>>;
+export type CallHeads = Readonly<Record<Exclude<ScriptName, 'check'>, CallHead>>;
+
+/** Instances with the same sign share their heads, and so the words of a call. */
+export type HeadsBySign = (sign: Sign) => CallHeads;
 
 /** @param record the key of the instance's record; not used if the script does not need it */
 export function wordsOf(request: Request, head: CallHead, record: string): CallWords {
+  const { keys } = request;
   return {
-    keys: head.hasRecord ? [record, ...request.keys] : request.keys,
+    head,
+    keys:
+      head.keys === 'witness' ? [record, witnessKey(record), ...keys] : head.keys ? [record, ...keys] : keys,
     args: [...head.args, ...request.args],
   };
 }
 
-/** What the instances of a quorum share: requests that several of them get together are joined once. */
+/** Joins a batch of requests once for all instances of a quorum that get it. */
 export class Joiner {
   readonly #last = new Map<ScriptName, readonly [parts: readonly Part[], whole: Request]>();
 

@@ -1,17 +1,18 @@
 /**
- * Names of keys. Each resource has a lock, a counter and, after a release, a tombstone for each value. Each instance
+ * Names of keys. Each resource has a lock, a counter, a queue of waiters and, after a release, a tombstone for each value. Each instance
  * has one record. All keys of a resource share a hash tag and so a slot. On a cluster there is one record for each
  * slot, because a script may only use one slot.
  */
-import { hashTagOf } from '../../base/cluster/hash-slot.ts';
-import { slotOf, tagOfSlot } from '../../client/hash-slot.ts';
+import { hashTagOf, SLOT_COUNT } from '../../base/cluster/hash-slot.ts';
+import { slotOf } from '../../client/hash-slot.ts';
 
 /** The keys of one resource. */
 export interface ResourceKeys {
   readonly resource: string;
   readonly lock: string;
   readonly counter: string;
-  /** The key of a tombstone is this followed by the value. */
+  readonly queue: string;
+  /** The key of a tombstone is this followed by the value without its label. */
   readonly tombstone: string;
 }
 
@@ -26,6 +27,7 @@ export function keysOf(prefix: string, resource: string): ResourceKeys {
     resource,
     lock: `${prefix}${name}`,
     counter: `${prefix}token:${name}`,
+    queue: `${prefix}wait:${name}`,
     tombstone: `${prefix}gone:${name}:`,
   };
 }
@@ -35,10 +37,17 @@ export function recordKey(prefix: string, tag?: string): string {
   return tag === undefined ? `${prefix}record` : `${prefix}record:{${tag}}`;
 }
 
-/** The records of a cluster's slots; each key is computed once. */
+/** The key that shows whether the data of a record has been loaded or copied (part/witness.lua). */
+export function witnessKey(record: string): string {
+  return `${record}:memory`;
+}
+
+/** The records of a cluster's slots. The tag of each is the smallest number that hashes to its slot. */
 export class SlotRecords {
   readonly #prefix: string;
-  readonly #bySlot = new Map<number, string>();
+  /** Tags plus one; 0 for a slot that no number so far hashes to. */
+  readonly #tags = new Int32Array(SLOT_COUNT);
+  #nextTag = 0;
 
   constructor(prefix: string) {
     this.#prefix = prefix;
@@ -46,12 +55,17 @@ export class SlotRecords {
 
   /** The record that may be used in the same call as `key`. */
   beside(key: string): string {
-    const slot = slotOf(key);
-    const known = this.#bySlot.get(slot);
-    if (known !== undefined) return known;
-    const record = recordKey(this.#prefix, tagOfSlot(slot));
-    this.#bySlot.set(slot, record);
-    return record;
+    return this.#of(slotOf(key));
+  }
+
+  *all(): Iterable<string> {
+    for (let slot = 0; slot < SLOT_COUNT; slot++) yield this.#of(slot);
+  }
+
+  /** The numbers below 110,000 reach every slot. */
+  #of(slot: number): string {
+    while (this.#tags[slot] === 0) this.#tags[slotOf(String(this.#nextTag++))] ||= this.#nextTag;
+    return recordKey(this.#prefix, String((this.#tags[slot] ?? 0) - 1));
   }
 }
 

@@ -9,11 +9,12 @@ import { slotOf } from '../../client/hash-slot.ts';
 import type { Instance, Unsubscribe } from '../../client/instance.ts';
 import { answersOf } from './answer.ts';
 import { type Call, evaluate, evaluateOnDisk, toError } from './call.ts';
-import { type CallHeads, Joiner, wordsOf } from './call-words.ts';
+import { type CallHeads, type HeadsBySign, Joiner, wordsOf } from './call-words.ts';
 import { EndOfTick } from './end-of-tick.ts';
 import { recordKey, SlotRecords } from './key.ts';
+import { ReleaseRetries } from './release-retries.ts';
 import type { CallWords, Request } from './request.ts';
-import { isNotKnown, RestartCheck, reporting } from './restart-check.ts';
+import { isUnchecked, RestartCheck, type RestartPolicy } from './restart-check.ts';
 import type { Scripts } from './script.ts';
 
 /** Requests in one call: at most about 128 × 10 µs of the server's time. */
@@ -28,10 +29,19 @@ const SILENT_AFTER_MS = 250;
  * avoided.
  */
 const NOTED_FROM = 128;
+/** How often a call is repeated after its record was checked: the server may have restarted once more in between. */
+const MAX_CHECKS = 3;
+/** The settings of a server with `appendfsync always` are read again after this many calls, in case they have changed. */
+const REREAD_EVERY_CALLS = 4_096;
+/** The errors of sharded servers for keys in different hash slots. */
+const CROSS_SLOT = /CROSSSLOT|(same|several|different) (hash )?slots?/i;
 
 export interface BatcherOptions {
   readonly scripts: Scripts;
-  readonly heads: CallHeads;
+  readonly heads: HeadsBySign;
+  readonly policy: RestartPolicy;
+  /** Called after the client has reconnected. */
+  readonly onReconnect?: () => void;
   readonly prefix: string;
   readonly world: World;
   /** The number of the instance in its quorum, which listeners are told. Default 0. */
@@ -65,16 +75,18 @@ export class RequestBatcher {
   readonly #index: number;
   readonly #closing = new AbortController();
   readonly #signal = this.#closing.signal;
-  readonly #slotRecords: SlotRecords | undefined;
   readonly #record: string;
-  /** Calls depend on the slot, or wait for the disk: all of them are sent at the end of their tick. */
-  readonly #isSpecial: boolean;
   readonly #restartCheck: RestartCheck;
+  readonly #releaseRetries: ReleaseRetries;
+  /** Set on a cluster, and behind a proxy that has refused keys in several slots. */
+  #slotRecords: SlotRecords | undefined;
+  #heads: CallHeads;
+  /** Whether calls can skip the end of the tick: they use one record, which is checked, and don't wait for the disk. */
+  #isDirect = false;
+  #calls = 0;
   readonly #endOfTick: EndOfTick;
   readonly #endOfTurn: EndOfTick;
   readonly #joiner: Joiner;
-  /** What is sent first: for votes, something that reports whether the script is known. */
-  readonly #first: Scripts;
   readonly #flush = () => {
     const batch = this.#waiting;
     this.#waiting = [];
@@ -95,15 +107,20 @@ export class RequestBatcher {
   #alone: Queued | undefined;
   readonly #hearAlone = (reply: unknown) => {
     const alone = this.#alone as Queued;
-    if (reply === 1 && !this.isSuspected) {
+    if (reply === 1 && this.#isDirect && !this.isSuspected) {
       this.#unanswered--;
       alone.listener(proposalOf(alone), this.#index);
-    } else if (isNotKnown(reply)) {
-      this.#unanswered--;
-      this.#call([alone]);
-    } else this.#settle([alone], reply);
+    } else this.#receive([alone], this.#record, reply, 0);
   };
-  readonly #failAlone = (error: unknown) => this.#settle([this.#alone as Queued], toError(error));
+  readonly #failAlone = (error: unknown) => this.#hearAlone(toError(error));
+  /** A field, because the instance only holds it weakly. */
+  readonly #onReconnect = () => {
+    if (this.#signal.aborted) return;
+    this.#isDirect = false;
+    this.#restartCheck.onReconnect(this.#slotRecords === undefined ? [this.#record] : undefined);
+    this.#releaseRetries.flush();
+    this.#options.onReconnect?.();
+  };
   /** When the last answer came, or when the number of unanswered requests made it necessary to store a time. */
   #heardAtMs = 0;
   #suspectedAtMs = 0;
@@ -112,19 +129,18 @@ export class RequestBatcher {
     this.instance = instance;
     this.#options = options;
     this.#index = options.index ?? 0;
-    this.#restartCheck = new RestartCheck(instance);
+    const { scripts, policy, world } = options;
+    const allRecords = () => this.#slotRecords?.all();
+    const tools = { script: scripts.check, policy, world, signal: this.#signal, allRecords };
+    this.#restartCheck = new RestartCheck(instance, tools);
+    this.#releaseRetries = new ReleaseRetries(world, (request) => this.send(request, () => {}));
+    this.#heads = options.heads(this.#restartCheck.sign);
     this.#record = recordKey(options.prefix);
     this.#endOfTick = options.endOfTick ?? new EndOfTick();
     this.#endOfTurn = options.endOfTurn ?? new EndOfTick((callback) => options.world.defer(callback));
     this.#joiner = options.joiner ?? new Joiner();
-    const { scripts, heads } = options;
-    this.#first = {
-      ...scripts,
-      acquire: heads.acquire.looksForRestart ? reporting(scripts.acquire) : scripts.acquire,
-      share: heads.share.looksForRestart ? reporting(scripts.share) : scripts.share,
-    };
     this.#slotRecords = instance.isCluster === true ? new SlotRecords(options.prefix) : undefined;
-    this.#isSpecial = instance.isCluster === true || heads.acquire.onDiskWithinMs !== undefined;
+    instance.onReconnect?.(this.#onReconnect);
   }
 
   /**
@@ -135,7 +151,7 @@ export class RequestBatcher {
    */
   send(request: Request, listener: Listener): void {
     const isBusy = this.#unanswered > 0 || this.#waiting.length > 0 || this.#isLoaded;
-    if (isBusy || !this.#answersLater || this.#isSpecial || this.#restartCheck.uselessLoads > 0) {
+    if (isBusy || !this.#answersLater || !this.#isDirect) {
       if (this.#waiting.length === 0)
         (isBusy && this.#answersLater ? this.#endOfTurn : this.#endOfTick).add(this.#flush);
       this.#waiting.push({ request, listener });
@@ -144,11 +160,10 @@ export class RequestBatcher {
     const alone = { request, listener };
     this.#unanswered = 1;
     this.#alone = alone;
-    request.alone ??= wordsOf(request, this.#options.heads[request.script], this.#record);
-    const { keys, args } = request.alone;
+    const { keys, args } = this.#wordsOf(request, this.#record);
     let reply: unknown;
     try {
-      reply = this.instance.evaluate(this.#first[request.script], keys, args, this.#signal);
+      reply = this.instance.evaluate(this.#options.scripts[request.script], keys, args, this.#signal);
     } catch (error) {
       reply = Promise.reject(error);
     }
@@ -197,6 +212,7 @@ export class RequestBatcher {
   }
 
   async close(): Promise<void> {
+    this.#releaseRetries.close();
     this.#closing.abort(new Error('the locks are closed'));
     await this.instance.close?.();
   }
@@ -211,38 +227,80 @@ export class RequestBatcher {
     const before = this.#unanswered;
     const unanswered = before + batch.length;
     if (unanswered > MAX_UNANSWERED_WHEN_SILENT && this.#isFull(unanswered)) {
-      deliver(batch, new Error(`stalled: ${before} requests wait for an answer`), this.#index);
+      this.#deliver(batch, new Error(`stalled: ${before} requests wait for an answer`));
       return;
     }
     this.#unanswered = unanswered;
     if (before < NOTED_FROM && unanswered >= NOTED_FROM) this.#noteHeard();
-    const { request } = batch[0] as Queued;
-    const { script } = request;
-    const head = this.#options.heads[script];
-    const { keys, args } = this.#wordsOf(batch.length === 1 ? request : this.#joiner.join(batch));
-    const call: Call = { script: this.#options.scripts[script], keys, args, signal: this.#signal };
-    const settle = (reply: unknown) => this.#settle(batch, reply);
-    if (head.looksForRestart)
-      this.#answersLater = this.#restartCheck.evaluate(call, this.#first[script], settle);
-    else if (head.onDiskWithinMs === undefined) this.#answersLater = evaluate(this.instance, call, settle);
-    else evaluateOnDisk(this.instance, call, head.onDiskWithinMs, settle);
+    this.#evaluate(batch, 0);
   }
 
-  /** On a cluster, each slot has its own record; otherwise all instances of a quorum get the same words. */
-  #wordsOf(request: Request): CallWords {
-    const head = this.#options.heads[request.script];
-    if (this.#slotRecords !== undefined)
-      return wordsOf(request, head, head.hasRecord ? this.recordBeside(request.keys[0] ?? '') : '');
-    request.alone ??= wordsOf(request, head, this.#record);
+  /** @param checks how often the record has been checked for this call */
+  #evaluate(batch: readonly Queued[], checks: number): void {
+    const { request } = batch[0] as Queued;
+    const restartCheck = this.#restartCheck;
+    this.#heads = this.#options.heads(restartCheck.sign);
+    const head = this.#heads[request.script];
+    const record = head.keys === undefined ? '' : this.recordBeside(request.keys[0] ?? '');
+    if (head.needsCheck === true) restartCheck.use(record);
+    if (restartCheck.isSynced && record !== '' && ++this.#calls % REREAD_EVERY_CALLS === 0)
+      void restartCheck.check(record, true);
+    const { keys, args } = this.#wordsOf(batch.length === 1 ? request : this.#joiner.join(batch), record);
+    const call: Call = { script: this.#options.scripts[request.script], keys, args, signal: this.#signal };
+    const receive = (reply: unknown) => this.#receive(batch, record, reply, checks);
+    if (head.onDiskWithinMs === undefined) this.#answersLater = evaluate(this.instance, call, receive);
+    else evaluateOnDisk(this.instance, call, head.onDiskWithinMs, receive);
+  }
+
+  /** With a record for each slot, the words differ between instances; otherwise all instances get the same arrays. */
+  #wordsOf(request: Request, record: string): CallWords {
+    const head = this.#heads[request.script];
+    if (this.#slotRecords !== undefined) return wordsOf(request, head, record);
+    if (request.alone?.head !== head) request.alone = wordsOf(request, head, this.#record);
     return request.alone;
+  }
+
+  /** Delivers a reply, unless the call has to be repeated: for each slot separately, or after a check of the record. */
+  #receive(batch: readonly Queued[], record: string, reply: unknown, checks: number): void {
+    const head = this.#heads[(batch[0] as Queued).request.script];
+    if (isError(reply)) {
+      if (record === this.#record && CROSS_SLOT.test(reply.message)) this.#resendBySlot(batch);
+      else this.#settle(batch, reply);
+    } else if (head.needsCheck === true && (isUnchecked(reply) || this.#restartCheck.isStale(record))) {
+      if (checks < MAX_CHECKS) void this.#resendChecked(batch, record, checks);
+      else this.#settle(batch, new Error("the server's identity changes with every request"));
+    } else {
+      if (head.needsCheck === true)
+        this.#isDirect =
+          record === this.#record && head.onDiskWithinMs === undefined && !this.#restartCheck.isSynced;
+      // An instance that may not vote still answers releases.
+      if (head.isVote === true) this.isSuspected = false;
+      this.#settle(batch, reply);
+    }
+  }
+
+  async #resendChecked(batch: readonly Queued[], record: string, checks: number): Promise<void> {
+    const error = await this.#restartCheck.check(record);
+    if (error === undefined) this.#evaluate(batch, checks + 1);
+    else this.#receive(batch, record, error, checks);
+  }
+
+  /** The server is a sharded one behind a single address, so from now on each slot has its own record. */
+  #resendBySlot(batch: readonly Queued[]): void {
+    this.#slotRecords ??= new SlotRecords(this.#options.prefix);
+    this.#isDirect = false;
+    this.#unanswered -= batch.length;
+    this.#sendGroups(batch);
   }
 
   #settle(batch: readonly Queued[], reply: unknown): void {
     this.#unanswered -= batch.length;
     if (this.#unanswered >= NOTED_FROM) this.#noteHeard();
-    // Only the scripts that vote read the record. An instance that may not vote still answers releases.
-    const { hasRecord } = this.#options.heads[(batch[0] as Queued).request.script];
-    if (this.isSuspected && hasRecord && !isError(reply)) this.isSuspected = false;
+    this.#deliver(batch, reply);
+  }
+
+  #deliver(batch: readonly Queued[], reply: unknown): void {
+    if (isError(reply)) for (const { request } of batch) this.#releaseRetries.add(request);
     deliver(batch, reply, this.#index);
   }
 

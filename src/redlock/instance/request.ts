@@ -2,14 +2,14 @@
  * Requests: what one lock asks of one instance, as keys and arguments of a script. Requests for the same script are
  * sent in one call with common first arguments (request-batcher.ts).
  *
- * What every lock goes through has loops with an index, here and in other files: until V8 has optimised a function,
+ * The code that every lock goes through has loops with an index, here and in other files: until V8 has optimised a function,
  * which takes about a thousand locks, `for…of` is several times slower.
  */
 import type { ResourceKeys } from './key.ts';
 import type { ScriptName } from './script.ts';
 
 export interface Request {
-  readonly script: ScriptName;
+  readonly script: Exclude<ScriptName, 'check'>;
   readonly keys: readonly string[];
   readonly args: readonly string[];
   /** The answer if it gets what it proposes: the token, or how many resources are released. Default 1. */
@@ -19,10 +19,14 @@ export interface Request {
    * once.
    */
   alone?: CallWords | undefined;
+  /** A release that fails is repeated for this long, ms. */
+  readonly retryForMs?: number;
 }
 
 /** All keys and arguments of one call. */
 export interface CallWords {
+  /** The head that they begin with; compared by identity. */
+  readonly head: object;
   readonly keys: readonly string[];
   readonly args: readonly string[];
 }
@@ -30,6 +34,7 @@ export interface CallWords {
 /** A lock that is requested or held: its resources, in order, and the value that identifies its holder. */
 export interface Claim {
   readonly resources: readonly ResourceKeys[];
+  /** A unique name, `@`, and the holder's label. */
   readonly value: string;
   /** Default exclusive. Readers share a lock; extending and releasing it is the same in both modes. */
   readonly mode?: 'shared';
@@ -102,47 +107,96 @@ export function raiseRequest(claim: Claim, token: number): Request {
   };
 }
 
-export function extendRequest(claim: Claim, ttlMs: number): Request {
+/** @param action `assert` confirms the lock without extending it; its TTL is the time that the lock has left */
+export function extendRequest(
+  claim: Claim,
+  {
+    ttlMs,
+    token,
+    action,
+  }: { readonly ttlMs: number; readonly token: number; readonly action: 'extend' | 'assert' },
+): Request {
   return {
     script: 'extend',
-    keys: claim.resources.map(({ lock }) => lock),
-    args: [...sizeAndValue(claim), String(ttlMs)],
+    keys: allKeys(claim),
+    args: [...sizeAndValue(claim), String(ttlMs), String(token), claim.mode ?? 'exclusive', action],
   };
 }
 
-/** Whether the instance publishes the release to waiting clients: never, if it held the lock, or always. */
-export type Notify = 'nobody' | 'if-held' | 'always';
+/** A client's place in the queue of a lock. */
+export interface Place {
+  /** Orders the waiters, at all instances alike. */
+  readonly ticket: number;
+  readonly client: string;
+  /** The value of the client's previous request, which this one replaces. */
+  readonly previous: string;
+}
 
-const NOTIFY_WORDS: Readonly<Record<Notify, string>> = { nobody: '0', 'if-held': '1', always: '2' };
+/** As `acquireRequest`, for one resource; if it is refused, it stays in the queue. A TTL of 0 leaves the queue. */
+export function waitRequest(claim: Claim, ttlMs: number, hint: number, place: Place): Request {
+  return {
+    script: 'wait',
+    keys: allKeys(claim, true),
+    args: [claim.value, String(ttlMs), String(hint + 1), String(place.ticket), place.client, place.previous],
+  };
+}
+
+/** Takes a lock over from the holder that has transferred it. A TTL of 0 gives it back. */
+export function adoptRequest(
+  claim: Claim,
+  ttlMs: number,
+  sender: { readonly value: string; readonly token: number },
+): Request {
+  return {
+    script: 'adopt',
+    keys: allKeys(claim),
+    args: [...sizeAndValue(claim), String(ttlMs), sender.value, String(sender.token)],
+  };
+}
+
+/** Asks who holds a lock. */
+export function peekRequest({ lock, counter }: ResourceKeys): Request {
+  return { script: 'peek', keys: [lock, counter], args: [] };
+}
+
+/** Asks whether a periodic job is due, or records that it runs now. */
+export function scheduleRequest(key: string, periodMs: number, action: 'read' | 'advance'): Request {
+  return { script: 'schedule', keys: [key], args: [String(periodMs), action] };
+}
 
 /**
- * The release of a claim that did not become a lock is not published, because waiting clients would wake up for
- * nothing.
+ * Who is told of a release: nobody, for a claim that did not become a lock; the first waiter in the queue; also the
+ * subscribers of the lock's channel; or these even if the instance did not hold the lock.
  */
-export function releaseRequest(claim: Claim, notify: Notify): Request {
+export type Audience = 'nobody' | 'queue' | 'if-held' | 'always';
+
+const AUDIENCE_WORDS: Readonly<Record<Audience, string>> = {
+  nobody: '0',
+  queue: '1',
+  'if-held': '2',
+  always: '3',
+};
+
+/** @param ttlMs of the lock: a release that fails is repeated for this long */
+export function releaseRequest(claim: Claim, audience: Audience, ttlMs: number): Request {
   return {
     script: 'release',
-    keys: locksAndTombstones(claim),
-    args: [String(claim.resources.length), claim.value, NOTIFY_WORDS[notify]],
+    keys: allKeys(claim, true),
+    args: [String(claim.resources.length), claim.value, AUDIENCE_WORDS[audience]],
     usual: claim.resources.length,
     alone: undefined,
+    retryForMs: ttlMs,
   };
 }
 
-function locksAndTombstones({ resources, value }: Claim): readonly string[] {
+function allKeys({ resources, value }: Claim, hasQueue = false): readonly string[] {
+  const labelAt = value.indexOf('@');
+  const name = labelAt < 0 ? value : value.slice(0, labelAt);
   const keys: string[] = [];
   for (let i = 0; i < resources.length; i++) {
-    const { lock, tombstone } = resources[i] as ResourceKeys;
-    keys.push(lock, tombstone + value);
-  }
-  return keys;
-}
-
-function allKeys({ resources, value }: Claim): readonly string[] {
-  const keys: string[] = [];
-  for (let i = 0; i < resources.length; i++) {
-    const { lock, counter, tombstone } = resources[i] as ResourceKeys;
-    keys.push(lock, counter, tombstone + value);
+    const { lock, counter, tombstone, queue } = resources[i] as ResourceKeys;
+    keys.push(lock, counter, tombstone + name);
+    if (hasQueue) keys.push(queue);
   }
   return keys;
 }

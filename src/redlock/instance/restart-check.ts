@@ -1,87 +1,200 @@
 /**
- * Detects that a server is another process than before, at no cost as long as it is not. Since Redis 7.0, scripts are
- * lost when a server's process ends and are not copied to replicas, so the first request after a restart or a
- * failover gets NOSCRIPT. Clients then send the text of the script instead of its digest.
- *
- * Here, the text that they send is another one, which only reports this. Then the real script is sent with the
- * argument `first-call`, and checks the run id in the same call that loads it. So the script is never loaded without
- * this check, even if two clients do so at once, or if a connection sends a request again.
+ * The client's side of check.lua, for one instance: runs it when a record is first used, after a reconnect, and when a
+ * script answers `unchecked`. It remembers which server process it saw, because only a client can tell an empty restart
+ * from a new server.
  */
 import { isError } from '../../base/error.ts';
+import type { World } from '../../base/world.ts';
 import type { Instance, Script } from '../../client/instance.ts';
 import { textOf } from '../../client/reply-word.ts';
-import { type Call, evaluate } from './call.ts';
+import { evaluate } from './call.ts';
+import { witnessKey } from './key.ts';
+import { warnOfEviction, warnOfUnknownServer } from './warning.ts';
 
-const FIRST_CALL = 'first-call';
-const NOT_KNOWN = 'not-known';
-const REPORTS_NOT_KNOWN = `return '${NOT_KNOWN}'`;
-/**
- * Some clients only send the text, so that the script seems to be unknown each time. After this many loads, every
- * call checks the run id instead.
- */
-const MAX_USELESS_LOADS = 3;
+/** How scripts verify that the data is still the data that was checked (part/record.lua). */
+export type Sign = 'witness' | 'id' | 'record' | 'nothing';
+
+/** The options of the locks that concern restarts. */
+export interface RestartPolicy {
+  /** `disk`: stored data is never out of date. `run-id`: every call compares the server's id. */
+  readonly mode: 'record' | 'run-id' | 'disk' | 'nothing';
+  readonly graceMs: number;
+  /** How long a replaced master may go on accepting writes, ms. */
+  readonly overlapMs: number;
+  /** The quorum has no other instance. */
+  readonly isAlone: boolean;
+}
+
+export interface RestartCheckTools {
+  readonly script: Script;
+  readonly policy: RestartPolicy;
+  readonly world: World;
+  readonly signal: AbortSignal;
+  /** The records of all hash slots; undefined if the instance has a single record. */
+  readonly allRecords: () => Iterable<string> | undefined;
+}
+
+/** The result of the last check of one record. */
+interface Seen {
+  /** Empty if the server doesn't identify itself. */
+  readonly id: string;
+  readonly since: string;
+  /** The number of reconnects before the check. */
+  readonly reconnects: number;
+}
+
+interface Running {
+  readonly done: Promise<Error | undefined>;
+  readonly startedAtMs: number;
+  readonly reconnects: number;
+}
+
+/** The client's own INFO, and the run id of a server with `appendfsync always`. */
+type Facts = readonly [info: string, syncedRun: string];
+
+const NO_FACTS: Facts = ['', ''];
+/** Requests join a check that began less than this long ago. An older one may never be answered. */
+const JOIN_WITHIN_MS = 500;
+/** After a reconnect, this many of a cluster's records are checked at once, and the others at their next use. */
+const MAX_PROBED_RECORDS = 64;
+const SWEEP_CONCURRENCY = 64;
+const MIN_SWEEP_INTERVAL_MS = 30_000;
+const INITIAL_SIGNS = { record: 'witness', 'run-id': 'id', disk: 'record', nothing: 'nothing' } as const;
 
 export class RestartCheck {
+  sign: Sign;
+  /** Whether the server has `appendfsync always`, as far as this client has asked. */
+  isSynced = false;
   readonly #instance: Instance;
-  #loads = 0;
-  /** How many times the script was unknown again in the call after it was loaded. Only set here. */
-  uselessLoads = 0;
-  #lastUseless = -1;
+  readonly #tools: RestartCheckTools;
+  readonly #seen = new Map<string, Seen>();
+  readonly #running = new Map<string, Running>();
+  /** Records whose first check has been sent. */
+  readonly #used = new Set<string>();
+  #reconnects = 0;
+  #sweptAtMs = Number.NEGATIVE_INFINITY;
 
-  constructor(instance: Instance) {
+  constructor(instance: Instance, tools: RestartCheckTools) {
     this.#instance = instance;
+    this.#tools = tools;
+    this.sign = INITIAL_SIGNS[tools.policy.mode];
+  }
+
+  /** Sends the first check of a record. Requests don't wait for it: it only tells this client which server it has. */
+  use(record: string): void {
+    if (this.#used.has(record) || this.sign === 'nothing') return;
+    this.#used.add(record);
+    void this.check(record);
+  }
+
+  /** Whether the client has reconnected since it checked this record, so that answers may come from another process. */
+  isStale(record: string): boolean {
+    if (this.#reconnects === 0) return false;
+    return (this.#seen.get(record)?.reconnects ?? this.#reconnects) < this.#reconnects;
+  }
+
+  /** Starts the grace period now, if there is to be one, and not at the next lock request. */
+  onReconnect(records: readonly string[] = [...this.#used].slice(-MAX_PROBED_RECORDS)): void {
+    this.#reconnects++;
+    if (this.sign !== 'nothing') for (const record of records) void this.check(record);
+  }
+
+  /** Resolves to the error if the check fails. Never rejects. @param rereads asks for the server's settings again */
+  check(record: string, rereads = false): Promise<Error | undefined> {
+    const nowMs = this.#tools.world.monotonicMs();
+    const running = this.#running.get(record);
+    if (running?.reconnects === this.#reconnects && nowMs - running.startedAtMs < JOIN_WITHIN_MS)
+      return running.done;
+    const done = this.#run(record, rereads).finally(() => {
+      if (this.#running.get(record)?.done === done) this.#running.delete(record);
+    });
+    this.#running.set(record, { done, startedAtMs: nowMs, reconnects: this.#reconnects });
+    return done;
+  }
+
+  async #run(record: string, rereads: boolean): Promise<Error | undefined> {
+    const reconnects = this.#reconnects;
+    const canAsk = this.#instance.info !== undefined || this.#instance.syncedRun !== undefined;
+    let facts = canAsk ? undefined : NO_FACTS;
+    let reply = rereads ? undefined : await this.#send(record, facts);
+    if (reply === undefined || textOf(reply) === 'needs-facts') {
+      facts = await this.#lookUpFacts();
+      reply = await this.#send(record, facts);
+    }
+    if (isError(reply)) return reply;
+    const [word, signs = '', id = '-', since = '', hasBegun, policy = '-'] = textOf(reply)?.split(' ') ?? [];
+    if (word !== 'checked') return new Error(`unexpected answer: ${textOf(reply) ?? String(reply)}`);
+    this.#seen.set(record, { id: id === '-' ? '' : id, since, reconnects });
+    if (policy !== '-') warnOfEviction(this.#instance.name, policy);
+    if (hasBegun === '1') void this.#sweep(facts ?? NO_FACTS);
+    return this.#chooseSign(signs, id !== '-');
+  }
+
+  #chooseSign(signs: string, hasId: boolean): Error | undefined {
+    const { mode } = this.#tools.policy;
+    if (mode === 'run-id' && signs !== 'both' && signs !== 'id')
+      return new Error("restart: 'run-id' needs INFO, but this user may not call INFO in scripts");
+    if (mode !== 'record') return undefined;
+    this.sign = signs === 'none' ? 'record' : signs === 'id' ? 'id' : 'witness';
+    if (signs === 'none') warnOfUnknownServer(this.#instance.name, hasId);
+    return undefined;
+  }
+
+  async #lookUpFacts(): Promise<Facts> {
+    // A user without these permissions has no facts to offer, which check.lua allows for.
+    const [info, syncedRun] = await Promise.all([
+      this.#instance.info?.().catch(() => undefined),
+      this.#instance.syncedRun?.().catch(() => undefined),
+    ]);
+    this.isSynced = syncedRun !== undefined;
+    return [info ?? '', syncedRun ?? ''];
+  }
+
+  /** Resolves to the reply or the error. */
+  #send(record: string, facts: Facts | undefined, isSweep = false): Promise<unknown> {
+    const { script, policy, signal } = this.#tools;
+    const seen = this.#seen.get(record);
+    const flags = [
+      policy.isAlone && 'alone',
+      policy.mode === 'disk' && 'disk',
+      this.#seen.size === 0 && 'first',
+      isSweep && seen === undefined && 'sweep',
+      facts !== undefined && 'facts',
+    ];
+    const args = [
+      String(policy.graceMs),
+      String(policy.overlapMs),
+      flags.filter(Boolean).join(' '),
+      seen?.id || (this.isStale(record) ? '?' : ''),
+      ...(facts ?? NO_FACTS),
+      seen?.since ?? '',
+    ];
+    const call = { script, keys: [record, witnessKey(record)], args, signal };
+    return new Promise((resolve) => evaluate(this.#instance, call, resolve));
   }
 
   /**
-   * Calls back once, with the reply of the script or the error. Returns whether that will be later.
-   * @param call its first argument says how a restart is detected: `record`
-   * @param first what is sent first
+   * A cluster has a record for each hash slot. When one starts a grace period, this starts those of all others, which
+   * would otherwise begin at each slot's next lock, perhaps hours later. Stops at the first error.
    */
-  evaluate(call: Call, first: Script, settle: (reply: unknown) => void): boolean {
-    if (this.uselessLoads >= MAX_USELESS_LOADS) return this.#send(call, 'run-id', settle);
-    const loads = this.#loads;
-    return evaluate(this.#instance, { ...call, script: first }, (reply) => {
-      if (isNotKnown(reply)) {
-        this.#countUseless(loads);
-        this.#sendFirst(call, settle);
-        return;
-      }
-      if (this.uselessLoads > 0 && !isError(reply)) this.uselessLoads = 0;
-      settle(reply);
-    });
-  }
-
-  /** The first call of a process, with the run id if nothing can be missing after its end. */
-  #sendFirst(call: Call, settle: (reply: unknown) => void): void {
-    const synced = this.#instance.syncedRun?.();
-    if (synced === undefined) this.#send(call, FIRST_CALL, settle);
-    else
-      void synced
-        .catch(() => undefined)
-        .then((run) => this.#send(call, run === undefined ? FIRST_CALL : `${FIRST_CALL} ${run}`, settle));
-  }
-
-  #send(call: Call, sign: string, settle: (reply: unknown) => void): boolean {
-    return evaluate(this.#instance, { ...call, args: [sign, ...call.args.slice(1)] }, (reply) => {
-      this.#loads++;
-      settle(reply);
-    });
-  }
-
-  /** Calls that were sent at the same time count once. */
-  #countUseless(loads: number): void {
-    if (loads !== this.#loads || loads === this.#lastUseless) return;
-    this.#lastUseless = loads;
-    this.uselessLoads++;
+  async #sweep([, syncedRun]: Facts): Promise<void> {
+    const nowMs = this.#tools.world.monotonicMs();
+    const records = this.#tools.allRecords()?.[Symbol.iterator]();
+    if (records === undefined || nowMs - this.#sweptAtMs < MIN_SWEEP_INTERVAL_MS) return;
+    this.#sweptAtMs = nowMs;
+    const work = async () => {
+      for (
+        let next = records.next();
+        next.done !== true && !this.#tools.signal.aborted;
+        next = records.next()
+      )
+        if (isError(await this.#send(next.value, ['', syncedRun], true))) return;
+    };
+    await Promise.all(Array.from({ length: SWEEP_CONCURRENCY }, work));
   }
 }
 
-/** What is sent first for a script: its digest, with a text that reports that the script is unknown. */
-export function reporting(script: Script): Script {
-  return { ...script, source: REPORTS_NOT_KNOWN };
-}
-
-/** Whether a server has answered that it does not know the script: it may have restarted. */
-export function isNotKnown(reply: unknown): boolean {
-  return reply === NOT_KNOWN || (typeof reply === 'object' && textOf(reply) === NOT_KNOWN);
+/** Whether a script has refused to run until its record is checked. */
+export function isUnchecked(reply: unknown): boolean {
+  return reply === 'unchecked' || (typeof reply === 'object' && textOf(reply) === 'unchecked');
 }

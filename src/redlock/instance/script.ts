@@ -1,51 +1,61 @@
 /** The scripts of the locks, with their digests. */
 import { createHash } from 'node:crypto';
 import type { Script } from '../../client/instance.ts';
-import acquire from '../lua/acquire.lua';
+import acquire from '../lua/acquire-v2.lua';
 import admit from '../lua/admit.lua';
-import extend from '../lua/extend.lua';
+import adopt from '../lua/adopt.lua';
+import check from '../lua/check.lua';
+import extend from '../lua/extend-v2.lua';
 import inspect from '../lua/inspect.lua';
 import join from '../lua/join.lua';
 import look from '../lua/look.lua';
+import peek from '../lua/peek.lua';
 import queue from '../lua/queue.lua';
 import raise from '../lua/raise.lua';
-import release from '../lua/release.lua';
-import share from '../lua/share.lua';
+import release from '../lua/release-v2.lua';
+import schedule from '../lua/schedule.lua';
+import share from '../lua/share-v2.lua';
+import wait from '../lua/wait.lua';
 import want from '../lua/want.lua';
 
-export type ScriptName =
-  | 'acquire'
-  | 'admit'
-  | 'extend'
-  | 'inspect'
-  | 'join'
-  | 'look'
-  | 'queue'
-  | 'raise'
-  | 'release'
-  | 'share'
-  | 'want';
+const SOURCES = {
+  acquire,
+  admit,
+  adopt,
+  check,
+  extend,
+  inspect,
+  join,
+  look,
+  peek,
+  queue,
+  raise,
+  release,
+  schedule,
+  share,
+  wait,
+  want,
+};
+
+export type ScriptName = keyof typeof SOURCES;
 
 export type Scripts = Readonly<Record<ScriptName, Script>>;
 
+/** Version 0.1 published these names with other arguments, and lua/redlock keeps frozen copies under them. */
+const SECOND_VERSIONS: readonly ScriptName[] = ['acquire', 'extend', 'release', 'share'];
+
 /** A script with the digest of its text. */
 export function scriptOf(name: ScriptName, source: string): Script {
-  return { name, source, sha1: createHash('sha1').update(source).digest('hex') };
+  const sha1 = createHash('sha1').update(source).digest('hex');
+  return { name: SECOND_VERSIONS.includes(name) ? `${name}-v2` : name, source, sha1 };
 }
+
+/** Digests are computed once for each process: some services create their locks for each request. */
+const SCRIPTS = Object.fromEntries(
+  Object.entries(SOURCES).map(([name, source]) => [name, scriptOf(name as ScriptName, source)]),
+) as Scripts;
 
 /** All scripts, digests included. */
 export function loadScripts(): Scripts {
-  return {
-    acquire: scriptOf('acquire', acquire),
-    admit: scriptOf('admit', admit),
-    extend: scriptOf('extend', extend),
-    inspect: scriptOf('inspect', inspect),
-    join: scriptOf('join', join),
-    look: scriptOf('look', look),
-    queue: scriptOf('queue', queue),
-    raise: scriptOf('raise', raise),
-    release: scriptOf('release', release),
-    share: scriptOf('share', share),
-    want: scriptOf('want', want),
-  };
+  return SCRIPTS;
 }

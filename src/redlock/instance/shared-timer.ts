@@ -29,6 +29,8 @@ export interface Timed {
 }
 
 export class SharedTimer {
+  /** Set by `fireAll`: nothing may wait any longer. */
+  isClosing = false;
   readonly #world: World;
   readonly #waiting = new Set<Timed>();
   #timer: Timer | undefined;
@@ -56,6 +58,7 @@ export class SharedTimer {
 
   /** The time of everything that waits is over now. */
   fireAll(): void {
+    this.isClosing = true;
     const waiting = [...this.#waiting];
     this.#waiting.clear();
     for (const timed of waiting) timed.onDue();

@@ -50,7 +50,6 @@ export class FairKind implements LockKind {
   /** Empty: callers of the same process also wait in the queues of the instances. */
   readonly queues: readonly string[] = [];
   readonly keepsTurn = true;
-  readonly givesWay = false;
   readonly longestWaitMs = RENEW_MS;
   readonly #context: QuorumContext;
   readonly #inner: LockKind;

@@ -11,9 +11,11 @@ import type { Verdict } from '../round/error.ts';
 export interface Ask {
   readonly claim: Claim;
   readonly request: Request;
+  /** Gives a grant back if the round is lost. Default: a release. */
+  readonly undo?: Request;
 }
 
-/** How locks of one kind are requested; created anew for each acquisition. */
+/** How locks of one kind are requested; created for each acquisition. */
 export interface LockKind {
   /** Channels with releases that may change the result of the next round. */
   readonly channels: readonly string[];
@@ -24,11 +26,8 @@ export interface LockKind {
    * one has its lock.
    */
   readonly keepsTurn: boolean;
-  /**
-   * True if a release admits one waiter and no queue decides which: then those who have waited for a shorter time let
-   * others go first.
-   */
-  readonly givesWay: boolean;
+  /** The resource whose queue at the instances the caller joins while it waits, if it can. */
+  readonly queued?: ResourceKeys | undefined;
   /** For kinds that have an order of their own: whether it is this caller's turn. */
   mayAsk?(): Promise<boolean>;
   /** The request of the next round. @param value identifies the holder */
@@ -63,14 +62,15 @@ export class ExclusiveKind implements LockKind {
   readonly channels: readonly string[];
   readonly queues: readonly string[];
   readonly keepsTurn = true;
-  readonly givesWay = true;
+  readonly queued: ResourceKeys | undefined;
   readonly longestWaitMs = MAX_SILENCE_MS;
   readonly #terms: LockKindTerms;
   readonly #want: ((ms: number) => void) | undefined;
   #hasWanted = false;
 
   /** @param want asks all instances to admit no new readers for this time; undefined for callers that do not wait */
-  constructor(terms: LockKindTerms, want: ((ms: number) => void) | undefined) {
+  constructor(terms: LockKindTerms, want: ((ms: number) => void) | undefined, queued?: ResourceKeys) {
+    this.queued = queued;
     this.#terms = terms;
     this.#want = want;
     this.channels = terms.keys.map(({ lock }) => lock);
@@ -109,7 +109,6 @@ export class SharedKind implements LockKind {
   readonly channels: readonly string[];
   readonly queues: readonly string[];
   readonly keepsTurn = false;
-  readonly givesWay = false;
   readonly longestWaitMs = MAX_SILENCE_MS;
   readonly #terms: LockKindTerms;
 

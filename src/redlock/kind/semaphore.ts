@@ -20,14 +20,17 @@ const MAX_LOOKS = 3;
 
 /** The keys of all slots of a semaphore, which share one hash slot. */
 export function slotsOf(prefix: string, resource: string, permits: number): readonly ResourceKeys[] {
-  return Array.from({ length: permits }, (_, slot) => keysOf(`${prefix}permit:${slot}:`, resource));
+  return Array.from({ length: permits }, (_, slot) => permitKeysOf(prefix, resource, slot));
+}
+
+export function permitKeysOf(prefix: string, resource: string, slot: number): ResourceKeys {
+  return keysOf(`${prefix}permit:${slot}:`, resource);
 }
 
 export class PermitKind implements LockKind {
   readonly channels: readonly string[];
   readonly queues: readonly string[];
   readonly keepsTurn = false;
-  readonly givesWay = true;
   readonly #context: QuorumContext;
   readonly #terms: LockKindTerms;
   readonly #free: number[] = [];

@@ -3,8 +3,11 @@
  * time is over.
  */
 import type { Request } from '../instance/request.ts';
-import { instanceTimeoutOf } from './option.ts';
+import { LockUnavailable } from '../round/error.ts';
+import { readVote, type Vote } from '../round/vote.ts';
+import { instanceTimeoutOf, patienceOf } from './option.ts';
 import type { QuorumContext } from './quorum-context.ts';
+import { verdictOf } from './round-runner.ts';
 
 /** The request, and when the answers are enough. */
 export interface Question<Answer> {
@@ -12,29 +15,89 @@ export interface Question<Answer> {
   /** The TTL of the lock that the request is about; the time limit depends on it. */
   readonly ttlMs: number;
   /** Undefined if the answer is not valid. */
-  readonly read: (answer: unknown) => Answer | undefined;
+  readonly read: (answer: unknown, instance: number) => Answer | undefined;
   /** Whether the remaining instances need not be waited for. */
   readonly isEnough: (answers: readonly Answer[]) => boolean;
 }
 
-/** Never rejects: the result only has the answers that came in time. */
+/**
+ * Never rejects: the result only has the answers that came in time. Slow instances are waited for only while there are
+ * fewer answers than a quorum.
+ */
 export function askAll<Answer>(
-  { batchers, settings }: QuorumContext,
+  { batchers, settings, quorum }: QuorumContext,
   { request, ttlMs, read, isEnough }: Question<Answer>,
 ): Promise<readonly Answer[]> {
   const answers: Answer[] = [];
   return new Promise((resolve) => {
-    let heard = 0;
-    const afterMs = instanceTimeoutOf(settings, ttlMs);
-    const timer = settings.world.setTimer(() => resolve([...answers]), afterMs, { keepsAlive: true });
+    let [heard, isLate] = [0, false];
+    const finish = () => {
+      timer.cancel();
+      resolve([...answers]);
+    };
+    const onTimeout = () => {
+      isLate = true;
+      const reachable = batchers.filter(({ instance }) => instance.connectionError?.() === undefined);
+      if (answers.length >= quorum.votes || reachable.length < quorum.votes) finish();
+      else timer = settings.world.setTimer(finish, Math.min(patienceOf(settings, 0), ttlMs), KEEPS_ALIVE);
+    };
+    let timer = settings.world.setTimer(onTimeout, instanceTimeoutOf(settings, ttlMs), KEEPS_ALIVE);
     for (const batcher of batchers)
-      batcher.send(request, (reply) => {
-        heard++;
-        const answer = read(reply);
+      batcher.send(request, (reply, instance) => {
+        const answer = read(reply, instance);
         if (answer !== undefined) answers.push(answer);
-        if (heard < batchers.length && !isEnough(answers)) return;
-        timer.cancel();
-        resolve([...answers]);
+        const hasQuorum = isLate && answers.length >= quorum.votes;
+        if (++heard === batchers.length || hasQuorum || isEnough(answers)) finish();
       });
   });
 }
+
+/** A request about one resource that a quorum must answer. */
+export interface QuorumQuestion<Answer> extends Pick<Question<Answer>, 'request' | 'read'> {
+  readonly resource: string;
+  /** The verb for the error's message. */
+  readonly action: string;
+  /** Whether a quorum's answers settle the matter. Default: all instances are waited for, unless they are slow. */
+  readonly isEnough?: (answers: readonly Answer[]) => boolean;
+}
+
+/** As `askAll`. @throws LockUnavailable, with the cause, if there are fewer valid answers than a quorum */
+export async function askQuorum<Answer>(
+  context: QuorumContext,
+  { resource, action, request, read, isEnough }: QuorumQuestion<Answer>,
+): Promise<readonly Answer[]> {
+  const { batchers, quorum, settings } = context;
+  const votes: (Vote | undefined)[] = [];
+  const startMs = settings.world.monotonicMs();
+  const answers = await askAll(context, {
+    request,
+    ttlMs: settings.maxTtlMs,
+    read: (reply, instance) => {
+      const answer = read(reply, instance);
+      votes[instance] = answer === undefined ? readVote(reply) : ANSWERED;
+      return answer;
+    },
+    isEnough: (all) => all.length >= quorum.votes && isEnough?.(all) === true,
+  });
+  if (answers.length >= quorum.votes) return answers;
+  const afterMs = Math.round(settings.world.monotonicMs() - startMs);
+  const verdicts = batchers.map(({ instance }, index) =>
+    verdictOf(
+      instance,
+      votes[index] === ANSWERED ? UNANSWERED : (votes[index] ?? { kind: 'timed-out', afterMs }),
+    ),
+  );
+  throw new LockUnavailable({
+    resources: [resource],
+    reason: 'refused',
+    verdicts,
+    quorum: quorum.votes,
+    attempts: 1,
+    action,
+  });
+}
+
+const ANSWERED: Vote = { kind: 'granted', token: 0 };
+/** Messages leave such an instance out: it is not at fault. */
+const UNANSWERED = { kind: 'unanswered' } as const;
+const KEEPS_ALIVE = { keepsAlive: true };

@@ -40,6 +40,11 @@ export class FirstAsked {
     return this.#asked;
   }
 
+  /** The same, whatever other locks begin in this turn: waiters must queue at the same instances. */
+  ofQueue(resource: string): readonly number[] {
+    return this.#hasSpares ? this.#from(hashOf(resource) % this.#batchers.length) : this.#everyone;
+  }
+
   #from(first: number): readonly number[] {
     const { votes } = this.#quorum;
     const asked: number[] = [];

@@ -1,20 +1,17 @@
 /** Options of the locks: defaults, limits, and the errors for values beyond them. */
+import { hostname } from 'node:os';
 import { RealWorld, type World } from '../../base/world.ts';
 import type { FaultBudget } from '../round/quorum.ts';
 import { driftMs } from '../round/validity.ts';
 import type { LockTelemetry } from '../telemetry/event-reporter.ts';
 
 /**
- * How the restart of an instance is detected, so that it does not vote after it has lost data.
+ * How tidelock notices that a server may have lost locks. Such a server grants nothing new for a grace period.
  *
- * - `record` (default): each instance keeps a record. An instance does not vote if the record is lost (a restart
- *   without data, FLUSHALL) or names another process (a restart from a snapshot or a log, a promoted replica). It
- *   votes again when all older locks have expired and its counters are recovered. This costs nothing as long as
- *   nothing restarts, because a new process is recognised by its missing scripts.
- * - `run-id`: the same, but every call checks the run id, with an INFO inside the script that takes about 16 µs of
- *   the server. For servers that keep their scripts in a way that `record` does not know.
- * - `disk`: only a lost record counts. For servers that lose no write (`appendfsync always`).
- * - `nothing`: no check. For instances that never lose data, or with `tolerate: { amnesia }`.
+ * - `record` (default): notices restarts, failovers and slot migrations, at almost no cost.
+ * - `run-id`: also compares the server's run id in every call, which takes about 16 µs of the server's time.
+ * - `disk`: notices only the loss of all data. For servers that never lose a write.
+ * - `nothing`: never waits. For locks whose loss is harmless, or together with `tolerate: { amnesia }`.
  */
 export type RestartSign = 'record' | 'run-id' | 'disk' | 'nothing';
 
@@ -35,7 +32,10 @@ export interface LockOptions {
   readonly ttlMs?: number;
   /** A lock that would be valid for less than this is not accepted, ms. Default: the option of the locks, 0. */
   readonly minValidityMs?: number;
-  /** How long to wait for the lock, ms; `Infinity` for no limit. Default: the option of the locks, 10,000. */
+  /**
+   * How long to wait for the lock, ms; `Infinity` for no limit. Default: the option of the locks. If neither is set,
+   * 10,000, not counting the grace period after a restart or failover.
+   */
   readonly waitMs?: number;
   /** Delay between rounds: exponential with full jitter, or a function. Default: the option of the locks. */
   readonly retry?: Backoff | RetryDelay;
@@ -60,9 +60,16 @@ export interface LockOptions {
    * First come, first served among all callers with this option: nobody is overtaken by a caller that came after its
    * place in the queue was final. Costs one more round trip, and for each waiting caller one request at every release
    * and two per second. A waiting process that dies holds up the others for up to 2 s. Only for exclusive locks.
-   * Default false: then the caller that has waited longest usually goes first, without a guarantee.
+   * Default false: waiters are then served in the order of their own clocks, without a guarantee.
    */
   readonly fair?: boolean;
+  /** Names the holder in `inspect` and `tidelock locks`; up to 200 characters. Default: `hostname:pid`. */
+  readonly label?: string;
+  /**
+   * The lock expires this long after it was granted, however often it is renewed, ms. Keeps a callback that hangs from
+   * holding its lock for ever. Default: no limit.
+   */
+  readonly maxHoldMs?: number;
 }
 
 /** Options of the locks of one quorum. */
@@ -78,8 +85,9 @@ export interface RedlockOptions
    */
   readonly clockRateBound?: number;
   /**
-   * How long one instance may take to answer, ms. Default: a tenth of the TTL, at most 200; with `waitForDisk` a
-   * quarter, at most 2,000.
+   * After this time without an answer, an instance is considered slow, and the others are asked first, ms. An answer that
+   * is still needed counts even if it comes later. Default: a tenth of the TTL, at most 200; with `waitForDisk` a quarter,
+   * at most 2,000.
    */
   readonly instanceTimeoutMs?: number;
   /**
@@ -97,8 +105,9 @@ export interface RedlockOptions
    */
   readonly waitForDisk?: boolean;
   /**
-   * The longest allowed TTL; must be the same for all clients of a quorum. An instance that has lost its data does
-   * not vote for this time. Default 300,000 (5 minutes).
+   * The longest allowed TTL, and the length of the grace period after data loss, ms. With it, every lock survives a restart
+   * even if its holder is cut off. Default: any TTL is allowed, the grace period is 10 s, and a longer lock survives if its
+   * holder reaches the server within that time.
    */
   readonly maxTtlMs?: number;
   /**
@@ -106,7 +115,7 @@ export interface RedlockOptions
    * 10,000.
    */
   readonly tombstoneMs?: number;
-  /** How long the fencing counter of an unused resource is kept, ms. Default 86,400,000 (a day). */
+  /** How long the fencing counter of an unused resource is kept, ms. Tokens still increase after that. Default 300,000 (5 minutes). */
   readonly counterIdleMs?: number;
   /** Prefix of every key and channel. Default `lock:`. */
   readonly prefix?: string;
@@ -128,6 +137,13 @@ export interface Settings {
   readonly restart: RestartSign;
   readonly waitForDisk: boolean;
   readonly maxTtlMs: number;
+  /** The longest TTL that survives data loss without its holder's help, ms. */
+  readonly protectedTtlMs: number;
+  /** False if the user has chosen `waitMs`. */
+  readonly waitsOutGrace: boolean;
+  /** The label as it is stored. */
+  readonly label: string;
+  readonly maxHoldMs: number;
   readonly tombstoneMs: number;
   readonly counterIdleMs: number;
   readonly prefix: string;
@@ -147,6 +163,12 @@ export interface Terms {
   readonly permits: number;
   readonly reentrant: boolean;
   readonly isFair: boolean;
+  /** Whether a grace period extends `waitMs`. */
+  readonly waitsOutGrace: boolean;
+  /** The label as it is stored. */
+  readonly label: string;
+  /** Infinite without a limit. */
+  readonly maxHoldMs: number;
 }
 
 /** The most permits of one semaphore: each is a key and, while clients wait, a channel. */
@@ -155,9 +177,15 @@ export const MAX_PERMITS = 128;
 export const MAX_RESOURCES = 256;
 /** The most characters of a resource's name. */
 export const MAX_RESOURCE_LENGTH = 1_024;
-const SHORTEST_TTL_MS = 5;
+export const SHORTEST_TTL_MS = 5;
+const DEFAULT_TTL_MS = 10_000;
+const MAX_LABEL_LENGTH = 200;
+/** Even a call that is short of time waits this long for an answer that it needs, unless its TTL is shorter. */
+const MIN_PATIENCE_MS = 1_000;
+/** The same for a call without a time limit of its own, such as `tryAcquire`. */
+const MAX_PATIENCE_MS = 10_000;
 /** More than a year is probably a mistake of units. */
-const LONGEST_MS = 366 * 86_400_000;
+export const LONGEST_MS = 366 * 86_400_000;
 const INSTANCE_TIMEOUT_CAP_MS = 200;
 const INSTANCE_SHARE_OF_TTL = 0.1;
 /** With `everysec`, an fsync comes within a second; a slow disk may take longer for it. */
@@ -167,13 +195,13 @@ const RESTART_SIGNS: readonly string[] = ['record', 'run-id', 'disk', 'nothing']
 
 /** @throws RangeError for a number out of bounds, TypeError for another type */
 export function settingsOf(options: RedlockOptions): Settings {
-  const maxTtlMs = whole('maxTtlMs', options.maxTtlMs ?? 300_000, SHORTEST_TTL_MS, LONGEST_MS);
+  const maxTtlMs = whole('maxTtlMs', options.maxTtlMs ?? LONGEST_MS, SHORTEST_TTL_MS, LONGEST_MS);
   const restart = options.restart ?? 'record';
   if (!RESTART_SIGNS.includes(restart))
     throw new TypeError(`restart must be one of ${RESTART_SIGNS.join(', ')}, got ${String(restart)}`);
   const timeoutMs = options.instanceTimeoutMs;
   return {
-    ttlMs: whole('ttlMs', options.ttlMs ?? Math.min(10_000, maxTtlMs), SHORTEST_TTL_MS, maxTtlMs),
+    ttlMs: whole('ttlMs', options.ttlMs ?? Math.min(DEFAULT_TTL_MS, maxTtlMs), SHORTEST_TTL_MS, maxTtlMs),
     minValidityMs: real('minValidityMs', options.minValidityMs ?? 0, 0, maxTtlMs),
     waitMs: waitOf(options.waitMs ?? 10_000),
     retry: retryOf(options.retry ?? {}),
@@ -184,8 +212,12 @@ export function settingsOf(options: RedlockOptions): Settings {
     restart,
     waitForDisk: flag('waitForDisk', options.waitForDisk ?? false),
     maxTtlMs,
+    protectedTtlMs: options.maxTtlMs ?? DEFAULT_TTL_MS,
+    waitsOutGrace: options.waitMs === undefined,
+    label: labelOf(options.label ?? `${hostname()}:${process.pid}`.slice(-MAX_LABEL_LENGTH)),
+    maxHoldMs: options.maxHoldMs === undefined ? Number.POSITIVE_INFINITY : maxHoldOf(options.maxHoldMs),
     tombstoneMs: whole('tombstoneMs', options.tombstoneMs ?? 10_000, 0, LONGEST_MS),
-    counterIdleMs: whole('counterIdleMs', options.counterIdleMs ?? 86_400_000, 1_000, LONGEST_MS),
+    counterIdleMs: whole('counterIdleMs', options.counterIdleMs ?? 300_000, 1_000, LONGEST_MS),
     prefix: textOption('prefix', options.prefix ?? 'lock:'),
     telemetry: options.telemetry,
     world: options.world ?? new RealWorld(),
@@ -198,11 +230,13 @@ export function termsOf(settings: Settings, options: LockOptions): Terms {
   const isMutex =
     shared === undefined && permits === undefined && reentrant === undefined && fair === undefined;
   const kind = isMutex ? MUTEX : kindOf(options);
-  const ttlMs = options.ttlMs ?? settings.ttlMs;
+  const maxHoldMs = options.maxHoldMs === undefined ? settings.maxHoldMs : maxHoldOf(options.maxHoldMs);
+  const wantedMs = options.ttlMs ?? settings.ttlMs;
+  // The settings have been checked.
+  const ttlMs = Math.min(wantedMs === settings.ttlMs ? wantedMs : ttlOf(settings, wantedMs), maxHoldMs);
   const waitMs = options.waitMs ?? settings.waitMs;
   return {
-    // The settings have been checked.
-    ttlMs: ttlMs === settings.ttlMs ? ttlMs : ttlOf(settings, ttlMs),
+    ttlMs,
     minValidityMs: minValidityOf(settings, ttlMs, options.minValidityMs),
     waitMs: waitMs === settings.waitMs ? waitMs : waitOf(waitMs),
     retry: options.retry === undefined ? settings.retry : retryOf(options.retry),
@@ -211,6 +245,9 @@ export function termsOf(settings: Settings, options: LockOptions): Terms {
     permits: kind.permits,
     reentrant: kind.reentrant,
     isFair: kind.isFair,
+    waitsOutGrace: settings.waitsOutGrace && options.waitMs === undefined,
+    label: options.label === undefined ? settings.label : labelOf(options.label),
+    maxHoldMs,
   };
 }
 
@@ -233,9 +270,9 @@ function kindOf({ shared = false, permits, reentrant = false, fair = false }: Lo
 /** Returns the TTL if it is within the limits. @throws RangeError */
 export function ttlOf(settings: Settings, ttlMs: number): number {
   if (Number.isInteger(ttlMs) && ttlMs >= SHORTEST_TTL_MS && ttlMs <= settings.maxTtlMs) return ttlMs;
-  if (ttlMs > settings.maxTtlMs)
+  if (ttlMs > settings.maxTtlMs && settings.maxTtlMs < LONGEST_MS)
     throw new RangeError(
-      `ttlMs must be at most maxTtlMs, ${settings.maxTtlMs}, got ${shown(ttlMs)}: all clients of a quorum give the same maxTtlMs`,
+      `ttlMs must be at most maxTtlMs, ${settings.maxTtlMs}, got ${shown(ttlMs)}: use a shorter TTL and let using() renew it, or remove maxTtlMs`,
     );
   return whole('ttlMs', ttlMs, SHORTEST_TTL_MS, settings.maxTtlMs);
 }
@@ -279,12 +316,34 @@ export function resourcesOf(given: string | readonly string[]): readonly string[
   return names.length === 1 ? [...names] : [...new Set(names)].sort();
 }
 
-/** How long one instance may take to answer, which is far below the TTL. */
+/**
+ * How long to wait for an answer that is needed, ms.
+ * @param leftMs the time that the caller has left. Default: it has no limit of its own
+ */
+export function patienceOf(settings: Settings, leftMs = MAX_PATIENCE_MS): number {
+  const leastMs = Math.max(MIN_PATIENCE_MS, instanceTimeoutOf(settings, settings.maxTtlMs));
+  return Math.max(leastMs, Math.min(leftMs, MAX_PATIENCE_MS));
+}
+
+/** The time after which an instance is considered slow, which is far below the TTL. */
 export function instanceTimeoutOf(settings: Settings, ttlMs: number): number {
   const usual = settings.waitForDisk
     ? Math.min(DISK_TIMEOUT_CAP_MS, ttlMs * DISK_SHARE_OF_TTL)
     : Math.min(INSTANCE_TIMEOUT_CAP_MS, ttlMs * INSTANCE_SHARE_OF_TTL);
   return Math.min(settings.instanceTimeoutMs ?? usual, ttlMs);
+}
+
+/** Percent-encodes whatever the scripts could take for a separator. */
+function labelOf(label: string): string {
+  if (typeof label !== 'string') throw new TypeError(`label must be a string, got ${typeof label}`);
+  if (label.length > MAX_LABEL_LENGTH)
+    throw new RangeError(`label must have at most ${MAX_LABEL_LENGTH} characters, got ${label.length}`);
+  return label.replace(/[^\w.:/-]+/g, (text) => Buffer.from(text).toString('hex').replace(/../g, '%$&'));
+}
+
+function maxHoldOf(maxHoldMs: number): number {
+  if (maxHoldMs === Number.POSITIVE_INFINITY) return maxHoldMs;
+  return whole('maxHoldMs', maxHoldMs, SHORTEST_TTL_MS, LONGEST_MS);
 }
 
 function waitOf(waitMs: number): number {
@@ -298,7 +357,8 @@ function retryOf(retry: Backoff | RetryDelay): Backoff | RetryDelay {
   return retry;
 }
 
-function whole(name: string, value: number, least: number, most: number): number {
+/** @throws RangeError for a value that is not an integer within the limits */
+export function whole(name: string, value: number, least: number, most: number): number {
   if (!Number.isInteger(value)) throw new RangeError(`${name} must be a whole number, got ${shown(value)}`);
   return real(name, value, least, most);
 }

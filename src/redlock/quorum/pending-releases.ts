@@ -11,12 +11,15 @@ export class PendingReleases {
   readonly #context: QuorumContext;
   readonly #claim: Claim;
   readonly #ttlMs: number;
+  readonly #undo: Request | undefined;
   /** When the unanswered release was sent to each instance. */
   readonly #underWay: (number | undefined)[] = [];
   /** Instances that granted the claim while a release was on its way: if that release fails, another one is sent. */
   readonly #retries: (Timed | undefined)[] = [];
 
-  constructor(context: QuorumContext, claim: Claim, ttlMs: number) {
+  /** @param undo gives an unused grant back, if that is not a release */
+  constructor(context: QuorumContext, claim: Claim, ttlMs: number, undo?: Request) {
+    this.#undo = undo;
     this.#context = context;
     this.#claim = claim;
     this.#ttlMs = ttlMs;
@@ -41,7 +44,7 @@ export class PendingReleases {
 
   /** Releases a claim that did not become a lock, so nobody needs to be notified. */
   releaseUnused(instance: number): void {
-    this.send(instance, releaseRequest(this.#claim, 'nobody'));
+    this.send(instance, this.#undo ?? releaseRequest(this.#claim, 'nobody', this.#ttlMs));
   }
 
   /** Releases a grant that came too late to be used. */

@@ -1,10 +1,10 @@
 /**
- * What the locks of one quorum share: settings, the size of the quorum, the connections to the instances, and hints.
+ * The state that the locks of one quorum share: settings, the size of the quorum, the connections to the instances, and hints.
  */
 
 import type { Instance } from '../../client/instance.ts';
 import { Hints } from '../fence/token-hint.ts';
-import { type CallHeads, Joiner } from '../instance/call-words.ts';
+import { Joiner } from '../instance/call-words.ts';
 import { EndOfTick } from '../instance/end-of-tick.ts';
 import { RequestBatcher } from '../instance/request-batcher.ts';
 import { loadScripts, type Scripts } from '../instance/script.ts';
@@ -14,8 +14,8 @@ import { driftMs } from '../round/validity.ts';
 import { EventReporter } from '../telemetry/event-reporter.ts';
 import { Cancellations } from './cancellation.ts';
 import { FirstAsked } from './first-asked.ts';
-import { instanceTimeoutOf, type RedlockOptions, type Settings, settingsOf } from './option.ts';
-import { assertDisks, restartSignsOf, scriptsFor } from './restart.ts';
+import { type RedlockOptions, type Settings, settingsOf } from './option.ts';
+import { assertDisks, headsOf, OVERLAP_MS, policyOf } from './restart.ts';
 
 /**
  * The safety measures of rounds and scripts. Each can be switched off, only for tests that show that it is needed.
@@ -27,6 +27,12 @@ export interface Safeguards {
   readonly drift: boolean;
   /** A lost round is released at every instance, not only at those that granted it. */
   readonly releaseOnAll: boolean;
+  /** How long a replaced master may go on accepting writes, ms. */
+  readonly overlapMs: number;
+  /** The longest TTL that survives data loss without its holder's help, ms. The lab scales it down with its TTLs. */
+  readonly protectedTtlMs: number;
+  /** Holders confirm their locks in the background, and reclaim them during a grace period. */
+  readonly reasserts: boolean;
   /** The scripts themselves. */
   readonly scripts: Scripts;
 }
@@ -35,17 +41,21 @@ export interface QuorumContext {
   readonly settings: Settings;
   readonly quorum: Quorum;
   readonly batchers: readonly RequestBatcher[];
+  readonly hasCluster: boolean;
   /** The indexes of all instances. */
   readonly everyone: readonly number[];
   readonly firstAsked: FirstAsked;
   readonly endOfTick: EndOfTick;
   readonly endOfTurn: EndOfTick;
+  /** Cancels acquisitions. */
   readonly cancellations: Cancellations;
+  /** Cancels extensions, which go on while `close` waits for callbacks. */
+  readonly renewals: Cancellations;
   readonly sharedTimer: SharedTimer;
   readonly hints: Hints;
   readonly reporter: EventReporter;
   readonly safeguards: Safeguards;
-  /** How long an instance does not vote after a restart: the longest lock, measured by the slowest clock. */
+  /** The grace period after data loss: the longest protected lock, measured by the slowest clock. */
   readonly quarantineMs: number;
 }
 
@@ -54,22 +64,34 @@ export function buildContext(
   instances: readonly Instance[],
   options: RedlockOptions,
   without: Partial<Safeguards>,
+  onReconnect: () => void,
 ): QuorumContext {
   const settings = settingsOf(options);
   const quorum = quorumOf(instances.length, options.tolerate, options.quorum);
   assertDistinct(instances);
   if (settings.waitForDisk) assertDisks(instances);
-  const scripts = scriptsFor(settings, without.scripts ?? loadScripts());
-  const quarantineMs = Math.ceil(settings.maxTtlMs + driftMs(settings.maxTtlMs, settings.clockRateBound));
+  const safeguards: Safeguards = {
+    validity: true,
+    drift: true,
+    releaseOnAll: true,
+    overlapMs: OVERLAP_MS,
+    protectedTtlMs: settings.protectedTtlMs,
+    reasserts: true,
+    scripts: loadScripts(),
+    ...without,
+  };
+  const policy = policyOf(settings, { ...safeguards, isAlone: instances.length === 1 });
   const endOfTick = new EndOfTick();
   const joiner = new Joiner();
   const endOfTurn = new EndOfTick((callback) => settings.world.defer(callback));
-  const heads = headsOf(settings, quarantineMs, false);
-  const clusterHeads = headsOf(settings, quarantineMs, true);
+  const heads = headsOf(settings, policy, 'PUBLISH');
+  const clusterHeads = headsOf(settings, policy, 'SPUBLISH');
   const batchers = instances.map((instance, index) => {
     const { prefix, world } = settings;
     return new RequestBatcher(instance, {
-      scripts,
+      scripts: safeguards.scripts,
+      policy,
+      onReconnect,
       heads: instance.isCluster === true ? clusterHeads : heads,
       prefix,
       world,
@@ -79,7 +101,6 @@ export function buildContext(
       joiner,
     });
   });
-  const safeguards = { validity: true, drift: true, releaseOnAll: true, ...without, scripts };
   const reporter = new EventReporter(settings.telemetry);
   const hints = new Hints(settings.world);
   const sharedTimer = new SharedTimer(settings.world);
@@ -88,45 +109,24 @@ export function buildContext(
     settings,
     quorum,
     batchers,
+    hasCluster: instances.some(({ isCluster }) => isCluster === true),
     everyone: [...batchers.keys()],
     firstAsked: new FirstAsked(batchers, { quorum, endOfTurn, hasSpares: settings.spareAfterMs > 0 }),
     endOfTick,
     endOfTurn,
     cancellations,
+    renewals: new Cancellations(),
     sharedTimer,
     hints,
     reporter,
     safeguards,
-    quarantineMs,
+    quarantineMs: policy.graceMs,
   };
 }
 
 /** The allowance for clock drift that is subtracted from a TTL. */
 export function driftOf(context: QuorumContext, ttlMs: number): number {
   return context.safeguards.drift ? driftMs(ttlMs, context.settings.clockRateBound) : 0;
-}
-
-function headsOf(settings: Settings, quarantineMs: number, isCluster: boolean): CallHeads {
-  const { tombstoneMs, counterIdleMs } = settings;
-  const publish = isCluster ? 'SPUBLISH' : 'PUBLISH';
-  const idle = String(counterIdleMs);
-  const onDiskWithinMs = settings.waitForDisk ? instanceTimeoutOf(settings, settings.maxTtlMs) : undefined;
-  const { sign, looksForRestart, countsRuns } = restartSignsOf(settings, isCluster);
-  const vote = { hasRecord: true, args: [sign, String(quarantineMs), idle], onDiskWithinMs, looksForRestart };
-  const record = { hasRecord: false, args: [countsRuns ? 'run-id' : 'record'] };
-  return {
-    acquire: vote,
-    share: vote,
-    join: { hasRecord: true, args: [idle], onDiskWithinMs },
-    raise: { hasRecord: true, args: [idle], onDiskWithinMs },
-    extend: { hasRecord: false, args: [], onDiskWithinMs },
-    release: { hasRecord: false, args: [String(tombstoneMs), publish] },
-    inspect: record,
-    admit: record,
-    want: { hasRecord: false, args: [] },
-    look: { hasRecord: false, args: [] },
-    queue: { hasRecord: false, args: [publish] },
-  };
 }
 
 /** An instance that is given twice would have two votes but only one memory. */

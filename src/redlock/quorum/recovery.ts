@@ -1,5 +1,6 @@
 /**
- * Recovery: how an instance that has lost its data comes to vote again, and how a new quorum starts.
+ * Recovery: how an instance that has lost its data comes to vote again, and how a new quorum starts. (check.lua handles
+ * what one instance can know by itself: it starts grace periods, and starts a quorum of one.)
  *
  * - All instances answer, and none has a record: the quorum is new, and votes at once. (If all instances have lost
  *   their data, it looks the same: their locks are gone without a trace. Tokens then continue from the servers'
@@ -9,20 +10,21 @@
  *   while its mark is there, and stores the marks of all instances in its record.
  * - Other instances have a record, and one of those contains the mark of this one: it has not changed since that
  *   time, and the client that started the others died or failed before it reached this one. So it starts, too.
- * - Other instances have a record, and none contains its mark: it has lost its data. It waits for as long as the
- *   longest lock may live. Then it takes the largest counter of n − q + 1 others, at least one of which was in any
+ * - Other instances have a record, and none contains its mark: it has lost its data. It waits for a grace
+ *   period. Then it takes the largest counter of n − q + 1 others, at least one of which was in any
  *   earlier quorum. The counters are read after the wait, because until then a lock may still be confirmed at the
  *   others.
  * - All have restarted at once and none votes: after all waits, the largest counter of all instances and the clock
  *   are used. This is a fallback, which the proof does not cover.
  */
 import { isError } from '../../base/error.ts';
+import type { Timer } from '../../base/world.ts';
 import { numberOf, textOf } from '../../client/reply-word.ts';
 import type { Request } from '../instance/request.ts';
 import type { RequestBatcher } from '../instance/request-batcher.ts';
 import type { Verdict } from '../round/error.ts';
 import { type Quorum, readersOf } from '../round/quorum.ts';
-import { instanceTimeoutOf } from './option.ts';
+import { instanceTimeoutOf, patienceOf } from './option.ts';
 import type { QuorumContext } from './quorum-context.ts';
 
 /** How long to wait, on average, before the instances are read again if the last reading changed nothing. */
@@ -164,7 +166,7 @@ export class Recovery {
     const { batchers, settings } = this.#context;
     const record = batchers.map((batcher) => batcher.recordBeside(key)).join(' ');
     const seen = this.#records.get(record)?.seen ?? [];
-    const silence = `no answer within ${instanceTimeoutOf(settings, settings.maxTtlMs)} ms (instanceTimeoutMs)`;
+    const silence = `no answer within ${patienceOf(settings, 0)} ms`;
     const isNew =
       seen.some(isAmnesiac) && seen.every((state) => isAmnesiac(state) || state.kind === 'silent');
     const silent = seen.flatMap((state, index) => {
@@ -217,17 +219,32 @@ export class Recovery {
   async #inspect(known: KnownRecord, key: string): Promise<readonly RecordState[]> {
     const { batchers, settings } = this.#context;
     const nonce = settings.world.randomName(NONCE_BYTES);
-    const states = await Promise.all(
-      batchers.map(async (_, i) => readState(await this.#ask(i, key, 'inspect', [`${nonce}.${i}`]))),
-    );
+    const states = new Array<RecordState>(batchers.length).fill({ kind: 'silent' });
+    let onRecord = () => {};
+    const readings = batchers.map(async (_, i) => {
+      const state = readState(await this.#ask(i, key, 'inspect', [`${nonce}.${i}`]));
+      states[i] = state;
+      if (state.kind === 'voting') onRecord();
+    });
+    // A new quorum needs every answer. Once an instance is known to vote, slow ones are no longer waited for.
+    let timer: Timer | undefined;
+    await new Promise<unknown>((resolve) => {
+      const afterMs = instanceTimeoutOf(settings, settings.maxTtlMs);
+      onRecord = () => {
+        timer ??= settings.world.setTimer(() => resolve(undefined), afterMs, { keepsAlive: true });
+      };
+      void Promise.all(readings).then(resolve);
+    });
+    onRecord = () => {};
+    timer?.cancel();
     known.seen = states.map((one, i) => {
       const before = known.seen[i];
       return one.kind === 'silent' && before !== undefined && before.kind !== 'silent' ? before : one;
     });
-    return states;
+    return [...states];
   }
 
-  /** Sends one request, with the usual time limit of an instance. */
+  /** Sends one request; resolves to undefined if there is no answer in time. */
   #ask(
     instance: number,
     key: string,
@@ -239,7 +256,8 @@ export class Recovery {
     if (batcher === undefined) return Promise.resolve(undefined);
     const request: Request = { script, keys: [batcher.recordBeside(key)], args };
     return new Promise((resolve) => {
-      const afterMs = instanceTimeoutOf(settings, settings.maxTtlMs);
+      const isDown = batcher.instance.connectionError?.() !== undefined;
+      const afterMs = isDown ? instanceTimeoutOf(settings, settings.maxTtlMs) : patienceOf(settings, 0);
       const timer = settings.world.setTimer(() => resolve(undefined), afterMs, { keepsAlive: true });
       batcher.send(request, (answer) => {
         timer.cancel();

@@ -1,32 +1,56 @@
-/**
- * What a restart of an instance means for its votes, by the options `restart` and `waitForDisk`: by what the scripts notice that it may
- * have lost locks.
- */
-import type { Instance, Script } from '../../client/instance.ts';
-import { type ScriptName, type Scripts, scriptOf } from '../instance/script.ts';
-import type { Settings } from './option.ts';
+/** Turns the options `restart`, `maxTtlMs` and `waitForDisk` into the arguments of the scripts. */
+import type { Instance } from '../../client/instance.ts';
+import type { CallHeads, HeadsBySign } from '../instance/call-words.ts';
+import type { RestartPolicy, Sign } from '../instance/restart-check.ts';
+import { driftMs } from '../round/validity.ts';
+import { instanceTimeoutOf, type Settings } from './option.ts';
 
-/**
- * If a server knows a script, a client has checked its run id when it loaded the script. Clients that do not make
- * this check therefore use scripts with a different text.
- */
-export function scriptsFor({ restart, waitForDisk }: Settings, scripts: Scripts): Scripts {
-  if (!waitForDisk && (restart === 'record' || restart === 'run-id')) return scripts;
-  const apart = ({ name, source }: Script) =>
-    scriptOf(name as ScriptName, `${source}\n-- From a client that does not look for restarts.\n`);
-  return { ...scripts, acquire: apart(scripts.acquire), share: apart(scripts.share) };
+/** How long a replaced master may go on accepting writes. After SENTINEL FAILOVER, we measured 11 s. */
+export const OVERLAP_MS = 15_000;
+
+export function policyOf(
+  { restart, waitForDisk, clockRateBound }: Settings,
+  given: { readonly protectedTtlMs: number; readonly overlapMs: number; readonly isAlone: boolean },
+): RestartPolicy {
+  const { protectedTtlMs, overlapMs, isAlone } = given;
+  return {
+    // Votes that are on disk outlast a restart.
+    mode: waitForDisk && restart === 'record' ? 'disk' : restart,
+    graceMs: Math.ceil(protectedTtlMs + driftMs(protectedTtlMs, clockRateBound)),
+    overlapMs,
+    isAlone,
+  };
 }
 
-/**
- * The arguments of the scripts that concern restarts. If votes are on disk, they outlast a restart, so only a lost
- * record counts. On a cluster each slot has its own record, and a script that was loaded for one slot says nothing
- * about the others.
- */
-export function restartSignsOf({ restart, waitForDisk }: Settings, isCluster: boolean) {
-  if (restart === 'nothing') return { sign: 'nothing', looksForRestart: false, countsRuns: false };
-  if (restart === 'run-id') return { sign: 'run-id', looksForRestart: false, countsRuns: true };
-  if (restart === 'disk' || waitForDisk) return { sign: 'disk', looksForRestart: false, countsRuns: false };
-  return { sign: isCluster ? 'memory' : 'record', looksForRestart: !isCluster, countsRuns: true };
+/** @param publish the command that notifies waiting clients */
+export function headsOf(settings: Settings, policy: RestartPolicy, publish: string): HeadsBySign {
+  const idle = String(settings.counterIdleMs);
+  const onDiskWithinMs = settings.waitForDisk ? instanceTimeoutOf(settings, settings.maxTtlMs) : undefined;
+  const recovery = { args: [policy.mode === 'record' || policy.mode === 'run-id' ? 'run-id' : 'record'] };
+  const build = (sign: Sign): CallHeads => {
+    const args = [sign, String(policy.graceMs), idle];
+    const vote = { keys: 'witness', args, needsCheck: true, isVote: true, onDiskWithinMs } as const;
+    const followUp = { keys: 'record', args: [idle], isVote: true, onDiskWithinMs } as const;
+    return {
+      acquire: vote,
+      share: vote,
+      wait: vote,
+      adopt: vote,
+      extend: { ...vote, isVote: false },
+      peek: { keys: 'witness', args, needsCheck: true },
+      release: { keys: 'witness', args: [...args, String(settings.tombstoneMs), publish] },
+      join: followUp,
+      raise: followUp,
+      inspect: recovery,
+      admit: recovery,
+      schedule: { args: [], onDiskWithinMs },
+      want: { args: [] },
+      look: { args: [] },
+      queue: { args: [publish] },
+    };
+  };
+  const built: { [Each in Sign]?: CallHeads } = {};
+  return (sign) => (built[sign] ??= build(sign));
 }
 
 /** @throws TypeError for an instance that cannot wait for its disk */
@@ -34,6 +58,6 @@ export function assertDisks(instances: readonly Instance[]): void {
   for (const { name, evaluateOnDisk } of instances)
     if (evaluateOnDisk === undefined)
       throw new TypeError(
-        `${name} cannot wait for its disk: waitForDisk needs a plain client of ioredis or node-redis`,
+        `${name} cannot wait for its disk: waitForDisk needs an Engine or a plain client of ioredis or node-redis`,
       );
 }

@@ -2,15 +2,19 @@
  * Runs one round: passes answers, time-outs and the caller's signal to the reducer (round/), and sends the requests
  * that it asks for. Continues to listen after the round is decided, because grants may arrive late and must be
  * released.
+ *
+ * The instance timeout decides when to ask the other instances and when to repeat a request. It ends a round only if
+ * waiting can't help or holds others up; otherwise a slow answer counts until the caller's patience or the lease runs out.
  */
 
 import type { Instance } from '../../client/instance.ts';
 import type { ResourceKeys } from '../instance/key.ts';
 import { type Claim, type Request, raiseRequest } from '../instance/request.ts';
-import type { Timed } from '../instance/shared-timer.ts';
+import { TIMER_GRAIN_MS, type Timed } from '../instance/shared-timer.ts';
 import type { Verdict } from '../round/error.ts';
 import {
   askedOf,
+  type InstanceState,
   notifierOf,
   openRound,
   type Round,
@@ -19,7 +23,7 @@ import {
   type RoundRule,
   stepRound,
 } from '../round/round.ts';
-import { elapsedMs, LEAST_VALIDITY_MS, type Lease, momentOf } from '../round/validity.ts';
+import { elapsedMs, LEAST_VALIDITY_MS, type Lease, type Moment, momentOf } from '../round/validity.ts';
 import { cannotVote, readExtension, readVote, type Vote } from '../round/vote.ts';
 import type { Cancellation } from './cancellation.ts';
 import { instanceTimeoutOf } from './option.ts';
@@ -38,7 +42,16 @@ export interface RoundTerms {
   readonly cancellation: Cancellation | undefined;
   /** The instances that are asked at once. The others are asked later, if they are still needed. */
   readonly asked: readonly number[];
+  /** How long to wait for answers that are still needed, ms. */
+  readonly patienceMs: number;
+  /** The start of the lease, if that is before this round. */
+  readonly since?: Moment;
+  /** Gives a grant back if the round is lost. Default: a release. */
+  readonly undo?: Request | undefined;
 }
+
+/** A request without an answer is repeated after this many instance timeouts, and then after twice as many each time. */
+const FIRST_REPEAT_AFTER_TIMEOUTS = 3;
 
 export class RoundRunner implements Timed {
   readonly claim: Claim;
@@ -53,7 +66,10 @@ export class RoundRunner implements Timed {
   tookMs = 0;
   /** When the spares are asked, or when the time of those that were asked is over. */
   dueAtMs = 0;
-  #asksSpares = false;
+  #timeouts = 0;
+  #repeatAtTimeout = FIRST_REPEAT_AFTER_TIMEOUTS;
+  /** Instances that had not answered when others refused the round. They only need a release if they don't refuse, too. */
+  #undecided: Set<number> | undefined;
   /** The token that is proposed, and from the first grant on that of the grants. */
   #token: number;
   /** How many more grants win the round; 0 if more than a count of them is needed to know that. */
@@ -80,7 +96,7 @@ export class RoundRunner implements Timed {
     this.claim = claim;
     this.#token = terms.request.usual ?? 0;
     this.#missing = terms.givesBack ? context.quorum.votes : 0;
-    const lease = { since: momentOf(settings.world), ttlMs, driftMs: driftOf(context, ttlMs) };
+    const lease = { since: terms.since ?? momentOf(settings.world), ttlMs, driftMs: driftOf(context, ttlMs) };
     this.lease = lease;
     const budgetMs = ttlMs - lease.driftMs - Math.max(minValidityMs, LEAST_VALIDITY_MS);
     this.#budgetMs = safeguards.validity ? budgetMs : Number.POSITIVE_INFINITY;
@@ -128,8 +144,19 @@ export class RoundRunner implements Timed {
 
   /** Sends the releases of the claim. */
   get pendingReleases(): PendingReleases {
-    this.#pendingReleases ??= new PendingReleases(this.#context, this.claim, this.#terms.ttlMs);
+    this.#pendingReleases ??= new PendingReleases(
+      this.#context,
+      this.claim,
+      this.#terms.ttlMs,
+      this.#terms.undo,
+    );
     return this.#pendingReleases;
+  }
+
+  /** Whether every instance that was asked has answered `held`, once. No release of the claim has been sent then. */
+  get isCleanRefusal(): boolean {
+    if (this.#pendingReleases !== undefined) return false;
+    return this.round.states.every((state) => state.kind === 'spare' || isHeld(state));
   }
 
   /** Whether any instance has answered anything but a grant. */
@@ -155,21 +182,66 @@ export class RoundRunner implements Timed {
     const { batchers, quorum } = this.#context;
     this.#onDecided = onDecided;
     for (let i = 0; i < asked.length; i++) batchers[asked[i] as number]?.send(request, this.#hear);
-    this.#forgetSignal = cancellation?.onCancel(() => this.cancel());
+    this.#forgetSignal = cancellation?.onCancel(() => this.#cancel());
     this.#awaitAnswers(this.lease.since.monotonicMs, asked.length < quorum.instances);
   }
 
+  /** Decides the round with answers that have come without a request: grants that a release has handed over. */
+  replay(answers: readonly (readonly [instance: number, vote: Vote])[]): void {
+    for (const [instance, vote] of answers)
+      if (vote.kind === 'granted') this.#hear(vote.token, instance);
+      else this.#take('vote', instance, vote);
+  }
+
+  /** The locks are being closed. Extensions go on, because callbacks that are still running keep their locks. */
   cancel(): void {
+    if (this.#terms.givesBack) this.#cancel();
+  }
+
+  #cancel(): void {
     this.#dispatch({ kind: 'cancel' });
+    this.#releaseUndecided();
   }
 
   /** Instances that have not answered by now are not among the first to be asked next time. */
   onDue(): void {
-    this.round.states.forEach(({ kind }, index) => {
+    const { states, phase } = this.round;
+    states.forEach(({ kind }, index) => {
       if (kind === 'asked') this.#context.batchers[index]?.suspect();
     });
-    if (this.#asksSpares) this.#dispatch({ kind: 'ask-spares' });
-    else this.#dispatch({ kind: 'time-out', afterMs: this.#timeoutMs(), elapsedMs: this.#elapsedMs() });
+    if (phase === 'lost') this.#releaseUndecided();
+    else if (states.some(({ kind }) => kind === 'spare')) this.#dispatch({ kind: 'ask-spares' });
+    else if (this.#isWorthWaiting()) this.#keepWaiting();
+    else this.#dispatch({ kind: 'time-out', afterMs: Math.round(this.#elapsedMs()), elapsedMs: 0 });
+  }
+
+  /** False if a client knows why its instance is silent, or if this round and a rival keep each other from a quorum. */
+  #isWorthWaiting(): boolean {
+    const { batchers, quorum, sharedTimer } = this.#context;
+    const { states } = this.round;
+    if (this.#leftMs() < TIMER_GRAIN_MS || sharedTimer.isClosing) return false;
+    if (states.some(isHeld) && states.some(({ kind }) => kind === 'granted')) return false;
+    const mayCount = states.filter(({ kind }, index) =>
+      isSilent(kind) ? batchers[index]?.instance.connectionError?.() === undefined : kind !== 'against',
+    );
+    return mayCount.length >= quorum.votes;
+  }
+
+  #keepWaiting(): void {
+    const { settings, sharedTimer } = this.#context;
+    this.dueAtMs = settings.world.monotonicMs() + Math.min(this.#timeoutMs(), this.#leftMs());
+    sharedTimer.add(this);
+    if (++this.#timeouts < this.#repeatAtTimeout) return;
+    this.#repeatAtTimeout *= 2;
+    // The request or its answer may have been lost. The scripts give a second copy the same answer.
+    this.round.states.forEach(({ kind }, instance) => {
+      if (kind === 'raising') this.#raise(instance, this.round.token);
+      else if (kind === 'asked') this.#context.batchers[instance]?.send(this.#terms.request, this.#hear);
+    });
+  }
+
+  #leftMs(): number {
+    return Math.min(this.#terms.patienceMs, this.#budgetMs) - this.#elapsedMs();
   }
 
   /** Reports the decided round of an acquisition. @param attempt counts from 1 */
@@ -260,6 +332,9 @@ export class RoundRunner implements Timed {
     if (vote.kind === 'granted' || vote.kind === 'held') this.#learn(vote.token);
     else if (cannotVote(vote)) this.#context.batchers[instance]?.suspect();
     this.#dispatch({ kind, instance, vote, elapsedMs: this.#elapsedMs() });
+    if (this.#undecided?.delete(instance) !== true) return;
+    if (this.#undecided.size === 0) this.#context.sharedTimer.delete(this);
+    if (vote.kind !== 'held' && vote.kind !== 'granted') this.pendingReleases.releaseUnused(instance);
   }
 
   #dispatch(event: RoundEvent): void {
@@ -284,14 +359,40 @@ export class RoundRunner implements Timed {
         this.#awaitAnswers(this.#context.settings.world.monotonicMs(), false);
         return;
       case 'release':
-        if (wasOpen) this.pendingReleases.releaseUnused(effect.instance);
+        if (wasOpen) this.#giveBack(effect.instance);
         else this.pendingReleases.releaseLate(effect.instance);
         return;
       case 'raise':
-        batchers[effect.instance]?.send(raiseRequest(this.claim, effect.token), (answer) =>
-          this.#take('raise-vote', effect.instance, readVote(answer)),
-        );
+        this.#raise(effect.instance, effect.token);
     }
+  }
+
+  #raise(instance: number, token: number): void {
+    this.#context.batchers[instance]?.send(raiseRequest(this.claim, token), (answer) =>
+      this.#take('raise-vote', instance, readVote(answer)),
+    );
+  }
+
+  /** Releases the claim of a lost round, except where it was refused: a refusal writes nothing. */
+  #giveBack(instance: number): void {
+    const { states } = this.round;
+    const state = states[instance];
+    const wasSentOnce = this.#timeouts < FIRST_REPEAT_AFTER_TIMEOUTS;
+    if (wasSentOnce && state !== undefined && isHeld(state)) return;
+    if (!wasSentOnce || state?.kind !== 'asked' || !states.some(isHeld)) {
+      this.pendingReleases.releaseUnused(instance);
+      return;
+    }
+    this.#undecided ??= new Set();
+    this.#undecided.add(instance);
+    this.#context.sharedTimer.add(this);
+  }
+
+  #releaseUndecided(): void {
+    if (this.#undecided === undefined) return;
+    this.#context.sharedTimer.delete(this);
+    for (const instance of this.#undecided) this.pendingReleases.releaseUnused(instance);
+    this.#undecided = undefined;
   }
 
   /**
@@ -301,8 +402,7 @@ export class RoundRunner implements Timed {
   #awaitAnswers(sinceMs: number, hasSpares: boolean): void {
     const { settings, sharedTimer } = this.#context;
     const timeoutMs = this.#timeoutMs();
-    this.#asksSpares = hasSpares && settings.spareAfterMs < timeoutMs;
-    this.dueAtMs = sinceMs + (this.#asksSpares ? settings.spareAfterMs : timeoutMs);
+    this.dueAtMs = sinceMs + (hasSpares ? Math.min(settings.spareAfterMs, timeoutMs) : timeoutMs);
     sharedTimer.add(this);
   }
 
@@ -315,10 +415,18 @@ export class RoundRunner implements Timed {
   }
 }
 
+function isHeld(state: InstanceState): boolean {
+  return state.kind === 'against' && state.vote.kind === 'held';
+}
+
+function isSilent(kind: InstanceState['kind']): boolean {
+  return kind === 'asked' || kind === 'raising';
+}
+
 /** The answer of an instance; if it is none, with what is wrong with the connection. */
-function verdictOf(instance: Instance, vote: Vote | { readonly kind: 'unanswered' }): Verdict {
-  const isSilent = vote.kind === 'timed-out' || vote.kind === 'down' || vote.kind === 'unanswered';
-  const connectionError = isSilent ? instance.connectionError?.() : undefined;
+export function verdictOf(instance: Instance, vote: Vote | { readonly kind: 'unanswered' }): Verdict {
+  const isMissing = vote.kind === 'timed-out' || vote.kind === 'down' || vote.kind === 'unanswered';
+  const connectionError = isMissing ? instance.connectionError?.() : undefined;
   const verdict: Verdict = { instance: instance.name, ...vote };
   return connectionError === undefined ? verdict : { ...verdict, connectionError };
 }

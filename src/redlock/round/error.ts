@@ -11,7 +11,7 @@ export type Verdict = {
 
 /** Why a lock was not granted. */
 export type UnavailableReason =
-  /** No quorum of instances granted it. */
+  /** No quorum of instances granted it: another client holds it, or too few instances are available. */
   | 'refused'
   /** A quorum granted it, but too late for the TTL. */
   | 'too-late'
@@ -21,8 +21,8 @@ export type UnavailableReason =
   | 'queued';
 
 /**
- * The lock could not be acquired in the given time. `verdicts` has the answer of each instance in the last round:
- * held by another client and for how long, down and why, timed out, quarantined.
+ * The lock could not be acquired or extended. `isContention` tells a lock that is held by someone else from an outage;
+ * for an outage, the message and `cause` say what is wrong. `verdicts` has each instance's answer in the last round.
  */
 export class LockUnavailable extends Error {
   static {
@@ -35,6 +35,8 @@ export class LockUnavailable extends Error {
   readonly quorum: number;
   /** How many rounds were made. */
   readonly attempts: number;
+  /** True if Redis works, and another caller holds the lock or is ahead in its queue. False for an outage. */
+  readonly isContention: boolean;
 
   constructor(evidence: {
     readonly resources: readonly string[];
@@ -44,8 +46,13 @@ export class LockUnavailable extends Error {
     readonly attempts: number;
     /** Sentences about what can be done. Default none. */
     readonly advice?: readonly string[];
+    /** The operation that failed. Default `acquire`. */
+    readonly action?: string;
   }) {
-    super([describe(evidence), ...(evidence.advice ?? [])].join('. '));
+    const isContention = isContended(evidence);
+    const cause = isContention ? undefined : evidence.verdicts.map(causeOf).find(Boolean);
+    super([describe(evidence, isContention), ...(evidence.advice ?? [])].join('. '), cause && { cause });
+    this.isContention = isContention;
     this.name = 'LockUnavailable';
     this.resources = evidence.resources;
     this.reason = evidence.reason;
@@ -80,8 +87,10 @@ export class LockLost extends Error {
     readonly reason: LossReason;
     readonly atMs: number;
     readonly verdicts?: readonly Verdict[];
+    /** Replaces the usual words for the reason. */
+    readonly detail?: string | undefined;
   }) {
-    super(`the lock on ${evidence.resources.join(', ')} ${LOSSES[evidence.reason]}`);
+    super(`the lock on ${evidence.resources.join(', ')} ${evidence.detail ?? LOSSES[evidence.reason]}`);
     this.name = 'LockLost';
     this.resources = evidence.resources;
     this.reason = evidence.reason;
@@ -96,23 +105,46 @@ const LOSSES: Readonly<Record<LossReason, string>> = {
   released: 'was released',
 };
 
-function describe(evidence: {
+interface Refusal {
   readonly resources: readonly string[];
   readonly reason: UnavailableReason;
   readonly verdicts: readonly Verdict[];
   readonly quorum: number;
-}): string {
-  const { resources, reason, verdicts, quorum } = evidence;
-  const names = resources.join(', ');
-  if (reason === 'queued') return `the lock on ${names} was held or awaited by others of this process`;
-  if (reason === 'behind') return `the lock on ${names} was held or awaited by others who came first`;
-  const what = reason === 'too-late' ? 'was granted too late' : `needs ${quorum} of ${verdicts.length} votes`;
-  const said = verdicts.map((verdict) => `${verdict.instance}: ${describeVerdict(verdict)}`);
-  return `the lock on ${names} ${what} (${said.join('; ')})`;
+  readonly action?: string;
+}
+
+/** Whether a holder was seen, and enough instances work that the lock could have been granted without it. */
+export function isContended({ reason, verdicts, quorum }: Omit<Refusal, 'resources'>): boolean {
+  if (reason === 'queued' || reason === 'behind') return true;
+  return verdicts.some(({ kind }) => kind === 'held') && verdicts.filter(isWorking).length >= quorum;
+}
+
+function isWorking({ kind }: Verdict): boolean {
+  return kind === 'held' || kind === 'granted' || kind === 'unanswered';
+}
+
+function causeOf(verdict: Verdict): Error | undefined {
+  return verdict.connectionError ?? (verdict.kind === 'down' ? verdict.cause : undefined);
+}
+
+function describe(refusal: Refusal, isContention: boolean): string {
+  const { resources, reason, verdicts, quorum, action = 'acquire' } = refusal;
+  const lock = `the lock on ${resources.join(', ')}`;
+  if (reason === 'queued') return `${lock} is held or awaited by other callers in this process`;
+  if (reason === 'behind') return `${lock} is held or awaited by other callers that came first`;
+  const held = verdicts.find((verdict) => verdict.kind === 'held');
+  if (isContention && held !== undefined) return `${lock} is taken by another client (${describeVote(held)})`;
+  // An instance that the round didn't wait for is not at fault.
+  const known = verdicts.filter(({ kind, connectionError }) => kind !== 'unanswered' || connectionError);
+  const said = known.map((verdict) => `${verdict.instance}: ${describeVerdict(verdict)}`).join('; ');
+  if (reason === 'too-late')
+    return `could not ${action} ${lock}: the answers came too late for its TTL (${said})`;
+  if (verdicts.length === 1) return `could not ${action} ${lock} (${said})`;
+  return `could not ${action} ${lock}, which needs ${quorum} of ${verdicts.length} instances (${said})`;
 }
 
 function describeVerdict(verdict: Verdict): string {
-  const said = verdict.kind === 'unanswered' ? 'no answer when it was decided' : describeVote(verdict);
+  const said = verdict.kind === 'unanswered' ? 'no answer yet' : describeVote(verdict);
   const cause = verdict.connectionError?.message ?? '';
   return cause === '' || said.includes(cause) ? said : `${said}: ${cause}`;
 }

@@ -1,4 +1,4 @@
-/** Reads the answers of release.lua, as vote.ts does for votes. */
+/** Reads the answers of release-v2.lua, as vote.ts does for votes. */
 import { isError } from '../../base/error.ts';
 import { textOf } from '../../client/reply-word.ts';
 
@@ -14,7 +14,7 @@ export type ReleaseVerdict = { readonly instance: string } & (
   | { readonly kind: 'unanswered' }
 );
 
-/** How many resources were still held, from one answer of release.lua; undefined if it has failed. */
+/** How many resources were still held, from one answer of release-v2.lua; undefined if it has failed. */
 export function releasedIn(answer: unknown): number | undefined {
   if (typeof answer === 'number') return answer;
   return Array.isArray(answer) && answer[0] === 'released' ? Number(answer[1]) : undefined;

@@ -133,7 +133,10 @@ export function notifierOf({ states, token }: Round): number {
 
 function takeVote(round: Round, instance: number, vote: Vote, elapsedMs: number): Step {
   const state = round.states[instance];
-  if (state === undefined || !awaits(state)) return [round, NONE];
+  if (state === undefined) return [round, NONE];
+  // The second answer to a request that was sent twice can still be a grant that nobody wants.
+  if (!awaits(state))
+    return [round, round.phase === 'lost' && vote.kind === 'granted' ? giveBackLate(round, instance) : NONE];
   if (vote.kind !== 'granted') return judge(withState(round, instance, { kind: 'against', vote }), elapsedMs);
   switch (round.phase) {
     case 'voting':

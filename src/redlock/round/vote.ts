@@ -19,6 +19,8 @@ export type Vote =
       readonly pttlMs: number;
       readonly token: number;
       readonly by?: 'readers' | 'waiting-writer';
+      /** @internal The holder's release will ignore the queue of waiters. */
+      readonly ignoresQueue?: true;
     }
   /** This value was released before: the request was delayed and found the tombstone. */
   | { readonly kind: 'released' }
@@ -26,10 +28,7 @@ export type Vote =
   | { readonly kind: 'lost' }
   /** The instance has no record: it is new, or has lost all its data. */
   | { readonly kind: 'amnesiac' }
-  /**
-   * The instance does not vote for `leftMs` more, while locks that it does not know may still be held: it has restarted with
-   * data that may be older, has lost its data, or cannot be sure.
-   */
+  /** The instance may have lost locks, so it grants no new ones for `leftMs` more: its grace period. */
   | { readonly kind: 'quarantined'; readonly leftMs: number; readonly why?: QuarantineReason }
   /** The quarantine is over, but the counters are not recovered yet. `untilMs` identifies the quarantine. */
   | { readonly kind: 'unrecovered'; readonly untilMs: number }
@@ -38,10 +37,19 @@ export type Vote =
   /** The instance did not answer in time. */
   | { readonly kind: 'timed-out'; readonly afterMs: number };
 
-/** Why an instance waits before it votes. */
-export type QuarantineReason = 'restarted' | 'emptied' | 'unsure';
+/**
+ * The cause of a grace period: a restart, the promotion of a replica, a hash slot that has moved to this node, the loss
+ * of all data, or one of these on a server that doesn't say which.
+ */
+export type QuarantineReason = 'restarted' | 'promoted' | 'moved' | 'emptied' | 'unsure';
 
-const QUARANTINE_REASONS: readonly string[] = ['restarted', 'emptied', 'unsure'] satisfies QuarantineReason[];
+const QUARANTINE_CAUSES: Readonly<Record<QuarantineReason, string>> = {
+  restarted: 'has restarted',
+  promoted: 'has been promoted from a replica',
+  moved: 'has taken over this hash slot',
+  emptied: 'has lost its data',
+  unsure: 'has loaded or copied its data',
+};
 
 /** Counters are exact up to this value. */
 export const MAX_TOKEN = Number.MAX_SAFE_INTEGER;
@@ -49,7 +57,7 @@ export const MAX_TOKEN = Number.MAX_SAFE_INTEGER;
 const GARBAGE_LENGTH = 80;
 const EXTENDED: Vote = { kind: 'granted', token: 0 };
 
-/** Reads one answer of extend.lua. An extension is a grant with the token 0; a grant is not a valid answer here. */
+/** Reads one answer of extend-v2.lua. An extension is a grant with the token 0; a grant is not a valid answer here. */
 export function readExtension(answer: unknown): Vote {
   if (Array.isArray(answer) && textOf(answer[0]) === 'extended') return EXTENDED;
   const vote = readVote(answer);
@@ -95,13 +103,15 @@ function readHeld(answer: readonly unknown[], pttlMs: number): Vote {
   if (!Number.isFinite(pttlMs) || !(token >= 0)) return garbage(answer);
   const by = textOf(answer[3]);
   if (by === 'readers' || by === 'waiting-writer') return { kind: 'held', pttlMs, token, by };
-  return { kind: 'held', pttlMs, token };
+  return by === 'unqueued'
+    ? { kind: 'held', pttlMs, token, ignoresQueue: true }
+    : { kind: 'held', pttlMs, token };
 }
 
 function readQuarantine(answer: readonly unknown[], leftMs: number): Vote {
   if (!(leftMs >= 0)) return garbage(answer);
   const why = textOf(answer[2]) ?? '';
-  if (!QUARANTINE_REASONS.includes(why)) return { kind: 'quarantined', leftMs };
+  if (!Object.hasOwn(QUARANTINE_CAUSES, why)) return { kind: 'quarantined', leftMs };
   return { kind: 'quarantined', leftMs, why: why as QuarantineReason };
 }
 
@@ -112,18 +122,18 @@ export function describeVote(vote: Vote): string {
       return `granted with token ${vote.token}`;
     case 'held':
       return vote.pttlMs < 0
-        ? 'held without an expiry'
+        ? 'held without a TTL'
         : `${HELD_BY[vote.by ?? 'one']} for ${vote.pttlMs} ms more`;
     case 'released':
       return 'already released';
     case 'lost':
-      return 'not ours';
+      return "doesn't have this lock";
     case 'amnesiac':
-      return 'has no record: it is new or has lost its data';
+      return "is new or has lost its data, and hasn't joined the quorum yet";
     case 'quarantined':
-      return `in quarantine for ${vote.leftMs} ms more`;
+      return `${QUARANTINE_CAUSES[vote.why ?? 'unsure']}, and its grace period lasts ${vote.leftMs} ms more`;
     case 'unrecovered':
-      return 'its counters are being recovered';
+      return 'is recovering its fencing counters';
     case 'down':
       return `down: ${vote.cause.message}`;
     case 'timed-out':

@@ -13,7 +13,7 @@ const FIRST_RETRY_MS = 100;
 const LONGEST_RETRY_MS = 5_000;
 
 export interface ChannelListener {
-  hear(value: string): void;
+  hear(message: string, instance: number): void;
   /** A release may have been published that was not received. */
   missed(): void;
 }
@@ -26,9 +26,14 @@ export class ReleaseChannel {
   readonly #listeners = new Set<ChannelListener>();
   readonly #stops = new Set<Unsubscribe>();
   readonly #retries = new Set<Timer>();
+  readonly #afterwards: ChannelListener['hear'] | undefined;
+  /** How many listeners it has had. */
+  uses = 0;
   #isClosed = false;
 
-  constructor(context: QuorumContext, name: string) {
+  /** @param afterwards gets the messages that arrive while there is no listener */
+  constructor(context: QuorumContext, name: string, afterwards?: ChannelListener['hear']) {
+    this.#afterwards = afterwards;
     this.#context = context;
     this.#name = name;
     this.ready = Promise.all(context.batchers.map((batcher) => this.#subscribe(batcher, 0)));
@@ -44,6 +49,7 @@ export class ReleaseChannel {
   }
 
   add(listener: ChannelListener): void {
+    this.uses++;
     this.#listeners.add(listener);
   }
 
@@ -51,8 +57,9 @@ export class ReleaseChannel {
     this.#listeners.delete(listener);
   }
 
-  hear(value: string): void {
-    for (const listener of this.#listeners) listener.hear(value);
+  #hear(message: string, instance: number): void {
+    if (this.#listeners.size === 0) this.#afterwards?.(message, instance);
+    for (const listener of this.#listeners) listener.hear(message, instance);
   }
 
   close(): void {
@@ -65,12 +72,17 @@ export class ReleaseChannel {
   async #subscribe(batcher: RequestBatcher, failures: number): Promise<void> {
     let stop: Unsubscribe | undefined;
     let isLost = false;
+    const instance = this.#context.batchers.indexOf(batcher);
     const onLost = () => {
       if (isLost) return;
       isLost = true;
       if (stop !== undefined && this.#stops.delete(stop)) this.#retry(batcher, 0);
     };
-    const unsubscribe = await batcher.subscribe(this.#name, (value) => this.hear(value), onLost);
+    const unsubscribe = await batcher.subscribe(
+      this.#name,
+      (message) => this.#hear(message, instance),
+      onLost,
+    );
     if (this.#isClosed) return unsubscribe?.();
     if (unsubscribe === undefined || isLost) return this.#retry(batcher, failures + 1);
     // A new function, because an instance may return the same one twice.

@@ -23,3 +23,13 @@ export function sleep(world: World, ms: number, cancellation?: Cancellation, wak
     const forget = waker?.onWake(finish);
   });
 }
+
+/** A waker that fires when the promise settles. */
+export function wakerOf(promise: Promise<unknown>): Waker {
+  return {
+    onWake: (wake) => {
+      promise.then(wake, wake);
+      return () => {};
+    },
+  };
+}

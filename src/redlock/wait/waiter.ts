@@ -1,164 +1,137 @@
 /**
- * Waiter: one caller that waits for a release. It wakes up when it is its turn, or when the callers before it have
- * not used theirs (seniority.ts).
+ * Everything that can end one caller's wait for a lock: a grant or an invitation in its inbox, if it has a place in the
+ * lock's queue, and a release on the lock's own channel, which wakes all other kinds of waiters at once.
  */
 import { microtask } from '../../base/event-loop.ts';
-import type { Timer, World } from '../../base/world.ts';
-import {
-  type HeardRelease,
-  SHORTEST_TURN_MS,
-  seniorityOf,
-  usualSeniority,
-  yieldAfterReleaseMs,
-  yieldMs,
-} from './seniority.ts';
+import type { ResourceKeys } from '../instance/key.ts';
+import type { QuorumContext } from '../quorum/quorum-context.ts';
+import type { Verdict } from '../round/error.ts';
+import { inboxOf, QueuePlace } from './queue-place.ts';
+import type { ReleaseFeed, Subscription } from './release-feed.ts';
 import type { Waker } from './sleep.ts';
 
-/** A waiter that has failed several times skips some releases, but tries at one of four on average. */
-const MOST_HALVINGS = 2;
-/** A turn may start this much later than it could, which saves setting a new timer. */
-const TURN_GRAIN_MS = 2;
-
-/** The last releases of one lock, or of all locks that one acquisition waits for. */
-export class ReleaseLog {
-  count = 0;
-  last: HeardRelease | undefined;
-  /** The values of the last three holders, and their seniorities; the latest first. */
-  readonly #values = ['', '', ''];
-  readonly #seniorities = [0, 0, 0];
-  /** The time between the last two releases. */
-  #afterMs = 0;
-
-  /**
-   * Adds a release. Returns false for one that is known already: several instances may publish it, on several
-   * channels, and one may arrive after the next release.
-   */
-  note(value: string, nowMs: number): boolean {
-    if (this.#values.includes(value)) return false;
-    this.#values.pop();
-    this.#values.unshift(value);
-    this.#seniorities.pop();
-    this.#seniorities.unshift(seniorityOf(value));
-    this.count++;
-    const afterMs = this.last === undefined ? 0 : nowMs - this.last.atMs;
-    this.last = {
-      seniority: usualSeniority(this.#seniorities),
-      atMs: nowMs,
-      // The shorter of the last two intervals, because time during which nobody held the lock does not count.
-      turnMs: Math.min(afterMs, this.#afterMs),
-    };
-    this.#afterMs = afterMs;
-    return true;
-  }
+/** The services that all waiters of a quorum share. */
+export interface WaiterServices {
+  readonly context: QuorumContext;
+  readonly releaseFeed: ReleaseFeed;
+  /** Identifies this Redlock object in the queues. */
+  readonly client: string;
+  /** Releases a grant that nobody waits for. */
+  readonly onStray: (keys: ResourceKeys, message: string, instance: number) => void;
 }
 
 export interface WaiterTerms {
-  readonly world: World;
-  readonly log: ReleaseLog;
-  /** Whether the longest-waiting caller goes first; otherwise every release wakes all waiters. */
-  readonly givesWay: boolean;
-  /** When this process released the lock while others waited. */
-  readonly contendedAtMs: number | undefined;
+  readonly ttlMs: number;
+  /** The channels of the lock's resources. */
+  readonly channels: readonly string[];
+  /** The resource whose queue the caller may join; undefined for kinds of locks that have none. */
+  readonly queued: ResourceKeys | undefined;
 }
 
 export class Waiter implements Waker {
+  readonly #services: WaiterServices;
   readonly #terms: WaiterTerms;
-  /** How many releases there were before this waiter. */
-  readonly #before: number;
+  #place: QueuePlace | undefined;
+  #inbox: Subscription | undefined;
+  #broadcasts: Subscription | undefined;
+  /** Several instances may publish the same release. */
+  #lastRelease = '';
   #isWoken = false;
-  /** How often it was woken. */
-  #wakes = 0;
-  /** The last release that it skipped, by its number. */
-  #skipped = -1;
   #wake: (() => void) | undefined;
-  /** Fires when the callers before this one have not used their turns. */
-  #turn: Timer | undefined;
-  #turnAtMs = 0;
 
-  constructor(terms: WaiterTerms) {
+  constructor(services: WaiterServices, terms: WaiterTerms) {
+    this.#services = services;
     this.#terms = terms;
-    this.#before = terms.log.count;
   }
 
-  /** How many releases this waiter has received. */
-  get heard(): number {
-    return this.#terms.log.count - this.#before;
+  /** The caller's place in the queue, once its inbox is open. */
+  get place(): QueuePlace | undefined {
+    if (this.#inbox?.hearsQuorum === true) this.#place ??= this.#newPlace();
+    return this.#place;
   }
 
-  /** Wakes up if it is its turn after the last release; otherwise sets a timer for that time. */
-  checkTurn(): void {
-    const { world, givesWay } = this.#terms;
-    if (!givesWay) {
-      this.#wakeUp();
-      return;
-    }
-    const nowMs = world.monotonicMs();
-    const yieldingMs = this.#yieldMs(nowMs);
-    const delayMs = yieldingMs <= 0 && this.#skipsRelease() ? SHORTEST_TURN_MS : yieldingMs;
-    if (delayMs > 0) this.#checkAgain(nowMs + delayMs, delayMs);
-    else this.#wakeUp();
+  /** Whether the next release can be expected to wake the caller. */
+  get hearsReleases(): boolean {
+    return (this.#broadcasts ?? this.#inbox)?.hearsQuorum === true;
   }
 
-  /** Clears earlier wake-ups. One that comes during the next round is kept for the wait after it. */
+  /** Joins a subscription that earlier callers have left open, so that the first request already waits. */
+  resume(): void {
+    const { releaseFeed, client } = this.#services;
+    const { queued, channels } = this.#terms;
+    if (queued !== undefined) {
+      if (releaseFeed.isOpen(inboxOf(queued, client))) this.#openInbox(queued);
+    } else if (channels.every((name) => releaseFeed.isOpen(name))) this.#openBroadcasts();
+  }
+
+  /**
+   * Subscribes to what will announce the release, given these refusals.
+   * @returns true if a subscription is new. The caller must then ask again, because it may have missed the release
+   */
+  async listen(verdicts: readonly Verdict[]): Promise<boolean> {
+    const { queued, ttlMs } = this.#terms;
+    const ignoresQueue = verdicts.some(
+      (one) => one.kind === 'held' && (one.by !== undefined || one.ignoresQueue),
+    );
+    const opened = [
+      queued !== undefined && this.#inbox === undefined && this.#openInbox(queued),
+      (queued === undefined || ignoresQueue) && this.#broadcasts === undefined && this.#openBroadcasts(),
+    ].filter((subscription) => subscription !== false);
+    if (opened.length === 0) return false;
+    await Promise.all(opened.map((subscription) => subscription.ready(ttlMs)));
+    return opened.some(({ hearsQuorum }) => hearsQuorum);
+  }
+
+  /** Forgets earlier wake-ups. One that comes during the next round is kept for the wait after it. */
   rearm(): void {
     this.#isWoken = false;
-    this.#turn?.cancel();
-    this.#turn = undefined;
   }
 
   onWake(wake: () => void): () => void {
-    if (this.#isWoken) {
-      microtask(wake);
-      return () => {};
-    }
-    this.#wake = wake;
+    if (this.#isWoken) microtask(wake);
+    else this.#wake = wake;
     return () => {
       this.#wake = undefined;
     };
   }
 
-  #yieldMs(nowMs: number): number {
-    const { contendedAtMs, log } = this.#terms;
-    const { heard } = this;
-    const ownYieldMs =
-      heard === 0 && contendedAtMs !== undefined ? yieldAfterReleaseMs(contendedAtMs, nowMs) : 0;
-    return log.last === undefined ? ownYieldMs : Math.max(ownYieldMs, yieldMs(log.last, heard, nowMs));
+  close(isAcquired: boolean): void {
+    this.#place?.leave(isAcquired);
+    this.#inbox?.close();
+    this.#broadcasts?.close();
   }
 
-  /**
-   * A waiter that has failed twice competes with others, so it skips some releases: one attempt alone is faster than
-   * ten at once.
-   */
-  #skipsRelease(): boolean {
-    const { heard } = this;
-    // Nobody took the lock after the release that was skipped.
-    if (heard === this.#skipped) return false;
-    const halvings = Math.min(this.#wakes - 1, MOST_HALVINGS);
-    if (halvings <= 0 || this.#terms.world.random() < 2 ** -halvings) return false;
-    this.#skipped = heard;
-    return true;
+  #openInbox(keys: ResourceKeys): Subscription {
+    const { releaseFeed, client, onStray } = this.#services;
+    const stray = (message: string, instance: number) => onStray(keys, message, instance);
+    const hear = (message: string, instance: number) =>
+      this.#place === undefined ? stray(message, instance) : this.#place.hear(message, instance);
+    this.#inbox = releaseFeed.subscribe([inboxOf(keys, client)], { hear, missed: this.#wakeUp }, stray);
+    return this.#inbox;
   }
 
-  /** One timer is enough for many releases: when it fires, it checks again. */
-  #checkAgain(atMs: number, afterMs: number): void {
-    if (this.#turn !== undefined && this.#turnAtMs <= atMs + TURN_GRAIN_MS) return;
-    const { world } = this.#terms;
-    this.#turn?.cancel();
-    this.#turnAtMs = atMs;
-    const check = () => {
-      if (this.#turn !== turn) return;
-      this.#turn = undefined;
-      this.checkTurn();
+  #openBroadcasts(): Subscription {
+    const hear = (value: string) => {
+      if (value !== this.#lastRelease) this.#wakeUp();
+      this.#lastRelease = value;
     };
-    // Deferred, because a busy process runs its timers before it reads the messages that have arrived.
-    const turn = world.setTimer(() => world.defer(check), afterMs, { keepsAlive: true });
-    this.#turn = turn;
+    this.#broadcasts = this.#services.releaseFeed.subscribe(this.#terms.channels, {
+      hear,
+      missed: this.#wakeUp,
+    });
+    return this.#broadcasts;
   }
 
-  #wakeUp(): void {
-    this.rearm();
-    this.#isWoken = true;
-    this.#wakes++;
-    this.#wake?.();
+  #newPlace(): QueuePlace | undefined {
+    const { context, client, onStray } = this.#services;
+    const { queued: keys, ttlMs } = this.#terms;
+    if (keys === undefined) return undefined;
+    const stray = (message: string, instance: number) => onStray(keys, message, instance);
+    return new QueuePlace(context, { keys, client, ttlMs, wake: this.#wakeUp, onStray: stray });
   }
+
+  readonly #wakeUp = (): void => {
+    this.#isWoken = true;
+    this.#wake?.();
+  };
 }

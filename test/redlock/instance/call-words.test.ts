@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { Joiner, wordsOf } from '../../../src/redlock/instance/call-words.ts';
 import type { Request } from '../../../src/redlock/instance/request.ts';
 
-const HEAD = { hasRecord: true, args: ['head'] };
+const HEAD = { keys: 'record', args: ['head'] } as const;
 const part = (name: string, script: Request['script'] = 'acquire') => ({
   request: { script, keys: [name], args: [`to ${name}`] },
 });
@@ -10,8 +10,10 @@ const part = (name: string, script: Request['script'] = 'acquire') => ({
 describe('the words of a call', () => {
   it('are the record, the head and the requests, in order', () => {
     const words = wordsOf(new Joiner().join([part('a'), part('b')]), HEAD, 'record');
-    expect(words).toEqual({ keys: ['record', 'a', 'b'], args: ['head', 'to a', 'to b'] });
-    expect(wordsOf(part('a').request, { ...HEAD, hasRecord: false }, 'record').keys).toEqual(['a']);
+    expect(words).toEqual({ head: HEAD, keys: ['record', 'a', 'b'], args: ['head', 'to a', 'to b'] });
+    expect(wordsOf(part('a').request, { args: [] }, 'record').keys).toEqual(['a']);
+    const { keys } = wordsOf(part('a').request, { keys: 'witness', args: [] }, 'record');
+    expect(keys).toEqual(['record', 'record:memory', 'a']);
   });
 
   it('are made once for instances that get the same requests', () => {

@@ -6,21 +6,16 @@ import type { Request } from '../../../src/redlock/instance/request.ts';
 import { RequestBatcher } from '../../../src/redlock/instance/request-batcher.ts';
 import { loadScripts } from '../../../src/redlock/instance/script.ts';
 
-const NONE = { hasRecord: false, args: [] };
-const heads: CallHeads = {
-  acquire: { hasRecord: true, args: ['head'] },
-  join: NONE,
-  raise: NONE,
-  extend: NONE,
-  release: { hasRecord: false, args: ['0'] },
-  inspect: NONE,
-  admit: NONE,
-  queue: NONE,
-  look: NONE,
-  share: NONE,
-  want: NONE,
-};
-const options = { scripts: loadScripts(), heads, prefix: 'lock:', world: new ManualWorld() };
+const NONE = { args: [] };
+const scripts = loadScripts();
+const heads = {
+  ...Object.fromEntries(Object.keys(scripts).map((name) => [name, NONE])),
+  acquire: { keys: 'record', args: ['head'] },
+  share: { keys: 'witness', args: [], needsCheck: true },
+  release: { args: ['0'] },
+} as CallHeads;
+const policy = { mode: 'nothing', graceMs: 100, overlapMs: 0, isAlone: true } as const;
+const options = { scripts, heads: () => heads, policy, prefix: 'lock:', world: new ManualWorld() };
 
 interface Call {
   readonly script: string;
@@ -34,7 +29,7 @@ function recording(
 ): { batcher: RequestBatcher; calls: Call[] } {
   const calls: Call[] = [];
   const evaluate: Instance['evaluate'] = ({ name }, keys, args) => {
-    const call = { script: name, keys, args };
+    const call = { script: name.replace('-v2', ''), keys, args };
     calls.push(call);
     return answer(call);
   };
@@ -64,7 +59,7 @@ describe('a batcher', () => {
   it('sends a request at once if the instance has nothing else to do and answers by a promise', async () => {
     const replies: (() => unknown)[] = [];
     const { batcher, calls } = recording(() => replies.shift()?.() ?? Promise.resolve('ok'));
-    const request = { script: 'extend', keys: ['a'], args: [] } as const;
+    const request = { script: 'share', keys: ['a'], args: [] } as const;
     const heard: unknown[] = [];
     const sendTwo = () => {
       const before = calls.length;
@@ -106,30 +101,23 @@ describe('a batcher', () => {
     expect(seen[4]?.[0]).toMatch(/^lock:record:\{\d+\}$/);
   });
 
-  it('looks for a restart when a server that had answered no longer knows the script', async () => {
-    let isKnown = true;
-    const signs: unknown[] = [];
-    const evaluate: Instance['evaluate'] = async ({ source }, _, [sign]) => {
-      signs.push(sign);
-      if (!isKnown && source !== options.scripts.acquire.source) return 'not-known';
-      isKnown = true;
-      return 'quarantined 5';
+  it('checks the record and asks again when a script says that it is unchecked', async () => {
+    let isChecked = true;
+    const names: string[] = [];
+    const evaluate: Instance['evaluate'] = async ({ name }) => {
+      names.push(name);
+      isChecked ||= name === 'check';
+      return name === 'check' ? 'checked both abc 0 0 -' : isChecked ? 'quarantined 5' : 'unchecked';
     };
-    const votes: CallHeads = {
-      ...heads,
-      acquire: { hasRecord: true, args: ['record'], looksForRestart: true },
-    };
-    const batcher = new RequestBatcher({ name: 'one', evaluate }, { ...options, heads: votes });
+    const votes: CallHeads = { ...heads, acquire: { keys: 'witness', args: [], needsCheck: true } };
+    const batcher = new RequestBatcher({ name: 'one', evaluate }, { ...options, policy: { ...policy, mode: 'record' }, heads: () => votes });
     const ask = () => batcher.ask({ script: 'acquire', keys: ['a'], args: [] });
     await ask();
     await ask();
-    isKnown = false;
-    signs.length = 0;
+    expect(names.splice(0)).toEqual(['check', 'acquire-v2', 'acquire-v2']);
+    isChecked = false;
     expect(await ask()).toEqual(['quarantined', '5']);
-    expect(signs.at(-1)).toBe('first-call');
-    signs.length = 0;
-    await ask();
-    expect(signs).toEqual(['record']);
+    expect(names).toEqual(['acquire-v2', 'check', 'acquire-v2']);
   });
 
   it('sends different scripts in calls of their own, in the order of their first request', async () => {

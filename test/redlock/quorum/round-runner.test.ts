@@ -18,12 +18,12 @@ async function openRunner(asked: readonly number[]) {
   const settles = new Map<number, (reply: string) => void>();
   const instances = Array.from({ length: INSTANCES }, (_, index) => ({
     name: `instance-${index}`,
-    evaluate: () =>
+    evaluate: ({ name }: { name: string }) =>
       new Promise((resolve) => {
-        if (!settles.has(index)) settles.set(index, resolve);
+        if (name !== 'check' && !settles.has(index)) settles.set(index, resolve);
       }),
   }));
-  const context = buildContext(instances, { world: new ManualWorld(), clockRateBound: 0 }, {});
+  const context = buildContext(instances, { world: new ManualWorld(), clockRateBound: 0 }, {}, () => {});
   const claim = { resources: [keysOf('lock:', 'a')], value: 'me' };
   const runner = new RoundRunner(context, {
     claim,
@@ -33,6 +33,7 @@ async function openRunner(asked: readonly number[]) {
     givesBack: true,
     cancellation: context.cancellations.of(undefined),
     asked,
+    patienceMs: TTL_MS,
   });
   void runner.run();
   await tick();

@@ -3,7 +3,7 @@
  * delay, lose and break, each with a clock of its own rate.
  */
 import { ManualWorld, type Timer, type World } from '../../../src/base/world.ts';
-import type { Instance } from '../../../src/client/instance.ts';
+import type { Instance, Script } from '../../../src/client/instance.ts';
 import { toInstance } from '../../../src/client/to-instance.ts';
 import { Engine } from '../../../src/engine/engine.ts';
 import type { RedlockOptions } from '../../../src/redlock/quorum/option.ts';
@@ -67,6 +67,11 @@ export interface Passage {
   readonly fault?: 'request-lost' | 'answer-lost' | 'refused';
 }
 
+/** The name of a script without its version. */
+export function nameOf({ name }: Script): string {
+  return name.replace(/-v\d+$/, '');
+}
+
 /** Gives an empty engine in a world; another one than `before`. */
 export type EngineSource = (world: World, before?: Engine) => Engine;
 
@@ -91,8 +96,8 @@ export class Node {
     this.instance = {
       name,
       evaluate: (script, keys, args, signal) =>
-        this.#pass(this.passage(script.name), () => {
-          this.arrived.push(script.name);
+        this.#pass(this.passage(nameOf(script)), () => {
+          this.arrived.push(nameOf(script));
           return toInstance(this.engine, name).evaluate(script, keys, args, signal);
         }),
       subscribe: async (channel, onMessage) =>

@@ -8,7 +8,12 @@
 -- extended.
 -- A lock is never shortened, because a shorter extension may arrive after a longer one.
 
---- @include "part/clock"
+-- part/clock.lua
+-- The time of this server, ms.
+local function now_ms()
+  local time = redis.call('TIME')
+  return time[1] * 1000 + math.floor(time[2] / 1000)
+end
 
 local function extend(first, last, value, ttl_ms)
   local is_shared = {}

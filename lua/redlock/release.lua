@@ -54,7 +54,12 @@ if #KEYS == 2 * requests then
   end
 end
 
---- @include "part/clock"
+-- part/clock.lua
+-- The time of this server, ms.
+local function now_ms()
+  local time = redis.call('TIME')
+  return time[1] * 1000 + math.floor(time[2] / 1000)
+end
 
 local tombstone_ms = tonumber(ARGV[1])
 

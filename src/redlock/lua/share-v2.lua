@@ -1,25 +1,20 @@
--- Requests locks that readers share at this instance: each request gets all of its resources or none. A shared lock
+-- Internal. Requests locks that readers share at this instance: each request gets all of its resources or none. A shared lock
 -- is a sorted set of the readers' values by their deadlines, with the same key as the text of an exclusive lock, so
 -- the two kinds exclude each other. The member `!` is a waiting writer (want.lua).
--- KEYS[1]        the record of this instance (hash: high, run, until, floor)
--- KEYS[2..]      three for each resource, requests one after another: the lock, its counter, the tombstone of the
---                value
--- ARGV[1..3]     as in acquire.lua
--- ARGV[4..]      five for each request: number of resources, value (the reader), TTL in ms, highest known counter,
---                token (0: a new one; otherwise the lock was already acquired with it, and is brought to this
---                instance, too)
--- Returns        one line for each request, as in acquire.lua; if a writer waits, held ttl_ms counter waiting-writer
--- By hand        redis-cli --eval share.lua lock:record lock:{a} lock:{a}:token lock:{a}:gone:me ,
---                nothing 0 86400000 1 me 10000 0 0
--- Atomic because no writer may take the lock, and the server may not restart, between the check and the grant.
+-- KEYS[1..2], ARGV[1..3]   as in part/record.lua
+-- KEYS[3..]   three for each resource, as in acquire-v2.lua
+-- ARGV[4..]   five for each request: number of resources, value (the reader), TTL in ms, highest known counter, token (0: a
+--             new one; otherwise the lock was already acquired with it, and is brought to this instance, too)
+-- Returns     a line for each request, as acquire-v2.lua; if a writer waits, held ttl_ms counter waiting-writer
 -- A reader's token is larger than those of all earlier writers, and smaller than those of all later ones.
-local record, idle_ms = KEYS[1], ARGV[3]
-local kept = redis.call('HMGET', record, 'high', 'until', 'floor')
-local high, until_ms, floor = tonumber(kept[1]), tonumber(kept[2]), tonumber(kept[3]) or 0
-local high_before = high
+--- @include "part/record"
+if not is_checked then
+  return 'unchecked'
+end
+--- @include "part/refusal"
+--- @include "part/counter"
 
---- @include "part/vote"
-
+local refused = refusal()
 local now = now_ms()
 
 -- How long the lock is closed to this reader, and by whom; nil if it is open; a text for a key that is not a lock.
@@ -73,18 +68,16 @@ local function share(first, last, value, ttl_ms, hint, fixed)
       redis.call('SET', KEYS[i + 1], shown, 'PX', idle_ms)
     end
   end
-  high = math.max(high, token)
+  raise_high(token, true)
   return 'granted ' .. shown
 end
 
-local answers, key = {}, 2
+local answers, key = {}, 3
 for arg = 4, #ARGV, 5 do
   local last = key + 3 * ARGV[arg] - 1
   local ttl_ms, hint, fixed = tonumber(ARGV[arg + 2]), tonumber(ARGV[arg + 3]), tonumber(ARGV[arg + 4])
   answers[#answers + 1] = refused or share(key, last, ARGV[arg + 1], ttl_ms, hint, fixed)
   key = last + 1
 end
-if high ~= high_before then
-  redis.call('HSET', record, 'high', string.format('%.0f', high))
-end
+save_high()
 return table.concat(answers, '\n')

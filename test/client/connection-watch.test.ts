@@ -1,9 +1,9 @@
 /** A lock that fails because of a connection says what is wrong with it. */
-import { once } from 'node:events';
+import { EventEmitter, once } from 'node:events';
 import { Redis } from 'ioredis';
 import { createClient } from 'redis';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { connectionErrorOf } from '../../src/client/connection-error.ts';
+import { watchOf } from '../../src/client/connection-watch.ts';
 import { Engine } from '../../src/engine/engine.ts';
 import { type LockClient, Redlock } from '../../src/redlock.ts';
 import type { Server } from '../../src/server/server.ts';
@@ -63,23 +63,32 @@ describe.each(CLIENTS)('the error of a lock over %s', (_, open) => {
   });
 });
 
-it('a client is watched once, and only until it is ready', () => {
-  const listeners = new Map<string | symbol, (error?: unknown) => void>();
-  const client = {
-    on: (event: string | symbol, listener: (error?: unknown) => void) => {
-      expect(listeners.has(event)).toBe(false);
-      listeners.set(event, listener);
-    },
-  };
-  const connectionError = connectionErrorOf(client);
-  expect(connectionErrorOf(client)).toBe(connectionError);
-  const [fail, ready] = [...listeners.values()];
-  expect(connectionError()).toBeUndefined();
-  // As for `localhost`, which has two addresses.
-  fail?.(new AggregateError([new Error('connect ECONNREFUSED ::1:6379')]));
-  expect(connectionError()?.message).toBe('connect ECONNREFUSED ::1:6379');
-  fail?.('text');
-  expect(connectionError()?.message).toBe('text');
-  ready?.();
-  expect(connectionError()).toBeUndefined();
+describe('the watch of a client', () => {
+  it('is shared, and has the last error until the client is ready', () => {
+    const client = new EventEmitter().on('error', () => {});
+    const watch = watchOf(client);
+    expect(watchOf(client)).toBe(watch);
+    expect(watch.error).toBeUndefined();
+    // As for `localhost`, which has two addresses.
+    client.emit('error', new AggregateError([new Error('connect ECONNREFUSED ::1:6379')]));
+    expect(watch.error?.message).toBe('connect ECONNREFUSED ::1:6379');
+    client.emit('error', 'text');
+    expect(watch.error?.message).toBe('text');
+    client.emit('ready');
+    expect(watch.error).toBeUndefined();
+  });
+
+  it.each([
+    [['ready'], 0],
+    [['ready', 'close', 'reconnecting', 'close', 'ready'], 1],
+    [['reconnecting', 'ready', 'reconnecting', 'ready'], 2],
+    [['+node', 'refresh', '-node', '+node', 'refresh'], 1],
+  ])('takes %j for %i reconnects', (events, expected) => {
+    const client = new EventEmitter();
+    let count = 0;
+    const listener = () => count++;
+    watchOf(client).reconnects.add(listener);
+    for (const event of events) client.emit(event);
+    expect(count).toBe(expected);
+  });
 });

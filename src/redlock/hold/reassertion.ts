@@ -1,0 +1,76 @@
+/**
+ * Confirms a held lock in the background, without extending it or keeping the process running. On a server in its grace
+ * period this reclaims the lock, so that a lock with a longer TTL than that period survives data loss. It is also how a
+ * holder learns that its lock was removed. No answer changes nothing: the holder goes on trusting its TTL.
+ */
+import type { Timer } from '../../base/world.ts';
+import type { Request } from '../instance/request.ts';
+import type { QuorumContext } from '../quorum/quorum-context.ts';
+import type { Verdict } from '../round/error.ts';
+import { readersOf } from '../round/quorum.ts';
+import { readExtension } from '../round/vote.ts';
+
+const MAX_INTERVAL_MS = 2_000;
+/** With a short grace period, a holder still gets this many chances within it. */
+const CHANCES_IN_GRACE = 4;
+/** An instance that has left this many requests unanswered is skipped, so that they don't pile up in its client. */
+const MAX_UNANSWERED = 8;
+
+/** The lock that is confirmed. */
+export interface ReassertedLock {
+  request(): Request;
+  isHeld(): boolean;
+  /** The instance has the lock's key. */
+  onPlaced(instance: number): void;
+  onLost(verdicts: readonly Verdict[]): void;
+}
+
+export class Reassertion {
+  readonly #context: QuorumContext;
+  readonly #lock: ReassertedLock;
+  readonly #unanswered: number[];
+  #timer: Timer | undefined;
+
+  constructor(context: QuorumContext, lock: ReassertedLock) {
+    this.#context = context;
+    this.#lock = lock;
+    this.#unanswered = context.batchers.map(() => 0);
+  }
+
+  /** Confirms the lock at intervals from now on. */
+  schedule(): void {
+    const { settings, quarantineMs } = this.#context;
+    const send = () => {
+      if (this.#lock.isHeld()) this.send(MAX_UNANSWERED);
+    };
+    this.#timer?.cancel();
+    this.#timer = settings.world.setTimer(send, Math.min(MAX_INTERVAL_MS, quarantineMs / CHANCES_IN_GRACE));
+  }
+
+  /** Confirms the lock now, and at intervals after that. */
+  send(maxUnanswered = Number.POSITIVE_INFINITY): void {
+    const { batchers, quorum } = this.#context;
+    const request = this.#lock.request();
+    const verdicts = batchers.map(
+      ({ instance }): Verdict => ({ instance: instance.name, kind: 'unanswered' }),
+    );
+    this.schedule();
+    batchers.forEach((batcher, index) => {
+      const unanswered = this.#unanswered[index] ?? 0;
+      if (unanswered >= maxUnanswered) return;
+      this.#unanswered[index] = unanswered + 1;
+      batcher.send(request, (answer) => {
+        const vote = readExtension(answer);
+        this.#unanswered[index] = 0;
+        verdicts[index] = { instance: batcher.instance.name, ...vote };
+        if (vote.kind === 'granted') this.#lock.onPlaced(index);
+        if (verdicts.filter(({ kind }) => kind === 'lost').length >= readersOf(quorum))
+          this.#lock.onLost(verdicts);
+      });
+    });
+  }
+
+  stop(): void {
+    this.#timer?.cancel();
+  }
+}

@@ -1,0 +1,53 @@
+/** The ticket of a transferred lock: `tidelock1.`, its fields as JSON in base64url, a dot, and a checksum. */
+import { createHash } from 'node:crypto';
+
+const VERSION = 'tidelock1';
+const CHECKSUM_LENGTH = 8;
+
+export interface Ticket {
+  readonly prefix: string;
+  readonly resources: readonly string[];
+  /** The sender's value and token. */
+  readonly value: string;
+  readonly token: number;
+  readonly ttlMs: number;
+  /** The permit of a semaphore. */
+  readonly slot?: number | undefined;
+}
+
+export function formatTicket(ticket: Ticket): string {
+  const body = Buffer.from(JSON.stringify(ticket)).toString('base64url');
+  return `${VERSION}.${body}.${checksumOf(body)}`;
+}
+
+/** @throws TypeError for a string that is not an intact ticket, or is one for locks with another prefix */
+export function parseTicket(text: string, prefix: string): Ticket {
+  const [version, body = '', checksum, ...rest] = typeof text === 'string' ? text.split('.') : [];
+  if (version !== VERSION) throw new TypeError('adopt() needs the string that lock.transfer() returned');
+  const ticket = checksum === checksumOf(body) && rest.length === 0 ? decode(body) : undefined;
+  if (ticket === undefined)
+    throw new TypeError('the ticket is damaged: pass it on exactly as lock.transfer() returned it');
+  if (ticket.prefix !== prefix)
+    throw new TypeError(
+      `the ticket is for locks with the prefix ${ticket.prefix}, but these have the prefix ${prefix}`,
+    );
+  return ticket;
+}
+
+function decode(body: string): Ticket | undefined {
+  try {
+    const ticket: Ticket = JSON.parse(Buffer.from(body, 'base64url').toString());
+    const { resources, value, token, ttlMs, slot = 0 } = ticket;
+    const isValid =
+      Array.isArray(resources) &&
+      typeof value === 'string' &&
+      [token, ttlMs, slot].every(Number.isSafeInteger);
+    return isValid ? ticket : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+function checksumOf(body: string): string {
+  return createHash('sha1').update(body).digest('hex').slice(0, CHECKSUM_LENGTH);
+}

@@ -1,0 +1,28 @@
+/** Process warnings about servers on which two clients could get the same lock. Each is printed once per process. */
+
+const printed = new Set<string>();
+
+export function warnOfEviction(instance: string, policy: string): void {
+  warnOnce(
+    'TIDELOCK_EVICTION',
+    `Redis at ${instance} has maxmemory-policy ${policy}. When its memory is full, it can evict a lock that is held, ` +
+      'and two clients will hold that lock. Set maxmemory-policy to noeviction, or keep locks on another server.',
+  );
+}
+
+/** @param hasId the client's own INFO identifies the server, although scripts can't */
+export function warnOfUnknownServer(instance: string, hasId: boolean): void {
+  const when = hasId ? 'when a client connects or reconnects' : 'by a lost connection';
+  warnOnce(
+    'TIDELOCK_UNKNOWN_SERVER',
+    `Scripts on Redis at ${instance} can't identify the server, so tidelock can only notice a restart ${when}. ` +
+      'After data loss, two clients may hold the same lock. Allow INFO or OBJECT in scripts, or, if this service ' +
+      "never loses a write, set restart: 'disk'.",
+  );
+}
+
+function warnOnce(code: string, message: string): void {
+  if (printed.has(message)) return;
+  printed.add(message);
+  process.emitWarning(message, { type: 'TidelockWarning', code });
+}

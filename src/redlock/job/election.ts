@@ -1,0 +1,130 @@
+/** Leader election: a loop around `using` that campaigns again after every term. */
+import type { Lock } from '../lock.ts';
+import { parseRequest } from '../lock-request.ts';
+import type { LockOptions } from '../quorum/option.ts';
+import type { QuorumLocks } from '../quorum-locks.ts';
+import { LockLost, LockUnavailable } from '../round/error.ts';
+import { isAwaitedByCallback, type LockCallback, runCallback } from '../using.ts';
+import { sleep, wakerOf } from '../wait/sleep.ts';
+import { inspect, type LockHolder } from './inspect.ts';
+
+/** Options of `elect`. */
+export interface ElectOptions extends Pick<LockOptions, 'ttlMs' | 'label' | 'maxHoldMs'> {
+  /** Resigns when it aborts. */
+  readonly signal?: AbortSignal;
+  /**
+   * Gets the errors of the callback, and a LockUnavailable for each outage that lasts beyond 10 s. The campaign goes on
+   * after both. Default: they are printed as process warnings.
+   */
+  readonly onError?: (error: unknown) => void;
+}
+
+/** A campaign is interrupted this often, to report an outage. A process that waits keeps its place no longer than this. */
+const CAMPAIGN_MS = 10_000;
+/** After its callback has thrown, a process lets the others go first for this long. */
+const PAUSE_AFTER_ERROR_MS = 1_000;
+/** How long `resign` waits for the callback to stop before it releases the lock anyway. */
+const RESIGN_TIMEOUT_MS = 10_000;
+
+/** This process's part in an election. Created by `elect`. */
+export class Election {
+  readonly #locks: QuorumLocks;
+  readonly #name: string;
+  readonly #resigning = new AbortController();
+  readonly #done: Promise<void>;
+  #lock: Lock | undefined;
+
+  /** @internal */
+  constructor(locks: QuorumLocks, name: string, callback: LockCallback<unknown>, options: ElectOptions) {
+    const { signal, onError = warn, ...terms } = options;
+    const lockOptions = { ...terms, waitMs: CAMPAIGN_MS, signal: this.#resigning.signal };
+    parseRequest(locks.context, name, lockOptions);
+    this.#locks = locks;
+    this.#name = name;
+    const resign = () => void this.resign();
+    if (signal?.aborted === true) this.#resigning.abort();
+    signal?.addEventListener('abort', resign, { once: true });
+    this.#done = this.#campaign(callback, lockOptions, onError).finally(() =>
+      signal?.removeEventListener('abort', resign),
+    );
+  }
+
+  /** Whether this process leads right now. */
+  get isLeader(): boolean {
+    return this.#lock?.isHeld === true && !this.#lock.signal.aborted;
+  }
+
+  /** The current leader, whichever process it is; undefined between two terms. @throws LockUnavailable for an outage */
+  leader(): Promise<LockHolder | undefined> {
+    return inspect(this.#locks, this.#name);
+  }
+
+  /**
+   * Leaves the election. A leader's signal is aborted, and it stays the leader until its callback has stopped, for 10 s at
+   * most. Resolves when the lock is released.
+   */
+  async resign(): Promise<void> {
+    const lock = this.#lock;
+    this.#resigning.abort();
+    lock?.held.interrupt('is about to be released: resign() was called');
+    if (lock !== undefined && (await isAwaitedByCallback())) return;
+    await sleep(this.#locks.context.settings.world, RESIGN_TIMEOUT_MS, undefined, wakerOf(this.#done));
+    await lock?.release();
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.resign();
+  }
+
+  async #campaign(
+    callback: LockCallback<unknown>,
+    options: LockOptions,
+    onError: (error: unknown) => void,
+  ): Promise<void> {
+    const { cancellations, settings } = this.#locks.context;
+    const cancellation = cancellations.of(this.#resigning.signal);
+    while (!cancellation.isCancelled) {
+      let term: Promise<{ readonly error: unknown } | undefined> | undefined;
+      const outage = await this.#locks
+        .using(this.#name, options, (lock) => (term = this.#lead(lock, callback)))
+        .then(
+          () => undefined,
+          (error: unknown) =>
+            error instanceof LockUnavailable && !error.isContention ? { error } : undefined,
+        );
+      // `using` stops waiting soon after a loss, but two terms of one process must not overlap.
+      const failure = (await term) ?? outage;
+      this.#lock = undefined;
+      if (failure === undefined) continue;
+      onError(failure.error);
+      await sleep(settings.world, PAUSE_AFTER_ERROR_MS, cancellation);
+    }
+  }
+
+  /** One term. A callback that returns stays the leader; one that throws steps down. Never rejects. */
+  async #lead(lock: Lock, callback: LockCallback<unknown>): Promise<{ readonly error: unknown } | undefined> {
+    const { signal } = lock;
+    if (this.#resigning.signal.aborted) return undefined;
+    this.#lock = lock;
+    try {
+      await runCallback(lock, callback);
+      if (!signal.aborted)
+        await new Promise((resolve) => signal.addEventListener('abort', resolve, { once: true }));
+      return undefined;
+    } catch (error) {
+      return signal.aborted && isAbort(error) ? undefined : { error };
+    }
+  }
+}
+
+/** Whether a callback has only passed on that its signal was aborted. */
+function isAbort(error: unknown): boolean {
+  return error instanceof LockLost || (error as Partial<Error> | undefined)?.name === 'AbortError';
+}
+
+function warn(error: unknown): void {
+  process.emitWarning(`leader election: ${error instanceof Error ? error.message : String(error)}`, {
+    type: 'TidelockWarning',
+    code: 'TIDELOCK_ELECTION',
+  });
+}

@@ -1,0 +1,119 @@
+/** Looks at locks from outside: who holds one, and the removal of that holder. */
+import { numberOf, textOf } from '../../client/reply-word.ts';
+import { keysOf, type ResourceKeys } from '../instance/key.ts';
+import { peekRequest, releaseRequest } from '../instance/request.ts';
+import { permitKeysOf } from '../kind/semaphore.ts';
+import { askQuorum } from '../quorum/ask-all.ts';
+import { MAX_PERMITS, resourcesOf, whole } from '../quorum/option.ts';
+import type { QuorumLocks } from '../quorum-locks.ts';
+import { releasedIn } from '../round/release-vote.ts';
+import { MAX_TOKEN } from '../round/vote.ts';
+
+/** The holder of a lock at one moment. It may have changed by the time you read this. */
+export interface LockHolder {
+  /** The holder's `label` option, by default `hostname:pid`. Empty for a client of version 0.1. */
+  readonly label: string;
+  /** Its fencing token. For a shared lock, the latest reader's. */
+  readonly token: number;
+  /** The time until the lock expires unless it is extended, ms. */
+  readonly remainingMs: number;
+  /** How many readers share the lock; 0 for an exclusive lock. `label` is that of the reader that stays longest. */
+  readonly readers: number;
+}
+
+/** Options of `inspect`. */
+export interface InspectOptions {
+  /** The permit of a semaphore to look at, from 0. Default: the mutex with that name. */
+  readonly slot?: number;
+}
+
+/** Options of `forceRelease`. */
+export interface ForceReleaseOptions extends InspectOptions {
+  /** The fencing token of the holder to remove, as `inspect` reports it. */
+  readonly token: number;
+}
+
+type Sighting = (LockHolder & { readonly value: string }) | 'free';
+
+/** @throws LockUnavailable if no quorum answers, or during a grace period in which the holder may still come back */
+export async function inspect(
+  locks: QuorumLocks,
+  name: string,
+  options: InspectOptions = {},
+): Promise<LockHolder | undefined> {
+  const holder = await findHolder(locks, resourceKeysOf(locks, name, options));
+  if (holder === undefined) return undefined;
+  const { label, token, remainingMs, readers } = holder;
+  return { label, token, remainingMs, readers };
+}
+
+/** Resolves to false if the lock is free, or has another holder. @throws LockUnavailable if no quorum answers */
+export async function forceRelease(
+  locks: QuorumLocks,
+  name: string,
+  options: ForceReleaseOptions,
+): Promise<boolean> {
+  const { context } = locks;
+  const token = whole('token', options.token, 0, MAX_TOKEN);
+  const keys = resourceKeysOf(locks, name, options);
+  const holder = await findHolder(locks, keys);
+  if (holder?.token !== token) return false;
+  if (holder.readers > 0)
+    throw new RangeError(
+      `${name} is held by readers, which Redis doesn't know by their tokens: they can't be removed`,
+    );
+  locks.findHeld(holder.value)?.lose();
+  const counts = await askQuorum(context, {
+    resource: name,
+    action: 'release',
+    request: releaseRequest({ resources: [keys], value: holder.value }, 'if-held', 0),
+    read: releasedIn,
+  });
+  return counts.includes(1);
+}
+
+/** The label in a holder's value. */
+export function labelIn(value: string): string {
+  const at = value.indexOf('@');
+  const encoded = at < 0 ? '' : value.slice(at + 1);
+  return encoded.replace(/(%[0-9a-f]{2})+/g, (bytes) =>
+    Buffer.from(bytes.replaceAll('%', ''), 'hex').toString(),
+  );
+}
+
+function resourceKeysOf({ context }: QuorumLocks, name: string, { slot }: InspectOptions): ResourceKeys {
+  context.cancellations.throwIfClosed();
+  const [resource = ''] = resourcesOf(name);
+  const { prefix } = context.settings;
+  if (slot === undefined) return keysOf(prefix, resource);
+  return permitKeysOf(prefix, resource, whole('slot', slot, 0, MAX_PERMITS - 1));
+}
+
+/** The holder that has a quorum, or may have one with the instances that did not answer. */
+async function findHolder(
+  { context }: QuorumLocks,
+  keys: ResourceKeys,
+): Promise<Exclude<Sighting, 'free'> | undefined> {
+  const { instances, votes } = context.quorum;
+  const sightings = await askQuorum(context, {
+    resource: keys.resource,
+    action: 'inspect',
+    request: peekRequest(keys),
+    read: readSighting,
+  });
+  const holders = sightings.filter((sighting) => sighting !== 'free');
+  const groups = holders.map((one) =>
+    holders.filter((other) => (one.readers > 0 ? other.readers > 0 : other.value === one.value)),
+  );
+  const [largest = []] = groups.sort((a, b) => b.length - a.length);
+  const [latest] = [...largest].sort((a, b) => b.token - a.token);
+  if (latest === undefined || largest.length + instances - sightings.length < votes) return undefined;
+  return { ...latest, remainingMs: Math.min(...largest.map(({ remainingMs }) => remainingMs)) };
+}
+
+function readSighting(answer: unknown): Sighting | undefined {
+  const [word, value = '', token, leftMs, readers] = Array.isArray(answer) ? answer.map(textOf) : [];
+  if (word !== 'holder') return word === 'free' ? 'free' : undefined;
+  const remainingMs = numberOf(leftMs) < 0 ? Number.POSITIVE_INFINITY : numberOf(leftMs);
+  return { value, label: labelIn(value), token: numberOf(token), remainingMs, readers: numberOf(readers) };
+}

@@ -1,0 +1,68 @@
+/**
+ * A lock that its holder has transferred. Adopting it is an ordinary round, in which an instance votes for the adopter
+ * only if the sender's value still holds the lock there. Each instance can do that once, so only one adopter gets a quorum.
+ */
+import type { Ticket } from '../hold/ticket.ts';
+import type { ResourceKeys } from '../instance/key.ts';
+import { adoptRequest, type Claim } from '../instance/request.ts';
+import type { Terms } from '../quorum/option.ts';
+import type { QuorumContext } from '../quorum/quorum-context.ts';
+import { LockLost, type Verdict } from '../round/error.ts';
+import { readersOf } from '../round/quorum.ts';
+import { type Ask, type LockKind, MAX_SILENCE_MS } from './lock-kind.ts';
+import { permitKeysOf } from './semaphore.ts';
+
+/** How often a round is repeated that rival adopters may all have lost and undone. */
+const MAX_SPLITS = 3;
+
+export class AdoptedKind implements LockKind {
+  readonly channels: readonly string[];
+  /** Empty: the callers of this process that wait for the lock are waiting for the adopter. */
+  readonly queues: readonly string[] = [];
+  readonly keepsTurn = false;
+  readonly longestWaitMs = MAX_SILENCE_MS;
+  readonly #context: QuorumContext;
+  readonly #ticket: Ticket;
+  readonly #keys: readonly ResourceKeys[];
+  readonly #ttlMs: number;
+  #splits = 0;
+
+  constructor(
+    context: QuorumContext,
+    { keys, terms }: { readonly keys: readonly ResourceKeys[]; readonly terms: Terms },
+    ticket: Ticket,
+  ) {
+    const { prefix, resources, slot } = ticket;
+    this.#context = context;
+    this.#ticket = ticket;
+    this.#keys = slot === undefined ? keys : [permitKeysOf(prefix, resources[0] ?? '', slot)];
+    this.#ttlMs = terms.ttlMs;
+    this.channels = this.#keys.map(({ lock }) => lock);
+  }
+
+  ask(value: string): Ask {
+    const { slot } = this.#ticket;
+    const claim: Claim = { resources: this.#keys, value, ...(slot !== undefined && { slot }) };
+    return {
+      claim,
+      request: adoptRequest(claim, this.#ttlMs, this.#ticket),
+      undo: adoptRequest(claim, 0, this.#ticket),
+    };
+  }
+
+  /** @throws LockLost if the sender's value can't have a quorum any more */
+  refused(verdicts: readonly Verdict[]): boolean {
+    const { quorum, settings } = this.#context;
+    if (verdicts.filter(({ kind }) => kind === 'lost').length < readersOf(quorum)) return false;
+    if (verdicts.some(({ kind }) => kind === 'granted') && this.#splits++ < MAX_SPLITS) return false;
+    throw new LockLost({
+      resources: this.#ticket.resources,
+      reason: 'lost',
+      atMs: settings.world.nowMs(),
+      verdicts,
+      detail: "can't be adopted: it has been adopted before, has expired, or is on other servers",
+    });
+  }
+
+  over(): void {}
+}

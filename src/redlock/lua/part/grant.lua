@@ -1,0 +1,71 @@
+--- @include "counter"
+--- @include "holder"
+--- @include "readers"
+
+-- The answer for a key that does not contain a string.
+local function broken(key)
+  local found = redis.pcall('GET', key)
+  return type(found) == 'table' and 'broken ' .. found.err
+end
+
+-- Takes a lock whose key is not a string: true if all readers have expired, otherwise the answer to the request.
+local function take_over(lock, owner, ttl_ms, token)
+  local left_ms = readers_left_ms(lock)
+  if not left_ms then
+    return broken(lock)
+  elseif left_ms > 0 then
+    return string.format('held %.0f %.0f readers', left_ms, token)
+  end
+  redis.call('SET', lock, owner, 'PX', ttl_ms)
+  return true
+end
+
+-- Grants an exclusive lock on all resources or none, and returns the answer (acquire-v2.lua). KEYS[first..last] has three
+-- keys for each resource: the lock, its counter, and the tombstone of the value. A lock that `replaced` holds counts as
+-- free. MGET returns nil for a key that is not a string: for a lock, SET NX then fails; a counter is checked.
+local function grant(first, last, value, ttl_ms, least, replaced)
+  local token, held_ms, mine, is_fresh, is_replaced = least - 1, nil, nil, false, {}
+  for i = first, last, 3 do
+    local found = redis.call('MGET', KEYS[i], KEYS[i + 1], KEYS[i + 2])
+    local holder, counter = found[1], tonumber(found[2])
+    if found[3] then
+      return 'released'
+    elseif not counter then
+      local refused = broken(KEYS[i + 1])
+      if refused then
+        return refused
+      end
+      is_fresh = true
+    end
+    token = math.max(token, counter or high, floor)
+    if token_of(holder, value) then
+      mine = token_of(holder, value)
+    elseif replaced and token_of(holder, replaced) then
+      is_replaced[i] = true
+    elseif holder then
+      local left_ms = redis.call('PTTL', KEYS[i])
+      held_ms = (left_ms < 0 or held_ms == -1) and -1 or math.max(held_ms or 0, left_ms)
+    end
+  end
+  if held_ms then
+    return string.format('held %.0f %.0f', held_ms, token)
+  elseif mine then
+    -- A request that arrives twice gets the same answer, and the TTL is not renewed.
+    return string.format('%.0f', mine)
+  end
+  local shown = string.format('%.0f', token + 1)
+  for i = first, last, 3 do
+    local owner = value .. '|' .. shown
+    local taken = redis.call('SET', KEYS[i], owner, is_replaced[i] and 'XX' or 'NX', 'PX', ttl_ms)
+      or take_over(KEYS[i], owner, ttl_ms, token)
+    if type(taken) == 'string' then
+      for before = first, i - 3, 3 do
+        redis.call('DEL', KEYS[before])
+      end
+      return taken
+    end
+    redis.call('SET', KEYS[i + 1], shown, 'PX', idle_ms)
+  end
+  raise_high(token + 1, is_fresh)
+  return shown
+end

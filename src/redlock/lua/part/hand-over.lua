@@ -1,0 +1,52 @@
+-- Grants a lock that has just been released to the first waiter in its queue (wait.lua), and tells only that waiter, on
+-- the channel `<lock>:to:<client>`. The message is `value token waited_ms` for a grant, and `try` for an invitation to ask.
+--- @include "counter"
+
+-- Waiters repeat their requests every second; one that has stopped doing so is frozen or cut off.
+local STALE_MS = 3000
+-- A waiter can die just before its turn, so one that wants a longer TTL has to ask for the lock itself.
+local MAX_TTL_MS = 10000
+local MAX_SKIPPED = 128
+
+-- The number of subscribers of two channels; nothing if this user may not ask.
+local function subscribers(one, other)
+  local plain = redis.pcall('PUBSUB', 'NUMSUB', one, other)
+  local sharded = publish == 'SPUBLISH' and redis.pcall('PUBSUB', 'SHARDNUMSUB', one, other) or {}
+  if plain[2] then
+    return plain[2] + (sharded[2] or 0), plain[4] + (sharded[4] or 0)
+  end
+end
+
+-- Returns whether the lock has a new holder.
+local function hand_over(lock, counter, queue, last_token)
+  for _ = 1, MAX_SKIPPED do
+    local entry = redis.call('ZRANGE', queue, 0, 0)[1]
+    if not entry then
+      return false
+    end
+    local client, ttl_ms, queued_ms, value = string.match(entry, '^(%S+) (%d+) (%d+) (%S+)$')
+    local channel, waited_ms = lock .. ':to:' .. client, math.max(0, now_ms() - queued_ms)
+    local listening, unqueued = subscribers(channel, lock)
+    if listening ~= 0 and waited_ms < STALE_MS then
+      -- Readers, callers that want several resources and clients of version 0.1 listen on the lock's own channel and are
+      -- not in the queue. While there are any, every second release is open to all.
+      local is_open = not listening or (unqueued > 0 and last_token % 2 == 1)
+      if is_open or not is_checked or not high or until_ms or tonumber(ttl_ms) > MAX_TTL_MS then
+        tell(channel, 'try')
+        return false
+      end
+      local token = math.max(tonumber(redis.call('MGET', counter)[1]) or high, floor, last_token) + 1
+      local shown = string.format('%.0f', token)
+      redis.call('ZREM', queue, entry)
+      redis.call('SET', lock, value .. '|' .. shown, 'PX', ttl_ms)
+      redis.call('SET', counter, shown, 'PX', idle_ms)
+      raise_high(token, false)
+      tell(channel, string.format('%s %s %.0f', value, shown, waited_ms))
+      return true
+    end
+    -- Behind a proxy, the server may not see a subscriber that exists.
+    tell(channel, 'try')
+    redis.call('ZREM', queue, entry)
+  end
+  return false
+end

@@ -1,0 +1,26 @@
+-- Reads the record. Every script that includes this part begins with the same keys and arguments:
+-- KEYS[1], KEYS[2]   the record and the witness (check.lua)
+-- ARGV[1]            the sign that the data is still the data that check.lua saw: `witness`, `id` (the server's id, from
+--                    INFO), `record` (the record exists), or `nothing` (don't look for data loss at all)
+-- ARGV[2]            the client's grace period, ms. The record must promise at least as much
+-- ARGV[3]            how long an unused fencing counter is kept, ms
+-- A script that needs `is_checked` and doesn't have it answers `unchecked`; the client runs check.lua and asks again.
+local record, idle_ms = KEYS[1], ARGV[3]
+local kept = redis.call('HMGET', record, 'high', 'until', 'floor', 'grace')
+local high, until_ms, floor = tonumber(kept[1]), tonumber(kept[2]), tonumber(kept[3]) or 0
+local high_before = high
+local is_checked = kept[4] == ARGV[2] or (tonumber(kept[4]) or 0) > tonumber(ARGV[2])
+if ARGV[1] == 'witness' then
+  is_checked = is_checked and redis.pcall('OBJECT', 'ENCODING', KEYS[2]) == 'raw'
+elseif ARGV[1] == 'id' then
+--- @include "server-id"
+  local encoding = redis.pcall('OBJECT', 'ENCODING', KEYS[2])
+  is_checked = is_checked
+    and server_id() == redis.call('HGET', record, 'id')
+    and (type(encoding) ~= 'string' or encoding == 'raw')
+elseif ARGV[1] == 'nothing' then
+  is_checked, until_ms = true, nil
+  -- Tokens start at the clock, so that they exceed those before a loss of data.
+  local time = not high and redis.call('TIME')
+  high = high or time[1] * 1000 + math.floor(time[2] / 1000)
+end

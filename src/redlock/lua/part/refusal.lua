@@ -1,0 +1,15 @@
+--- @include "clock"
+
+-- The answer to every request for a new lock while this server must not grant any; nil if it may.
+local function refusal()
+  if not high then
+    return 'amnesiac'
+  elseif not until_ms then
+    return nil
+  end
+  local left_ms = until_ms - now_ms()
+  if left_ms > 0 then
+    return string.format('quarantined %.0f %s', left_ms, redis.call('HGET', record, 'why') or 'restarted')
+  end
+  return string.format('unrecovered %.0f', until_ms)
+end

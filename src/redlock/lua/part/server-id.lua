@@ -1,0 +1,15 @@
+-- A section of INFO; empty if scripts may not call INFO.
+local function info(section)
+  local text = redis.pcall('INFO', section)
+  return type(text) == 'string' and text or ''
+end
+
+local function info_field(text, name)
+  return string.match(text, '\n' .. name .. ':([^%s]+)')
+end
+
+-- Identifies this server process; nil if scripts can't see that. Dragonfly has no run id, but draws a new replication id
+-- at every start.
+local function server_id()
+  return info_field(info('server'), 'run_id') or info_field(info('replication'), 'master_replid')
+end

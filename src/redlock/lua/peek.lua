@@ -1,0 +1,38 @@
+-- Internal. Reads who holds locks. Writes nothing.
+-- KEYS[1..2], ARGV[1..3]   as in part/record.lua
+-- KEYS[3..]   two for each request: the lock, its counter
+-- Returns     a line for each request: `holder value token left_ms readers` (for a shared lock, the reader that stays longest
+--             and the latest token), `free`, or, during a grace period, `quarantined left_ms why`
+--- @include "part/record"
+if not is_checked then
+  return 'unchecked'
+end
+--- @include "part/refusal"
+
+local function peek(lock, counter)
+  local holder = redis.pcall('GET', lock)
+  if type(holder) == 'string' then
+    local value, token = string.match(holder, '^(%S+)|(%d+)$')
+    return string.format('holder %s %s %.0f 0', value or '-', token or '0', redis.call('PTTL', lock))
+  elseif holder and redis.call('TYPE', lock).ok ~= 'zset' then
+    return 'broken ' .. holder.err
+  end
+  local now, count, last = now_ms(), 0, nil
+  local readers = redis.call('ZRANGEBYSCORE', lock, string.format('(%.0f', now), '+inf', 'WITHSCORES')
+  for i = 1, #readers, 2 do
+    if readers[i] ~= '!' then
+      count, last = count + 1, i
+    end
+  end
+  if last then
+    local token = redis.call('GET', counter) or '0'
+    return string.format('holder %s %s %.0f %d', readers[last], token, readers[last + 1] - now, count)
+  end
+  return until_ms and until_ms > now and refusal() or 'free'
+end
+
+local answers = {}
+for i = 3, #KEYS, 2 do
+  answers[#answers + 1] = peek(KEYS[i], KEYS[i + 1])
+end
+return table.concat(answers, '\n')

@@ -1,0 +1,108 @@
+-- Internal. Releases locks, and grants each to the first waiter in its queue (wait.lua). Without one, the release is
+-- published on the channel with the lock's name. If a lock is not found, the request for it may still be on its way: a
+-- tombstone then refuses a late request with the same value.
+-- KEYS[1..2], ARGV[1..3]   as in part/record.lua
+-- KEYS[3..]   four for each resource, requests one after another: the lock, its counter, the tombstone of the value, the
+--             queue
+-- ARGV[4]     how long a tombstone is kept, ms; 0 writes none
+-- ARGV[5]     PUBLISH, or SPUBLISH on a cluster. There PUBLISH is used too, for clients without sharded subscriptions
+-- ARGV[6..]   three for each request: number of resources, value, and who is told: 0 nobody (a grant that got no quorum),
+--             1 the queue, 2 also the channel, 3 the channel even if the lock wasn't held here
+-- Returns     the number of requests if each freed all of its resources and no subscriber of a channel was told; otherwise a
+--             line for each: released, how many resources the value still held, and how many subscribers were told, if
+--             any; or broken message
+local publish, told = ARGV[5], 0
+
+-- A user without permission to publish still releases the lock; waiting clients then poll.
+local function tell(channel, message)
+  local count = redis.pcall(publish, channel, message)
+  count = type(count) == 'number' and count or 0
+  if publish == 'SPUBLISH' and (redis.pcall('PUBSUB', 'NUMSUB', channel)[2] or 0) > 0 then
+    count = count + redis.call('PUBLISH', channel, message)
+  end
+  return count
+end
+
+-- The usual case, handled before the functions below are created: requests for one resource each, which the value holds
+-- and nobody is queued for.
+local answers, requests, freed = {}, (#ARGV - 5) / 3, {}
+if #KEYS == 2 + 4 * requests then
+  local locks, queues = {}, {}
+  for i = 1, requests do
+    locks[i], queues[i] = KEYS[4 * i - 1], KEYS[4 * i + 2]
+  end
+  local seen = redis.call('EXISTS', unpack(queues)) == 0 and redis.call('MGET', unpack(locks)) or {}
+  for i = 1, requests do
+    local holder, value = seen[i], ARGV[3 * i + 4]
+    if holder and string.sub(holder, 1, #value + 1) == value .. '|' then
+      freed[#freed + 1] = locks[i]
+      answers[i] = 'released 1'
+    end
+  end
+  if freed[1] then
+    redis.call('DEL', unpack(freed))
+  end
+  for i = 1, requests do
+    local count = answers[i] and ARGV[3 * i + 5] >= '2' and tell(locks[i], ARGV[3 * i + 4]) or 0
+    if count > 0 then
+      answers[i], told = 'released 1 ' .. count, count
+    end
+  end
+  if #freed == requests and told == 0 then
+    return requests
+  end
+end
+
+--- @include "part/record"
+--- @include "part/clock"
+--- @include "part/holder"
+--- @include "part/hand-over"
+
+local tombstone_ms = tonumber(ARGV[4])
+
+-- A shared lock is a sorted set of values by their deadlines (share-v2.lua). Removes this reader, and returns whether it
+-- was there and whether it was the last. The mark of a waiting writer (`!`) remains.
+local function leave(lock, value)
+  redis.call('ZREMRANGEBYSCORE', lock, '-inf', now_ms())
+  if redis.call('ZREM', lock, value) == 0 then
+    return false
+  end
+  local first = redis.call('ZRANGE', lock, 0, 1)
+  return true, not first[1] or (first[1] == '!' and not first[2])
+end
+
+local function release(first, last, value, audience)
+  local count, heard = 0, 0
+  for i = first, last, 4 do
+    local holder = redis.pcall('GET', KEYS[i])
+    local was_held, is_free
+    if type(holder) ~= 'table' then
+      local token = token_of(holder, value)
+      was_held = token and redis.call('DEL', KEYS[i])
+      is_free = token and not (audience >= 1 and hand_over(KEYS[i], KEYS[i + 1], KEYS[i + 3], token))
+    elseif redis.call('TYPE', KEYS[i]).ok == 'zset' then
+      was_held, is_free = leave(KEYS[i], value)
+    else
+      return 'broken ' .. holder.err
+    end
+    if was_held then
+      count = count + 1
+    elseif tombstone_ms > 0 then
+      redis.call('SET', KEYS[i + 2], '', 'PX', tombstone_ms)
+    end
+    if (is_free and audience >= 2) or (not was_held and audience == 3) then
+      heard = heard + tell(KEYS[i], value)
+    end
+  end
+  return 'released ' .. count .. (heard > 0 and ' ' .. heard or '')
+end
+
+local key = 3
+for i = 1, requests do
+  local arg = 3 * i + 3
+  local last = key + 4 * ARGV[arg] - 1
+  answers[i] = answers[i] or release(key, last, ARGV[arg + 1], tonumber(ARGV[arg + 2]))
+  key = last + 1
+end
+save_high()
+return table.concat(answers, '\n')

@@ -1,0 +1,51 @@
+-- Internal. Requests exclusive locks on one resource each. A request that is refused stays in the lock's queue, so that
+-- the release can grant it (release-v2.lua). The queue is a sorted set of `client ttl_ms queued_at_ms value` by ticket.
+-- Clients choose their tickets, so that all servers of a quorum agree on the order.
+-- KEYS[1..2], ARGV[1..3]   as in part/record.lua
+-- KEYS[3..]   four for each request: the lock, its counter, the tombstone of the value, the queue
+-- ARGV[4..]   six for each request: value, TTL in ms (0: only leave the queue), smallest allowed token, ticket, client, and
+--             the value of the client's previous request, whose place this one takes, or whose lock if that was granted
+-- Returns     a line for each request, as acquire-v2.lua. `held` ends in `unqueued` if the holder is of version 0.1, whose
+--             release ignores the queue
+--- @include "part/record"
+if not is_checked then
+  return 'unchecked'
+end
+--- @include "part/refusal"
+--- @include "part/grant"
+
+-- Waiters repeat their requests every second.
+local QUEUE_TTL_MS = 3000
+
+local function leave(queue, ticket, client)
+  for _, entry in ipairs(redis.call('ZRANGEBYSCORE', queue, ticket, ticket)) do
+    if string.sub(entry, 1, #client + 1) == client .. ' ' then
+      redis.call('ZREM', queue, entry)
+    end
+  end
+end
+
+local refused = refusal()
+
+local function wait(key, value, ttl_ms, least, ticket, client, previous)
+  local queue = KEYS[key + 3]
+  leave(queue, ticket, client)
+  if ttl_ms == '0' then
+    return 'released'
+  end
+  local answer = refused or grant(key, key + 2, value, ttl_ms, tonumber(least), previous)
+  if not string.find(answer, '^held') then
+    return answer
+  end
+  redis.call('ZADD', queue, ticket, string.format('%s %s %.0f %s', client, ttl_ms, now_ms(), value))
+  redis.call('PEXPIRE', queue, QUEUE_TTL_MS)
+  local holder = redis.pcall('GET', KEYS[key])
+  return type(holder) == 'string' and not string.find(holder, '@', 1, true) and answer .. ' unqueued' or answer
+end
+
+local answers = {}
+for i = 1, (#ARGV - 3) / 6 do
+  answers[i] = wait(4 * i - 1, unpack(ARGV, 6 * i - 2, 6 * i + 3))
+end
+save_high()
+return table.concat(answers, '\n')

@@ -1,0 +1,171 @@
+/**
+ * A caller's place in the queue of a mutex at the instances (wait.lua). A release grants the lock to the first waiter and
+ * tells it so (part/hand-over.lua), which takes two network hops instead of four and wakes nobody else.
+ *
+ * Such messages are votes on the caller's last request. They make a lock if a quorum has the same token and every
+ * instance had refused that request, so that no release of its value can be under way. In any other case (a lost message,
+ * instances that chose different waiters) the caller asks again with a new value, which takes over whatever the previous
+ * one was granted.
+ */
+import type { Timer } from '../../base/world.ts';
+import type { ResourceKeys } from '../instance/key.ts';
+import { type Claim, type Request, releaseRequest, waitRequest } from '../instance/request.ts';
+import type { QuorumContext } from '../quorum/quorum-context.ts';
+import { RoundRunner, type RoundTerms } from '../quorum/round-runner.ts';
+import { CLOCK_GRAIN_MS, type Moment, momentOf } from '../round/validity.ts';
+import type { Vote } from '../round/vote.ts';
+
+/** After the first grant, the others have this long to arrive before the caller asks for them. */
+const GRANTS_WITHIN_MS = 20;
+
+/** A message of part/hand-over.lua. */
+export interface HandOver {
+  readonly value: string;
+  readonly token: number;
+  /** From the arrival of the request to the grant, by the instance's clock. */
+  readonly waitedMs: number;
+}
+
+/** Undefined for an invitation to ask. */
+export function parseHandOver(message: string): HandOver | undefined {
+  const [value = '', token, waitedMs] = message.split(' ');
+  const handOver = { value, token: Number(token), waitedMs: Number(waitedMs) };
+  return Number.isSafeInteger(handOver.token) && handOver.waitedMs >= 0 ? handOver : undefined;
+}
+
+/** The channel on which the instances tell one client about one lock. */
+export function inboxOf({ lock }: ResourceKeys, client: string): string {
+  return `${lock}:to:${client}`;
+}
+
+export interface QueuePlaceTerms {
+  readonly keys: ResourceKeys;
+  readonly client: string;
+  readonly ttlMs: number;
+  /** Ends the caller's wait. */
+  readonly wake: () => void;
+  /** Releases a grant that nobody waits for. */
+  readonly onStray: (message: string, instance: number) => void;
+}
+
+export class QueuePlace {
+  readonly #context: QuorumContext;
+  readonly #terms: QueuePlaceTerms;
+  readonly #ticket: number;
+  /** The grants for the last request, by instance. */
+  readonly #grants = new Map<number, HandOver>();
+  #last: { readonly runner: RoundRunner; readonly terms: RoundTerms } | undefined;
+  #previous = '-';
+  #timer: Timer | undefined;
+
+  constructor(context: QuorumContext, terms: QueuePlaceTerms) {
+    this.#context = context;
+    this.#terms = terms;
+    this.#ticket = context.settings.world.nowMicros();
+  }
+
+  /** A round that takes or renews the place. It asks the instances where the last request is queued, too. */
+  round(terms: Omit<RoundTerms, 'request' | 'asked'>): RoundRunner {
+    const { firstAsked, hints } = this.#context;
+    const { keys, ttlMs } = this.#terms;
+    const asked = [
+      ...new Set([...firstAsked.ofQueue(keys.lock), ...this.#queuedAt(), ...this.#grants.keys()]),
+    ];
+    this.#previous = this.#last?.runner.claim.value ?? '-';
+    this.#forgetGrants();
+    const all = { ...terms, request: this.#request(terms.claim, ttlMs, hints.of([keys.resource])), asked };
+    this.#last = { runner: new RoundRunner(this.#context, all), terms: all };
+    return this.#last.runner;
+  }
+
+  /** Handles a message in the client's inbox. */
+  hear(message: string, instance: number): void {
+    const { wake, onStray } = this.#terms;
+    const handOver = parseHandOver(message);
+    if (handOver === undefined) wake();
+    else if (handOver.value === this.#last?.runner.claim.value) this.#addGrant(handOver, instance);
+    else if (handOver.value !== this.#previous || !this.#last?.terms.asked.includes(instance))
+      onStray(message, instance);
+  }
+
+  /** The won round, if the grants that have arrived make a lock. */
+  takeLock(): RoundRunner | undefined {
+    const last = this.#last;
+    const grants = [...this.#grants];
+    const token = grants[0]?.[1].token;
+    const same = grants.filter(([, grant]) => grant.token === token);
+    if (last === undefined || token === undefined || same.length < this.#context.quorum.votes)
+      return undefined;
+    if (!last.runner.isCleanRefusal) return undefined;
+    const { verdicts, asked, lease } = last.runner;
+    const since = this.#leaseStart(lease.since, Math.min(...same.map(([, { waitedMs }]) => waitedMs)));
+    const runner = new RoundRunner(this.#context, { ...last.terms, asked, since });
+    const granted: Vote = { kind: 'granted', token };
+    const others = asked.filter((instance) => this.#grants.get(instance)?.token !== token);
+    this.#last = { runner, terms: last.terms };
+    this.#forgetGrants();
+    runner.replay([
+      ...same.map(([instance]) => [instance, granted] as const),
+      ...others.flatMap((instance) => {
+        const verdict = verdicts[instance];
+        return verdict?.kind === 'held' ? [[instance, verdict] as const] : [];
+      }),
+    ]);
+    return runner.isWon ? runner : undefined;
+  }
+
+  /** Leaves the queues. A caller without the lock passes on whatever it has been granted meanwhile. */
+  leave(isAcquired: boolean): void {
+    const runner = this.#last?.runner;
+    const instances = new Set([...this.#queuedAt(), ...(isAcquired ? [] : this.#grants.keys())]);
+    this.#forgetGrants();
+    if (runner === undefined) return;
+    for (const instance of instances) {
+      const batcher = this.#context.batchers[instance];
+      batcher?.send(this.#request(runner.claim, 0, 0), () => {});
+      if (!isAcquired) batcher?.send(releaseRequest(runner.claim, 'if-held', this.#terms.ttlMs), () => {});
+    }
+  }
+
+  #addGrant(handOver: HandOver, instance: number): void {
+    const { quorum, hints, settings } = this.#context;
+    const { keys, wake } = this.#terms;
+    hints.learn(keys.resource, handOver.token);
+    this.#grants.set(instance, handOver);
+    if (this.#grants.size >= quorum.votes) wake();
+    else this.#timer ??= settings.world.setTimer(wake, GRANTS_WITHIN_MS);
+  }
+
+  #forgetGrants(): void {
+    this.#grants.clear();
+    this.#timer?.cancel();
+    this.#timer = undefined;
+  }
+
+  /** The instances that may have the last request in their queue. */
+  #queuedAt(): readonly number[] {
+    const runner = this.#last?.runner;
+    if (runner === undefined || (runner.isWon && !runner.mayGrantLate)) return [];
+    const { verdicts, asked } = runner;
+    return asked.filter((instance) => ['held', 'unanswered'].includes(verdicts[instance]?.kind ?? ''));
+  }
+
+  /** The earliest time at which the grants can have been made: the request can't have arrived before it was sent. */
+  #leaseStart(sent: Moment, waitedMs: number): Moment {
+    const { clockRateBound, world } = this.#context.settings;
+    const leastMs = Math.max(0, waitedMs * (1 - 2 * clockRateBound) - CLOCK_GRAIN_MS);
+    const now = momentOf(world);
+    return {
+      wallMs: Math.min(sent.wallMs + leastMs, now.wallMs),
+      monotonicMs: Math.min(sent.monotonicMs + leastMs, now.monotonicMs),
+    };
+  }
+
+  #request(claim: Claim, ttlMs: number, hint: number): Request {
+    return waitRequest(claim, ttlMs, hint, {
+      ticket: this.#ticket,
+      client: this.#terms.client,
+      previous: this.#previous,
+    });
+  }
+}
