@@ -43,6 +43,7 @@ const SUBCOMMANDS = [
   'dump',
   'eval',
   'exec',
+  'lock',
   'lab',
   'lint',
   'lsp',
@@ -69,6 +70,8 @@ export const PARTS: Parts = {
   'cli-coverage-unrun': { 'script/coverage/unrun-script.ts': ['cli/coverage/coverage.ts'] },
   'cli-data': { 'cli/data/source.ts': ['cli/eval/eval.ts'] },
   'cli-definitions-action': { 'cli/definitions/definitions.ts': ['cli/definitions/command.ts'] },
+  'cli-lock-action': { 'cli/lock/run.ts': ['cli/lock/command.ts'] },
+  'cli-locks-action': { 'cli/lock/list.ts': ['cli/lock/command.ts'] },
   'cli-exec-action': { 'cli/exec/exec.ts': ['cli/exec/command.ts'] },
   'cli-lsp-action': { 'cli/lsp/serve.ts': ['cli/lsp/command.ts'] },
   // An editor waits for the first answer, which does not need to know scripts.

@@ -65,7 +65,7 @@ describe('Redlock', () => {
       'a',
       'b',
     ]);
-    await expect(locks.using('a', {}, undefined as never)).rejects.toThrow('using needs a routine');
+    await expect(locks.using('a', {}, undefined as never)).rejects.toThrow('using needs a callback');
   });
 
   it('keeps out who comes second, and says why', async () => {

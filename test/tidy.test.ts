@@ -121,6 +121,8 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
     'server',
     'engine',
     'group',
+    'client',
+    'redlock',
     'lab',
     'race',
     'lint',
@@ -177,6 +179,7 @@ const PACKAGES: Readonly<Record<string, readonly string[]>> = {
   'node:url': ['cli', 'editor', 'lab', 'race'],
   // Nobody: importing it opens process.stdin, and then reading stdin synchronously fails. Use the global `process`.
   'node:process': [],
+  'node:tty': ['cli'],
   'node:readline': ['cli'],
   'node:perf_hooks': ['cli'],
   'node:timers': ['platform', 'race'],
@@ -399,6 +402,8 @@ const SHARED_STATE: Readonly<Record<string, string>> = {
   'base/memory/free-memory.ts processRoom': 'the memory of the process, which all engines share',
   'base/memory/heap.ts collector': "V8's heap, which all engines share",
   'structs/hash-table/hash.ts seedOfProcess': 'a random number that has no visible effect',
+  'redlock/instance/warning.ts printed':
+    'a warning is printed once per process, however many Redlock objects it has',
   'server/ioredis-connector.ts queues': 'one entry for each engine, held weakly',
   'vm/error/error.ts running': 'set by code that enters a VM, and restored afterwards',
   'vm/value/hash.ts isValkey': 'set by code that enters a VM, and restored afterwards',
@@ -411,7 +416,7 @@ const SHARED_STATE: Readonly<Record<string, string>> = {
     'the counts of the process, which have no effect on engines',
   'script/profile/profile-folder.ts ofProcess': 'the times of the process, which have no effect on engines',
   'client/evalsha-command.ts makers': 'a cache with the same result for all clients of a class',
-  'client/connection-error.ts watches': "of the user's clients, one for each, which all locks share",
+  'client/connection-watch.ts watches': "of the user's clients, one for each, which all locks share",
 };
 
 describe('state', () => {

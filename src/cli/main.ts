@@ -13,6 +13,7 @@ import { addEval } from './eval/command.ts';
 import { addExec } from './exec/command.ts';
 import { addLab } from './lab/command.ts';
 import { addLint } from './lint/command.ts';
+import { addLock, addLocks } from './lock/command.ts';
 import { addLsp } from './lsp/command.ts';
 import { addPlay } from './play/command.ts';
 import { addPortable } from './portable/command.ts';
@@ -35,6 +36,7 @@ Examples:
   tidelock serve                                   a server on 127.0.0.1:6379, in memory
   tidelock serve --port 7000 --requirepass secret  with a password
   tidelock exec -- npm test                        run a command with a temporary server in REDIS_URL
+  tidelock lock migrate -- npm run migrate         run a command under a distributed lock
   tidelock cluster --replicas 1                    a Redis Cluster of six nodes, from port 7000 on
   tidelock eval script.lua key1 key2 , arg1        a script on an engine of its own
   tidelock eval --url redis://127.0.0.1:6379 script.lua key1 , arg1
@@ -67,6 +69,8 @@ const SUBCOMMANDS: Readonly<Record<string, () => void>> = {
   sentinel: () => addSentinel(program),
   lab: () => addLab(program),
   lint: () => addLint(program),
+  lock: () => addLock(program),
+  locks: () => addLocks(program),
   lsp: () => addLsp(program),
   dump: () => addDump(program),
   definitions: () => addDefinitions(program),

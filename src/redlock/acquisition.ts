@@ -131,7 +131,9 @@ export class Acquisition {
     const { releaseFeed } = this.#services;
     if (lost === undefined && this.#terms.waitMs > 0 && releaseFeed.isActive) {
       this.#waiter.resume();
-      const yieldMs = releaseFeed.yieldMs(this.#given.lockKind.channels);
+      // Readers don't compete, and fair locks have an order of their own.
+      const { isFair, isShared } = this.#terms;
+      const yieldMs = isFair || isShared ? 0 : releaseFeed.yieldMs(this.#given.lockKind.channels);
       if (yieldMs > 0) await this.#sleep(Math.min(yieldMs, this.#leftMs()), false);
     }
     for (let first = lost; ; first = undefined) {

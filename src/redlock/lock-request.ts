@@ -13,6 +13,8 @@ export interface LockRequest {
   /** For a semaphore, those of all its permits. */
   readonly keys: readonly ResourceKeys[];
   readonly terms: Terms;
+  /** The caller expects that the lock may be taken. */
+  readonly isTry?: boolean;
 }
 
 /** @throws RangeError, TypeError for invalid arguments; the signal's reason if it has aborted */

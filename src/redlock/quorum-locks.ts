@@ -113,7 +113,8 @@ export class QuorumLocks {
     resources: string | readonly string[],
     options: LockOptions = {},
   ): Promise<Lock | undefined> {
-    return this.acquire(resources, { ...options, waitMs: 0 }).catch(ignoreContention);
+    const request = { ...parseRequest(this.context, resources, { ...options, waitMs: 0 }), isTry: true };
+    return new Promise<Lock>((resolve) => this.#acquire(request, resolve)).catch(ignoreContention);
   }
 
   /** Runs a callback under a lock, which is extended for as long as the callback takes. */
@@ -226,7 +227,7 @@ export class QuorumLocks {
     const traced = () =>
       run().catch((error: unknown) => {
         refusal = error;
-        if (terms.waitMs > 0) throw error;
+        if (request.isTry !== true) throw error;
         return ignoreContention(error);
       });
     const describe = (lock: Lock | undefined) => ({

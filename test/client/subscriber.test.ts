@@ -61,9 +61,12 @@ describe('a subscriber', () => {
     expect(source.log).toEqual(['open a', 'subscribe a1', 'subscribe a2', 'open b', 'subscribe b1']);
     source.owners[0]?.onMessage('a1', 'hello');
     expect(heard).toEqual(['first hello', 'second hello']);
-    for (const stop of stops) stop();
-    await settled();
-    expect(source.log.slice(5)).toEqual(['unsubscribe a1', 'unsubscribe a2', 'unsubscribe b1']);
+    for (const stop of stops) {
+      stop();
+      await settled();
+    }
+    // A connection is closed with its last subscription.
+    expect(source.log.slice(5)).toEqual(['unsubscribe a1', 'close a', 'close b']);
   });
 
   it('tells of a loss once, closes what was lost, and opens another for the next', async () => {
@@ -95,10 +98,11 @@ describe('a subscriber', () => {
   it('subscribes again only when the server has answered that it was left', async () => {
     const source = new FakeSource();
     const { listen } = subscriberOf(source);
+    await listen('a2');
     const stop = await listen('a1');
     stop();
     await listen('a1');
-    expect(source.log).toEqual(['open a', 'subscribe a1', 'unsubscribe a1', 'subscribe a1']);
+    expect(source.log.slice(2)).toEqual(['subscribe a1', 'unsubscribe a1', 'subscribe a1']);
   });
 
   it('refuses who waits for its answer when the connection is lost', async () => {

@@ -175,12 +175,11 @@ describe('an answer that waits for the disk', () => {
 
 describe('the option', () => {
   it.each<[string, () => unknown]>([
-    ['an embedded engine', () => new Engine()],
     ['a function', () => () => {}],
     ['an object with eval', () => ({ eval: async () => {}, evalsha: async () => {} })],
   ])('refuses %s, which has no disk to wait for', (_, client) => {
     expect(() => new Redlock([client() as Engine], { waitForDisk: true })).toThrow(
-      'instance-1 cannot wait for its disk: waitForDisk needs a plain client of ioredis or node-redis',
+      'instance-1 cannot wait for its disk: waitForDisk needs an Engine or a plain client of ioredis or node-redis',
     );
   });
 
@@ -208,7 +207,7 @@ describe('the option', () => {
     const lock = await locks.acquire('a', { ttlMs: 10_000 });
     expect(await lock.extend()).toBeGreaterThan(9_000);
     expect((await lock.release()).wasHeld).toBe(true);
-    expect(new Set(waited)).toEqual(new Set(['acquire 2000', 'extend 2000', 'join 2000']));
+    expect(new Set(waited)).toEqual(new Set(['acquire-v2 2000', 'extend-v2 2000', 'join 2000']));
     const alone = new Redlock(clients.slice(2), { waitForDisk: true, restart: 'nothing', waitMs: 0 });
     await expect(alone.acquire('b')).rejects.toThrow('disk-2: down: not on disk');
   });

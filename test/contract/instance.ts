@@ -21,7 +21,7 @@ export interface InstanceAbility {
 const scripts = loadScripts();
 const signal = new AbortController().signal;
 const KEYS = ['lock:{a}', 'lock:token:{a}', 'lock:gone:{a}:me'] as const;
-const [LOCK, , TOMBSTONE] = KEYS;
+const [LOCK] = KEYS;
 const ACQUIRE = ['nothing', '0', '86400000', '1', 'me', '10000', '41'];
 
 export function instanceContract(
@@ -41,11 +41,13 @@ export function instanceContract(
 
     const run = async (source: string, keys: readonly string[] = ['{a}'], args: readonly string[] = []) =>
       instance.evaluate(scriptOf('inspect', source), keys, args, signal);
-    const record = () => (instance.isCluster === true ? 'lock:record:{a}' : 'lock:record');
-    const acquire = async () => instance.evaluate(scripts.acquire, [record(), ...KEYS], ACQUIRE, signal);
+    const record = () =>
+      ['', ':memory'].map((end) => `lock:record${instance.isCluster === true ? ':{a}' : ''}${end}`);
+    const acquire = async () => instance.evaluate(scripts.acquire, [...record(), ...KEYS], ACQUIRE, signal);
     const release = async () => {
       const publish = instance.isCluster === true ? 'SPUBLISH' : 'PUBLISH';
-      return instance.evaluate(scripts.release, [LOCK, TOMBSTONE], ['0', publish, '1', 'me', '1'], signal);
+      const args = [...ACQUIRE.slice(0, 3), '0', publish, '1', 'me', '2'];
+      return instance.evaluate(scripts.release, [...record(), ...KEYS, 'lock:wait:{a}'], args, signal);
     };
 
     it('has a name', () => {

@@ -43,15 +43,42 @@ export function lockContract(title: string, openFixture: () => Promise<ClientFix
       await others.close();
     });
 
-    it('wakes who waits by the release alone: no timer of the waiter ever goes off', async () => {
+    it.each([10_000, TTL_MS])(
+      'wakes a waiter that wants %i ms by the release alone, without any timer',
+      async (ttlMs) => {
+        const waiter = new Redlock([await fixture.open()], { ...PATIENT, ttlMs, world: new ManualWorld() });
+        const lock = await locks.acquire('job');
+        const waiting = waiter.acquire('job');
+        await until('the waiter to join the queue', () => waiter.counters.rounds > 1);
+        expect(await fixture.listenersOf('lock:{job}')).toBe(0);
+        await lock.release();
+        expect((await waiting).token).toBeGreaterThan(lock.token);
+        await waiter.close();
+      },
+    );
+
+    it('wakes a reader by the release alone', async () => {
       const waiter = new Redlock([await fixture.open()], { ...PATIENT, world: new ManualWorld() });
       const lock = await locks.acquire('job');
-      const waiting = waiter.acquire('job');
+      const waiting = waiter.acquire('job', { shared: true });
       await until('the waiter to listen', async () => (await fixture.listenersOf('lock:{job}')) > 0);
       await until('it to look once more', () => waiter.counters.rounds > 1);
       await lock.release();
       expect((await waiting).token).toBeGreaterThan(lock.token);
       await waiter.close();
+    });
+
+    it('runs a job once, hands a lock over, and names and removes its holder', async () => {
+      const others = new Redlock([await fixture.open()], { ...PATIENT, label: 'other pod' });
+      const outcomes = [];
+      for (const each of [locks, others])
+        outcomes.push(await each.runOnce('job', { periodMs: TTL_MS }, () => 1));
+      expect(outcomes).toEqual([{ ran: true, value: 1 }, { ran: false }]);
+      const adopted = await others.adopt(await (await locks.acquire('job')).transfer());
+      expect(await locks.inspect('job')).toMatchObject({ label: 'other pod', token: adopted.token });
+      expect(await locks.forceRelease('job', { token: adopted.token })).toBe(true);
+      expect(await locks.tryUsing('job', () => 2)).toEqual({ ran: true, value: 2 });
+      await others.close();
     });
 
     it('fences what is guarded', async () => {

@@ -97,6 +97,8 @@ describe('a hundred resources', () => {
     const lock = await locks.acquire(names);
     expect(await locks.tryAcquire('r57')).toBeUndefined();
     expect((await lock.release()).wasHeld).toBe(true);
-    await expect(locks.acquire('a', { ttlMs: 300_001 })).rejects.toThrow('at most maxTtlMs, 300000');
+    await expect(
+      new Redlock([new Engine()], { maxTtlMs: 300_000 }).acquire('a', { ttlMs: 300_001 }),
+    ).rejects.toThrow('at most maxTtlMs, 300000');
   });
 });

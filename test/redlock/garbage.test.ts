@@ -68,7 +68,9 @@ describe('whatever an instance answers', () => {
         if (seemsGranted(what)) return;
         expect(value).toBeInstanceOf(LockUnavailable);
         expect((value as LockUnavailable).verdicts).toHaveLength(1);
-        expect((value as LockUnavailable).message).toMatch(/needs 1 of 1 votes \(node-1: /);
+        expect((value as LockUnavailable).message).toMatch(
+          /^could not acquire the lock on a \(node-1: |is taken by another client/,
+        );
       }),
       { seed: SEED, numRuns: 75 },
     );

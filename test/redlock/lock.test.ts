@@ -95,7 +95,7 @@ describe('an extension', () => {
     expect(await lock.extend({ ttlMs: 100 })).toBeGreaterThan(4_000);
   });
 
-  it('that too few answer leaves the time that was left, and says who was silent', async () => {
+  it('that too few answer fails when the lease is nearly over, and says who was silent', async () => {
     const { nodes, truth, client } = quorumFixture(3);
     const lock = await client().acquire('a', TTL);
     await settled();
@@ -107,7 +107,8 @@ describe('an extension', () => {
       'timed-out',
       'timed-out',
     ]);
-    expect([tookMs, lock.remainingMs]).toEqual([100, VALIDITY_MS - 100]);
+    // An answer would have counted for as long as the lease was valid.
+    expect([tookMs, lock.remainingMs]).toEqual([VALIDITY_MS - 1, 1]);
   });
 
   it('that a quorum denies ends the lock at once', async () => {
@@ -163,7 +164,7 @@ describe('an extension', () => {
     expect(lock.remainingMs).toBe(VALIDITY_MS);
   });
 
-  it.each([0, -1, 1.5, 300_001])('to %d ms is refused', async (ttlMs) => {
+  it.each([0, -1, 1.5, 400 * 86_400_000])('to %d ms is refused', async (ttlMs) => {
     const lock = await quorumFixture(1).client().acquire('a', TTL);
     await expect(lock.extend({ ttlMs })).rejects.toThrow(RangeError);
   });
@@ -216,7 +217,7 @@ describe('a release', () => {
     await settled();
     for (const node of nodes) node.passage = () => ({ fault: 'request-lost' });
     const { value, tookMs } = await timed(truth, lock.release());
-    expect([tookMs, value]).toEqual([100, { wasHeld: false, verdicts: expect.any(Array) }]);
+    expect([tookMs, value]).toEqual([1_000, { wasHeld: false, verdicts: expect.any(Array) }]);
   });
 
   it('ends the lock: its signal aborts, and it says why', async () => {

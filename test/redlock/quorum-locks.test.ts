@@ -49,9 +49,11 @@ describe('acquiring', () => {
     for (let i = 0; i < 5; i++) await (await client().acquire(`r${i}`)).release();
     first.passage = () => ({});
     truth.advance(MORE_THAN_A_DAY_MS);
+    await settled();
     for (const { arrived } of nodes) arrived.length = 0;
     await client().acquire('a');
-    expect(nodes.flatMap(({ arrived }) => arrived)).toEqual(['acquire', 'acquire', 'acquire']);
+    // The check of a new client is sent together with its first request.
+    for (const { arrived } of nodes) expect(arrived).toEqual(['check', 'acquire']);
   });
 
   it('says of each instance why it is not to be had, and leaves nothing behind', async () => {
@@ -64,10 +66,10 @@ describe('acquiring', () => {
     const { value, tookMs } = await timed(truth, client().acquire('a', { ...TTL, waitMs: 500 }));
     expect(kinds(value)).toEqual(['down', 'timed-out', 'timed-out', 'granted', 'granted']);
     expect((value as Error).message).toMatch(
-      /^the lock on a needs 3 of 5 votes \(node-1: down: connect ECONNREFUSED; node-2: no answer within 100 ms; .*granted with token \d+\)$/,
+      /^could not acquire the lock on a, which needs 3 of 5 instances \(node-1: down: connect ECONNREFUSED; node-2: no answer within 987 ms; .*granted with token \d+\)$/,
     );
-    expect(tookMs).toBeGreaterThanOrEqual(500);
-    expect(tookMs).toBeLessThanOrEqual(600);
+    expect(value).toMatchObject({ isContention: false, cause: { message: 'connect ECONNREFUSED' } });
+    expect(tookMs).toBe(987);
     expect(nodes.map((node) => node.holder('a'))).toEqual(Array(5).fill(null));
   });
 
@@ -193,8 +195,8 @@ describe('acquiring', () => {
     const { nodes, truth, client } = quorumFixture(3);
     await (await client().acquire('begin')).release();
     for (const node of nodes)
-      node.passage = (script) => (script === 'acquire' ? { backMs: 300 } : { fault: 'request-lost' });
-    const { value } = await timed(truth, client().acquire('a', { ...TTL, waitMs: 0 }));
+      node.passage = (script) => (script === 'acquire' ? { backMs: 1_200 } : { fault: 'request-lost' });
+    const { value } = await timed(truth, client().acquire('a', { ttlMs: 10_000, waitMs: 500 }), 10);
     expect(kinds(value)).toEqual(['timed-out', 'timed-out', 'timed-out']);
     expect(nodes[0]?.holder('a')).not.toBeNull();
     for (const node of nodes) node.passage = () => ({});
@@ -205,9 +207,9 @@ describe('acquiring', () => {
   it('stops a request that arrives after its own release', async () => {
     const { nodes, truth, client } = quorumFixture(3);
     await (await client().acquire('begin')).release();
-    for (const node of nodes) node.passage = (script) => (script === 'acquire' ? { thereMs: 300 } : {});
-    await timed(truth, client().acquire('a', { ...TTL, waitMs: 0 }));
-    await pass(truth, 400);
+    for (const node of nodes) node.passage = (script) => (script === 'acquire' ? { thereMs: 1_200 } : {});
+    await timed(truth, client().acquire('a', { ttlMs: 10_000, waitMs: 500 }), 10);
+    await pass(truth, 1_400, 10);
     expect(nodes[0]?.arrived).toContain('acquire');
     expect(nodes.map((node) => node.holder('a'))).toEqual([null, null, null]);
   });
@@ -347,14 +349,14 @@ describe('bad input', () => {
     [[1] as unknown as string[], {}, 'a resource is a string, got number'],
     [null as unknown as string, {}, 'resources are a string or an array of strings'],
     [Array.from({ length: 257 }, (_, i) => `r${i}`), {}, 'a lock has at most 256 resources, got 257'],
-    ['a', { ttlMs: 0 }, 'ttlMs must be from 5 to 300000, got 0'],
-    ['a', { ttlMs: -1 }, 'ttlMs must be from 5 to 300000, got -1'],
+    ['a', { ttlMs: 0 }, 'ttlMs must be from 5 to 31622400000, got 0'],
+    ['a', { ttlMs: -1 }, 'ttlMs must be from 5 to 31622400000, got -1'],
     ['a', { ttlMs: 1.5 }, 'ttlMs must be a whole number, got 1.5'],
     ['a', { ttlMs: Number.NaN }, 'ttlMs must be a whole number, got NaN'],
-    ['a', { ttlMs: 300_001 }, 'ttlMs must be at most maxTtlMs, 300000, got 300001'],
+    ['a', { ttlMs: 4e10 }, 'ttlMs must be from 5 to 31622400000, got 40000000000'],
     ['a', { ttlMs: '10' as unknown as number }, "ttlMs must be a whole number, got '10'"],
     ['a', { waitMs: -1 }, 'waitMs must be from 0 to 31622400000, got -1'],
-    ['a', { minValidityMs: -1 }, 'minValidityMs must be from 0 to 300000, got -1'],
+    ['a', { minValidityMs: -1 }, 'minValidityMs must be from 0 to 31622400000, got -1'],
     [
       'a',
       { ttlMs: 100, minValidityMs: 100 },
@@ -372,7 +374,7 @@ describe('bad input', () => {
   });
 
   it.each<[RedlockOptions, string]>([
-    [{ ttlMs: 0 }, 'ttlMs must be from 5 to 300000, got 0'],
+    [{ ttlMs: 0 }, 'ttlMs must be from 5 to 31622400000, got 0'],
     [{ clockRateBound: -0.1 }, 'clockRateBound must be from 0 to 0.25, got -0.1'],
     [{ quorum: 1 }, 'a quorum of 1 of 3 lets two hold one lock: 2 is the least'],
     [{ prefix: 'a{b}' }, 'prefix must be a string without braces: they would be a hash tag'],

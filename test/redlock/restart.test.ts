@@ -4,10 +4,9 @@ import { describe, expect, it } from 'vitest';
 import type { Instance } from '../../src/client/instance.ts';
 import type { CompatServer } from '../../src/compat/compat.ts';
 import { Engine } from '../../src/engine/engine.ts';
-import { loadScripts, scriptOf } from '../../src/redlock/instance/script.ts';
 import type { QuorumLocks } from '../../src/redlock/quorum-locks.ts';
 import { type Lock, Redlock } from '../../src/redlock.ts';
-import { type Node, pass, quorumFixture, timed } from '../support/redlock/quorum.ts';
+import { type Node, pass, quorumFixture, settled, timed } from '../support/redlock/quorum.ts';
 
 const SHORT = { ttlMs: 1_000, maxTtlMs: 2_000 };
 
@@ -19,7 +18,9 @@ function snapshotOf(node: Node | undefined): () => void {
   };
 }
 
-function kindsOf(lock: Lock | undefined): readonly string[] {
+/** Also the answers that come after the quorum's. */
+async function kindsOf(lock: Lock | undefined): Promise<readonly string[]> {
+  await settled();
   return lock?.verdicts.map(({ kind }) => kind) ?? [];
 }
 
@@ -66,11 +67,11 @@ describe('an instance that has gone back in time', () => {
     const { nodes, truth, client } = quorumFixture(3);
     const locks = await begun(client(SHORT));
     snapshotOf(nodes[0])();
-    expect(kindsOf(await locks.acquire('b'))).toContain('quarantined');
+    expect(await kindsOf(await locks.acquire('b'))).toContain('quarantined');
     await pass(truth, 2_100, 50);
     await locks.acquire('c', { waitMs: 1_000 });
     await pass(truth, 500, 50);
-    expect(kindsOf(await locks.acquire('d'))).toEqual(['granted', 'granted', 'granted']);
+    expect(await kindsOf(await locks.acquire('d'))).toEqual(['granted', 'granted', 'granted']);
   });
 
   it('keeps nobody waiting if it began longer ago than any lock lives', async () => {
@@ -98,15 +99,15 @@ describe('an instance that has gone back in time', () => {
     },
   );
 
-  it('says why, until when, and what makes it shorter', async () => {
-    const { nodes, truth, client } = quorumFixture(1);
+  it('says why and for how long, and can be told that no lock was lost', async () => {
+    const { nodes, client } = quorumFixture(1);
     const locks = await begun(client(SHORT));
     snapshotOf(nodes[0])();
     const refused = await locks.acquire('a', { waitMs: 0 }).catch((error: Error) => error.message);
-    const until = new Date(truth.nowMs() + 2_022).toISOString();
     expect(refused).toBe(
-      `the lock on a needs 1 of 1 votes (node-1: in quarantine for 2022 ms more). node-1 has restarted, and may lack locks that it had granted: it votes again at ${until}, when the longest of them has expired. If no lock was lost, as after a clean shutdown, this ends the wait: redis-cli HSET lock:record run "" until 1. With a smaller maxTtlMs it is shorter; docs/locks.md has more under Restarts`,
+      'could not acquire the lock on a (node-1: has restarted, and its grace period lasts 2022 ms more). Redis may have lost locks that are still held, so it grants new ones again in 3 s',
     );
+    // The manual's command to end the grace period.
     nodes[0]?.engine.call('HSET', 'lock:record', 'run', '', 'until', '1');
     expect((await locks.acquire('a', { waitMs: 0 })).isHeld).toBe(true);
   });
@@ -115,16 +116,20 @@ describe('an instance that has gone back in time', () => {
     const { nodes, client } = quorumFixture(3);
     const locks = await begun(client(SHORT));
     for (const { engine } of nodes) engine.call('SCRIPT', 'FLUSH');
-    expect(kindsOf(await locks.acquire('a'))).toEqual(['granted', 'granted', 'granted']);
+    expect(await kindsOf(await locks.acquire('a'))).toEqual(['granted', 'granted', 'granted']);
     for (const { engine } of nodes) engine.call('SCRIPT', 'FLUSH');
-    expect(kindsOf(await locks.acquire('b', { shared: true }))).toEqual(['granted', 'granted', 'granted']);
+    expect(await kindsOf(await locks.acquire('b', { shared: true }))).toEqual([
+      'granted',
+      'granted',
+      'granted',
+    ]);
   });
 
   it('is trusted where its disk is', async () => {
     const { nodes, client } = quorumFixture(3);
     const locks = await begun(client({ ...SHORT, restart: 'disk' }));
     snapshotOf(nodes[0])();
-    expect(kindsOf(await locks.acquire('a'))).toEqual(['granted', 'granted', 'granted']);
+    expect(await kindsOf(await locks.acquire('a'))).toEqual(['granted', 'granted', 'granted']);
   });
 
   it('is not hidden by clients that do not look for it', async () => {
@@ -133,7 +138,7 @@ describe('an instance that has gone back in time', () => {
     snapshotOf(nodes[0])();
     for (const restart of ['disk', 'nothing'] as const)
       await (await client({ ...SHORT, restart }).acquire('a')).release();
-    expect(kindsOf(await locks.acquire('b'))).toContain('quarantined');
+    expect(await kindsOf(await locks.acquire('b'))).toContain('quarantined');
   });
 
   it('is found by a client that sends texts only, as well', async () => {
@@ -145,44 +150,7 @@ describe('an instance that has gone back in time', () => {
     const locks = client(SHORT);
     for (let i = 0; i < 5; i++) await (await locks.acquire('a')).release();
     snapshotOf(node)();
-    await expect(locks.acquire('a', { waitMs: 0 })).rejects.toThrow('in quarantine');
-  });
-
-  it('waits as well where nobody may ask for the run id', async () => {
-    const scripts = loadScripts();
-    const withoutInfo = Object.fromEntries(
-      Object.values(scripts).map(({ name, source }) => [
-        name,
-        scriptOf(
-          name as 'acquire',
-          source.replaceAll("redis.pcall('INFO', 'server')", "redis.pcall('FORBIDDEN')"),
-        ),
-      ]),
-    ) as unknown as typeof scripts;
-    const { nodes, client } = quorumFixture(3);
-    const locks = await begun(client(SHORT, { scripts: withoutInfo }));
-    expect(kindsOf(await locks.acquire('a'))).toEqual(['granted', 'granted', 'granted']);
-    snapshotOf(nodes[0])();
-    expect(kindsOf(await locks.acquire('b'))).toContain('quarantined');
-    const wary = client({ ...SHORT, restart: 'run-id' }, { scripts: withoutInfo });
-    await expect(wary.acquire('c', { waitMs: 0 })).rejects.toThrow('may not call INFO');
-  });
-
-  it('is told in each call where scripts outlive the process', async () => {
-    const scripts = loadScripts();
-    const old = Object.fromEntries(
-      Object.values(scripts).map(({ name, source }) => [
-        name,
-        scriptOf(name as 'acquire', source.replaceAll("(%d+)')) < 7", "(%d+)')) < 99")),
-      ]),
-    ) as unknown as typeof scripts;
-    const { nodes, client } = quorumFixture(3);
-    const locks = await begun(client(SHORT, { scripts: old }));
-    const [first] = nodes;
-    const then = first?.engine.fork();
-    await (await locks.acquire('a')).release();
-    if (first !== undefined && then !== undefined) first.engine = then;
-    expect(kindsOf(await locks.acquire('b'))).toContain('quarantined');
+    await expect(locks.acquire('a', { waitMs: 0 })).rejects.toThrow('grace period');
   });
 });
 
@@ -190,7 +158,7 @@ it('says which instances a new quorum waits for, and why', async () => {
   const refusing = () => Promise.reject(new Error('WRONGPASS invalid password'));
   const locks = new Redlock([new Engine(), new Engine(), refusing], { instanceTimeoutMs: 10_000 });
   await expect(locks.acquire('order', { waitMs: 50 })).rejects.toThrow(
-    'A new quorum begins when all instances have answered once, and these have not: instance-3: WRONGPASS invalid password',
+    'A new quorum starts when all instances have answered once, and these have not: instance-3: WRONGPASS invalid password',
   );
   const begun = new Redlock([new Engine()]);
   const lock = await begun.acquire('order');

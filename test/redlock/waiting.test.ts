@@ -97,7 +97,7 @@ describe('one who waits', () => {
 
   it('is refused when the locks are closed, wherever it stands', async () => {
     const { truth, nodes, client } = quorumFixture(3);
-    await client(TTL).acquire('a');
+    await client(TTL, { reasserts: false }).acquire('a');
     const locks = client({ ...TTL, waitMs: Number.POSITIVE_INFINITY });
     const waiting = [locks.acquire('a'), locks.acquire('a'), locks.acquire('a', { fair: true })];
     const refused = Promise.allSettled(waiting);

@@ -14,6 +14,7 @@ export interface Remote {
   call(argv: readonly ByteString[]): Promise<Reply>;
   /** Passes on all that the server sends after a request such as MONITOR. Resolves when the connection has ended. */
   follow(argv: readonly ByteString[], onReply: (reply: Reply) => void): Promise<void>;
+  isOpen(): boolean;
   close(): void;
 }
 
@@ -26,12 +27,17 @@ export interface TlsOptions {
   readonly insecure?: boolean;
 }
 
-/** Connects, authenticates and selects as the URL says. @throws Error with the cause */
-export async function connect(url: ServerUrl, options: TlsOptions): Promise<Remote> {
-  const socket = await open(url, options);
+/**
+ * Connects, authenticates and selects as the URL says.
+ * @param signal closes the connection
+ * @throws Error with the cause
+ */
+export async function connect(url: ServerUrl, options: TlsOptions, signal?: AbortSignal): Promise<Remote> {
+  const socket = await open(url, options, signal);
   const remote: Remote = {
     call: callOver(socket),
     follow: (argv, onReply) => followOver(socket, argv, onReply),
+    isOpen: () => socket.writable,
     close: () => socket.destroy(),
   };
   try {
@@ -43,10 +49,15 @@ export async function connect(url: ServerUrl, options: TlsOptions): Promise<Remo
   }
 }
 
-async function open({ address, isTls, shown }: ServerUrl, options: TlsOptions): Promise<Socket> {
+async function open(
+  { address, isTls, shown }: ServerUrl,
+  options: TlsOptions,
+  signal?: AbortSignal,
+): Promise<Socket> {
   const socket = isTls ? dialSecurely({ ...address, ...(await secureContext(options)) }) : dial(address);
+  signal?.addEventListener('abort', () => socket.destroy(new Error('timed out')));
   return new Promise((resolve, reject) => {
-    socket.once('error', (error) => reject(new Error(`cannot connect to ${shown}: ${refusalOf(error)}`)));
+    socket.on('error', (error) => reject(new Error(`cannot connect to ${shown}: ${refusalOf(error)}`)));
     socket.once(isTls ? 'secureConnect' : 'connect', () => resolve(socket));
   });
 }

@@ -3,6 +3,7 @@ import { type ChildProcess, type StdioOptions, spawn } from 'node:child_process'
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { constants, tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { isatty } from 'node:tty';
 import { reasonOf } from '../../base/system-error.ts';
 
 /** The code of a process that a signal has ended is this and the signal's number, as in a shell. */
@@ -17,6 +18,8 @@ export interface CommandOptions {
   readonly onOutput?: (stream: 'stdout' | 'stderr', chunk: Buffer) => void;
   /** Ends the command. */
   readonly signal?: AbortSignal;
+  /** After `signal`, the command and its children are killed if they haven't exited within this time, ms. Default: never. */
+  readonly killAfterMs?: number;
   /** The folder in which it runs. Default: that of this process. */
   readonly cwd?: string;
 }
@@ -28,11 +31,12 @@ export interface CommandOptions {
 export function runCommand(
   [command = '', ...args]: readonly string[],
   environment: Readonly<Record<string, string>>,
-  { onOutput, signal, cwd }: CommandOptions = {},
+  { onOutput, signal, cwd, killAfterMs }: CommandOptions = {},
 ): Promise<number> {
   const stdio: StdioOptions = onOutput === undefined ? 'inherit' : ['ignore', 'pipe', 'pipe'];
   // What has no terminal gets a group of its own, so that a signal reaches all of its processes.
-  const isGroup = onOutput !== undefined && process.platform !== 'win32';
+  const hasTerminal = onOutput === undefined && (killAfterMs === undefined || isatty(0));
+  const isGroup = !hasTerminal && process.platform !== 'win32';
   const options = { stdio, detached: isGroup, cwd, env: { ...process.env, ...environment } };
   // On Windows, npm and npx are scripts of the shell.
   const child =
@@ -42,7 +46,7 @@ export function runCommand(
   for (const name of ['stdout', 'stderr'] as const)
     child[name]?.on('data', (chunk: Buffer) => onOutput?.(name, chunk));
   const send = (name: NodeJS.Signals): void => {
-    if (isGroup && child.pid !== undefined) process.kill(-child.pid, name);
+    if (isGroup && child.pid !== undefined) killGroup(child.pid, name);
     else if (process.platform === 'win32') killTree(child);
     else child.kill(name);
   };
@@ -50,7 +54,11 @@ export function runCommand(
   const forward = (name: NodeJS.Signals): void => {
     if (!(sharesTerminal && KEYBOARD_SIGNALS.has(name))) send(name);
   };
-  const end = (): void => send('SIGTERM');
+  let killTimer: NodeJS.Timeout | undefined;
+  const end = (): void => {
+    send('SIGTERM');
+    if (killAfterMs !== undefined) killTimer = setTimeout(() => send('SIGKILL'), killAfterMs);
+  };
   for (const name of FORWARDED_SIGNALS) process.on(name, forward);
   signal?.addEventListener('abort', end);
   return new Promise<number>((resolve, reject) => {
@@ -64,7 +72,18 @@ export function runCommand(
   }).finally(() => {
     for (const name of FORWARDED_SIGNALS) process.off(name, forward);
     signal?.removeEventListener('abort', end);
+    clearTimeout(killTimer);
+    // Children that have outlived the command must not go on either.
+    if (killTimer !== undefined) send('SIGKILL');
   });
+}
+
+function killGroup(pid: number, name: NodeJS.Signals): void {
+  try {
+    process.kill(-pid, name);
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code !== 'ESRCH') throw error;
+  }
 }
 
 /** On Windows the child is only the shell. Killing it alone would leave the command running, with our pipes open. */

@@ -2,8 +2,8 @@
  * The option `like`: scripts get the errors of a service or another server, where it would refuse what they do. What fails there on
  * some nodes only always fails here.
  */
-import type { ByteString } from '../../base/bytes.ts';
-import { ErrorReply } from '../../base/reply.ts';
+import { type ByteString, bytes } from '../../base/bytes.ts';
+import { ErrorReply, type Reply, Verbatim } from '../../base/reply.ts';
 import type { Core } from '../../core/core.ts';
 import { problemOf } from '../../portable/explanation.ts';
 import { type Doing, judge } from '../../portable/judge.ts';
@@ -39,11 +39,17 @@ export function scriptsLike(name: string, core: Core, options?: VmOptions): Runn
         const command = argv[0] as ByteString;
         const keys = keysOf(core.commands.find(command), argv);
         const touched = touchedByCommand(call, { argv, keys });
-        return (
-          refusalOf(target, { command, touched, flags: call.flags, sha }) ?? host.call(argv, resp, known)
-        );
+        const reply =
+          refusalOf(target, { command, touched, flags: call.flags, sha }) ?? host.call(argv, resp, known);
+        return command.toLowerCase() === 'info' ? withoutFields(reply, target.missingInfo) : reply;
       }),
   };
+}
+
+/** The reply to INFO without the fields that the target doesn't have. */
+function withoutFields(reply: Reply, fields: readonly string[] = []): Reply {
+  if (!(reply instanceof Verbatim) || fields.length === 0) return reply;
+  return new Verbatim(bytes(reply.text.replace(new RegExp(`^(${fields.join('|')}):.*\r\n`, 'gm'), '')));
 }
 
 function refusalOf(target: Target, doing: Doing): ErrorReply | undefined {

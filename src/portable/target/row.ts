@@ -96,6 +96,8 @@ export interface Target {
   readonly commands?: Named;
   /** Members of `redis` that are missing, such as `set_repl`. */
   readonly members?: Named;
+  /** Fields that INFO doesn't have. */
+  readonly missingInfo?: readonly string[];
   /** Flags of `#!lua` that it refuses. */
   readonly flags?: Named;
   /** The version of Redis whose commands it has; undefined if its commands are other ones. */

@@ -168,6 +168,7 @@ export const TARGETS: readonly Target[] = [
         fails(),
       ],
     ],
+    missingInfo: ['run_id', 'second_repl_offset'],
     flagForKeys: 'allow-undeclared-keys',
     // Of Sidekiq, Sentry, django-cacheops and Magento's cache.
     scriptsForKeys: [

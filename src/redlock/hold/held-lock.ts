@@ -20,9 +20,9 @@ import {
   remainingMs,
 } from '../round/validity.ts';
 import { cannotVote, readVote } from '../round/vote.ts';
-import type { ExtensionEvent } from '../telemetry/event.ts';
 import type { Turn } from '../wait/local-queue.ts';
 import { Ending, newSignal } from './ending.ts';
+import { reportExtension, reportLoss, reportRelease } from './lock-event.ts';
 import { Reassertion } from './reassertion.ts';
 import { type Release, releaseClaim } from './release.ts';
 import { formatTicket } from './ticket.ts';
@@ -228,7 +228,7 @@ export class HeldLock implements Timed {
       // Instances may have let it reclaim the lock, which only proves something while the old lease lasts.
       if (!this.#checkDeadline() && round.phase === 'won') {
         const leftMs = this.#take(runner);
-        this.#reportExtension(runner, 'extended');
+        reportExtension(this.#context, this, { runner, outcome: 'extended' });
         return leftMs;
       }
       for (const [index, { kind }] of runner.verdicts.entries())
@@ -273,7 +273,11 @@ export class HeldLock implements Timed {
       const at = momentOf(this.#context.settings.world);
       // The requests are sent first: the instances work while the lock ends here.
       this.#releasing = this.#context.reporter.isHeard('release')
-        ? this.#reportedRelease(at, this.#ending !== undefined)
+        ? reportRelease(this.#context, this, {
+            at,
+            hadEnded: this.#ending !== undefined,
+            run: () => this.#releaseClaim(at),
+          })
         : this.#quietRelease(at);
       this.#end('released', [], at);
     }
@@ -285,27 +289,6 @@ export class HeldLock implements Timed {
     return this.#releaseClaim(at);
   }
 
-  /** Reported from here, so that listeners see the async context of the caller, and errors of telemetry reach the caller. */
-  async #reportedRelease(at: Moment, hadEnded: boolean): Promise<Release> {
-    const { reporter } = this.#context;
-    const { resources, value, token } = this;
-    const describe = ({ wasHeld }: Release) => ({ was_held: wasHeld, token });
-    const release = await (reporter.hasSpans
-      ? reporter.span({ operation: 'release', resources, describe }, () => this.#releaseClaim(at))
-      : this.#releaseClaim(at));
-    reporter.report('release', () => ({
-      kind: 'release',
-      resources,
-      value,
-      token,
-      wasHeld: release.wasHeld,
-      hadEnded,
-      heldMs: elapsedMs(this.won.lease.since, at),
-      verdicts: release.verdicts,
-    }));
-    return release;
-  }
-
   #releaseClaim({ monotonicMs }: Moment): Promise<Release> {
     const mayGrantLate = this.#hasAskedAll || this.won.mayGrantLate;
     return releaseClaim(this.#context, {
@@ -315,21 +298,8 @@ export class HeldLock implements Timed {
       notifier: this.won.notifier,
       pendingReleases: mayGrantLate ? this.won.pendingReleases : undefined,
       nowMs: monotonicMs,
+      isValid: (this.#ending?.reason ?? 'released') === 'released',
     });
-  }
-
-  #reportExtension(runner: RoundRunner, outcome: ExtensionEvent['outcome']): void {
-    const { resources, value, token } = this;
-    this.#context.reporter.report('extension', () => ({
-      kind: 'extension',
-      resources,
-      value,
-      token,
-      outcome,
-      validityMs: this.remainingMs,
-      tookMs: elapsedMs(runner.lease.since, momentOf(this.#context.settings.world)),
-      verdicts: runner.verdicts,
-    }));
   }
 
   /** The longer lease is kept, because two extensions may finish in the wrong order. */
@@ -348,10 +318,10 @@ export class HeldLock implements Timed {
     const notOurs = verdicts.filter(({ kind }) => kind === 'lost').length;
     if (notOurs >= readersOf(this.#context.quorum)) {
       const loss = this.#end('lost', verdicts).loss;
-      this.#reportExtension(runner, 'lost');
+      reportExtension(this.#context, this, { runner, outcome: 'lost' });
       return loss;
     }
-    this.#reportExtension(runner, isLate ? 'too-late' : 'refused');
+    reportExtension(this.#context, this, { runner, outcome: isLate ? 'too-late' : 'refused' });
     return new LockUnavailable({
       resources: this.resources,
       reason: isLate ? 'too-late' : 'refused',
@@ -447,21 +417,8 @@ export class HeldLock implements Timed {
     this.#signal?.abort(ending.loss);
     if (this.#onEnd !== undefined) for (const callback of this.#onEnd) callback();
     this.terms.owner.onEnd(this, reason);
-    if (reason !== 'released') this.#reportLoss(reason, ending);
+    reportLoss(this.#context, this, ending);
     return ending;
-  }
-
-  #reportLoss(reason: 'expired' | 'lost', { at, verdicts }: Ending): void {
-    const { resources, value, token } = this;
-    this.#context.reporter.report('loss', () => ({
-      kind: 'loss',
-      resources,
-      value,
-      token,
-      reason,
-      heldMs: elapsedMs(this.won.lease.since, at),
-      verdicts,
-    }));
   }
 
   #leftMs(): number {

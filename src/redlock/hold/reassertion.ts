@@ -7,7 +7,6 @@ import type { Timer } from '../../base/world.ts';
 import type { Request } from '../instance/request.ts';
 import type { QuorumContext } from '../quorum/quorum-context.ts';
 import type { Verdict } from '../round/error.ts';
-import { readersOf } from '../round/quorum.ts';
 import { readExtension } from '../round/vote.ts';
 
 const MAX_INTERVAL_MS = 2_000;
@@ -64,7 +63,8 @@ export class Reassertion {
         this.#unanswered[index] = 0;
         verdicts[index] = { instance: batcher.instance.name, ...vote };
         if (vote.kind === 'granted') this.#lock.onPlaced(index);
-        if (verdicts.filter(({ kind }) => kind === 'lost').length >= readersOf(quorum))
+        // As long as no rival can get a quorum, the lock still excludes others.
+        if (verdicts.filter(({ kind }) => kind === 'lost').length >= quorum.votes)
           this.#lock.onLost(verdicts);
       });
     });

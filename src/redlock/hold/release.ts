@@ -40,6 +40,8 @@ export interface ReleaseTerms {
   readonly notifier: number;
   /** Undefined if none of the instances can still grant the claim. */
   readonly pendingReleases: PendingReleases | undefined;
+  /** False for a lock that has expired or was lost: its result is not worth waiting for. */
+  readonly isValid: boolean;
   /** When the release begins, by the monotonic clock. */
   readonly nowMs: number;
 }
@@ -108,7 +110,8 @@ class ClaimRelease implements Timed {
   /** Slow answers are waited for, unless the clients of so many instances know that they are disconnected. */
   #patientEndMs(): number {
     const { batchers, settings } = this.#context;
-    const { asked, nowMs, ttlMs } = this.#terms;
+    const { asked, nowMs, ttlMs, isValid } = this.#terms;
+    if (!isValid) return this.#endMs;
     const expected = asked.filter(
       (index) =>
         this.#answers[index] === undefined && batchers[index]?.instance.connectionError?.() === undefined,

@@ -32,6 +32,16 @@ export function keysOf(prefix: string, resource: string): ResourceKeys {
   };
 }
 
+/** The name, and for a semaphore the permit, of the lock with this key; undefined for any other key. */
+export function parseLockKey(prefix: string, key: string): { name: string; slot?: number } | undefined {
+  const [, slot, rest = ''] = /^(?:permit:(\d+):)?(.*)$/s.exec(key.slice(prefix.length)) ?? [];
+  const start = slot === undefined ? prefix : `${prefix}permit:${slot}:`;
+  const name = [rest.slice(1, -1), rest.slice(1), rest.slice(';{-}'.length)].find(
+    (candidate) => candidate !== '' && keysOf(start, candidate).lock === key,
+  );
+  return name === undefined ? undefined : { name, ...(slot !== undefined && { slot: Number(slot) }) };
+}
+
 /** The record of an instance; on a cluster, `tag` selects the slot. */
 export function recordKey(prefix: string, tag?: string): string {
   return tag === undefined ? `${prefix}record` : `${prefix}record:{${tag}}`;

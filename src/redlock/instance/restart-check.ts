@@ -43,6 +43,15 @@ interface Seen {
   readonly reconnects: number;
 }
 
+/** The reply of check.lua. */
+interface CheckResult extends Omit<Seen, 'reconnects'> {
+  readonly needsFacts: boolean;
+  readonly signs: string;
+  readonly hasBegun: boolean;
+  /** Empty unless the server evicts keys. */
+  readonly policy: string;
+}
+
 interface Running {
   readonly done: Promise<Error | undefined>;
   readonly startedAtMs: number;
@@ -72,6 +81,7 @@ export class RestartCheck {
   /** Records whose first check has been sent. */
   readonly #used = new Set<string>();
   #reconnects = 0;
+  #knowsPolicy = false;
   #sweptAtMs = Number.NEGATIVE_INFINITY;
 
   constructor(instance: Instance, tools: RestartCheckTools) {
@@ -116,18 +126,20 @@ export class RestartCheck {
     const reconnects = this.#reconnects;
     const canAsk = this.#instance.info !== undefined || this.#instance.syncedRun !== undefined;
     let facts = canAsk ? undefined : NO_FACTS;
-    let reply = rereads ? undefined : await this.#send(record, facts);
-    if (reply === undefined || textOf(reply) === 'needs-facts') {
+    let result = rereads ? undefined : await this.#send(record, facts);
+    if (result === undefined || (!isError(result) && result.needsFacts)) {
+      // A lock may be granted meanwhile, so the client must already know which server it has.
+      if (result !== undefined && !this.#seen.has(record)) this.#seen.set(record, { ...result, reconnects });
       facts = await this.#lookUpFacts();
-      reply = await this.#send(record, facts);
+      result = await this.#send(record, facts);
     }
-    if (isError(reply)) return reply;
-    const [word, signs = '', id = '-', since = '', hasBegun, policy = '-'] = textOf(reply)?.split(' ') ?? [];
-    if (word !== 'checked') return new Error(`unexpected answer: ${textOf(reply) ?? String(reply)}`);
-    this.#seen.set(record, { id: id === '-' ? '' : id, since, reconnects });
-    if (policy !== '-') warnOfEviction(this.#instance.name, policy);
-    if (hasBegun === '1') void this.#sweep(facts ?? NO_FACTS);
-    return this.#chooseSign(signs, id !== '-');
+    if (isError(result)) return result;
+    const { id, since, signs, hasBegun, policy } = result;
+    this.#seen.set(record, { id, since, reconnects });
+    this.#knowsPolicy = true;
+    if (policy !== '') warnOfEviction(this.#instance.name, policy);
+    if (hasBegun) void this.#sweep(facts ?? NO_FACTS);
+    return this.#chooseSign(signs, id !== '');
   }
 
   #chooseSign(signs: string, hasId: boolean): Error | undefined {
@@ -150,14 +162,13 @@ export class RestartCheck {
     return [info ?? '', syncedRun ?? ''];
   }
 
-  /** Resolves to the reply or the error. */
-  #send(record: string, facts: Facts | undefined, isSweep = false): Promise<unknown> {
+  #send(record: string, facts: Facts | undefined, isSweep = false): Promise<CheckResult | Error> {
     const { script, policy, signal } = this.#tools;
     const seen = this.#seen.get(record);
     const flags = [
       policy.isAlone && 'alone',
       policy.mode === 'disk' && 'disk',
-      this.#seen.size === 0 && 'first',
+      !this.#knowsPolicy && 'first',
       isSweep && seen === undefined && 'sweep',
       facts !== undefined && 'facts',
     ];
@@ -170,7 +181,7 @@ export class RestartCheck {
       seen?.since ?? '',
     ];
     const call = { script, keys: [record, witnessKey(record)], args, signal };
-    return new Promise((resolve) => evaluate(this.#instance, call, resolve));
+    return new Promise((resolve) => evaluate(this.#instance, call, (reply) => resolve(parseResult(reply))));
   }
 
   /**
@@ -192,6 +203,14 @@ export class RestartCheck {
     };
     await Promise.all(Array.from({ length: SWEEP_CONCURRENCY }, work));
   }
+}
+
+function parseResult(reply: unknown): CheckResult | Error {
+  if (isError(reply)) return reply;
+  const words = (textOf(reply) ?? '').split(' ').map((word) => (word === '-' ? '' : word));
+  const [kind, signs = '', id = '', since = '', hasBegun, policy = ''] = words;
+  if (kind !== 'checked' && kind !== 'needs-facts') return new Error(`unexpected answer: ${words.join(' ')}`);
+  return { needsFacts: kind === 'needs-facts', signs, id, since, hasBegun: hasBegun === '1', policy };
 }
 
 /** Whether a script has refused to run until its record is checked. */

@@ -19,7 +19,7 @@
 -- ARGV[7]   `since` as this client saw it last
 -- Returns   checked, the signs of a restart that scripts can see (witness, id, both or none), the id, `since`, whether a
 --           grace period has just begun (0 or 1), and the policy if the server evicts keys; `-` is an empty word.
---           Or `needs-facts`: send the request again with that flag.
+--           The first word is `needs-facts` instead if the request must be sent again with that flag.
 --- @include "part/clock"
 --- @include "part/server-id"
 --- @include "part/witness"
@@ -31,7 +31,7 @@ for flag in string.gmatch(ARGV[3], '%S+') do
   flags[flag] = true
 end
 
-local kept = redis.call('HMGET', record, 'high', 'until', 'since', 'grace', 'id', 'run', 'node')
+local kept = redis.call('HMGET', record, 'high', 'until', 'since', 'grace', 'id', 'run', 'node', 'synced')
 local high, until_ms, since_ms = tonumber(kept[1]), tonumber(kept[2]), tonumber(kept[3])
 local longest_ms = math.max(grace_ms, tonumber(kept[4]) or 0)
 local encoding = redis.pcall('OBJECT', 'ENCODING', witness)
@@ -71,8 +71,9 @@ end
 
 local is_new, is_moved = not high and not since_ms, high and not flags.disk and is_replaced()
 local needs_witness = not flags.disk and type(encoding) ~= 'table' and encoding ~= 'raw'
-if not flags.facts and (not own_id or (needs_witness and fact('persistence', 'aof_enabled') == '1')) then
-  return 'needs-facts'
+local may_be_synced = (kept[8] or '') ~= '' or (needs_witness and fact('persistence', 'aof_enabled') == '1')
+if not flags.facts and (may_be_synced or not own_id) then
+  return 'needs-facts - ' .. (own_id or '-') .. ' ' .. (kept[3] or '-')
 end
 
 local node = kept[7] or ''

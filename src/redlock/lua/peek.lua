@@ -13,6 +13,10 @@ local function peek(lock, counter)
   local holder = redis.pcall('GET', lock)
   if type(holder) == 'string' then
     local value, token = string.match(holder, '^(%S+)|(%d+)$')
+    if token == '0' then
+      -- Reserved for a waiter, which doesn't hold it yet (part/hand-over.lua).
+      return 'free'
+    end
     return string.format('holder %s %s %.0f 0', value or '-', token or '0', redis.call('PTTL', lock))
   elseif holder and redis.call('TYPE', lock).ok ~= 'zset' then
     return 'broken ' .. holder.err

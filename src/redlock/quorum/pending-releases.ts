@@ -4,10 +4,13 @@
  */
 import { type Claim, type Request, releaseRequest } from '../instance/request.ts';
 import type { Timed } from '../instance/shared-timer.ts';
+import { releasedIn } from '../round/release-vote.ts';
 import { instanceTimeoutOf } from './option.ts';
 import type { QuorumContext } from './quorum-context.ts';
 
 export class PendingReleases {
+  /** A request for the claim was sent twice, and its copy may arrive after a release. */
+  expectsCopies = false;
   readonly #context: QuorumContext;
   readonly #claim: Claim;
   readonly #ttlMs: number;
@@ -31,6 +34,8 @@ export class PendingReleases {
     this.#context.batchers[instance]?.send(request, (answer) => {
       this.#underWay[instance] = undefined;
       if (this.#retries[instance] !== undefined) this.#endRetry(instance, answer);
+      // A release only leaves a tombstone where it finds no lock.
+      else if (this.expectsCopies && (releasedIn(answer) ?? 0) > 0) this.releaseUnused(instance);
       listener?.(answer, instance);
     });
   }
@@ -39,7 +44,7 @@ export class PendingReleases {
   #endRetry(instance: number, answer: unknown): void {
     this.#context.sharedTimer.delete(this.#retries[instance] as Timed);
     this.#retries[instance] = undefined;
-    if (!isReleased(answer)) this.releaseUnused(instance);
+    if (releasedIn(answer) === undefined) this.releaseUnused(instance);
   }
 
   /** Releases a claim that did not become a lock, so nobody needs to be notified. */
@@ -65,8 +70,4 @@ export class PendingReleases {
     this.#retries[instance] = retry;
     this.#context.sharedTimer.add(retry);
   }
-}
-
-function isReleased(answer: unknown): boolean {
-  return typeof answer === 'number' || (Array.isArray(answer) && answer[0] === 'released');
 }

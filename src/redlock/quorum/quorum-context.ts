@@ -70,16 +70,7 @@ export function buildContext(
   const quorum = quorumOf(instances.length, options.tolerate, options.quorum);
   assertDistinct(instances);
   if (settings.waitForDisk) assertDisks(instances);
-  const safeguards: Safeguards = {
-    validity: true,
-    drift: true,
-    releaseOnAll: true,
-    overlapMs: OVERLAP_MS,
-    protectedTtlMs: settings.protectedTtlMs,
-    reasserts: true,
-    scripts: loadScripts(),
-    ...without,
-  };
+  const safeguards = safeguardsOf(settings, without);
   const policy = policyOf(settings, { ...safeguards, isAlone: instances.length === 1 });
   const endOfTick = new EndOfTick();
   const joiner = new Joiner();
@@ -122,6 +113,11 @@ export function buildContext(
     safeguards,
     quarantineMs: policy.graceMs,
   };
+}
+
+function safeguardsOf({ protectedTtlMs }: Settings, without: Partial<Safeguards>): Safeguards {
+  const switches = { validity: true, drift: true, releaseOnAll: true, reasserts: true };
+  return { ...switches, overlapMs: OVERLAP_MS, protectedTtlMs, scripts: loadScripts(), ...without };
 }
 
 /** The allowance for clock drift that is subtracted from a TTL. */

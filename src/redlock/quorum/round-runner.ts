@@ -98,7 +98,10 @@ export class RoundRunner implements Timed {
     this.#missing = terms.givesBack ? context.quorum.votes : 0;
     const lease = { since: terms.since ?? momentOf(settings.world), ttlMs, driftMs: driftOf(context, ttlMs) };
     this.lease = lease;
-    const budgetMs = ttlMs - lease.driftMs - Math.max(minValidityMs, LEAST_VALIDITY_MS);
+    const validMs = ttlMs - lease.driftMs - Math.max(minValidityMs, LEAST_VALIDITY_MS);
+    // An instance may restart right after its vote. A long lock must be confirmed there before the grace period ends.
+    const isLong = terms.givesBack && ttlMs > safeguards.protectedTtlMs;
+    const budgetMs = isLong ? Math.min(validMs, safeguards.protectedTtlMs / 2) : validMs;
     this.#budgetMs = safeguards.validity ? budgetMs : Number.POSITIVE_INFINITY;
   }
 
@@ -233,6 +236,7 @@ export class RoundRunner implements Timed {
     sharedTimer.add(this);
     if (++this.#timeouts < this.#repeatAtTimeout) return;
     this.#repeatAtTimeout *= 2;
+    this.pendingReleases.expectsCopies = true;
     // The request or its answer may have been lost. The scripts give a second copy the same answer.
     this.round.states.forEach(({ kind }, instance) => {
       if (kind === 'raising') this.#raise(instance, this.round.token);

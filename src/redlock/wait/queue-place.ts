@@ -18,6 +18,9 @@ import type { Vote } from '../round/vote.ts';
 /** After the first grant, the others have this long to arrive before the caller asks for them. */
 const GRANTS_WITHIN_MS = 20;
 
+/** The head start of waiters that can't join the queue. */
+const OTHERS_FIRST_MS = 5;
+
 /** A message of part/hand-over.lua. */
 export interface HandOver {
   readonly value: string;
@@ -71,6 +74,7 @@ export class QueuePlace {
     const asked = [
       ...new Set([...firstAsked.ofQueue(keys.lock), ...this.#queuedAt(), ...this.#grants.keys()]),
     ];
+    this.#releasePrevious();
     this.#previous = this.#last?.runner.claim.value ?? '-';
     this.#forgetGrants();
     const all = { ...terms, request: this.#request(terms.claim, ttlMs, hints.of([keys.resource])), asked };
@@ -82,7 +86,8 @@ export class QueuePlace {
   hear(message: string, instance: number): void {
     const { wake, onStray } = this.#terms;
     const handOver = parseHandOver(message);
-    if (handOver === undefined) wake();
+    if (message === 'later') this.#timer ??= this.#context.settings.world.setTimer(wake, OTHERS_FIRST_MS);
+    else if (handOver === undefined) wake();
     else if (handOver.value === this.#last?.runner.claim.value) this.#addGrant(handOver, instance);
     else if (handOver.value !== this.#previous || !this.#last?.terms.asked.includes(instance))
       onStray(message, instance);
@@ -120,11 +125,23 @@ export class QueuePlace {
     const instances = new Set([...this.#queuedAt(), ...(isAcquired ? [] : this.#grants.keys())]);
     this.#forgetGrants();
     if (runner === undefined) return;
+    this.#releasePrevious();
     for (const instance of instances) {
       const batcher = this.#context.batchers[instance];
       batcher?.send(this.#request(runner.claim, 0, 0), () => {});
       if (!isAcquired) batcher?.send(releaseRequest(runner.claim, 'if-held', this.#terms.ttlMs), () => {});
     }
+  }
+
+  /** Where the last request may not have arrived, it has not taken over what the one before it was granted. */
+  #releasePrevious(): void {
+    const runner = this.#last?.runner;
+    if (runner === undefined || this.#previous === '-' || (runner.isWon && !runner.mayGrantLate)) return;
+    const { verdicts, asked, claim } = runner;
+    const request = releaseRequest({ ...claim, value: this.#previous }, 'nobody', this.#terms.ttlMs);
+    for (const instance of asked)
+      if (!['held', 'granted'].includes(verdicts[instance]?.kind ?? ''))
+        this.#context.batchers[instance]?.send(request, () => {});
   }
 
   #addGrant(handOver: HandOver, instance: number): void {

@@ -111,17 +111,21 @@ describe('a caller is not in its own way', () => {
     }
     const { value, tookMs } = await timed(quorum.truth, quorum.client().acquire('a', { ttlMs: 10_000 }));
     expect(value).toBeInstanceOf(Lock);
-    // The time that an instance gets, and one short delay.
-    expect(tookMs).toBeLessThanOrEqual(200 + 10);
+    // The request is repeated after three instance timeouts.
+    expect(tookMs).toBeLessThanOrEqual(3 * 200);
   });
 
   it('S5c: after a grant that was applied but answered when nobody waited any more', async () => {
     const quorum = await begun(3);
     for (const node of quorum.nodes)
-      node.passage = (script) => (script === 'acquire' ? { thereMs: 150, backMs: 150 } : {});
-    const { value } = await timed(quorum.truth, quorum.client().acquire('a', { ttlMs: 10_000, waitMs: 0 }));
+      node.passage = (script) => (script === 'acquire' ? { thereMs: 750, backMs: 750 } : {});
+    const { value } = await timed(
+      quorum.truth,
+      quorum.client().acquire('a', { ttlMs: 10_000, waitMs: 100 }),
+      10,
+    );
     expect(value).toBeInstanceOf(LockUnavailable);
-    await pass(quorum.truth, 400, 10);
+    await pass(quorum.truth, 1_400, 10);
     expect(holders(quorum)).toEqual([null, null, null]);
   });
 });
@@ -200,8 +204,8 @@ describe('two holders are impossible', () => {
     const options = { tolerate: { amnesia: 1 } };
     const [first, , , fourth, fifth] = quorum.nodes;
     for (const node of [fourth, fifth]) if (node !== undefined) node.passage = () => SILENT;
-    const byThree = quorum.client(options).acquire('a', { waitMs: 0 });
-    expect((await timed(quorum.truth, byThree)).value).toBeInstanceOf(LockUnavailable);
+    const byThree = quorum.client(options).acquire('a', { waitMs: 100 });
+    expect((await timed(quorum.truth, byThree, 10)).value).toBeInstanceOf(LockUnavailable);
     if (fourth !== undefined) fourth.passage = () => ({});
     const lock = await quorum.client(options).acquire('a', { ttlMs: 10_000 });
     if (fifth !== undefined) fifth.passage = () => ({});

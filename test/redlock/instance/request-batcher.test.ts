@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { ManualWorld } from '../../../src/base/world.ts';
 import type { Instance } from '../../../src/client/instance.ts';
-import type { CallHeads } from '../../../src/redlock/instance/call-words.ts';
+import type { CallHead, CallHeads } from '../../../src/redlock/instance/call-words.ts';
 import type { Request } from '../../../src/redlock/instance/request.ts';
 import { RequestBatcher } from '../../../src/redlock/instance/request-batcher.ts';
 import { loadScripts } from '../../../src/redlock/instance/script.ts';
@@ -9,7 +9,10 @@ import { loadScripts } from '../../../src/redlock/instance/script.ts';
 const NONE = { args: [] };
 const scripts = loadScripts();
 const heads = {
-  ...Object.fromEntries(Object.keys(scripts).map((name) => [name, NONE])),
+  ...(Object.fromEntries(Object.keys(scripts).map((name) => [name, NONE])) as Record<
+    keyof CallHeads,
+    CallHead
+  >),
   acquire: { keys: 'record', args: ['head'] },
   share: { keys: 'witness', args: [], needsCheck: true },
   release: { args: ['0'] },
@@ -110,7 +113,10 @@ describe('a batcher', () => {
       return name === 'check' ? 'checked both abc 0 0 -' : isChecked ? 'quarantined 5' : 'unchecked';
     };
     const votes: CallHeads = { ...heads, acquire: { keys: 'witness', args: [], needsCheck: true } };
-    const batcher = new RequestBatcher({ name: 'one', evaluate }, { ...options, policy: { ...policy, mode: 'record' }, heads: () => votes });
+    const batcher = new RequestBatcher(
+      { name: 'one', evaluate },
+      { ...options, policy: { ...policy, mode: 'record' }, heads: () => votes },
+    );
     const ask = () => batcher.ask({ script: 'acquire', keys: ['a'], args: [] });
     await ask();
     await ask();

@@ -4,25 +4,26 @@ import { Redis } from 'ioredis';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { Engine } from '../../../src/engine/engine.ts';
 import { answersOf } from '../../../src/redlock/instance/answer.ts';
-import { loadScripts, type ScriptName } from '../../../src/redlock/instance/script.ts';
+import type { ScriptName } from '../../../src/redlock/instance/script.ts';
 import { type Oracle, oracleAvailable, requireOracle } from '../../support/redis/oracle.ts';
+import {
+  type RawServer,
+  type ScriptServer as Server,
+  serverOf,
+  VERSIONS,
+  type Version,
+} from '../../support/redlock/script-version.ts';
 
-const scripts = loadScripts();
 const RECORD = 'lock:record';
 const FAR = '9999999999999';
 const DAY = '86400000';
 /** How long a process waits after a restart: longer than any server of these tests runs. */
 const HOUR_MS = 3_600_000;
 
-interface Server {
-  eval(name: ScriptName, keys: readonly string[], args: readonly (string | number)[]): Promise<unknown>;
-  call(...words: string[]): Promise<unknown>;
-}
-
-function embedded(): Server {
+function embedded(): RawServer {
   const engine = new Engine();
   return {
-    eval: async (name, keys, args) => engine.eval(scripts[name].source, keys, args),
+    eval: async (source, keys, args) => engine.eval(source, keys, args),
     call: async (name, ...words) => engine.call(name as string, ...words),
   };
 }
@@ -90,12 +91,16 @@ class Locks {
   }
 }
 
-function suite(open: () => Promise<Server>): void {
+function suite(open: () => Promise<RawServer>): void {
+  describe.each(VERSIONS)('%s', (version) => suiteOf(version, open));
+}
+
+function suiteOf(version: Version, open: () => Promise<RawServer>): void {
   let locks: Locks;
   let call: Server['call'];
 
   beforeEach(async () => {
-    const server = await open();
+    const server = serverOf(version, await open());
     call = server.call.bind(server);
     locks = new Locks(server);
     await locks.begin(100);
@@ -330,6 +335,9 @@ function suite(open: () => Promise<Server>): void {
     expect(await locks.acquire('a', 'me')).toEqual(['granted', Number(FAR) + 1]);
   });
 
+  // In the current version, check.lua does the rest.
+  if (version !== 'frozen') return;
+
   it('begins a quarantine by itself when its run id is another', async () => {
     locks.sign = 'run-id';
     await call('HSET', RECORD, 'run', 'f'.repeat(40));
@@ -384,7 +392,7 @@ describe.skipIf(!oracleAvailable)('the lock scripts on redis-server (needs redis
   suite(async () => {
     await redis.flushall();
     return {
-      eval: (name, keys, args) => redis.eval(scripts[name].source, keys.length, ...keys, ...args),
+      eval: (source, keys, args) => redis.eval(source, keys.length, ...keys, ...args),
       call: async (name, ...words) => redis.call(name as string, ...words),
     };
   });

@@ -3,10 +3,17 @@ import { Redis } from 'ioredis';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { Engine } from '../../../src/engine/engine.ts';
 import { answersOf } from '../../../src/redlock/instance/answer.ts';
-import { loadScripts, type ScriptName } from '../../../src/redlock/instance/script.ts';
+import type { ScriptName } from '../../../src/redlock/instance/script.ts';
 import { type Oracle, oracleAvailable, requireOracle } from '../../support/redis/oracle.ts';
+import {
+  type RawServer,
+  type ScriptServer as Server,
+  serverOf,
+  VERSIONS,
+  type Version,
+  type Words,
+} from '../../support/redlock/script-version.ts';
 
-const scripts = loadScripts();
 const LOCK = 'lock:{a}';
 const COUNTER = 'lock:token:{a}';
 const DAY = '86400000';
@@ -19,22 +26,19 @@ function figures(words: readonly string[] = []): readonly (string | number)[] {
 /** Within five seconds: a real clock runs, and the machine may be busy. */
 const near = (ms: number): unknown => expect.closeTo(ms, -4);
 
-type Words = readonly (string | number)[];
-
-interface Server {
-  eval(name: ScriptName, keys: readonly string[], args: Words): Promise<unknown>;
-  call(...words: string[]): Promise<unknown>;
-}
-
-function embedded(): Server {
+function embedded(): RawServer {
   const engine = new Engine();
   return {
-    eval: async (name, keys, args) => engine.eval(scripts[name].source, keys, args),
+    eval: async (source, keys, args) => engine.eval(source, keys, args),
     call: async (name, ...words) => engine.call(name as string, ...words),
   };
 }
 
-function suite(open: () => Promise<Server>): void {
+function suite(open: () => Promise<RawServer>): void {
+  describe.each(VERSIONS)('%s', (version) => suiteOf(version, open));
+}
+
+function suiteOf(version: Version, open: () => Promise<RawServer>): void {
   let server: Server;
   let call: Server['call'];
 
@@ -56,7 +60,7 @@ function suite(open: () => Promise<Server>): void {
   const want = (ms: number) => first('want', [LOCK], [1, ms]);
 
   beforeEach(async () => {
-    server = await open();
+    server = serverOf(version, await open());
     call = server.call.bind(server);
     await call('HSET', 'lock:record', 'high', '100', 'run', '');
   });
@@ -200,7 +204,7 @@ describe.runIf(oracleAvailable)('on redis-server', () => {
   suite(async () => {
     await redis.flushall();
     return {
-      eval: (name, keys, args) => redis.eval(scripts[name].source, keys.length, ...keys, ...args),
+      eval: (source, keys, args) => redis.eval(source, keys.length, ...keys, ...args),
       call: (name, ...words) => redis.call(name as string, ...words),
     };
   });

@@ -60,7 +60,9 @@ describe('a fair lock', () => {
     const short = await timed(truth, client().acquire('a', { ...FAIR, waitMs: 100 }));
     expect(short.value).toBeInstanceOf(LockUnavailable);
     expect((short.value as LockUnavailable).reason).toBe('behind');
-    expect((short.value as Error).message).toBe('the lock on a was held or awaited by others who came first');
+    expect((short.value as Error).message).toBe(
+      'the lock on a is held or awaited by other callers that came first',
+    );
     const { value, tookMs } = await timed(truth, client().acquire('a', FAIR));
     expect(value).toBeInstanceOf(Lock);
     expect(tookMs).toBeLessThanOrEqual(2_500);

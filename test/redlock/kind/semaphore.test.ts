@@ -35,7 +35,7 @@ describe('permits', () => {
     const before = nodes[0]?.arrived.length ?? 0;
     expect(await client().tryAcquire('api', options)).toBeInstanceOf(Lock);
     const asked = nodes[0]?.arrived.slice(before).filter((name) => name !== 'release');
-    expect(asked).toEqual(['acquire', 'look', 'acquire']);
+    expect(asked).toEqual(['check', 'acquire', 'look', 'acquire']);
   });
 
   it('wake who waits for any of them', async () => {

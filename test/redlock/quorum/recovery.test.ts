@@ -186,10 +186,11 @@ describe('an instance that has forgotten', () => {
       const lock = await locks.acquire('b');
       expect(lock.token).toBeGreaterThan(token);
       token = lock.token;
+      await pass(truth, 0);
       seen.add(lock.verdicts[2]?.kind ?? '');
       await lock.release();
     }
-    expect([...seen]).toEqual(['amnesiac', 'quarantined', 'unrecovered', 'granted']);
+    expect([...seen]).toEqual(['quarantined', 'unrecovered', 'granted']);
     expect(Number(third?.engine.call('HGET', 'lock:record', 'high'))).toBeGreaterThanOrEqual(token);
   });
 
@@ -225,7 +226,9 @@ describe('an instance that has forgotten', () => {
     await pass(truth, 10);
     if (disk !== undefined) first?.restartWith(disk);
     expect(first?.holder('a')).toBeNull();
-    expect((await locks.acquire('b')).verdicts[0]?.kind).toBe('quarantined');
+    const during = await locks.acquire('b');
+    await pass(truth, 0);
+    expect(during.verdicts[0]?.kind).toBe('quarantined');
     await pass(truth, 2_100, 50);
     const later = await timed(truth, locks.acquire('c', { waitMs: 1_000 }), 10);
     await pass(truth, 500, 50);

@@ -1,7 +1,9 @@
 /** Two servers that take turns as the master: each comes back with its scripts, and with the data of the other. */
 import { Redis } from 'ioredis';
 import { describe, expect, it } from 'vitest';
-import { LockUnavailable, Redlock } from '../../../src/redlock.ts';
+import { toInstances } from '../../../src/client/to-instance.ts';
+import { QuorumLocks } from '../../../src/redlock/quorum-locks.ts';
+import { LockUnavailable } from '../../../src/redlock.ts';
 import { oracleAvailable } from '../../support/redis/oracle.ts';
 import { type RedisProcess, startServers } from '../../support/redis/redis-process.ts';
 import { until } from '../../support/until.ts';
@@ -18,7 +20,9 @@ describe.skipIf(!oracleAvailable)('a master that was replaced and comes back (ne
       RedisProcess,
     ];
     const clients = [first, second].map(({ port }) => new Redis(port).on('error', () => {}));
-    const [atFirst, atSecond] = clients.map((client) => new Redlock([client], TERMS)) as [Redlock, Redlock];
+    const [atFirst, atSecond] = clients.map(
+      (client) => new QuorumLocks(toInstances([client]), TERMS, { overlapMs: 100 }),
+    ) as [QuorumLocks, QuorumLocks];
     try {
       await (await atFirst.acquire('begin', { waitMs: 1_000 })).release();
       await follow(second, first);
@@ -38,7 +42,7 @@ describe.skipIf(!oracleAvailable)('a master that was replaced and comes back (ne
       await first.call('REPLICAOF', 'NO', 'ONE');
       lost ??= await atSecond.acquire('job');
       expect(await first.call('EXISTS', 'lock:{job}')).toContain(':0');
-      await expect(atFirst.acquire('job')).rejects.toThrow('has restarted, and may lack locks');
+      await expect(atFirst.acquire('job')).rejects.toThrow('has been promoted from a replica');
       expect(lost.isHeld).toBe(true);
       const next = await atFirst.acquire('job', { waitMs: 10_000 });
       expect(next.token).toBeGreaterThan(lost.token);

@@ -33,7 +33,10 @@ function five(title: string, play: (five: Five) => Promise<void>, serverArgs: re
       return locks;
     };
     try {
-      await (await client().acquire('begin')).release();
+      // Closed, because it would ask restarted servers for its own grace period.
+      const first = client({ maxTtlMs: 1_000 });
+      await first.using('begin', () => {});
+      await first.close();
       await play({ servers, client });
     } finally {
       for (const server of servers) if (server.isStalled) server.resume();
@@ -114,7 +117,9 @@ describe.skipIf(!oracleAvailable)('five redis-servers (needs redis-server)', () 
     await until('the two to vote again', async () => {
       await take();
       for (const server of servers.slice(3)) server.stall();
-      const withThem = await locks.tryAcquire('a');
+      const withThem = await locks
+        .tryAcquire('a')
+        .catch((error: Error) => void expect(error).toMatchObject({ isContention: false }));
       for (const server of servers.slice(3)) server.resume();
       if (withThem === undefined) {
         wereAmnesiac = true;

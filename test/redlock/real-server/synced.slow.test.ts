@@ -9,8 +9,6 @@ import { until } from '../../support/until.ts';
 import { Redlock as Released } from '../released/fecbb361.mjs';
 
 const ALWAYS = ['--appendonly', 'yes', '--appendfsync', 'always', '--repl-diskless-sync-delay', '0'];
-/** As in acquire.lua: with a token that this number divides, the mark of a process is written to its log again. */
-const MARKED_EACH = 4_096;
 
 describe.skipIf(!oracleAvailable)('a server that syncs each write (needs redis-server)', () => {
   const ends: (() => unknown)[] = [];
@@ -53,16 +51,14 @@ describe.skipIf(!oracleAvailable)('a server that syncs each write (needs redis-s
     const outcome = await locksAt(server)
       .acquire('another', { waitMs: 0 })
       .catch((error: Error) => error.message);
-    if (typeof outcome === 'string') expect(outcome).toContain('has restarted, and may lack locks');
+    if (typeof outcome === 'string') expect(outcome).toContain('has restarted, and its grace period');
     return typeof outcome !== 'string';
   }
 
-  /** So many locks that the mark is written again. */
-  async function passMark(server: RedisProcess, locks: Redlock): Promise<void> {
-    const { token } = await locks.acquire('counted');
-    const next = Math.ceil(token / MARKED_EACH) * MARKED_EACH;
-    await server.call('SET', 'lock:token:{job}', String(next - 1));
-    for (let i = 0; i < 3; i++) await use(locks);
+  /** So many calls that the client reads the settings again, and renews the mark in the AOF. They write nothing. */
+  async function passMark(locks: Redlock): Promise<void> {
+    for (let i = 0; i < 4_100; i++) await locks.inspect('job');
+    await use(locks);
   }
 
   async function logIsWritten(server: RedisProcess): Promise<void> {
@@ -117,7 +113,7 @@ describe.skipIf(!oracleAvailable)('a server that syncs each write (needs redis-s
     await use(locks);
     await server.call('BGREWRITEAOF');
     await logIsWritten(server);
-    await passMark(server, locks);
+    await passMark(locks);
     await restart(server);
     expect(await votes(server)).toBe(true);
   });
@@ -158,7 +154,7 @@ describe.skipIf(!oracleAvailable)('a server that syncs each write (needs redis-s
     const locks = locksAt(server);
     await use(locks);
     await server.call('CONFIG', 'SET', 'appendfsync', 'everysec');
-    await passMark(server, locks);
+    await passMark(locks);
     await restart(server);
     expect(await votes(server)).toBe(false);
   });

@@ -8,6 +8,7 @@ import { Engine } from '../../../src/engine/engine.ts';
 import { type Lock, type LockClient, Redlock, type RedlockOptions } from '../../../src/redlock.ts';
 import { oracleAvailable } from '../../support/redis/oracle.ts';
 import { startServers } from '../../support/redis/redis-process.ts';
+import { Redlock as Third } from './a482097b.mjs';
 import { Redlock as First } from './d50ea5b.mjs';
 import { Redlock as Second } from './fecbb361.mjs';
 
@@ -17,6 +18,7 @@ type Version = new (clients: readonly LockClient[], options?: RedlockOptions) =>
 const RELEASES: readonly (readonly [string, Version])[] = [
   ['d50ea5b', First],
   ['fecbb361', Second],
+  ['a482097b', Third],
 ];
 
 interface Place {
@@ -95,6 +97,22 @@ describe.each(RELEASES)('locks as released in %s', (_, Old) => {
       // A new process of either version, as at the end of a deployment and after its reversal.
       token = await exclude(start(Redlock), start(Redlock), token);
       await exclude(start(Old), start(Old), token);
+    });
+
+    it('and of this version all get their turns at a busy lock', async () => {
+      const all = [start(Old), start(Redlock), start(Redlock), start(Old)];
+      let [inside, token] = [0, 0];
+      const work = async (locks: Locks) => {
+        for (let turn = 0; turn < 5; turn++) {
+          const lock = await locks.acquire('busy', { waitMs: 60_000 });
+          expect([++inside, lock.token > token]).toEqual([1, true]);
+          token = lock.token;
+          await new Promise(setImmediate);
+          inside--;
+          await lock.release();
+        }
+      };
+      await Promise.all(all.map(work));
     });
 
     it('find a quorum that this version has begun', async () => {

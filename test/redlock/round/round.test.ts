@@ -102,7 +102,8 @@ describe('a round', () => {
     expect(play(ruleOf(3), events)).toEqual([
       'lost 0: decide release0 release1 release2',
       'lost 0: release1',
-      'lost 0:',
+      // The answer to a second copy of the request, which may have arrived after that release.
+      'lost 0: release1',
     ]);
   });
 

@@ -61,9 +61,9 @@ describe('an answer of a script', () => {
   it.each([
     [['granted', 7], 'granted with token 7'],
     [['held', 120, 6], 'held for 120 ms more'],
-    [['held', -1, 6], 'held without an expiry'],
-    [['amnesiac'], 'has no record: it is new or has lost its data'],
-    [['quarantined', 40], 'in quarantine for 40 ms more'],
+    [['held', -1, 6], 'held without a TTL'],
+    [['amnesiac'], "is new or has lost its data, and hasn't joined the quorum yet"],
+    [['quarantined', 40, 'moved'], 'has taken over this hash slot, and its grace period lasts 40 ms more'],
   ])('%o is told in words', (answer, words) => {
     expect(describeVote(readVote(answer))).toBe(words);
   });

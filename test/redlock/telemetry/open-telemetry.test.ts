@@ -129,7 +129,7 @@ describe('openTelemetry', () => {
     const { value } = await timed(truth, locks.acquire('a', { waitMs: 0 }));
     expect(value).toHaveProperty('name', 'LockUnavailable');
     expect(spans[0]).toMatchObject({ name: 'redlock acquire', error: 'LockUnavailable', isEnded: true });
-    expect(spans[0]?.status).toMatch(/^ERROR: the lock on a needs 2 of 3 votes/);
+    expect(spans[0]?.status).toMatch(/^ERROR: the lock on a is taken by another client/);
   });
 
   it('does nothing harmful where no provider is registered', async () => {

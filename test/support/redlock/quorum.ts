@@ -9,6 +9,7 @@ import { Engine } from '../../../src/engine/engine.ts';
 import type { RedlockOptions } from '../../../src/redlock/quorum/option.ts';
 import type { Safeguards } from '../../../src/redlock/quorum/quorum-context.ts';
 import { QuorumLocks } from '../../../src/redlock/quorum-locks.ts';
+import { Redlock } from '../../../src/redlock.ts';
 
 /** A clock that runs at a rate of its own beside the true one, and can be stepped. */
 export class DriftingWorld implements World {
@@ -85,6 +86,7 @@ export class Node {
   /** Scripts that arrived, by name. */
   readonly arrived: string[] = [];
   passage: (script: string) => Passage = () => ({});
+  readonly #onReconnect: (() => void)[] = [];
   readonly #truth: ManualWorld;
   readonly #engineIn: EngineSource;
 
@@ -100,9 +102,15 @@ export class Node {
           this.arrived.push(nameOf(script));
           return toInstance(this.engine, name).evaluate(script, keys, args, signal);
         }),
+      onReconnect: (listener) => void this.#onReconnect.push(listener),
       subscribe: async (channel, onMessage) =>
         (await toInstance(this.engine, name).subscribe?.(channel, onMessage)) ?? (() => {}),
     };
+  }
+
+  /** Tells the clients that they have reconnected, in the order in which they were created. */
+  reconnect(): void {
+    for (const listener of this.#onReconnect) listener();
   }
 
   /** Comes back without its memory. */
@@ -113,6 +121,8 @@ export class Node {
   /** Comes back with the memory of an earlier moment, as another process. */
   restartWith(engine: Engine): void {
     engine.call('SCRIPT', 'FLUSH');
+    // A fork keeps the encodings of its keys; a process that loads them doesn't.
+    engine.call('DEBUG', 'RELOAD');
     engine.core.identity.startAnew();
     this.engine = engine;
   }
@@ -170,6 +180,17 @@ export function quorumFixture(
         without,
       ),
   };
+}
+
+/** A quorum whose clients are Redlock objects with default options. */
+export function serviceFixture(instances = 1) {
+  const { truth, nodes } = quorumFixture(instances);
+  const pod = (options: RedlockOptions = {}, wrap = (instance: Instance) => instance) =>
+    new Redlock(
+      nodes.map(({ instance }) => wrap(instance)),
+      { world: truth, ...options },
+    );
+  return { truth, nodes, node: nodes[0] as Node, pod };
 }
 
 /** The instance, for a client that hears what it publishes so much later. */

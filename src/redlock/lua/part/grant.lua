@@ -21,8 +21,8 @@ local function take_over(lock, owner, ttl_ms, token)
 end
 
 -- Grants an exclusive lock on all resources or none, and returns the answer (acquire-v2.lua). KEYS[first..last] has three
--- keys for each resource: the lock, its counter, and the tombstone of the value. A lock that `replaced` holds counts as
--- free. MGET returns nil for a key that is not a string: for a lock, SET NX then fails; a counter is checked.
+-- keys for each resource: the lock, its counter, and the tombstone of the value. A lock that `replaced` holds, or that is
+-- reserved for this value, counts as free. MGET returns nil for a key that is not a string: for a lock, SET NX then fails; a counter is checked.
 local function grant(first, last, value, ttl_ms, least, replaced)
   local token, held_ms, mine, is_fresh, is_replaced = least - 1, nil, nil, false, {}
   for i = first, last, 3 do
@@ -38,9 +38,10 @@ local function grant(first, last, value, ttl_ms, least, replaced)
       is_fresh = true
     end
     token = math.max(token, counter or high, floor)
-    if token_of(holder, value) then
-      mine = token_of(holder, value)
-    elseif replaced and token_of(holder, replaced) then
+    local own_token = token_of(holder, value)
+    if own_token and own_token > 0 then
+      mine = own_token
+    elseif own_token or (replaced and token_of(holder, replaced)) then
       is_replaced[i] = true
     elseif holder then
       local left_ms = redis.call('PTTL', KEYS[i])

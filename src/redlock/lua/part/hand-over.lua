@@ -1,11 +1,14 @@
 -- Grants a lock that has just been released to the first waiter in its queue (wait.lua), and tells only that waiter, on
--- the channel `<lock>:to:<client>`. The message is `value token waited_ms` for a grant, and `try` for an invitation to ask.
+-- the channel `<lock>:to:<client>`. The message is `value token waited_ms` for a grant, `try` for an invitation to ask,
+-- and `later` for one to ask after others have had their chance.
 --- @include "counter"
 
 -- Waiters repeat their requests every second; one that has stopped doing so is frozen or cut off.
 local STALE_MS = 3000
--- A waiter can die just before its turn, so one that wants a longer TTL has to ask for the lock itself.
-local MAX_TTL_MS = 10000
+-- A waiter can die just before its turn, so one that wants a longer TTL has to ask for the lock itself. The lock is
+-- reserved for it meanwhile, under its value and the token 0. The same is done where scripts can't see a restart, because
+-- only the answer to a request is checked against the client's reconnects.
+local MAX_TTL_MS, RESERVED_MS = 10000, 1000
 local MAX_SKIPPED = 128
 
 -- The number of subscribers of two channels; nothing if this user may not ask.
@@ -29,11 +32,18 @@ local function hand_over(lock, counter, queue, last_token)
     local listening, unqueued = subscribers(channel, lock)
     if listening ~= 0 and waited_ms < STALE_MS then
       -- Readers, callers that want several resources and clients of version 0.1 listen on the lock's own channel and are
-      -- not in the queue. While there are any, every second release is open to all.
-      local is_open = not listening or (unqueued > 0 and last_token % 2 == 1)
-      if is_open or not is_checked or not high or until_ms or tonumber(ttl_ms) > MAX_TTL_MS then
+      -- not in the queue. While there are any, they go first at every second release.
+      if listening and unqueued > 0 and last_token % 2 == 1 then
+        tell(channel, 'later')
+        return false
+      elseif not listening or not is_checked or not high or until_ms then
         tell(channel, 'try')
         return false
+      elseif tonumber(ttl_ms) > MAX_TTL_MS or ARGV[1] == 'record' then
+        redis.call('ZREM', queue, entry)
+        redis.call('SET', lock, value .. '|0', 'PX', RESERVED_MS)
+        tell(channel, 'try')
+        return true
       end
       local token = math.max(tonumber(redis.call('MGET', counter)[1]) or high, floor, last_token) + 1
       local shown = string.format('%.0f', token)

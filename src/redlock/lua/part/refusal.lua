@@ -9,7 +9,8 @@ local function refusal()
   end
   local left_ms = until_ms - now_ms()
   if left_ms > 0 then
-    return string.format('quarantined %.0f %s', left_ms, redis.call('HGET', record, 'why') or 'restarted')
+    local why = redis.call('HGET', record, 'why') or high == 0 and 'emptied' or 'restarted'
+    return string.format('quarantined %.0f %s', left_ms, why)
   end
   return string.format('unrecovered %.0f', until_ms)
 end

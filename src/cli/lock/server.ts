@@ -1,0 +1,121 @@
+/** A server of the lock commands, without a client library. It reconnects when needed, and follows a cluster's redirections. */
+import { fromText, toText } from '../../base/bytes.ts';
+import { ErrorReply, type Reply, Verbatim } from '../../base/reply.ts';
+import { factsOf } from '../../client/appendfsync.ts';
+import type { Instance } from '../../client/instance.ts';
+import { isNoScript } from '../../client/reply-word.ts';
+import { connect, type Remote, type TlsOptions } from '../data/connection.ts';
+import { type ServerUrl, serverOf } from '../data/server-url.ts';
+
+export interface ServerOptions extends TlsOptions {
+  readonly url?: readonly string[];
+  readonly prefix: string;
+}
+
+/** A connection that doesn't answer within this time is replaced. */
+const TIMEOUT_MS = 5_000;
+const MAX_REDIRECTIONS = 5;
+
+export class LockServer {
+  readonly instance: Instance;
+  readonly #url: ServerUrl;
+  readonly #tls: TlsOptions;
+  /** By `host:port`. */
+  readonly #remotes = new Map<string, Remote>();
+  /** A connection takes one request at a time. */
+  #queue: Promise<unknown> = Promise.resolve();
+  #onReconnect = (): void => {};
+  #hasLostConnection = false;
+  #isClosed = false;
+
+  constructor(url: ServerUrl, tls: TlsOptions) {
+    this.#url = url;
+    this.#tls = tls;
+    this.instance = {
+      name: url.shown,
+      evaluate: async ({ sha1, source }, keys, args) => {
+        const words = [String(keys.length), ...keys, ...args];
+        return this.call(['EVALSHA', sha1, ...words]).catch((error: unknown) =>
+          isNoScript(error) ? this.call(['EVAL', source, ...words]) : Promise.reject(error),
+        );
+      },
+      onReconnect: (listener) => {
+        this.#onReconnect = listener;
+      },
+      ...factsOf((words) => this.call(words)),
+    };
+  }
+
+  /** @param node `host:port` of a cluster's node. Default: the server of the URL. @throws Error for an error reply, too */
+  call(words: readonly string[], node = this.#url.shown): Promise<unknown> {
+    const reply = this.#queue.then(() => this.#follow(words, node));
+    this.#queue = reply.catch(() => {});
+    return reply;
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    for (const remote of this.#remotes.values()) remote.close();
+  }
+
+  async #follow(words: readonly string[], first: string): Promise<unknown> {
+    let node = first;
+    for (let redirections = 0; ; redirections++) {
+      const reply = await this.#send(words, node);
+      if (!(reply instanceof ErrorReply)) return plain(reply);
+      const [, kind, target = ''] = /^(MOVED|ASK) \d+ (\S+)/.exec(reply.text) ?? [];
+      if (kind === undefined || redirections === MAX_REDIRECTIONS) throw new Error(toText(reply.text));
+      node = target;
+      if (kind === 'ASK') await this.#send(['ASKING'], node);
+    }
+  }
+
+  async #send(words: readonly string[], node: string): Promise<Reply> {
+    if (this.#isClosed) throw new Error('the connection is closed');
+    const stalled = new AbortController();
+    const timer = setTimeout(() => stalled.abort(), TIMEOUT_MS);
+    try {
+      const remote = await this.#remoteOf(node, stalled.signal);
+      stalled.signal.addEventListener('abort', () => remote.close());
+      return await remote.call(words.map(fromText));
+    } catch (error) {
+      throw stalled.signal.aborted ? new Error(`${node} did not answer within ${TIMEOUT_MS} ms`) : error;
+    } finally {
+      clearTimeout(timer);
+    }
+  }
+
+  async #remoteOf(node: string, signal: AbortSignal): Promise<Remote> {
+    const known = this.#remotes.get(node);
+    if (known?.isOpen() === true) return known;
+    this.#hasLostConnection ||= known !== undefined;
+    const remote = await connect(this.#urlOf(node), this.#tls, signal);
+    this.#remotes.set(node, remote);
+    if (this.#isClosed) remote.close();
+    if (this.#hasLostConnection) this.#onReconnect();
+    this.#hasLostConnection = false;
+    return remote;
+  }
+
+  /** A node that doesn't know its own address announces only its port. */
+  #urlOf(node: string): ServerUrl {
+    const { address, shown } = this.#url;
+    if (node === shown) return this.#url;
+    const at = node.lastIndexOf(':');
+    const host = node.slice(0, at) || ('host' in address ? address.host : 'localhost');
+    return { ...this.#url, shown: node, address: { host, port: Number(node.slice(at + 1)) } };
+  }
+}
+
+/** @throws Error for an invalid URL */
+export function serversOf(options: ServerOptions): readonly LockServer[] {
+  const urls = options.url ?? [process.env.REDIS_URL || 'redis://127.0.0.1:6379'];
+  const use = { option: '--url', authWarning: options.url !== undefined };
+  return urls.map((url) => new LockServer(serverOf(url, use), options));
+}
+
+function plain(reply: Reply): unknown {
+  if (typeof reply === 'string') return toText(reply);
+  if (reply instanceof Verbatim) return toText(reply.text);
+  return Array.isArray(reply) ? reply.map(plain) : reply;
+}

@@ -1,0 +1,71 @@
+/** Reports what happens to a held lock to the counters, the diagnostics channels and telemetry. */
+import type { QuorumContext } from '../quorum/quorum-context.ts';
+import type { RoundRunner } from '../quorum/round-runner.ts';
+import { elapsedMs, type Moment, momentOf } from '../round/validity.ts';
+import type { ExtensionEvent } from '../telemetry/event.ts';
+import type { Ending } from './ending.ts';
+import type { Release } from './release.ts';
+
+/** The part of a HeldLock that events describe. */
+export interface ReportedLock {
+  readonly resources: readonly string[];
+  readonly value: string;
+  readonly token: number;
+  readonly won: RoundRunner;
+  readonly remainingMs: number;
+}
+
+/** Runs a release and reports it. Listeners see the caller's async context, and errors of telemetry reach the caller. */
+export async function reportRelease(
+  { reporter }: QuorumContext,
+  { resources, value, token, won }: ReportedLock,
+  {
+    at,
+    hadEnded,
+    run,
+  }: { readonly at: Moment; readonly hadEnded: boolean; readonly run: () => Promise<Release> },
+): Promise<Release> {
+  const describe = ({ wasHeld }: Release) => ({ was_held: wasHeld, token });
+  const release = await reporter.span({ operation: 'release', resources, describe }, run);
+  const heldMs = elapsedMs(won.lease.since, at);
+  reporter.report('release', () => ({
+    kind: 'release',
+    resources,
+    value,
+    token,
+    hadEnded,
+    heldMs,
+    ...release,
+  }));
+  return release;
+}
+
+export function reportExtension(
+  { reporter, settings }: QuorumContext,
+  lock: ReportedLock,
+  { runner, outcome }: { readonly runner: RoundRunner; readonly outcome: ExtensionEvent['outcome'] },
+): void {
+  const { resources, value, token } = lock;
+  reporter.report('extension', () => ({
+    kind: 'extension',
+    resources,
+    value,
+    token,
+    outcome,
+    validityMs: lock.remainingMs,
+    tookMs: elapsedMs(runner.lease.since, momentOf(settings.world)),
+    verdicts: runner.verdicts,
+  }));
+}
+
+/** Reports nothing for a lock that was released. */
+export function reportLoss(
+  { reporter }: QuorumContext,
+  lock: ReportedLock,
+  { reason, at, verdicts }: Ending,
+): void {
+  if (reason === 'released') return;
+  const { resources, value, token, won } = lock;
+  const heldMs = elapsedMs(won.lease.since, at);
+  reporter.report('loss', () => ({ kind: 'loss', resources, value, token, reason, heldMs, verdicts }));
+}

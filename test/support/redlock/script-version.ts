@@ -1,0 +1,67 @@
+/**
+ * Runs the same calls on the frozen scripts of version 0.1 and on the current ones, which take more keys and arguments. Calls
+ * are written as for the frozen scripts.
+ */
+import { readFileSync } from 'node:fs';
+import { loadScripts, type ScriptName } from '../../../src/redlock/instance/script.ts';
+
+export type Words = readonly (string | number)[];
+
+/** A server that runs scripts by their text. */
+export interface RawServer {
+  eval(source: string, keys: readonly string[], args: Words): Promise<unknown>;
+  call(...words: string[]): Promise<unknown>;
+}
+
+/** A server that runs the scripts of one version by their names. */
+export interface ScriptServer {
+  eval(name: ScriptName, keys: readonly string[], args: Words): Promise<unknown>;
+  call(...words: string[]): Promise<unknown>;
+}
+
+export const VERSIONS = ['frozen', 'current'] as const;
+export type Version = (typeof VERSIONS)[number];
+
+const FROZEN: readonly ScriptName[] = ['acquire', 'extend', 'release', 'share'];
+const RECORD = ['lock:record', 'lock:record:memory'];
+const scripts = loadScripts();
+
+export function frozenSource(name: ScriptName): string {
+  if (!FROZEN.includes(name)) return scripts[name].source;
+  return readFileSync(new URL(`../../../lua/redlock/${name}.lua`, import.meta.url), 'utf8');
+}
+
+export function serverOf(version: Version, raw: RawServer): ScriptServer {
+  const call: RawServer['call'] = (...words) => raw.call(...words);
+  if (version === 'frozen')
+    return { call, eval: (name, keys, args) => raw.eval(frozenSource(name), keys, args) };
+  return {
+    call,
+    eval: async (name, keys, args) => {
+      if (!FROZEN.includes(name)) return raw.eval(scripts[name].source, keys, args);
+      // As check.lua leaves it.
+      await call('HSET', 'lock:record', 'grace', '3600000');
+      return raw.eval(scripts[name].source, ...(await currentWords(raw, name, keys, args)));
+    },
+  };
+}
+
+/** `extend` and `release` with one request for one resource. */
+async function currentWords(
+  raw: RawServer,
+  name: ScriptName,
+  keys: readonly string[],
+  args: Words,
+): Promise<[readonly string[], Words]> {
+  if (name === 'acquire' || name === 'share') return [[...RECORD, ...keys.slice(1)], args];
+  const [lock = '', tombstone = `${lock}:gone`] = keys;
+  const head = ['record', 3_600_000, 86_400_000];
+  const own = [...RECORD, lock, lock.replace('lock:', 'lock:token:'), tombstone];
+  if (name === 'release')
+    return [
+      [...own, lock.replace('lock:', 'lock:wait:')],
+      [...head, ...args.slice(0, -1), 2],
+    ];
+  const mode = (await raw.call('TYPE', lock)) === 'zset' ? 'shared' : 'exclusive';
+  return [own, [...head, ...args, 0, mode, 'extend']];
+}
