@@ -5,7 +5,7 @@
  */
 import { spawnSync } from 'node:child_process';
 
-for (const part of ['young', 'throughput', 'contention', 'outage', 'embedded']) {
+for (const part of ['young', 'throughput', 'contention', 'outage', 'restart', 'embedded']) {
   const { status } = spawnSync(process.execPath, [...process.execArgv, `bench/lock/${part}.ts`], {
     stdio: 'inherit',
   });

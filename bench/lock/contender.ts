@@ -8,7 +8,7 @@ import Redlock4 from 'redlock4';
 
 /** As it is shipped: what runs the benchmarks would name every closure anew, which the peers are spared. */
 const built = new URL('../../dist/redlock.js', import.meta.url).href;
-const { Redlock } = (await import(built)) as typeof import('tidelock/redlock');
+export const { Redlock } = (await import(built)) as typeof import('tidelock/redlock');
 
 export type LetGo = () => Promise<unknown>;
 export type Take = (resource: string) => Promise<LetGo>;

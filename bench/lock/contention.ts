@@ -1,7 +1,8 @@
 /**
  * 16 workers who want one lock and hold it for a millisecond: locks a second, the worst run, the share of the
  * luckiest over the unluckiest, and commands an instance for each lock. Once as workers of one process, which
- * share a client, and once each with a client and connections of its own.
+ * share a client, and once each with a client and connections of its own. With irregular arrivals, each worker pauses for a
+ * random time after its release, so that the lock is wanted about as often as it can be had.
  */
 import { execFileSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
@@ -12,6 +13,8 @@ import { type Player, seat, startServers } from './stage.ts';
 const PROGRAM = fileURLToPath(import.meta.url);
 const WORKERS = 16;
 const HELD_MS = 1;
+/** The mean of the exponentially distributed pauses. */
+const PAUSE_MS = 25;
 const RUN_MS = 1_500;
 const RUNS = 5;
 /** Some libraries leave callers waiting for ever: a run ends so much after its time without them. */
@@ -25,7 +28,15 @@ interface Run {
   readonly commands: number;
 }
 
-async function oneRun(players: readonly Player[], instances: number, resource: string): Promise<Run> {
+/** `shared`: all workers have one client. `each`: a client each. `irregular`: the same, with pauses. */
+type Setting = 'shared' | 'each' | 'irregular';
+
+async function oneRun(
+  players: readonly Player[],
+  instances: number,
+  resource: string,
+  setting: Setting,
+): Promise<Run> {
   const counts = new Array<number>(WORKERS).fill(0);
   const distinct = new Set(players);
   const sent = () => [...distinct].reduce((all, player) => all + player.commands(), 0);
@@ -39,6 +50,8 @@ async function oneRun(players: readonly Player[], instances: number, resource: s
       counts[index] = (counts[index] ?? 0) + 1;
       await new Promise((resolve) => setTimeout(resolve, HELD_MS));
       await letGo().catch(() => {});
+      if (setting === 'irregular')
+        await new Promise((resolve) => setTimeout(resolve, -PAUSE_MS * Math.log(1 - Math.random())));
     }
   };
   const patience = new Promise((resolve) => setTimeout(resolve, RUN_MS + PATIENCE_MS));
@@ -52,33 +65,36 @@ async function oneRun(players: readonly Player[], instances: number, resource: s
 }
 
 /** All runs of one library, in a process of its own: callers that it leaves waiting would ask on beside the next one. */
-async function runsOf(name: string, isShared: boolean, ports: readonly string[]): Promise<Run[]> {
+async function runsOf(name: string, setting: Setting, ports: readonly string[]): Promise<Run[]> {
   const servers = ports.map((port) => ({ port: Number(port) }));
   const contender = ALL.find((each) => each.name === name) as Contender;
   const open = () => seat(contender, servers, true);
   const one = await open();
   const players = await Promise.all(
-    Array.from({ length: WORKERS }, (_, i) => (isShared || i === 0 ? one : open())),
+    Array.from({ length: WORKERS }, (_, i) => (setting === 'shared' || i === 0 ? one : open())),
   );
   const found: Run[] = [];
-  for (let run = 0; run < RUNS; run++) found.push(await oneRun(players, ports.length, `hot-${name}-${run}`));
+  for (let run = 0; run < RUNS; run++)
+    found.push(await oneRun(players, ports.length, `hot-${name}-${run}`, setting));
   return found;
 }
 
-async function compare(instances: number, isShared: boolean): Promise<void> {
+async function compare(instances: number, setting: Setting): Promise<void> {
   const servers = await startServers(instances);
   const ports = servers.map(({ port }) => String(port));
   const runs = new Map<string, Run[]>();
   for (const { name } of ALL) {
-    const args = [...process.execArgv, PROGRAM, name, isShared ? 'shared' : 'each', ...ports];
+    const args = [...process.execArgv, PROGRAM, name, setting, ...ports];
     runs.set(name, JSON.parse(execFileSync(process.execPath, args, { encoding: 'utf8' })));
   }
-  print(instances, isShared, runs);
+  print(instances, setting, runs);
   for (const server of servers) server.stop();
 }
 
-function print(instances: number, isShared: boolean, runs: ReadonlyMap<string, readonly Run[]>): void {
-  const whose = isShared ? 'of one client' : 'with a client each';
+function print(instances: number, setting: Setting, runs: ReadonlyMap<string, readonly Run[]>): void {
+  const whose = { shared: 'of one client', each: 'with a client each', irregular: 'that arrive irregularly' }[
+    setting
+  ];
   console.log(`\n16 workers ${whose} on one resource held 1 ms, ${instances} instances`);
   console.log(
     `${'library'.padEnd(40)}locks/s   worst of ${RUNS}   luckiest/unluckiest   commands an instance`,
@@ -99,11 +115,11 @@ function print(instances: number, isShared: boolean, runs: ReadonlyMap<string, r
   }
 }
 
-const [name, clients, ...ports] = process.argv.slice(2);
+const [name, setting, ...ports] = process.argv.slice(2);
 if (name !== undefined) {
-  process.stdout.write(JSON.stringify(await runsOf(name, clients === 'shared', ports)));
+  process.stdout.write(JSON.stringify(await runsOf(name, setting as Setting, ports)));
   process.exit();
 }
-await compare(3, true);
-await compare(5, true);
-await compare(5, false);
+await compare(3, 'shared');
+for (const instances of [5, 1])
+  for (const each of ['each', 'irregular'] as const) await compare(instances, each);

@@ -14,6 +14,8 @@ export interface Measured {
   readonly rate: number;
   readonly cpuMicros: number;
   readonly commands: number;
+  /** The 99th percentile of the time to acquire. */
+  readonly p99Ms: number;
 }
 
 /** One after another, or one for each of 64 resources at once. */
@@ -24,8 +26,15 @@ const servers = ports.map((port) => ({ port: Number(port) }));
 const contender = ALL.find((each) => each.name === name);
 const player: Player = contender === undefined ? await seatRaw(servers) : await seat(contender, servers);
 
+const tookMs: number[] = [];
+
 async function cycles(resource: string, count: number): Promise<number> {
-  for (let i = 0; i < count; i++) await (await player.take(resource))();
+  for (let i = 0; i < count; i++) {
+    const startMs = performance.now();
+    const letGo = await player.take(resource);
+    tookMs.push(performance.now() - startMs);
+    await letGo();
+  }
   return count;
 }
 
@@ -42,6 +51,7 @@ process.on('message', async (work: Work) => {
   const rate = (count * 1_000) / (performance.now() - startMs);
   const { user, system } = process.cpuUsage(used);
   const commands = (player.commands() - sentBefore) / (count * servers.length);
-  process.send?.({ rate, cpuMicros: (user + system) / count, commands } satisfies Measured);
+  const p99Ms = tookMs.splice(0).sort((a, b) => a - b)[Math.floor(count * 0.99)] ?? 0;
+  process.send?.({ rate, cpuMicros: (user + system) / count, commands, p99Ms } satisfies Measured);
 });
 process.send?.('ready');

@@ -45,6 +45,7 @@ async function measure(work: Work): Promise<ReadonlyMap<string, Measured>> {
         rate: middle(found, 'rate'),
         cpuMicros: middle(found, 'cpuMicros'),
         commands: middle(found, 'commands'),
+        p99Ms: middle(found, 'p99Ms'),
       },
     ]),
   );
@@ -106,6 +107,8 @@ printTable('Acquire and release, 5 instances', [
     reach: 1.01,
   },
 ]);
+console.log('\n99th percentile of the time to acquire, one after another');
+for (const [name, { p99Ms }] of alone) console.log(`${name.padEnd(40)}${p99Ms.toFixed(2)} ms`);
 for (const player of players.values()) player.kill();
 for (const server of servers) server.stop();
 process.exit(0);

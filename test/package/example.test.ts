@@ -75,6 +75,11 @@ const EXPECTED: Readonly<Record<string, readonly RegExp[]>> = {
     /DEL price → 0 +examples\/20-stale-cache\.ts:\d+/,
     /with generations: no race in \d+ schedules, which cover all/,
   ],
+  '21-lock-recipes.ts': [/3 pods: 1 migration, 1 token refresh, 2 reports in 2 ticks/],
+  '22-bullmq-hand-over.ts': [
+    /202 Accepted, second: 409 Conflict/,
+    /jobs: exported, skipped; the lock is free again: true/,
+  ],
 };
 
 describe('the examples', () => {

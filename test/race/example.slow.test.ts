@@ -234,6 +234,23 @@ const EXAMPLES: Readonly<Record<string, ExploreOptions>> = {
     setup: (redis: Redis) => redis.set('tickets', 1),
     ...twice(async (redis) => (await redis.eval(BUY, 1, 'tickets')) !== 0),
   },
+  '21-lock-recipes.ts': {
+    setup: begin,
+    ...twice((redis) =>
+      new Redlock([redis]).runOnce('report', { periodMs: 60_000 }, () => redis.incr('reports')),
+    ),
+    finally: async (redis: Redis) => (await redis.get('reports')) === '1',
+  },
+  '22-bullmq-hand-over.ts': {
+    setup: async (redis: Redis) =>
+      redis.set('ticket', await (await new Redlock([redis]).acquire('export')).transfer()),
+    ...twice(async (redis) =>
+      new Redlock([redis])
+        .adopt(String(await redis.get('ticket')), () => redis.incr('exports'))
+        .catch(() => false),
+    ),
+    finally: async (redis: Redis) => (await redis.get('exports')) === '1',
+  },
 };
 
 it('is known of each example', () => {

@@ -1,0 +1,121 @@
+/**
+ * How long a service with one Redis has no locks after a restart or a failover, with default options, and whether a callback
+ * that was running finishes. Both libraries use the same servers at the same time.
+ */
+import { setTimeout as sleep } from 'node:timers/promises';
+import { Cluster, Redis } from 'ioredis';
+import Redlock5 from 'redlock';
+import { slotOf } from '../../src/client/hash-slot.ts';
+import { startCluster } from '../../test/support/redis/redis-cluster.ts';
+import { RedisProcess } from '../../test/support/redis/redis-process.ts';
+import { askSentinel, MASTER_NAME, startSentinelSetup } from '../../test/support/redis/redis-sentinel.ts';
+import { Redlock, TTL_MS } from './contender.ts';
+
+type Client = Redis | Cluster;
+type Using = (name: string, callback: () => Promise<unknown>) => Promise<unknown>;
+
+interface Scene {
+  connect(): Client;
+  /** Resolves when the event has begun, or for a restart when the server is back. */
+  strike(): Promise<unknown>;
+  stop(): Promise<unknown>;
+}
+
+/** Longer than any of the outages, including the 11 s for which an old master goes on. */
+const JOB_MS = 42_000;
+const PROBE_EVERY_MS = 100;
+/** One hash slot, so that the failover concerns all locks. */
+const TAG = '{bench}';
+
+const LIBRARIES: Readonly<Record<string, (client: Client) => Using>> = {
+  tidelock: (client) => {
+    const locks = new Redlock([client]);
+    return (name, callback) => locks.using(name, callback);
+  },
+  'redlock 5': (client) => {
+    const locks = new Redlock5([client]);
+    return (name, callback) => locks.using([name], TTL_MS, callback);
+  },
+};
+
+async function single(strike: (server: RedisProcess) => Promise<unknown>): Promise<Scene> {
+  const server = await RedisProcess.start();
+  return { connect: () => new Redis(server.port), strike: () => strike(server), stop: () => server.stop() };
+}
+
+async function sentinel(isPlanned: boolean): Promise<Scene> {
+  const { sentinels, master, stop } = await startSentinelSetup();
+  return {
+    connect: () => new Redis({ sentinels: [...sentinels], name: MASTER_NAME }),
+    strike: () =>
+      isPlanned ? askSentinel(sentinels[0]?.port ?? 0, 'SENTINEL', 'FAILOVER', MASTER_NAME) : master.kill(),
+    stop,
+  };
+}
+
+const SCENES: Readonly<Record<string, () => Promise<Scene>>> = {
+  'clean restart': () => single((server) => server.call('SAVE').then(() => server.restart())),
+  'crash, older snapshot': async () => {
+    const scene = await single((server) => server.restart());
+    // Taken before the jobs begin.
+    return { ...scene, connect: () => saveWhenUsed(scene.connect()) };
+  },
+  'empty restart': () => single((server) => server.restartEmpty()),
+  'Sentinel, master killed': () => sentinel(false),
+  'SENTINEL FAILOVER': () => sentinel(true),
+  'cluster, master killed': async () => {
+    const { nodes, masterOf, stop } = await startCluster();
+    return {
+      connect: () => new Cluster([...nodes]),
+      strike: async () => (await masterOf(slotOf(TAG))).kill(),
+      stop,
+    };
+  },
+};
+
+function saveWhenUsed(client: Client): Client {
+  void sleep(500).then(() => client.save());
+  return client;
+}
+
+/** The longest time between two locks, and what became of the job. */
+async function watch(library: string, scene: Scene, struck: Promise<unknown>): Promise<string> {
+  const clients = [scene.connect(), scene.connect()].map((client) => client.on('error', () => {}));
+  const [holder, prober] = clients.map((client) => LIBRARIES[library]?.(client)) as [Using, Using];
+  const probe = () => prober(`${TAG}probe of ${library}`, async () => {});
+  await probe();
+  await sleep(1_000);
+  const job = holder(`${TAG}job of ${library}`, () => sleep(JOB_MS)).then(
+    () => 'finishes',
+    () => 'fails',
+  );
+  const endMs = performance.now() + JOB_MS;
+  let [lastMs, longestMs] = [performance.now(), 0];
+  while (performance.now() < endMs) {
+    const isGranted = await probe().then(
+      () => true,
+      () => false,
+    );
+    longestMs = Math.max(longestMs, performance.now() - lastMs);
+    if (isGranted) lastMs = performance.now();
+    await sleep(PROBE_EVERY_MS);
+  }
+  const [outcome] = await Promise.all([job, struck]);
+  for (const client of clients) client.disconnect();
+  return `${(longestMs / 1_000).toFixed(1)} s, the job ${outcome}`;
+}
+
+async function play([name, open]: readonly [string, () => Promise<Scene>]): Promise<string> {
+  const scene = await open();
+  const struck = sleep(3_000).then(() => scene.strike());
+  const cells = await Promise.all(Object.keys(LIBRARIES).map((library) => watch(library, scene, struck)));
+  await scene.stop();
+  return [name, ...cells].map((cell) => cell.padEnd(28)).join('');
+}
+
+// redlock 5 throws from its timers when an extension fails.
+process.on('unhandledRejection', () => {});
+console.log('\nTime without locks on one Redis, default options');
+console.log(['', ...Object.keys(LIBRARIES)].map((cell) => cell.padEnd(28)).join(''));
+for (const line of await Promise.all(Object.entries(SCENES).map(play))) console.log(line);
+process.exit(0);

@@ -1,0 +1,52 @@
+/**
+ * Three pods share one Redis. They run a migration at start-up, run a scheduled job once per tick, and refresh an access
+ * token, each without doing the work twice.
+ * Run: npm run example -- examples/21-lock-recipes.ts
+ */
+import { setTimeout as sleep } from 'node:timers/promises';
+import { Redis } from 'ioredis';
+import { Engine } from 'tidelock';
+import { Redlock } from 'tidelock/redlock';
+
+const PERIOD_MS = 2_000;
+const engine = new Engine();
+const done = { migrations: 0, reports: 0, refreshes: 0 };
+
+async function runPod(delayMs: number): Promise<void> {
+  const redis = new Redis(engine.ioredis());
+  const locks = new Redlock([redis]);
+
+  // Every pod waits for the migration. The later ones find nothing left to do.
+  await locks.using('migrate', { waitMs: Number.POSITIVE_INFINITY }, async () => {
+    if ((await redis.get('schema')) === '2') return;
+    done.migrations++;
+    await redis.set('schema', 2);
+  });
+
+  // The same pattern fills any cache once: look, take the lock, and look again.
+  const accessToken = async () =>
+    (await redis.get('access-token')) ??
+    locks.using('access-token', async () => {
+      const cached = await redis.get('access-token');
+      if (cached !== null) return cached;
+      const fresh = `token-${++done.refreshes}`;
+      await redis.set('access-token', fresh, 'EX', 3_600);
+      return fresh;
+    });
+  await Promise.all([accessToken(), accessToken()]);
+
+  // Stands in for node-cron or @Cron(). The pods' timers are apart, and the job is over before the next pod calls.
+  for (let tick = 0; tick < 2; tick++) {
+    await sleep(tick === 0 ? delayMs : PERIOD_MS);
+    await locks.runOnce('report', { periodMs: PERIOD_MS }, () => done.reports++);
+  }
+
+  await locks.close();
+  await redis.quit();
+}
+
+await Promise.all([0, 100, 200].map(runPod));
+console.log(
+  `3 pods: ${done.migrations} migration, ${done.refreshes} token refresh, ${done.reports} reports in 2 ticks`,
+);
+await engine.close();
