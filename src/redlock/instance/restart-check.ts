@@ -62,6 +62,8 @@ interface Running {
 type Facts = readonly [info: string, syncedRun: string];
 
 const NO_FACTS: Facts = ['', ''];
+/** Facts are looked up again if the server restarts in between. A check without any is never sent back. */
+const MAX_LOOK_UPS = 3;
 /** Requests join a check that began less than this long ago. An older one may never be answered. */
 const JOIN_WITHIN_MS = 500;
 /** After a reconnect, this many of a cluster's records are checked at once, and the others at their next use. */
@@ -125,20 +127,21 @@ export class RestartCheck {
   async #run(record: string, rereads: boolean): Promise<Error | undefined> {
     const reconnects = this.#reconnects;
     const canAsk = this.#instance.info !== undefined || this.#instance.syncedRun !== undefined;
-    let facts = canAsk ? undefined : NO_FACTS;
-    let result = rereads ? undefined : await this.#send(record, facts);
-    if (result === undefined || (!isError(result) && result.needsFacts)) {
+    let result = await this.#send(
+      record,
+      rereads ? await this.#lookUpFacts() : canAsk ? undefined : NO_FACTS,
+    );
+    for (let lookUps = 1; !isError(result) && result.needsFacts && lookUps <= MAX_LOOK_UPS; lookUps++) {
       // A lock may be granted meanwhile, so the client must already know which server it has.
-      if (result !== undefined && !this.#seen.has(record)) this.#seen.set(record, { ...result, reconnects });
-      facts = await this.#lookUpFacts();
-      result = await this.#send(record, facts);
+      if (!this.#seen.has(record)) this.#seen.set(record, { ...result, reconnects });
+      result = await this.#send(record, lookUps < MAX_LOOK_UPS ? await this.#lookUpFacts() : NO_FACTS);
     }
     if (isError(result)) return result;
     const { id, since, signs, hasBegun, policy } = result;
     this.#seen.set(record, { id, since, reconnects });
     this.#knowsPolicy = true;
     if (policy !== '') warnOfEviction(this.#instance.name, policy);
-    if (hasBegun) void this.#sweep(facts ?? NO_FACTS);
+    if (hasBegun) void this.#sweep();
     return this.#chooseSign(signs, id !== '');
   }
 
@@ -188,7 +191,7 @@ export class RestartCheck {
    * A cluster has a record for each hash slot. When one starts a grace period, this starts those of all others, which
    * would otherwise begin at each slot's next lock, perhaps hours later. Stops at the first error.
    */
-  async #sweep([, syncedRun]: Facts): Promise<void> {
+  async #sweep(): Promise<void> {
     const nowMs = this.#tools.world.monotonicMs();
     const records = this.#tools.allRecords()?.[Symbol.iterator]();
     if (records === undefined || nowMs - this.#sweptAtMs < MIN_SWEEP_INTERVAL_MS) return;
@@ -199,7 +202,7 @@ export class RestartCheck {
         next.done !== true && !this.#tools.signal.aborted;
         next = records.next()
       )
-        if (isError(await this.#send(next.value, ['', syncedRun], true))) return;
+        if (isError(await this.#send(next.value, NO_FACTS, true))) return;
     };
     await Promise.all(Array.from({ length: SWEEP_CONCURRENCY }, work));
   }

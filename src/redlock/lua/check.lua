@@ -72,7 +72,8 @@ end
 local is_new, is_moved = not high and not since_ms, high and not flags.disk and is_replaced()
 local needs_witness = not flags.disk and type(encoding) ~= 'table' and encoding ~= 'raw'
 local may_be_synced = (kept[8] or '') ~= '' or (needs_witness and fact('persistence', 'aof_enabled') == '1')
-if not flags.facts and (may_be_synced or not own_id) then
+local has_old_facts = own_id and ARGV[6] ~= '' and ARGV[6] ~= own_id
+if has_old_facts or (not flags.facts and (may_be_synced or not own_id)) then
   return 'needs-facts - ' .. (own_id or '-') .. ' ' .. (kept[3] or '-')
 end
 
