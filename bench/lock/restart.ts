@@ -115,6 +115,8 @@ async function play([name, open]: readonly [string, () => Promise<Scene>]): Prom
 
 // redlock 5 throws from its timers when an extension fails.
 process.on('unhandledRejection', () => {});
+// One for each server.
+process.setMaxListeners(0);
 console.log('\nTime without locks on one Redis, default options');
 console.log(['', ...Object.keys(LIBRARIES)].map((cell) => cell.padEnd(28)).join(''));
 for (const line of await Promise.all(Object.entries(SCENES).map(play))) console.log(line);
