@@ -23,6 +23,8 @@ export interface TidelockOptions {
 
 /** The longest TTL as a multiple of the plan's TTL: an instance that has lost data does not vote for this time. */
 const LIVES = 2;
+/** The additional grace period after a promotion, scaled down with the TTL: 15 s for the default TTL of 10 s. */
+const OVERLAP_TTLS = 1.5;
 /**
  * How soon a holder notices the end of its lock: the interval at which it checks its clocks, and the precision of a
  * timer.
@@ -47,7 +49,10 @@ export function tidelockAdapter({
     start: ({ world, instances, terms }: PortContext) => {
       const { ttlMs, waitMs, clockRateBound } = terms;
       const options = { world, ttlMs, waitMs, clockRateBound, maxTtlMs: LIVES * ttlMs, label: '', ...locks };
-      return library(new QuorumLocks(instances, options, without), kind);
+      return library(
+        new QuorumLocks(instances, options, { overlapMs: OVERLAP_TTLS * ttlMs, ...without }),
+        kind,
+      );
     },
     readLock,
     ...(sharing && { readReader }),

@@ -54,6 +54,10 @@ export class Recorder {
     return this.#timeline.nowUs;
   }
 
+  get events(): readonly LabEvent[] {
+    return this.#events;
+  }
+
   get size(): number {
     return this.#events.length;
   }

@@ -6,6 +6,9 @@ import type { Server } from '../instance/server.ts';
 import { removeItem } from '../world/remove-item.ts';
 import type { Connection, Link } from './link.ts';
 
+/** The part of a server that a connection needs. */
+export type PortServer = Pick<Server, 'name' | 'serve'>;
+
 /** A call, and the descriptions of both messages for the history. */
 export interface PortCall {
   readonly text: () => string;
@@ -14,17 +17,19 @@ export interface PortCall {
   /** Whether `work` creates no promise. */
   readonly isPlain: boolean;
   readonly answered: (result: unknown) => string;
+  /** Runs at the client, just before it gets a result that is not an error. */
+  readonly onAnswer?: () => void;
 }
 
 export class PortConnection {
   readonly link: Link;
-  readonly server: Server;
+  readonly server: PortServer;
   readonly #onLost: () => void;
   readonly #waiting: ((reason: Error) => void)[] = [];
   #connection: Connection | undefined;
 
   /** @param onLost called when the connection is lost, before its process is notified */
-  constructor(link: Link, server: Server, onLost: () => void = () => {}) {
+  constructor(link: Link, server: PortServer, onLost: () => void = () => {}) {
     this.link = link;
     this.server = server;
     this.#onLost = onLost;
@@ -37,7 +42,7 @@ export class PortConnection {
   }
 
   /** Rejects with the error of the instance, or if the connection is lost. */
-  ask({ text, work, isPlain, answered }: PortCall): Promise<unknown> {
+  ask({ text, work, isPlain, answered, onAnswer }: PortCall): Promise<unknown> {
     const connection = this.connect();
     return new Promise((resolve, reject) => {
       this.#waiting.push(reject);
@@ -55,7 +60,10 @@ export class PortConnection {
         try {
           const result = work();
           answer(
-            () => resolve(result),
+            () => {
+              onAnswer?.();
+              resolve(result);
+            },
             () => answered(result),
           );
         } catch (error) {

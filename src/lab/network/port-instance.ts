@@ -1,14 +1,14 @@
 /** The Instance interface over a simulated link, for our own locks at the `port` level. */
 import { engineInstance } from '../../client/engine.ts';
 import type { Instance, Script, Unsubscribe } from '../../client/instance.ts';
+import { nameOwners, recordOwners } from '../history/lock-value.ts';
 import type { Sender } from '../history/recorder.ts';
-import type { Server } from '../instance/server.ts';
 import type { Link } from './link.ts';
-import { PortConnection } from './port-connection.ts';
+import { PortConnection, type PortServer } from './port-connection.ts';
 
 /** The error of a server for a user without permission to subscribe. */
 const NO_SUBSCRIPTION = 'NOPERM No permissions to access a channel';
-/** How long a client waits before it subscribes again. */
+/** How long a client waits before it connects or subscribes again. */
 const RECONNECT_US = 20_000;
 
 interface Subscription {
@@ -21,12 +21,17 @@ interface Subscription {
 export class PortInstance implements Instance {
   readonly name: string;
   readonly #connection: PortConnection;
-  readonly #server: Server;
+  readonly #server: PortServer;
   readonly #sender: () => Sender;
   readonly #subscriptions = new Set<Subscription>();
+  readonly #reconnectListeners: (() => void)[] = [];
+  /** The connection was lost, and the server has not answered since. */
+  #isLost = false;
+  #isPinging = false;
+  #isClosed = false;
 
   /** @param sender on whose behalf the client is acting now */
-  constructor(link: Link, server: Server, sender: () => Sender) {
+  constructor(link: Link, server: PortServer, sender: () => Sender) {
     this.name = server.name;
     this.#connection = new PortConnection(link, server, () => this.#lose());
     this.#server = server;
@@ -35,12 +40,26 @@ export class PortInstance implements Instance {
 
   evaluate(script: Script, keys: readonly string[], args: readonly string[]): Promise<unknown> {
     const sender = this.#sender();
+    recordOwners(this.#connection.link.recorder, args, sender);
     const text = () => `${script.name} ${this.#readable(args)}`;
     const work = () =>
       this.#server.serve(sender, (engine) =>
         engineInstance(engine, this.name).evaluate(script, keys, args, NEVER),
       );
     return this.#ask(text, work, true);
+  }
+
+  async info(): Promise<string> {
+    return String(await this.#call('INFO'));
+  }
+
+  /** As with real clients, the listener is called before any answer from the new connection is delivered. */
+  onReconnect(listener: () => void): void {
+    this.#reconnectListeners.push(listener);
+  }
+
+  close(): void {
+    this.#isClosed = true;
   }
 
   async subscribe(channel: string, onMessage: (message: string) => void): Promise<Unsubscribe> {
@@ -85,10 +104,35 @@ export class PortInstance implements Instance {
   }
 
   #ask(text: () => string, work: () => unknown, isPlain = false): Promise<unknown> {
-    return this.#connection.ask({ text, work, isPlain, answered: (result) => this.#readable(result) });
+    const answered = (result: unknown) => this.#readable(result);
+    return this.#connection.ask({ text, work, isPlain, answered, onAnswer: this.#onAnswer });
+  }
+
+  #call(command: string): Promise<unknown> {
+    const work = () => this.#server.serve(this.#sender(), (engine) => engine.call(command));
+    return this.#ask(() => command.toLowerCase(), work, true);
+  }
+
+  readonly #onAnswer = (): void => {
+    if (!this.#isLost) return;
+    this.#isLost = false;
+    for (const listener of this.#reconnectListeners) listener();
+  };
+
+  /** Real clients reconnect by themselves, even if they have nothing to send. */
+  #pingUntilAnswered(): void {
+    if (this.#isPinging || !this.#isLost || this.#isClosed || this.#reconnectListeners.length === 0) return;
+    this.#isPinging = true;
+    const again = () => {
+      this.#isPinging = false;
+      this.#pingUntilAnswered();
+    };
+    this.#connection.link.ends.client.after(RECONNECT_US, () => void this.#call('PING').then(again, again));
   }
 
   #lose(): void {
+    this.#isLost = true;
+    this.#pingUntilAnswered();
     for (const { stop } of this.#subscriptions) stop?.();
     if (this.#subscriptions.size === 0) return;
     this.#connection.link.ends.client.after(RECONNECT_US, () => this.#listenAgain());
@@ -105,9 +149,7 @@ export class PortInstance implements Instance {
 
   /** Replaces random values by the names of their owners, so that the same seed gives the same text. */
   #readable(value: unknown): string {
-    return JSON.stringify(value ?? null).replace(/[0-9a-f]{24}-\d+/g, (raw) =>
-      this.#connection.link.recorder.ownerOf(raw, this.#sender()),
-    );
+    return nameOwners(this.#connection.link.recorder, JSON.stringify(value ?? null), this.#sender());
   }
 }
 

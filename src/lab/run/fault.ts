@@ -15,7 +15,7 @@ import type { Fault, FaultKind } from './plan.ts';
 export interface FaultTargets {
   readonly timeline: Timeline;
   readonly recorder: Recorder;
-  readonly client: (name: string) => Client | undefined;
+  readonly client: (name: string) => Pick<Client, 'machine' | 'kill' | 'restart'> | undefined;
   readonly server: (name: string) => Server | undefined;
   readonly links: (client: string, instance?: string) => readonly Link[];
 }

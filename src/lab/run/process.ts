@@ -5,6 +5,7 @@
 import { join } from 'node:path';
 import type { Instance } from '../../client/instance.ts';
 import { type LockClient, toInstance } from '../../client/to-instance.ts';
+import { recordOwners } from '../history/lock-value.ts';
 import type { Recorder, Sender } from '../history/recorder.ts';
 import type { Topology } from '../instance/deployment.ts';
 import { type ClientName, type OpenClients, openClients } from '../network/redis-client.ts';
@@ -68,21 +69,11 @@ export function instancesOf({ clients }: OpenClients, tools: ProcessTools): read
   });
 }
 
-/**
- * Names of our holders consist of a random part, which is created once, and a number. So their owners are known when
- * they are first sent.
- */
-const OUR_NAME = /[0-9a-f]{24}-\d+/g;
-const SHORTEST_NAME = 26;
-
 function recordingOwners(instance: Instance, { recorder, sender }: ProcessTools): Instance {
   return {
     ...instance,
     evaluate: (script, keys, args, signal) => {
-      for (const arg of args) {
-        if (arg.length < SHORTEST_NAME) continue;
-        for (const [name] of arg.matchAll(OUR_NAME)) recorder.ownerOf(name, sender());
-      }
+      recordOwners(recorder, args, sender());
       return instance.evaluate(script, keys, args, signal);
     },
   };

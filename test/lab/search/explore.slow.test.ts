@@ -9,20 +9,8 @@ import { run } from '../../../src/lab/run/run.ts';
 import { explore } from '../../../src/lab/search/explore.ts';
 import { repeat } from '../../../src/lab/search/search.ts';
 import { readToken } from '../../../src/lab/search/token.ts';
-import { loadScripts, scriptOf } from '../../../src/redlock/instance/script.ts';
 
 const folder = import.meta.dirname;
-
-/** Our locks, with a release that lets go of whoever's lock it finds. */
-function careless() {
-  const scripts = loadScripts();
-  const source = scripts.release.source.replaceAll(
-    " and string.sub(holder, 1, #value + 1) == value .. '|'",
-    '',
-  );
-  expect(source).not.toBe(scripts.release.source);
-  return tidelockAdapter({ without: { scripts: { ...scripts, release: scriptOf('release', source) } } });
-}
 
 describe('exploring', () => {
   it('goes through all runs in which one message is late, and our locks keep their promises', async () => {
@@ -52,12 +40,12 @@ describe('exploring', () => {
   });
 
   it('finds what a missing safeguard breaks with as few late messages as there can be', async () => {
-    // Links on which the two do not meet by themselves.
-    const network = { leastUs: 500, mostUs: 500, lossShare: 0, jitterShare: 1 };
-    const { findings } = await explore({ adapter: careless(), late: 1, plan: { network } });
-    const [exclusion] = findings.filter(({ promise }) => promise === 'exclusion');
-    expect(exclusion?.late).toHaveLength(1);
-    expect(exclusion?.verdict).toBe('inside');
+    // Without the validity check, an answer that comes after the TTL still counts.
+    const adapter = tidelockAdapter({ without: { validity: false } });
+    const { findings } = await explore({ adapter, late: 1, plan: { clients: 1, instances: 1 } });
+    const [deadline] = findings.filter(({ promise }) => promise === 'deadline');
+    expect(deadline?.late).toHaveLength(1);
+    expect(deadline?.verdict).toBe('inside');
   });
 
   it('lets a master fail over: a quorum with a late vote may lose the lock, ours does not', async () => {

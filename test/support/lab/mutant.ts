@@ -13,13 +13,8 @@ import type { Plan } from '../../../src/lab/run/plan.ts';
 import { run } from '../../../src/lab/run/run.ts';
 import { planner } from '../../../src/lab/search/plan-arbitrary.ts';
 import type { SearchSpace } from '../../../src/lab/search/space.ts';
-import {
-  loadScripts,
-  type ScriptName,
-  type Scripts,
-  scriptOf,
-} from '../../../src/redlock/instance/script.ts';
 import type { RedlockOptions } from '../../../src/redlock/quorum/option.ts';
+import { edited } from './edited-script.ts';
 
 /** Our locks without one safeguard. */
 export interface Mutant {
@@ -38,18 +33,6 @@ export interface Mutant {
   readonly locks?: RedlockOptions;
 }
 
-const scripts = loadScripts();
-
-/** One script with a part of its text replaced. @throws Error when the part is not there */
-function edited(name: ScriptName, from: string | RegExp, to: string): Scripts {
-  const source = scripts[name].source.replaceAll(
-    typeof from === 'string' ? from : new RegExp(from.source, 'g'),
-    to,
-  );
-  if (source === scripts[name].source) throw new Error(`${name}.lua has no ${String(from)}`);
-  return { ...scripts, [name]: scriptOf(name, source) };
-}
-
 /** Keys that stay too long are found soon. */
 const STRICT: Partial<SearchSpace> = { promises: { orphanUs: 100_000 } };
 /** Whoever waits while nobody holds is found before the TTL has cleared the way: nobody may die with a lock here. */
@@ -64,28 +47,41 @@ const SOON: Partial<SearchSpace> = {
 export const MUTANTS: readonly Mutant[] = [
   {
     name: 'the validity check',
-    seenAt: 70,
+    seenAt: 3,
     isSubtle: true,
     without: { without: { validity: false } },
     breaks: ['deadline'],
     // The time-out stands still with the monotonic clock, the TTL does not.
     space: { faults: ['suspend', 'slow'], ttlMs: [50, 200], mostFaults: 40 },
   },
-  { name: 'drift', seenAt: 1, without: { without: { drift: false } }, breaks: ['deadline', 'exclusion'] },
+  {
+    name: 'drift',
+    seenAt: 42,
+    without: { without: { drift: false } },
+    breaks: ['deadline', 'exclusion'],
+    space: { instances: [1], habits: ['overruns'], faults: ['clock-rate'], ttlMs: [1_000] },
+  },
   {
     name: 'release at all instances',
-    seenAt: 7,
+    seenAt: 74,
     without: { without: { releaseOnAll: false } },
     breaks: ['progress'],
     space: SOON,
   },
   {
     name: 'quarantine',
-    seenAt: 74,
+    seenAt: 91,
     isSubtle: true,
     without: { locks: { restart: 'nothing' } },
     breaks: ['deadline', 'exclusion'],
-    space: { faults: ['crash', 'flush', 'loss'], instances: [3], clients: [3, 4] },
+    space: {
+      faults: ['snapshot'],
+      habits: ['overruns'],
+      instances: [1],
+      clients: [4],
+      ttlMs: [200],
+      rounds: 60,
+    },
   },
   {
     name: 'the age of a record',
@@ -110,7 +106,10 @@ export const MUTANTS: readonly Mutant[] = [
     // A master that was replaced comes back as the same process, with the data of the other.
     without: {
       without: {
-        scripts: edited('acquire', /redis\.pcall\('OBJECT', 'ENCODING', [^)]*\)/, "'raw'"),
+        scripts: edited(
+          [/redis\.pcall\('OBJECT', 'ENCODING', KEYS\[2\]\)/, "'raw'"],
+          [/type\(encoding\) == 'string' and encoding ~= 'raw'/, 'false'],
+        ),
       },
     },
     breaks: ['deadline', 'exclusion', 'tokens'],
@@ -128,16 +127,18 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'the floor of old counters',
-    seenAt: 62,
+    seenAt: 19,
     isSubtle: true,
-    without: { without: { scripts: edited('acquire', /floor(?=\)| then)/, '0') } },
+    without: {
+      without: { scripts: edited(['tonumber(kept[3]) or 0\nlocal high_before', '0\nlocal high_before']) },
+    },
     breaks: ['tokens'],
     locks: { maxTtlMs: 200 },
     space: { faults: ['snapshot'], instances: [1], clients: [4], ttlMs: [200], rounds: 60 },
   },
   {
     name: 'tombstones',
-    seenAt: 27,
+    seenAt: 63,
     without: { locks: { tombstoneMs: 0 } },
     breaks: ['progress'],
     // With one instance, one key that came late is all that it takes.
@@ -145,10 +146,10 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'the owner’s name in a release',
-    seenAt: 1,
+    seenAt: 3,
     without: {
       without: {
-        scripts: edited('release', " and string.sub(holder, 1, #value + 1) == value .. '|'", ''),
+        scripts: edited([" and string.sub(holder, 1, #value + 1) == value .. '|'", '', 'release']),
       },
     },
     breaks: ['deadline', 'exclusion'],
@@ -159,7 +160,7 @@ export const MUTANTS: readonly Mutant[] = [
     isSubtle: true,
     without: {
       without: {
-        scripts: edited('extend', / or string\.match\(holder, '\^\(\.\*\)\|%d\+\$'\) ~= value/, ''),
+        scripts: edited(['token_of(holder, value) ~= nil', 'holder ~= false', 'extend']),
       },
     },
     breaks: ['orphans', 'deadline', 'exclusion'],
@@ -171,16 +172,16 @@ export const MUTANTS: readonly Mutant[] = [
     isSubtle: true,
     without: {
       without: {
-        scripts: edited('raise', /elseif not holder or .* then\n\s*return 'lost'\n/, ''),
+        scripts: edited([/elseif not holder or .* then\n\s*return 'lost'\n/, '', 'raise']),
       },
     },
-    breaks: ['tokens'],
+    // A late raise overwrites the next holder's key, or counts as a vote for a token that the next holder gets, too.
+    breaks: ['tokens', 'deadline', 'exclusion'],
     space: {
-      beyond: ['evictions'],
-      faults: ['evict', 'slow', 'loss'],
+      faults: ['slow', 'loss'],
       instances: [3],
       clients: [3, 4],
-      ttlMs: [200],
+      ttlMs: [50, 200],
       mostFaults: 60,
     },
   },

@@ -158,7 +158,8 @@ class Simulation {
     const chance = truth.random();
     const quick = { thereMs: truth.random() * 3, backMs: truth.random() * 3 };
     if (script === 'release') return quick;
-    if (script !== 'acquire') return chance < 0.1 ? { ...quick, fault: 'request-lost' } : quick;
+    if (script !== 'acquire' && script !== 'wait')
+      return chance < 0.1 ? { ...quick, fault: 'request-lost' } : quick;
     if (chance < 0.12) return { ...quick, fault: 'request-lost' };
     if (chance < 0.2) return { ...quick, fault: 'answer-lost' };
     if (chance < 0.24) return { thereMs: 20 + slowMs(), fault: 'answer-lost' };
@@ -247,7 +248,7 @@ class Simulation {
   }
 }
 
-const NO_HOLDER = /^lock:(permit:\d+:)?(record|token:|gone:|line:|alive:)/;
+const NO_HOLDER = /^lock:(permit:\d+:)?(record|token:|gone:|line:|alive:|wait:)/;
 
 /** The values of all who hold something at an instance. */
 function holdersOf({ engine, world }: Node): readonly string[] {
