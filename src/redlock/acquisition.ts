@@ -51,6 +51,8 @@ export interface Acquired {
   readonly turn: Turn;
   readonly attempts: number;
   readonly waitedMs: number;
+  /** A mutex on one resource that nobody else held or waited for. */
+  readonly wasFree: boolean;
 }
 
 /** A single attempt keeps nobody waiting, so it needs no turn. */
@@ -96,7 +98,7 @@ export class Acquisition {
     try {
       turn ??= await this.#awaitTurn();
       won = await this.#askUntilWon(begun?.lost);
-      return { won, turn, attempts: this.attempts, waitedMs: this.#nowMs() - this.#startMs };
+      return { won, turn, attempts: this.attempts, waitedMs: this.#nowMs() - this.#startMs, wasFree: false };
     } catch (error) {
       this.#reportRefusal(error);
       throw error;

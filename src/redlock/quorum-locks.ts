@@ -40,14 +40,13 @@ export type Outcome<T> = { readonly ran: true; readonly value: T } | { readonly 
 export class QuorumLocks {
   readonly context: QuorumContext;
   readonly #services: SharedServices;
-  /** By value. */
-  readonly #held = new Map<string, HeldLock>();
+  readonly #held = new Set<HeldLock>();
   /** The calls of `using` that have their lock, and have not released it yet. */
   readonly #running = new Set<Promise<unknown>>();
   readonly #owner: HeldLockOwner = {
     onEnd: (held, reason) => {
       const { turn } = held.terms;
-      this.#held.delete(held.value);
+      this.#held.delete(held);
       // By now, instances that were not needed have answered, too.
       this.#recover(held.won);
       // Otherwise the next caller of this process asks when the release is published, and clients of other processes
@@ -70,7 +69,7 @@ export class QuorumLocks {
     without: Partial<Safeguards> = {},
   ) {
     const context = buildContext(instances, options, without, () => {
-      for (const held of [...this.#held.values()]) held.reassert();
+      for (const held of [...this.#held]) held.reassert();
     });
     const client = context.settings.world.randomName(VALUE_BYTES);
     this.context = context;
@@ -100,7 +99,8 @@ export class QuorumLocks {
 
   /** The lock with this value, if it is held through this object. */
   findHeld(value: string): HeldLock | undefined {
-    return this.#held.get(value);
+    for (const held of this.#held) if (held.value === value) return held;
+    return undefined;
   }
 
   /** @throws LockUnavailable if the lock can't be had in time */
@@ -179,7 +179,13 @@ export class QuorumLocks {
       if (round.isWon) {
         round.report(request.resources, 1);
         const channels = [(request.keys[0] as ResourceKeys).lock];
-        resolve(this.#hold(request, { won: round, turn, attempts: 1, waitedMs: round.tookMs }, channels));
+        resolve(
+          this.#hold(
+            request,
+            { won: round, turn, attempts: 1, waitedMs: round.tookMs, wasFree: true },
+            channels,
+          ),
+        );
       } else {
         // In a microtask, so that the releases of the lost round are sent first.
         const begun = { turn, lost: round };
@@ -250,7 +256,7 @@ export class QuorumLocks {
     acquired: Acquired,
     channels: readonly string[],
   ): Lock | Promise<never> {
-    const { won, turn, attempts, waitedMs } = acquired;
+    const { won, turn, attempts, waitedMs, wasFree } = acquired;
     const { reporter, cancellations } = this.context;
     const { maxHoldMs } = terms;
     const held = new HeldLock(this.context, won, {
@@ -258,9 +264,10 @@ export class QuorumLocks {
       channels,
       turn,
       maxHoldMs,
+      wasFree,
       owner: this.#owner,
     });
-    this.#held.set(held.value, held);
+    this.#held.add(held);
     reporter.report('grant', () => {
       const { value, token, remainingMs } = held;
       return { kind: 'grant', resources, value, token, attempts, waitedMs, validityMs: remainingMs };
@@ -312,7 +319,7 @@ export class QuorumLocks {
   /** Releases a grant that an instance has handed to a caller who no longer waits for it. */
   #passOn(keys: ResourceKeys, message: string, instance: number): void {
     const value = parseHandOver(message)?.value;
-    if (value === undefined || this.#held.has(value)) return;
+    if (value === undefined || this.findHeld(value) !== undefined) return;
     const request = releaseRequest({ resources: [keys], value }, 'if-held', this.context.settings.ttlMs);
     this.context.batchers[instance]?.send(request, () => {});
   }
@@ -328,12 +335,11 @@ export class QuorumLocks {
     cancellations.close();
     sharedTimer.cancelAll();
     if (this.#running.size > 0) {
-      for (const held of [...this.#held.values()])
-        held.interrupt('is about to be released: close() was called');
+      for (const held of [...this.#held]) held.interrupt('is about to be released: close() was called');
       await sleep(settings.world, timeoutMs, undefined, wakerOf(Promise.all(this.#running)));
     }
     renewals.close();
-    await Promise.all([...this.#held.values()].map((held) => held.release()));
+    await Promise.all([...this.#held].map((held) => held.release()));
     this.#services.releaseFeed.close();
     sharedTimer.fireAll();
     await Promise.all([endOfTick.over(), endOfTurn.over()]); // Sends the releases that follow from this.

@@ -57,6 +57,8 @@ export interface HeldLockTerms {
   /** The turn of its caller among those of this process. */
   readonly turn: Turn;
   readonly owner: HeldLockOwner;
+  /** A mutex on one resource that its first round has won. */
+  readonly wasFree: boolean;
   /** Extensions don't go beyond this time after the grant, ms. */
   readonly maxHoldMs: number;
 }
@@ -298,6 +300,7 @@ export class HeldLock implements Timed {
       notifier: this.won.notifier,
       pendingReleases: mayGrantLate ? this.won.pendingReleases : undefined,
       nowMs: monotonicMs,
+      isUncontended: this.terms.wasFree && !this.#hasJoinedRemaining,
       isValid: (this.#ending?.reason ?? 'released') === 'released',
     });
   }

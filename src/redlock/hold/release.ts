@@ -5,7 +5,7 @@
  * others would only repeat it. If the notifier did not hold the lock, or does not answer, the others publish it.
  */
 
-import { type Claim, type Request, releaseRequest } from '../instance/request.ts';
+import { type Claim, type Request, releaseRequest, unlockRequest } from '../instance/request.ts';
 import type { Listener, RequestBatcher } from '../instance/request-batcher.ts';
 import type { Timed } from '../instance/shared-timer.ts';
 import { instanceTimeoutOf, patienceOf } from '../quorum/option.ts';
@@ -40,6 +40,8 @@ export interface ReleaseTerms {
   readonly notifier: number;
   /** Undefined if none of the instances can still grant the claim. */
   readonly pendingReleases: PendingReleases | undefined;
+  /** An exclusive lock on one resource that was free when it was requested, and has only been held for a moment. */
+  readonly isUncontended: boolean;
   /** False for a lock that has expired or was lost: its result is not worth waiting for. */
   readonly isValid: boolean;
   /** When the release begins, by the monotonic clock. */
@@ -82,10 +84,11 @@ class ClaimRelease implements Timed {
 
   /** The notifier comes last, so that the clients that it wakes find the lock free at the others. */
   send(): void {
-    const { lock, notifier, ttlMs } = this.#terms;
+    const { lock, notifier, ttlMs, isUncontended } = this.#terms;
+    const requestOf = isUncontended ? unlockRequest : releaseRequest;
     const { claim } = lock;
-    this.#sendToOthers(releaseRequest(claim, 'queue', ttlMs), this.#hear);
-    this.#send(notifier, releaseRequest(claim, 'if-held', ttlMs), (answer, index) =>
+    this.#sendToOthers(requestOf(claim, 'queue', ttlMs), this.#hear);
+    this.#send(notifier, requestOf(claim, 'if-held', ttlMs), (answer, index) =>
       this.#hearNotifier(answer, index),
     );
     this.#context.sharedTimer.add(this);

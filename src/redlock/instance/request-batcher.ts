@@ -299,9 +299,26 @@ export class RequestBatcher {
     this.#deliver(batch, reply);
   }
 
+  /**
+   * Each request gets its answer. An error goes to all of them, and so does a reply of another form (in an array, which
+   * is never a valid vote).
+   */
   #deliver(batch: readonly Queued[], reply: unknown): void {
-    if (isError(reply)) for (const { request } of batch) this.#releaseRetries.add(request);
-    deliver(batch, reply, this.#index);
+    if (reply === batch.length) {
+      for (let i = 0; i < batch.length; i++) {
+        const queued = batch[i] as Queued;
+        queued.listener(proposalOf(queued), this.#index);
+      }
+      return;
+    }
+    const answers = isError(reply) ? undefined : answersOf(reply, batch.map(proposalOf));
+    for (const [i, { request, listener }] of batch.entries()) {
+      const answer = answers?.[i] ?? (isError(reply) ? reply : [reply]);
+      if (isError(answer)) this.#releaseRetries.add(request);
+      if (request.fallback !== undefined && Array.isArray(answer) && answer[0] === 'again')
+        this.send(request.fallback(), listener);
+      else listener(answer, this.#index);
+    }
   }
 
   #noteHeard(): void {
@@ -329,23 +346,6 @@ function groupsOf(batch: readonly Queued[], bySlot: boolean): Iterable<readonly 
     else group.push(queued);
   }
   return groups.values();
-}
-
-/**
- * Each request gets its answer. An error goes to all of them, and so does a reply of another form (in an array, which
- * is never a valid vote).
- */
-function deliver(batch: readonly Queued[], reply: unknown, instance: number): void {
-  if (reply === batch.length) {
-    for (let i = 0; i < batch.length; i++) {
-      const queued = batch[i] as Queued;
-      queued.listener(proposalOf(queued), instance);
-    }
-    return;
-  }
-  const answers = isError(reply) ? undefined : answersOf(reply, batch.map(proposalOf));
-  const all = isError(reply) ? reply : [reply];
-  for (let i = 0; i < batch.length; i++) (batch[i] as Queued).listener(answers?.[i] ?? all, instance);
 }
 
 function proposalOf({ request }: Queued): number {

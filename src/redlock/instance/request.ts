@@ -21,6 +21,8 @@ export interface Request {
   alone?: CallWords | undefined;
   /** A release that fails is repeated for this long, ms. */
   readonly retryForMs?: number;
+  /** The request to send instead if the script answers `again`. */
+  readonly fallback?: () => Request;
 }
 
 /** All keys and arguments of one call. */
@@ -186,6 +188,20 @@ export function releaseRequest(claim: Claim, audience: Audience, ttlMs: number):
     usual: claim.resources.length,
     alone: undefined,
     retryForMs: ttlMs,
+  };
+}
+
+/** As `releaseRequest`, for an exclusive lock on one resource that probably has no waiters. */
+export function unlockRequest(claim: Claim, audience: Audience, ttlMs: number): Request {
+  const { lock, queue } = claim.resources[0] as ResourceKeys;
+  return {
+    script: 'unlock',
+    keys: [lock, queue],
+    args: [claim.value, audience === 'if-held' ? '1' : '0'],
+    usual: 1,
+    alone: undefined,
+    retryForMs: ttlMs,
+    fallback: () => releaseRequest(claim, audience, ttlMs),
   };
 }
 

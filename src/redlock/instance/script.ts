@@ -15,6 +15,7 @@ import raise from '../lua/raise.lua';
 import release from '../lua/release-v2.lua';
 import schedule from '../lua/schedule.lua';
 import share from '../lua/share-v2.lua';
+import unlock from '../lua/unlock.lua';
 import wait from '../lua/wait.lua';
 import want from '../lua/want.lua';
 
@@ -33,6 +34,7 @@ const SOURCES = {
   release,
   schedule,
   share,
+  unlock,
   wait,
   want,
 };

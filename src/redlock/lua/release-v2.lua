@@ -8,51 +8,10 @@
 -- ARGV[5]     PUBLISH, or SPUBLISH on a cluster. There PUBLISH is used too, for clients without sharded subscriptions
 -- ARGV[6..]   three for each request: number of resources, value, and who is told: 0 nobody (a grant that got no quorum),
 --             1 the queue, 2 also the channel, 3 the channel even if the lock wasn't held here
--- Returns     the number of requests if each freed all of its resources and no subscriber of a channel was told; otherwise a
---             line for each: released, how many resources the value still held, and how many subscribers were told, if
---             any; or broken message
-local publish, told = ARGV[5], 0
-
--- A user without permission to publish still releases the lock; waiting clients then poll.
-local function tell(channel, message)
-  local count = redis.pcall(publish, channel, message)
-  count = type(count) == 'number' and count or 0
-  if publish == 'SPUBLISH' and (redis.pcall('PUBSUB', 'NUMSUB', channel)[2] or 0) > 0 then
-    count = count + redis.call('PUBLISH', channel, message)
-  end
-  return count
-end
-
--- The usual case, handled before the functions below are created: requests for one resource each, which the value holds
--- and nobody is queued for.
-local answers, requests, freed = {}, (#ARGV - 5) / 3, {}
-if #KEYS == 2 + 4 * requests then
-  local locks, queues = {}, {}
-  for i = 1, requests do
-    locks[i], queues[i] = KEYS[4 * i - 1], KEYS[4 * i + 2]
-  end
-  local seen = redis.call('EXISTS', unpack(queues)) == 0 and redis.call('MGET', unpack(locks)) or {}
-  for i = 1, requests do
-    local holder, value = seen[i], ARGV[3 * i + 4]
-    if holder and string.sub(holder, 1, #value + 1) == value .. '|' then
-      freed[#freed + 1] = locks[i]
-      answers[i] = 'released 1'
-    end
-  end
-  if freed[1] then
-    redis.call('DEL', unpack(freed))
-  end
-  for i = 1, requests do
-    local count = answers[i] and ARGV[3 * i + 5] >= '2' and tell(locks[i], ARGV[3 * i + 4]) or 0
-    if count > 0 then
-      answers[i], told = 'released 1 ' .. count, count
-    end
-  end
-  if #freed == requests and told == 0 then
-    return requests
-  end
-end
-
+-- Returns     a line for each request: released, how many resources the value still held, and how many subscribers of
+--             their channels were told, if any; or broken message
+local publish = ARGV[5]
+--- @include "part/tell"
 --- @include "part/record"
 --- @include "part/clock"
 --- @include "part/holder"
@@ -97,11 +56,11 @@ local function release(first, last, value, audience)
   return 'released ' .. count .. (heard > 0 and ' ' .. heard or '')
 end
 
-local key = 3
-for i = 1, requests do
+local answers, key = {}, 3
+for i = 1, (#ARGV - 5) / 3 do
   local arg = 3 * i + 3
   local last = key + 4 * ARGV[arg] - 1
-  answers[i] = answers[i] or release(key, last, ARGV[arg + 1], tonumber(ARGV[arg + 2]))
+  answers[i] = release(key, last, ARGV[arg + 1], tonumber(ARGV[arg + 2]))
   key = last + 1
 end
 save_high()

@@ -39,6 +39,7 @@ export function headsOf(settings: Settings, policy: RestartPolicy, publish: stri
       extend: { ...vote, isVote: false },
       peek: { keys: 'witness', args, needsCheck: true },
       release: { keys: 'witness', args: [...args, String(settings.tombstoneMs), publish] },
+      unlock: { keys: 'record', args: [publish] },
       join: followUp,
       raise: followUp,
       inspect: recovery,

@@ -68,9 +68,9 @@ export interface Passage {
   readonly fault?: 'request-lost' | 'answer-lost' | 'refused';
 }
 
-/** The name of a script without its version. */
+/** The name of a script without its version. Both scripts that release are called `release`. */
 export function nameOf({ name }: Script): string {
-  return name.replace(/-v\d+$/, '');
+  return name === 'unlock' ? 'release' : name.replace(/-v\d+$/, '');
 }
 
 /** Gives an empty engine in a world; another one than `before`. */

@@ -1,0 +1,10 @@
+-- Publishes with the command in `publish`, and returns the number of subscribers.
+-- A user without permission to publish still releases the lock; waiting clients then poll.
+local function tell(channel, message)
+  local count = redis.pcall(publish, channel, message)
+  count = type(count) == 'number' and count or 0
+  if publish == 'SPUBLISH' and (redis.pcall('PUBSUB', 'NUMSUB', channel)[2] or 0) > 0 then
+    count = count + redis.call('PUBLISH', channel, message)
+  end
+  return count
+end
