@@ -61,7 +61,7 @@ export function instanceContract(
 
     it('runs the scripts of the locks', async () => {
       expect(readVote(answersOf(await acquire(), [5])?.[0])).toMatchObject({ kind: 'granted' });
-      expect(answersOf(await release(), [1])).toEqual([1]);
+      expect(answersOf(await release(), [1])).toEqual([['released', '1']]);
     });
 
     it('hands over the error of the server', async () => {
