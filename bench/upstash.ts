@@ -1,6 +1,7 @@
 /**
  * Claim: a command over Upstash's REST protocol takes at most 1.3 times as long as a request to a bare node:http server.
- * Both servers run in their own processes, and the rounds alternate between them. Run: npm run bench -- upstash
+ * Both servers run in their own processes, and short rounds alternate between them. The figure is the median call.
+ * Run: npm run bench -- upstash
  */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -8,8 +9,9 @@ import { Agent, request } from 'node:http';
 import { Redis } from '@upstash/redis';
 import { median, printTable, type Row } from './part/table.ts';
 
-const ROUNDS = 21;
-const CALLS = 1000;
+const WARM_UP_CALLS = 5000;
+const ROUNDS = 50;
+const CALLS = 100;
 const TOKEN = 'token';
 
 /** It reads the body and sends a constant reply. */
@@ -45,10 +47,15 @@ const CLIENTS: Readonly<Record<string, (url: string) => () => Promise<unknown>>>
   },
 };
 
-async function microsPerCall(call: () => Promise<unknown>): Promise<number> {
-  const startMs = performance.now();
-  for (let i = 0; i < CALLS; i++) await call();
-  return ((performance.now() - startMs) * 1000) / CALLS;
+/** The duration of each call, in microseconds. */
+async function time(call: () => Promise<unknown>, count: number): Promise<number[]> {
+  const durations: number[] = [];
+  for (let i = 0; i < count; i++) {
+    const startMs = performance.now();
+    await call();
+    durations.push((performance.now() - startMs) * 1000);
+  }
+  return durations;
 }
 
 const ourUrl = await start('dist/cli.js', 'serve', '--port', '0', '--http-port', '0', '--http-token', TOKEN);
@@ -58,9 +65,10 @@ const rows: Row[] = [];
 for (const [what, connect] of Object.entries(CLIENTS)) {
   const [callOurs, callBare] = [connect(ourUrl), connect(bareUrl)];
   const [ours, bare]: [number[], number[]] = [[], []];
+  for (const call of [callOurs, callBare]) await time(call, WARM_UP_CALLS);
   for (let round = 0; round < ROUNDS; round++) {
-    ours.push(await microsPerCall(callOurs));
-    bare.push(await microsPerCall(callBare));
+    ours.push(...(await time(callOurs, CALLS)));
+    bare.push(...(await time(callBare, CALLS)));
   }
   rows.push({
     what,
