@@ -33,7 +33,7 @@ const LIBRARIES: Readonly<Record<string, (client: Client) => Using>> = {
     return (name, callback) => locks.using(name, callback);
   },
   'redlock 5': (client) => {
-    const locks = new Redlock5([client]);
+    const locks = new Redlock5([client as Redis]);
     return (name, callback) => locks.using([name], TTL_MS, callback);
   },
 };

@@ -108,6 +108,28 @@ describe.each(LOSSES)('after %s', (_, prepare) => {
   });
 });
 
+it('a holder can reclaim its lock although the server was unreachable for longer than a grace period', async () => {
+  const { truth, node, pod } = serviceFixture();
+  const [rival, holder] = [await used(pod()), await used(pod())];
+  const snapshot = node.engine.fork();
+  const lock = await holder.acquire('job', HOUR_MS);
+  node.passage = () => ({ fault: 'refused' });
+  node.restartWith(snapshot);
+  await pass(truth, 30_000, 2_000);
+  node.passage = () => ({});
+  node.reconnect();
+  await expect(rival.tryAcquire('job')).rejects.toThrow('grace period');
+  await pass(truth, 6_000, 1_000);
+  expect([await rival.tryAcquire('job'), lock.isHeld]).toEqual([undefined, true]);
+});
+
+it('tokens grow by about one for each lock, so that the clock stays ahead of them', async () => {
+  const locks = serviceFixture().pod();
+  const tokens = [];
+  for (let i = 0; i < 400; i++) tokens.push(await locks.using(`order:${i >> 1}`, ({ token }) => token));
+  expect(Math.max(...tokens) - Math.min(...tokens)).toBeLessThan(2 * 400);
+});
+
 it('a newcomer that finds the server empty does not cost a holder its lock', async () => {
   const { truth, node, pod } = serviceFixture();
   const lock = await pod().acquire('job', HOUR_MS);

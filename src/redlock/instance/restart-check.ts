@@ -83,6 +83,7 @@ export class RestartCheck {
   /** Records whose first check has been sent. */
   readonly #used = new Set<string>();
   #reconnects = 0;
+  #reconnectedAtMs = Number.NEGATIVE_INFINITY;
   #knowsPolicy = false;
   #sweptAtMs = Number.NEGATIVE_INFINITY;
 
@@ -108,6 +109,7 @@ export class RestartCheck {
   /** Starts the grace period now, if there is to be one, and not at the next lock request. */
   onReconnect(records: readonly string[] = [...this.#used].slice(-MAX_PROBED_RECORDS)): void {
     this.#reconnects++;
+    this.#reconnectedAtMs = this.#tools.world.monotonicMs();
     if (this.sign !== 'nothing') for (const record of records) void this.check(record);
   }
 
@@ -145,6 +147,11 @@ export class RestartCheck {
     return this.#chooseSign(signs, id !== '');
   }
 
+  #isJustBack(): boolean {
+    const { world, policy } = this.#tools;
+    return world.monotonicMs() - this.#reconnectedAtMs < policy.graceMs;
+  }
+
   #chooseSign(signs: string, hasId: boolean): Error | undefined {
     const { mode } = this.#tools.policy;
     if (mode === 'run-id' && signs !== 'both' && signs !== 'id')
@@ -173,6 +180,7 @@ export class RestartCheck {
       policy.mode === 'disk' && 'disk',
       !this.#knowsPolicy && 'first',
       isSweep && seen === undefined && 'sweep',
+      this.#isJustBack() && 'reconnected',
       facts !== undefined && 'facts',
     ];
     const args = [

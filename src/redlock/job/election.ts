@@ -89,8 +89,7 @@ export class Election {
         .using(this.#name, options, (lock) => (term = this.#lead(lock, callback)))
         .then(
           () => undefined,
-          (error: unknown) =>
-            error instanceof LockUnavailable && !error.isContention ? { error } : undefined,
+          (error: unknown) => (cancellation.isCancelled || isExpected(error) ? undefined : { error }),
         );
       // `using` stops waiting soon after a loss, but two terms of one process must not overlap.
       const failure = (await term) ?? outage;
@@ -115,6 +114,11 @@ export class Election {
       return signal.aborted && isAbort(error) ? undefined : { error };
     }
   }
+}
+
+/** Whether the error only says that someone else leads, or that a term has ended. */
+function isExpected(error: unknown): boolean {
+  return error instanceof LockLost || (error instanceof LockUnavailable && error.isContention);
 }
 
 /** Whether a callback has only passed on that its signal was aborted. */

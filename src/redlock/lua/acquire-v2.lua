@@ -40,7 +40,7 @@ if high_before and not until_ms and #KEYS == 2 + 3 * requests then
           redis.call('SET', KEYS[lock + 1], shown, 'KEEPTTL')
         elseif counter then
           redis.call('SET', KEYS[lock + 1], shown, 'PX', idle_ms)
-          high = math.min(math.ceil(token / 64) * 64, 9007199254740991)
+          high = token % 64 == 0 and token + 63 or token
         elseif redis.call('SET', KEYS[lock + 1], shown, 'NX', 'PX', idle_ms) then
           high = token
         else

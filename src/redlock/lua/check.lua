@@ -12,7 +12,8 @@
 -- ARGV[1]   the client's grace period, ms
 -- ARGV[2]   how long a replaced master may go on accepting writes, ms
 -- ARGV[3]   flags: `alone` (the quorum has no other server), `disk` (stored data is never out of date), `first` (report
---           the eviction policy), `sweep` (don't create a record), `facts` (ARGV[5] and ARGV[6] have been looked up)
+--           the eviction policy), `sweep` (don't create a record), `reconnected` (the client has just done so),
+--           `facts` (ARGV[5] and ARGV[6] have been looked up)
 -- ARGV[4]   the id that this client saw last; `?` if it saw none and has reconnected since; otherwise empty
 -- ARGV[5]   the reply to the client's own INFO, for services that refuse INFO in scripts; may be empty
 -- ARGV[6]   the server's run id if it has `appendfsync always`; otherwise empty
@@ -93,6 +94,10 @@ elseif is_new or is_moved then
   local is_promoted = was_replica()
   local uptime_s = is_moved and own_id and tonumber(fact('server', 'uptime_in_seconds')) or 0
   since_ms = is_promoted and now + overlap_ms or now - 1000 * math.max(0, uptime_s - 1)
+  if flags.reconnected then
+    -- Loading its data, or a load balancer, may have kept all holders from the new process until now.
+    since_ms = math.max(since_ms, now - math.floor(longest_ms / 2))
+  end
   if is_moved then
     is_suspect = true
     why = not fact('replication', 'second_repl_offset') and 'unsure'

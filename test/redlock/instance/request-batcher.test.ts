@@ -1,22 +1,20 @@
 import { describe, expect, it } from 'vitest';
 import { ManualWorld } from '../../../src/base/world.ts';
 import type { Instance } from '../../../src/client/instance.ts';
-import type { CallHead, CallHeads } from '../../../src/redlock/instance/call-words.ts';
+import type { CallHeads } from '../../../src/redlock/instance/call-words.ts';
 import type { Request } from '../../../src/redlock/instance/request.ts';
 import { RequestBatcher } from '../../../src/redlock/instance/request-batcher.ts';
 import { loadScripts } from '../../../src/redlock/instance/script.ts';
 
 const NONE = { args: [] };
 const scripts = loadScripts();
-const heads = {
-  ...(Object.fromEntries(Object.keys(scripts).map((name) => [name, NONE])) as Record<
-    keyof CallHeads,
-    CallHead
-  >),
+const NAMES = Object.keys(scripts) as (keyof CallHeads)[];
+const heads: CallHeads = {
+  ...NAMES.reduce((all, name) => Object.assign(all, { [name]: NONE }), {} as CallHeads),
   acquire: { keys: 'record', args: ['head'] },
   share: { keys: 'witness', args: [], needsCheck: true },
   release: { args: ['0'] },
-} as CallHeads;
+};
 const policy = { mode: 'nothing', graceMs: 100, overlapMs: 0, isAlone: true } as const;
 const options = { scripts, heads: () => heads, policy, prefix: 'lock:', world: new ManualWorld() };
 

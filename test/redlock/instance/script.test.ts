@@ -112,10 +112,11 @@ function suiteOf(version: Version, open: () => Promise<RawServer>): void {
     expect(await call('HGET', RECORD, 'high')).toBe('101');
     expect(await locks.release('a', 'me')).toEqual(['released', 1]);
     expect(await locks.acquire('a', 'you')).toEqual(['granted', 102]);
-    // The counter of `a` has overtaken `high`, which went on by a step.
-    expect(await call('HGET', RECORD, 'high')).toBe('128');
-    expect(await locks.acquire('b', 'you')).toEqual(['granted', 129]);
-    expect(await call('HGET', RECORD, 'high')).toBe('129');
+    // The counter of `a` has overtaken `high`, which version 0.1 rounds up.
+    const high = version === 'frozen' ? 128 : 102;
+    expect(await call('HGET', RECORD, 'high')).toBe(String(high));
+    expect(await locks.acquire('b', 'you')).toEqual(['granted', high + 1]);
+    expect(await call('HGET', RECORD, 'high')).toBe(String(high + 1));
   });
 
   it('exceeds the hint', async () => {

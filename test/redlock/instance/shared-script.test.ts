@@ -77,7 +77,7 @@ function suiteOf(version: Version, open: () => Promise<RawServer>): void {
     expect(await call('EXISTS', LOCK)).toBe(0);
     expect(await acquire('w')).toEqual(['granted', 502]);
     expect(await share('r3')).toEqual(['held', near(10_000), 502]);
-    expect(await call('HGET', 'lock:record', 'high')).toBe('512');
+    expect(await call('HGET', 'lock:record', 'high')).toBe(version === 'frozen' ? '512' : '502');
   });
 
   it('stops a reader that comes after its own release, and an instance that has no record', async () => {

@@ -36,5 +36,6 @@ declare module 'redlock' {
   export default class Redlock {
     constructor(clients: readonly Redis[], options?: Options);
     acquire(resources: readonly string[], ttlMs: number): Promise<Lock>;
+    using<T>(resources: readonly string[], ttlMs: number, callback: () => Promise<T>): Promise<T>;
   }
 }
