@@ -1,6 +1,6 @@
 /**
  * The soak of the locks: 64 workers in four processes, five redis-servers that are stalled, killed and
- * wiped, and a file as witness.
+ * wiped, and a file as witness. Three more processes run a scheduled job, an election and transfers, and are killed.
  *   npm run soak -- locks --seconds 60 [--seed 1]
  */
 import { type ChildProcess, fork } from 'node:child_process';
@@ -15,7 +15,8 @@ import { type RedisProcess, startServers } from '../support/redis/redis-process.
 import { SEED } from '../support/seed.ts';
 import { until } from '../support/until.ts';
 import { Faults } from './fault.ts';
-import { TOMBSTONE_MS, TTL_MS, type WorkerPlan, type WorkerReport } from './lock-worker.ts';
+import { JobCrew } from './job-crew.ts';
+import { LOCK_OPTIONS, TOMBSTONE_MS, TTL_MS, type WorkerPlan, type WorkerReport } from './lock-worker.ts';
 import { findOverlaps, readClaims } from './witness.ts';
 
 const PROCESSES = 4;
@@ -98,12 +99,18 @@ async function soak(seconds: number, seed: number): Promise<readonly string[]> {
     const chance = new ManualWorld({ seed });
     const faults = new Faults(servers, chance);
     const file = join(dir, 'witness');
+    const ports = servers.map(({ port }) => port);
+    const jobs = new JobCrew(dir, { ports, seed, options: LOCK_OPTIONS, claims: file });
     const plans = Array.from({ length: PROCESSES }, (_, i): WorkerPlan => {
-      const ports = servers.map(({ port }) => port);
       return { name: `p${i}`, ports, workers: WORKERS / PROCESSES, seconds, seed: seed + i + 1, file };
     });
     const working = Promise.all(plans.map(runWorker));
-    const [ended] = await Promise.all([working, faults.harmUntil(performance.now() + seconds * 1_000)]);
+    const endMs = performance.now() + seconds * 1_000;
+    const [ended] = await Promise.all([
+      working,
+      faults.harmUntil(endMs),
+      jobs.runUntil(endMs, new ManualWorld({ seed: seed - 1 })),
+    ]);
     const orphans = await orphansOf(servers);
     const claims = readClaims(file);
     const { stall, kill, wipe } = faults.counts;
@@ -111,7 +118,9 @@ async function soak(seconds: number, seed: number): Promise<readonly string[]> {
     const settled = ended.reduce((all, { report }) => all + report.settled, 0);
     console.log(`${settled} calls, ${held} locks, ${claims.length} claims`);
     console.log(`${stall} stalls, ${kill} kills, ${wipe} wipes, ${faults.blackouts} times no quorum`);
-    return judge(ended, findOverlaps(claims).length, orphans);
+    const { summary, problems } = jobs.judge();
+    console.log(summary);
+    return [...judge(ended, findOverlaps(claims).length, orphans), ...problems];
   } finally {
     for (const server of servers) if (server.isStalled) server.resume();
     await Promise.all(servers.map((server) => server.stop()));

@@ -32,6 +32,12 @@ export interface WorkerReport {
 /** The longest lock, and so the longest quarantine. */
 export const TTL_MS = 500;
 export const TOMBSTONE_MS = 2_000;
+export const LOCK_OPTIONS = {
+  restart: 'run-id',
+  ttlMs: TTL_MS,
+  maxTtlMs: TTL_MS,
+  tombstoneMs: TOMBSTONE_MS,
+} as const;
 const RESOURCES = 8;
 const WAIT_MS = 2_000;
 /** After the faults are over: an election of nobody, a quarantine, a recovery, and everybody's turn. */
@@ -157,13 +163,7 @@ async function main(plan: WorkerPlan): Promise<WorkerReport> {
     new Redis(port, { retryStrategy: () => 50 }).on('error', () => {}),
   );
   const world = new WatchfulWorld();
-  const locks = new Redlock(clients, {
-    world,
-    restart: 'run-id',
-    ttlMs: TTL_MS,
-    maxTtlMs: TTL_MS,
-    tombstoneMs: TOMBSTONE_MS,
-  });
+  const locks = new Redlock(clients, { world, ...LOCK_OPTIONS });
   const witness = new Witness(plan.file);
   const crew = new Crew(plan, locks, witness);
   const all = Promise.all(Array.from({ length: plan.workers }, (_, index) => crew.work(index)));
