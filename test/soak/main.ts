@@ -22,6 +22,7 @@ const RUNS: Readonly<Record<string, Readonly<Record<string, readonly [file: stri
   },
   lab: {
     ours: ['lab-main.ts', 'our locks, inside what they declare'],
+    services: ['service-main.ts', 'our locks with default options: grace periods, jobs, leaders, transfers'],
     mutants: ['mutant-main.ts', 'each safeguard of our locks taken away, and missed'],
     defects: ['defect-main.ts', 'known defects of published libraries, found by search'],
     determinism: ['determinism-main.ts', 'the same seed gives the same history'],

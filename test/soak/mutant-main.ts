@@ -1,13 +1,15 @@
 /**
- * Each safeguard of our locks taken away in turn: `npm run lab -- mutants [most seeds]`. Prints how many seeds the lab
- * needs to see it, and fails when it does not.
+ * Each safeguard of our locks taken away in turn: `npm run lab -- mutants [most seeds] [part of a name]`. Prints
+ * how many seeds the lab needs to see it, and fails when it does not.
  */
 import { hunt, MUTANTS } from '../support/lab/mutant.ts';
 import { MOST_SEEDS, seedsUpTo } from '../support/lab/seeds.ts';
+import { huntInServices, SERVICE_MUTANTS } from '../support/lab/service/mutant.ts';
 
-const [mostSeeds = MOST_SEEDS] = process.argv.slice(2).map(Number);
+const [most = MOST_SEEDS, part = ''] = process.argv.slice(2);
+const mostSeeds = Number(most);
 
-for (const mutant of MUTANTS) {
+for (const mutant of MUTANTS.filter(({ name }) => new RegExp(part).test(name))) {
   const caught = await hunt(mutant, seedsUpTo(mostSeeds));
   if (caught === undefined) {
     process.exitCode = 1;
@@ -16,4 +18,11 @@ for (const mutant of MUTANTS) {
   }
   const { seed, seconds, promise, sentence } = caught;
   console.log(`without ${mutant.name}: ${promise}, ${seed} seeds, ${seconds.toFixed(1)} s. ${sentence}`);
+}
+
+for (const mutant of SERVICE_MUTANTS.filter(({ name }) => new RegExp(part).test(name))) {
+  const caught = await huntInServices(mutant, seedsUpTo(mostSeeds));
+  if (caught === undefined) process.exitCode = 1;
+  const result = caught && `${caught.guarantee}, ${caught.seed} seeds, ${caught.text}`;
+  console.log(`without ${mutant.name}: ${result ?? `not seen in ${mostSeeds} seeds`}`);
 }

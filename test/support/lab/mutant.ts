@@ -43,7 +43,10 @@ const SOON: Partial<SearchSpace> = {
   promises: { progressUs: 600_000 },
 };
 
-/** Every safeguard of our locks that stands between a fault and a broken promise. */
+/**
+ * The safeguards of rounds and keys. Those of the grace period are in service/mutant.ts. The condition of a raise needs too
+ * rare a coincidence for a search, so test/redlock/safety.slow.test.ts stages it.
+ */
 export const MUTANTS: readonly Mutant[] = [
   {
     name: 'the validity check',
@@ -100,32 +103,6 @@ export const MUTANTS: readonly Mutant[] = [
     },
   },
   {
-    name: 'the memory of a process',
-    seenAt: 19,
-    isSubtle: true,
-    // A master that was replaced comes back as the same process, with the data of the other.
-    without: {
-      without: {
-        scripts: edited(
-          [/redis\.pcall\('OBJECT', 'ENCODING', KEYS\[2\]\)/, "'raw'"],
-          [/type\(encoding\) == 'string' and encoding ~= 'raw'/, 'false'],
-        ),
-      },
-    },
-    breaks: ['deadline', 'exclusion', 'tokens'],
-    locks: { maxTtlMs: 1_000 },
-    space: {
-      topologies: ['sentinel'],
-      faults: ['failover', 'lag'],
-      habits: ['overruns'],
-      instances: [1],
-      clients: [4],
-      ttlMs: [1_000],
-      mostFaults: 30,
-      rounds: 60,
-    },
-  },
-  {
     name: 'the floor of old counters',
     seenAt: 19,
     isSubtle: true,
@@ -156,7 +133,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'the owner’s name in an extension',
-    seenAt: 245,
+    seenAt: 116,
     isSubtle: true,
     without: {
       without: {
@@ -164,25 +141,14 @@ export const MUTANTS: readonly Mutant[] = [
       },
     },
     breaks: ['orphans', 'deadline', 'exclusion'],
-    space: { ...STRICT, habits: ['extends', 'abandons'], faults: ['slow', 'partition', 'pause'] },
-  },
-  {
-    name: 'the condition of a raise',
-    seenAt: 725,
-    isSubtle: true,
-    without: {
-      without: {
-        scripts: edited([/elseif not holder or .* then\n\s*return 'lost'\n/, '', 'raise']),
-      },
-    },
-    // A late raise overwrites the next holder's key, or counts as a vote for a token that the next holder gets, too.
-    breaks: ['tokens', 'deadline', 'exclusion'],
     space: {
-      faults: ['slow', 'loss'],
+      ...STRICT,
+      habits: ['uses', 'abandons'],
+      faults: ['slow', 'partition'],
       instances: [3],
       clients: [3, 4],
-      ttlMs: [50, 200],
-      mostFaults: 60,
+      ttlMs: [200],
+      mostFaults: 40,
     },
   },
 ];
