@@ -8,7 +8,7 @@ import { planFor, SHORT_RUNS } from '../support/lab/service/plan.ts';
 import { simulate } from '../support/lab/service/simulation.ts';
 import { SEED } from '../support/seed.ts';
 
-const REPORT_EVERY = 5_000;
+const REPORT_EVERY = 1_000;
 
 const { values } = parseArgs({
   options: {

@@ -59,7 +59,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'drift',
-    seenAt: 42,
+    seenAt: 43,
     without: { without: { drift: false } },
     breaks: ['deadline', 'exclusion'],
     space: { instances: [1], habits: ['overruns'], faults: ['clock-rate'], ttlMs: [1_000] },
@@ -104,7 +104,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'the floor of old counters',
-    seenAt: 19,
+    seenAt: 62,
     isSubtle: true,
     without: {
       without: { scripts: edited(['tonumber(kept[3]) or 0\nlocal high_before', '0\nlocal high_before']) },
@@ -123,10 +123,10 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'the owner’s name in a release',
-    seenAt: 3,
+    seenAt: 59,
     without: {
       without: {
-        scripts: edited([" and string.sub(holder, 1, #value + 1) == value .. '|'", '', 'release']),
+        scripts: edited([" and string.sub(holder, 1, #value + 1) == value .. '|'", '', 'unlock']),
       },
     },
     breaks: ['deadline', 'exclusion'],
