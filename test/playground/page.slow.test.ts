@@ -106,6 +106,17 @@ describe.skipIf(chromiumPath === undefined)('the page', () => {
     expect(await page.locator('.cm-tooltip').count()).toBe(0);
   });
 
+  it('stops offering completions when a name has been typed in full', async () => {
+    await write('local key = 1\nreturn ');
+    await page.keyboard.type('ke');
+    const completions = page.locator('.cm-tooltip-autocomplete');
+    await completions.getByText('KEYS').waitFor();
+    await page.keyboard.type('y');
+    await completions.waitFor({ state: 'detached' });
+    await page.keyboard.press('Enter');
+    expect(await page.locator('.cm-line').allTextContents()).toEqual(['local key = 1', 'return key', '']);
+  });
+
   it('lives on when a script does not end', async () => {
     await write('while true do end');
     await page.getByRole('button', { name: 'Stop' }).click();

@@ -45,7 +45,10 @@ async function complete(context: CompletionContext, ask: Ask): Promise<Completio
   if (written === null && !explicit) return null;
   const found = await ask({ about: 'completion', script: state.doc.toString(), at: pos });
   if (found === undefined || !('names' in found)) return null;
-  const typed = state.sliceDoc(found.from, pos).toLowerCase();
+  const word = state.sliceDoc(found.from, pos);
+  // Enter after a complete name starts a new line. It must not pick a longer name.
+  if (!explicit && found.names.some(({ name }) => name === word)) return null;
+  const typed = word.toLowerCase();
   const options = found.names
     .filter(({ name }) => name.toLowerCase().startsWith(typed) && name.toLowerCase() !== typed)
     .map(({ name, code = '', text = '' }) => ({
