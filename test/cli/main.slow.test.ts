@@ -17,7 +17,7 @@ describe('tidelock', () => {
     [
       'teaches serve',
       ['serve', '--help'],
-      /--unixsocket .*--requirepass .*lives in memory.*redis-cli -p 7000/s,
+      /--unixsocket .*--requirepass .*--dir .*only in memory.*redis-cli -p 7000/s,
     ],
     ['teaches eval', ['eval', '--help'], /--url .*empty engine in this process.*keys|eval - counter , 41/s],
   ])('%s', async (_title, args, text) => {

@@ -41,12 +41,18 @@ export function addServe(program: Command): void {
     .addHelpText(
       'after',
       `
-Settings of redis.conf are options, as with redis-server: --bind, --maxclients, --loglevel, --protected-mode, --timeout,
---notify-keyspace-events and so on. One that this server cannot follow is refused. They count more than those of the
-configuration file.
-The data lives in memory and ends with the server, unless --dir names a folder for it (--save says when it is written).
-SIGINT or SIGTERM shut it down cleanly.
-The line that says "Ready" tells the address, also the port that --port 0 has found.
+Every redis.conf setting is also an option, and overrides the configuration file. Settings that tidelock doesn't
+implement are rejected. The most common ones:
+  --dir <directory>          persist the data there (default: only in memory)
+  --save <seconds> <writes>  when to write a snapshot
+  --appendonly yes           also write an append-only file (AOF)
+  --replicaof <host> <port>  run as a replica of that server
+  --tls-port <port>          accept TLS, with --tls-cert-file and --tls-key-file
+  --maxmemory <bytes>        limit the memory, with --maxmemory-policy
+
+SIGINT and SIGTERM shut the server down cleanly. The line that says "Ready" has its address, also with --port 0.
+
+Examples:
   tidelock serve redis.conf --port 7000 &
   redis-cli -p 7000 set greeting hello`,
     )
