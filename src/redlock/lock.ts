@@ -31,7 +31,8 @@ export class Lock {
   #left: Release | undefined;
 
   /**
-   * Created by `acquire`. @param isNested the lock was entered again: to release it leaves the outer lock as it is
+   * @param isNested the lock was re-entered, so releasing it leaves the outer lock held
+   * @internal
    */
   constructor(heldLock: HeldLock, { isNested = false } = {}) {
     this.#heldLock = heldLock;

@@ -1,11 +1,26 @@
 /** The installed package hides its internals from the type checker, but not from someone who reads a stack trace. */
-import { readdirSync, readFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { ROOT } from '../support/project-files.ts';
 import { APP, run, write } from './run.ts';
 
 const DIST = join(APP, 'node_modules/tidelock/dist');
+
+it('declares only classes that users can reach', () => {
+  const read = (name: string): string => readFileSync(join(DIST, name), 'utf8');
+  const files = readdirSync(DIST).filter((name) => name.endsWith('.d.ts'));
+  const declared = files.flatMap((name) => read(name).match(/(?<=^declare (?:abstract )?class )\w+/gm) ?? []);
+  // An entry point has a built file of the same name; the other declarations are shared chunks.
+  const exported = files
+    .filter((name) => existsSync(join(DIST, name.replace('.d.ts', '.js'))))
+    .flatMap((name) => read(name).match(/(?<=^export \{)[^}]*/gm) ?? [])
+    .flatMap((list) => list.match(/\w+/g) ?? []);
+
+  expect(declared).toContain('Engine');
+  // `Servers` is the type of the exported `servers`. For any other class, mark the member that leaks it with @internal.
+  expect(declared.filter((name) => !exported.includes(name) && name !== 'Servers')).toEqual([]);
+});
 
 it('has no built file that is named by a hash', () => {
   expect(readdirSync(join(DIST, 'part')).filter((name) => /[A-Z0-9]{8}/.test(name))).toEqual([]);
