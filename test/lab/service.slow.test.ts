@@ -13,7 +13,7 @@ describe('under clock drift, pauses, kills and partitions', () => {
   it.each<[string, Partial<ServiceSpace>, keyof Referee['counts']]>([
     [
       'holders reclaim their locks after a restart',
-      { ...RECLAIMS, losses: ['snapshot', 'empty'] },
+      { ...RECLAIMS, losses: ['snapshot', 'slow-start', 'empty'] },
       'survivals',
     ],
     [

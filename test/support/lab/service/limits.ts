@@ -68,7 +68,9 @@ export function missesGrace({ faults, ttlMs }: ServicePlan, { name }: Party, los
       ? Math.min(fault.forMs, MESSAGES_TO_RECLAIM * fault.byMs)
       : fault.forMs + 200;
   };
-  return faults.reduce((sum, fault) => sum + delayMs(fault), 0) > ttlMs / 2;
+  // After a slow start, only half of the period is left.
+  const graceMs = loss.kind === 'slow-start' ? ttlMs / 2 : ttlMs;
+  return faults.reduce((sum, fault) => sum + delayMs(fault), 0) > graceMs / 2;
 }
 
 /** Whether the holder has set `maxTtlMs`, and the only loss so far has kept the server's record of that. */

@@ -92,6 +92,14 @@ export const SERVICE_MUTANTS: readonly ServiceMutant[] = [
     pinned: lossDuringPause('snapshot', 2_000),
   },
   {
+    name: 'the time to reclaim after a slow start',
+    seenAt: 7,
+    edits: [['if flags.reconnected then', 'if false then']],
+    breaks: 'holders survive data loss',
+    space: { ...CALM, ttlMs: [10_000], longShares: [1], length: 2 },
+    pinned: { losses: [{ kind: 'slow-start', instance: 'i1', atMs: 5_000, ageMs: 4_000, forMs: 13_000 }] },
+  },
+  {
     name: 're-assertion',
     seenAt: 7,
     safeguards: { reasserts: false },

@@ -77,7 +77,7 @@ export const SERVICE_SPACE: ServiceSpace = {
   ttlMs: [1_000, 10_000],
   longShares: [0, 0.5, 1],
   declares: [false, false, false, true],
-  losses: ['snapshot', 'empty', 'failover', 'overlap', 'failback'],
+  losses: ['snapshot', 'slow-start', 'empty', 'failover', 'overlap', 'failback'],
   lossCounts: [0, 1, 1, 1, 2, 3],
   faults: ['pause', 'kill', 'partition', 'slow', 'reset'],
   maxFaults: 6,
