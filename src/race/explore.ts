@@ -6,7 +6,7 @@ import { ModuleLoader } from './load/fresh-module.ts';
 import { checkExploreOptions, type ExploreOptions } from './option.ts';
 import { findGaps } from './report/coverage.ts';
 import { drawSchedule } from './report/picture.ts';
-import { describeProblem, RaceFound } from './report/race-found.ts';
+import { describeRun, RaceFound } from './report/race-found.ts';
 import { buildTable } from './report/row.ts';
 import { printTable } from './report/table-text.ts';
 import { findCallSite, type SourceMapper } from './runtime/source-line.ts';
@@ -136,7 +136,7 @@ function createRaceFound(run: Run, { options, runner, stack, mapper, tried }: Re
     omitsOthers: omitsCallers(run.scope, runner.everyone),
     isEndless: run.moves.length >= MAX_MOVES,
   });
-  const title = describeProblem(problem);
+  const title = describeRun(run);
   const table = buildTable(run, names, mapper);
   const count = `${tried} ${tried === 1 ? 'schedule' : 'schedules'} tried.`;
   const message = `${title}\n\n${printTable(table)}\n\n${count} To reproduce: ${replayCommand(order, stack)}`;

@@ -50,7 +50,38 @@ it('finds a race', async () => {
 });
 `;
 
+/** `mock` is `vi` or `jest`. The real mailer throws when it is loaded. */
+const raceWithMock = (head: string, mock: string) => `
+${head}
+${mock}.mock('./race-mailer.cjs', () => ({ send: async () => {} }));
+it('loads the mock', async () => {
+  const signUp = (app) => app.signUp();
+  const error = await explore({ load: './race-app.cjs', clients: [signUp, signUp] }).catch((reason) => reason);
+  if (!/EXISTS user → 0 +race-app.cjs:5/.test(error.message)) throw error;
+});
+`;
+
+const RACE_APP = `const mailer = require('./race-mailer.cjs');
+
+const redis = new (require('ioredis'))();
+exports.signUp = async () => {
+  if (await redis.exists('user')) return false;
+  await mailer.send();
+  return redis.set('user', 1);
+};`;
+
 describe('races are found', () => {
+  it.each([
+    ['vi', 'race-mock.test.mjs', "import { it, vi } from 'vitest'; import { explore } from 'tidelock/race';"],
+    ['jest', 'race-mock.test.js', "const { explore } = require('tidelock/race');"],
+  ])('by `load`, which respects %s.mock', async (mock, name, head) => {
+    write('race-mailer.cjs', "throw new Error('the real mailer has run');");
+    write('race-app.cjs', RACE_APP);
+    const runner = mock === 'vi' ? [tool('vitest/vitest.mjs'), 'run'] : [tool('jest/bin/jest.js'), '--ci'];
+    const file = write(name, raceWithMock(head, mock));
+    expect(await run(APP, process.execPath, ...runner, file)).toMatch(/1 passed/);
+  });
+
   it.each([
     ['vitest', 'race.test.mjs', "import { it } from 'vitest'; import { explore } from 'tidelock/race';"],
     [

@@ -1,4 +1,4 @@
-/** What each file of examples/ does with Redis, done by several processes at once, holds in all orders of their commands. */
+/** What each file of examples/ does with Redis, done by several processes at once, holds in every interleaving of their commands. */
 import { readdirSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import KeyvRedis, { Keyv } from '@keyv/redis';
@@ -253,7 +253,7 @@ const EXAMPLES: Readonly<Record<string, ExploreOptions>> = {
   },
 };
 
-it('is known of each example', () => {
+it('covers every example', () => {
   const files = readdirSync(new URL('../../examples', import.meta.url)).filter((name) =>
     name.endsWith('.ts'),
   );
@@ -261,6 +261,6 @@ it('is known of each example', () => {
   expect([...Object.keys(EXAMPLES), '20-stale-cache.ts'].sort()).toEqual(files.sort());
 });
 
-it.each(Object.entries(EXAMPLES))('%s holds in all orders', async (_, options) => {
+it.each(Object.entries(EXAMPLES))('%s holds in every interleaving', async (_, options) => {
   expect(await explore({ ...options, seconds: 30 })).toMatchObject({ isComplete: true });
 });

@@ -1,4 +1,4 @@
-/** How long an exploration takes that has too many orders. */
+/** How long an exploration takes that has too many schedules. */
 import type { Redis } from 'ioredis';
 import { expect, it } from 'vitest';
 import { explore } from '../../src/race.ts';

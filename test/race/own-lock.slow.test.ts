@@ -1,5 +1,5 @@
-/** The locks of this package, of every kind, hold in all orders of their callers' commands. */
-import type { Redis } from 'ioredis';
+/** The locks of this package, of every kind, hold in every interleaving of their callers' commands. */
+import { Redis } from 'ioredis';
 import { expect, it } from 'vitest';
 import { type ExploreOptions, explore } from '../../src/race.ts';
 import { type LockOptions, Redlock } from '../../src/redlock.ts';
@@ -43,7 +43,7 @@ it.each<readonly [string, ExploreOptions]>([
       finally: (_redis: Redis, [, sum]) => sum === 9,
     },
   ],
-])('%s holds in all orders', async (_, options) => {
+])('%s holds in every interleaving', async (_, options) => {
   expect(await explore({ ...options, seconds: 100 })).toMatchObject({ isComplete: true });
 });
 
@@ -51,4 +51,17 @@ it('permits for more than one do not keep them apart, which is seen', async () =
   await expect(explore({ setup: begin, ...twice({ permits: 2 }) })).rejects.toThrow(
     /^The `finally` check returned false/,
   );
+});
+
+it('a lock that the application has created beforehand uses virtual time', async () => {
+  const redis = new Redis({ lazyConnect: true });
+  const locks = new Redlock([redis]);
+  const slowCount = () =>
+    locks.using('total', { waitMs: 60_000 }, async () => {
+      await new Promise((resolve) => setTimeout(resolve, 100));
+      await count(redis);
+    });
+  expect(await explore({ clients: [slowCount, slowCount], seconds: 100 })).toMatchObject({
+    isComplete: true,
+  });
 });

@@ -1,4 +1,4 @@
-/** The scripts and fences of this package hold in all orders of their callers' commands. */
+/** The scripts and fences of this package hold in every interleaving of their callers' commands. */
 import type { Redis } from 'ioredis';
 import { expect, it } from 'vitest';
 import compareAndDelete from '../../lua/compare-and-delete.lua';
@@ -57,6 +57,6 @@ it.each<readonly [string, ExploreOptions]>([
       finally: async (redis: Redis, results) => Number(await redis.get('stock')) === 9 - successes(results),
     },
   ],
-])('%s holds in all orders', async (_, options) => {
+])('%s holds in every interleaving', async (_, options) => {
   expect(await explore(options)).toMatchObject({ isComplete: true });
 });

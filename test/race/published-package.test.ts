@@ -141,10 +141,10 @@ const OTHERS: Readonly<Record<string, ExploreOptions>> = {
   },
 };
 
-it.each(Object.entries(OTHERS))('%s gives no alarm', async (_, options) => {
+it.each(Object.entries(OTHERS))('%s raises no false alarm', async (_, options) => {
   expect(await explore(options)).toMatchObject({ isComplete: true });
 });
 
-it.each(Object.entries(LOCKS))('%s gives no alarm', async (_, caller) => {
+it.each(Object.entries(LOCKS))('%s raises no false alarm', async (_, caller) => {
   expect(await explore({ clients: [caller, caller], seconds: 30 })).toMatchObject({ isComplete: true });
 });

@@ -9,9 +9,9 @@ import type { ExploreOptions } from '../../src/race.ts';
 export interface PublishedRace extends Omit<ExploreOptions, 'clients' | 'finally'> {
   readonly racy: ExploreOptions['clients'];
   readonly corrected: ExploreOptions['clients'];
-  /** Without a rule, the corrected form is a race, too: its recovery is not among the callers. */
+  /** Without an invariant, the corrected form is a race, too: its recovery is not among the callers. */
   readonly needsRule?: boolean;
-  /** What must hold at the end of each order. */
+  /** What must hold at the end of each schedule. */
   readonly holds: NonNullable<ExploreOptions['finally']>;
 }
 

@@ -74,6 +74,8 @@ export interface GraphOptions {
   readonly translate?: typeof translate;
   /** Whether a translated file uses top-level await, so that it must be loaded with `evaluate`. Default none. */
   readonly isAsync?: (file: string) => boolean;
+  /** The name of a file in stack traces. Default: its path. */
+  readonly scriptName?: (file: string) => string;
 }
 
 /** The modules of one process. */
@@ -194,13 +196,13 @@ export class ModuleGraph {
     if (compiled === undefined) {
       const { isEsModule, loader } = kindOf(file);
       const text = readFileSync(file, 'utf8').replace(/^#!.*/, '');
-      const { translate: toCommonJs = translate, isAsync } = this.#options;
+      const { translate: toCommonJs = translate, isAsync, scriptName } = this.#options;
       const body = loader === undefined ? text : this.#monitor.aside(() => toCommonJs(text, loader, file));
       const keyword = isAsync?.(file) ? 'async function' : 'function';
       const given = isEsModule ? ES_MODULE : COMMON_JS;
       const mode = isEsModule ? "'use strict';" : '';
       const source = `(function (${this.#names.join(', ')}) { return ${keyword} (${given}) { ${mode}${body}\n}; })`;
-      compiled = { outer: evaluateHere(source, file) as Outer, isEsModule };
+      compiled = { outer: evaluateHere(source, scriptName?.(file) ?? file) as Outer, isEsModule };
       this.#compiled.set(file, compiled);
     }
     return compiled;

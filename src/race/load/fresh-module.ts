@@ -61,6 +61,8 @@ export class ModuleLoader {
       resolve: (name, from, way) => this.#resolve(name, from, way),
       translate: (source, loader, file) => this.#translator.translate(source, loader, file),
       isAsync: (file) => this.#translator.isAsync(file),
+      // Jest would apply the source map of its own translation of the file.
+      scriptName: (file) => (this.#env.JEST_WORKER_ID === undefined ? file : `${file}?load`),
     });
     for (const file of this.#asyncModules) await graph.evaluate(file);
     return graph.evaluate(this.#entry);

@@ -102,7 +102,7 @@ export class Connection implements ClientConnection {
       lane: this,
       isReady: () => this.#queue[0] === queued && !this.channel.isBlocked,
       run: (step) => {
-        // A lost reply has dropped the rest of a transaction.
+        // The client has closed the connection in the middle of the step.
         if (this.#queue[0] !== queued) return;
         this.#queue.shift();
         this.#run(queued, step);
@@ -154,8 +154,12 @@ export class Connection implements ClientConnection {
   }
 
   #break(context: Context): void {
-    this.close();
-    nextTick(() => this.#host.stage.run(context, () => this.#events.failed('ECONNRESET')));
+    // The other commands of this step still run.
+    nextTick(() => {
+      this.pooled?.reset();
+      this.close();
+      this.#host.stage.run(context, () => this.#events.failed('ECONNRESET'));
+    });
   }
 
   /** Frees the session without telling the client, which would reconnect. The client's next write resumes it. */

@@ -40,6 +40,8 @@ export class RedisHost {
   readonly #sharesClient: boolean;
   /** Its clock never moves, so sockets never time out. */
   readonly #site: SocketSite;
+  /** With `sharesClient`, the first connection of each caller uses the pool. */
+  readonly #pooledActors = new WeakSet<Actor>();
   #pool: Channel | undefined;
   /** Commands that a shared client is about to send for a step. */
   #released: { readonly name: string; readonly step: Step }[] = [];
@@ -65,8 +67,8 @@ export class RedisHost {
 
   #add(connection: Connection): Connection {
     const { opener } = connection;
-    const isFirst = ![...this.connections].some((each) => each.opener === opener);
-    if (this.#sharesClient && opener.role !== 'hook' && isFirst) {
+    if (this.#sharesClient && opener.role !== 'hook' && !this.#pooledActors.has(opener)) {
+      this.#pooledActors.add(opener);
       this.#pool ??= Object.assign(new Channel(this.server, this.stage), { isShared: true });
       connection.pooled = this.#pool;
     }

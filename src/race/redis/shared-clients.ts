@@ -81,7 +81,8 @@ export class SharedClients {
     const name = commandName(command.name);
     const actor = host.stage.scheduled;
     const lane = control.client;
-    const mustQueue = actor?.pending.some((each) => each.lane === lane) === true;
+    // A PING must not overtake the caller's held commands, but the handshake of a reconnecting client must.
+    const mustQueue = control.isReady() && actor?.pending.some((each) => each.lane === lane) === true;
     if ((isHandshake(name) && !mustQueue) || control.isClosed()) return false;
     const isShared = this.adopt(control);
     if (actor === undefined) return false;

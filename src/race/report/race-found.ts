@@ -3,7 +3,8 @@ import { isError, recogniseCopies } from '../../base/error.ts';
 import type { Outcome } from '../check/outcome.ts';
 import { compareEffects, type Difference, type SerialOutcomes } from '../check/serial-outcomes.ts';
 import { callerLetter } from '../runtime/actor.ts';
-import type { Problem } from '../search/runner.ts';
+import { isFault, runner } from '../schedule/move.ts';
+import type { Problem, Run } from '../search/runner.ts';
 import { excerpt } from './excerpt.ts';
 
 /** The most alternatives or differences that a headline lists. */
@@ -44,7 +45,20 @@ export class RaceFound extends Error {
   }
 }
 
-export function describeProblem(problem: Problem): string {
+export function describeRun({ problem, moves }: Run): string {
+  const headline = describeProblem(problem as Problem);
+  const turns = moves
+    .map(runner)
+    .filter((caller) => caller !== undefined)
+    .filter((caller, at, all) => caller !== all[at - 1]);
+  const isSerial = turns.length > 1 && new Set(turns).size === turns.length && !moves.some(isFault);
+  const isAtEnd = problem?.kind === 'invariant' && problem.name === 'finally';
+  return isSerial && isAtEnd
+    ? `${headline}\nThe callers ran one at a time, so check the assertion and \`setup\` first.`
+    : headline;
+}
+
+function describeProblem(problem: Problem): string {
   switch (problem.kind) {
     case 'stuck':
       return problem.callers.length > 1

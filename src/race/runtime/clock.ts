@@ -67,6 +67,10 @@ export class VirtualClock {
     return Math.min(...timers.map(({ atMs }) => atMs));
   }
 
+  hasTimerBy(untilMs: number): boolean {
+    return [...this.#timers].some(({ atMs, owner }) => atMs <= untilMs && !owner.hasCrashed);
+  }
+
   /** Removes and returns the first timer that is due by `untilMs`, and moves the clock to it. */
   takeDue(untilMs: number): VirtualTimer | undefined {
     let first: VirtualTimer | undefined;

@@ -4,7 +4,7 @@ import crypto from 'node:crypto';
 import timers from 'node:timers';
 import timersPromises from 'node:timers/promises';
 import { microtask, nextTick, nextTurn, startTimeout, stopTimeout } from '../../base/event-loop.ts';
-import { drawName, type Timer, type World } from '../../base/world.ts';
+import { drawName, RealWorld, type Timer, type World } from '../../base/world.ts';
 import { virtualDate } from '../../lab/process/virtual-date.ts';
 import { virtualCrypto } from '../../lab/process/virtual-random.ts';
 import { abortSignalOf, virtualTimers } from '../../lab/process/virtual-timer.ts';
@@ -76,6 +76,24 @@ export function patchTime(stage: Stage, world: World, patches: Patches): void {
   patches.assign(performance, { now: world.monotonicMs });
   patches.assign(process, { hrtime: Object.assign(hrtime, { bigint }), nextTick });
   patches.assign(AbortSignal, { timeout: Signal.timeout });
+}
+
+/** tidelock's locks bypass the global timers. One that was created before the exploration must use virtual time all the same. */
+export function patchRealWorld(stage: Stage, world: World, patches: Patches): void {
+  const startMs = new RealWorld().monotonicMs();
+  const virtual: World = { ...world, monotonicMs: () => startMs + world.monotonicMs() };
+  for (const name of ['nowMs', 'nowMicros', 'monotonicMs', 'random', 'randomName', 'setTimer'] as const)
+    patches.wrap(
+      RealWorld.prototype,
+      name,
+      (real) =>
+        function (this: RealWorld, ...args: unknown[]) {
+          // Embedded servers that run beside the exploration keep real time.
+          return stage.origin?.hasStarted
+            ? Reflect.apply(virtual[name], virtual, args)
+            : real.apply(this, args);
+        },
+    );
 }
 
 export function patchRandom(world: World, patches: Patches): void {

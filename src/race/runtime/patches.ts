@@ -8,6 +8,8 @@ export class Patches {
 
   define(owner: object, name: PropertyKey, descriptor: PropertyDescriptor): void {
     const before = Object.getOwnPropertyDescriptor(owner, name);
+    // A proxy such as Prisma's client describes its properties without their values.
+    if (before !== undefined && 'value' in before) before.value = Reflect.get(owner, name);
     Object.defineProperty(owner, name, {
       configurable: true,
       enumerable: before?.enumerable ?? false,

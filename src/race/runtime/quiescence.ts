@@ -19,6 +19,8 @@ const MIN_BLOCKED_MS = 15;
 const MAX_SIDE_WAIT_MS = 200;
 /** A reply from another process may come in several chunks, so a timer fires only after this much silence. */
 const SILENCE_MS = 3;
+/** The longest timer that is assumed to batch the work of several callers. */
+export const MAX_BATCHING_MS = 100;
 /** After this many turns of the event loop without progress, the explorer sleeps between turns. */
 const MAX_SPINS = 20;
 
@@ -103,8 +105,14 @@ export class Quiescence {
       actor.hasStarted && (actor.role === 'background' || !actor.isFinished);
     // A call can wait for its own caller: a stepped `fetch` to a server in this process does.
     const waitsForItself = (actor: Actor) => actor.pending.length > 0;
+    // A module may batch work behind a timer that an earlier caller has set.
+    const { nextAtMs, elapsedMs } = this.#stage.clock;
+    const mayAwaitTimer = ({ role, calls }: Actor) =>
+      role !== 'hook' && calls.size === 0 && nextAtMs <= elapsedMs + MAX_BATCHING_MS;
     return (
-      silent.some(waitsForItself) || actors.filter((each) => isUnderWay(each) || each.hasCrashed).length > 1
+      silent.some(mayAwaitTimer) ||
+      silent.some(waitsForItself) ||
+      actors.filter((each) => isUnderWay(each) || each.hasCrashed).length > 1
     );
   }
 

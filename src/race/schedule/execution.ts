@@ -2,6 +2,7 @@
 import { toText } from '../../base/bytes.ts';
 import { resourceName } from '../redis/server.ts';
 import { Actor, callerLetter, Footprint, type Operation, Step } from '../runtime/actor.ts';
+import { MAX_BATCHING_MS } from '../runtime/quiescence.ts';
 import { STEPS_RESOURCE } from '../step/held-call.ts';
 import { type Fault, isFault, type Move } from './move.ts';
 import type { Sandbox } from './sandbox.ts';
@@ -308,9 +309,19 @@ export class Execution {
     for (const actor of unfinished) Object.assign(actor, { isScheduled: false, hasCrashed: false });
     for (let round = 0; round < MAX_CLEANUP_ROUNDS; round++) if (!(await this.#runOn(unfinished))) break;
     for (const actor of unfinished) await this.#stop(actor);
+    await this.#flushTimers();
     for (const actor of this.actors) actor.isRetired = true;
     io.closeAbandonedServers();
     host.endSchedule();
+  }
+
+  /** A module that believes its batching timer to be set would never set it again. Longer timers are dropped. */
+  async #flushTimers(): Promise<void> {
+    const untilMs = this.nowMs + MAX_BATCHING_MS;
+    if (!this.#sandbox.stage.clock.hasTimerBy(untilMs)) return;
+    for (const actor of this.actors) actor.isScheduled = false;
+    await this.#sandbox.passTime(untilMs);
+    await this.#sandbox.quiescence.settle([]);
   }
 
   async #stop(actor: Actor): Promise<void> {

@@ -7,7 +7,7 @@ import { type HostOptions, RedisHost } from '../redis/host.ts';
 import { SharedClients } from '../redis/shared-clients.ts';
 import { patchUpstash } from '../redis/upstash.ts';
 import { Actor, type Ending } from '../runtime/actor.ts';
-import { createWorld, patchRandom, patchTime } from '../runtime/globals.ts';
+import { createWorld, patchRandom, patchRealWorld, patchTime } from '../runtime/globals.ts';
 import { Patches } from '../runtime/patches.ts';
 import { MAX_WAIT_MS, Quiescence } from '../runtime/quiescence.ts';
 import { RealIo } from '../runtime/real-io.ts';
@@ -51,6 +51,7 @@ export class Sandbox {
     this.quiescence = new Quiescence(stage, this.io);
     patchTime(stage, this.world, patches);
     patchRandom(this.world, patches);
+    patchRealWorld(stage, this.world, patches);
     this.host.patchNetwork(patches);
     patchUpstash(this.host, options.environment, patches);
     this.host.onConnect = () => this.hookClients();

@@ -1,5 +1,5 @@
 /** Decides which schedules to run, in what order, and confirms and shrinks a failure before it is reported. */
-import { describeThrown } from '../check/call-result.ts';
+import { describeEnding, describeThrown } from '../check/call-result.ts';
 import type { SerialOutcomes } from '../check/serial-outcomes.ts';
 import { callerLetter } from '../runtime/actor.ts';
 import type { Move } from '../schedule/move.ts';
@@ -182,21 +182,18 @@ export class Explorer {
     return [...pairs.values()];
   }
 
-  /** A caller that always throws is more likely a broken test than correct code. */
+  /** A caller that always fails is more likely a broken test than correct code. */
   #rejectConstantErrors(serial: SerialOutcomes): void {
-    const { first, contention, usesDefaultCheck } = this.#runner;
+    const { first, contention } = this.#runner;
     for (const [caller, ending] of first?.endings.entries() ?? []) {
-      if (
-        ending?.kind !== 'threw' ||
-        !(contention.isEmpty || (usesDefaultCheck && serial.alwaysThrows(caller)))
-      )
-        continue;
-      const when = contention.isEmpty
+      const failsEarly = contention.isEmpty && ending?.kind === 'threw';
+      if (ending === undefined || !(failsEarly || serial.alwaysFails(caller))) continue;
+      const when = failsEarly
         ? 'before anything has reached Redis'
         : 'in every serial execution, so there is nothing to compare';
-      throw new Error(`Caller ${callerLetter(caller)} throws ${when}: ${describeThrown(ending.error)}`, {
-        cause: ending.error,
-      });
+      const name = `Caller ${callerLetter(caller)}`;
+      if (ending.kind === 'returned') throw new Error(`${name} fails ${when}: it ${describeEnding(ending)}`);
+      throw new Error(`${name} throws ${when}: ${describeThrown(ending.error)}`, { cause: ending.error });
     }
   }
 

@@ -110,6 +110,7 @@ export class StepInstruments {
     apply: (original: Method, self: unknown, args: unknown[]) => unknown,
   ): boolean {
     const original = Reflect.get(owner, key) as Method;
+    if (typeof original !== 'function') return false;
     if (this.#wrappers.has(original)) return true;
     const wrapper = new Proxy(original, { apply });
     try {
@@ -221,13 +222,12 @@ function isEagerPromise(value: PromiseLike<unknown>): boolean {
 
 /** Drizzle builds queries synchronously, and runs them on the driver that it keeps in `$client`. */
 function unwrapOrm(value: object): object {
-  const { $client } = value as { readonly $client?: object };
-  return $client ?? value;
+  return '$client' in value ? (value.$client as object) : value;
 }
 
+/** Asks with `in`, because a module that Vitest has mocked throws when a missing export is read. */
 function isPrisma(value: object): boolean {
-  const { _request, $transaction } = value as Readonly<Record<string, unknown>>;
-  return typeof _request === 'function' && typeof $transaction === 'function';
+  return '_request' in value && '$transaction' in value;
 }
 
 function defaultName(value: object): string {

@@ -96,6 +96,16 @@ it.each<readonly [string, () => unknown, () => unknown]>([
   await expect(explore({ clients: [check, check] })).rejects.toBeInstanceOf(RaceFound);
 });
 
+it('refuses callers that get a server error whatever the schedule', async () => {
+  const broken = checkThenSet(
+    () => new Response('timeout', { status: 500 }),
+    () => new Response('timeout', { status: 500 }),
+  );
+  await expect(explore({ clients: [broken, broken] })).rejects.toThrow(
+    /^Caller a fails in every serial .* HTTP 500 timeout/,
+  );
+});
+
 class Secretive {
   readonly #value = 1;
   get value() {

@@ -1,4 +1,4 @@
-/** The engine of the explorer notes what has changed, whatever changes it. */
+/** Commands that use all keys conflict with every other command. */
 import type { Redis } from 'ioredis';
 import { expect, it } from 'vitest';
 import { explore } from '../../../src/race.ts';

@@ -79,6 +79,22 @@ it('borrows a client whose server is down', async () => {
   expect(await client.quit()).toBe('OK');
 });
 
+it('lets a shared client finish its handshake while commands are held', async () => {
+  let client: Redis;
+  const count = async () => {
+    client ??= new Redis();
+    return client.incr('total');
+  };
+  const reconnect = async () => {
+    await count();
+    client.disconnect(true);
+    await new Promise((resolve) => client.once('close', resolve));
+    return count();
+  };
+  const exploration = explore({ clients: [reconnect], finally: (_, [total]) => total === 2 });
+  expect(await exploration).toMatchObject({ isComplete: true });
+});
+
 it('follows a client that the first caller creates for all', async () => {
   let client: Redis | undefined;
   const add = async () => {

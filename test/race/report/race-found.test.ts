@@ -1,11 +1,11 @@
-/** The message of a race shows its order, and says what was compared. */
+/** The message of a race shows its schedule, and says what was compared. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Redis } from 'ioredis';
 import { expect, it } from 'vitest';
 import { explore } from '../../../src/race.ts';
 import { messageOf, reserve, sellOneSeat, oneSeat as setup } from '../../support/race/reserve.ts';
 
-it('shows the shortest order, with a column for each caller', async () => {
+it('shows the simplest schedule, with a column for each caller', async () => {
   const clients = [reserve('alice'), reserve('bob')];
   expect(await messageOf(explore({ setup, clients }))).toBe(
     `Race condition: the calls returned [true, true], but one at a time they return [true, false] or [false, true].
@@ -36,7 +36,7 @@ it('has a picture, with all of its text', async () => {
   expect(JSON.stringify(found)).not.toContain('svg');
 });
 
-it('says which rule is broken, and why', async () => {
+it('says which invariant has failed, and why', async () => {
   const clients = [reserve('alice'), reserve('bob')];
   const rule = async (redis: Redis) => {
     if ((await redis.llen('passengers')) > 1) throw new Error('two passengers on one seat');

@@ -30,7 +30,7 @@ it.each<readonly [string, () => unknown]>([
   );
 });
 
-it('has the time and the random numbers of its order', async () => {
+it('has the time and the random numbers of its schedule', async () => {
   const times = new Set<string>();
   const names = new Set<string>();
   const look = async (redis: Redis) => {

@@ -1,11 +1,11 @@
 /** Callers that wait: for each other, for a time, or for ever. */
 import { Queue, Worker } from 'bullmq';
 import { Redis as IORedis, type Redis } from 'ioredis';
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import { explore } from '../../../src/race.ts';
 import { messageOf } from '../../support/race/reserve.ts';
 
-it('finds who waits for ever, without a rule', async () => {
+it('finds a caller that never finishes, without an invariant', async () => {
   const clients = [(redis: Redis) => redis.blpop('jobs', 0), (redis: Redis) => redis.lpush('jobs', 'one')];
   expect(await explore({ clients })).toMatchObject({ isComplete: true });
   const message = await messageOf(explore({ clients: [...clients, ...clients.slice(0, 1)] }));
@@ -44,7 +44,7 @@ it.each<[string, (redis: Redis) => Promise<unknown>]>([
   expect(await explore({ clients: [waitBriefly] })).toMatchObject({ isComplete: true });
 });
 
-it('lets others begin while somebody asks again and again', async () => {
+it('lets others begin while somebody polls', async () => {
   const await42 = async (redis: Redis) => {
     while ((await redis.get('done')) === null) await new Promise((resolve) => setTimeout(resolve, 100));
     return Number(await redis.get('result'));
@@ -60,7 +60,7 @@ it('lets others begin while somebody asks again and again', async () => {
   );
 });
 
-it('finds two who wait for the lock of the other, and ask again and again', async () => {
+it('finds two who wait for the lock of the other, and poll', async () => {
   const lock = async (redis: Redis, key: string) => {
     while ((await redis.set(key, 'mine', 'NX')) === null)
       await new Promise((resolve) => setTimeout(resolve, 10));
@@ -83,6 +83,18 @@ it('lets the holder of a lock go on while another caller spins without sleeping'
   expect(await explore({ clients: [count, count], seconds: 60 })).toMatchObject({ isComplete: true });
 });
 
+it('fires the timer of a module before the next schedule', async () => {
+  let tick: Promise<void> | undefined;
+  const nextTick = () =>
+    (tick ??= new Promise((resolve) => setTimeout(() => resolve((tick = undefined)), 10)));
+  const count = async (redis: Redis) => {
+    await nextTick();
+    await redis.incr('total');
+    void nextTick();
+  };
+  expect(await explore({ clients: [count, count] })).toMatchObject({ isComplete: true });
+});
+
 it('lets a caller wait for another on a mutex in memory', async () => {
   let tail: Promise<unknown> = Promise.resolve();
   const count = (redis: Redis) =>
@@ -98,6 +110,8 @@ it.each([
   ],
   ['passes correct', (redis: Redis) => redis.incr('sent'), /^no race$/],
 ])('%s BullMQ workers that never finish', async (_, count, expected) => {
+  const warn = vi.spyOn(console, 'warn').mockImplementation(() => {});
+  onTestFinished(() => warn.mockRestore());
   const worker = (connection: Redis) =>
     new Worker('mail', async () => count(connection, await connection.get('sent')), { connection });
   const exploration = explore({

@@ -1,11 +1,11 @@
-/** What can go wrong besides the order: a death, a key that expires, a reply that is lost, a replica that lags. */
+/** What can go wrong besides the interleaving: a crash, a key that expires, a reply that is lost, a replica that lags. */
 import type { Redis } from 'ioredis';
 import { createClient } from 'redis';
 import { expect, it } from 'vitest';
 import { explore } from '../../../src/race.ts';
 import { messageOf } from '../../support/race/reserve.ts';
 
-it('a process that dies leaves its lock', async () => {
+it('a caller that crashes leaves its lock', async () => {
   const work = async (redis: Redis) => {
     while ((await redis.set('lock', 'me', 'NX')) === null)
       await new Promise((resolve) => setTimeout(resolve, 50));

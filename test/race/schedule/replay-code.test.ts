@@ -1,4 +1,4 @@
-/** An order that was found can be run again by its letters, with the code of all callers, and ends as the search has said. */
+/** A replay code runs the schedule that was found, with the same result. */
 import fc from 'fast-check';
 import type { Redis } from 'ioredis';
 import { expect, it } from 'vitest';
@@ -23,12 +23,12 @@ it.each(Object.entries(PUBLISHED_RACES))(
   },
 );
 
-it('is a test of its own: it passes when the order is right', async () => {
+it('is a test of its own: it passes when the schedule is harmless', async () => {
   await expect(explore({ setup, clients, order: 'abbbaa' })).rejects.toBeInstanceOf(RaceFound);
   expect(await explore({ setup, clients, order: 'aaab' })).toMatchObject({ summary: 'the order aaab' });
 });
 
-it('goes on without a switch where the letters end', async () => {
+it('runs each caller to completion where the code ends', async () => {
   expect(await messageOf(explore({ setup, clients, order: 'ab' }))).toMatch(
     /^Race condition: the calls returned \[true, true\]/,
   );
@@ -43,7 +43,7 @@ it.each([
   await expect(explore({ setup, clients, order })).rejects.toThrow(message);
 });
 
-it('keeps the result of any order', async () => {
+it('replays any schedule to a result that the search has seen', async () => {
   const draw = fc.array(fc.constantFrom('a', 'b'), { maxLength: 6 });
   const ends = new Set<string>();
   const add = (redis: Redis) => reserve('x')(redis);

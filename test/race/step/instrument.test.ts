@@ -1,4 +1,5 @@
 /** Databases, mocks and other async resources as part of the schedule. */
+import assert from 'node:assert';
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
@@ -102,6 +103,36 @@ it('supports ordinary assertions on mocks', async () => {
   expect(await messageOf(explore({ steps: { payments }, clients: [racy, racy] }))).toMatch(
     /^Race condition: payments\.charge\(\) runs twice, but if the calls run one at a time, it runs once\./,
   );
+});
+
+it('schedules and restores a client that is a proxy, as Prisma is', async () => {
+  class Client {
+    async _request({ args }: { clientMethod: string; args?: number }) {
+      return args === undefined ? read() : write(args);
+    }
+    $transaction() {}
+  }
+  const prisma = new Proxy(new Client(), {
+    getOwnPropertyDescriptor: () => ({ configurable: true, enumerable: true, writable: true }),
+  });
+  const add = async () => {
+    const args = Number(await prisma._request({ clientMethod: 'row.find' })) + 1;
+    await prisma._request({ clientMethod: 'row.update', args });
+  };
+  const message = await messageOf(explore({ steps: [prisma], setup, clients: [add, add] }));
+  expect(message).toMatch(/^Race condition: prisma\.row\.update\(1\) runs twice/);
+  expect(prisma._request).toBe(Client.prototype._request);
+});
+
+it('accepts a mocked module that throws when a missing export is read', async () => {
+  const mailer = new Proxy(
+    { send: async () => {} },
+    {
+      get: (target, name) => Reflect.get(target, name) ?? assert.fail(`no export ${String(name)}`),
+    },
+  );
+  const send = () => mailer.send();
+  expect(await explore({ steps: { mailer }, clients: [send, send] })).toMatchObject({ isComplete: true });
 });
 
 it('schedules fetch', async () => {
