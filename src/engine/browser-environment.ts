@@ -19,7 +19,7 @@ export const loadInto = missing('files');
 export const listen = missing('sockets');
 export const listenHttp = missing('sockets');
 export const socketless = missing('sockets');
-export const remoteCalls = (): (() => never) => missing('sockets');
+export const remoteCalls = (): (() => never) => refuseSockets;
 export const atExit = (): (() => void) => () => {};
 
 /** Nothing is kept: commands that would write or read a file say so. */
@@ -53,10 +53,14 @@ function refused(): never {
   throw new ErrorReply('ERR there are no files here');
 }
 
-/** It follows nobody, and nobody follows it. */
+function refuseSockets(): never {
+  throw new ErrorReply('ERR there are no sockets here');
+}
+
+/** Replication needs sockets, so every command that would start it fails. */
 export class ReplicationNode {
   constructor() {
-    missing('sockets')();
+    refuseSockets();
   }
 }
 
