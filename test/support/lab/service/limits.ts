@@ -13,7 +13,12 @@ export type Limit =
   /** A client first connects after a restart that left no trace: the server is empty, or can't be identified. */
   | 'unwitnessed restart'
   /** The server loses a schedule or an adoption that must be remembered for longer than the grace period. */
-  | 'forgotten record';
+  | 'forgotten record'
+  /**
+   * Scripts can't identify the server, so it grants a request that arrives before the client's check. The client discards
+   * that grant, but its token keeps the holder from reclaiming. The holder is told during the grace period.
+   */
+  | 'unchecked grant';
 
 /** A client's process, as far as the limits depend on it. */
 export interface Party {
@@ -49,6 +54,11 @@ export function limitOfGrant(plan: ServicePlan, { party, atMs }: Grant): Limit |
   const isUnwitnessed = (loss: DataLoss) =>
     leavesNoTrace(plan, loss) && !((party.firstAnswerAtMs.get(loss.instance) ?? atMs) < loss.atMs);
   return lossesBetween(plan, 0, atMs).some(isUnwitnessed) ? 'unwitnessed restart' : undefined;
+}
+
+/** Whether the server runs requests before any client has noticed its restart. */
+export function grantsUnchecked({ identity }: ServicePlan): boolean {
+  return identity === 'client' || identity === 'none';
 }
 
 /** The data losses that can undo a write from this time span. */

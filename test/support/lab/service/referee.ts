@@ -2,6 +2,7 @@
 import type { Lock } from '../../../../src/redlock/lock.ts';
 import {
   type Grant,
+  grantsUnchecked,
   type Limit,
   limitOfGrant,
   limitOfHolder,
@@ -84,7 +85,8 @@ export class Referee {
     const limit = losses.some((loss) => missesGrace(plan, hold.party, loss))
       ? 'missed grace period'
       : rivals.map((rival) => this.#limitOf(hold, rival)).find(Boolean);
-    this.report('holders survive data loss', `${describe(hold)} was lost`, limit);
+    const unchecked = losses.length > 0 && grantsUnchecked(plan) ? 'unchecked grant' : undefined;
+    this.report('holders survive data loss', `${describe(hold)} was lost`, limit ?? unchecked);
   }
 
   /** The schedule was advanced between the call and the callback, so those two bound the distance between runs. */
