@@ -15,6 +15,7 @@ export interface Remote {
   /** Passes on all that the server sends after a request such as MONITOR. Resolves when the connection has ended. */
   follow(argv: readonly ByteString[], onReply: (reply: Reply) => void): Promise<void>;
   isOpen(): boolean;
+  onClose(listener: () => void): void;
   close(): void;
 }
 
@@ -38,6 +39,7 @@ export async function connect(url: ServerUrl, options: TlsOptions, signal?: Abor
     call: callOver(socket),
     follow: (argv, onReply) => followOver(socket, argv, onReply),
     isOpen: () => socket.writable,
+    onClose: (listener) => socket.once('close', listener),
     close: () => socket.destroy(),
   };
   try {

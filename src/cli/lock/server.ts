@@ -15,6 +15,7 @@ export interface ServerOptions extends TlsOptions {
 /** A connection that doesn't answer within this time is replaced. */
 const TIMEOUT_MS = 5_000;
 const MAX_REDIRECTIONS = 5;
+const RECONNECT_MS = 50;
 
 export class LockServer {
   readonly instance: Instance;
@@ -25,6 +26,7 @@ export class LockServer {
   /** A connection takes one request at a time. */
   #queue: Promise<unknown> = Promise.resolve();
   #onReconnect = (): void => {};
+  #reconnectTimer: NodeJS.Timeout | undefined;
   #hasLostConnection = false;
   #isClosed = false;
 
@@ -91,10 +93,19 @@ export class LockServer {
     this.#hasLostConnection ||= known !== undefined;
     const remote = await connect(this.#urlOf(node), this.#tls, signal);
     this.#remotes.set(node, remote);
+    if (node === this.#url.shown) remote.onClose(() => this.#reconnectSoon());
     if (this.#isClosed) remote.close();
     if (this.#hasLostConnection) this.#onReconnect();
     this.#hasLostConnection = false;
     return remote;
+  }
+
+  /** Reconnects without waiting for a request: only a client that knew the server can tell that it has restarted empty. */
+  #reconnectSoon(): void {
+    if (this.#isClosed) return;
+    clearTimeout(this.#reconnectTimer);
+    const reconnect = () => this.call(['PING']).catch(() => this.#reconnectSoon());
+    this.#reconnectTimer = setTimeout(reconnect, RECONNECT_MS).unref();
   }
 
   /** A node that doesn't know its own address announces only its port. */

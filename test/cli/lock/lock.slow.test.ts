@@ -45,11 +45,11 @@ it('survives a lost connection, and stops the command and its children when the 
   const child = `require('child_process').spawn(process.execPath, ['-e', 'process.on("SIGTERM", () => {}); ${FOREVER}'], { stdio: 'inherit' })`;
   const running = cli.start(lock(...node(child)));
   await running.printed(/started/);
-  const connections = () =>
-    /total_connections_received:(\d+)/.exec(String(engine.call('INFO', 'stats')))?.[1];
-  const before = connections();
+  engine.call('CONFIG', 'RESETSTAT');
   engine.call('CLIENT', 'KILL', 'TYPE', 'normal');
-  await until('it to reconnect', () => connections() !== before);
+  await until('it to reconnect by itself', () =>
+    String(engine.call('INFO', 'commandstats')).includes('cmdstat_ping'),
+  );
   expect(await locks.forceRelease('job', { token: (await locks.inspect('job'))?.token ?? 0 })).toBe(true);
   // The output only ends when the child has exited, too.
   expect(await running.ended()).toMatchObject({
