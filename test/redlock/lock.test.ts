@@ -116,7 +116,7 @@ describe('an extension', () => {
     const lock = await client().acquire('a', TTL);
     await settled();
     for (const { engine } of nodes.slice(1)) engine.call('DEL', 'lock:{a}');
-    await expect(lock.extend()).rejects.toThrow('the lock on a is no longer held by a quorum');
+    await expect(lock.extend()).rejects.toThrow('the lock on a is no longer held in Redis');
     expect(lossOf(lock)?.verdicts.map(({ kind }) => kind)).toEqual(['granted', 'lost', 'lost']);
   });
 

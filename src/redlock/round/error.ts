@@ -101,7 +101,7 @@ export class LockLost extends Error {
 
 const LOSSES: Readonly<Record<LossReason, string>> = {
   expired: 'has expired',
-  lost: 'is no longer held by a quorum',
+  lost: 'is no longer held in Redis',
   released: 'was released',
 };
 

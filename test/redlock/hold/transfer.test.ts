@@ -21,6 +21,13 @@ describe.each([1, 3])('on %i servers', (count) => {
     await expect(pod().adopt(ticket)).rejects.toThrow(LockLost);
   });
 
+  it('the sender can take the lock back inside its callback', async () => {
+    const { pod } = serviceFixture(count);
+    const sender = pod();
+    await sender.tryUsing('job', async (lock) => sender.adopt(await lock.transfer(60_000), () => {}));
+    expect(await pod().inspect('job')).toBeUndefined();
+  });
+
   it('a job that is delivered three times at once runs once', async () => {
     const { truth, nodes, pod } = serviceFixture(count);
     const ticket = await (await pod().acquire('job')).transfer();
