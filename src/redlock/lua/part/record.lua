@@ -5,10 +5,11 @@
 -- ARGV[2]            the client's grace period, ms. The record must promise at least as much
 -- ARGV[3]            how long an unused fencing counter is kept, ms
 -- A script that needs `is_checked` and doesn't have it answers `unchecked`; the client runs check.lua and asks again.
-local record, idle_ms = KEYS[1], ARGV[3]
+-- Not every script needs all of these variables.
+local record, idle_ms = KEYS[1], ARGV[3] -- tidelock: ignore unused-local
 local kept = redis.call('HMGET', record, 'high', 'until', 'floor', 'grace')
-local high, until_ms, floor = tonumber(kept[1]), tonumber(kept[2]), tonumber(kept[3]) or 0
-local high_before = high
+local high, until_ms, floor = tonumber(kept[1]), tonumber(kept[2]), tonumber(kept[3]) or 0 -- tidelock: ignore unused-local
+local high_before = high -- tidelock: ignore unused-local
 local is_checked = kept[4] == ARGV[2] or (tonumber(kept[4]) or 0) > tonumber(ARGV[2])
 if ARGV[1] == 'witness' then
   is_checked = is_checked and redis.pcall('OBJECT', 'ENCODING', KEYS[2]) == 'raw'
