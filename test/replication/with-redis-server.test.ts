@@ -31,7 +31,9 @@ describe.skipIf(!oracleAvailable)('engines and redis-servers together (need redi
   it('hand over to each other with FAILOVER', async () => {
     const { engine, port } = await startEngine();
     const redis = await startRedis('--replicaof', '127.0.0.1', String(port));
-    await until('the replica to follow', async () => (await infoOfRedis(redis)).master_link_status === 'up');
+    await until('the replica to be online', () =>
+      String(engine.call('INFO', 'replication')).includes('=online'),
+    );
     engine.call('SET', 'k', 'v');
     expect(engine.call('FAILOVER', 'TO', '127.0.0.1', redis.port, 'TIMEOUT', 10_000)).toBe('OK');
     await until('the engine to follow', () => infoOf(engine).master_link_status === 'up');
