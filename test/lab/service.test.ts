@@ -23,6 +23,12 @@ describe('a service run', () => {
     expect(await traceOf(1)).toEqual(first);
   });
 
+  it('ends although a round keeps waiting with one millisecond left', async () => {
+    const { violations, counts } = await simulate(planFor(201_148, SHORT_RUNS));
+    expect(violations).toEqual([]);
+    expect(counts.grants).toBeGreaterThan(0);
+  });
+
   it('excuses two holders if the holder of a long lock misses the grace period', async () => {
     const faults = ['c1', 'c2'].map((node) => ({ kind: 'pause', node, atMs: 99, forMs: 2_000 }) as const);
     const limits = new Set<string | undefined>();

@@ -98,8 +98,11 @@ export class SharedTimer {
   }
 
   #fireDue(nowMs: number): void {
+    // Something that adds itself again waits for the next turn. Under a manual clock, this loop would never end otherwise.
+    const fired = new Set<Timed>();
     for (const timed of this.#waiting) {
-      if (timed.dueAtMs > nowMs) continue;
+      if (timed.dueAtMs > nowMs || fired.has(timed)) continue;
+      fired.add(timed);
       this.#waiting.delete(timed);
       timed.onDue();
     }
