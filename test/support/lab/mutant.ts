@@ -107,7 +107,7 @@ export const MUTANTS: readonly Mutant[] = [
     seenAt: 62,
     isSubtle: true,
     without: {
-      without: { scripts: edited(['tonumber(kept[3]) or 0\nlocal high_before', '0\nlocal high_before']) },
+      without: { scripts: edited(['tonumber(kept[2]), tonumber(kept[3]) or 0', 'tonumber(kept[2]), 0']) },
     },
     breaks: ['tokens'],
     locks: { maxTtlMs: 200 },
