@@ -69,6 +69,8 @@ export class RealIo {
 
   #sent(socket: Socket): void {
     if ('_isStdio' in socket) return;
+    // A child process's input, written by code that no caller started: esbuild, for example, answers a ping every second.
+    if (!socket.readable && !socket.destroyed && this.#stage.origin?.isRetired !== false) return;
     this.hasSockets = true;
     this.#unanswered.set(socket, this.#stage.context);
     this.#stage.stir();

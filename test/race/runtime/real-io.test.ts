@@ -1,4 +1,5 @@
 /** Callers that use real sockets, or wait for the thread pool. */
+import { spawn } from 'node:child_process';
 import { scrypt } from 'node:crypto';
 import { once } from 'node:events';
 import { createServer, get, type Server } from 'node:http';
@@ -43,6 +44,20 @@ it('waits for a socket instead of firing its timeout, and names it', async () =>
   expect(warn.mock.lastCall?.[0]).toMatch(
     /^explore\(\) at test\/race\/runtime\/real-io\.test\.ts:\d+ found no race, but/,
   );
+});
+
+it('does not blame the callers for what other code writes to a child process', async () => {
+  const child = spawn(process.execPath, ['-e', 'process.stdin.resume()']);
+  const pings = setInterval(() => child.stdin.write('ping'), 1);
+  onTestFinished(() => {
+    clearInterval(pings);
+    child.stdin.end();
+  });
+  const count = async (redis: Redis) => {
+    await promisify(scrypt)('password', 'salt', 8);
+    return redis.incr('visits');
+  };
+  expect(await explore({ clients: [count, count], seconds: 60 })).toMatchObject({ isComplete: true });
 });
 
 it('waits for the thread pool instead of firing a timeout', async () => {
