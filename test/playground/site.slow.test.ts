@@ -89,7 +89,7 @@ it.skipIf(chromiumPath === undefined)('finds words, and runs examples where they
     page.on('pageerror', ({ message }) => complaints.push(message));
     await page.goto(`${url}/index.html`);
     await page.keyboard.press('/');
-    await page.keyboard.type('debugger goes back');
+    await page.keyboard.type('debugger backwards');
     await page.locator('#found a').first().waitFor();
     await page.keyboard.press('Enter');
     await page.waitForURL(/debugger\.html/);

@@ -166,12 +166,8 @@ describe.skipIf(!oracleAvailable)('an instance that (needs redis-server)', () =>
     await (await new Redlock(engines).acquire('begin')).release();
     const { client } = await make(ends);
     const options = { restart: 'nothing', instanceTimeoutMs: 2_000, waitMs: 0, spareAfterMs: 0 } as const;
-    const locks = new Redlock([client, ...engines], options);
     const alone = new Redlock([client], options);
-    ends.push(
-      () => locks.close(),
-      () => alone.close(),
-    );
+    ends.push(() => alone.close());
 
     const refusal = await alone.acquire('a').catch((error: unknown) => error);
     expect(refusal).toBeInstanceOf(LockUnavailable);
@@ -179,6 +175,9 @@ describe.skipIf(!oracleAvailable)('an instance that (needs redis-server)', () =>
     expect(verdict).toMatchObject({ kind: 'down', cause: { message: expect.stringMatching(cause) } });
     expect((refusal as Error).message).toMatch(cause);
 
+    // A new client: the first may still be resending its release to a server that closes every connection.
+    const locks = new Redlock([(await make(ends)).client, ...engines], options);
+    ends.push(() => locks.close());
     const lock = await locks.acquire('a');
     expect(lock.verdicts.slice(1).map(({ kind }) => kind)).toEqual(['granted', 'granted']);
     await until('the verdict', () => lock.verdicts[0]?.kind === 'down');

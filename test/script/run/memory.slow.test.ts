@@ -17,7 +17,7 @@ const SCRIPTS = [
   `return #cjson.encode({string.rep('"', 1e8)})`,
   "return cjson.decode('[' .. string.rep('[],', 5e6) .. '1]')",
   "return #cmsgpack.unpack('\\221\\1\\0\\0\\0' .. string.rep('\\144', 2 ^ 24))",
-  "return #struct.pack(string.rep('x', 2e7))",
+  "return #struct.pack(string.rep('x', 6e7))",
   "return #string.format(string.rep('%%', 2e7))",
   "return string.match('a', string.rep('[ab]', 2e6))",
   "local s, t = 'x', {} for i = 1, 27 do s = s .. s end for i = 1, 20 do t[s .. i] = 1 end",
