@@ -146,13 +146,13 @@ export function waitRequest(claim: Claim, ttlMs: number, hint: number, place: Pl
 /** Takes a lock over from the holder that has transferred it. A TTL of 0 gives it back. */
 export function adoptRequest(
   claim: Claim,
-  ttlMs: number,
+  { ttlMs, tombstoneMs }: { readonly ttlMs: number; readonly tombstoneMs: number },
   sender: { readonly value: string; readonly token: number },
 ): Request {
   return {
     script: 'adopt',
     keys: allKeys(claim),
-    args: [...sizeAndValue(claim), String(ttlMs), sender.value, String(sender.token)],
+    args: [...sizeAndValue(claim), String(ttlMs), sender.value, String(sender.token), String(tombstoneMs)],
   };
 }
 

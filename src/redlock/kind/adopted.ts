@@ -42,11 +42,12 @@ export class AdoptedKind implements LockKind {
 
   ask(value: string): Ask {
     const { slot } = this.#ticket;
+    const { tombstoneMs } = this.#context.settings;
     const claim: Claim = { resources: this.#keys, value, ...(slot !== undefined && { slot }) };
     return {
       claim,
-      request: adoptRequest(claim, this.#ttlMs, this.#ticket),
-      undo: adoptRequest(claim, 0, this.#ticket),
+      request: adoptRequest(claim, { ttlMs: this.#ttlMs, tombstoneMs }, this.#ticket),
+      undo: adoptRequest(claim, { ttlMs: 0, tombstoneMs }, this.#ticket),
     };
   }
 
