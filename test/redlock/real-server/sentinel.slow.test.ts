@@ -78,7 +78,12 @@ describe.skipIf(!oracleAvailable)('one Redis behind three sentinels (needs redis
     'gives no second lock where the replica missed the first: it waits it out',
     async (stage) => {
       const wary: RedlockOptions = { ttlMs: 4_000, maxTtlMs: 4_000 };
-      const locks = stage.client(wary);
+      // This holder never finds the new master, so it can't reclaim its lock there.
+      const stranded = new Redis({ port: stage.master.port, retryStrategy: () => null }).on(
+        'error',
+        () => {},
+      );
+      const locks = new Redlock([stranded], wary);
       await (await locks.acquire('begin')).release();
       await until('the replica to have the record', async () =>
         (await stage.replica.call('EXISTS', 'lock:record')).includes('1'),
