@@ -14,7 +14,7 @@ const SYNCED: Readonly<Record<string, string>> = {
   'no-appendfsync-on-rewrite': 'no',
 };
 
-/** What an Instance can find out about its server outside of scripts. */
+/** The Instance methods that query the server directly instead of through a script. */
 export function factsOf(send: Send): Required<Pick<Instance, 'syncedRun' | 'info'>> {
   return { syncedRun: () => syncedRunOf(send), info: async () => String(await send(['INFO'])) };
 }

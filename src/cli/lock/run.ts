@@ -15,7 +15,7 @@ interface RunOptions extends ServerOptions {
   readonly label?: string;
 }
 
-/** Those of sysexits.h, and of a shell. */
+/** Exit codes from sysexits.h; 127 is the shell's code for a missing command. */
 const EXIT = { unavailable: 69, lost: 70, held: 75, notStarted: 127 };
 const KILL_AFTER_MS = 5_000;
 

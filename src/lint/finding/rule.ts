@@ -10,7 +10,7 @@ export type Severity = 'error' | 'warning';
 /** The description of a rule. */
 export interface Rule {
   readonly severity: Severity;
-  /** What the rule reports, in one line. */
+  /** A one-line description of the rule. */
   readonly summary: string;
   /** The rule is off unless you turn it on. */
   readonly isOptional?: true;

@@ -117,7 +117,7 @@ interface ReadFiles {
   readonly scripts: ReadonlyMap<string, WholeScript>;
   /** Lua that does not mention Redis, and may be a part of scripts. */
   readonly others: readonly string[];
-  /** Those of programs. */
+  /** The text of the JavaScript and TypeScript files. */
   readonly sources: ReadonlyMap<string, string>;
   readonly failures: readonly string[];
 }

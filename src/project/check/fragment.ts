@@ -75,7 +75,7 @@ function declaredBy(statement: Statement): readonly string[] {
   return statement.kind === 'assignment' ? statement.targets.map((target) => memberName(target) ?? '') : [];
 }
 
-/** What the application shows about a text: it is run as it is, it is joined with unknown code, or neither. */
+/** How the application uses a string: as a complete script, concatenated with unknown code, or in an unknown way. */
 export type Usage = 'whole' | 'joined' | 'unknown';
 
 export class Fragments {

@@ -12,7 +12,7 @@ export class ImportAliases {
     this.#root = resolve(root);
   }
 
-  /** The paths that a name may mean in a folder, the likeliest first, perhaps without an ending. All are from the root. */
+  /** Candidate paths for an import in a directory, most likely first. They are relative to the root, and may lack an extension. */
   pathsOf(name: string, folder: string): readonly string[] {
     const from = resolve(this.#root, folder);
     const aliased = this.#matcherFor(from)(name);

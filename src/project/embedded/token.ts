@@ -18,7 +18,7 @@ export interface StringToken {
   /** With its quotes. */
   readonly start: number;
   readonly end: number;
-  /** What stands between the quotes; in a template, also the tokens of what it takes in by `${…}`. */
+  /** The content between the quotes. A template also has the tokens of each `${…}` expression. */
   readonly parts: readonly (Span | readonly Token[])[];
   /** A backslash is one. */
   readonly isRaw: boolean;

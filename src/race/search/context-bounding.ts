@@ -35,7 +35,7 @@ interface Edge {
   readonly move: Move;
   readonly to: State;
   readonly footprint: Footprint;
-  /** What the caller did next. It reveals shared state that the footprint doesn't show. */
+  /** The caller's next action, which reveals shared state that the footprint doesn't show. */
   readonly reaction: string;
 }
 
