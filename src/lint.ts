@@ -1,4 +1,7 @@
-/** `tidelock/lint`: static checks for Redis scripts, one at a time or for a whole project. */
+/**
+ * `tidelock/lint`: a linter for Redis Lua scripts. It checks a single script or a whole project, without running
+ * anything.
+ */
 
 export type { Edit, Fix } from './lint/finding/fix.ts';
 export type { Rule, RuleName, Severity } from './lint/finding/rule.ts';

@@ -1,4 +1,4 @@
-/** `tidelock/scripts`: your Lua scripts as functions, for any client. */
+/** `tidelock/scripts`: call your Lua scripts as typed functions, with ioredis, node-redis, Upstash or an `Engine`. */
 
 export type { Word } from './engine/plain-reply.ts';
 export type { ScriptClient, ScriptPipeline } from './typed-script/call.ts';

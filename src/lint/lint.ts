@@ -26,16 +26,17 @@ import { Misread, readTokens } from './syntax/token-list.ts';
 import type { Chunk } from './syntax/tree.ts';
 import type { Frame, Settings } from './value/frame.ts';
 
-/** Something that is wrong in a script. */
+/** A diagnostic: one problem that the linter found in a script. */
 export interface Finding {
-  /** From 1. */
+  /** The line number, starting at 1. */
   readonly line: number;
-  /** From 1, in characters. */
+  /** The column in characters, starting at 1. */
   readonly column: number;
-  /** An error fails when the line runs; a warning runs, but probably not as meant. */
+  /** An `error` fails when the line runs. A `warning` runs, but probably not as you intended. */
   readonly severity: Severity;
-  /** The name of the rule, for comments that silence it. */
+  /** The rule that reported the problem. Use this name to configure the rule, or in a `-- tidelock: ignore` comment. */
   readonly rule: RuleName;
+  /** What is wrong and how to fix it. The wording may change between releases, so match on `rule` instead. */
   readonly message: string;
 }
 
@@ -44,18 +45,37 @@ export interface Diagnostic extends Finding, Omit<Details, 'fix'> {
   readonly fix?: Fix<Place> | undefined;
 }
 
-/** Options of `lintScript`. */
+/** Options for `lintScript`. */
 export interface LintOptions {
   /**
-   * Where the script must run, with commas if there are several: versions such as `redis7.2` and `valkey8`, whose newer commands and
-   * options are errors, and services and other servers such as `cluster` and `dragonfly`. Default: all that Redis has.
+   * The servers that the script must run on, separated by commas, such as `'redis7.2,cluster'`.
+   *
+   * With a version (`redis7.2`, `valkey8`), newer commands and options are errors. With a service or another kind of
+   * server (`cluster`, `elasticache-serverless`, `dragonfly`), the linter reports what that target rejects or runs
+   * differently.
+   *
+   * @defaultValue No target: every command and option that tidelock knows is accepted.
    */
   readonly target?: string;
-  /** Global variables that something adds to the script before it is sent. */
+  /**
+   * Names of variables that your code adds to the script before sending it, so that the linter doesn't report them as
+   * unknown globals.
+   *
+   * @defaultValue `[]`
+   */
   readonly globals?: readonly string[];
-  /** Rules that are not used. */
+  /**
+   * Rules to turn off. This takes precedence over `rules`.
+   *
+   * @defaultValue `[]`
+   */
   readonly ignore?: readonly RuleName[];
-  /** How bad the findings of a rule are, or `off`. This also turns on rules that are off by default. */
+  /**
+   * Sets the severity of individual rules, or turns them off, as in `{ 'unused-local': 'off' }`. Giving a severity to a
+   * rule that is off by default turns it on.
+   *
+   * @defaultValue `{}`
+   */
   readonly rules?: Readonly<Partial<Record<RuleName, Severity | 'off'>>>;
 }
 
@@ -63,15 +83,22 @@ const SEVERITIES: readonly string[] = ['error', 'warning', 'off'];
 const OPTIONS = optionNames<LintOptions>({ target: true, globals: true, ignore: true, rules: true });
 
 /**
- * Finds what would fail in a script for EVAL, or in a library for FUNCTION LOAD (`#!lua name=…`), and what runs otherwise than
- * it looks. The script does not run. Findings are in the order of their lines.
+ * Lints one Lua script for `EVAL`, or one function library for `FUNCTION LOAD` (which starts with `#!lua name=…`),
+ * without running it.
  *
+ * It doesn't read `tidelock.lint.json`. To check files with your project's configuration, use `lintProject`.
+ *
+ * @param source The Lua source, as a string or as bytes.
+ * @returns The diagnostics in source order, or an empty array if the script is clean.
+ * @throws TypeError if an option, rule, severity or target is unknown.
+ *
+ * @example
  * ```ts
- * lintScript("if redis.call('EXISTS', KEYS[1]) then return 1 end");
- * // [{ line: 1, column: 4, severity: 'warning', rule: 'always-true', message: 'EXISTS replies with a number, …' }]
- * ```
+ * import { lintScript } from 'tidelock/lint';
  *
- * @throws TypeError for an unknown option or target
+ * lintScript("if redis.call('EXISTS', KEYS[1]) then return 1 end");
+ * // [{ line: 1, column: 4, severity: 'warning', rule: 'always-true', message: '…' }]
+ * ```
  */
 export function lintScript(source: string | Uint8Array, options: LintOptions = {}): readonly Finding[] {
   const found = scriptLinter(options)(typeof source === 'string' ? fromText(source) : fromBuffer(source));

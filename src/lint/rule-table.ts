@@ -48,7 +48,14 @@ import { VALUE_IN_KEYS } from './rule/value-in-keys.ts';
 import { WHOLE_COLLECTION } from './rule/whole-collection.ts';
 import { WRITE_IN_READONLY } from './rule/write-in-readonly.ts';
 
-/** All rules by name. */
+/**
+ * All lint rules by name, each with its default severity and a one-line summary.
+ *
+ * @example
+ * ```ts
+ * for (const [name, { severity, summary }] of Object.entries(RULES)) console.log(`${name} (${severity}): ${summary}`);
+ * ```
+ */
 export const RULES: Readonly<Record<RuleName, Rule>> = {
   syntax: SYNTAX,
   'first-line': FIRST_LINE,

@@ -10,10 +10,13 @@ import { isNoScript } from '../client/reply-word.ts';
 import { evaluateOnUpstash, isUpstash, type UpstashClient } from '../client/upstash.ts';
 import type { Words } from './argument.ts';
 
-/** A client of ioredis, iovalkey or node-redis 4 and later, also for a cluster or with Sentinel; of @upstash/redis; or an `Engine`. */
+/**
+ * A client that can run a script: ioredis, iovalkey or node-redis 4 and later (standalone, cluster or Sentinel),
+ * `@upstash/redis`, or an `Engine`.
+ */
 export type ScriptClient = EvalClient | NodeRedisClient | UpstashClient | EmbeddedEngine;
 
-/** What `pipeline()` or `multi()` of such a client returns. */
+/** A pipeline or transaction, as returned by a client's `pipeline()` or `multi()`. */
 export type ScriptPipeline =
   | { eval(source: string, numberOfKeys: number, ...words: string[]): unknown }
   | { eval(source: string, keys: string[], args: string[]): unknown }

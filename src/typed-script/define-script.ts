@@ -9,24 +9,33 @@ import { bufferView } from './buffer-view.ts';
 import { type ScriptClient, type ScriptPipeline, sendIn, sendTo } from './call.ts';
 import { type FilePart, withPlaces } from './error-place.ts';
 
-/** What a script consists of. */
+/** Describes a Lua script for `defineScript`. */
 export interface ScriptDefinition {
-  /** How errors call it: usually the path of its file. */
+  /** The name that error messages use for the script, usually the path of its file. */
   readonly name: string;
-  /** The Lua source. */
+  /** The Lua source code. */
   readonly source: string;
-  /** How many keys it has; `list` if that differs from call to call: then the first argument is a list of the keys. */
+  /**
+   * The number of keys that the script takes. Use `'list'` if the number varies: you then pass the keys as one array,
+   * right after the client.
+   */
   readonly keys: number | 'list';
   /**
-   * How many arguments must be given. After them, `undefined` is the same as nothing, as for optional parameters. By default,
-   * it is refused everywhere.
+   * The number of arguments (`ARGV`) that every call must pass. Later arguments are optional: trailing `undefined`
+   * values there are left out.
+   *
+   * @defaultValue `undefined` is rejected in every position.
    */
   readonly requiredArgs?: number;
-  /** The files of which the source consists, if there are several, so that errors name the right one. */
+  /**
+   * The files that the source was assembled from, in order, so that errors point at the right file and line.
+   *
+   * @defaultValue The whole source is one file, called `name`.
+   */
   readonly files?: readonly FilePart[];
 }
 
-/** A reply with Buffers in place of text. */
+/** The type of a reply in which every string is a `Buffer`, as returned by a script's `buffer` method. */
 export type BufferReply<Reply> = Reply extends string
   ? Buffer
   : Reply extends readonly unknown[]
@@ -34,37 +43,70 @@ export type BufferReply<Reply> = Reply extends string
     : Reply;
 
 /**
- * A script as a function: first the client, then keys and arguments. `Args` are their types, and `Reply` is what it resolves
- * with.
+ * A Lua script that you can call as a function. Pass the client first, then the keys, then the arguments.
+ *
+ * @typeParam Args The types of the keys and arguments.
+ * @typeParam Reply The type of the reply.
  */
 export interface ClientScript<Args extends readonly unknown[] = readonly Word[], Reply = unknown> {
   /**
-   * Runs the script. It is sent by its digest, and as a whole to a server that does not know it yet, as after a restart or a
-   * failover. Rejects with the client's error, in which the places are those in your files.
+   * Runs the script with `EVALSHA`. If the server doesn't have it cached, for example after a restart or failover, the
+   * script is sent again with `EVAL`.
+   *
+   * @throws The client's own error if the script fails, with `user_script:N` replaced by your file and line.
+   * @throws TypeError if a key is missing, or if a key or argument isn't a string, a number or bytes.
    */
   (client: ScriptClient, ...args: Args): Promise<Reply>;
-  /** As the call itself, with Buffers for all text of the reply: for a script that replies with bytes. */
+  /**
+   * Runs the script, and returns every string in the reply as a `Buffer`. Use it for binary replies, which decoding as
+   * UTF-8 would corrupt.
+   *
+   * @throws TypeError if the client can't return Buffers, which is the case for `@upstash/redis`.
+   *
+   * @example
+   * ```ts
+   * const packed = await loadJob.buffer(redis, 'job:7');
+   * ```
+   */
   buffer(client: ScriptClient, ...args: Args): Promise<BufferReply<Reply>>;
-  /** Adds it to a pipeline or a transaction: as a whole, because there it could not be sent again. */
+  /**
+   * Adds the script to a pipeline or transaction. It always sends the full source with `EVAL`, because a queued
+   * `EVALSHA` can't be retried.
+   *
+   * @throws TypeError if a key is missing, or if a key or argument isn't a string, a number or bytes.
+   *
+   * @example
+   * ```ts
+   * const batch = redis.multi();
+   * take.addTo(batch, 'bucket:7', 3);
+   * await batch.exec();
+   * ```
+   */
   addTo(pipeline: ScriptPipeline, ...args: Args): void;
+  /** The Lua source code. */
   readonly source: string;
-  /** The digest for EVALSHA. */
+  /** The SHA1 digest of the source, as used by `EVALSHA`. */
   readonly sha1: string;
 }
 
 /**
- * Makes a function of a script.
+ * Turns a Lua script into a typed function that runs it on the client you pass. `tidelock bundle` can generate these
+ * definitions from your Lua files.
  *
+ * @throws TypeError if `keys` is neither a non-negative integer nor `'list'`.
+ *
+ * @example
  * ```ts
+ * import { Redis } from 'ioredis';
+ * import { defineScript } from 'tidelock/scripts';
+ *
  * const take = defineScript<[bucket: string, count: number], number>({
  *   name: 'take',
  *   source: "return redis.call('DECRBY', KEYS[1], ARGV[1])",
  *   keys: 1,
  * });
- * await take(redis, 'bucket:7', 3); // redis: a client of ioredis or node-redis, or an Engine
+ * const left = await take(new Redis(), 'bucket:7', 3);
  * ```
- *
- * @throws TypeError if the number of keys is none
  */
 export function defineScript<Args extends readonly unknown[] = readonly Word[], Reply = unknown>(
   definition: ScriptDefinition,

@@ -4,12 +4,13 @@
  */
 import { isError } from '../base/error.ts';
 
-/** A part of a script, and the file that it comes from. */
+/** Maps a run of lines in an assembled script back to the file they came from. */
 export interface FilePart {
-  /** The line of the script at which it begins, from 1. */
+  /** The line of the assembled script where this part begins, starting at 1. */
   readonly from: number;
+  /** The path of the file, as errors should show it. */
   readonly file: string;
-  /** The line of the file that this is. */
+  /** The line in `file` where this part begins, starting at 1. */
   readonly line: number;
 }
 

@@ -1,16 +1,27 @@
 /** Quick fixes: the edits that remove a diagnostic, for rules that know the right change. */
 import type { Span } from '../syntax/tree.ts';
 
-/** Replaces the text from `start` up to `end`. Rules use offsets; results have lines and columns. */
+/**
+ * One text replacement in a quick fix. `Position` is an offset in the script, or a file, line and column in the results
+ * of `lintProject`.
+ */
 export interface Edit<Position = number> {
+  /** The start of the text to replace. */
   readonly start: Position;
+  /** The end of the text to replace (exclusive). It equals `start` for an insertion. */
   readonly end: Position;
+  /** The replacement text. */
   readonly text: string;
 }
 
-/** A change that removes a diagnostic. Its edits are in source order and do not overlap. */
+/**
+ * A quick fix: the edits that correct the problem a diagnostic reports. The edits are in source order and don't
+ * overlap.
+ */
 export interface Fix<Position = number> {
+  /** A short label for a menu, such as `Compare with false`. */
   readonly title: string;
+  /** The edits to apply together. */
   readonly edits: readonly Edit<Position>[];
 }
 

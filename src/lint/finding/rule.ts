@@ -4,15 +4,18 @@
  */
 import type { Fix } from './fix.ts';
 
-/** An error fails when its line runs. A warning runs, but probably not as intended. */
+/**
+ * How serious a diagnostic is. An `error` fails when its line runs. A `warning` runs, but probably not as you intended.
+ */
 export type Severity = 'error' | 'warning';
 
-/** The description of a rule. */
+/** Describes a lint rule. `RULES` contains one for each rule name. */
 export interface Rule {
+  /** The default severity. */
   readonly severity: Severity;
-  /** A one-line description of the rule. */
+  /** One line that says what the rule reports. */
   readonly summary: string;
-  /** The rule is off unless you turn it on. */
+  /** Set if the rule is off until you turn it on with the `rules` option. */
   readonly isOptional?: true;
 }
 
@@ -20,7 +23,7 @@ export const error = (summary: string): Rule => ({ severity: 'error', summary })
 export const warning = (summary: string): Rule => ({ severity: 'warning', summary });
 export const optional = (summary: string): Rule => ({ ...warning(summary), isOptional: true });
 
-/** The name of a rule. */
+/** The name of a lint rule, as used in the `rules` option and in `-- tidelock: ignore` comments. */
 export type RuleName =
   | 'syntax'
   | 'first-line'

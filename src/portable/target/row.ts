@@ -67,7 +67,10 @@ export interface Fact {
 /** Names that have a fact in common, separated by spaces. */
 export type Named = readonly (readonly [names: string, fact: Fact])[];
 
-/** As the vendors write them, in small letters. */
+/**
+ * A cluster, managed service or Redis-compatible server whose restrictions on scripts tidelock knows. `cluster` means
+ * Redis Cluster or Valkey Cluster, and `redis-enterprise` is an alias for `redis-cloud`.
+ */
 export type TargetName =
   | 'cluster'
   | 'elasticache-serverless'

@@ -8,23 +8,41 @@ import { checkFiles } from './check-files.ts';
 import { Linters } from './config-file.ts';
 import type { FileDiagnostic } from './file-diagnostic.ts';
 
-/** Options of `lintProject`. They override those in `tidelock.lint.json`. */
+/**
+ * Options for `lintProject`. They override the settings in `tidelock.lint.json`, except that `globals` are added to the
+ * configured ones.
+ */
 export interface LintProjectOptions extends LintOptions {
-  /** The language of files with an unknown extension: `python`, `go`, `java`, `csharp`, `ruby` or `php`. */
+  /**
+   * The programming language of files whose extension the linter doesn't recognise: `python`, `go`, `java`, `csharp`,
+   * `ruby` or `php`.
+   *
+   * @defaultValue Such files are read as Lua.
+   */
   readonly language?: string;
-  /** Contents to use instead of the files on disk, by path, such as an editor's unsaved changes. */
+  /**
+   * File contents to check instead of what is on disk, keyed by path. Use it for an editor's unsaved changes.
+   *
+   * @defaultValue `{}`
+   */
   readonly contents?: Readonly<Record<string, string>>;
 }
 
 /** The result of `lintProject`. */
 export interface LintProjectResult {
-  /** File by file, in source order. Every script that was skipped has a diagnostic of the rule `not-checked`. */
+  /**
+   * The diagnostics, grouped by file and in source order. A script that had to be skipped gets a `not-checked`
+   * diagnostic.
+   */
   readonly diagnostics: readonly FileDiagnostic[];
-  /** The number of files with scripts. */
+  /** The number of files that contain scripts. */
   readonly fileCount: number;
-  /** A message for each file that could not be read. If there are any, the check is incomplete. */
+  /** One message for each file that couldn't be read. If there are any, the check is incomplete. */
   readonly failures: readonly string[];
-  /** A message for each pattern without files, and for each configured directory that does not exist. */
+  /**
+   * One message for each path or pattern that matched no files, and for each directory in `tidelock.lint.json` that
+   * doesn't exist.
+   */
   readonly notices: readonly string[];
 }
 
@@ -38,16 +56,21 @@ const OPTIONS = optionNames<LintProjectOptions>({
 });
 
 /**
- * Checks Lua files and the scripts in the strings of source files, as `tidelock lint` does. `paths` are files, directories or
- * glob patterns, relative to the working directory, which is also where the search for `tidelock.lint.json` starts.
+ * Lints a project as `tidelock lint` does: its Lua files, and the scripts in the strings of its source files.
  *
+ * Settings come from `tidelock.lint.json` in the working directory, or in the nearest parent directory that has one.
+ *
+ * @param paths Files, directories or glob patterns, relative to the working directory. The default is `['.']`.
+ * @throws Error if a named file doesn't exist, no path matches any file, or the configuration is invalid.
+ * @throws TypeError if an option, rule, target or language is unknown.
+ *
+ * @example
  * ```ts
+ * import { lintProject } from 'tidelock/lint';
+ *
  * const { diagnostics } = await lintProject(['src'], { target: 'cluster' });
  * for (const { file, line, message } of diagnostics) console.log(`${file}:${line} ${message}`);
  * ```
- *
- * @throws Error if a named file does not exist, no path matches a file, or the configuration is invalid
- * @throws TypeError for an unknown option, rule or target
  */
 export async function lintProject(
   paths: readonly string[] = ['.'],

@@ -5,13 +5,13 @@ import type { Diagnostic, Finding } from '../../lint/lint.ts';
 import { translateOpeningLine } from '../../lint/rule/syntax.ts';
 import type { FilePlace } from '../embedded/text.ts';
 
-/** A problem in a file of the project. */
+/** A diagnostic from `lintProject`: a problem, the file that contains it, and a quick fix if there is one. */
 export interface FileDiagnostic extends Finding {
-  /** The path as it was given, with forward slashes. */
+  /** The file's path as you passed it, with forward slashes. */
   readonly file: string;
-  /** The script does not compile, so no other rule has run on it. */
+  /** Set if the script doesn't compile. No other rule has checked it, so there may be more problems. */
   readonly isFatal?: boolean;
-  /** A change that removes the problem. Lines and columns count from 1, and `end` is exclusive. */
+  /** A quick fix, if the rule offers one. Lines and columns start at 1, and each edit's `end` is exclusive. */
   readonly fix?: Fix<FilePlace>;
 }
 

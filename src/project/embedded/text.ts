@@ -1,12 +1,12 @@
 /** Texts that a program puts together: what is known of them, and where in the user's files each character stands. */
 
-/** A place in a file of the user. */
+/** A position in one of your files. */
 export interface FilePlace {
-  /** The path as it was given, with `/`. */
+  /** The file's path as you passed it, with forward slashes. */
   readonly file: string;
-  /** From 1. */
+  /** The line number, starting at 1. */
   readonly line: number;
-  /** From 1, in characters. */
+  /** The column in characters, starting at 1. */
   readonly column: number;
 }
 
