@@ -1,6 +1,7 @@
 /**
- * Error objects with a metatable, and read-only ones such as `string`. The server's error handler is Lua code that
- * writes to the object and reads from it, so metamethods run and writing may fail: both can change the reply.
+ * Builds the reply for a script that failed with an unusual error object: a table with a metatable, or a read-only one
+ * such as `string`. redis-server's error handler is Lua code that writes to the object and reads from it, so
+ * metamethods run and the writes can fail. Both affect the reply.
  */
 import { bytes } from '../base/bytes.ts';
 import { untilNul } from '../base/error-reply.ts';
@@ -9,19 +10,25 @@ import { fieldTable, LuaError, LuaTable, type LuaValue, type LuaVm, listOf, Unwi
 import { errorLine } from './from-lua.ts';
 import { sourceOf } from './sandbox.ts';
 
-/** The part of the server's error handler that a metatable can notice: two assignments, in its lines 10 and 11. */
+/** The part of redis-server's error handler that a metatable can observe: two assignments, on lines 10 and 11. */
 const HANDLER = `local error, source, line = ...${'\n'.repeat(9)}error.source = source
 error.line = line`;
 export const HANDLER_NAME = '@err_handler_def';
-/** What the server then reads from the object. */
+/** Reads the fields that redis-server reads from the object after the handler has run. */
 const READER =
   'local error = ... return error.err, error.source, error.line, error.ignore_error_stats_update';
-/** A handler that fails is called again with its own error, in the server until C's stack is full. */
+/** A handler that fails is called again with its own error. redis-server repeats this until the C stack overflows. */
 const MOST_FAILURES = 99;
-/** A metamethod that takes longer is stopped and ignored: SCRIPT KILL could not stop it, because the script is over. */
+/**
+ * Fuel limit for a metamethod, after which it is stopped and ignored. SCRIPT KILL couldn't stop it, because the script
+ * has ended.
+ */
 const FUEL = 1_000_000;
 
-/** The reply of a script or function that ended with such an object as its error; `who` is its name, as errors have it. */
+/**
+ * Builds the error reply for such an object. `who` is the script's SHA1 or the function's name, as formatted in error
+ * messages.
+ */
 export function objectReply(vm: LuaVm, error: LuaError, who: string): ErrorReply {
   vm.onFuel = () => {
     throw new Unwind('the script is over');
@@ -33,7 +40,7 @@ export function objectReply(vm: LuaVm, error: LuaError, who: string): ErrorReply
   return new ErrorReply(errorLine(untilNul(text) + where), isCounted === true);
 }
 
-/** The object after the handler has run, or the error of the handler itself. */
+/** Runs the error handler on the object and returns the object, or the handler's own error if it failed. */
 function handledObject(vm: LuaVm, error: LuaError): LuaTable {
   const handler = vm.compile(HANDLER, HANDLER_NAME);
   let last = error;
@@ -60,7 +67,7 @@ function fieldsOf(vm: LuaVm, object: LuaTable): readonly LuaValue[] {
   return fields;
 }
 
-/** The Lua error of a call; undefined if there was none, or if the call was stopped. */
+/** Runs `call` and returns its Lua error. Returns undefined if it succeeded or ran out of fuel. */
 function failureOf(vm: LuaVm, call: () => void): LuaError | undefined {
   vm.fuel = FUEL;
   try {
@@ -77,7 +84,7 @@ export function isText(value: LuaValue): value is string | number {
   return typeof value === 'string' || typeof value === 'number';
 }
 
-/** The text of an error's field `err`. */
+/** Converts an error table's `err` field to a message. */
 export function textOf(vm: LuaVm, err: LuaValue): string {
   return isText(err) ? vm.host.rawText(err) : 'ERR (error object is a table value)';
 }

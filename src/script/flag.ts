@@ -12,19 +12,22 @@ export const SCRIPT_FLAGS = [
 
 export type ScriptFlag = (typeof SCRIPT_FLAGS)[number];
 
-/** The flag of this name, if the server has one. */
+/** Looks up a flag by name. Returns undefined if the emulated server doesn't support it. */
 export function flagNamed(name: string, acceptsKeyLocking = false): ScriptFlag | undefined {
   if (name === 'allow-key-locking' && !acceptsKeyLocking) return undefined;
   return SCRIPT_FLAGS.find((flag) => flag === name);
 }
 
-/** How a script with these flags runs on a node of a cluster: not at all, with keys of one slot, or of several. */
+/**
+ * How a script with these flags runs on a cluster node: not at all, with keys from one slot, or with keys from any
+ * slots.
+ */
 export function inCluster(flags: ReadonlySet<ScriptFlag>): 'refuse' | 'one slot' | 'any slots' {
   if (flags.has('no-cluster')) return 'refuse';
   return flags.has('allow-cross-slot-keys') ? 'any slots' : 'one slot';
 }
 
-/** Whether a script with these flags may run when memory is short. One that does not write always may. */
+/** Whether a script with these flags may run when the server is over `maxmemory`. Read-only scripts always may. */
 export function whenShortOfMemory(flags: ReadonlySet<ScriptFlag>): 'refuse' | 'allow' {
   return flags.has('allow-oom') || flags.has('no-writes') ? 'allow' : 'refuse';
 }

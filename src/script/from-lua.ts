@@ -1,6 +1,6 @@
 /**
- * Converts what a script returns into a reply. Metatables are ignored. Not recursive, because a script may nest tables
- * as deep as the server's Lua stack allows.
+ * Converts a script's return value to a reply, ignoring metatables (luaReplyToRedisReply in redis-server). The
+ * conversion is iterative, because tables may be nested as deeply as redis-server's Lua stack allows.
  */
 import { type ByteString, bytes } from '../base/bytes.ts';
 import { oneLine, untilNul } from '../base/error-reply.ts';
@@ -18,38 +18,44 @@ import {
 import { LuaTable, type LuaValue } from '../vm/index.ts';
 import { stopForMemory } from './run-budget.ts';
 
-/** Size of the server's Lua stack: deeper values are replaced by an error. */
+/** Size of redis-server's Lua stack. Values nested more deeply are replaced by an error. */
 const MAX_STACK = 7995;
-/** How many places of the stack the server uses for a table in a map: as a value, and as a key. */
+/** Lua stack slots that redis-server uses per level of nesting in a map, for a value and for a key. */
 const VALUE_STACK = 3;
 const KEY_STACK = 4;
 const TOO_DEEP = new ErrorReply('ERR reached lua stack limit');
-/** The heap is checked after this many items. */
+/** Number of converted items between heap checks. */
 const ITEMS_PER_CHECK = 2 ** 15;
-/** Room that must remain for each item so far: arrays grow by copying, and `engine.eval` copies the whole reply. */
+/**
+ * Free heap required per item converted so far, because arrays grow by copying and `engine.eval` copies the whole
+ * reply.
+ */
 const BYTES_PER_ITEM = 16;
 const INT64_MIN = -(2n ** 63n);
 
-/** A table whose contents must still be converted. */
+/** A table whose contents are still to be converted. */
 interface Pending {
   readonly kind: 'list' | 'map' | 'set';
   readonly table: LuaTable;
   readonly into: Reply[];
-  /** Places of the Lua stack below it. */
+  /** Number of Lua stack slots that redis-server would be using at this depth. */
   readonly stack: number;
 }
 
 /**
- * Converts a returned value. Booleans depend on `resp`, which the script can choose with redis.setresp.
- * @throws Unwind `not enough memory`: a table that occurs many times is copied each time, so a reply can be far larger
- * than the script's own data
+ * Converts a script's return value. Booleans depend on `resp`, which the script selects with `redis.setresp`.
+ * @throws Unwind `not enough memory` if the reply doesn't fit in the heap. A table is copied for each reference to it,
+ * so a reply can be far larger than the script's own data.
  */
 export function fromLua(value: LuaValue, resp: 2 | 3): Reply {
   if (!(value instanceof LuaTable)) return fromPlain(value, resp);
   return fromFlatList(value, resp) ?? new Conversion(resp).convert(value);
 }
 
-/** Converts a list without tables in it, which is what most scripts return. Undefined for any other table. */
+/**
+ * Fast path for an array with no nested tables, which is what most scripts return. Returns undefined for any other
+ * table.
+ */
 function fromFlatList(table: LuaTable, resp: 2 | 3): Reply | undefined {
   if (hasFields(table)) return undefined;
   const { array, arraySize } = table;
@@ -70,7 +76,7 @@ function fromPlain(value: LuaValue, resp: 2 | 3): Reply {
   return null;
 }
 
-/** C's conversion to a 64-bit integer: rounds toward zero; what does not fit becomes the smallest integer. */
+/** Casts to a 64-bit integer as C does on x86-64: rounds toward zero, and out-of-range values become INT64_MIN. */
 function truncated(value: number): number | bigint {
   const whole = Math.trunc(value);
   if (Number.isSafeInteger(whole)) return whole === 0 ? 0 : whole;
@@ -107,7 +113,7 @@ class Conversion {
     if (heapRoomBytes(neededBytes) < neededBytes) stopForMemory();
   }
 
-  /** Makes the reply of a table; its contents are added later. */
+  /** Creates the reply for a table. The contents of arrays, maps and sets are queued and filled in later. */
   #begin(table: LuaTable, stack: number): Reply {
     return simpleFromTable(table) ?? this.#container(table, stack) ?? this.#list(table, stack);
   }
@@ -132,7 +138,7 @@ class Conversion {
     return into;
   }
 
-  /** Elements from 1 up to the first nil. */
+  /** Converts the elements from index 1 up to the first nil. */
   #fillList({ table, into, stack }: Pending): void {
     for (let i = 1; ; i++) {
       const value = table.getNumber(i);
@@ -150,12 +156,15 @@ class Conversion {
   }
 }
 
-/** Whether a table has a hash part. Without one it has no fields such as `err`; most lists have none. */
+/** Whether a table has a hash part. Most arrays don't, and so can't have fields such as `err`. */
 function hasFields(table: LuaTable): boolean {
   return table.mask !== 0 || table.nodes[0] !== undefined;
 }
 
-/** Replies that contain no others, checked in the server's order. */
+/**
+ * Converts tables that stand for scalar replies, such as `{ok=…}`. Fields are checked in the same order as in
+ * redis-server.
+ */
 function simpleFromTable(table: LuaTable): Reply | undefined {
   if (!hasFields(table)) return undefined;
   const err = table.get('err');
@@ -175,7 +184,7 @@ function errorFromTable(err: string, table: LuaTable): ErrorReply {
   return new ErrorReply(errorLine(err), isCounted);
 }
 
-/** The text of an error in one line: line breaks at the end are removed, others become spaces. */
+/** Makes an error message a single line: trailing line breaks are removed, and others become spaces. */
 export function errorLine(text: string): string {
   return oneLine(untilNul(text).replace(/[\r\n]+$/, ''));
 }

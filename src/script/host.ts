@@ -1,17 +1,17 @@
 /**
- * ScriptHost: what scripts need of the engine: commands, a clock, random numbers. Nothing in src/script knows the
- * engine; the implementation is core/run/script-caller.ts.
+ * The interface that scripts need from the engine: commands, a clock and random numbers. Nothing in src/script depends
+ * on the engine itself. The implementation is in core/run/script-caller.ts.
  */
 import type { ByteString } from '../base/bytes.ts';
 import type { ErrorReply, Reply } from '../base/reply.ts';
 import type { ServerVersion } from '../base/version.ts';
 
-/** A command as the engine knows it. */
+/** An opaque handle for one of the engine's commands. */
 export interface HostCommand {
   readonly name: string;
 }
 
-/** What scripts see of the version that the engine behaves like; the rows are those of compat/difference.ts. */
+/** The differences between server versions that affect scripts. compat/difference.ts describes each one. */
 export interface ScriptCompat extends ServerVersion {
   readonly namesServerTable: boolean;
   readonly shortensDoubles: boolean;
@@ -27,33 +27,38 @@ export interface ScriptCompat extends ServerVersion {
 
 export interface ScriptHost {
   readonly compat: ScriptCompat;
-  /** The error of the last command that was refused before it ran. */
+  /** The error of the last command that was rejected before it ran. */
   readonly refusal?: ErrorReply | undefined;
-  /** The command of this name, in whatever case; undefined when there is none. The result never changes. */
+  /** Looks up a command by name, ignoring case. The result never changes, so callers may cache it. */
   commandNamed(name: ByteString): HostCommand | undefined;
   /**
-   * Runs a command for the running script. Returns an ErrorReply when it is refused or fails.
-   * @param known what `commandNamed` returned for the first word, if it was called
+   * Runs a command for the current script. Returns an ErrorReply if the command is rejected or fails.
+   * @param known the result of `commandNamed(argv[0])`, if the caller already has it
    */
   call(argv: readonly ByteString[], resp: 2 | 3, known?: HostCommand): Reply;
   /**
-   * Whether the user of the script may run this command; undefined when there is no such command, 'miscounted' when it has
-   * another number of arguments and the server checks that.
+   * Whether the ACL user running the script may run this command. Returns undefined if the command doesn't exist, and
+   * 'miscounted' if the number of arguments is wrong and the emulated version checks that.
    */
   mayCall(argv: readonly ByteString[]): boolean | 'miscounted' | undefined;
-  /** Where the effects of the following writes go: bits of REPL_AOF and REPL_REPLICA. */
+  /**
+   * Implements `redis.set_repl`: sets where later writes are propagated, as a bit mask of REPL_AOF and REPL_REPLICA.
+   */
   setReplication(flags: number): void;
-  /** redis.log: levels 0 (debug) to 3 (warning). */
+  /** Implements `redis.log`. Levels range from 0 (debug) to 3 (warning). */
   log(level: number, message: ByteString): void;
-  /** A uniform number in [0, 1), for seeds. */
+  /** A uniform random number in [0, 1), used for seeding. */
   random(): number;
-  /** The clock that measures how long a script runs, ms from an arbitrary start. */
+  /** A monotonic clock for measuring how long a script runs. */
   monotonicMs(): number;
-  /** Called when a run takes long: fixes the time by which keys expire for the rest of it, if it is not fixed already. */
+  /**
+   * Called when a script runs long. Freezes the time used for key expiry until the script ends, unless it is frozen
+   * already.
+   */
   holdTime(): void;
 }
 
-/** The same host, whose commands are run by `call`. */
+/** Returns a copy of `host` that runs commands through `call`. */
 export function withCall(host: ScriptHost, call: ScriptHost['call']): ScriptHost {
   return {
     compat: host.compat,

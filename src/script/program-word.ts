@@ -1,8 +1,11 @@
-/** How users name a script in a string of a program, on the command line and in an editor: `FILE:NAME`. */
+/**
+ * Parses `FILE:NAME`, which users write on the command line or in an editor to select a script embedded in a source
+ * file.
+ */
 
 export interface ProgramWord {
   readonly file: string;
-  /** Undefined where the word is only the file. */
+  /** Undefined if only the file was given. */
   readonly name: string | undefined;
 }
 

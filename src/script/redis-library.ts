@@ -24,13 +24,13 @@ import type { HostCommand, ScriptCompat, ScriptHost } from './host.ts';
 import { failure } from './script-error.ts';
 import { toLua, toLuaShortened } from './to-lua.ts';
 
-/** What a script can change for the rest of its run. */
+/** Settings that a script can change for the rest of its run. */
 export interface RunState {
-  /** The protocol version whose types the script gets as replies (redis.setresp). */
+  /** The RESP version in which the script receives replies (`redis.setresp`). */
   resp: 2 | 3;
 }
 
-/** Errors of redis.call before there is a command. */
+/** Errors that `redis.call` raises before it looks up the command. */
 const WORDS = {
   redis: {
     noArguments: 'ERR Please specify at least one argument for this redis lib call',
@@ -47,7 +47,7 @@ const REPL_ALL = 3;
 const MAX_LOG_LEVEL = 3;
 
 /**
- * The members of `redis` for scripts and functions, in the order in which the server registers them, which decides the
+ * The members of `redis` for scripts and functions. They are in redis-server's registration order, which determines the
  * order of `pairs(redis)`.
  */
 export function redisLibrary(host: ScriptHost, run: RunState): Library {
@@ -79,7 +79,7 @@ function redisCall(host: ScriptHost, run: RunState): LuaFunction {
   const callOf = (known?: HostCommand): LuaFunction =>
     givesValue((...args) => {
       const reply = host.call(readArguments(args, compat), run.resp, known);
-      // The commonest replies, without a look at their class.
+      // Fast path for the most common replies, which avoids `instanceof` checks.
       if (typeof reply === 'string' || typeof reply === 'number') return reply;
       if (reply === OK) return fieldTable('ok', OK.text);
       if (reply instanceof ErrorReply) throw new LuaError(commandError(reply));
@@ -97,14 +97,14 @@ function redisCall(host: ScriptHost, run: RunState): LuaFunction {
   return call;
 }
 
-/** Further members for scripts, but not for functions. */
+/** Members that scripts have but functions don't. */
 export const SCRIPT_MEMBERS: Library = {
   breakpoint: () => false,
   debug: () => NONE,
   replicate_commands: () => true,
 };
 
-/** The members that also exist while a library is loaded. */
+/** The members that are also available while a library is loading. */
 export function logMembers(host: ScriptHost): Library {
   return {
     log: (...args) => log(host, args),
@@ -133,7 +133,10 @@ export function sha1Hex(content: ByteString): ByteString {
   return sha1(Buffer.from(content, 'latin1'), 'hex');
 }
 
-/** The Lua table of an error reply. Its second field says that the error is in the statistics already. */
+/**
+ * Converts a command's error to a Lua table. `ignore_error_stats_update` marks it as already counted in the error
+ * statistics.
+ */
 function commandError(reply: ErrorReply): LuaTable {
   const table = fieldTable('err', reply.text);
   table.set(bytes('ignore_error_stats_update'), true);
@@ -155,8 +158,8 @@ function protectedCall(host: ScriptHost, run: RunState, args: LuaValue[]): LuaVa
 }
 
 /**
- * Converts the arguments of redis.call to the words of a command, in the same array.
- * @param compat decides how numbers are written, and how errors are worded
+ * Converts the arguments of `redis.call` to strings, in place.
+ * @param compat determines how numbers are formatted and how errors are worded
  */
 function readArguments(args: LuaValue[], compat: ScriptCompat): readonly ByteString[] {
   if (args.length === 0) throw failure(WORDS[compat.product].noArguments);
@@ -165,19 +168,22 @@ function readArguments(args: LuaValue[], compat: ScriptCompat): readonly ByteStr
     if (typeof arg === 'string') continue;
     if (typeof arg !== 'number') throw failure(WORDS[compat.product].badArgument);
     if (arg > 0 && (arg | 0) === arg) args[i] = `${arg}`;
-    // Adding 0 makes 0 of -0, as a conversion to an integer does.
+    // Adding 0 turns -0 into 0, as converting to an integer would.
     else args[i] = compat.shortensDoubles ? formatShortest(arg + 0) : formatG(arg, 17);
   }
   return args as ByteString[];
 }
 
-/** The value as text, as lua_tolstring returns it: only strings and numbers have one. */
+/** Converts a string or number to a string, like `lua_tolstring`. Returns undefined for other types. */
 function stringOf(value: LuaValue): ByteString | undefined {
   if (typeof value === 'string') return bytes(value);
   return typeof value === 'number' ? formatG(value, 14) : undefined;
 }
 
-/** redis.error_reply and redis.status_reply. A wrong argument raises no error: an error reply is returned. */
+/**
+ * Implements `redis.error_reply` and `redis.status_reply`. On a bad argument they return an error table instead of
+ * raising.
+ */
 function singleField(field: 'err' | 'ok', args: readonly LuaValue[], compat: ScriptCompat): LuaTable {
   const [text] = args;
   if (args.length !== 1 || typeof text !== 'string') return fieldTable('err', bytes(WRONG_COUNT));
@@ -230,7 +236,7 @@ function setReplication(host: ScriptHost, args: readonly LuaValue[]): typeof NON
   return NONE;
 }
 
-/** 7.0 had two errors that said the wrong thing. */
+/** Whether the emulated version has fixed two error messages that were misleading in Redis 7.0. */
 function corrects({ compat }: ScriptHost): boolean {
   return compat.correctsScriptErrors;
 }

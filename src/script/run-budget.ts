@@ -1,12 +1,13 @@
 /**
- * RunBudget: how far a running script may go before the clock, its limits and the heap are looked at, and what happens
- * then. The VM counts its work in units of fuel and calls `onFuel` when they are used up; nothing is looked at before.
+ * Meters a running script. The VM counts its work in units of fuel and calls `onFuel` when the fuel runs out. Only then
+ * are the clock, the script's limits and the heap checked, so short scripts pay for none of that. A refill of fuel is
+ * called a ration.
  */
 import { heapRoomBytes, heapUsedBytes } from '../base/memory/heap.ts';
 import type { RunTerms, ScriptLimits } from '../base/script-call.ts';
 import { Unwind } from '../vm/index.ts';
 
-/** Why a script was stopped: the message of its error. */
+/** The reason for terminating a script, with the error message to reply with. */
 export class Stop {
   readonly message: string;
   constructor(message: string) {
@@ -14,44 +15,47 @@ export class Stop {
   }
 }
 
-/** Thrown as the reason of an Unwind: the run is to start again in the resumable form. */
+/** The reason of an `Unwind` that restarts the run in resumable mode. */
 export const SWITCH = Symbol('switch');
 
-/** How much fuel is given at a time. Tests choose it, to switch a run wherever they want. */
+/** How much fuel is granted at a time. Tests override these values to force a mode switch at any point in a run. */
 export interface BudgetOptions {
-  /** Fuel before the first look at the clock: a fraction of a ms. */
+  /** Fuel before the first clock check, a fraction of a millisecond's worth. */
   readonly first?: number;
-  /** Fuel between two looks after that. */
+  /** Fuel between later checks. */
   readonly ration?: number;
-  /** How long a run may take before it switches to the resumable form, ms. */
+  /** How long a run may take before it switches to resumable mode. */
   readonly fastMs?: number;
   readonly heap?: HeapGauge;
 }
 
-/** What is known of the heap; see base/memory/heap.ts. */
+/** Reports heap usage. See base/memory/heap.ts. */
 export interface HeapGauge {
   roomBytes(): number;
   usedBytes(): number;
 }
 
-/** Fuel for some ms of work, or less. */
+/** Enough fuel for at most a few milliseconds of work. */
 const RATION = 100_000;
-/** The first ration: a script that needs more is timed from then on. */
+/** The initial fuel. A script is only timed once it has used this up. */
 const FIRST_RATION = 20_000;
 const FAST_MS = 40;
 const SLICE_MS = 5;
-/** Where the clock does not move (one moved by hand), rations are counted instead: of a fast run, and of a slice. */
+/**
+ * Limits on the number of rations in a fast run and in a slice. They apply when the clock doesn't advance, as with a
+ * manual clock.
+ */
 const MAX_FAST_RATIONS = 100;
 const MAX_SLICE_RATIONS = 20;
-/** With less than this left of the heap, it is looked at more often: rations are short. */
+/** With less free heap than this, rations are shortened so that the heap is checked more often. */
 const SCARCE_BYTES = 256 * 1024 * 1024;
 const SHORT_RATION = RATION / 10;
-/** Lua's own message, but here the script cannot catch it. */
+/** Lua's own out-of-memory message. Unlike in Lua, the script can't catch it. */
 const NO_MEMORY = 'not enough memory';
 
 const V8_HEAP: HeapGauge = { roomBytes: heapRoomBytes, usedBytes: heapUsedBytes };
 
-/** What the VM shows of its fuel. */
+/** The VM's fuel counter and refill callback. */
 interface Tank {
   fuel: number;
   onFuel: (() => number) | undefined;
@@ -67,19 +71,25 @@ export class RunBudget {
   readonly #fastMs: number;
   readonly #heap: HeapGauge;
   #limits: ScriptLimits | undefined;
-  /** `unbroken`: runs to its end without a pause. `fast`: plain form, may switch. `sliced`: resumable form, pauses. */
+  /**
+   * `unbroken` runs to completion without pausing. `fast` is plain mode, and may switch. `sliced` is resumable mode,
+   * and pauses.
+   */
   #mode: 'unbroken' | 'fast' | 'sliced' = 'unbroken';
-  /** Fuel given in this run: its steps. */
+  /** Total fuel granted in this run, which `maxSteps` limits. */
   #given = 0;
-  /** How many rations were used up in the fast run or the slice, and when the first of them was, or the slice began. */
+  /**
+   * Number of rations used in the fast run or current slice, and when timing started: at the first refill, or the
+   * slice's start.
+   */
   #rations = 0;
   #sinceMs = 0;
   #deadlineMs = Number.POSITIVE_INFINITY;
-  /** What the heap held when the run, or its slice, began, and how much it had grown in the slices before. */
+  /** Heap usage at the start of the run or current slice, and the heap's growth during earlier slices. */
   #heapStart = 0;
   #heapGrowth = 0;
 
-  /** `onRefill` is called whenever fuel is given in the middle of a run. */
+  /** @param onRefill called whenever a running script is given more fuel */
   constructor(tank: Tank, clock: () => number, onRefill: () => void, options: BudgetOptions = {}) {
     this.#tank = tank;
     this.#clock = clock;
@@ -90,10 +100,10 @@ export class RunBudget {
     this.#heap = options.heap ?? V8_HEAP;
   }
 
-  /** Begins a run. Only a few assignments, because every script passes here. */
+  /** Starts a run. This is kept to a few assignments, because every script call goes through it. */
   begin({ maySuspend, limits }: RunTerms): void {
     this.#mode = maySuspend ? 'fast' : 'unbroken';
-    // Loading a library sets a hook of its own.
+    // Set this every time, because loading a library installs its own callback.
     this.#tank.onFuel = this.#onFuel;
     this.#rations = 0;
     this.#limits = limits;
@@ -109,12 +119,12 @@ export class RunBudget {
     this.#tank.fuel = this.#give(maxMemoryBytes === undefined ? this.#first : SHORT_RATION);
   }
 
-  /** When the run began, on the clock, as far as it is known: the first look, or now if there was none yet. */
+  /** Approximate start time of the run: the first clock check, or now if there hasn't been one. */
   get startedMs(): number {
     return this.#rations === 0 ? this.#clock() : this.#sinceMs;
   }
 
-  /** Begins the resumable form, which pauses unless the run is unbroken. Its steps are counted from 0 again. */
+  /** Switches to resumable mode, which pauses unless the run is unbroken. The step count restarts at 0. */
   beginSlices(): void {
     if (this.#mode === 'fast') this.#mode = 'sliced';
     this.#given = 0;
@@ -128,13 +138,16 @@ export class RunBudget {
     this.#tank.fuel = this.#give(this.#ration);
   }
 
-  /** Ends a slice: by how much others let the heap grow before the next one is not counted. */
+  /** Ends a slice. Heap growth between slices isn't charged to the script. */
   endSlice(): void {
     if (this.#limits?.maxMemoryBytes !== undefined)
       this.#heapGrowth += this.#heap.usedBytes() - this.#heapStart;
   }
 
-  /** The fuel is used up: stops the run, switches it, ends the slice (0), or gives the next ration. */
+  /**
+   * Called when the fuel runs out. Terminates the run, switches its mode, ends the slice by returning 0, or returns the
+   * next ration.
+   */
   #next(): number {
     this.#onRefill();
     const room = this.#heap.roomBytes();
@@ -145,7 +158,10 @@ export class RunBudget {
     return this.#give(isWatched ? Math.min(SHORT_RATION, this.#ration) : this.#ration);
   }
 
-  /** Whether the slice has taken its time. @throws Unwind to switch a fast run that has taken its time */
+  /**
+   * Whether the current slice has used up its time.
+   * @throws Unwind to switch to resumable mode, if a fast run has used up its time
+   */
   #isSliceOver(): boolean {
     const nowMs = this.#clock();
     if (this.#rations++ === 0 && this.#mode === 'fast') this.#sinceMs = nowMs;
@@ -155,7 +171,7 @@ export class RunBudget {
     return false;
   }
 
-  /** Stops the run where its caller's limits say so. */
+  /** Terminates the run if it has exceeded one of the caller's limits. */
   #checkLimits({ maxSteps, timeoutMs, maxMemoryBytes }: ScriptLimits): void {
     if (maxSteps !== undefined && this.#given >= maxSteps) stop(`Script stopped after ${maxSteps} steps...`);
     if (timeoutMs !== undefined && this.#clock() >= this.#deadlineMs)

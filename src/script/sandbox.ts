@@ -1,6 +1,6 @@
 /**
- * The sandbox: makes a Lua VM with the global variables that scripts have in redis-server. All are read-only, and
- * reading one that does not exist is an error.
+ * Creates a Lua VM with the globals that scripts have in redis-server. All globals are read-only, and reading an
+ * undefined one is an error.
  */
 import { bytes } from '../base/bytes.ts';
 import { untilNul } from '../base/error-reply.ts';
@@ -28,40 +28,38 @@ import { makeStruct } from './lib/struct.ts';
 import { inWordsOfValkey } from './lib/valkey-words.ts';
 import type { BudgetOptions } from './run-budget.ts';
 
-/** For tools and tests: how scripts run. */
+/** Hooks that let tools and tests change how scripts run. */
 export interface VmOptions extends BudgetOptions {
-  /** Called with each VM before anything is compiled for it; there is a new one after SCRIPT FLUSH. */
+  /** Called for each new VM before it compiles anything. SCRIPT FLUSH creates a new VM. */
   readonly onVm?: (vm: LuaVm) => void;
-  /** Whether the script or library being loaded may declare Upstash's flag `allow-key-locking`. Default: no. */
+  /** Whether the script or library being loaded may declare Upstash's flag `allow-key-locking`. Defaults to false. */
   readonly acceptsKeyLocking?: () => boolean;
-  /** The host that scripts get instead of the engine's. */
+  /** Wraps the host that scripts call commands through. */
   readonly aroundHost?: (host: ScriptHost) => ScriptHost;
 }
 
 export interface Sandbox {
   readonly vm: LuaVm;
   readonly globals: LuaTable;
-  /**
-   * `mark` saves what a script can change in the VM for later scripts, `rewind` restores it before a run starts again.
-   */
+  /** `mark` saves the VM state that outlives a script, and `rewind` restores it before a run restarts. */
   mark(): void;
   rewind(): void;
 }
 
-/** What differs between the VM of scripts and the one of functions. */
+/** The settings that differ between the VM for scripts and the VM for functions. */
 export interface SandboxOptions {
   readonly compat: ScriptCompat;
-  /** The time of os.clock, in ms. */
+  /** The clock behind `os.clock`. */
   readonly clockMs: () => number;
   /** The members of `redis`, in the order in which the server registers them. */
   readonly redis: Library;
-  /** The generator of math.random. The server has only one, for scripts and functions. */
+  /** The generator behind `math.random`. redis-server shares one between scripts and functions. */
   readonly random: Random;
-  /** Whether the server's error handler is a global variable: it is for scripts, not for functions. */
+  /** Whether the error handler is visible as a global. It is for scripts, but not for functions. */
   readonly showsErrorHandler: boolean;
 }
 
-/** What Valkey has changed in cmsgpack. */
+/** The members of `cmsgpack` that differ in Valkey. */
 const OF_VALKEY: Library = { _COPYRIGHT: bytes('Copyright (C) 2012, Redis Ltd.') };
 
 /** Makes a VM with all libraries that scripts have in redis-server. */
@@ -72,7 +70,8 @@ export function makeSandbox({ compat, clockMs, redis, random, showsErrorHandler 
   vm.register('table', tableLibrary(vm.host));
   vm.host.stringMetatable.set('__index', vm.register('string', stringLibrary(vm.host)));
   vm.register('math', mathLibrary(random));
-  // Removed again below, as in the server: it makes the table of globals larger, which changes the order of `pairs(_G)`.
+  // Added and then removed, as in redis-server, because it grows the globals table and so changes the order of
+  // `pairs(_G)`.
   vm.register('debug', {});
   if (compat.hasClockInScripts) vm.register('os', { clock: () => clockMs() / 1000 });
   vm.register(
@@ -93,12 +92,12 @@ export function makeSandbox({ compat, clockMs, redis, random, showsErrorHandler 
   return { vm, globals: vm.globals, ...makeMemory(vm, random, options) };
 }
 
-/** The globals with the table of redis.call: Valkey has it under a name of its own, too. */
+/** The global names of the `redis` table. Valkey also calls it `server`. */
 function apiNames({ namesServerTable }: ScriptCompat): readonly string[] {
   return namesServerTable ? ['server', 'redis'] : ['redis'];
 }
 
-/** Scripts that are compiled from now on do not find these members of `redis`. */
+/** Removes members from the `redis` table. This only affects scripts that are compiled afterwards. */
 export function removeMembers(vm: LuaVm, names: readonly string[]): void {
   const table = vm.globals.get(bytes('redis'));
   if (table instanceof LuaTable) for (const name of names) table.set(bytes(name), undefined);
@@ -109,8 +108,8 @@ function inWordsOf({ product }: ScriptCompat, members: Library): Library {
 }
 
 /**
- * Saves and restores what scripts can change for later ones: random numbers, the addresses of tostring, cjson's
- * options.
+ * Saves and restores the state that outlives a script: the random generator, the next address for `tostring`, and
+ * cjson's options.
  */
 function makeMemory(
   vm: LuaVm,
@@ -136,9 +135,7 @@ function makeMemory(
   };
 }
 
-/**
- * The globals while a library is loaded: only `redis`, which can only register functions and write to the log.
- */
+/** Creates the globals for loading a library: only `redis`, restricted to registering functions and logging. */
 export function loadGlobals(vm: LuaVm, redis: Library, compat: ScriptCompat): LuaTable {
   const globals = new LuaTable();
   const table = growingTable(vm, inWordsOf(compat, redis));
@@ -148,7 +145,7 @@ export function loadGlobals(vm: LuaVm, redis: Library, compat: ScriptCompat): Lu
   return globals;
 }
 
-/** Makes the globals and the tables among them read-only, and reading a global that does not exist an error. */
+/** Makes the globals and library tables read-only, and makes reading an undefined global an error. */
 function protect(vm: LuaVm, globals: LuaTable): void {
   for (let at = globals.advance(0); at >= 0; at = globals.advance(at)) {
     const value = globals.valueAt(at);
@@ -158,17 +155,17 @@ function protect(vm: LuaVm, globals: LuaTable): void {
   globals.readonly = true;
 }
 
-/** A table that grows with each member, as one of C's lua_newtable does: this decides the order of `pairs`. */
+/** Builds a table without preallocating it, like `lua_newtable`. How a table grew determines the order of `pairs`. */
 function growingTable(vm: LuaVm, members: Library): LuaTable {
   const table = new LuaTable();
   for (const name of Object.keys(members)) table.set(bytes(name), vm.host.member(members[name]));
   return table;
 }
 
-/** Where the server's error handler, which is Lua code, writes to the error. */
+/** The line of redis-server's Lua error handler that writes to the error object. */
 const HANDLER_PLACE: LuaPosition = { source: 'err_handler_def', line: 10 };
 
-/** The error of that handler when the error value is a read-only table, such as `string`. */
+/** The error that the handler itself raises when the error object is a read-only table, such as `string`. */
 function handlerFailure(): LuaError {
   const { source, line } = HANDLER_PLACE;
   const error = new LuaError(`${source}:${line}: ${READONLY}`);
@@ -177,7 +174,8 @@ function handlerFailure(): LuaError {
 }
 
 /**
- * The server's error handler, which is a global variable of scripts: makes a table with the message and the position.
+ * Emulates redis-server's error handler, which scripts can see as a global. Returns a table with the message and
+ * position.
  */
 function complete(vm: LuaVm, value: LuaValue): LuaTable {
   if (value instanceof LuaTable && value.readonly) throw handlerFailure();
@@ -188,14 +186,14 @@ function complete(vm: LuaVm, value: LuaValue): LuaTable {
   return table;
 }
 
-/** Where an error was raised, as the server shows it: the name of the chunk, or `=[C]` outside of Lua code. */
+/** Formats an error's source as redis-server does: the chunk name, or `=[C]` outside Lua code. */
 export function sourceOf(position: LuaPosition | undefined): string {
   return position === undefined ? '=[C]' : `@${position.source}`;
 }
 
 /**
- * The results of pcall after an error. For the error of a command, the second is its text, not the table. For any
- * other table, it is the table, and there is a third result, the field `err`, which luaRedisPcall leaves on the stack.
+ * The results of a failed `pcall`. For a command's error table, the second result is the message. For any other table,
+ * the second result is the table and the third is its `err` field, which luaRedisPcall leaves on the stack.
  */
 function failure(vm: LuaVm, value: LuaValue): readonly LuaValue[] {
   if (!(value instanceof LuaTable)) return [false, value];
@@ -203,7 +201,7 @@ function failure(vm: LuaVm, value: LuaValue): readonly LuaValue[] {
   return typeof err === 'string' || typeof err === 'number' ? [false, err] : [false, value, err];
 }
 
-/** Makes reading a global that does not exist an error. */
+/** A metatable that makes reading an undefined global an error. */
 function strictMetatable(vm: LuaVm): LuaTable {
   const metatable = vm.host.library({
     __index: (_globals, name) => {

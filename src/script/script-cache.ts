@@ -1,52 +1,58 @@
 /**
- * ScriptCache: compiled scripts by SHA1 and by source. Those of SCRIPT LOAD stay until a flush. Of those that were
- * only sent with EVAL, the least recently used may be dropped.
+ * Caches compiled scripts by SHA1 and by source. Scripts from SCRIPT LOAD stay until a flush. Scripts that were only
+ * sent with EVAL may be evicted, least recently used first.
  */
 import type { ByteString } from '../base/bytes.ts';
 import type { LuaFunction } from '../vm/index.ts';
 
 /** A compiled script. */
 export interface Script {
-  /** Its SHA1 in lower case. No getter: V8 is slow with all fields of an object that has one. */
+  /**
+   * Returns the lower-case SHA1. This isn't a getter, because a getter makes V8 slow for all fields of an object
+   * literal.
+   */
   readonly sha: () => ByteString;
   readonly source: ByteString;
   readonly body: LuaFunction;
-  /** It has the flag `no-writes`. */
+  /** Whether the script has the `no-writes` flag. */
   readonly isReadonly: boolean;
-  /** Which of KEYS and ARGV it may use. */
+  /** Whether the script may use KEYS and ARGV. */
   readonly mentions: Mentions;
-  /** It has declared flags, and `no-writes` is not among them: EVAL_RO refuses it. */
+  /** Whether the script has a shebang without `no-writes`. EVAL_RO rejects such scripts. */
   readonly mayWrite: boolean;
   /**
-   * What happens when memory is short, according to its flags: it is refused, or may write. Without flags, each of its
-   * commands is checked.
+   * What happens when the server is over `maxmemory`: the script is rejected, or allowed to write. Without a shebang
+   * ('judge'), each command is checked separately.
    */
   readonly whenShortOfMemory: 'refuse' | 'allow' | 'judge';
-  /** It has the flag `allow-key-locking`. */
+  /** Whether the script has the `allow-key-locking` flag. */
   readonly locksKeys: boolean;
-  /** It runs also at a replica that has no master and must not serve old data (flag `allow-stale`). */
+  /** Whether the script may run on a stale replica that otherwise rejects commands (the `allow-stale` flag). */
   readonly allowsStale: boolean;
-  /** What holds on a node of a cluster, according to its flags. Without flags, it may use keys of several slots. */
+  /** Which keys the script may use on a cluster node. Without a shebang, it may use keys from several slots. */
   readonly inCluster: 'refuse' | 'one slot' | 'any slots';
 }
 
-/** Whether a script may use KEYS and ARGV. The tables are made only for those that may. */
+/** Whether a script may use KEYS and ARGV. Each table is only built if the script may use it. */
 export interface Mentions {
   readonly keys: boolean;
   readonly args: boolean;
 }
 
 export class ScriptCache {
-  /** How many scripts are kept that were only sent with EVAL. */
+  /** Maximum number of cached scripts that were only sent with EVAL. */
   readonly #limit: number;
-  /** In the order in which they were loaded. */
+  /** All cached scripts, in load order. */
   readonly #bySource = new Map<string, Script>();
   readonly #bySha = new Map<string, Script>();
-  /** Scripts that `#bySha` lacks, until somebody asks by SHA1: the first one takes milliseconds, as it loads node:crypto. */
+  /**
+   * Scripts not yet in `#bySha`. Hashing waits for the first lookup by SHA1, because loading node:crypto takes
+   * milliseconds.
+   */
   readonly #unnamed = new Set<Script>();
-  /** Scripts that were only sent with EVAL, the least recently used first. Empty if there is no limit. */
+  /** Evictable scripts (sent only with EVAL), least recently used first. Empty if there is no limit. */
   readonly #passing = new Set<Script>();
-  /** Compiled scripts that clients must send again, by source. */
+  /** Scripts that `rest` has hidden from clients, by source. Their compiled code is reused if they are sent again. */
   readonly #resting = new Map<string, Script>();
   #sourceBytes = 0;
   #evicted = 0;
@@ -59,17 +65,17 @@ export class ScriptCache {
     return this.#bySource.size;
   }
 
-  /** Bytes of source. */
+  /** Total size of the cached sources. */
   get sourceBytes(): number {
     return this.#sourceBytes;
   }
 
-  /** How many scripts were dropped because there were too many. */
+  /** Number of scripts evicted because the cache was full. */
   get evicted(): number {
     return this.#evicted;
   }
 
-  /** In the order in which they were loaded. */
+  /** The cached scripts, in load order. */
   scripts(): Iterable<Script> {
     return this.#bySource.values();
   }
@@ -78,12 +84,12 @@ export class ScriptCache {
     return this.#named().has(sha.toLowerCase());
   }
 
-  /** The script with this source; counts as a use. */
+  /** Looks up a script by source, and marks it as recently used. */
   fromSource(source: ByteString): Script | undefined {
     return this.#used(this.#bySource.get(source) ?? this.#wake(source));
   }
 
-  /** The script with this SHA1, in upper or lower case; counts as a use. */
+  /** Looks up a script by SHA1, ignoring case, and marks it as recently used. */
   fromSha(sha: ByteString): Script | undefined {
     const scripts = this.#named();
     return this.#used(scripts.get(sha) ?? scripts.get(sha.toLowerCase()));
@@ -102,12 +108,12 @@ export class ScriptCache {
     this.#passing.add(script);
   }
 
-  /** Keeps a script until the next flush. */
+  /** Protects a script from eviction until the next flush. */
   keep(script: Script): void {
     this.#passing.delete(script);
   }
 
-  /** For clients the same as `clear`, but a script that is sent again need not be compiled again. */
+  /** Looks like `clear` to clients, but keeps the compiled code for scripts that are sent again. */
   rest(): void {
     const known = [...this.#resting, ...this.#bySource];
     this.clear();

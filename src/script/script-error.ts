@@ -1,4 +1,4 @@
-/** Errors of scripts and functions: those that redis.call raises, and the reply after an error that was not caught. */
+/** Script errors: the errors that `redis.call` raises, and the reply for an uncaught error. */
 import { type ByteString, bytes } from '../base/bytes.ts';
 import { untilNul } from '../base/error-reply.ts';
 import { ErrorReply } from '../base/reply.ts';
@@ -8,12 +8,12 @@ import { errorLine } from './from-lua.ts';
 import type { ScriptCompat } from './host.ts';
 import { sourceOf } from './sandbox.ts';
 
-/** The error that redis.call and the like raise: a table with the message in its field `err`. */
+/** Creates the kind of error that the `redis.*` functions raise: a table with the message in its `err` field. */
 export function failure(text: string): LuaError {
   return new LuaError(fieldTable('err', bytes(text)));
 }
 
-/** What has failed: a script, or a function. */
+/** The script or function that failed. */
 interface Failed {
   readonly name: ByteString;
   readonly body: LuaFunction;
@@ -21,8 +21,8 @@ interface Failed {
 }
 
 /**
- * The reply `<message> script: <name>, on @user_script:<line>.`, with the SHA1 of a script or the name of a function.
- * For a builtin that was registered as a function, there is no line and the message is alone.
+ * Builds the reply `<message> script: <name>, on @user_script:<line>.`, where the name is a script's SHA1 or a
+ * function's name. If a builtin was registered as the function, there is no line and the reply is just the message.
  */
 export function failureReply(vm: LuaVm, error: LuaError, { name, body, compat }: Failed): ErrorReply {
   const who = compat.omitsScriptName ? '' : `${name}, `;
@@ -37,7 +37,7 @@ export function failureReply(vm: LuaVm, error: LuaError, { name, body, compat }:
   return new ErrorReply(errorLine(untilNul(text) + where), isCounted);
 }
 
-/** The message that the server makes of an error value. */
+/** Converts an error value to a message, as redis-server does. */
 export function messageOf(vm: LuaVm, value: LuaValue): string {
   if (value instanceof LuaTable) return textOf(vm, value.get('err'));
   return `ERR ${vm.host.rawText(value)}`;

@@ -1,4 +1,4 @@
-/** Reads the first line of a script, which may declare flags: `#!lua flags=no-writes,allow-stale`. */
+/** Parses a script's shebang line, which may declare flags: `#!lua flags=no-writes,allow-stale`. */
 import { type ByteString, bytes, EMPTY } from '../base/bytes.ts';
 import { oneLine, untilNul } from '../base/error-reply.ts';
 import { splitQuotedWords } from '../base/quoted-words.ts';
@@ -7,12 +7,15 @@ import type { ServerVersion } from '../base/version.ts';
 import { flagNamed, type ScriptFlag } from './flag.ts';
 import type { ScriptCompat } from './host.ts';
 
-/** What the first line of a script declares. */
+/** A script's parsed shebang line and remaining source. */
 export interface ScriptHead {
-  /** The source without its first line, but with the line break, so that line numbers stay right. */
+  /** The source without the shebang. The line break is kept, so that line numbers don't change. */
   readonly body: ByteString;
   readonly flags: ReadonlySet<ScriptFlag>;
-  /** There is no such line: then the server checks each command of the script, not the script before it runs. */
+  /**
+   * True if there is no shebang. The server then checks each command that the script calls, instead of the whole script
+   * up front.
+   */
   readonly isCompat: boolean;
 }
 
@@ -20,17 +23,17 @@ const NO_FLAGS: ReadonlySet<ScriptFlag> = new Set();
 const NO_END = new ErrorReply('ERR Invalid script shebang');
 const NO_WORDS = new ErrorReply('ERR Invalid engine in script shebang');
 
-/** Whether a source begins with such a line. */
+/** Whether a source starts with a shebang. */
 export function hasHead(source: ByteString): boolean {
   return source.startsWith('#!');
 }
 
-/** Whether a source is a library of functions. */
+/** Whether a source is a function library, judging by its shebang. */
 export function isLibrary(source: string): boolean {
   return /^#!lua[ \t][^\n]*\bname=/i.test(source);
 }
 
-/** Splits a source after its first line; undefined when there is no line break before the first NUL. */
+/** Splits off the first line. Returns undefined if there is no line break before the first NUL. */
 export function cutHead(
   source: ByteString,
 ): { readonly line: string; readonly body: ByteString } | undefined {
@@ -39,11 +42,14 @@ export function cutHead(
   return newline < 0 || line.includes('\0') ? undefined : { line, body: bytes(source.slice(newline)) };
 }
 
-/** What depends on the server. */
+/** The parsing rules that differ between servers. */
 type HeadRules = Pick<ServerVersion, 'product'> &
   Partial<Pick<ScriptCompat, 'joinsQuotedWords'>> & { readonly acceptsKeyLocking?: boolean };
 
-/** Reads the first line of a script. @throws ErrorReply when it is malformed */
+/**
+ * Parses a script's shebang line, if it has one.
+ * @throws ErrorReply if the line is malformed
+ */
 export function readHead(
   source: ByteString,
   { product, joinsQuotedWords, acceptsKeyLocking = false }: HeadRules = { product: 'redis' },
@@ -85,8 +91,8 @@ export function unexpectedFlag(name: string): ErrorReply {
 }
 
 /**
- * An error with a word of the line, which may have a line break. The server sends it as it is; here it becomes a
- * space.
+ * Builds an error that quotes part of the shebang, which may contain a line break. redis-server sends the line break
+ * unchanged; we replace it with a space.
  */
 function errorReply(text: string): ErrorReply {
   return new ErrorReply(oneLine(`ERR ${untilNul(text)}`));

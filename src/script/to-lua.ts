@@ -1,6 +1,6 @@
 /**
- * Converts to Lua values: replies, for redis.call, with the types of the protocol version that the script has chosen, and
- * the words that a script or a function is called with.
+ * Converts to Lua values: command replies for `redis.call`, in the RESP version that the script has selected, and the
+ * keys and arguments of a script or function call.
  */
 import { type ByteString, bytes } from '../base/bytes.ts';
 import { formatG } from '../base/number/number.ts';
@@ -33,7 +33,7 @@ export function toLua(reply: Reply, resp: 2 | 3): LuaValue {
   return resp === 2 ? plainToLua(reply) : richToLua(reply);
 }
 
-/** The same where doubles have as few digits as they need. */
+/** Like `toLua`, for server versions that format doubles with the fewest digits needed. */
 export function toLuaShortened(reply: Reply, resp: 2 | 3): LuaValue {
   return toLua(resp === 2 ? shortened(reply) : reply, resp);
 }
@@ -78,7 +78,7 @@ function replyTable(items: readonly Reply[], resp: 2 | 3): LuaTable {
   return hasNil && !makesFullLists() ? setOneByOne(table, length) : table;
 }
 
-/** A list that may have nils: then `#` depends on how the table has grown, so elements are added one by one. */
+/** Rebuilds an array that contains nils one element at a time, because `#` then depends on how the table grew. */
 function setOneByOne(list: LuaTable, length: number): LuaTable {
   const table = new LuaTable();
   for (let i = 1; i <= length; i++) table.setNumber(i, list.getNumber(i));
@@ -111,12 +111,12 @@ function verbatimTable(reply: Verbatim): LuaTable {
   return table;
 }
 
-/** KEYS */
+/** Builds the KEYS table. */
 export function keyTable({ argv, firstKey, firstArg }: ScriptWords): LuaTable {
   return listTable(argv, firstKey, firstArg);
 }
 
-/** ARGV */
+/** Builds the ARGV table. */
 export function argTable({ argv, firstArg }: ScriptWords): LuaTable {
   return listTable(argv, firstArg, argv.length);
 }

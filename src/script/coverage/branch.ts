@@ -1,16 +1,21 @@
-/** Branches: how often each condition came out as true and as false. `if a and b` has two conditions. */
+/** Branch coverage: how often each condition was true and how often it was false. `if a and b` has two conditions. */
 import { argC, argSBx, OP, opOf, type Proto } from '../../vm/code/proto.ts';
 
-/** A condition, and how often each of its two outcomes occurred. Of `a and b`, each part is a condition. */
+/**
+ * Coverage of one condition in a Lua script. Each operand of `and` and `or` is a separate condition, so `if a and b`
+ * has two.
+ */
 export interface BranchHits {
+  /** The line of the condition, starting at 1. */
   readonly line: number;
+  /** How often each of the condition's two outcomes occurred. The condition is fully covered if neither is 0. */
   readonly hits: readonly [number, number];
 }
 
-/** Of a test: how often the next instruction came after it, and how often it jumped; at 2n and 2n + 1. */
+/** Counts for the test instruction at `pc`: how often it fell through (index `2 * pc`) and jumped (`2 * pc + 1`). */
 type Outcomes = Float64Array;
 
-/** Whether an instruction decides which one comes next. */
+/** Whether an opcode is a conditional test (EQ, LT, LE, TEST or TESTSET). */
 export function isTest(op: number): boolean {
   return op >= OP.EQ && op <= OP.TESTSET;
 }
@@ -20,7 +25,7 @@ export function branchesOf({ code, lines }: Proto, outcomes: Outcomes): BranchHi
   code.forEach((word, pc) => {
     if (!isTest(opOf(word))) return;
     const offset = argSBx(code[pc + 1] as number);
-    // Both ways lead to the same place, or only make `true` and `false` of a comparison.
+    // Not a real branch: both outcomes lead to the same instruction, or only turn a comparison into a boolean value.
     const next = code[pc + 2] as number;
     if (offset === 0 || (offset === 1 && opOf(next) === OP.LOADBOOL && argC(next) !== 0)) return;
     found.push({

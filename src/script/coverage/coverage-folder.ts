@@ -1,16 +1,17 @@
 /**
- * What the scripts of a process ran, written to a folder that `tidelock coverage` names: at once if something has run for the
- * first time, because test runners kill their workers, and the counts soon afterwards. Not only at the end of the process:
- * Jest does not tell tests of it.
+ * Writes this process's script coverage to the directory that `tidelock coverage` specifies.
+ *
+ * Newly covered code is written immediately, because test runners kill their workers. Updated hit counts follow shortly
+ * after. Writing only at process exit isn't enough, because Jest doesn't pass the exit event to tests.
  */
 import { nextTurn, startTimeout } from '../../base/event-loop.ts';
 import { type ResultFolder, sharedTool } from './result-folder.ts';
 import { ScriptCounter } from './script-counter.ts';
 
-/** How long after a run its counts are written, if nothing in it was new. */
+/** Delay before writing updated hit counts when a run covered no new code. */
 const WRITE_AFTER_MS = 100;
 
-/** The counter of all engines in this process, which writes to the folder. */
+/** Returns the counter that all engines in this process share. It writes to the given directory. */
 export const counterFor = sharedTool(writingCounter);
 
 function writingCounter(folder: ResultFolder): ScriptCounter {

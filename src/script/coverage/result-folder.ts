@@ -1,11 +1,11 @@
 /**
- * ResultFolder: where a process writes what `tidelock coverage` or `tidelock profile` wants to know of it, as Node does it
- * with NODE_V8_COVERAGE.
+ * The directory where a process writes its results for `tidelock coverage` or `tidelock profile`, much like Node's
+ * NODE_V8_COVERAGE.
  */
 import { existsSync, mkdirSync, renameSync, writeFileSync } from 'node:fs';
 import { RealWorld } from '../../base/world.ts';
 
-/** A function that gives all engines of this process the same tool, which writes to the folder that they name. */
+/** Returns a getter that gives all engines in this process the same counter or profiler for a result directory. */
 export function sharedTool<Tool>(make: (folder: ResultFolder) => Tool): (path: string) => Tool {
   let present: { readonly path: string; readonly tool: Tool } | undefined;
   return (path) => {
@@ -16,7 +16,7 @@ export function sharedTool<Tool>(make: (folder: ResultFolder) => Tool): (path: s
 
 export class ResultFolder {
   readonly #path: string;
-  /** Other processes write to the same folder. */
+  /** Makes file names unique, because other processes write to the same directory. */
   readonly #prefix = new RealWorld().randomName(8);
 
   constructor(path: string) {
@@ -24,14 +24,15 @@ export class ResultFolder {
     mkdirSync(path, { recursive: true });
   }
 
-  /** Writes or replaces a file, which is never seen half written. */
+  /** Creates or replaces a JSON file atomically. */
   write(name: string | number, content: object): void {
     const path = `${this.#path}/${this.#prefix}-${name}`;
     try {
       writeFileSync(`${path}.tmp`, JSON.stringify(content));
       renameSync(`${path}.tmp`, `${path}.json`);
     } catch (error) {
-      // The program that is looked at must not end by this. Without a folder, whoever wanted to know has ended before it.
+      // A failed write must not crash the user's application. If the directory is gone, the tidelock command has
+      // already exited, so don't warn.
       if (existsSync(this.#path)) process.emitWarning(`tidelock cannot write what scripts do: ${error}`);
     }
   }

@@ -1,21 +1,23 @@
-/** ScriptCounter: counts what scripts do, by their text, because the same script may run in many engines. */
+/**
+ * Collects coverage counts. Scripts are identified by their source, because the same script may run in many engines.
+ */
 
 import type { Point, Probe } from '../../vm/code/probe.ts';
 import type { Proto } from '../../vm/code/proto.ts';
 import { coverageOf, emptyTally, type ScriptCoverage, type Tally } from './script-coverage.ts';
 
-/** A text that was compiled. Compiled code calls `began`. */
+/** The counts for one script. */
 interface Counted {
   readonly main: Proto;
-  /** By the places of its functions. */
+  /** One tally per function, indexed by `Proto.place`. */
   readonly tallies: (Tally | undefined)[];
-  /** A function of it begins. */
+  /** Called by the generated code whenever one of the script's functions is entered. */
   readonly began: () => void;
-  /** It has run since all were taken. */
+  /** Whether the script has run since the last `take('all')`. */
   isChanged: boolean;
-  /** It may have done something for the first time since the last look for that. */
+  /** Whether the script may have covered new code since the last `take`. */
   mayBeNew: boolean;
-  /** How many different things it had done when it was last taken. */
+  /** Number of distinct blocks and branch outcomes that were covered at the last `take`. */
   taken: number;
 }
 
@@ -46,7 +48,7 @@ export class ScriptCounter implements Probe {
     let counted = this.#texts.get(text);
     if (counted === undefined) {
       const made: Counted = {
-        // A chunk is compiled from its main function on.
+        // The main function is always compiled first.
         main: proto,
         tallies: [],
         isChanged: false,
@@ -63,20 +65,20 @@ export class ScriptCounter implements Probe {
     return counted;
   }
 
-  /** What has run so far, in the order in which it was compiled. */
+  /** Coverage of the scripts that have run so far, in compilation order. */
   get scripts(): readonly ScriptCoverage[] {
     return [...this.#texts.values()].filter(({ tallies }) => hasRun(tallies[0])).map(read);
   }
 
   /**
-   * Those that have run since the last call, each with its number.
-   * @param which `new`: only those of which something has run for the first time
+   * Returns the coverage of the scripts that have run since the last call, each with its index.
+   * @param which `new` returns only the scripts that have covered new code
    */
   take(which: 'all' | 'new'): readonly (readonly [index: number, script: ScriptCoverage])[] {
     return [...this.#texts.values()].flatMap((counted, index) => {
       if (!(which === 'all' ? counted.isChanged : counted.mayBeNew)) return [];
       const reached = counted.tallies.reduce((sum, tally) => sum + sizeOf(tally), 0);
-      // A script that takes long goes on after this: only when nothing was new, it is left out until it begins again.
+      // A long-running script may continue after this call, so keep checking it until it has covered nothing new.
       counted.mayBeNew = reached !== counted.taken;
       if (which === 'new' && !counted.mayBeNew) return [];
       counted.taken = reached;
@@ -86,7 +88,9 @@ export class ScriptCounter implements Probe {
   }
 }
 
-/** Whether it is of a script or a library, not a part of the server, nor a text that a script has made. */
+/**
+ * Whether a function belongs to a user's script or library, as opposed to built-in Lua code or a `loadstring` chunk.
+ */
 function isUsers({ chunk }: Proto): boolean {
   return chunk.name === '@user_script' || chunk.name === '@user_function';
 }
@@ -99,12 +103,12 @@ function hasRun(tally: Tally | undefined): boolean {
   return tally?.reached[0] !== undefined && tally.reached[0] > 0;
 }
 
-/** How many different things it has counted. */
+/** Number of distinct blocks and branch outcomes that a function has covered. */
 function sizeOf(tally: Tally | undefined): number {
   return tally === undefined ? 0 : countHits(tally.reached) + countHits(tally.outcomes);
 }
 
-/** A loop, because `reduce` is much slower, and this is done after each run. */
+/** Uses a loop because this is called after every run and `reduce` is much slower. */
 function countHits(hits: Float64Array): number {
   let count = 0;
   for (let i = 0; i < hits.length; i++) if ((hits[i] as number) > 0) count++;

@@ -1,7 +1,4 @@
-/**
- * ScriptCoverage: which lines, functions and branches of a script ran. The counts are of instructions; here they become
- * those of the source.
- */
+/** Converts per-instruction counts into line, function and branch coverage of a script's source. */
 
 import { LINE_BREAK } from '../../base/bytes.ts';
 import { isBeginning } from '../../vm/code/probe.ts';
@@ -9,33 +6,51 @@ import { argA, argB, argBx, argC, CONSTANT_BIT, OP, opOf, type Proto } from '../
 import { findBlocks, lastOf } from '../../vm/compile/flow/block.ts';
 import { type BranchHits, branchesOf, isTest } from './branch.ts';
 
-/** A line with code, and how often it ran. */
+/**
+ * Coverage of one line of Lua code. Blank lines, comments and lines with only `end` or closing brackets aren't
+ * reported.
+ */
 export interface LineHits {
-  /** From 1. */
+  /** The line number, starting at 1. */
   readonly line: number;
+  /** How often the line ran, or the function was called. */
   readonly hits: number;
 }
 
-/** A function, by the line in which it begins, and how often it was called. */
+/** Coverage of one Lua function: `line` is where its definition starts, and `hits` is how often it was called. */
 export interface FunctionHits extends LineHits {
-  /** As in the source; `(anonymous)` where it has none. */
+  /** The function's name in the source, or `(anonymous)` if it has none. */
   readonly name: string;
 }
 
-/** What ran of a script or a library of functions. */
+/**
+ * Line, function and branch coverage of one Lua script or function library, as returned by `engine.coverage`.
+ *
+ * @example
+ * ```ts
+ * const engine = new Engine({ coverage: true });
+ * engine.call('EVAL', 'if ARGV[1] then\n  return 1\nend\nreturn 2', 0);
+ *
+ * const [script] = engine.coverage;
+ * script.lines.filter(({ hits }) => hits === 0); // [{ line: 2, hits: 0 }]
+ * ```
+ */
 export interface ScriptCoverage {
-  /** Its text. A first line with `#!lua` is empty here. */
+  /** The Lua source. A shebang line (`#!lua …`) is replaced by an empty line. */
   readonly source: string;
+  /** Every line that contains code, in ascending order. */
   readonly lines: readonly LineHits[];
+  /** Every function that the script defines, ordered by line. */
   readonly functions: readonly FunctionHits[];
+  /** Every condition, ordered by line. */
   readonly branches: readonly BranchHits[];
 }
 
-/** What compiled code counts of a function. */
+/** The counters that the generated code increments for one function. */
 export interface Tally {
-  /** By instruction: how often the block or line was reached that begins there (vm/code/probe.ts). */
+  /** How often the basic block or line that starts at each instruction was reached (see vm/code/probe.ts). */
   readonly reached: Float64Array;
-  /** Of a test: how often the next instruction came after it, and how often it jumped; at 2n and 2n + 1. */
+  /** Counts for the test instruction at `pc`: how often it fell through (index `2 * pc`) and jumped (`2 * pc + 1`). */
   readonly outcomes: Float64Array;
 }
 
@@ -43,10 +58,13 @@ export function emptyTally({ code }: Proto): Tally {
   return { reached: new Float64Array(code.length), outcomes: new Float64Array(2 * code.length) };
 }
 
-/** Lines with nothing but the ends of blocks and brackets. They have instructions, but nobody calls them code. */
+/**
+ * Matches lines with only `end` and closing brackets. They may have instructions, but users don't think of them as
+ * code.
+ */
 const ONLY_ENDS = /^(?:[\s)\]};,]|end\b)*(?:--.*)?$/;
 
-/** @param tallyOf the counts of a function; undefined where it was never called */
+/** @param tallyOf returns a function's counts, or undefined if it was never called */
 export function coverageOf(main: Proto, tallyOf: (proto: Proto) => Tally | undefined): ScriptCoverage {
   const source = Buffer.from(main.chunk.text, 'latin1').toString();
   const lines = new Map<number, number>();
@@ -78,7 +96,7 @@ export function coverageOf(main: Proto, tallyOf: (proto: Proto) => Tally | undef
   };
 }
 
-/** A line ran as often as the first of its instructions that ran at all. */
+/** A line's hit count is that of its first instruction that was executed. */
 function addLines(proto: Proto, tally: Tally, lines: Map<number, number>): void {
   const executed = executedOf(proto, tally);
   const own = new Map<number, number>();
@@ -89,7 +107,10 @@ function addLines(proto: Proto, tally: Tally, lines: Map<number, number>): void 
   for (const [line, hits] of own) lines.set(line, Math.max(hits, lines.get(line) ?? 0));
 }
 
-/** How often each instruction was executed: as often as the beginning of its block and line. */
+/**
+ * Execution count of each instruction. Only the first instruction of a basic block or line is counted; the rest inherit
+ * its count.
+ */
 function executedOf(proto: Proto, { reached }: Tally): Float64Array {
   const executed = new Float64Array(proto.code.length);
   for (const block of findBlocks(proto.code)) {
@@ -105,8 +126,9 @@ function executedOf(proto: Proto, { reached }: Tally): Float64Array {
 const STORES = new Set<number>([OP.MOVE, OP.SETTABUP, OP.SETTABLE, OP.SETUPVAL]);
 
 /**
- * Whether an instruction counts for its line. Those that only define a function do not, as the line may have its body;
- * nor do those that are executed with another one, or never: the end of a function, what follows a tail call.
+ * Whether an instruction counts towards its line's coverage. Instructions that only define a function don't, because
+ * the function's body may be on the same line. Nor do those that execute together with the previous one or never
+ * execute: the jump after a test, the final RETURN, and the RETURN after a tail call.
  */
 function isCode({ code }: Proto, pc: number): boolean {
   const op = opOf(code[pc] as number);
@@ -117,7 +139,10 @@ function isCode({ code }: Proto, pc: number): boolean {
   return !STORES.has(op) || before !== OP.CLOSURE;
 }
 
-/** The name of the function that is defined at `pc`, from where it is stored, or registered. */
+/**
+ * Infers the name of the function defined at `pc` from the variable or field it is stored in, or from
+ * `register_function`.
+ */
 function nameOf({ code, constants, locals, upvalues }: Proto, pc: number): string | undefined {
   const register = argA(code[pc] as number);
   let next = pc + 1;
@@ -133,17 +158,17 @@ function nameOf({ code, constants, locals, upvalues }: Proto, pc: number): strin
   // redis.register_function('name', function …)
   if (op === OP.CALL && opOf(before) === OP.LOADK && argA(before) === register - 1)
     return text(CONSTANT_BIT | argBx(before));
-  // `local f, g = function …, function …`: both begin to be variables after the last value.
+  // In `local f, g = function …, function …`, both variables come into scope after the last value.
   const begins = (at: number): boolean => locals.some(({ start }) => start === at);
   while (!begins(next) && isFurtherValue(code[next] as number, register)) next++;
-  // After the last statement of a block, its variables have ended at `next`.
+  // If this is the last statement of a block, the block's variables are already out of scope at `next`.
   const active = locals.filter(({ start, end }) => start <= next && pc < end);
   return begins(next) ? active[register]?.name : undefined;
 }
 
 const VALUES = new Set<number>([OP.CLOSURE, OP.LOADK, OP.LOADNIL, OP.LOADBOOL, OP.MOVE]);
 
-/** Whether an instruction only makes a value for one of the next variables. */
+/** Whether an instruction only loads a value for a later variable of the same `local` statement. */
 function isFurtherValue(word: number, register: number): boolean {
   return VALUES.has(opOf(word)) && argA(word) > register;
 }

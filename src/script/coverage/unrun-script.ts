@@ -2,7 +2,7 @@
 import { parse } from '../../vm/fengari/parser.ts';
 import { coverageOf, type ScriptCoverage } from './script-coverage.ts';
 
-/** @throws LuaError when it does not compile */
+/** @throws LuaError if the source doesn't compile */
 export function unrunScript(source: string): ScriptCoverage {
   return coverageOf(parse(Buffer.from(source).toString('latin1'), '@script'), () => undefined);
 }

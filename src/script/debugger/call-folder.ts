@@ -1,37 +1,37 @@
 /**
- * CallFolder: where the processes of a program hand the calls of their scripts to `tidelock debug`, and wait for the outcome.
+ * The directory through which an application's processes pass script calls to `tidelock debug` and receive the results.
  *
- * The debugger runs a call in its own process, on a copy of the data: there it can go back, and has an event loop for its user.
- * A program that calls a script waits for the reply without an event loop, because engines run scripts synchronously, so its
- * thread sleeps and looks for a file now and then. Files work for this in every system, in worker threads, and through any
- * number of processes between; a socket would need another thread to wait at it.
+ * The debugger runs each call in its own process, on a copy of the data, so that it can step backwards and use an event
+ * loop for its UI. Engines run scripts synchronously, so the calling thread can't use its event loop while it waits: it
+ * sleeps and polls for a file. Files work on every platform, in worker threads and across any number of intermediate
+ * processes, whereas a socket would need another thread to wait on it.
  */
 import { existsSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { rest, skipTime } from '../../base/event-loop.ts';
 import { RealWorld } from '../../base/world.ts';
 
-/** In the folder: the id of the debugger's process, as long as it takes calls. */
+/** Name of the file that contains the debugger's process ID. It exists while the debugger accepts calls. */
 export const DEBUGGER = 'debugger.pid';
 
-/** The files of a call by its name. A call is complete when its words are there, which are written last. */
+/** The files that belong to one call. `words` is written last, so a call is complete once that file exists. */
 export const callFiles = (path: string): { words: string; data: string; outcome: string } => ({
   words: `${path}.call`,
   data: `${path}.rdb`,
   outcome: `${path}.outcome`,
 });
 
-/** A file that says that the debugger does not want the calls of a script. */
+/** Path of the marker file that tells applications not to send this script's calls to the debugger. */
 export const passFile = (folder: string, script: string): string => `${folder}/${script}.pass`;
 
-/** The first looks for the outcome follow quickly, later ones after this time, ms. */
+/** Longest sleep between polls for the result. The first polls are quicker. */
 const LONGEST_REST_MS = 20;
-/** After so many looks, it makes sure that the debugger is still there. */
+/** Number of polls between checks that the debugger is still running. */
 const LOOKS = 50;
 
 export class CallFolder {
   readonly #path: string;
   readonly #world = new RealWorld();
-  /** Other threads and processes write to the same folder. */
+  /** Makes file names unique, because other threads and processes write to the same directory. */
   readonly #prefix = this.#world.randomName(8);
   #count = 0;
 
@@ -39,12 +39,15 @@ export class CallFolder {
     this.#path = path;
   }
 
-  /** Whether the debugger wants the calls of a script, which is known by its digest or the name of a function. */
+  /** Whether the debugger wants to intercept a script, identified by its SHA1 or function name. */
   wants(script: string): boolean {
     return !existsSync(passFile(this.#path, script)) && existsSync(`${this.#path}/${DEBUGGER}`);
   }
 
-  /** Hands a call over, and waits for its outcome. Undefined: it is to run here. */
+  /**
+   * Sends a call to the debugger and blocks until it has a result. Returns undefined if the call should run locally
+   * instead.
+   */
   exchange<Outcome>(words: object, data: Uint8Array): Outcome | undefined {
     const path = `${this.#path}/${this.#prefix}-${++this.#count}`;
     const files = callFiles(path);
@@ -74,7 +77,7 @@ export class CallFolder {
     return undefined;
   }
 
-  /** It removes its id when it wants no more calls, unless it is killed. */
+  /** Also checks that the process is alive, because a killed debugger can't remove its pid file. */
   get #hasDebugger(): boolean {
     try {
       return process.kill(Number(readFileSync(`${this.#path}/${DEBUGGER}`, 'utf8')), 0);

@@ -1,9 +1,10 @@
 /**
- * Debuggee: a script that stops before a line, goes on, and goes back. It waits in the middle of its run. To go back, it is
- * run again from the beginning, in a new VM and with the recorded replies of its commands, up to the line in question; what
- * was typed while it waited there is repeated, too.
+ * A script under the debugger. It can pause before any line, resume, and go backwards (record and replay).
  *
- * A place in the run is a number of steps. Each begin of a line is a step, the first one is 1.
+ * To go backwards, the script is rerun from the start in a new VM, with the recorded replies of its commands, up to the
+ * target line. Code that the user executed at a pause is replayed too.
+ *
+ * A position in the run is a step number. Every line that starts executing is one step, counted from 1.
  */
 import type { Reply } from '../../base/reply.ts';
 import type { RunTerms } from '../../base/script-call.ts';
@@ -17,25 +18,25 @@ import type { LibraryListener } from './observed-library.ts';
 import type { LoadedProgram, Program } from './program.ts';
 import { CallRecord, type DebugData, type RecordedCall, type Write } from './replay.ts';
 
-/** The script is about to begin a line. */
+/** Describes the line that the script is about to execute. */
 export interface LineEvent {
   readonly step: number;
   readonly line: number;
-  /** The name of the chunk, as messages show it. */
+  /** The chunk name, as shown in error messages. */
   readonly source: string;
-  /** The running function, and through it those that have called it. Valid until the script goes on. */
+  /** The current stack frame, linked to its callers. Valid until the script resumes. */
   readonly call: ActiveCall;
-  /** The script has called redis.breakpoint since the last line. */
+  /** Whether the script has called `redis.breakpoint()` since the previous line. */
   readonly isRequested: boolean;
 }
 
-/** Whoever debugs: is told what the script does, but not what it does again on its way to a step. */
+/** Listener for the script's commands, errors and output. It isn't notified while the script is being replayed. */
 export interface Witness extends LibraryListener {
   called(argv: RecordedCall['argv']): void;
   replied(call: RecordedCall): void;
 }
 
-/** Something that was typed, to be done before a line begins. What it throws is raised by the script there. */
+/** Code that the user asked to run at a pause. If it throws, the script raises that error at the current line. */
 export type Act<Result = unknown> = (vm: LuaVm, call: ActiveCall | undefined) => Result;
 
 interface DoneAct {
@@ -59,7 +60,7 @@ const NOBODY: Witness = {
   reachedBreakpoint: () => {},
 };
 
-/** It is never paused but by its debugger. */
+/** Only the debugger may pause the script; it is never time-sliced. */
 const UNBROKEN: RunTerms = { maySuspend: false };
 
 export class Debuggee {
@@ -67,7 +68,7 @@ export class Debuggee {
   readonly #record: CallRecord;
   readonly #witness: Witness;
   readonly #typedTerms: RunTerms;
-  /** The witness, or nobody while a part is run again. */
+  /** The listener to notify: `#witness`, or a no-op listener during a replay. */
   #told: Witness;
   #machine: Machine | undefined;
   #step = 0;
@@ -75,17 +76,17 @@ export class Debuggee {
   #reply: Reply | undefined;
   #acts: DoneAct[] = [];
   #decide: Decision = () => true;
-  /** What is to be done when the script wakes at its line; without anything, it goes on. */
+  /** The action to perform when the paused script is woken. If there is none, the script resumes. */
   #waiting: { readonly act: Act; readonly done: (result: unknown) => void } | undefined;
   #isWoken = false;
-  /** The main function of the chunk. That of a library runs when it is loaded. */
+  /** The chunk's main function. For a library, it runs while the library loads. */
   #main: ActiveCall['proto'] | undefined;
   #isRequested = false;
   readonly #beginnings = new WeakMap<ActiveCall, number>();
-  /** It has ended with an error. Metamethods of the error object may still run. */
+  /** Set once the script has failed. The error object's metamethods may still run afterwards. */
   #isFailing = false;
 
-  /** @param limitMs how long something that was typed may run */
+  /** @param limitMs time limit for code that the user enters at a pause */
   constructor(program: Program, data: DebugData, witness: Witness, limitMs: number) {
     this.#program = program;
     this.#typedTerms = { maySuspend: false, limits: { timeoutMs: limitMs } };
@@ -97,39 +98,39 @@ export class Debuggee {
     });
   }
 
-  /** The line before which it waits; undefined before it has begun, and when it is over. */
+  /** The line where the script is paused, or undefined if it hasn't started or has finished. */
   get stop(): LineEvent | undefined {
     return this.#stop;
   }
 
-  /** Its reply, when it is over. */
+  /** The script's reply, once it has finished. */
   get reply(): Reply | undefined {
     return this.#reply;
   }
 
-  /** How many lines have begun. */
+  /** The number of lines that have started executing. */
   get step(): number {
     return this.#step;
   }
 
-  /** The commands that it has called so far, from a certain one on. */
+  /** The commands that the script has called so far, starting at index `first`. */
   callsFrom(first: number): readonly RecordedCall[] {
     return this.#record.callsFrom(first);
   }
 
-  /** How many they are. */
+  /** The number of commands that the script has called so far. */
   get callCount(): number {
     return this.#record.count;
   }
 
-  /** The functions of the script, the main one first. Known when it has begun. */
+  /** The script's function prototypes, the main function first. Empty until the script has started. */
   get functions(): readonly ActiveCall['proto'][] {
     const all = this.#main === undefined ? [] : [this.#main];
     for (const proto of all) all.push(...proto.children);
     return all;
   }
 
-  /** The lines of the script that have code, in order. Known when it has begun. */
+  /** The numbers of the lines that contain code, in ascending order. Empty until the script has started. */
   get codeLines(): readonly number[] {
     const lines = new Set(this.functions.flatMap((proto) => [...proto.lines]));
     return [...lines].sort((a, b) => a - b);
@@ -139,20 +140,21 @@ export class Debuggee {
     return this.#begun.vm;
   }
 
-  /** The step in which a running function began. It is the same each time that the script comes there. */
+  /** The step at which a stack frame was entered. This identifies the frame across replays. */
   beginningOf(call: ActiveCall): number {
     return this.#beginnings.get(call) ?? 0;
   }
 
-  /** Goes on until `decide` is true for a line, or the script is over. */
+  /** Resumes until `decide` returns true for a line, or the script finishes. */
   goOn(decide: Decision): void {
     this.#decide = decide;
     if (this.#reply === undefined) this.#run();
   }
 
   /**
-   * Does something as if the script did it before the line where it waits. What came later is forgotten. Returns the
-   * result; undefined if it was an error, with which the script then goes on, and if the script is over.
+   * Runs `act` as if the script had done it just before the current line, and discards everything recorded after this
+   * point. Returns the result, or undefined if the script has finished or `act` threw (the script then continues with
+   * that error).
    */
   act<Result>(act: Act<Result>): Result | undefined {
     if (this.#stop === undefined) return undefined;
@@ -164,7 +166,10 @@ export class Debuggee {
     return result;
   }
 
-  /** Looks at something while the script waits, or decides about a line. It must change nothing, and can run no commands. */
+  /**
+   * Runs `act` to inspect the script, at a pause or inside a `decide` callback. It must have no side effects and can't
+   * call commands.
+   */
   look<Result>(act: Act<Result>): Result {
     this.#record.isClosed = true;
     try {
@@ -174,22 +179,25 @@ export class Debuggee {
     }
   }
 
-  /** Runs a command that changes nothing, on the data of the current line. */
+  /** Runs a read-only command against the data as of the current line. */
   lookAtData(argv: RecordedCall['argv']): Reply {
     return this.#record.look(argv);
   }
 
-  /** Its writes up to the current line, as commands that repeat them. */
+  /** The script's writes up to the current line, as replayable commands. */
   get effects(): readonly Write[] {
     return this.#record.effects;
   }
 
-  /** Goes to a step that it has reached before. */
+  /** Goes back to a step that the script has already reached. */
   goTo(step: number): void {
     this.#quietly(() => this.goOn((event) => event.step === step));
   }
 
-  /** The last step before the current one for which `matches` is true. Afterwards, `goTo` must be called. */
+  /**
+   * Replays the script to find the last step before the current one that `matches`. The caller must call `goTo`
+   * afterwards.
+   */
   lastBefore(matches: Decision): number | undefined {
     const end = this.#reply === undefined ? this.#step : Number.POSITIVE_INFINITY;
     let last: number | undefined;
@@ -203,13 +211,13 @@ export class Debuggee {
     return last;
   }
 
-  /** Ends the script with an error that it cannot catch. */
+  /** Terminates the script with an error that it can't catch. */
   end(message: string): void {
     this.#machine?.run.end(new Stop(message));
     this.#run();
   }
 
-  /** Begins anew, and tells nobody what happens. */
+  /** Restarts the script and runs `action` without notifying the listener. */
   #quietly(action: () => void): void {
     this.#machine = undefined;
     this.#reply = undefined;
@@ -226,7 +234,7 @@ export class Debuggee {
     return this.#machine;
   }
 
-  /** Whoever enters the VM says which tables it has. */
+  /** Selects Redis's or Valkey's table implementation, as every entry into the VM must. */
   #withTables<Result>(action: () => Result): Result {
     return withTables(this.#record.compat.product === 'valkey', action);
   }
@@ -255,7 +263,7 @@ export class Debuggee {
     return { ...loaded, budget, run: loaded.vm.begin(loaded.body, ...loaded.args) };
   }
 
-  /** Runs until the script waits or is over. */
+  /** Runs until the script pauses or finishes. */
   #run(): void {
     this.#withTables(() => this.#runToStop());
   }
@@ -286,7 +294,7 @@ export class Debuggee {
     this.#reply = reply;
   }
 
-  /** A line is about to begin, or the script was woken before it. Returns whether to wait here. */
+  /** The line hook. Called before each line, and again when a paused script is woken. Returns whether to pause. */
   #line(call: ActiveCall, line: number): boolean {
     this.#main ??= call.proto;
     if (this.#machine === undefined || this.#isFailing) return false;
@@ -307,7 +315,7 @@ export class Debuggee {
     const stop = this.#stop;
     const waiting = this.#waiting;
     this.#stop = undefined;
-    // Where a function runs that cannot wait, such as a metamethod of a builtin, the script was not woken by anybody.
+    // Code that can't be suspended, such as a metamethod called by a builtin, gets here without having been woken.
     if (!this.#isWoken || waiting === undefined) return false;
     this.#isWoken = false;
     this.#waiting = undefined;

@@ -1,4 +1,7 @@
-/** Code that is typed in a debugger while the script waits. It sees the globals, but not the variables of the script. */
+/**
+ * Evaluates code that the user enters while the script is paused. The code sees globals, but not the script's local
+ * variables.
+ */
 import { bytes } from '../../base/bytes.ts';
 import {
   first,
@@ -13,10 +16,10 @@ import { Stop } from '../run-budget.ts';
 import { messageOf } from '../script-error.ts';
 import { TYPED_CHUNK } from './program.ts';
 
-/** What came of it. */
+/** The value of the evaluated code, or its error message. */
 export type Evaluation = { readonly value: LuaValue } | { readonly error: string };
 
-/** Runs an expression, or else a statement. */
+/** Runs `code` as an expression or, if that doesn't compile, as a statement. */
 export function evaluate(vm: LuaVm, code: string): Evaluation {
   return attempt(vm, () => first(vm.call(compile(vm, code))));
 }
@@ -36,7 +39,7 @@ function compile(vm: LuaVm, code: string): LuaFunction {
   }
 }
 
-/** Runs Lua code, and makes a text of its error. */
+/** Runs Lua code and converts any Lua error to a message. */
 export function attempt(vm: LuaVm, action: () => LuaValue): Evaluation {
   try {
     return { value: action() };
@@ -47,7 +50,9 @@ export function attempt(vm: LuaVm, action: () => LuaValue): Evaluation {
   }
 }
 
-/** The message of an error without its place in what was typed, which has one line. */
+/**
+ * Strips the `ldb_eval:1:` prefix from an error message. The entered code has only one line, so the position is noise.
+ */
 export function withoutPlace(message: string): string {
   return message.replace(/^ldb_eval:\d+: /, '');
 }

@@ -1,6 +1,7 @@
 /**
- * Mistakes in an expression that a debugger is to evaluate again and again, as the condition of a breakpoint: found when it is
- * typed, because an expression that always fails would never stop the script, and nobody would know why.
+ * Validates expressions that the debugger evaluates repeatedly, such as breakpoint conditions. They are checked when
+ * the user enters them, because an expression that always fails would never stop the script, and the user wouldn't know
+ * why.
  */
 
 import { OP, opOf, type Proto } from '../../vm/code/proto.ts';
@@ -10,7 +11,10 @@ import { LuaError } from '../../vm/index.ts';
 import { withoutPlace } from './evaluate.ts';
 import { TYPED_CHUNK } from './program.ts';
 
-/** @param isKnown whether the script has a variable or a global of this name where the expression is evaluated */
+/**
+ * Returns what is wrong with an expression, or undefined if it looks valid.
+ * @param isKnown whether a local or global variable with this name exists where the expression is evaluated
+ */
 export function mistakeIn(expression: string, isKnown: (name: string) => boolean): string | undefined {
   const parsed = parseExpression(expression);
   if (typeof parsed === 'string') return parsed;
@@ -18,13 +22,13 @@ export function mistakeIn(expression: string, isKnown: (name: string) => boolean
   return unknown === undefined ? undefined : `there is no variable ${unknown}`;
 }
 
-/** Why a text is no expression. */
+/** Returns the syntax error in an expression, or undefined if it parses. */
 export function syntaxMistake(expression: string): string | undefined {
   const parsed = parseExpression(expression);
   return typeof parsed === 'string' ? parsed : undefined;
 }
 
-/** The expression as a function, or what is wrong with it. */
+/** Compiles the expression to a function, or returns its syntax error. */
 function parseExpression(expression: string): Proto | string {
   try {
     return parse(`return ${expression}\n`, TYPED_CHUNK);
@@ -40,7 +44,7 @@ function describe(expression: string, message: string): string {
   return `${expression} is no expression (${reason}${advice})`;
 }
 
-/** The names that are no variables of the expression itself. */
+/** The free variables of an expression, which compile to global lookups. */
 function globalsOf(proto: Proto): string[] {
   const own = [...proto.code].flatMap((word) =>
     opOf(word) === OP.GETTABUP ? (globalName(proto, word) ?? []) : [],
@@ -48,7 +52,7 @@ function globalsOf(proto: Proto): string[] {
   return [...own, ...proto.children.flatMap(globalsOf)];
 }
 
-/** Whether a variable may exist when a line begins: in the function of that line, or in another one that may have called it. */
+/** Whether a variable may be visible at a line, either in that line's function or in a possible caller. */
 export function mayExist(functions: readonly Proto[], line: number, name: string): boolean {
   return functions.some(({ lines, locals, upvalues }) => {
     if (upvalues.some((upvalue) => upvalue.name === name)) return true;

@@ -1,6 +1,6 @@
 /**
- * Expression: Lua code that is typed in a debugger and sees the variables of the script, as those of the running function,
- * and then of its callers. What is only looked at has a value; what is executed may be a statement, too.
+ * Lua code that the user enters in the debugger. It sees the variables of the current function, then those of its
+ * callers. `evaluate` accepts only expressions; `execute` also accepts statements.
  */
 import { LuaError, type LuaFunction, type LuaValue, type LuaVm, listOf } from '../../vm/index.ts';
 import type { ActiveCall, Variable } from '../../vm/trace/active-call.ts';
@@ -13,7 +13,7 @@ interface Form {
 export class Expression {
   readonly text: string;
   readonly #words: readonly string[];
-  /** Compiled once for each VM and choice of variables, because a condition is evaluated often. */
+  /** Cached per VM and set of visible variables, because breakpoint conditions are evaluated often. */
   readonly #compiled = new WeakMap<LuaVm, Map<string, LuaFunction>>();
 
   constructor(text: string) {
@@ -21,12 +21,18 @@ export class Expression {
     this.#words = [...new Set(text.match(/[A-Za-z_]\w*/g) ?? [])];
   }
 
-  /** Its value. @throws LuaError */
+  /**
+   * Returns the expression's value.
+   * @throws LuaError
+   */
   evaluate(vm: LuaVm, call: ActiveCall | undefined): LuaValue {
     return this.#run(vm, this.#variables(call), { mayBeStatement: false })[0];
   }
 
-  /** The same; variables to which it assigns are changed in the script. @throws LuaError */
+  /**
+   * Like `evaluate`, but assignments change the script's variables.
+   * @throws LuaError
+   */
   execute(vm: LuaVm, call: ActiveCall | undefined): LuaValue {
     const variables = this.#variables(call);
     const [result, ...values] = this.#run(vm, variables, { mayBeStatement: true });
@@ -52,7 +58,7 @@ export class Expression {
     );
   }
 
-  /** The function gets the values of the variables, and returns the result and their new values. */
+  /** Compiles a function that takes the variables' values, and returns the result followed by their new values. */
   #compile(vm: LuaVm, names: string, { mayBeStatement }: Form): LuaFunction {
     const around = (body: string): string =>
       names === ''
@@ -67,7 +73,7 @@ export class Expression {
   }
 }
 
-/** The variable that a name means: of the running function, or else of the nearest caller. */
+/** Looks up a variable in the current function, then in its callers from the innermost outwards. */
 export function findVariable(call: ActiveCall | undefined, name: string): Variable | undefined {
   for (let each = call; each !== undefined; each = each.caller) {
     const found =

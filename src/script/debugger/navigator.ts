@@ -1,6 +1,6 @@
 /**
- * Navigator: moves through the run of a script in both directions: by lines, over and out of functions, and to where a
- * breakpoint is or something changes.
+ * Moves through a script's execution, forwards and backwards: step into, over and out, and continue to a breakpoint or
+ * a watched change.
  */
 import { isTruthy } from '../../vm/index.ts';
 import type { ActiveCall } from '../../vm/trace/active-call.ts';
@@ -10,16 +10,16 @@ import type { Expression } from './expression.ts';
 import { callsOf } from './stack.ts';
 import { type Tracker, valueAt, Watches, type Writes } from './watch.ts';
 
-/** The chunks of scripts and of libraries. Others are made by loadstring. */
+/** Chunk names of scripts and libraries. Any other chunk comes from `loadstring`. */
 const SOURCES: ReadonlySet<string> = new Set(['user_script', 'user_function']);
 
-/** The script is stopped when it has run for so long. The clock is read once in so many lines. */
+/** The script is paused after running this long. The clock is checked every `LINES_PER_LOOK` lines. */
 const LIMIT_MS = 5000;
 const LINES_PER_LOOK = 1024;
-/** How long it runs before its caller may stop it. */
+/** Length of a time slice, after which the caller may interrupt the script. */
 const SLICE_MS = 50;
 
-/** `into`: to the next line; `over`: without the lines of functions that are called; `out`: of the function; `on`: far. */
+/** Step into, step over, step out, or continue (`on`). */
 export type Move = 'into' | 'over' | 'out' | 'on';
 export type Direction = 'forward' | 'back';
 
@@ -48,19 +48,22 @@ export class Navigator {
     this.watches = new Watches(debuggee, writes);
   }
 
-  /** A running function, 0 is the innermost one: the step in which it began. It is the same each time that the script runs. */
+  /**
+   * Identifies the stack frame at `level` (0 is the innermost) by the step at which it was entered, which is stable
+   * across replays.
+   */
   functionAt(level: number): number {
     const call = callsOf(this.#debuggee.stop?.call)[level];
     return call === undefined ? 1 : this.#debuggee.beginningOf(call);
   }
 
-  /** Whether there is a breakpoint where the script waits. */
+  /** Whether the script is paused at a breakpoint. */
   get isAtBreakpoint(): boolean {
     const { stop } = this.#debuggee;
     return stop !== undefined && this.#reasonAt(stop, []) !== undefined;
   }
 
-  /** Moves, and returns why the script has stopped, unless it is the end of the move. */
+  /** Performs a move. Returns why the script stopped early, or undefined if the move completed. */
   move(move: Move, direction: Direction): StopReason | undefined {
     if (direction === 'back') return this.#back(move);
     const slices = this.forward(move);
@@ -70,8 +73,8 @@ export class Navigator {
   }
 
   /**
-   * Moves forward in slices. Between them the script waits, and is left where it is if no other slice is taken. A number is a
-   * step: on the way there, breakpoints and changes do not stop the script.
+   * Moves forward in time slices. The script is paused between slices, and stays there if the caller stops iterating. A
+   * numeric goal is a step number; breakpoints and watches are ignored on the way to it.
    */
   *forward(goal: Move | number): Generator<undefined, StopReason | undefined> {
     const isFar = typeof goal === 'number';
@@ -95,7 +98,7 @@ export class Navigator {
       });
       if (!isPaused) continue;
       yield;
-      // What is watched may have changed meanwhile.
+      // The user may have changed the watches between slices.
       trackers = this.watches.track(this.#debuggee.stop);
       sliceMs = this.#clock();
     }
@@ -118,7 +121,7 @@ export class Navigator {
     return step === undefined ? FIRST_LINE : reason;
   }
 
-  /** Without a search: the line before is the step before. */
+  /** No search is needed, because the previous line is simply the previous step. */
   #stepBack(): StopReason | undefined {
     const debuggee = this.#debuggee;
     let step = debuggee.reply === undefined ? debuggee.step - 1 : debuggee.step;
@@ -128,7 +131,10 @@ export class Navigator {
     return undefined;
   }
 
-  /** Where a move ends, if nothing stops it before. Functions are known by the step in which they began. */
+  /**
+   * Returns a predicate for the line where a move completes. Stack frames are identified by the step at which they were
+   * entered.
+   */
   #endOf(move: Move): (event: LineEvent) => boolean {
     if (move === 'into') return () => true;
     if (move === 'on') return () => false;
@@ -147,7 +153,7 @@ export class Navigator {
     const condition = this.breakpoints.get(event.line);
     if (condition === undefined) return this.breakpoints.has(event.line) ? BREAKPOINT : undefined;
     const result = valueAt(this.#debuggee, condition, event);
-    // A failing condition stops the script: otherwise the user would wait for it in vain.
+    // Stop if the condition throws. Otherwise the user would never find out why the breakpoint isn't hit.
     if ('error' in result)
       return {
         kind: 'breakpoint',

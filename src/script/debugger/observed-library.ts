@@ -1,19 +1,19 @@
 /**
- * The `redis` table of a script that is debugged: `redis.breakpoint` and `redis.debug` have an effect, and whoever debugs
- * is told of the errors that the library makes. Those of commands come from the CallRecord.
+ * The `redis` table for a script under the debugger. `redis.breakpoint` and `redis.debug` take effect, and errors from
+ * the library's functions are reported to a listener. Errors from commands are reported by `CallRecord` instead.
  */
 import { type Library, LuaError, type LuaFunction, LuaTable, type LuaValue, NONE } from '../../vm/index.ts';
 
 export interface LibraryListener {
-  /** An error that a function of the library has made. */
+  /** Called when a `redis.*` function raises or returns an error. */
   failed(message: string): void;
-  /** redis.debug */
+  /** Called by `redis.debug`. */
   printed(values: readonly LuaValue[]): void;
-  /** redis.breakpoint */
+  /** Called by `redis.breakpoint`. */
   reachedBreakpoint(): void;
 }
 
-/** As `SCRIPT_MEMBERS`, in the same order. */
+/** Debugging versions of `SCRIPT_MEMBERS`, in the same order. */
 export function debugMembers(listener: LibraryListener): Library {
   return {
     breakpoint: () => {
@@ -28,7 +28,7 @@ export function debugMembers(listener: LibraryListener): Library {
   };
 }
 
-/** The same library, whose errors are told. */
+/** Wraps a library so that its errors are reported to `listener`. */
 export function observed(library: Library, listener: LibraryListener): Library {
   const members: Record<string, Library[string]> = {};
   for (const [name, member] of Object.entries(library))
@@ -47,7 +47,7 @@ function observedFunction(fn: LuaFunction, name: string, listener: LibraryListen
       if (thrown instanceof LuaError) tell(thrown.value, listener);
       throw thrown;
     }
-    // The error that a script makes has a dash here, as on the wire.
+    // redis-server logs the argument of `redis.error_reply` with a leading dash, as in RESP.
     if (name === 'error_reply' && args.length === 1 && typeof given === 'string')
       listener.failed(given.startsWith('-') ? given : `-${given}`);
     else if (name === 'pcall' || name.endsWith('_reply')) tell(result as LuaValue, listener);
@@ -55,7 +55,7 @@ function observedFunction(fn: LuaFunction, name: string, listener: LibraryListen
   };
 }
 
-/** Tells of an error table, unless it is the error of a command. */
+/** Reports an error table to the listener, unless the error came from a command. */
 function tell(error: LuaValue, listener: LibraryListener): void {
   if (!(error instanceof LuaTable) || error.get('ignore_error_stats_update') === true) return;
   const text = error.get('err');

@@ -1,7 +1,4 @@
-/**
- * Program: the script or function that is debugged. Each run of it has a VM of its own, so that it always begins in the
- * same state.
- */
+/** Loads the script or function being debugged. Every run gets a new VM, so that replays start from the same state. */
 import type { ByteString } from '../../base/bytes.ts';
 import type { ScriptWords } from '../../base/script-call.ts';
 import { type LuaFunction, type LuaValue, type LuaVm, NONE } from '../../vm/index.ts';
@@ -17,7 +14,7 @@ import { readHead } from '../shebang.ts';
 import { argTable, keyTable } from '../to-lua.ts';
 import { debugMembers, type LibraryListener, observed } from './observed-library.ts';
 
-/** What a run needs of its debugger. */
+/** The host, hook and listener that the debugger supplies for a run. */
 export interface Equipment {
   readonly host: ScriptHost;
   readonly hook: LuaHook;
@@ -29,29 +26,29 @@ export interface LoadedProgram {
   readonly vm: LuaVm;
   readonly body: LuaFunction;
   readonly args: readonly LuaValue[];
-  /** Holds the protocol that the program has chosen for its reply. */
+  /** Holds the RESP version that the script has selected with `redis.setresp`. */
   readonly state: RunState;
 }
 
 export interface Program {
-  /** The SHA1 of a script, or the name of a function: for its error messages. */
+  /** The script's SHA1 or the function's name, used in error messages. */
   readonly name: ByteString;
   readonly source: ByteString;
   load(equipment: Equipment): LoadedProgram;
 }
 
-/** The chunk of what is typed in the debugger. It is not watched. */
+/** Chunk name for code that the user enters in the debugger. The line hook ignores it. */
 export const TYPED_CHUNK = '@ldb_eval';
 
-/** What a script or function is called with. */
+/** The source and arguments of a script or function call. */
 export interface Invocation {
   readonly source: ByteString;
   readonly words: ScriptWords;
-  /** The state of math.random before the call. Default: that of a new server. */
+  /** The state of `math.random` before the call. Defaults to that of a freshly started server. */
   readonly random?: RandomState;
 }
 
-/** The script of an EVAL. Its source has been compiled before, so it has no errors. */
+/** The program for an EVAL call. The source has already been compiled once, so it has no syntax errors. */
 export function scriptProgram({ source, words, random }: Invocation): Program {
   const load = ({ host, hook, listener }: Equipment): LoadedProgram => {
     const state: RunState = { resp: 2 };
@@ -76,7 +73,10 @@ export function scriptProgram({ source, words, random }: Invocation): Program {
   return { name: sha1Hex(source), source, load };
 }
 
-/** A function of a library, which is loaded for each run, because its variables may have changed in the last one. */
+/**
+ * The program for an FCALL call. The library is reloaded for every run, because the last run may have changed its
+ * variables.
+ */
 export function functionProgram({ source, words, random }: Invocation, name: ByteString): Program {
   const load = ({ host, hook, listener }: Equipment): LoadedProgram => {
     const state: RunState = { resp: 2 };
@@ -104,7 +104,7 @@ export function functionProgram({ source, words, random }: Invocation, name: Byt
   return { name, source, load };
 }
 
-/** Lua code that is not the user's script. */
+/** Chunks that aren't the user's script, and so are never stepped through. */
 const UNWATCHED: ReadonlySet<string> = new Set([TYPED_CHUNK, HANDLER_NAME]);
 
 function watch(vm: LuaVm, hook: LuaHook): void {

@@ -1,7 +1,9 @@
 /**
- * CallRecord: the commands that a script has called, with their replies. When the script runs again from its beginning, it
- * gets the same replies from here, and no command runs twice. The last commands of the record may be dropped: then the data
- * are made anew as they were before the script, and the rest of the record is run on them, before another command runs.
+ * Records the commands that a script calls, with their replies. When the script is replayed, it gets the recorded
+ * replies, so no command runs twice.
+ *
+ * The end of the record can be discarded. Before the next command runs, the data is then reset to its state before the
+ * script, and the remaining recorded commands are applied to it.
  */
 import type { ByteString } from '../../base/bytes.ts';
 import { ErrorReply, type Reply } from '../../base/reply.ts';
@@ -9,19 +11,19 @@ import type { HostCommand, ScriptHost } from '../host.ts';
 
 export interface RecordedCall {
   readonly argv: readonly ByteString[];
-  /** The protocol version whose types the script wanted. */
+  /** The RESP version that the script had selected. */
   readonly resp: 2 | 3;
   readonly reply: Reply;
-  /** What it has changed, as commands that repeat it; empty where that is not known. */
+  /** The command's writes, as replayable commands. Empty if they aren't known. */
   readonly effects: readonly Write[];
-  /** It was refused before it ran. */
+  /** Whether the command was rejected before it ran. */
   readonly isRefused: boolean;
-  /** How many lines had begun when it was called (debuggee.ts), and the last of them. */
+  /** The step number (see debuggee.ts) and line of the call. */
   readonly step: number;
   readonly line: number;
 }
 
-/** Whom the record tells of calls, new ones and repeated ones. */
+/** Notified of every call, whether new or replayed. */
 export interface CallListener {
   called(argv: readonly ByteString[]): void;
   replied(call: RecordedCall): void;
@@ -31,9 +33,9 @@ export interface CallListener {
 export interface DebugData {
   /** Runs the commands of the script. */
   readonly host: ScriptHost;
-  /** Makes `host` one whose data are as before the script; undefined where there is no going back. */
+  /** Restores the host's data to its state before the script. Undefined if stepping back isn't supported. */
   readonly reset?: () => void;
-  /** The writes so far, as commands that repeat them. */
+  /** The writes so far, as replayable commands. */
   readonly effects?: readonly Write[];
 }
 
@@ -49,16 +51,16 @@ export class CallRecord implements ScriptHost {
   readonly #listener: CallListener;
   readonly compat: ScriptHost['compat'];
   #calls: RecordedCall[] = [];
-  /** How many calls this run of the script has made. */
+  /** Number of calls made by the current run of the script. */
   #made = 0;
-  /** How many calls of the record the data contain. */
+  /** Number of recorded calls that have been applied to the data. */
   #applied = 0;
-  /** How many lines the script has logged in this run, and in all. */
+  /** Number of `redis.log` calls in the current run, and the most in any run, so that a replay doesn't log twice. */
   #logged = 0;
   #allLogged = 0;
-  /** Where the script is. */
+  /** The script's current position. */
   place = { step: 0, line: 0 };
-  /** While it is set, no command runs. */
+  /** While true, all commands are rejected. */
   isClosed = false;
 
   constructor(data: DebugData, listener: CallListener) {
@@ -67,35 +69,35 @@ export class CallRecord implements ScriptHost {
     this.compat = data.host.compat;
   }
 
-  /** The calls up to the current line, from a certain one on. */
+  /** The calls up to the current line, starting at index `first`. */
   callsFrom(first: number): readonly RecordedCall[] {
     return this.#calls.slice(first, this.#made);
   }
 
-  /** The script begins again. */
+  /** Prepares for replaying the script from the start. */
   rewind(): void {
     this.#made = 0;
     this.#logged = 0;
   }
 
-  /** How many calls there are up to the current line. */
+  /** The number of calls up to the current line. */
   get count(): number {
     return this.#made;
   }
 
-  /** Runs a command that changes nothing, on the data of the current line. */
+  /** Runs a read-only command against the data as of the current line. */
   look(argv: readonly ByteString[]): Reply {
     this.#catchUp(this.#made);
     return this.#data.host.call(argv, 2);
   }
 
-  /** The writes up to the current line, as commands that repeat them. */
+  /** The writes up to the current line, as replayable commands. */
   get effects(): readonly Write[] {
     this.#catchUp(this.#made);
     return this.#data.effects ?? [];
   }
 
-  /** Drops the calls that have not been made in this run. */
+  /** Discards the recorded calls that the current run hasn't reached. */
   forgetLater(): void {
     this.#calls.length = this.#made;
   }
@@ -122,7 +124,7 @@ export class CallRecord implements ScriptHost {
     return call;
   }
 
-  /** Makes the data those after the first `count` calls of the record. */
+  /** Brings the data to its state after the first `count` recorded calls. */
   #catchUp(count: number): void {
     if (this.#applied > count) {
       this.#data.reset?.();

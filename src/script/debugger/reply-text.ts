@@ -1,4 +1,4 @@
-/** Replies of commands as redis-server's debugger prints them. */
+/** Formats command replies the way redis-server's debugger prints them. */
 import { bytes } from '../../base/bytes.ts';
 import { formatG } from '../../base/number/number.ts';
 import { quoteWord } from '../../base/quoted-words.ts';
@@ -16,7 +16,7 @@ import {
 
 const NULL = { 2: 'NULL', 3: '(null)' } as const;
 
-/** The reply in the protocol that the script has chosen. */
+/** Formats a reply in the RESP version that the script has selected. */
 export function replyText(reply: Reply, resp: 2 | 3): string {
   if (typeof reply === 'string') return quoteWord(reply);
   if (typeof reply === 'number' || typeof reply === 'bigint') return `${reply}`;
@@ -40,7 +40,10 @@ function flatText(reply: Reply): string {
   return reply instanceof BigNumber ? quoteWord(reply.digits) : '';
 }
 
-/** Types that redis-server's debugger does not know, such as verbatim strings, are an empty text. */
+/**
+ * Formats RESP3 types. Types that redis-server's debugger doesn't know, such as verbatim strings, print as an empty
+ * string.
+ */
 function richText(reply: Reply): string {
   if (reply instanceof Double) return `(double) ${doubleText(reply)}`;
   if (reply instanceof SetReply) return `~(${reply.items.map((item) => replyText(item, 3)).join(',')})`;

@@ -1,6 +1,6 @@
 /**
- * ScriptDebugger: a script or a function that is debugged, as people want to see it: lines, variables and commands as text,
- * and ways to go forward and back.
+ * The debugger API that user interfaces build on. It presents lines, variables and commands as text, and moves forwards
+ * and backwards through a script or function.
  */
 import { type ByteString, bytes } from '../../base/bytes.ts';
 import { ErrorReply, type Reply, Status } from '../../base/reply.ts';
@@ -19,7 +19,7 @@ import { callsOf } from './stack.ts';
 import { LUA_STYLE, valueText } from './value-text.ts';
 import type { Writes } from './watch.ts';
 
-/** How long something that was typed may run, ms. */
+/** Time limit for code that the user enters at a pause. */
 const TYPED_LIMIT_MS = 5000;
 
 const OVER = 'the script is over: go back first';
@@ -27,20 +27,23 @@ const OVER = 'the script is over: go back first';
 export interface ShownVariable {
   readonly name: string;
   readonly text: string;
-  /** For `contentsOf`. */
+  /** The raw value. Pass it to `contentsOf` to expand a table. */
   readonly value: LuaValue;
-  /** What follows the table in an expression for an entry of it, as `.name`; undefined if its key cannot be written. */
+  /**
+   * For a table entry, the suffix that accesses it in Lua, such as `.name` or `[1]`. Undefined if the key has no
+   * literal form.
+   */
   readonly access?: string | undefined;
 }
 
-/** A running function, and the line where it is. */
+/** A stack frame and its current line. */
 export interface ShownFunction {
-  /** Undefined for the script itself, and for a function that redis-server or a library function has called. */
+  /** Undefined for the main chunk, and for a function called by the server or by a library function. */
   readonly name: string | undefined;
   readonly line: number;
 }
 
-/** A command of the script. */
+/** A command that the script has called, formatted for display. */
 export interface ShownCommand {
   readonly step: number;
   readonly line: number;
@@ -48,10 +51,10 @@ export interface ShownCommand {
   readonly reply: string;
 }
 
-/** The outcome of something that was typed. */
+/** The result of code that the user entered. */
 export type ShownResult = { readonly text: string; readonly value: LuaValue } | { readonly error: string };
 
-/** So many entries of a table are shown. */
+/** Maximum number of table entries shown. */
 const MOST_ENTRIES = 1000;
 
 export class ScriptDebugger {
@@ -59,7 +62,7 @@ export class ScriptDebugger {
   readonly #writes: Writes;
   readonly navigator: Navigator;
 
-  /** @param print gets the texts of redis.debug */
+  /** @param print receives the output of `redis.debug` */
   constructor(program: Program, data: DebugData, writes: Writes, print: (text: string) => void) {
     const printAll = (values: readonly LuaValue[]): void =>
       print(`redis.debug: ${values.map((value) => this.#text(value)).join(', ')}`);
@@ -79,17 +82,17 @@ export class ScriptDebugger {
     this.navigator = new Navigator(this.#debuggee, writes, () => data.host.monotonicMs());
   }
 
-  /** The line that comes next; undefined when the script is over. */
+  /** The line about to execute, or undefined if the script has finished. */
   get line(): number | undefined {
     return this.#debuggee.stop?.line;
   }
 
-  /** The reply, when the script is over. */
+  /** The script's reply, once it has finished. */
   get reply(): Reply | undefined {
     return this.#debuggee.reply;
   }
 
-  /** How many lines have begun since the start, the coming one included. */
+  /** The current step: the number of lines executed so far, including the one about to execute. */
   get step(): number {
     return this.#debuggee.step;
   }
@@ -99,45 +102,45 @@ export class ScriptDebugger {
     return this.#debuggee.callCount;
   }
 
-  /** Its writes so far, as commands that repeat them. */
+  /** The script's writes so far, as replayable commands. */
   get effects(): readonly Write[] {
     return this.#debuggee.effects;
   }
 
-  /** Moves, and returns why the script has stopped on the way, if it has. */
+  /** Performs a move. Returns why the script stopped early, or undefined if the move completed. */
   move(move: Move, direction: Direction): StopReason | undefined {
     return this.navigator.move(move, direction);
   }
 
-  /** The same forward, or to a later step, in slices: between them the script waits, and may be left there. */
+  /** Moves forward, or to a later step, in time slices. Stop iterating to leave the script paused where it is. */
   forward(goal: Move | number): Generator<undefined, StopReason | undefined> {
     return this.navigator.forward(goal);
   }
 
-  /** Goes to a step: back, or forward as far as the script goes. */
+  /** Goes backwards or forwards to a step, or to the end if the script finishes first. */
   goTo(step: number): void {
     if (step > this.step) this.#debuggee.goOn((event) => event.step >= step);
     else this.#debuggee.goTo(Math.max(1, step));
   }
 
-  /** The first line from this one on that has code; undefined if there is none. */
+  /** The first line at or after `line` that contains code, or undefined if there is none. */
   codeLineFrom(line: number): number | undefined {
     return this.#debuggee.codeLines.find((each) => each >= line);
   }
 
-  /** The running functions, the innermost first. */
+  /** The call stack, innermost frame first. */
   get functions(): readonly ShownFunction[] {
     return callsOf(this.#debuggee.stop?.call).map((call) => ({ name: call.name?.name, line: call.line }));
   }
 
-  /** The variables that a running function sees: its own, then those of the functions around it. */
+  /** The variables visible in the stack frame at `level`: its locals, then its upvalues. */
   variablesOf(level = 0): readonly ShownVariable[] {
     const call = callsOf(this.#debuggee.stop?.call)[level];
     if (call === undefined) return [];
     return visible(call).map(({ name, value }) => this.#shownVariable(name, value));
   }
 
-  /** The first entries of a table; undefined for any other value. */
+  /** The first entries of a table, or undefined if the value isn't a table. */
   contentsOf(value: LuaValue): readonly ShownVariable[] | undefined {
     if (!(value instanceof LuaTable)) return undefined;
     const entries: ShownVariable[] = [];
@@ -157,12 +160,15 @@ export class ScriptDebugger {
     return valueText(this.#debuggee.vm, value, LUA_STYLE);
   }
 
-  /** The commands of the script from a certain one on. */
+  /** The commands that the script has called, starting at index `first`. */
   commandsFrom(first: number): readonly ShownCommand[] {
     return this.#debuggee.callsFrom(first).map(shownCommand);
   }
 
-  /** The first commands, up to the current line. `effect`: what they have changed, where they do not say it themselves. */
+  /**
+   * The first `count` commands, up to the current line. `effect` shows a command's writes if they differ from the
+   * command itself.
+   */
   commandsUpTo(
     count: number,
   ): readonly (ShownCommand & { readonly isWrite: boolean; readonly effect: string })[] {
@@ -174,13 +180,13 @@ export class ScriptDebugger {
     });
   }
 
-  /** The last command that has written a key. */
+  /** The last command that wrote to `key`. */
   lastWriteTo(key: ByteString): ShownCommand | undefined {
     const call = this.#debuggee.callsFrom(0).findLast(({ argv }) => this.#writes(argv, key));
     return call && shownCommand(call);
   }
 
-  /** The value of an expression, as a running function sees it. It must change nothing. */
+  /** Evaluates an expression in the stack frame at `level`. The expression must have no side effects. */
   look(text: string, level = 0): ShownResult {
     const mistake = syntaxMistake(text);
     if (mistake !== undefined) return { error: mistake };
@@ -189,7 +195,7 @@ export class ScriptDebugger {
     return this.#shown(this.#debuggee.look((vm) => attempt(vm, () => expression.evaluate(vm, call))));
   }
 
-  /** Runs code at this place of the script. It can change the variables that a running function sees. */
+  /** Executes code at the current line. It may assign to the variables of the stack frame at `level`. */
   execute(text: string, level = 0): ShownResult {
     const expression = new Expression(text);
     return this.#shown(
@@ -198,8 +204,8 @@ export class ScriptDebugger {
   }
 
   /**
-   * Why an expression has no value when a line begins, or where the script waits; undefined if it may have one. It is for
-   * expressions that are evaluated later.
+   * Validates an expression that will be evaluated later, at `line` (by default the current line). Returns why it can't
+   * be evaluated there, or undefined if it looks valid.
    */
   mistakeIn(expression: string, line = this.line ?? 0): string | undefined {
     const { functions, vm } = this.#debuggee;
@@ -208,12 +214,12 @@ export class ScriptDebugger {
     return mistakeIn(expression, isKnown);
   }
 
-  /** The reply of a command that changes nothing, at this place of the script. */
+  /** Runs a read-only command against the data as of the current line. */
   read(argv: readonly ByteString[]): Reply {
     return this.#debuggee.lookAtData(argv);
   }
 
-  /** Runs a command at this place of the script. */
+  /** Runs any command at the current line, and returns its formatted reply. */
   command(argv: readonly ByteString[]): string {
     if (!this.#writes(argv)) return plainText(this.#debuggee.lookAtData(argv), 2);
     const { callCount, stop } = this.#debuggee;
@@ -231,7 +237,7 @@ export class ScriptDebugger {
   }
 }
 
-/** Each name once: an inner variable hides an outer one. */
+/** A frame's variables without the shadowed ones. */
 function visible(call: ActiveCall): readonly Variable[] {
   const variables = new Map<string, Variable>();
   for (const variable of call.locals) variables.set(variable.name, variable);
@@ -242,7 +248,7 @@ function visible(call: ActiveCall): readonly Variable[] {
 
 const LUA_NAME = /^[a-z_]\w*$/i;
 
-/** How an expression names the entry of a table by its key. */
+/** The Lua syntax for indexing a table with `key`, such as `.name` or `["a b"]`. */
 function accessBy(key: LuaValue): string | undefined {
   if (typeof key === 'boolean') return `[${key}]`;
   if (typeof key === 'number') return Number.isFinite(key) ? `[${key}]` : undefined;
@@ -262,7 +268,7 @@ function wordsText(argv: readonly ByteString[]): string {
   return argv.map((word) => (PLAIN_WORD.test(word) ? word : replyText(bytes(word), 2))).join(' ');
 }
 
-/** Without the signs of the protocol that redis-server's debugger shows. */
+/** Formats a reply without the RESP prefixes that redis-server's debugger shows. */
 function plainText(reply: Reply, resp: 2 | 3): string {
   if (reply instanceof Status) return reply.text;
   if (reply instanceof ErrorReply) return `(error) ${reply.text}`;

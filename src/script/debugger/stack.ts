@@ -1,4 +1,4 @@
-/** The calls and variables of a script that waits, as C's lua_getstack and lua_getlocal give them. */
+/** The call stack and local variables of a paused script, as `lua_getstack` and `lua_getlocal` report them in C. */
 
 import type { LuaValue } from '../../vm/index.ts';
 import type { ActiveCall } from '../../vm/trace/active-call.ts';
@@ -8,7 +8,7 @@ export interface VariableValue {
   readonly value: LuaValue;
 }
 
-/** The running function and those that have called it in the same coroutine, the innermost first. */
+/** The current stack frame and its callers within the same coroutine, innermost first. */
 export function callsOf(running: ActiveCall | undefined): readonly ActiveCall[] {
   const calls: ActiveCall[] = [];
   for (let call = running; call !== undefined && call.coroutine === running?.coroutine; call = call.caller)
@@ -16,12 +16,12 @@ export function callsOf(running: ActiveCall | undefined): readonly ActiveCall[] 
   return calls;
 }
 
-/** The name by which a function was called, where C knows it. */
+/** The name that a function was called by, in the cases where `lua_getinfo` would know it. */
 export function nameOf(call: ActiveCall): string | undefined {
   return call.isTailCall ? undefined : call.name?.name;
 }
 
-/** The visible local variables of a call in the order of their registers, with those of `for` loops that have no name. */
+/** A frame's active local variables in register order, including the hidden control variables of `for` loops. */
 export function variablesOf(call: ActiveCall | undefined): readonly VariableValue[] {
   if (call === undefined) return [];
   const { frame, proto } = call;

@@ -1,14 +1,16 @@
-/** Lua values as redis-server's debugger prints them: strings with quotes, tables with their contents. */
+/** Formats Lua values the way redis-server's debugger does: strings are quoted, and tables show their contents. */
 import { bytes } from '../../base/bytes.ts';
 import { formatG } from '../../base/number/number.ts';
 import { quoteWord } from '../../base/quoted-words.ts';
 import { LuaTable, type LuaValue, type LuaVm, typeName, Userdata } from '../../vm/index.ts';
 import { JSON_NULL } from '../lib/cjson-option.ts';
 
-/** Tables in tables are shown down to this depth: half of C's LUA_MINSTACK. */
+/** Maximum depth of nested tables to print: half of LUA_MINSTACK, as in redis-server. */
 const MAX_DEPTH = 10;
 const TOO_DEEP = '<max recursion level reached! Nested table?>';
-/** Tables that contain themselves several times would make endless texts: this many values are shown. */
+/**
+ * Maximum number of values to print. A table that contains itself several times would otherwise produce huge output.
+ */
 const MOST_VALUES = 1_000_000;
 
 interface Style {
@@ -46,7 +48,7 @@ class ValuePrinter {
     return value instanceof LuaTable ? this.#table(value, depth) : `"${this.#object(value)}"`;
   }
 
-  /** A list shows its values; any other table its keys, too. */
+  /** Prints only the values of an array, and the keys and values of any other table. */
   #table(table: LuaTable, depth: number): string {
     const keys: LuaValue[] = [];
     const values: string[] = [];
@@ -60,7 +62,7 @@ class ValuePrinter {
     return `{${items.join('; ')}}`;
   }
 
-  /** The type and the address. */
+  /** Prints a function, coroutine or userdata as its type and address. */
   #object(value: LuaValue): string {
     if (value instanceof Userdata) return `light-userdata@${value.address}`;
     const shown = this.#vm.host.rawText(value);

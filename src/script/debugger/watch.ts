@@ -1,4 +1,4 @@
-/** What is watched: expressions and keys, whose changes stop a script. */
+/** Watchpoints: expressions and keys that pause the script when they change. */
 import type { ByteString } from '../../base/bytes.ts';
 import type { Debuggee, LineEvent } from './debuggee.ts';
 import { attempt, type Evaluation } from './evaluate.ts';
@@ -6,14 +6,14 @@ import { Expression } from './expression.ts';
 import type { RecordedCall } from './replay.ts';
 import { LUA_STYLE, valueText } from './value-text.ts';
 
-/** Whether a command writes: a certain key, or anything. */
+/** Whether a command writes to `key`, or to anything if `key` is omitted. */
 export type Writes = (argv: RecordedCall['argv'], key?: ByteString) => boolean;
 
 type Watch =
   | { readonly kind: 'expression'; readonly expression: Expression; readonly function: number }
   | { readonly kind: 'key'; readonly key: ByteString };
 
-/** Tells at each line what has changed since the one before. */
+/** Called at each line. Describes what has changed since the previous line, or returns undefined. */
 export type Tracker = (event: LineEvent) => string | undefined;
 
 export class Watches {
@@ -26,7 +26,7 @@ export class Watches {
     this.#writes = writes;
   }
 
-  /** As they were typed. */
+  /** The watches as the user entered them. */
   get texts(): readonly string[] {
     return this.#all.map((watch) => (watch.kind === 'key' ? `key ${watch.key}` : watch.expression.text));
   }
@@ -35,12 +35,12 @@ export class Watches {
     return this.#all.flatMap((watch) => (watch.kind === 'key' ? watch.key : []));
   }
 
-  /** Stops when an expression changes, as seen from a running function (Navigator.functionAt). */
+  /** Watches an expression, evaluated in the stack frame `scope` (see `Navigator.functionAt`). */
   add(text: string, scope: number): void {
     this.#all.push({ kind: 'expression', expression: new Expression(text), function: scope });
   }
 
-  /** Stops when a command writes a key. */
+  /** Watches for commands that write to `key`. */
   addKey(key: ByteString): void {
     this.#all.push({ kind: 'key', key });
   }
@@ -49,7 +49,10 @@ export class Watches {
     this.#all.length = 0;
   }
 
-  /** @param stop where the script is; changes count from there */
+  /**
+   * Creates a tracker for each watch.
+   * @param stop the current line, whose values are the baseline for changes
+   */
   track(stop: LineEvent | undefined): readonly Tracker[] {
     return this.#all.map((watch) => {
       const tracker = watch.kind === 'key' ? this.#keyTracker(watch.key) : this.#valueTracker(watch);
@@ -64,7 +67,7 @@ export class Watches {
       if (this.#debuggee.beginningOf(event.call) !== scope) return undefined;
       const result = valueAt(this.#debuggee, expression, event);
       const before = last;
-      // Where the variable does not exist, it has not changed.
+      // An expression that fails, for example because its variable is out of scope, counts as unchanged.
       if ('value' in result) last = valueText(this.#debuggee.vm, result.value, LUA_STYLE);
       return before === undefined || last === before ? undefined : `${expression.text}: ${before} -> ${last}`;
     };
@@ -83,7 +86,7 @@ export class Watches {
   }
 }
 
-/** What an expression is at a line. */
+/** Evaluates an expression at a line, without side effects. */
 export function valueAt(debuggee: Debuggee, expression: Expression, { call }: LineEvent): Evaluation {
   return debuggee.look((vm) => attempt(vm, () => expression.evaluate(vm, call)));
 }

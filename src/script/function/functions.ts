@@ -1,6 +1,4 @@
-/**
- * Functions: the libraries of an engine. Each change is done completely or not at all.
- */
+/** The function libraries of an engine (FUNCTION LOAD, FCALL and so on). Every change is atomic. */
 import type { ByteString } from '../../base/bytes.ts';
 import { ErrorReply, type Reply } from '../../base/reply.ts';
 import type { RunTerms, ScriptWords } from '../../base/script-call.ts';
@@ -29,40 +27,46 @@ export class Functions {
     this.#makeVm = () => new LibraryVm(host, random, options);
   }
 
-  /** Made for the first library. */
+  /** Created when the first library is loaded. */
   get #vm(): LibraryVm {
     this.#madeVm ??= this.#makeVm();
     return this.#madeVm;
   }
 
-  /** In the order in which they were loaded. */
+  /** The libraries in load order. */
   get libraries(): Iterable<FunctionLibrary> {
     return this.#store.libraries.values();
   }
 
-  /** How many functions there are. */
+  /** The number of functions in all libraries. */
   get count(): number {
     return this.#store.functionCount;
   }
 
-  /** The function of this name, in whatever case. */
+  /** Finds a function by name, ignoring case. */
   find(name: ByteString): LibraryFunction | undefined {
     return this.#store.find(name);
   }
 
-  /** Calls a function. Its reply, which may be its error; or the run, if it takes long and `terms` let it pause. */
+  /**
+   * Calls a function and returns its reply or error. Returns a `SlicedRun` instead if the call is slow and `terms`
+   * allow pausing.
+   */
   call(fn: LibraryFunction, words: ScriptWords, terms: RunTerms): Reply | SlicedRun {
     return this.#vm.call(fn, words, terms);
   }
 
-  /** Loads a library and returns its name. @throws ErrorReply */
+  /**
+   * Loads a library and returns its name.
+   * @throws ErrorReply if the library is invalid or conflicts with a loaded one
+   */
   load(source: ByteString, { replace }: { readonly replace: boolean }): ByteString {
     const library = this.#load(source, replace ? LibraryStore.EMPTY : this.#store);
     this.#store = this.#store.with([library]);
     return library.name;
   }
 
-  /** Removes a library; false if there is none of that name. */
+  /** Removes a library. Returns false if it doesn't exist. */
   delete(name: ByteString): boolean {
     if (!this.#store.libraries.has(name)) return false;
     this.#store = this.#store.without(name);
@@ -73,7 +77,10 @@ export class Functions {
     this.#store = LibraryStore.EMPTY;
   }
 
-  /** Loads libraries by their sources. @throws ErrorReply */
+  /**
+   * Loads the libraries of a FUNCTION RESTORE payload.
+   * @throws ErrorReply if any of them is invalid or conflicts with a loaded one
+   */
   restore(sources: Iterable<ByteString>, policy: RestorePolicy): void {
     let restored = LibraryStore.EMPTY;
     for (const source of sources) restored = restored.with([this.#load(source, restored)]);
@@ -87,7 +94,7 @@ export class Functions {
     return this.#store.with(restored.libraries.values());
   }
 
-  /** Loads a library; `others` must have none of the same name. */
+  /** Compiles and runs a library. Throws if `others` already contains a library with its name. */
   #load(source: ByteString, others: LibraryStore): FunctionLibrary {
     const { name, body } = readLibraryHead(source, this.#compat);
     if (others.libraries.has(name)) throw new ErrorReply(`ERR Library '${name}' already exists`);

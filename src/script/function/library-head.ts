@@ -1,4 +1,4 @@
-/** Reads the first line of a library, which has its language and its name: `#!lua name=mylib`. */
+/** Parses a library's shebang line, which gives its engine and name: `#!lua name=mylib`. */
 import { type ByteString, bytes, EMPTY } from '../../base/bytes.ts';
 import { oneLine, untilNul } from '../../base/error-reply.ts';
 import { splitQuotedWords } from '../../base/quoted-words.ts';
@@ -8,7 +8,7 @@ import { cutHead, hasHead } from '../shebang.ts';
 
 export interface LibraryHead {
   readonly name: ByteString;
-  /** The source without its first line, but with the line break, so that line numbers stay right. */
+  /** The source without the shebang. The line break is kept, so that line numbers don't change. */
   readonly body: ByteString;
 }
 
@@ -21,12 +21,15 @@ const NAMED_TWICE = new ErrorReply('ERR Invalid metadata value, name argument wa
 const NOT_NAMED = new ErrorReply('ERR Library name was not given');
 const NAME_REFUSED = new ErrorReply(`ERR ${BAD_NAME}`);
 
-/** Whether a library or a function may have this name. */
+/** Whether a string is a valid library or function name. */
 export function isName(text: string): boolean {
   return /^[A-Za-z0-9_]+$/.test(text);
 }
 
-/** Reads the first line of a library. @throws ErrorReply when it is malformed */
+/**
+ * Parses a library's shebang line.
+ * @throws ErrorReply if it is missing or malformed
+ */
 export function readLibraryHead(
   source: ByteString,
   { joinsQuotedWords = false }: Partial<Pick<ScriptCompat, 'joinsQuotedWords'>> = {},

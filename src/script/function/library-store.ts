@@ -1,15 +1,15 @@
 /**
- * LibraryStore: libraries and their functions by name. It is immutable: a change makes a new store, so that one that
- * fails halfway has no effect.
+ * An immutable index of libraries and their functions. Every change creates a new store, so a change that fails halfway
+ * has no effect.
  */
 import type { ByteString } from '../../base/bytes.ts';
 import { ErrorReply } from '../../base/reply.ts';
 import type { FunctionLibrary, LibraryFunction } from './library.ts';
 
 export class LibraryStore {
-  /** By name, in the order in which they were loaded. */
+  /** Libraries by name, in load order. */
   readonly libraries: ReadonlyMap<ByteString, FunctionLibrary>;
-  /** By name in lower case. */
+  /** Functions by lower-case name. */
   readonly #functions: ReadonlyMap<string, LibraryFunction>;
 
   private constructor(libraries: ReadonlyMap<ByteString, FunctionLibrary>) {
@@ -19,19 +19,18 @@ export class LibraryStore {
 
   static readonly EMPTY = new LibraryStore(new Map());
 
-  /** The function of this name, in whatever case. */
+  /** Finds a function by name, ignoring case. */
   find(name: string): LibraryFunction | undefined {
     return this.#functions.get(name) ?? this.#functions.get(name.toLowerCase());
   }
 
-  /** How many functions there are. */
   get functionCount(): number {
     return this.#functions.size;
   }
 
   /**
-   * A store that has these libraries, too. They replace those of the same name.
-   * @throws ErrorReply when one of their functions has the name of a function in another library
+   * Returns a store with these libraries added. They replace any libraries with the same names.
+   * @throws ErrorReply if one of their functions has the same name as a function in another library
    */
   with(added: Iterable<FunctionLibrary>): LibraryStore {
     const libraries = new Map(this.libraries);
@@ -52,7 +51,7 @@ export class LibraryStore {
   }
 }
 
-/** The functions by name. If two of one library differ only in case, the first is found. */
+/** Indexes functions by lower-case name. If two names in one library differ only in case, the first wins. */
 function indexOf(libraries: Iterable<FunctionLibrary>): Map<string, LibraryFunction> {
   const index = new Map<string, LibraryFunction>();
   for (const { functions } of libraries)

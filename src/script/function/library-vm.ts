@@ -1,6 +1,6 @@
 /**
- * LibraryVm: the Lua VM of functions. It is made at the first use and then kept, because the variables of a library
- * keep their values from call to call. It loads libraries, within a time limit, and calls their functions.
+ * The Lua VM for function libraries. It loads libraries, under a time limit, and calls their functions. The VM is
+ * created on first use and then kept, because a library's variables keep their values between calls.
  */
 import { type ByteString, bytes } from '../../base/bytes.ts';
 import { oneLine, untilNul } from '../../base/error-reply.ts';
@@ -21,13 +21,13 @@ import type { LibraryFunction } from './library.ts';
 import { makeRegisterFunction, type Registration } from './register.ts';
 import { builtinsOf, keepsState } from './state.ts';
 
-/** The name of libraries in the positions of errors. */
+/** Chunk name of libraries, which appears in error messages. */
 const CHUNK = '@user_function';
-/** How long a library may take to register its functions, ms. */
+/** How long a library may take to register its functions. */
 const LOAD_LIMIT_MS = 500;
-/** Fuel between two looks at the clock while a library is loaded. */
+/** Fuel between clock checks while a library is loading. */
 const LOAD_RATION = 100_000;
-/** How many rations a library may use when the clock does not move, as a manual one does not. */
+/** Number of refills after which loading times out if the clock doesn't advance, as with a manual clock. */
 const RATIONS_OF_A_STILL_CLOCK = 100;
 
 interface FunctionCall {
@@ -39,7 +39,7 @@ interface Opened {
   readonly vm: LuaVm;
   readonly runner: LuaRunner<FunctionCall>;
   readonly builtins: ReadonlySet<LuaValue>;
-  /** The globals while a library is loaded. */
+  /** The restricted globals that a library sees while it is loading. */
   readonly loadGlobals: LuaTable;
 }
 
@@ -49,7 +49,7 @@ export class LibraryVm {
   readonly #options: VmOptions;
   readonly #run: RunState = { resp: 2 };
   #opened: Opened | undefined;
-  /** The functions that the library being loaded has registered so far; undefined while none is loaded. */
+  /** The functions registered so far by the library being loaded. Undefined when no library is loading. */
   #registration: Registration | undefined;
 
   constructor(host: ScriptHost, random: Random, options: VmOptions = {}) {
@@ -58,7 +58,10 @@ export class LibraryVm {
     this.#options = options;
   }
 
-  /** Runs the body of a library and returns the functions that it registers. @throws ErrorReply */
+  /**
+   * Runs a library's body and returns the functions that it registers.
+   * @throws ErrorReply if the body doesn't compile, fails or times out
+   */
   load(body: ByteString): readonly LibraryFunction[] {
     return this.#withTables(() => this.#load(body));
   }
@@ -85,14 +88,19 @@ export class LibraryVm {
     }));
   }
 
-  /** Calls a function. Its reply, which may be its error; or the run, if it takes long and `terms` let it pause. */
+  /**
+   * Calls a function and returns its reply or error. Returns a `SlicedRun` instead if the call is slow and `terms`
+   * allow pausing.
+   */
   call(fn: LibraryFunction, words: ScriptWords, terms: RunTerms): Reply | SlicedRun {
     const { runner } = this.#open();
     const call = { fn, words };
     return fn.keepsState ? runner.runStateful(fn.body, call, terms) : runner.run(fn.body, call, terms);
   }
 
-  /** Limits the time of loading. The error can be a Lua error, because a library has no pcall while it is loaded. */
+  /**
+   * Enforces the load timeout. An ordinary Lua error is enough, because `pcall` isn't available while a library loads.
+   */
   #withinLimit(vm: LuaVm, action: () => void): void {
     const { fuel } = vm;
     const startMs = this.#host.monotonicMs();

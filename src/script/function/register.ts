@@ -8,7 +8,7 @@ import { failure } from '../script-error.ts';
 import type { LibraryFunction } from './library.ts';
 import { BAD_NAME, isName } from './library-head.ts';
 
-/** The functions that a library has registered while it is loaded, by name. */
+/** The functions that the library being loaded has registered so far, by name. */
 export type Registration = Map<ByteString, Registered>;
 type Registered = Omit<LibraryFunction, 'keepsState'>;
 
@@ -19,7 +19,8 @@ const NOT_A_TABLE =
   'calling redis.register_function with a single argument is only applicable to Lua table (representing named arguments).';
 
 /**
- * Makes the builtin. `loading` returns the map to which the functions are added; undefined while no library is loaded.
+ * Creates `redis.register_function`.
+ * @param loading returns the map to add functions to, or undefined when no library is loading
  */
 export function makeRegisterFunction(
   loading: () => Registration | undefined,
@@ -58,7 +59,7 @@ interface Named {
   body?: LuaFunction;
 }
 
-/** Reads the value of each named argument. @throws LuaError when it has the wrong type */
+/** A parser for each named argument. Each throws a LuaError if the value has the wrong type. */
 const READERS: Readonly<Record<string, (into: Named, value: LuaValue) => void>> = {
   function_name: (into, value) => {
     into.name = argument('function_name', textOf(value), 'string');
@@ -111,7 +112,7 @@ function readFlags(table: LuaValue): ReadonlySet<ScriptFlag> {
   }
 }
 
-/** A string, or a number as Lua prints it. */
+/** Converts a string or number to a string, like `lua_tolstring`. Returns undefined for other types. */
 function textOf(value: LuaValue): ByteString | undefined {
   if (typeof value === 'string') return bytes(value);
   return typeof value === 'number' ? formatG(value, 14) : undefined;

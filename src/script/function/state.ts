@@ -1,10 +1,13 @@
 /**
- * Finds out whether a function keeps state between calls. One that does not can be started again from the beginning,
- * and so may run in the faster plain form (run/lua-runner.ts). In doubt, it is assumed to keep state.
+ * Determines whether a library function keeps state between calls. A stateless function can be restarted from the
+ * beginning, so it may run in the faster plain mode (see run/lua-runner.ts). The analysis is conservative: when in
+ * doubt, the function counts as stateful.
  */
 import { type LuaFunction, LuaTable, type LuaValue, type LuaVm } from '../../vm/index.ts';
 
-/** The builtins among these globals. They keep no state, unlike the iterators that some of them return. */
+/**
+ * Collects the builtins in these global tables. Builtins are stateless, unlike the iterators that some of them return.
+ */
 export function builtinsOf(...globals: readonly LuaTable[]): ReadonlySet<LuaValue> {
   const found = new Set<LuaValue>();
   for (const table of globals) {
@@ -20,7 +23,7 @@ function* valuesOf(table: LuaTable): Iterable<LuaValue> {
   for (let at = table.advance(0); at >= 0; at = table.advance(at)) yield table.valueAt(at);
 }
 
-/** Searches everything that a call of the function can reach: its captured variables, and theirs in turn. */
+/** Searches everything that the function can reach: its upvalues, and their upvalues in turn. */
 export function keepsState(vm: LuaVm, body: LuaFunction, builtins: ReadonlySet<LuaValue>): boolean {
   const seen = new Set<LuaValue>();
   const waiting: LuaValue[] = [body];

@@ -1,6 +1,6 @@
 /**
- * Puts the parts of a script together: many keep functions in files of their own, which a line `--- @include "name"` adds
- * before the script is sent (BullMQ, Bull).
+ * Expands `--- @include "name"` directives. Projects such as BullMQ and Bull keep shared Lua functions in separate
+ * files, and insert them this way before sending a script.
  */
 import { dirname, join, normalize } from 'node:path';
 import { type ByteString, bytes } from '../../base/bytes.ts';
@@ -8,7 +8,10 @@ import type { Origin, WholeScript } from './whole-script.ts';
 
 const INCLUDE = /^--+[ \t]*@include[ \t]+(["'])(.+?)\1[; \t\r]*$/;
 
-/** Reads a script and what it includes. @throws Error if the script itself cannot be read */
+/**
+ * Reads a script and, recursively, the files that it includes.
+ * @throws Error if the script itself can't be read
+ */
 export async function readWhole(
   file: string,
   read: (file: string) => Promise<ByteString>,
@@ -38,18 +41,18 @@ export async function readWhole(
   return { text: bytes(lines.join('\n')), origins, included, missing };
 }
 
-/** The file that a line of another one includes. */
+/** Returns the path that a line of `file` includes, or undefined if the line isn't an `@include` directive. */
 export function includedBy(file: string, line: string): string | undefined {
   const name = INCLUDE.exec(line)?.[2];
   return name === undefined ? undefined : partFile(file, name);
 }
 
-/** The files that a text includes itself. */
+/** The files that a source includes directly. */
 export function includedFiles(file: string, text: string): readonly string[] {
   return text.includes('@include') ? text.split('\n').flatMap((line) => includedBy(file, line) ?? []) : [];
 }
 
-/** Names are relative to the file that has them, with or without `.lua`. */
+/** Resolves an included name relative to the including file. The `.lua` extension is optional. */
 function partFile(file: string, name: string): string {
   const path = withSlashes(normalize(join(dirname(file), name)));
   return path.endsWith('.lua') ? path : `${path}.lua`;

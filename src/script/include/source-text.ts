@@ -1,16 +1,16 @@
 /**
- * Finds the text of a Lua file in a script. Programs send a file as it is, without the blanks around it, or with others
- * included; so lines are compared, without the blanks around them.
+ * Locates a Lua source file within a script that was sent to the server. Applications may send a file unchanged,
+ * trimmed, or with other files included, so the search compares trimmed lines.
  */
 import { LINE_BREAK } from '../../base/bytes.ts';
 
-/** For lines of a script, from 1: those of the file, from 1. */
+/** Maps line numbers in the script to line numbers in the file. Both start at 1. */
 export type LineMap = ReadonlyMap<number, number>;
 
-/** A text as lines, and where each of them is. */
+/** The trimmed lines of a source, with an index for finding them. */
 export interface Lines {
   readonly all: readonly string[];
-  /** The indices of each line. */
+  /** Maps each line's text to the indices where it occurs. */
   readonly places: ReadonlyMap<string, readonly number[]>;
 }
 
@@ -29,15 +29,15 @@ export function linesOf(text: string): Lines {
   return { all, places };
 }
 
-/** Lines in a row of a file, without blank ones at its ends. */
+/** A run of consecutive lines in a file, without leading or trailing blank lines and comments. */
 interface Part {
   readonly start: number;
   readonly lines: readonly string[];
 }
 
-/** BullMQ's `--- @include "file"`, and its relatives: there another file stands in the script. */
+/** Matches BullMQ's `--- @include "file"` and similar directives, which mark where another file is inserted. */
 const INCLUDE = /^--+\s*@?(?:include|require|import)\b/i;
-/** A part of a script with less code may be anybody's, unless it has a function. */
+/** A match with fewer lines of code could be a coincidence, unless it defines a function. */
 const FEW_LINES = 3;
 
 const isCode = (line: string): boolean => line !== '' && !line.startsWith('--');
@@ -54,7 +54,7 @@ function partsOf({ all }: Lines): readonly Part[] {
   return parts;
 }
 
-/** Where a file is in a script: as a whole, or in parts between which others are included. */
+/** Locates a file in a script, either in one piece or in several with included files between them. */
 export function placeFile(file: Lines, script: Lines): LineMap | undefined {
   const map = findFile(file, script);
   if (map === undefined) return undefined;
@@ -63,13 +63,13 @@ export function placeFile(file: Lines, script: Lines): LineMap | undefined {
   return isSure || hasAllCode([map], script) ? map : undefined;
 }
 
-/** Where files are that make the whole script together. Then even the shortest is there by no chance. */
+/** Locates files that together make up the whole script. In that case even the shortest match is no coincidence. */
 export function placeFiles(files: readonly Lines[], script: Lines): readonly LineMap[] | undefined {
   const maps = files.flatMap((file) => findFile(file, script) ?? []);
   return maps.length === files.length && hasAllCode(maps, script) ? maps : undefined;
 }
 
-/** Whether each line with code has a place. */
+/** Whether every line of code in the script is mapped to a file. */
 export function hasAllCode(maps: readonly LineMap[], script: Lines): boolean {
   return script.all.every((line, i) => !isCode(line) || maps.some((map) => map.has(i + 1)));
 }
@@ -90,7 +90,7 @@ function findFile(file: Lines, script: Lines): LineMap | undefined {
   return map;
 }
 
-/** The index from which on these lines are in a text. */
+/** Returns the first index at or after `from` where these lines occur in sequence. */
 function find(lines: readonly string[], { all, places }: Lines, from: number): number | undefined {
   let [rarest, at]: [readonly number[] | undefined, number] = [undefined, 0];
   for (const [i, line] of lines.entries()) {

@@ -1,10 +1,10 @@
 /**
- * WholeScript: the text that a server gets, and the place in a file of each of its lines. The server's messages have the lines of
- * the text; people want those of their files.
+ * A script with its includes expanded, as the server receives it, plus a map from each line to its source file. The
+ * server's errors refer to lines of the expanded script, but users need the lines of their own files.
  */
 import type { ByteString } from '../../base/bytes.ts';
 
-/** Where a line of the whole text comes from. */
+/** The file and line that a line of the expanded script comes from. */
 export interface Origin {
   readonly file: string;
   readonly line: number;
@@ -12,31 +12,31 @@ export interface Origin {
 
 export interface WholeScript {
   readonly text: ByteString;
-  /** For each line of the text. */
+  /** One entry for each line of `text`. */
   readonly origins: readonly Origin[];
-  /** The files that were added. */
+  /** The files that were included. */
   readonly included: ReadonlySet<string>;
-  /** Why others could not be added: a line for each. */
+  /** One error message for each file that couldn't be included. */
   readonly missing: readonly string[];
 }
 
-/** Where a line of the whole text comes from; after its end, the last one. */
+/** Returns the origin of a line of the expanded script. Lines past the end map to the last line. */
 export function originOf({ origins }: WholeScript, line: number): Origin {
   return (origins[line - 1] ?? origins.at(-1)) as Origin;
 }
 
-/** The line of the whole text that stands at a place in a file; undefined if none does. */
+/** The inverse of `originOf`. Returns undefined if that line of the file isn't part of the script. */
 export function lineOf({ origins }: WholeScript, { file, line }: Origin): number | undefined {
   const index = origins.findIndex((origin) => origin.file === file && origin.line === line);
   return index < 0 ? undefined : index + 1;
 }
 
-/** Whether the text is a file, so that both have the same lines. */
+/** Whether the script is exactly one file, so that their line numbers are the same. */
 function isFile({ included, origins }: WholeScript): boolean {
   return included.size === 0 && origins[0]?.line === 1;
 }
 
-/** A line as people see it: with its file, if it is not the same line there. */
+/** Formats a line number for users: `line 3`, or `file:line` if the script's line numbers differ from the file's. */
 export function shownLine(script: WholeScript, line: number): string {
   const origin = originOf(script, line);
   return isFile(script) ? `line ${line}` : `${origin.file}:${origin.line}`;
@@ -44,7 +44,10 @@ export function shownLine(script: WholeScript, line: number): string {
 
 const MENTIONED = /\buser_(?:script|function):(\d+)/g;
 
-/** The lines of files that a message of the server is about, if they are others there. */
+/**
+ * Translates each `user_script:N` in a server error to a file and line. Returns nothing if the line numbers are the
+ * same.
+ */
 export function mentionedLines(message: string, script: WholeScript): readonly string[] {
   if (isFile(script)) return [];
   const lines = new Map([...message.matchAll(MENTIONED)].map(([name, line]) => [name, Number(line)]));

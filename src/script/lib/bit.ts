@@ -1,6 +1,4 @@
-/**
- * The `bit` library: LuaBitOp 1.0.2, as in redis-server. Of each argument, the low 32 bits are used.
- */
+/** The `bit` library: LuaBitOp 1.0.2, as in redis-server. Every function uses the low 32 bits of its arguments. */
 // biome-ignore-all lint/complexity/noArguments: `arguments.length` tells a missing argument from nil; a rest array is slower.
 import {
   badType,
@@ -14,14 +12,15 @@ import {
 import { type Builtin, libraryTable } from './library-table.ts';
 
 const FUNCTIONS = 12;
-/** 2^52 + 2^51: after adding it, the low 32 bits of the mantissa are those of the number, rounded to even. */
+/**
+ * 2^52 + 2^51. Adding it to a number leaves the number's low 32 bits, rounded to even, in the low bits of the mantissa.
+ */
 const MAGIC = 6755399441055744;
 
 const double = new Float64Array(1);
 const halves = new Int32Array(double.buffer);
 const LOW = new Int32Array(new Float64Array([MAGIC + 1]).buffer)[0] === 1 ? 0 : 1;
 
-/** Makes the library's table. */
 export function makeBit(host: LuaHost): LuaTable {
   return libraryTable(host, FUNCTIONS, {
     tobit: unary((bits) => bits),
@@ -39,9 +38,9 @@ export function makeBit(host: LuaHost): LuaTable {
   });
 }
 
-/** bit.c barg: the low 32 bits, signed. */
+/** Converts an argument to a signed 32-bit integer, like `barg` in lua_bit.c. */
 function bitsOf(position: number, value: LuaValue, count: number): number {
-  // `value | 0` and not the value itself, which may be minus zero.
+  // Return `value | 0` rather than `value`, which may be -0.
   if (typeof value === 'number' && (value | 0) === value) return value | 0;
   const number = toNumber(value);
   if (number === undefined) return badType(position, 'number', value, count);
@@ -62,7 +61,10 @@ function shift(compute: (bits: number, n: number) => number): Builtin {
   });
 }
 
-/** Reads the first argument, then the others from the last on, as C does: this decides which error is raised first. */
+/**
+ * Reads the first argument, then the rest from last to first, as the C code does. The order determines which error is
+ * raised.
+ */
 function fold(compute: (a: number, b: number) => number): Builtin {
   return givesNumber((...args) => {
     let bits = bitsOf(1, args[0], args.length);

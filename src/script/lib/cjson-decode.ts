@@ -28,16 +28,21 @@ const SINGLE: Readonly<Record<string, TokenType>> = {
   '\0': 'T_END',
 };
 
-/** The numbers that C's strtod reads: decimal, hexadecimal, infinity and NaN. */
+/** Matches the numbers that C's `strtod` accepts: decimal, hexadecimal, infinity and NaN. */
 const NUMBER =
   /[+-]?(?:0x(?:[0-9a-f]+\.?[0-9a-f]*|\.[0-9a-f]+)(?:p[+-]?\d+)?|(?:\d+\.?\d*|\.\d+)(?:e[+-]?\d+)?|inf(?:inity)?|nan(?:\([0-9a-z_]*\))?)/iy;
-/** Numbers that strtod reads and JSON forbids: a plus, a leading zero, hexadecimal, infinities and NaN. */
+/**
+ * Matches numbers that `strtod` accepts but JSON forbids: a plus sign, a leading zero, hexadecimal, infinity and NaN.
+ */
 const INVALID_NUMBER = /\+|-?(?:0[x0-9]|inf|nan)/iy;
-/** Fuel is paid after this many escapes: each adds to the string, which V8 keeps as a tree until it is read. */
+/** Fuel is charged every this many escapes, because each one adds a node to V8's rope representation of the string. */
 const ESCAPES_A_PIECE = 64;
 const PLAIN_STRING = /[^"\\\0]*/y;
 
-/** Decodes a text. @throws LuaError "Expected … but found … at character n" */
+/**
+ * Decodes JSON, trying the fast decoder first.
+ * @throws LuaError "Expected … but found … at character n"
+ */
 export function decodeJson(host: LuaHost, text: string, options: CjsonOptions, fast: PlainDecoder): LuaValue {
   if (text.length >= 2 && (text[0] === '\0' || text[1] === '\0'))
     raise('JSON parser does not support UTF-16 or UTF-32');
@@ -54,7 +59,7 @@ class Decoder {
   #depth = 0;
   #values = 0;
   #type: TokenType = 'T_END';
-  /** Where the token began, or where the error is. */
+  /** Offset of the current token, or of the error. */
   #index = 0;
   #value: LuaValue = undefined;
   /** The message for a token of type T_ERROR. */
@@ -74,12 +79,12 @@ class Decoder {
     return value;
   }
 
-  /** Checks the type of the next token. */
+  /** Raises an error unless the current token has this type. */
   #expect(type: TokenType, what: string): void {
     if (this.#type !== type) this.#expected(what);
   }
 
-  /** Returns true at the closing token of a list. Otherwise there must be a comma, which is skipped. */
+  /** Returns true at the closing token of an array or object. Otherwise it expects a comma, and skips it. */
   #closes(end: TokenType, what: string): boolean {
     this.#next();
     if (this.#is(end)) return true;
@@ -232,7 +237,7 @@ class Decoder {
     this.#token('T_STRING', bytes(value), 1);
   }
 
-  /** Reads an escape and returns its character in UTF-8; undefined when it is invalid. */
+  /** Reads an escape sequence and returns its character as UTF-8, or undefined if it is invalid. */
   #escape(): string | undefined {
     const char = this.#text[this.#at + 1] ?? '';
     if (char === 'u') return this.#unicode();

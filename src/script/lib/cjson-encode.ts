@@ -1,4 +1,6 @@
-/** Encodes JSON as lua-cjson does: `/` is escaped, numbers have 14 digits, sparse arrays are refused. */
+/**
+ * Encodes JSON as lua-cjson does: `/` is escaped, numbers have 14 significant digits, and sparse arrays are rejected.
+ */
 import { formatG } from '../../base/number/number.ts';
 import { LARGEST_COUNT, writeCount, writeFewDigits } from '../../base/number/write-number.ts';
 import {
@@ -12,7 +14,7 @@ import {
 } from '../../vm/index.ts';
 import type { CjsonOptions } from './cjson-option.ts';
 
-/** Fuel for a table and for an item of one. It is paid after each piece of this many items. */
+/** Fuel cost of a table and of each item in it. Items are charged in batches of `TURNS`. */
 const TABLE_FUEL = 2;
 const ITEM_FUEL = 1;
 const TURNS = 64;
@@ -24,32 +26,38 @@ const ARRAY = { begin: 91, end: 93 };
 const BACKSLASH = 92;
 const OBJECT = { begin: 123, end: 125 };
 
-/** The text is collected in pieces of this size. */
+/** Size of the output buffer, which is flushed to a string when it is full. */
 const PIECE_BYTES = 4_096;
-/** Longer strings are searched for escapes first, and copied as a whole if there are none. */
+/** Longer strings are first searched for characters to escape, and appended in one go if there are none. */
 const SHORT_TEXT = 100;
-/** Escapes of longer strings do not surely fit into a piece. */
+/** A longer string might not fit in the output buffer once it is escaped. */
 const MIDDLE_TEXT = 600;
 const FEW_BYTES = 24;
 const MOST_DIGITS = 9;
-/** A number as `-0.00012345678901234`. */
+/** Enough bytes for any number, such as `-0.00012345678901234`. */
 const LONGEST_NUMBER = 32;
-/** An escape as `\u001f`. */
+/** Length of an escape such as `\u001f`. */
 const LONGEST_ESCAPE = 6;
 
-/** For each byte that is escaped, the letter after the backslash: `u` for controls and DEL. */
+/**
+ * For each byte that needs escaping, the letter after the backslash (`u` for most control characters and DEL).
+ * Otherwise 0.
+ */
 const ESCAPES = new Uint8Array(256).fill(0x75, 0, 32);
 for (const [char, letter] of ['""', '\\\\', '//', '\x7fu', '\nn', '\rr', '\tt', '\bb', '\ff'])
   ESCAPES[(char as string).charCodeAt(0)] = (letter as string).charCodeAt(0);
 const ESCAPED = /["\\/\x00-\x1f\x7f]/;
 
-/** Writes the bytes of a text: V8 keeps a string that is joined of small ones as a tree, and copies it when it is read. */
+/**
+ * Writes JSON into a byte buffer. Concatenating small strings would be slower, because V8 builds a rope and has to
+ * flatten it later.
+ */
 export class JsonEncoder {
   readonly #host: LuaHost;
   readonly #options: CjsonOptions;
   readonly #piece = Buffer.allocUnsafeSlow(PIECE_BYTES);
   #end = 0;
-  /** The pieces before. */
+  /** The output that has already been flushed from the buffer. */
   #text = '';
 
   constructor(host: LuaHost, options: CjsonOptions) {
@@ -57,7 +65,7 @@ export class JsonEncoder {
     this.#options = options;
   }
 
-  /** @throws LuaError for a value that has no JSON form */
+  /** @throws LuaError if the value can't be represented in JSON */
   encode(value: LuaValue): string {
     this.#text = '';
     this.#end = 0;
@@ -73,7 +81,7 @@ export class JsonEncoder {
     this.#end = 0;
   }
 
-  /** The piece, with room for so many bytes. */
+  /** Returns the buffer, after flushing it if fewer than `size` bytes are free. */
   #room(size: number): Buffer {
     if (this.#end + size > PIECE_BYTES) this.#flush();
     return this.#piece;
@@ -84,7 +92,7 @@ export class JsonEncoder {
     this.#piece[this.#end++] = code;
   }
 
-  /** A short text without escapes. */
+  /** Writes a short string that needs no escaping. */
   #plain(text: string): void {
     const piece = this.#room(text.length);
     let end = this.#end;
@@ -106,7 +114,7 @@ export class JsonEncoder {
     this.#host.charge(TABLE_FUEL);
     const length = arrayLength(table, this.#options);
     if (length <= 0) this.#fields(table, depth);
-    // No method of their own for items: each call on the way down makes the deepest list shallower.
+    // This loop is inline because every extra JS frame per level reduces how deeply arrays can be nested.
     for (let i = 1; i <= length; i++) {
       this.#byte(i === 1 ? ARRAY.begin : COMMA);
       this.#value(table.getNumber(i), depth);
@@ -135,7 +143,7 @@ export class JsonEncoder {
   }
 
   #number(value: number): void {
-    // Zero may be negative.
+    // Zero is excluded because it may be -0.
     const isCount = value > 0 && value < LARGEST_COUNT && value === Math.floor(value);
     const { precision } = this.#options;
     const piece = this.#room(LONGEST_NUMBER);
@@ -162,7 +170,10 @@ export class JsonEncoder {
     this.#end = end + 1;
   }
 
-  /** Adds a text as it is, unless it has escapes and fits into a piece. */
+  /**
+   * Appends a long string directly, bypassing the buffer. Returns false if it needs escaping and would fit in the
+   * buffer.
+   */
   #takesWhole(text: string): boolean {
     const isPlain = text.search(ESCAPED) < 0;
     if (!isPlain && text.length <= MIDDLE_TEXT) return false;
@@ -174,7 +185,7 @@ export class JsonEncoder {
   }
 }
 
-/** FEW_BYTES as a text, in half the time that the way into Node's C++ takes. */
+/** Converts the first `FEW_BYTES` bytes to a string, in half the time of a call into Node's C++ code. */
 function firstBytes(piece: Buffer): string {
   const at = (index: number): number => piece[index] as number;
   // biome-ignore format: one argument a line would fill a page
@@ -188,7 +199,7 @@ function refuse(value: LuaValue, reason: string): never {
   return raise(`Cannot serialise ${typeName(value)}: ${reason}`);
 }
 
-/** The greatest index if all keys are positive integers; -1 for an object; 0 for an empty table. */
+/** Returns the largest index if all keys are positive integers, 0 for an empty table, and -1 for an object. */
 function arrayLength(table: LuaTable, options: CjsonOptions): number {
   let max = 0;
   let items = 0;
@@ -205,12 +216,12 @@ function arrayLength(table: LuaTable, options: CjsonOptions): number {
 
 const INT_MAX = 0x7fffffff;
 
-/** C keeps the greatest index in an int. One that does not fit becomes the smallest int. */
+/** lua-cjson keeps the largest index in a C int, so an index that is too large becomes INT_MIN. */
 function toInt(key: number): number {
   return key <= INT_MAX ? key : -INT_MAX - 1;
 }
 
-/** JS escapes the same characters in the same way, but for the slash and DEL. */
+/** `JSON.stringify` escapes the same way as lua-cjson, except for the slash and DEL. */
 function escapeText(text: string): string {
   if (!text.includes('/') && !text.includes('\x7f')) return JSON.stringify(text).slice(1, -1);
   const out = Buffer.allocUnsafe(text.length * LONGEST_ESCAPE);

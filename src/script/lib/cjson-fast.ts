@@ -1,7 +1,9 @@
 /**
- * A fast decoder for the common case of cjson.decode: valid JSON. For anything else, valid or not, it gives up, and
- * cjson-decode.ts starts again. Scripts often read the same kind of document in each call, so it remembers what the last
- * objects had in common. It scans a copy of the text in a buffer, where V8 reads a byte faster than from a string.
+ * Fast path for `cjson.decode` that handles only ordinary, valid JSON. On anything else it gives up, and the exact
+ * decoder in cjson-decode.ts starts over.
+ *
+ * Scripts often decode the same kind of document on every call, so this decoder remembers the field names of recent
+ * objects. It scans a copy of the input in a buffer, because V8 reads bytes faster from a buffer than from a string.
  */
 import { bytes } from '../../base/bytes.ts';
 import { textAt, writeLatin1 } from '../../base/memory/latin1.ts';
@@ -17,16 +19,18 @@ import {
 import { JSON_NULL } from './cjson-option.ts';
 import { MAX_FIELDS, RecordShapes } from './record-shape.ts';
 
-/** Returned for a text that this decoder cannot decode. */
+/** Returned for input that this decoder doesn't handle. */
 export const NOT_PLAIN: unique symbol = Symbol('not plain');
 
-/** Deeper texts are left to the other decoder. */
+/** More deeply nested input is left to the decoder in cjson-decode.ts. */
 const MAX_DEPTH = 500;
-/** All integers with this many digits are exact. */
+/** A double represents every integer with this many digits exactly. */
 const SAFE_DIGITS = 15;
-/** Powers of ten that are exact, so that a division by them is rounded once, as strtod does it. */
+/** Powers of ten that are exact as doubles. Dividing by one rounds only once, so the result equals that of `strtod`. */
 const POWERS = Array.from({ length: SAFE_DIGITS + 1 }, (_, i) => 10 ** i);
-/** Up to this length, a list becomes a table at its end, which then needs not grow. */
+/**
+ * Arrays up to this length are collected first and then made into a table of the right size, which avoids growing it.
+ */
 const SHORT_LIST = 64;
 const NUMBER = /-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]?\d+)?/y;
 
@@ -41,19 +45,19 @@ const OBJECT_END = 125;
 const BACKSLASH = 92;
 const LETTER_U = 117;
 const NUL = 0;
-/** What an escape by a letter means, by the code of the letter; 0 for others. */
+/** Maps the character after a backslash to the byte that the escape stands for, or to 0 if it isn't a simple escape. */
 export const SIMPLE_ESCAPES = Uint8Array.from({ length: 256 }, (_, code) => {
   const at = '"\\/bfnrt'.indexOf(String.fromCharCode(code));
   return at < 0 ? NUL : '"\\/\b\f\n\r\t'.charCodeAt(at);
 });
-/** The value of each hexadecimal digit; -1 for others. */
+/** Maps each hexadecimal digit to its value, and other bytes to -1. */
 const HEX = Int8Array.from({ length: 256 }, (_, code) =>
   '0123456789abcdef'.indexOf(String.fromCharCode(code).toLowerCase()),
 );
-/** Longer texts get a buffer of their own. */
+/** Size of the reusable input buffer. Longer input gets its own buffer. */
 const REUSED_BYTES = 16_384;
 
-/** Fuel for a value. It is paid after each piece of this many values. */
+/** Fuel cost of a value. Values are charged in batches of `TURNS`. */
 export const VALUE_FUEL = 2;
 export const TURNS = 64;
 
@@ -62,7 +66,7 @@ export class PlainDecoder {
   readonly #shapes = new RecordShapes();
   #text = '';
   readonly #reusedBytes = Buffer.allocUnsafeSlow(REUSED_BYTES);
-  /** The text, followed by a NUL, which stops every loop. */
+  /** The input, followed by a NUL sentinel that ends every scanning loop. */
   #bytes = this.#reusedBytes;
   #maxDepth = 0;
   #at = 0;
@@ -72,7 +76,7 @@ export class PlainDecoder {
     this.#host = host;
   }
 
-  /** Decodes a text whose nesting is within `maxDepth`, or returns NOT_PLAIN. */
+  /** Decodes JSON nested no deeper than `maxDepth`, or returns NOT_PLAIN. */
   decode(text: string, maxDepth: number): LuaValue | typeof NOT_PLAIN {
     this.#text = text;
     this.#bytes = text.length < REUSED_BYTES ? this.#reusedBytes : Buffer.allocUnsafe(text.length + 1);
@@ -99,7 +103,7 @@ export class PlainDecoder {
     return code === 0x6e ? this.#word('null', JSON_NULL) : this.#number(code);
   }
 
-  /** Skips white space and returns the code of the next character; NUL at the end. */
+  /** Skips whitespace and returns the next byte, or NUL at the end. */
   #skipSpace(): number {
     for (;;) {
       const code = this.#bytes[this.#at] as number;
@@ -172,7 +176,10 @@ export class PlainDecoder {
     }
   }
 
-  /** The name that tables at this depth had at this place before, if it comes again; then it is skipped with the colon. */
+  /**
+   * Predicts the next field name from earlier objects at this depth. If the prediction is right, consumes the name and
+   * colon.
+   */
   #expectedKey(depth: number, place: number): string | undefined {
     const name = this.#shapes.nameAt(depth, place);
     if (name !== undefined && this.#skipName(name)) return name;
@@ -180,7 +187,7 @@ export class PlainDecoder {
     return earlier !== undefined && this.#skipName(earlier) ? earlier : undefined;
   }
 
-  /** Reads the name of a field and the colon. */
+  /** Reads a field name and the colon after it. */
   #key(): string | typeof NOT_PLAIN {
     if (this.#skipSpace() !== QUOTE) return NOT_PLAIN;
     const key = this.#string();
@@ -189,7 +196,7 @@ export class PlainDecoder {
     return key;
   }
 
-  /** Whether this field comes next; then its name and the colon are skipped. */
+  /** If the next field is `name`, consumes the name and colon and returns true. */
   #skipName(name: string): boolean {
     if (this.#skipSpace() !== QUOTE) return false;
     const start = this.#at;
@@ -237,7 +244,10 @@ export class PlainDecoder {
     return value;
   }
 
-  /** Reads a number: one with few digits digit by digit, others with JS. What only strtod accepts is NOT_PLAIN. */
+  /**
+   * Parses a number: short ones digit by digit, others with `Number`. Returns NOT_PLAIN for forms that only `strtod`
+   * accepts.
+   */
   #number(first: number): number | typeof NOT_PLAIN {
     const input = this.#bytes;
     let at = this.#at;
@@ -268,7 +278,7 @@ export class PlainDecoder {
   }
 }
 
-/** A table to which these were added one by one. */
+/** Builds a table with the same layout as if these values had been appended one at a time. */
 function listOf(values: readonly LuaValue[]): LuaTable {
   return listTable(values, 0, values.length, sizeSetOneByOne(values.length));
 }

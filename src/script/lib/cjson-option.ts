@@ -1,4 +1,4 @@
-/** The options of the `cjson` library, the functions with which scripts set them, and the value of cjson.null. */
+/** The `cjson` library's options, the functions that scripts call to set them, and the value `cjson.null`. */
 
 import { bytes } from '../../base/bytes.ts';
 import {
@@ -11,7 +11,7 @@ import {
   Userdata,
 } from '../../vm/index.ts';
 
-/** The options. A change lasts until SCRIPT FLUSH, as in the server. */
+/** Changes to these options last until SCRIPT FLUSH, as in redis-server. */
 export interface CjsonOptions {
   sparseConvert: boolean;
   sparseRatio: number;
@@ -21,10 +21,12 @@ export interface CjsonOptions {
   /** Significant digits of a number, 1 to 14. */
   precision: number;
   keepBuffer: boolean;
-  /** How NaN and infinities are encoded: not at all (an error), by name, or as null. */
+  /**
+   * How NaN and infinities are encoded: `off` raises an error, `on` writes `nan` or `inf`, and `null` writes `null`.
+   */
   encodeInvalid: 'off' | 'on' | 'null';
   decodeInvalid: boolean;
-  /** How often options were set, to notice a change. */
+  /** Incremented whenever an option is set, so that changes are cheap to detect. */
   changes: number;
 }
 
@@ -34,7 +36,6 @@ export const JSON_NULL = new Userdata();
 const INT_MAX = 2147483647;
 const MAX_PRECISION = 14;
 
-/** The options of a new library. */
 export function defaultOptions(): CjsonOptions {
   return {
     sparseConvert: false,

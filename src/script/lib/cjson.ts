@@ -14,13 +14,13 @@ import { JsonEncoder } from './cjson-encode.ts';
 import { PlainDecoder } from './cjson-fast.ts';
 import { type CjsonOptions, defaultOptions, JSON_NULL, optionSetters } from './cjson-option.ts';
 
-/** Its members, in the order in which the library registers them. `install` makes the table that cjson.new returns. */
+/** The library's members, in lua-cjson's registration order. `install` builds the table that `cjson.new` returns. */
 export function cjsonLibrary(
   host: LuaHost,
   install: (library: Library) => LuaTable,
   options: CjsonOptions = defaultOptions(),
 ): Library {
-  /** Made for the first text and the first value: most scripts need neither, and their modules are only loaded then. */
+  /** Created on first use. Most scripts need neither, and their modules are loaded lazily. */
   let decoder: PlainDecoder | undefined;
   let encoder: JsonEncoder | undefined;
   return {

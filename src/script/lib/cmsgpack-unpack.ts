@@ -10,19 +10,19 @@ import {
 } from '../../vm/index.ts';
 import { MAX_FIELDS, type RecordShapes } from './record-shape.ts';
 
-/** More values than this do not fit on Lua's stack. */
+/** Maximum number of results that fit on Lua's C stack. */
 const MAX_VALUES = 7999;
-/** Deeper nesting does not fit on Lua's stack. */
+/** Maximum nesting depth that fits on Lua's C stack. */
 const MAX_DEPTH = 3995;
 const cell = new DataView(new ArrayBuffer(8));
 
-/** The error when the stack is full, except at the beginning of an array. */
+/** The stack overflow error, except at the start of an array, which has its own message. */
 const TOO_MANY = 'stack overflow (too many return values at once; use unpack_one or unpack_limit instead.)';
 
-/** What a decoder needs besides the data. */
+/** State that is shared between decoding calls. */
 export interface Decoding {
   readonly host: LuaHost;
-  /** Of the maps that were decoded before. */
+  /** The shapes of previously decoded maps. */
   readonly shapes: RecordShapes;
 }
 
@@ -42,16 +42,16 @@ export function unpackItems(
   return { values, end: cursor.at };
 }
 
-/** A table that is not complete yet. */
+/** A table that is still being decoded. */
 interface Frame {
   readonly table: LuaTable;
   readonly isFull: boolean;
-  /** The field that probably comes next. */
+  /** The predicted name of the next field. */
   readonly nextName: string | undefined;
   put(value: LuaValue): void;
 }
 
-/** Arrays of up to this length are made with their final size. Nested headers can claim any length. */
+/** Arrays up to this length are preallocated. Longer ones aren't, because nested headers can claim any length. */
 const MAX_READY = 256;
 
 class ArrayFrame implements Frame {
@@ -77,7 +77,10 @@ class ArrayFrame implements Frame {
     else if (this.#isReady) this.#growAgain();
   }
 
-  /** With a nil, the size of the array part depends on how the table has grown, so elements are added one by one. */
+  /**
+   * Rebuilds the table one element at a time. Once it contains a nil, the size of its array part depends on how it
+   * grew.
+   */
   #growAgain(): void {
     const before = this.table;
     this.table = new LuaTable();
@@ -86,7 +89,7 @@ class ArrayFrame implements Frame {
   }
 }
 
-/** Keeps the pair until both are there. */
+/** A large map. Holds each key until its value has been decoded. */
 class MapFrame implements Frame {
   readonly table = new LuaTable();
   readonly nextName = undefined;
@@ -112,7 +115,7 @@ class MapFrame implements Frame {
   }
 }
 
-/** A small map. Its table is made at the end, because it probably has the fields of others. */
+/** A small map. Its table is built at the end, because it probably has the same shape as earlier ones. */
 class RecordFrame implements Frame {
   readonly #shapes: RecordShapes;
   readonly #depth: number;
@@ -154,7 +157,7 @@ function checkKey(key: LuaValue): void {
   if (Number.isNaN(key)) throw new LuaError('table index is NaN');
 }
 
-/** Fuel for an item. It is paid after each piece of this many items. */
+/** Fuel cost of an item. Items are charged in batches of `TURNS`. */
 const ITEM_FUEL = 2;
 const TURNS = 64;
 
@@ -164,11 +167,11 @@ class Cursor {
   readonly #data: string;
   at: number;
   #items = 0;
-  /** The incomplete table that the next item goes into. */
+  /** The innermost unfinished table, which receives the next item. */
   #frame: Frame | undefined;
-  /** What that was before each table began, outermost first. Not recursive, because nesting may be deep. */
+  /** The enclosing frames, outermost first. An explicit stack replaces recursion, because nesting may be deep. */
   readonly #outer: (Frame | undefined)[] = [];
-  /** The table that began with the last item, if it was one with entries. */
+  /** Set if the last item was the header of a non-empty array or map. */
   #begun: Frame | undefined;
 
   constructor({ host, shapes }: Decoding, data: string, at: number) {
@@ -178,7 +181,7 @@ class Cursor {
     this.at = at;
   }
 
-  /** Reads the next item with everything in it. */
+  /** Reads the next value, including everything nested in it. */
   value(): LuaValue {
     for (;;) {
       this.#begun = undefined;
@@ -200,7 +203,10 @@ class Cursor {
     }
   }
 
-  /** Reads a simple value or the beginning of a table. Short ones have their length in the tag. */
+  /**
+   * Reads a scalar, or the header of an array or map. Short strings, arrays and maps store their length in the tag
+   * byte.
+   */
   #item(): LuaValue {
     if (this.at >= this.#data.length) missing();
     const tag = this.#data.charCodeAt(this.at++);
@@ -210,7 +216,7 @@ class Cursor {
     return tag < 0xc0 ? this.#take(tag & 31) : this.#tagged(tag);
   }
 
-  /** Begins a table, and returns it if it is empty. */
+  /** Starts an array or map. Returns the table at once if it is empty. */
   #begin(isMap: boolean, length: number): LuaValue {
     const depth = this.#outer.length;
     if (depth >= MAX_DEPTH) raise(isMap ? TOO_MANY : 'stack overflow (in function mp_decode_to_lua_array)');

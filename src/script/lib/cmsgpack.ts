@@ -72,7 +72,7 @@ function packHeader(
 const ARRAY = { short: 0x90, long: '\xdc', longer: '\xdd' };
 const MAP = { short: 0x80, long: '\xde', longer: '\xdf' };
 
-/** How many entries a table has, and whether their keys are 1, 2, 3… without a gap. */
+/** Counts a table's entries, and checks whether their keys are 1, 2, 3… with no gaps. */
 function census(table: LuaTable): { readonly count: number; readonly isArray: boolean } {
   let max = 0;
   let count = 0;
@@ -86,7 +86,7 @@ function census(table: LuaTable): { readonly count: number; readonly isArray: bo
   return { count, isArray: isArray && max === count };
 }
 
-/** Fuel is paid after this many items. */
+/** Fuel is charged in batches of this many items. */
 const TURNS = 64;
 
 function packTable(host: LuaHost, table: LuaTable, level: number): string {
@@ -128,7 +128,9 @@ function pack(host: LuaHost, args: readonly LuaValue[]): string {
   return host.joined(packed);
 }
 
-/** Decodes up to `limit` items from `offset` on. The first result is the next offset, -1 at the end. */
+/**
+ * Decodes up to `limit` items starting at `offset`. The first result is the next offset, or -1 at the end of the data.
+ */
 function unpackSome(decoding: Decoding, data: string, limit: number, offset: number): readonly LuaValue[] {
   if (offset < 0 || limit < 0)
     raise(`Invalid request to unpack with offset of ${offset} and limit of ${data.length}.`);
@@ -141,7 +143,7 @@ function unpackSome(decoding: Decoding, data: string, limit: number, offset: num
 const integer = (position: number, value: LuaValue, count?: number): number =>
   Math.trunc(checkNumber(position, value, count)) | 0;
 
-/** Its members, in the order in which the library registers them. */
+/** The library's members, in lua-cmsgpack's registration order. */
 export function cmsgpackLibrary(host: LuaHost): Library {
   const decoding = { host, shapes: new RecordShapes() };
   return {

@@ -1,13 +1,13 @@
 /**
- * Makes the table of a library. In C, some libraries allocate their table with its final size (luaL_register) and
- * others let it grow (lua_newtable); this decides the order of `pairs`.
+ * Builds a library's table. In C, some libraries preallocate their table (luaL_register) and others let it grow
+ * (lua_newtable). The difference determines the iteration order of `pairs`.
  */
 import { type LuaHost, type LuaResult, LuaTable, type LuaValue } from '../../vm/index.ts';
 
-/** A builtin that never calls back. */
+/** A builtin that never calls back into Lua. */
 export type Builtin = (...args: LuaValue[]) => LuaResult;
 
-/** A table with these members, added in this order. `size` is the initial size, 0 for a table that grows. */
+/** Creates a table and adds `members` in order. `size` is the initial size of the hash part, or 0 to let it grow. */
 export function libraryTable(
   host: LuaHost,
   size: number,

@@ -1,16 +1,17 @@
 /**
- * The shape of records: tables with the same string fields, set in the same order. The next one is made at once, with
- * its fields at the positions that they would get one by one, so that `next` has the same order.
+ * Caches the hash layout of records, which are tables with the same string keys inserted in the same order. This is
+ * similar to V8's hidden classes. Later records are built by copying the layout, with every field in the slot that
+ * inserting it would have chosen, so `next` iterates in the same order.
  */
 import { type Layout, LuaTable, type LuaValue, layoutOf } from '../../vm/index.ts';
 
-/** Larger tables are no records. */
+/** Tables with more fields aren't treated as records. */
 export const MAX_FIELDS = 32;
-/** A name with one of these is written differently in JSON. */
+/** Names with these characters are escaped in JSON, so they can't be matched byte for byte. */
 const ESCAPED = /["\\\0]/;
 
 export class RecordShape {
-  /** The fields, in the order in which they are set. */
+  /** The field names, in insertion order. */
   readonly names: readonly string[];
   readonly #layout: Layout;
 
@@ -19,13 +20,13 @@ export class RecordShape {
     this.#layout = layoutOf(names, new LuaTable());
   }
 
-  /** Undefined when these are not the fields of records. */
+  /** Returns undefined if there are too many names, duplicates, or names that need escaping. */
   static of(names: readonly string[]): RecordShape | undefined {
     const isRecord = names.length <= MAX_FIELDS && new Set(names).size === names.length;
     return isRecord && !names.some((name) => ESCAPED.test(name)) ? new RecordShape(names) : undefined;
   }
 
-  /** A table with the first fields set to these values, none of which is nil. */
+  /** Builds a table whose first fields have these values, none of which may be nil. */
   table(values: readonly LuaValue[]): LuaTable {
     const table = new LuaTable();
     if (values.length < this.names.length) {
@@ -39,28 +40,28 @@ export class RecordShape {
   }
 }
 
-/** Deeper tables are rarely many of the same kind. */
+/** Shapes aren't cached below this depth, where tables rarely repeat. */
 const MAX_DEPTH = 16;
 
-/** Remembers the shapes of the tables that were made before, by their depth in others. */
+/** Remembers the shapes of recently decoded tables, by nesting depth. */
 export class RecordShapes {
   readonly #shapes: (RecordShape | undefined)[] = [];
-  /** Those before: a document that is read and written again and again has its fields in two orders by turns. */
+  /** The previous shapes. A document that is repeatedly decoded and encoded alternates between two field orders. */
   readonly #earlier: (RecordShape | undefined)[] = [];
-  /** How many tables there were that had no known shape. */
+  /** For each depth, the number of tables that matched no cached shape. */
   readonly #others: number[] = [];
 
-  /** The name that the next table at this depth probably has at this place. */
+  /** Predicts the name of field number `place` in the next table at this depth. */
   nameAt(depth: number, place: number): string | undefined {
     return this.#shapes[depth]?.names[place];
   }
 
-  /** The same for the shape before. */
+  /** Like `nameAt`, but uses the previous shape. */
   earlierNameAt(depth: number, place: number): string | undefined {
     return this.#earlier[depth]?.names[place];
   }
 
-  /** A table to which these fields were added one by one. No key is nil or NaN. */
+  /** Builds a table with the same layout as if these fields had been set one at a time. No key may be nil or NaN. */
   table(depth: number, keys: readonly LuaValue[], values: readonly LuaValue[]): LuaTable {
     const shape = shapeWith(keys, this.#shapes[depth]) ?? shapeWith(keys, this.#earlier[depth]);
     if (shape !== undefined && !values.includes(undefined)) return shape.table(values);
@@ -70,7 +71,9 @@ export class RecordShapes {
     return table;
   }
 
-  /** Takes the shape of the second, fourth, eighth… table, because finding it takes as long as making ten tables. */
+  /**
+   * Caches the shape only on the 2nd, 4th, 8th… miss, because computing a layout costs as much as building ten tables.
+   */
   #learn(depth: number, keys: readonly LuaValue[]): void {
     const count = (this.#others[depth] ?? 0) + 1;
     this.#others[depth] = count;
@@ -80,7 +83,7 @@ export class RecordShapes {
   }
 }
 
-/** The shape if it has exactly these fields. */
+/** Returns `shape` if it has exactly these keys in this order. */
 function shapeWith(keys: readonly LuaValue[], shape: RecordShape | undefined): RecordShape | undefined {
   if (shape === undefined || shape.names.length !== keys.length) return undefined;
   for (let i = 0; i < keys.length; i++) if (shape.names[i] !== keys[i]) return undefined;

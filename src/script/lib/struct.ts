@@ -1,4 +1,4 @@
-/** The table of the `struct` library. */
+/** The `struct` library. */
 import type { LuaHost, LuaTable } from '../../vm/index.ts';
 import { libraryTable } from './library-table.ts';
 import { Formats } from './struct/format.ts';
@@ -7,7 +7,7 @@ import { unpack } from './struct/unpack.ts';
 
 const FUNCTIONS = 3;
 
-/** Makes the library's table. What it needs besides is made when it is first used. */
+/** Builds the library's table. The format cache and output buffer are created on first use. */
 export function makeStruct(host: LuaHost): LuaTable {
   let formats: Formats | undefined;
   let text: PackedText | undefined;

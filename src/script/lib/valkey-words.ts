@@ -1,18 +1,18 @@
-/** The errors of the `redis` table in the words of Valkey, which calls it `server`. */
+/** Rewords the errors of the `redis` table for Valkey, which calls the table `server`. */
 import { bytes } from '../../base/bytes.ts';
 import { ErrorReply } from '../../base/reply.ts';
 import { type Library, LuaError, LuaTable, type LuaValue } from '../../vm/index.ts';
 
-/** Its functions that run commands: their errors are mostly those of commands, and have no such words. */
+/** These functions aren't wrapped, because their errors mostly come from commands and don't mention `redis.`. */
 const CALLS: ReadonlySet<string> = new Set(['call', 'pcall']);
 
 /**
- * What Valkey finds wrong with a function only when the library has been loaded: the error does not say that it comes from
- * there. A library has no pcall while it is loaded, so nothing can catch it.
+ * Errors that Valkey only detects after the library has loaded, so they lack the "Error registering functions" prefix.
+ * Throwing them early is safe, because `pcall` isn't available while a library loads.
  */
 const FOUND_LATER = /^ERR (Library names can only|Function already exists)/;
 
-/** The same members, whose errors say `server.log()` instead of `redis.log()`. */
+/** Wraps the members so that their errors say, for example, `server.log()` instead of `redis.log()`. */
 export function inWordsOfValkey(members: Library): Library {
   return Object.fromEntries(
     Object.entries(members).map(([name, member]) => [

@@ -1,15 +1,15 @@
 /**
- * Where the scripts of a process spent their time, written to a folder that `tidelock profile` names: soon after each run,
- * because test runners kill their workers, and at the end.
+ * Writes this process's script profile to the directory that `tidelock profile` specifies. It is written at exit, and
+ * also shortly after each run, because test runners kill their workers.
  */
 import { startTimeout } from '../../base/event-loop.ts';
 import { type ResultFolder, sharedTool } from '../coverage/result-folder.ts';
 import { ScriptProfiler } from './script-profiler.ts';
 
-/** How long after a run its result is written. */
+/** Delay between a run and writing the profile. */
 const WRITE_AFTER_MS = 20;
 
-/** The profiler of all engines in this process, which writes to the folder. */
+/** Returns the profiler that all engines in this process share. It writes to the given directory. */
 export const profilerFor = sharedTool(writingProfiler);
 
 function writingProfiler(folder: ResultFolder): ScriptProfiler {

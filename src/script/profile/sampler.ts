@@ -1,19 +1,22 @@
 /**
- * Sampler: a thread that looks many times in a millisecond at what the scripts of this one do. Scripts only write the
- * number of their place to shared memory, so they take almost the same time as without it.
+ * A sampling profiler's worker thread, which records the running script's position several times per millisecond.
+ * Scripts only write a position ID to shared memory, so profiling barely slows them down.
  */
 import { Worker } from 'node:worker_threads';
 
-/** The cells of the shared memory: the current place, 0 outside of scripts; whether the thread runs; one to wait at. */
+/**
+ * Indices into the shared memory: the current position ID (0 outside scripts), whether the worker runs, and a cell to
+ * sleep on.
+ */
 const [PLACE, IS_RUNNING, PAUSE] = [0, 1, 2] as const;
 const CELLS = 3;
-/** Later places share the last number. */
+/** Maximum number of position IDs. Any further positions are counted under the last ID. */
 const MOST_PLACES = 2 ** 16;
-/** How long the thread waits at least between two samples; it becomes about a tenth of a ms. */
+/** Minimum sleep between samples. In practice the interval is about 0.1 ms. */
 const PAUSE_MS = 0.05;
-/** After so many samples without a script, some seconds, the thread ends. */
+/** The worker exits after this many consecutive samples with no script running, which takes a few seconds. */
 const MOST_IDLE = 20_000;
-/** How long its start may take. */
+/** How long to wait for the worker to start. */
 const START_MS = 5_000;
 
 const THREAD = `
@@ -37,12 +40,12 @@ function sharedNumbers(length: number): Int32Array {
 }
 
 export class Sampler {
-  /** The first of them is the place where the script is. */
+  /** Shared memory. `cells[0]` is the ID of the script's current position. */
   readonly cells = sharedNumbers(CELLS);
-  /** How often each place was seen. */
+  /** Number of samples for each position ID. */
   readonly samples = sharedNumbers(MOST_PLACES);
 
-  /** Starts the thread if it does not run, and waits for it. */
+  /** Starts the worker if it isn't running, and blocks until it is ready. */
   start(): void {
     if (this.cells[IS_RUNNING] !== 0) return;
     const { cells, samples } = this;

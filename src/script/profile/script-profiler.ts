@@ -1,4 +1,4 @@
-/** ScriptProfiler: finds out in which lines scripts spend their time, and with which commands. */
+/** Measures which lines and commands scripts spend their time in. */
 import type { ByteString } from '../../base/bytes.ts';
 import { hrtime } from '../../base/event-loop.ts';
 import type { Point, Probe } from '../../vm/code/probe.ts';
@@ -9,9 +9,9 @@ import { Sampler } from './sampler.ts';
 /** A line of a script, or a command that it calls. */
 export interface Place {
   readonly line: number;
-  /** Where its function begins; 0 outside of functions. */
+  /** The line where the enclosing function starts, or 0 for the main chunk. */
   readonly functionLine: number;
-  /** In capital letters; undefined for what the line does itself. */
+  /** The upper-case command name, or undefined for time spent in the line's own Lua code. */
   readonly command?: string;
 }
 
@@ -19,9 +19,9 @@ export interface SampledPlace extends Place {
   readonly samples: number;
 }
 
-/** Where the scripts of a process were when it was looked at. */
+/** The samples collected in one process. */
 export interface ScriptProfile {
-  /** How often scripts and functions were called, and how long they took, ms. */
+  /** The number of script and function calls, and their total duration. */
   readonly runs: number;
   readonly ms: number;
   readonly scripts: readonly { readonly source: string; readonly places: readonly SampledPlace[] }[];
@@ -35,7 +35,7 @@ const msOf = ([seconds, nanoseconds]: readonly [number, number]): number => seco
 
 export class ScriptProfiler implements Probe {
   readonly #sampler = new Sampler();
-  /** By number; 0 is no place. */
+  /** Indexed by position ID. ID 0 means that no script is running. */
   readonly #places: (Known | undefined)[] = [undefined];
   readonly #numbers = new Map<string, Map<string, number>>();
   readonly #commands = new Map<string, number>();
@@ -64,7 +64,7 @@ export class ScriptProfiler implements Probe {
     return number;
   }
 
-  /** The same host, of whose commands the profiler knows. */
+  /** Wraps a host so that time spent in commands is attributed to them. */
   around(host: ScriptHost): ScriptHost {
     const { cells } = this.#sampler;
     return withCall(host, (argv, resp, known) => {
@@ -89,7 +89,7 @@ export class ScriptProfiler implements Probe {
     return number;
   }
 
-  /** Runs a script, or a part of its run. */
+  /** Runs and times a script, or one slice of it. */
   time<Result>(run: () => Result): Result {
     this.#sampler.start();
     const start = hrtime();
@@ -107,7 +107,7 @@ export class ScriptProfiler implements Probe {
     this.#runs++;
   }
 
-  /** Forgets all that was measured. */
+  /** Discards all measurements. */
   reset(): void {
     this.#sampler.samples.fill(0);
     this.#runs = 0;

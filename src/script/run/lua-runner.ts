@@ -1,12 +1,13 @@
 /**
- * LuaRunner: runs a Lua function for a script or an FCALL and makes its reply.
+ * Runs a Lua function for EVAL or FCALL, and converts the result to a reply.
  *
- * Compiled Lua has two forms. The plain one is fast, but cannot pause; the resumable one can pause at any call or turn of
- * a loop. A run begins in the plain form. If it takes long and its caller can wait, it is abandoned and started again in
- * the resumable form; so is one whose calls fill the JS stack, because the resumable form has Lua's own limits of depth.
- * The second time the script gets the replies that the first has had from the ReplyLog, so each command runs once. A
- * function that keeps state between calls cannot be started again: if its caller can wait, it is resumable from the
- * beginning.
+ * The VM has two execution modes. Plain mode is fast but can't pause. Resumable mode can pause at any call or loop
+ * iteration. A run starts in plain mode, and is abandoned and restarted in resumable mode in two cases:
+ * - It runs long and its caller is able to wait.
+ * - It overflows the JS stack. Resumable mode has Lua's own depth limits instead.
+ *
+ * After a restart, `ReplyLog` replays the replies from the first attempt, so each command runs only once. A function
+ * that keeps state between calls can't be restarted, so it starts in resumable mode if its caller is able to wait.
  */
 import type { ByteString } from '../../base/bytes.ts';
 import type { Reply } from '../../base/reply.ts';
@@ -20,19 +21,19 @@ import { failureReply } from '../script-error.ts';
 import type { ReplyLog } from './reply-log.ts';
 import { SlicedRun } from './sliced-run.ts';
 
-/** Made beforehand: when it is thrown, the stack is full and nothing can be made. */
+/** Preallocated, because nothing can be constructed once the stack has overflowed. */
 const STACK_FULL = new Unwind(SWITCH);
 
-/** What runs, as error messages show it. */
+/** The script or function being run, for error messages. */
 export interface Callee {
   /** The SHA1 of a script, or the name of a function. */
   readonly name: ByteString;
   readonly body: LuaFunction;
 }
 
-/** What differs between the calls of scripts and those of functions. */
+/** The parts of a call that differ between scripts and functions. */
 export interface CallForm<Call> {
-  /** Sets the globals KEYS and ARGV, or returns the arguments; once more when a run is started again. */
+  /** Sets the KEYS and ARGV globals, or returns the function's arguments. Called again when a run restarts. */
   prepare(call: Call): readonly LuaValue[];
   calleeOf(call: Call): Callee;
 }
@@ -45,7 +46,7 @@ export class LuaRunner<Call> {
   readonly #state: RunState;
   readonly #isValkey: boolean;
 
-  /** @param state holds the protocol that the script has chosen for its reply */
+  /** @param state holds the RESP version that the script has selected with `redis.setresp` */
   constructor(
     sandbox: Sandbox,
     log: ReplyLog,
@@ -67,7 +68,10 @@ export class LuaRunner<Call> {
     sandbox.vm.onOverflow = () => (log.canReplay ? STACK_FULL : undefined);
   }
 
-  /** Runs a function that keeps no state between calls. Its reply, or the run if it takes long and `terms` let it. */
+  /**
+   * Runs a stateless function and returns its reply. Returns a `SlicedRun` instead if the call is slow and `terms`
+   * allow pausing.
+   */
   run(body: LuaFunction, call: Call, terms: RunTerms): Reply | SlicedRun {
     const outer = enterTables(this.#isValkey);
     try {
@@ -93,7 +97,7 @@ export class LuaRunner<Call> {
     }
   }
 
-  /** Runs a function that may keep state between calls, and so is never started again. */
+  /** Runs a function that may keep state between calls, and so can't be restarted. */
   runStateful(body: LuaFunction, call: Call, terms: RunTerms): Reply | SlicedRun {
     const outer = enterTables(this.#isValkey);
     try {
@@ -135,7 +139,7 @@ export class LuaRunner<Call> {
     });
   }
 
-  /** The reply that a failed run ends in. @throws what is no error of the script */
+  /** Converts a failed run's exception to an error reply. Rethrows anything that isn't a script error. */
   #failure(call: Call, thrown: unknown): Reply {
     const error = stopError(thrown) ?? thrown;
     if (!(error instanceof LuaError)) throw error;
@@ -146,7 +150,7 @@ export class LuaRunner<Call> {
   }
 }
 
-/** The error that a stopped script ends in. */
+/** Converts the `Unwind` of a terminated script to a Lua error. Returns undefined for any other exception. */
 export function stopError(thrown: unknown): LuaError | undefined {
   if (!(thrown instanceof Unwind) || !(thrown.reason instanceof Stop)) return undefined;
   const error = new LuaError(thrown.reason.message);

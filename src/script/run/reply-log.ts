@@ -1,28 +1,29 @@
 /**
- * ReplyLog: passes the commands of a script to its host and keeps the replies, as long as the script may have to start
- * again in the other form (lua-runner.ts). Then it gets the same replies from here, and no command runs twice. It also
- * makes sure that the JS stack cannot become full in the middle of a command.
+ * Forwards a script's commands to the host, and records the replies for as long as the script might be restarted in
+ * resumable mode (see lua-runner.ts). After a restart the script gets the recorded replies, so no command runs twice.
+ * This class also ensures that the JS stack can't overflow in the middle of a command.
  */
 import type { ByteString } from '../../base/bytes.ts';
 import { checkStackRoom } from '../../base/memory/stack.ts';
 import { MapReply, type Reply, SetReply } from '../../base/reply.ts';
 import type { HostCommand, ScriptHost } from '../host.ts';
 
-/** Fuel for a command, and for each element of its reply. */
+/** Fuel cost of a command, and of each element in its reply. */
 const COMMAND_FUEL = 16;
 const ELEMENT_FUEL = 4;
 
-/** An array of up to this many replies is used again for the next run. */
+/** The array of replies is reused for the next run if it is no longer than this. */
 const KEPT_ROOM = 1024;
 
 /**
- * The stack is checked before a command when there were this many function calls since the last check. Even if they
- * are all nested, at 400 bytes each, 12 KiB of STACK_ROOM are left for the command.
+ * Free stack space is checked before a command if there have been this many Lua calls since the last check. Even if
+ * they are all nested, at 400 bytes each, 12 KiB of STACK_ROOM is left for the command.
  */
 const CALLS_PER_LOOK = 128;
 
 /**
- * With 'short', replies are kept until commands have used this much fuel: a thousand commands, or 256 KiB of replies.
+ * With 'short', replies are recorded until commands have used this much fuel: about 1,000 commands or 256 KiB of
+ * replies.
  */
 const SHORT_FUEL = 17_000;
 
@@ -31,8 +32,8 @@ interface Tank {
 }
 
 /**
- * Which replies are kept: none; all, because the run may start again at any time; or those of a short run, which may
- * start again only because the JS stack is full.
+ * Which replies to record. 'all' is for a run that may restart at any time. 'short' is for a run that only restarts on
+ * a JS stack overflow, and stops recording after `SHORT_FUEL`.
  */
 export type Keeping = 'none' | 'all' | 'short';
 
@@ -40,17 +41,19 @@ const NOTHING: readonly Reply[] = [];
 
 export class ReplyLog implements ScriptHost {
   readonly #host: ScriptHost;
-  /** The fuel that commands use. The VM notices that it is used up at the script's next call or turn of a loop. */
+  /**
+   * The fuel counter that commands are charged to. The VM notices that it is empty at the next call or loop iteration.
+   */
   tank: Tank = { fuel: 0 };
   #isRecording = false;
-  /** How much more fuel commands may use until replies are no longer kept. */
+  /** How much more fuel commands may use before recording stops. */
   #room = 0;
-  /** The stack is checked when the fuel is below this. */
+  /** Free stack space is checked when the fuel drops below this value. */
   #lookAt = 0;
-  /** The replies so far, and how many there are. The array is used again for the next run. */
+  /** The recorded replies and their count. The array is reused for the next run. */
   #replies: Reply[] = [];
   #count = 0;
-  /** The replies to give again after a new start, and how many lines the script had already logged. */
+  /** The replies to replay after a restart, the index of the next one, and the number of `redis.log` calls to skip. */
   #again: readonly Reply[] = NOTHING;
   #next = 0;
   #logged = 0;
@@ -63,7 +66,6 @@ export class ReplyLog implements ScriptHost {
     return this.#host.compat;
   }
 
-  /** Begins a run. */
   begin(keeping: Keeping): void {
     this.#isRecording = keeping !== 'none';
     this.#room = keeping === 'short' ? SHORT_FUEL : Number.MAX_SAFE_INTEGER;
@@ -72,29 +74,28 @@ export class ReplyLog implements ScriptHost {
     this.#logged = 0;
   }
 
-  /** Whether the run can start again: all its replies were kept. */
+  /** Whether all replies have been recorded, so that the run can be restarted. */
   get canReplay(): boolean {
     return this.#isRecording;
   }
 
   /**
-   * To be called when a run got more fuel. From then on the stack is checked before each command, because the number
-   * of nested calls is unknown; and the time by which keys expire is fixed. (In a short run, the clock is read only if
-   * it is needed.)
+   * Called when a run is refuelled. This forces a stack check before the next command, because the call depth is no
+   * longer known. It also freezes the time used for key expiry, which a short run only reads if it needs to.
    */
   expectLength(): void {
     this.#lookAt = Number.POSITIVE_INFINITY;
     this.holdTime();
   }
 
-  /** Drops the replies: the run is over. */
+  /** Discards the recorded replies at the end of a run. */
   forget(): void {
     if (this.#count > KEPT_ROOM) this.#replies = [];
     else for (let i = 0; i < this.#count; i++) this.#replies[i] = null;
     this.#count = 0;
   }
 
-  /** The run starts again: the first commands get the kept replies, later ones are really run. */
+  /** Prepares for a restart: the first commands get the recorded replies, and later ones are executed. */
   replay(): void {
     this.#isRecording = false;
     this.#lookAt = Number.NEGATIVE_INFINITY;
@@ -152,7 +153,7 @@ export class ReplyLog implements ScriptHost {
     return this.#host.monotonicMs();
   }
 
-  /** For os.clock: a run that starts again sees the same times. */
+  /** The time for `os.clock`. It is recorded too, so that a restarted run sees the same values. */
   clockMs(): number {
     if (this.#next < this.#again.length) return this.#again[this.#next++] as number;
     const ms = this.#host.monotonicMs();
@@ -179,7 +180,7 @@ export class ReplyLog implements ScriptHost {
   }
 }
 
-/** Fuel for a reply: one unit for 16 bytes, and some for each element. */
+/** Fuel cost of a reply: one unit per 16 bytes, plus `ELEMENT_FUEL` per element. */
 function weigh(reply: Reply): number {
   if (typeof reply === 'string') return reply.length >> 4;
   if (Array.isArray(reply)) return weighAll(reply);

@@ -1,6 +1,4 @@
-/**
- * Scripts: compiles, caches and runs the scripts of EVAL, on one Lua VM that is made at the first use and then kept.
- */
+/** Compiles, caches and runs EVAL scripts. They share one Lua VM, which is created on first use. */
 
 import { type ByteString, bytes } from '../../base/bytes.ts';
 import { noScript, oneLine } from '../../base/error-reply.ts';
@@ -19,7 +17,7 @@ import { type Callee, LuaRunner } from './lua-runner.ts';
 import { ReplyLog } from './reply-log.ts';
 import type { SlicedRun } from './sliced-run.ts';
 
-/** The name of scripts in the positions of errors. */
+/** Chunk name of scripts, which appears in error messages. */
 const CHUNK = '@user_script';
 
 interface ScriptCall {
@@ -27,13 +25,13 @@ interface ScriptCall {
   readonly words: ScriptWords;
 }
 
-/** The VM, and what runs scripts on it. */
+/** The sandboxed VM and its runner. */
 interface Machine extends Sandbox {
   readonly runner: LuaRunner<ScriptCall>;
 }
 
 export class Scripts {
-  /** The generator of math.random. As in the server, functions share it and a flush does not touch it. */
+  /** The generator behind `math.random`. As in redis-server, functions share it and SCRIPT FLUSH doesn't reset it. */
   readonly random = new Random();
   readonly #host: ScriptHost;
   readonly #options: VmOptions;
@@ -41,26 +39,32 @@ export class Scripts {
   #machine: Machine | undefined;
   readonly #cache: ScriptCache;
 
-  /** @param keptEvalScripts how many scripts are kept that were only sent with EVAL */
+  /** @param keptEvalScripts maximum number of cached scripts that were sent with EVAL but not SCRIPT LOAD */
   constructor(host: ScriptHost, keptEvalScripts: number, options: VmOptions = {}) {
     this.#host = host;
     this.#options = options;
     this.#cache = new ScriptCache(keptEvalScripts);
   }
 
-  /** The script with this source, compiled if it is new. @throws ErrorReply when it does not compile */
+  /**
+   * Returns the cached script for this source, compiling it if necessary.
+   * @throws ErrorReply if it doesn't compile
+   */
   fromSource(source: ByteString): Script {
     return this.#cache.fromSource(source) ?? this.#withTables(() => this.#compile(source));
   }
 
-  /** The same, kept until the next flush. */
+  /** Like `fromSource`, but the script is never evicted (SCRIPT LOAD). */
   load(source: ByteString): Script {
     const script = this.fromSource(source);
     this.#cache.keep(script);
     return script;
   }
 
-  /** The cached script with this SHA1, in upper or lower case. @throws ErrorReply NOSCRIPT */
+  /**
+   * Returns the cached script with this SHA1, ignoring case.
+   * @throws ErrorReply NOSCRIPT if it isn't cached
+   */
   fromSha(sha: ByteString): Script {
     const script = this.#cache.fromSha(sha);
     if (script === undefined) throw noScript(this.#host.compat);
@@ -71,7 +75,10 @@ export class Scripts {
     return this.#cache.has(sha);
   }
 
-  /** Runs a script. Its reply, which may be its error; or the run, if it takes long and `terms` let it pause. */
+  /**
+   * Runs a script and returns its reply or error. Returns a `SlicedRun` instead if the script is slow and `terms` allow
+   * pausing.
+   */
   run(script: Script, words: ScriptWords, terms: RunTerms): Reply | SlicedRun {
     return this.#open().runner.run(script.body, { script, words }, terms);
   }
@@ -82,17 +89,20 @@ export class Scripts {
     this.#machine = undefined;
   }
 
-  /** For clients the same as `flush`, but a script that is sent again is not compiled again, and the VM stays. */
+  /**
+   * Looks like `flush` to clients, but keeps the VM and the compiled code, so a script that is sent again isn't
+   * recompiled.
+   */
   rest(): void {
     this.#cache.rest();
   }
 
-  /** Sources by SHA1, in the order in which they came. */
+  /** The cached sources by SHA1, in load order. */
   sources(): ReadonlyMap<ByteString, ByteString> {
     return new Map([...this.#cache.scripts()].map(({ sha, source }) => [sha(), source]));
   }
 
-  /** How many scripts there are, the bytes of their sources, and how many were dropped. */
+  /** The number of cached scripts, their total size, and the number of evictions. */
   get usage(): { readonly count: number; readonly sourceBytes: number; readonly evicted: number } {
     return this.#cache;
   }
@@ -164,10 +174,10 @@ export class Scripts {
   }
 }
 
-/** Names with which a script can reach globals without naming them. */
+/** Names that let a script reach a global without mentioning it. */
 const ROUNDABOUT = ['_G', 'load', 'loadstring'];
 
-/** Whether a script may use KEYS and ARGV, judging by the strings in its code, which include the names of globals. */
+/** Whether a script may use KEYS and ARGV, judging by its string constants, which include the names of globals. */
 function mentionsOf(strings: ReadonlySet<string>): Mentions {
   const isRoundabout = ROUNDABOUT.some((way) => strings.has(way));
   const may = (name: string): boolean => isRoundabout || strings.has(name);

@@ -1,17 +1,17 @@
 /**
- * SlicedRun: a script or function that takes long and runs in slices of a few milliseconds, so that the event loop can
- * do other work between them. Until it is over, nobody else may use its VM.
+ * A long-running script or function that executes in slices of a few milliseconds, so that the event loop can do other
+ * work in between. Nothing else may use its VM until it finishes.
  */
 import type { Reply } from '../../base/reply.ts';
 import { enterTables, type LuaRun, type LuaValue } from '../../vm/index.ts';
 import { type RunBudget, Stop } from '../run-budget.ts';
 
-/** Turns the end of a run into its reply. */
+/** Converts a run's result or error to a reply. */
 export interface ReplyMaker {
-  /** Whether its tables are those of Valkey. */
+  /** Whether to use Valkey's table implementation. */
   readonly isValkey: boolean;
   fromResult(result: LuaValue): Reply;
-  /** @throws what is no error of the script */
+  /** Rethrows anything that isn't a script error. */
   fromError(thrown: unknown): Reply;
 }
 
@@ -19,7 +19,7 @@ export class SlicedRun {
   readonly #run: LuaRun;
   readonly #budget: RunBudget;
   readonly #replies: ReplyMaker;
-  /** When it began, on the host's clock. */
+  /** Start time on the host's clock. */
   readonly startedMs: number;
 
   constructor(run: LuaRun, budget: RunBudget, replies: ReplyMaker) {
@@ -29,7 +29,7 @@ export class SlicedRun {
     this.startedMs = budget.startedMs;
   }
 
-  /** Runs one slice. Returns the reply, or undefined while the script is not over. */
+  /** Runs one slice. Returns the reply, or undefined if the script hasn't finished. */
   step(): Reply | undefined {
     this.#budget.beginSlice();
     const outer = enterTables(this.#replies.isValkey);
@@ -44,7 +44,7 @@ export class SlicedRun {
     }
   }
 
-  /** Its next step ends it with this error, which the script cannot catch. */
+  /** Makes the next `step` terminate the script with this error, which the script can't catch. */
   stop(message: string): void {
     this.#run.end(new Stop(message));
   }

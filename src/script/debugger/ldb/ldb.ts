@@ -1,6 +1,6 @@
 /**
- * Ldb: the console of redis-server's debugger, which `redis-cli --ldb` talks to. It takes commands as words and answers
- * with lines. Texts and order are those of redis-server 7.0.15; tests compare them.
+ * LDB, redis-server's Lua debugger console, which `redis-cli --ldb` talks to. It receives commands as argument arrays
+ * and answers with lines of text. The wording and order match redis-server 7.0.15, and tests compare the two.
  */
 import type { ByteString } from '../../../base/bytes.ts';
 import { ErrorReply, type Reply } from '../../../base/reply.ts';
@@ -18,18 +18,18 @@ import { type LdbWords, wordsOf } from './words.ts';
 const SCRIPT_CHUNK = 'user_script';
 const CONTEXT_LINES = 5;
 const ALL_LINES = 1_000_000;
-/** How many words of a command are shown. */
+/** Maximum number of arguments shown when a command is logged. */
 const SHOWN_WORDS = 10;
 const DEFAULT_MAX_LENGTH = 256;
 const MIN_MAX_LENGTH = 60;
 const TRIMMED = "<hint> The above reply was trimmed. Use 'maxlen 0' to disable trimming.";
 const ABANDONED = 'timeout during Lua debugging with client closing connection';
-/** The most words of a command to the debugger, and the most bytes in one of them. */
+/** Maximum number of arguments in a debugger command, and maximum size of each in bytes. */
 const WORD_LIMIT = 1024;
-/** The clock is read once in so many lines. */
+/** Number of executed lines between clock checks. */
 const LINES_PER_LOOK = 1024;
 
-/** What a command returns: lines to show, or nothing after the script has gone on. */
+/** Handles a debugger command. Returns the lines to show, or undefined if it resumed the script. */
 type Handler = (args: readonly ByteString[]) => readonly string[] | undefined;
 
 /** C's atoi. */
@@ -40,10 +40,10 @@ export class Ldb {
   readonly #listing: Listing;
   readonly #words: LdbWords;
   readonly #clock: () => number;
-  /** How long the script may run without a stop, ms. */
+  /** How long the script may run without pausing. */
   readonly #limitMs: number;
   #lines: string[] = [];
-  /** Stops before the next line. While it is set, commands and errors are shown. */
+  /** Whether to pause before the next line. Commands and errors are only logged while stepping. */
   #isStepping = true;
   #wantsBreak = false;
   #maxLength = DEFAULT_MAX_LENGTH;
@@ -67,37 +67,37 @@ export class Ldb {
     this.#debuggee = new Debuggee(program, data, witness, limitMs);
   }
 
-  /** The reply of the script, when it is over. */
+  /** The script's reply, once it has finished. */
   get reply(): Reply | undefined {
     return this.#debuggee.reply;
   }
 
-  /** The lines to be sent since the last time. */
+  /** Returns and clears the pending output lines. */
   takeLines(): readonly string[] {
     const lines = this.#lines;
     this.#lines = [];
     return lines;
   }
 
-  /** Goes on to the next stop. */
+  /** Resumes the script until its next pause. */
   goOn(): void {
     this.#sinceMs = this.#clock();
     this.#debuggee.goOn((event) => this.#wantsStop(event));
   }
 
-  /** Goes on to the end, because nobody listens any more. A script that takes too long is ended. */
+  /** Runs the script to completion after the client has disconnected. Terminates it if it takes too long. */
   finish(): void {
     this.#sinceMs = this.#clock();
     this.#debuggee.goOn(({ step }) => this.#isLong(step));
     if (this.reply === undefined) this.end(ABANDONED);
   }
 
-  /** Ends the script with an error that it cannot catch. */
+  /** Terminates the script with an error that it can't catch. */
   end(message: string): void {
     this.#debuggee.end(message);
   }
 
-  /** Carries out a command. Afterwards the script waits, or is over. */
+  /** Executes a debugger command. Afterwards the script is either paused or finished. */
   handle(words: readonly ByteString[]): void {
     const [name = '', ...args] = words;
     if (words.length > WORD_LIMIT || words.some(({ length }) => length === 0 || length > WORD_LIMIT)) {
@@ -111,7 +111,7 @@ export class Ldb {
     if (lines !== undefined) this.#lines.push(...lines);
   }
 
-  /** Valkey also has its own name for the command that calls commands. */
+  /** Valkey also accepts `valkey` and `v` for the `redis` command. */
   #aliasOf(word: string): 'redis' | undefined {
     return this.#words.api === 'server' && (word === 'v' || word === 'valkey') ? 'redis' : undefined;
   }
@@ -147,14 +147,14 @@ export class Ldb {
     this.goOn();
   }
 
-  /** The script fails where it waits. If it catches the error, it goes on. */
+  /** Raises an error at the current line. The script continues if it catches the error. */
   #raise(message: string): undefined {
     this.#debuggee.act(() => {
       throw new LuaError(message);
     });
   }
 
-  /** Decides about a line that is about to begin. */
+  /** Decides whether to pause before a line. */
   #wantsStop({ line, source, step }: LineEvent): boolean {
     this.#listing.currentLine = line;
     if (!source.includes(SCRIPT_CHUNK)) return false;
@@ -173,7 +173,7 @@ export class Ldb {
     return this.#isLong(step) ? 'timeout reached, infinite loop?' : undefined;
   }
 
-  /** Whether the script has run for too long without a stop. */
+  /** Whether the script has run for too long without pausing. */
   #isLong(step: number): boolean {
     return step % LINES_PER_LOOK === 0 && this.#clock() - this.#sinceMs >= this.#limitMs;
   }
@@ -234,7 +234,7 @@ export class Ldb {
     return this.#trimmed(`<value> ${this.#text(value)}`);
   }
 
-  /** A line of limited length; the first time that one is too long, with a hint. */
+  /** Truncates a line to `maxlen`. The first truncated line is followed by a hint. */
   #trimmed(line: string): readonly string[] {
     if (this.#maxLength === 0 || line.length <= this.#maxLength) return [line];
     const trimmed = `${line.slice(0, this.#maxLength)} ...`;
@@ -265,12 +265,12 @@ export class Ldb {
   }
 }
 
-/** redis-server shows a refusal with a code of its own as it would be sent, with the line break. */
+/** redis-server prints a rejection whose code isn't ERR in wire format, including the CRLF. */
 function refusalText({ text, code }: ErrorReply): string {
   return code === 'ERR' ? text.slice('ERR '.length) : `-${text}\r\n`;
 }
 
-/** All begin with different letters, which are their short forms. */
+/** Each command starts with a different letter, which is its abbreviation. */
 const COMMANDS = [
   'help',
   'step',

@@ -1,4 +1,4 @@
-/** The source of a script as redis-server's debugger lists it, with the current line and the breakpoints. */
+/** Lists a script's source the way redis-server's debugger does, marking the current line and breakpoints. */
 import { type ByteString, bytes } from '../../../base/bytes.ts';
 import { parseInt64 } from '../../../base/number/number.ts';
 
@@ -8,7 +8,7 @@ const LINE_WIDTH = 3;
 export class Listing {
   readonly #lines: readonly string[];
   readonly #breakpoints: number[] = [];
-  /** The line that began last, in whatever chunk. */
+  /** The most recently started line, in any chunk. */
   currentLine = -1;
 
   constructor(source: ByteString) {
@@ -20,7 +20,7 @@ export class Listing {
     return this.#breakpoints.includes(line);
   }
 
-  /** One line with its number and marks. */
+  /** Formats one line with its number and markers. */
   line(number: number): string {
     const arrow = this.currentLine === number ? '->' : '  ';
     const mark = this.hasBreakpoint(number) ? '#' : ' ';
@@ -28,12 +28,12 @@ export class Listing {
     return `${arrow}${mark}${`${number}`.padEnd(LINE_WIDTH)} ${text}`;
   }
 
-  /** The lines up to `context` lines away. */
+  /** Formats `line` and up to `context` lines on either side. */
   around(line: number, context: number): string[] {
     return this.#lines.flatMap((_text, i) => (Math.abs(line - i - 1) > context ? [] : [this.line(i + 1)]));
   }
 
-  /** The command `break`: shows, adds and removes breakpoints. */
+  /** Implements the `break` command, which lists, adds and removes breakpoints. */
   change(args: readonly ByteString[]): string[] {
     if (args.length > 0) return args.flatMap((arg) => this.#changeOne(arg));
     if (this.#breakpoints.length === 0) return ["No breakpoints set. Use 'b <line>' to add one."];

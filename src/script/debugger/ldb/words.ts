@@ -1,16 +1,16 @@
-/** The words of redis-server's debugger, and where those of Valkey differ. */
+/** The messages of redis-server's debugger, and Valkey's variants of them. */
 import type { ServerVersion } from '../../../base/version.ts';
 
 export interface LdbWords {
   readonly help: readonly string[];
   readonly unknown: string;
-  /** Stands before a command that the script calls. */
+  /** Prefix for logging a command that the script calls. */
   readonly command: string;
-  /** The name of the table with `call`. */
+  /** The name of the Lua API table: `redis` or `server`. */
   readonly api: string;
 }
 
-/** The help of redis-server's debugger, line by line. */
+/** The help text of redis-server's debugger, as an array of lines. */
 const HELP: readonly string[] = `Redis Lua debugger help:
 [h]elp               Show this help.
 [s]tep               Run current line and stop again.

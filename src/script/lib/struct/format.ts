@@ -1,21 +1,23 @@
 /**
- * Reads the formats of the `struct` library, which is Roberto Ierusalimschy's struct.c 0.2 with the overflow checks of
- * redis-server, as compiled for x86-64. Formats end at a NUL, as C strings do.
+ * Parses format strings for the `struct` library, which is Roberto Ierusalimschy's struct.c 0.2 with redis-server's
+ * overflow checks, as compiled for x86-64. A format ends at the first NUL, like any C string.
  */
 import { untilNul } from '../../../base/error-reply.ts';
 import { badArgument, LuaError, type LuaHost, raise } from '../../../vm/index.ts';
 
-/** Fuel is paid after this many options: each adds to a string, which V8 keeps as a tree until it is read. */
+/**
+ * Fuel is charged every this many options, because each one may add a node to V8's rope representation of the output.
+ */
 const TURNS = 64;
 const INT_MAX = 0x7fffffff;
 const MAX_ALIGN = 8;
 const MAX_INT_SIZE = 32;
 
-/** An option that stands for bytes, or that there is not, with what the options before it have set. */
+/** One field of a format (or an invalid letter), with the alignment and byte order set by the options before it. */
 export interface Option {
   readonly kind: 'integer' | 'float' | 'padding' | 'chars' | 'string' | 'invalid';
   readonly letter: string;
-  /** In bytes; 0 if it has no fixed size. */
+  /** Size in bytes, or 0 if the size isn't fixed. */
   readonly size: number;
   readonly align: number;
   readonly isBig: boolean;
@@ -23,7 +25,7 @@ export interface Option {
 
 const MOST_KNOWN = 200;
 
-/** The formats that were read before and have no mistake. */
+/** A cache of parsed, valid formats. */
 export class Formats {
   readonly #host: LuaHost;
   readonly #known = new Map<string, readonly Option[]>();
@@ -33,8 +35,8 @@ export class Formats {
   }
 
   /**
-   * The options of a format. Those of a format with a mistake are read one by one, because it is to be raised only when the
-   * values before it were converted; those of a long one too, because they use fuel.
+   * Returns a format's options. Invalid formats are parsed lazily, because the error must only be raised after the
+   * values before it have been converted. Long formats are parsed lazily too, because parsing them consumes fuel.
    */
   read(text: string): Iterable<Option> {
     return this.#known.get(text) ?? this.#readAll(text);
@@ -58,7 +60,7 @@ export function refuse({ letter }: Option): never {
   badArgument(1, `invalid format option '${letter}'`);
 }
 
-/** How many bytes to skip for alignment at this length. */
+/** Number of padding bytes needed to align `option` at offset `length`. */
 export function paddingBefore({ kind, size, align }: Option, length: number): number {
   if (align === 1 || size === 0 || kind === 'chars') return 0;
   const unit = Math.min(size, align);

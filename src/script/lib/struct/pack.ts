@@ -5,13 +5,13 @@ import { badArgument, checkNumber, checkString, type LuaValue, truncate } from '
 import { type Formats, type Option, paddingBefore, refuse } from './format.ts';
 
 const INT_MAX = 0x7fffffff;
-/** The range of four bytes. */
+/** Number of distinct 32-bit values. */
 const WORD = 2 ** 32;
 
-/** Values are written here, and become text when it is full. */
+/** Size of the output buffer, which is flushed to a string when it is full. */
 const BUFFER_BYTES = 64;
 
-/** The text that is being packed. One serves all calls, since none calls another. */
+/** The output of `struct.pack`. One instance serves all calls, because calls are never nested. */
 export class PackedText {
   #text = '';
   readonly #buffer = Buffer.alloc(BUFFER_BYTES);
@@ -63,11 +63,11 @@ export class PackedText {
     const at = this.#take(size);
     if (size === 4) this.#view.setFloat32(at, value, !isBig);
     else this.#view.setFloat64(at, value, !isBig);
-    // NaN is negative on x86.
+    // x86 produces NaN with the sign bit set.
     if (Number.isNaN(value)) this.#buffer[isBig ? at : at + size - 1] = 0xff;
   }
 
-  /** Room for a value. Returns where it begins. */
+  /** Reserves `size` bytes in the buffer and returns their offset. */
   #take(size: number): number {
     if (this.#used + size > BUFFER_BYTES) this.#flush('');
     const at = this.#used;

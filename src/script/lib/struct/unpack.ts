@@ -4,9 +4,9 @@ import { type Formats, type Option, paddingBefore, refuse } from './format.ts';
 
 /** luaconf.h LUAI_MAXCSTACK */
 const MAX_STACK = 8000;
-/** The range of four bytes. */
+/** Number of distinct 32-bit values. */
 const WORD = 2 ** 32;
-/** The bytes of the float that is being read: making room for each would take longer than all the rest. */
+/** Scratch space for reading a float. Allocating it for each value would cost more than the rest of the call. */
 const cell = new DataView(new ArrayBuffer(8));
 
 export function unpack(formats: Formats, args: readonly LuaValue[]): LuaValue[] {
@@ -39,7 +39,7 @@ export function unpack(formats: Formats, args: readonly LuaValue[]): LuaValue[] 
   return results;
 }
 
-/** Reads a string, and returns its length. For size 0, that is the number that was read before it. */
+/** Reads a `c` field and returns its length. For `c0`, the length is the previously unpacked value. */
 function readChars(size: number, data: string, at: number, results: LuaValue[]): number {
   let length = size;
   if (size === 0) {
@@ -68,12 +68,12 @@ function readInteger(option: Option, data: string, at: number): number {
   return readLongInteger(option, data, at);
 }
 
-/** Unsigned ones are capital letters. */
+/** Upper-case option letters mean unsigned. */
 function isSignedInteger({ letter }: Option): boolean {
   return letter >= 'a';
 }
 
-/** An unsigned integer of at most four bytes. */
+/** Reads an unsigned integer of up to four bytes. */
 function readWord(data: string, at: number, size: number, isBig: boolean): number {
   let value = 0;
   if (isBig) for (let i = 0; i < size; i++) value = (value << 8) | data.charCodeAt(at + i);
@@ -81,7 +81,7 @@ function readWord(data: string, at: number, size: number, isBig: boolean): numbe
   return value >>> 0;
 }
 
-/** Sizes that only `i` and `I` can have. */
+/** Reads an integer of an unusual size, which only `i` and `I` allow. */
 function readLongInteger(option: Option, data: string, at: number): number {
   const { size, isBig } = option;
   let bits = 0n;
