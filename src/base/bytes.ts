@@ -1,13 +1,13 @@
 /**
- * ByteString: binary data as a JS string of one character a byte (latin1).
- * Equality, Map keys and byte order come from the string type itself; V8 keeps one byte a character.
- * `fromText` and `toText` convert between it and ordinary text (UTF-8).
+ * ByteString: binary data stored in a JS string, one character per byte (latin1).
+ * Strings already provide equality, ordering and use as Map keys, and V8 stores such a string in one byte per
+ * character. `fromText` and `toText` convert to and from ordinary text (UTF-8).
  */
 
 declare const brand: unique symbol;
 
 declare global {
-  /** Long-standing Node methods (since v0.x, used by its own streams) that @types/node leaves out. */
+  /** Buffer methods that Node has had since v0.x and uses in its own streams, but that @types/node omits. */
   interface Buffer {
     latin1Slice(start?: number, end?: number): string;
     utf8Slice(start?: number, end?: number): string;
@@ -15,13 +15,16 @@ declare global {
   }
 }
 
-/** Binary data, one character (0–255) a byte. */
+/**
+ * Binary data stored in a string, one character (code 0 to 255) per byte. Use `Buffer.from(value, 'latin1')` to get the
+ * bytes, and call `toString()` on the result to decode them as UTF-8.
+ */
 export type ByteString = string & { readonly [brand]: 'bytes' };
 
-/** What Lua takes for one line break. */
+/** The character sequences that Lua counts as one line break. */
 export const LINE_BREAK = /\r\n|\n\r|[\r\n]/g;
 
-/** Marks a string as binary data. Each character must be a byte already, as in an ASCII literal. */
+/** Casts a string to a ByteString. Every character must already be a byte, as in an ASCII literal. */
 export function bytes(latin1: string): ByteString {
   return latin1 as ByteString;
 }
@@ -62,17 +65,17 @@ export function toBuffer(value: ByteString): Buffer {
   return Buffer.from(value, 'latin1');
 }
 
-/** ASCII lower case; other bytes stay as they are. */
+/** Lowercases ASCII letters and leaves other bytes unchanged. */
 export function toLower(value: ByteString): ByteString {
   return bytes(isAscii(value) ? value.toLowerCase() : value.replace(/[A-Z]+/g, (run) => run.toLowerCase()));
 }
 
-/** ASCII upper case; other bytes stay as they are. */
+/** Uppercases ASCII letters and leaves other bytes unchanged. */
 export function toUpper(value: ByteString): ByteString {
   return bytes(isAscii(value) ? value.toUpperCase() : value.replace(/[a-z]+/g, (run) => run.toUpperCase()));
 }
 
-/** Compares by bytes, then by length, as the server does. Negative, zero or positive. */
+/** Compares byte by byte, then by length, like Redis's sdscmp. Returns a negative number, zero or a positive number. */
 export function compareBytes(a: string, b: string): number {
   if (a === b) return 0;
   return a < b ? -1 : 1;

@@ -1,6 +1,6 @@
 /**
- * Error replies that are used in more than one folder, with the messages of redis-server 7.0. A message that only one
- * command uses is in the file of that command.
+ * Error replies shared by several directories, worded as in redis-server 7.0. An error that only one command uses is
+ * defined in that command's file.
  */
 import type { ByteString } from './bytes.ts';
 import { ErrorReply } from './reply.ts';
@@ -46,10 +46,10 @@ export function wrongArity(fullName: string): ErrorReply {
   return new ErrorReply(`ERR wrong number of arguments for '${fullName}' command`);
 }
 
-/** The message has at most this many characters of the name and of the arguments. */
+/** Maximum number of characters of the command name, and of its arguments, that an error message quotes. */
 const SHOWN = 128;
 
-/** The error for an unknown command, with the beginning of its arguments. */
+/** The error for an unknown command, which quotes the start of its arguments. */
 export function unknownCommand(name: ByteString, args: readonly ByteString[]): ErrorReply {
   let shown = '';
   for (const arg of args) {
@@ -68,20 +68,20 @@ export function unknownSubcommand(container: string, given: ByteString): ErrorRe
   );
 }
 
-/** The error of a subcommand that was given wrong arguments. */
+/** The error for a subcommand that was called with the wrong arguments. */
 export function tooManyArguments(container: string, given: ByteString): ErrorReply {
   return new ErrorReply(
     `ERR unknown subcommand or wrong number of arguments for '${oneLine(untilNul(given).slice(0, SHOWN))}'. Try ${container.toUpperCase()} HELP.`,
   );
 }
 
-/** The text up to the first NUL, which is what C prints of it. */
+/** Truncates a string at the first NUL, as C's printf does. */
 export function untilNul(value: string): string {
   const nul = value.indexOf('\0');
   return nul < 0 ? value : value.slice(0, nul);
 }
 
-/** An error is one line of the protocol: CR and LF become spaces. */
+/** Replaces CR and LF with spaces, because a RESP error must fit on one line. */
 export function oneLine(text: string): string {
   return text.replace(/[\r\n]/g, ' ');
 }

@@ -1,10 +1,10 @@
 /**
- * Recognises errors of other copies of a class. One process may have several copies of this package (one in a
- * bundle, or two versions) and of JS's own classes (Jest runs each test file in a realm of its own), and `instanceof` is
- * only true for errors of the same copy.
+ * Recognises errors where `instanceof` would fail. A process may contain several copies of this package (one in a
+ * bundle, or two versions) and of the built-in classes (Jest runs each test file in its own realm), and `instanceof`
+ * only matches errors created by the same copy.
  */
 
-/** Whether it is an Error or a DOMException, of any realm. */
+/** Whether the value is an Error or a DOMException from any realm. */
 export function isError(value: unknown): value is Error {
   if (typeof value !== 'object' || value === null || Array.isArray(value)) return false;
   if (value instanceof Error) return true;
@@ -13,7 +13,8 @@ export function isError(value: unknown): value is Error {
 }
 
 /**
- * Whether it is a RangeError, of any realm: V8 throws one when the stack is full, or a string or array is too large.
+ * Whether the value is a RangeError from any realm. V8 throws one on stack overflow, and when a string or array is too
+ * large.
  */
 export function isRangeError(value: unknown): value is RangeError {
   return value instanceof RangeError || (isError(value) && value.name === 'RangeError');
@@ -22,8 +23,8 @@ export function isRangeError(value: unknown): value is RangeError {
 type ErrorClass = abstract new (...args: never[]) => Error;
 
 /**
- * Makes `instanceof` true for errors of other copies of this class. To be called in its static block. Subclasses are
- * compared as usual.
+ * Makes `instanceof` match errors created by other copies of this class. Call it from the class's static block.
+ * Subclasses keep the default `instanceof` behaviour.
  */
 export function recogniseCopies(errorClass: ErrorClass, name: string): void {
   const mark = Symbol.for(`tidelock.${name}`);

@@ -1,13 +1,14 @@
 /**
- * Node's clocks, timers and queues, saved when this module loads. Fake timers (Jest, Vitest, Sinon) replace the global
- * ones later. They are meant for the program under test; a server that used them would not answer any more. Tests that
- * want to control the time of an engine give it a manual clock.
+ * Node's clocks, timers and task queues, captured when this module loads. Fake timers (Jest, Vitest, Sinon) later
+ * replace the globals. They are meant for the code under test, and a server that used them would stop responding. To
+ * control an engine's time, tests give it a manual clock instead.
  */
 import { process, timers } from '../platform/node.ts';
 
 /**
- * The original of a function that may be a fake already, because this module may load after the fakes were installed.
- * Jest, Vitest and Sinon all use @sinonjs/fake-timers: each fake has a `clock` that keeps the original under `_name`.
+ * Returns the original of a function that may already be faked, since this module can load after fake timers were
+ * installed. Jest, Vitest and Sinon all use @sinonjs/fake-timers, where each fake has a `clock` property that stores
+ * the original as `_name`.
  */
 function realOf<Value extends object>(value: Value, name: string): Value {
   const { clock } = value as { readonly clock?: Readonly<Record<string, unknown>> };
@@ -16,43 +17,46 @@ function realOf<Value extends object>(value: Value, name: string): Value {
 
 const RealDate = realOf(Date, 'Date');
 
-/** `setTimeout` */
+/** The real `setTimeout`, unaffected by fake timers. */
 export const startTimeout = realOf(timers.setTimeout, 'setTimeout');
-/** `clearTimeout` */
+/** The real `clearTimeout`, unaffected by fake timers. */
 export const stopTimeout = realOf(timers.clearTimeout, 'clearTimeout');
-/** `setImmediate`: in a later turn of the event loop. */
+/** The real `setImmediate`: runs a callback in a later turn of the event loop. */
 export const nextTurn = realOf(timers.setImmediate, 'setImmediate');
-/** `process.nextTick`: after what runs now, before the event loop goes on. */
+/** The real `process.nextTick`: runs a callback after the current code, before the event loop continues. */
 export const nextTick = realOf(process.nextTick, 'nextTick');
-/** `queueMicrotask` */
+/** The real `queueMicrotask`, unaffected by fake timers. */
 export const microtask = realOf(queueMicrotask, 'queueMicrotask');
 /**
- * In a program that `tidelock debug` runs, time stands still while a script waits for its user. That is done before any module
- * loads (cli/debug/program/steady-clock.ts), and known here by a property of `setTimeout`, which all contexts of a process share.
+ * The clock of an application run by `tidelock debug`, which stops while a script is paused in the debugger.
+ * cli/debug/program/steady-clock.ts installs it before any module loads. It is passed here as a property of
+ * `setTimeout`, because all VM contexts in a process share that function.
  */
 export interface SteadyClock {
   dateNow(): number;
-  /** The same for the `Date` of another context. */
+  /** Makes the `Date` of another VM context use this clock too. */
   enter(context: typeof globalThis): void;
-  /** Lets the program not notice that this time has passed. */
+  /** Hides `ms` milliseconds of elapsed time from the application. */
   skip(ms: number): void;
 }
 
 const { steadyClock } = startTimeout as { readonly steadyClock?: SteadyClock };
 steadyClock?.enter(globalThis);
 
-/** `Date.now` */
+/** The real `Date.now`, unaffected by fake timers. */
 export const dateNow = steadyClock?.dateNow ?? RealDate.now;
 
-/** To be called when the thread has slept for a debugger. */
+/** Call this after the thread was paused in a debugger, to hide the pause from the application. */
 export function skipTime(ms: number): void {
   steadyClock?.skip(ms);
 }
 
-/** `process.hrtime`, because `performance` takes a ms to load. It stands still while the machine sleeps. */
+/**
+ * The real `process.hrtime`, used because `performance` takes 1 ms to load. It stops while the machine is suspended.
+ */
 export const hrtime = realOf(process.hrtime, 'hrtime');
 
-/** Stops the thread, events included, for a time that may be shorter than a millisecond. */
+/** Blocks the thread, including its event loop. `ms` may be less than one millisecond. */
 export function rest(ms: number): void {
   Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, ms);
 }
@@ -61,7 +65,7 @@ const startInterval = realOf(timers.setInterval, 'setInterval');
 /** The longest interval that Node accepts. */
 const LONGEST_INTERVAL_MS = 2 ** 31 - 1;
 
-/** Keeps the process running, as an open socket does, while it is switched on. */
+/** Keeps the process alive while enabled, like an open socket. */
 export class KeepAlive {
   #interval: NodeJS.Timeout | undefined;
   #isOn = false;
@@ -74,7 +78,7 @@ export class KeepAlive {
     else this.#interval.ref();
   }
 
-  /** Switches it off for ever. */
+  /** Disables the keep-alive and releases its timer. */
   end(): void {
     this.#isOn = false;
     stopTimeout(this.#interval);

@@ -1,24 +1,24 @@
 /**
- * Option names: an options object with an unknown name is refused, and the message suggests the right name. Otherwise a
- * misspelt option, or one with the name that another library uses, would silently do nothing.
+ * Rejects unknown names in an options object, and suggests the right name. Otherwise a misspelt option, or another
+ * library's name for it, would silently do nothing.
  */
 
-/** What the options belong to, and names that other libraries use for them. */
+/** Describes the class or function whose options are being checked. */
 export interface OptionOwner {
-  /** For the message: `Engine`, `engine.listen`. */
+  /** Its name in error messages, such as `Engine` or `engine.listen`. */
   readonly what: string;
-  /** For a name that other libraries use: our name, or a sentence that says what to do instead. */
+  /** Maps option names from other libraries to our name, or to a sentence that says what to do instead. */
   readonly aliases?: Readonly<Record<string, string>>;
 }
 
-/** Longer names are not compared: no option has one, and the time grows with the product of both lengths. */
+/** Longer names get no suggestion: no option is that long, and the comparison takes quadratic time. */
 const MAX_COMPARED = 64;
-/** A name is similar if no more than this part of its letters is wrong. */
+/** Two names are similar if at most this fraction of their letters differs. */
 const MISSPELT = 1 / 3;
 
 /**
- * Checks the names of an options object. A name whose value is undefined counts as not given.
- * @throws TypeError that names the first unknown option and the most similar known one, or all if none is similar
+ * Checks the names in an options object, ignoring properties whose value is undefined.
+ * @throws TypeError for the first unknown option. The message suggests a similar name, or else lists all valid names.
  */
 export function checkOptions(
   options: unknown,
@@ -33,7 +33,7 @@ export function checkOptions(
       throw new TypeError(`${what} has no option '${name}': ${advice(name, knownNames, aliases)}`);
 }
 
-/** The names of all options of a type. The parameter is a record so that the compiler notices a missing one. */
+/** Lists all option names of a type. It takes a record so that the compiler reports a missing name. */
 export function optionNames<Options extends object>(
   names: Readonly<Record<keyof Options, true>>,
 ): readonly string[] {
@@ -46,7 +46,7 @@ function kindOf(value: unknown): string {
   return typeof value === 'number' ? String(value) : `a ${typeof value}`;
 }
 
-/** A misspelt name of another library is understood, too. */
+/** Suggests what to write instead of an unknown name. Misspelt aliases are recognised too. */
 function advice(name: string, known: readonly string[], aliases: Readonly<Record<string, string>>): string {
   const isAlias = Object.hasOwn(aliases, name);
   const meant = isAlias ? name : nearestName(name, [...known, ...Object.keys(aliases)]);
@@ -70,14 +70,14 @@ export function nearestName(name: string, known: readonly string[]): string | un
   return nearest;
 }
 
-/** `TTL_MS`, `ttl-ms` and `ttlMs` are one name. */
+/** Normalises a name, so that `TTL_MS`, `ttl-ms` and `ttlMs` compare equal. */
 function plain(name: string): string {
   return name.replace(/[^a-z0-9]/gi, '').toLowerCase();
 }
 
 /**
- * Which part of the longer name is different; Infinity for different words. A name and its beginning (`ttl`, `ttlMs`) are
- * similar.
+ * Returns the fraction of the longer name that differs, or Infinity for unrelated names. A name is similar to its
+ * prefix (`ttlMs` and `ttl`).
  */
 function distanceOf(given: string, known: string): number {
   const short = given.length < known.length ? given : known;
@@ -85,7 +85,7 @@ function distanceOf(given: string, known: string): number {
   if (short.length >= 3 && long.startsWith(short)) return (long.length - short.length) / long.length;
   const most = Math.max(1, long.length * MISSPELT);
   if (long.length - short.length > most) return Number.POSITIVE_INFINITY;
-  // Each letter that the other name lacks takes an edit, and counting those is much cheaper.
+  // Cheap lower bound on the edit distance: each letter that is missing from the other name costs one edit.
   let lacking = 0;
   for (let i = 0; i < long.length; i++)
     if (!short.includes(long.charAt(i)) && ++lacking > most) return Number.POSITIVE_INFINITY;
@@ -93,7 +93,7 @@ function distanceOf(given: string, known: string): number {
   return distance <= most ? distance / long.length : Number.POSITIVE_INFINITY;
 }
 
-/** How many letters must be inserted, removed, replaced, or swapped with a neighbour (optimal string alignment). */
+/** Counts the insertions, deletions, substitutions and adjacent swaps needed (optimal string alignment distance). */
 function editDistance(from: string, to: string): number {
   let beforeLast: readonly number[] = [];
   let last: readonly number[] = Array.from({ length: to.length + 1 }, (_, i) => i);

@@ -1,6 +1,8 @@
 /** Access to the loader of the built package (src/package-loader), which reads each file on first use. */
 
-/** A parameter of the function that the build wraps around each chunk. The sources and users' bundles don't have it. */
+/**
+ * A parameter of the function that the build wraps around each chunk. Undefined in the sources and in users' bundles.
+ */
 declare const $load: { retainFiles(): void };
 
 /**

@@ -1,4 +1,7 @@
-/** Links that tests have cut, between servers of one process that are known by names such as `127.0.0.1:7000`. */
+/**
+ * Network partitions simulated by tests. Servers in the same process are identified by address, such as
+ * `127.0.0.1:7000`.
+ */
 export class CutLinks {
   readonly #pairs = new Set<string>();
 

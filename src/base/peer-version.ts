@@ -11,7 +11,7 @@ export interface PeerRequirement {
   readonly minimum: string;
 }
 
-/** @throws Error that says what to install, if `installed` is older than the minimum */
+/** @throws Error if `installed` is older than the minimum. The message says what to install. */
 export function checkPeerVersion(installed: string, { feature, name, minimum }: PeerRequirement): void {
   const parts = installed.split('.').map((part) => Number.parseInt(part, 10));
   const differences = minimum.split('.').map((part, index) => (parts[index] ?? 0) - Number(part));

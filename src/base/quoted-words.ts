@@ -1,7 +1,7 @@
 /**
- * Splits a line into words that may be quoted as in a shell (sdssplitargs in sds.c): used for requests that people
- * type in telnet, and for the first lines of scripts and libraries. In "…" there are \n \r \t \b \a \xHH, and a
- * backslash before any other character is dropped; in '…' there is only \'. `quoteWord` writes such a word.
+ * Splits a line into arguments with shell-like quoting (sdssplitargs in sds.c). Used for inline commands typed in
+ * telnet, and for the shebang line of scripts and libraries. Double quotes support \n \r \t \b \a \xHH, and drop a
+ * backslash before any other character. Single quotes only support \'. `quoteWord` does the reverse.
  */
 import { type ByteString, bytes } from './bytes.ts';
 
@@ -13,7 +13,7 @@ const ESCAPED: Readonly<Record<string, string>> = {
   '\\': '\\\\',
 };
 
-/** A word between double quotes, in which everything that is not printable ASCII is escaped. */
+/** Wraps a string in double quotes, escaping everything except printable ASCII (sdscatrepr in Redis). */
 export function quoteWord(word: ByteString): string {
   const body = word.replace(
     /[\x00-\x1f"\\\x7f-\xff]/g,
@@ -22,9 +22,9 @@ export function quoteWord(word: ByteString): string {
   return `"${body}"`;
 }
 
-/** How words may look. */
+/** Options for splitting a line. */
 export interface WordRules {
-  /** A word may go on behind a quoted part, as `'a'b` in a shell. */
+  /** Allows a word to continue after its closing quote, like `'a'b` in a shell. */
   readonly goesOn?: boolean;
 }
 
@@ -41,13 +41,13 @@ export function splitQuotedWords(line: string, rules: WordRules = {}): ByteStrin
   return words;
 }
 
-/** A piece of text and the position after it. */
+/** A parsed fragment and the position after it. */
 interface Piece {
   readonly text: string;
   readonly end: number;
 }
 
-/** A quote may open in the middle of a word, and ends the word where it closes, unless that may go on. */
+/** Reads one word. A quote may open mid-word, and the closing quote ends the word unless `goesOn` is set. */
 function readWord(line: string, start: number, rules: WordRules): Piece | undefined {
   let at = start;
   while (at < line.length && !endsBareWord(line.charAt(at))) at++;
@@ -104,7 +104,7 @@ function isSpace(char: string): boolean {
 }
 
 /**
- * Whether a character ends an unquoted word: a quote or a space, but not vertical tab or form feed, as in the server.
+ * Whether a character ends an unquoted word. As in Redis, quotes and whitespace do, except vertical tab and form feed.
  */
 function endsBareWord(char: string): boolean {
   return ' \n\r\t"\''.includes(char);

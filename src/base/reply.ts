@@ -12,24 +12,29 @@ export class Status {
   }
 }
 
-/** An error reply, code included (`ERR …`, `WRONGTYPE …`). Thrown or returned by handlers; no stack. */
+/** An error reply, including its code (`ERR …`, `WRONGTYPE …`). Handlers throw or return it. It has no stack trace. */
 export class ErrorReply {
   readonly text: ByteString;
-  /** It is in the statistics already: a script returns the error of a command that it has called. */
+  /**
+   * True if the error is already counted in the statistics, as when a script returns the error of a command it called.
+   */
   readonly isCounted: boolean;
   constructor(text: string, isCounted = false) {
     this.text = bytes(text);
     this.isCounted = isCounted;
   }
 
-  /** The first word: `ERR`, `WRONGTYPE`, `NOSCRIPT`, … */
+  /** The error code, which is the first word of the message, such as `ERR`, `WRONGTYPE` or `NOSCRIPT`. */
   get code(): string {
     const space = this.text.indexOf(' ');
     return space < 0 ? this.text : this.text.slice(0, space);
   }
 }
 
-/** A floating point number: RESP3 double, RESP2 bulk string; written with 17 digits or, as newer versions do, with as few as it needs, unless it has a text of its own. */
+/**
+ * A floating point number: a double in RESP3, a bulk string in RESP2. Unless `text` is given, it is written with 17
+ * digits, or in the shortest form when imitating newer versions.
+ */
 export class Double {
   readonly value: number;
   readonly text: ByteString | undefined;
@@ -39,14 +44,14 @@ export class Double {
   }
 }
 
-/** Pairs in one flat list (key, value, key, value …): RESP3 map, RESP2 flat array. */
+/** Key-value pairs in one flat array (key, value, key, value …): a map in RESP3, a flat array in RESP2. */
 export class MapReply {
   readonly flat: readonly Reply[];
   constructor(flat: readonly Reply[]) {
     this.flat = flat;
   }
 
-  /** A map of names and values. */
+  /** Builds a map from name-value pairs. */
   static of(fields: Iterable<readonly [name: string, value: Reply]>): MapReply {
     const flat: Reply[] = [];
     for (const [name, value] of fields) flat.push(bytes(name), value);
@@ -88,7 +93,7 @@ export class BigNumber {
   }
 }
 
-/** Several replies to one command, sent one after another; an empty one sends nothing. */
+/** Several replies to one command, sent one after another. An empty sequence sends nothing. */
 export class Sequence {
   readonly replies: readonly Reply[];
   constructor(replies: readonly Reply[]) {
@@ -96,7 +101,7 @@ export class Sequence {
   }
 }
 
-/** A reply with attributes (pairs in one flat list), which RESP2 leaves out. */
+/** A reply with RESP3 attributes (key-value pairs in a flat array). RESP2 omits the attributes. */
 export class Attributed {
   readonly attributes: readonly Reply[];
   readonly reply: Reply;
@@ -112,8 +117,12 @@ export class NullArray {
 }
 
 /**
- * - `null`: null bulk string · `number` and `bigint`: 64-bit integer · `ByteString`: bulk string
- * - `boolean`: RESP3 boolean, RESP2 integer · array: array of replies
+ * Any reply. Plain JS values map to RESP types as follows:
+ * - `null`: null bulk string
+ * - `number` and `bigint`: 64-bit integer
+ * - `ByteString`: bulk string
+ * - `boolean`: boolean in RESP3, integer in RESP2
+ * - array: array of replies
  */
 export type Reply =
   | null

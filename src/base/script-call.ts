@@ -1,35 +1,58 @@
 /**
- * What a script or function is called with, and how its run is limited. The engine asks for a run in these words and the
- * Lua side carries it out; neither imports the other.
+ * The arguments and limits of a script or function call. The engine and the Lua runtime share these types, so that
+ * neither has to import the other.
  */
 import type { ByteString } from './bytes.ts';
 
-/** The request that calls a script: its keys are argv[firstKey] up to firstArg, its arguments all from firstArg on. */
+/**
+ * The request that calls a script. Its keys are `argv.slice(firstKey, firstArg)`, and its arguments are
+ * `argv.slice(firstArg)`.
+ */
 export interface ScriptWords {
   readonly argv: readonly ByteString[];
   readonly firstKey: number;
   readonly firstArg: number;
 }
 
-/** Where a script is stopped, whatever it is doing. What it has written by then stays. */
+/**
+ * Limits for a Lua script. A script that exceeds one is stopped with an error, even if it has already written data. Its
+ * writes are not rolled back.
+ *
+ * @example
+ * ```ts
+ * const engine = new Engine();
+ * engine.eval('while true do end', [], [], { maxSteps: 100_000 }); // throws a CommandError
+ * ```
+ */
 export interface ScriptLimits {
-  /** Milliseconds from its start, on the engine's clock. Default: no limit. */
+  /**
+   * The maximum running time of the script, in milliseconds, measured on the engine's clock.
+   *
+   * @defaultValue no limit
+   */
   readonly timeoutMs?: number;
   /**
-   * Steps: one for each function call and each turn of a loop, and more for builtins and commands, by the size of their
-   * work. Default: no limit.
+   * The maximum number of steps that the script may take. Each function call and loop iteration is one step. Built-in
+   * functions and Redis commands cost more, in proportion to the work they do.
+   *
+   * @defaultValue no limit
    */
   readonly maxSteps?: number;
   /**
-   * Bytes by which the heap may grow while the script runs. Garbage counts until it is collected, so choose it
-   * generously. Default: what the process has left.
+   * The maximum number of bytes by which the JavaScript heap may grow while the script runs. Garbage counts until it is
+   * collected, so choose a generous value.
+   *
+   * @defaultValue the memory that the process has left
    */
   readonly maxMemoryBytes?: number;
 }
 
-/** How the scripts of a caller run. */
+/** Controls how a caller's scripts run. */
 export interface RunTerms {
-  /** The caller can wait for the reply: a script that takes long pauses now and then, so that others are served. */
+  /**
+   * Whether the caller can wait for the reply. If so, a slow script yields periodically so that other clients are
+   * served.
+   */
   readonly maySuspend: boolean;
   readonly limits?: ScriptLimits | undefined;
 }

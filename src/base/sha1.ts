@@ -1,10 +1,10 @@
-/** SHA-1, by which scripts are named and data are compared. */
+/** SHA-1, used to identify scripts and to compare data. */
 import { crypto } from '../platform/node.ts';
 import { type ByteString, bytes } from './bytes.ts';
 
-/** The digest is text in any case: a Buffer for it takes longer to make than the digest of a short content. */
+/** Returns the digest as a string, because allocating a Buffer for it takes longer than hashing a short input. */
 export function sha1(content: Buffer, encoding: 'hex' | 'binary'): ByteString {
-  // `hash` came with Node 20.12, and takes half the time.
+  // `crypto.hash` was added in Node 20.12, and is twice as fast.
   return bytes(
     crypto.hash
       ? crypto.hash('sha1', content, encoding)

@@ -1,4 +1,4 @@
-/** Describes errors of the operating system in one line, without a code and a stack trace. */
+/** Short descriptions of operating system errors, for messages that show no error code or stack trace. */
 
 const REASONS: Readonly<Record<string, string>> = {
   ENOENT: 'there is no such file',
@@ -15,7 +15,7 @@ const REASONS: Readonly<Record<string, string>> = {
   ETIMEDOUT: 'no answer came in time',
 };
 
-/** The description of an error; its own message if there is no better one here. */
+/** Describes an error in a few words. Falls back to its own message if its code isn't listed above. */
 export function reasonOf(error: unknown): string {
   if (!(error instanceof Error)) return String(error);
   const { code } = error as NodeJS.ErrnoException;

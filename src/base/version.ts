@@ -1,15 +1,15 @@
-/** The server that an engine says it is, as HELLO, INFO and scripts show it. */
+/** The product and version that an engine reports in HELLO, in INFO and to scripts. */
 import { type ByteString, bytes } from './bytes.ts';
 
 export interface ServerVersion {
   readonly product: 'redis' | 'valkey';
-  /** Its exact version, such as 9.1.2. */
+  /** The exact version, such as 9.1.2. */
   readonly version: ByteString;
-  /** The version of Redis that it says to be like: for Redis its own, for Valkey 7.2.4. */
+  /** The value of `redis_version`: the same as `version` for Redis, and always 7.2.4 for Valkey. */
   readonly redisVersion: ByteString;
 }
 
-/** The version that Valkey shows to clients that ask for the one of Redis. */
+/** The Redis version that Valkey reports, for compatibility with existing clients. */
 const REDIS_VERSION_OF_VALKEY = '7.2.4';
 
 export function serverVersion(product: ServerVersion['product'], version: string): ServerVersion {
@@ -20,7 +20,7 @@ export function serverVersion(product: ServerVersion['product'], version: string
   };
 }
 
-/** The same as a number: one byte each for major, minor and patch. */
+/** Packs a version into a number, with one byte each for major, minor and patch. */
 export function versionNumber(version: string): number {
   return version.split('.').reduce((number, part) => number * 256 + Number(part), 0);
 }

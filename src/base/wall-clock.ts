@@ -1,22 +1,29 @@
 /**
- * WallClock: the time in whole microseconds, made of two clocks. One knows the time in whole milliseconds, and follows when the
- * system's clock is set; the other only says what has passed within a millisecond, and stands still while the machine sleeps.
+ * WallClock: the current time in whole microseconds, combined from two clocks. The wall clock provides the milliseconds
+ * and follows changes to the system time. The steady (monotonic) clock, which stops while the machine is suspended,
+ * only provides the fraction of a millisecond.
  */
 const LAST_PART = 0.999;
-/** A millisecond lasts at least so long by the steady clock, whose pace may differ a little. */
+/**
+ * Minimum length of a wall clock millisecond as measured by the steady clock, which may run at a slightly different
+ * rate.
+ */
 const SHORTEST_MS = 0.95;
 
 export class WallClock {
   readonly #wallMs: () => number;
   readonly #steadyMs: () => number;
-  /** What the steady clock lacks. */
+  /** The offset that converts steady time to wall time. */
   #aheadMs = 0;
-  /** What the wall clock said last; when it was asked, and until when it cannot say anything else, by the steady one. */
+  /**
+   * The last wall clock reading. The next two fields are in steady time: when it was read, and until when it can't
+   * change.
+   */
   #ms = 0;
   #askedAtMs = Number.NEGATIVE_INFINITY;
   #sameUntilMs = Number.NEGATIVE_INFINITY;
 
-  /** @param steadyMs with a fraction, from any start */
+  /** @param steadyMs a monotonic clock in fractional milliseconds, with an arbitrary origin */
   constructor(wallMs: () => number, steadyMs: () => number) {
     this.#wallMs = wallMs;
     this.#steadyMs = steadyMs;
@@ -31,7 +38,10 @@ export class WallClock {
     return ms * 1000 + Math.floor(part * 1000);
   }
 
-  /** A new millisecond has begun after the last question, so that a busy server need not read two clocks for each TIME. */
+  /**
+   * Reads the wall clock. If the reading changed, its millisecond began after the previous read, so it stays valid for
+   * almost 1 ms from then. This saves a busy server from reading two clocks for every TIME.
+   */
   #ask(steady: number): void {
     const ms = this.#wallMs();
     if (ms !== this.#ms) this.#sameUntilMs = this.#askedAtMs + SHORTEST_MS;

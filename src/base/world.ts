@@ -1,39 +1,55 @@
 /**
- * World: the only source of time, random numbers and timers. Everything else in src/ uses a World, so that tests and
- * simulations can control them; test/tidy.test.ts forbids Date.now, Math.random and setTimeout elsewhere.
+ * World: the only source of time, random numbers and timers. All other code in src/ uses a World, so that tests and
+ * simulations can control them. test/tidy.test.ts forbids Date.now, Math.random and setTimeout elsewhere.
  */
 import { crypto } from '../platform/node.ts';
 import { dateNow, hrtime, nextTurn, startTimeout, stopTimeout } from './event-loop.ts';
 import { WallClock } from './wall-clock.ts';
 
-/** A timer that can be cancelled. Cancelling it twice, or after it has fired, does nothing. */
+/** A handle to a pending timer, returned by {@link World.setTimer}. */
 export interface Timer {
+  /** Cancels the timer. Does nothing if it has already fired or been cancelled. */
   cancel(): void;
 }
 
+/**
+ * A source of time, timers and random numbers. The lab provides one to simulated servers and clients, and you can pass
+ * your own as the `world` option. To control time in a test, `clock: 'manual'` is simpler.
+ */
 export interface World {
-  /** Wall clock, whole milliseconds since the Unix epoch. */
+  /** Returns the wall clock time, in whole milliseconds since the Unix epoch. */
   nowMs(): number;
-  /** Wall clock, whole microseconds since the Unix epoch. */
+  /** Returns the wall clock time, in whole microseconds since the Unix epoch. */
   nowMicros(): number;
-  /** Monotonic clock, milliseconds with a fraction, from an arbitrary start. */
+  /** Returns the time on a clock that never goes backwards, in fractional milliseconds from an arbitrary origin. */
   monotonicMs(): number;
-  /** A uniform number in [0, 1). */
+  /** Returns a uniformly distributed random number from 0 (inclusive) to 1 (exclusive), like `Math.random()`. */
   random(): number;
-  /** A unique name: `bytes` random bytes in hex, cryptographically random in a RealWorld. */
+  /**
+   * Returns `bytes` random bytes as a hex string, for use as a unique ID. The default implementation is
+   * cryptographically secure.
+   */
   randomName(bytes: number): string;
-  /** Calls back once, `delayMs` from now. Does not keep the process running, unless the options say so. */
+  /**
+   * Calls `callback` once, after `delayMs` milliseconds. The timer doesn't keep the process alive unless you set
+   * `keepsAlive`.
+   */
   setTimer(callback: () => void, delayMs: number, options?: TimerOptions): Timer;
-  /** Calls back in a later turn of the event loop, after waiting input has been read. */
+  /** Calls `callback` in a later turn of the event loop, after pending I/O has been handled, like `setImmediate()`. */
   defer(callback: () => void): void;
 }
 
+/** Options for {@link World.setTimer}. */
 export interface TimerOptions {
-  /** Keep the process running until the timer has fired. Default false. */
+  /**
+   * Keeps the process alive until the timer fires.
+   *
+   * @defaultValue `false`
+   */
   readonly keepsAlive?: boolean;
 }
 
-/** The longest timer of Node, which would fire a longer one at once. */
+/** The longest delay that Node supports. A longer one would fire immediately. */
 const MAX_TIMEOUT_MS = 2 ** 31 - 1;
 
 class RealTimer implements Timer {
@@ -84,7 +100,7 @@ export class RealWorld implements World {
   }
 }
 
-/** A name of `bytes` bytes in hex, from a seeded random function. */
+/** Returns `bytes` random bytes as a hex string, drawn from a seeded generator. */
 export function drawName(random: () => number, bytes: number): string {
   let name = '';
   for (let i = 0; i < bytes; i++)
@@ -100,15 +116,23 @@ interface PendingTimer {
   readonly callback: () => void;
 }
 
-/** Options of a clock that moves by hand. */
+/** Options for a manual clock. */
 export interface ManualWorldOptions {
-  /** The wall clock at the start, in ms since the epoch. Default 1_700_000_000_000. */
+  /**
+   * The initial wall clock time, in milliseconds since the Unix epoch.
+   *
+   * @defaultValue `1_700_000_000_000`
+   */
   readonly startMs?: number;
-  /** Seed of `random()`, an integer. Default 1. */
+  /**
+   * The integer seed for `random()`.
+   *
+   * @defaultValue `1`
+   */
   readonly seed?: number;
 }
 
-/** Time that only `advance` moves, and random numbers that are determined by a seed. */
+/** A deterministic World: time only moves when `advance` is called, and random numbers come from a seed. */
 export class ManualWorld implements World {
   #nowMs: number;
   readonly #startMs: number;
@@ -152,12 +176,12 @@ export class ManualWorld implements World {
     return { cancel: () => void (this.#timers = this.#timers.filter((t) => t !== timer)) };
   }
 
-  /** Uses the real event loop, so that others can work. The clock does not move. */
+  /** Uses the real event loop, so that other code can run. The clock doesn't move. */
   defer(callback: () => void): void {
     nextTurn(callback);
   }
 
-  /** Moves all clocks forward by `ms` and fires the timers that are due, in order of their time. */
+  /** Moves all clocks forward by `ms`, firing the timers that become due in chronological order. */
   advance(ms: number): void {
     if (!(ms >= 0)) throw new RangeError(`advance needs a number of milliseconds from 0 up, got ${ms}`);
     const untilMs = this.#nowMs + ms;

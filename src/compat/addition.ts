@@ -1,51 +1,51 @@
 /**
- * What newer versions have added to commands of 7.0: one row for each, with the version of Redis and that of Valkey since
- * which it is there. An engine has all of it, unless `compat` names a server without it. New
- * commands tell this in their own rows.
+ * Options that newer versions added to commands from Redis 7.0. Each row gives the Redis and Valkey versions that
+ * introduced the option. An engine supports all of them, unless `compat` selects a server that doesn't. Entirely new
+ * commands declare their versions in the command table instead.
  */
 import { NEVER, type Since } from './release.ts';
 
 export const ADDITIONS = {
-  /** GEOSEARCH takes BYPOLYGON. */
+  /** GEOSEARCH accepts BYPOLYGON. */
   searchesPolygons: [NEVER, '9.0'],
-  /** BITCOUNT needs no end behind the start. */
+  /** BITCOUNT accepts `start` without `end`. */
   countsBitsToEnd: [NEVER, '8.0'],
-  /** CLIENT KILL takes several ids, and PRIMARY as a type. */
+  /** CLIENT KILL accepts several IDs, and the type PRIMARY. */
   killsSeveralIds: [NEVER, '8.0'],
-  /** CLIENT LIST takes the filters of CLIENT KILL. */
+  /** CLIENT LIST accepts the same filters as CLIENT KILL. */
   filtersClientList: [NEVER, '8.1'],
-  /** Both take many more filters, and their opposites with NOT. */
+  /** CLIENT LIST and CLIENT KILL accept many more filters, and their negated NOT- forms. */
   filtersClientsFurther: [NEVER, '9.0'],
-  /** CLIENT KILL takes MAXAGE. */
+  /** CLIENT KILL accepts MAXAGE. */
   killsByAge: ['7.4', '8.0'],
-  /** HSCAN takes NOVALUES. */
+  /** HSCAN accepts NOVALUES. */
   scansWithoutValues: ['7.4', '8.0'],
-  /** ZSCAN takes NOSCORES. */
+  /** ZSCAN accepts NOSCORES. */
   scansWithoutScores: [NEVER, '8.0'],
-  /** XREAD takes + as the id of the last entry. */
+  /** XREAD accepts `+` as the ID of the last entry. */
   readsLastEntry: ['7.4', '8.0'],
-  /** And finds it when entries behind it were deleted. */
+  /** XREAD with `+` finds the last remaining entry, even if later entries were deleted. */
   findsLastEntryLeft: ['8.0', NEVER],
-  /** BITOP takes DIFF, DIFF1, ANDOR and ONE. */
+  /** BITOP accepts DIFF, DIFF1, ANDOR and ONE. */
   comparesBitmaps: ['8.2', NEVER],
-  /** SET takes IFEQ. */
+  /** SET accepts IFEQ. */
   setsIfEqual: ['8.4', '8.1'],
-  /** SET takes IFNE, IFDEQ and IFDNE. */
+  /** SET accepts IFNE, IFDEQ and IFDNE. */
   setsIfOther: ['8.4', NEVER],
   /** COMMANDLOG shows large requests and replies. */
   logsSizes: [NEVER, '8.1'],
-  /** BGSAVE takes CANCEL. */
+  /** BGSAVE accepts CANCEL. */
   cancelsSaves: [NEVER, '8.1'],
-  /** SHUTDOWN takes SAFE and FAILOVER. */
+  /** SHUTDOWN accepts SAFE and FAILOVER. */
   endsSafely: [NEVER, '9.0'],
-  /** HGETEX and HSETEX take their options behind the fields, too. */
+  /** HGETEX and HSETEX also accept their options after the fields. */
   readsFieldOptionsAnywhere: ['8.4', NEVER],
 } as const satisfies Readonly<Record<string, Since>>;
 
-/** Which of them an engine has. */
+/** The additions that an engine supports. */
 export type Additions = Readonly<Record<keyof typeof ADDITIONS, boolean>>;
 
-/** Those that `has` is true for, with the versions since which they are there. */
+/** Builds the set of supported additions by calling `has` with the versions that introduced each one. */
 export function additionsIf(has: (since: Since) => boolean): Additions {
   return Object.fromEntries(
     Object.entries(ADDITIONS).map(([name, since]) => [name, has(since)]),

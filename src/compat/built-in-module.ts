@@ -1,9 +1,9 @@
-/** The modules that newer servers contain: clients see them in HELLO and MODULE LIST. Others cannot be loaded. */
+/** The modules built into newer servers, which clients see in HELLO and MODULE LIST. No other modules can be loaded. */
 import { bytes } from '../base/bytes.ts';
 import { EMPTY_ARRAY, MapReply, type Reply } from '../base/reply.ts';
 import type { Differences } from './difference.ts';
 
-/** As MODULE LIST shows them. */
+/** Returns the built-in modules in the format of MODULE LIST. */
 export function builtInModules({ hasVectorSets, hasLuaModule }: Differences): readonly Reply[] {
   return [
     ...(hasVectorSets ? [moduleOf('vectorset', '')] : []),

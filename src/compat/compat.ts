@@ -1,32 +1,54 @@
-/** Compat: which version of Redis or Valkey an engine behaves like, and a switch that users may set alone. */
+/**
+ * Selects the Redis or Valkey version that an engine imitates, and defines the behaviour that users can override
+ * individually.
+ */
 import { type ServerVersion, serverVersion } from '../base/version.ts';
 import { type Additions, additionsIf } from './addition.ts';
 import { type Differences, differencesOf } from './difference.ts';
 import { isSince, type Release, releaseOf } from './release.ts';
 
-/** What users may choose alone. */
+/**
+ * Individual behaviours that you can override with the `compat` option. Everything else behaves like the default
+ * engine.
+ *
+ * @example
+ * ```ts
+ * const engine = new Engine({ compat: { keptEvalScripts: 500 } });
+ * ```
+ */
 export interface Compat {
   /**
-   * How many scripts are cached that were sent only with EVAL; beyond that the least recently used one is dropped.
-   * Scripts of SCRIPT LOAD always stay. 7.0 to 7.2 keep all of them (Infinity), so a program that generates its
-   * sources fills the memory until SCRIPT FLUSH; 7.4 and later keep 500. Default Infinity.
+   * The maximum number of cached scripts that were sent with `EVAL`. Beyond this, the least recently used script is
+   * evicted. Scripts loaded with `SCRIPT LOAD` are never evicted.
+   *
+   * Redis 7.0 and 7.2 keep every script, so an application that generates scripts dynamically uses more and more memory
+   * until `SCRIPT FLUSH`. Redis 7.4 and later keep 500.
+   *
+   * @defaultValue `Infinity`
    */
   readonly keptEvalScripts: number;
 }
 
-/** The servers that an engine can behave like. */
+/**
+ * The servers that an engine can imitate where their behaviour differs. Pass one as the `compat` option.
+ *
+ * @example
+ * ```ts
+ * const engine = new Engine({ compat: 'valkey-9.1' });
+ * ```
+ */
 export type CompatServer = 'redis-7.0' | 'redis-8.0' | 'valkey-8.1' | 'valkey-9.1';
 
-/** All that a version decides. */
+/** Everything that depends on which server the engine imitates. */
 export interface Behaviour extends Compat, Differences, Additions, ServerVersion {
   readonly server: CompatServer;
-  /** The only release whose commands there are; undefined: there are all. */
+  /** Restricts the engine to the commands of this release. If undefined, the commands of all releases are available. */
   readonly release: Release | undefined;
 }
 
 const KEPT_EVAL_SCRIPTS = 500;
 
-/** The exact versions that the tests compare with. */
+/** The exact versions that the tests compare against. */
 const VERSIONS: Readonly<Record<CompatServer, string>> = {
   'redis-7.0': '7.0.15',
   'redis-8.0': '8.0.2',
@@ -36,10 +58,10 @@ const VERSIONS: Readonly<Record<CompatServer, string>> = {
 
 export const COMPAT_SERVERS = Object.keys(VERSIONS) as readonly CompatServer[];
 
-/** 7.0 differs in nothing. A row that is not there reads as false, so most engines need not load the table. */
+/** Redis 7.0 has none of the differences. A missing flag reads as false, so most engines never load the table. */
 const NONE = {} as Differences;
 
-/** All that this server decides. */
+/** Returns the behaviour of the given server. */
 export function behaviourOf(server: CompatServer): Behaviour {
   const version = serverVersion(server.startsWith('valkey') ? 'valkey' : 'redis', VERSIONS[server]);
   const release = releaseOf(version);
@@ -53,7 +75,7 @@ export function behaviourOf(server: CompatServer): Behaviour {
   };
 }
 
-/** What an engine does by default: as Redis 7.0, with all that newer versions have added. */
+/** The default behaviour: Redis 7.0, plus all the commands and options that newer versions added. */
 export const REDIS_7_0: Behaviour = {
   ...behaviourOf('redis-7.0'),
   ...additionsIf(() => true),

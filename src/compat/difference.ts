@@ -1,192 +1,199 @@
 /**
- * The behaviours in which versions of Redis and Valkey differ: one row for each, with the version of Redis and that of Valkey
- * since which it is so. Valkey began with the behaviour of Redis 7.2, as version 7.2. The headings say who notices; what nobody
- * does is not imitated.
+ * Behaviour that differs between versions of Redis and Valkey. Each row gives the Redis and Valkey versions that
+ * introduced the behaviour. Valkey was forked from Redis 7.2, and its numbering starts there. The rows are grouped by
+ * who can observe the difference; unobservable differences aren't imitated.
  */
 import { isSince, NEVER, type Release, type Since } from './release.ts';
 
 export const DIFFERENCES = {
-  // What scripts see: which names they have, and what their calls return.
+  // Visible to scripts: the available globals, and the results of calls.
 
-  /** Scripts may call blocking commands, which then do not wait. */
+  /** Scripts may call blocking commands, which return immediately. */
   callsBlockingInScripts: ['7.2', '7.2'],
-  /** Scripts have os.clock. */
+  /** Scripts can call os.clock. */
   hasClockInScripts: ['7.4', '8.0'],
-  /** Scripts have the table `redis` as `server`, too. */
+  /** Scripts can use `server` as an alias for `redis`. */
   namesServerTable: [NEVER, '8.0'],
-  /** A script is told which subcommand is unknown. */
+  /** When a script calls an unknown subcommand, the error names it. */
   namesSubcommandInScripts: [NEVER, '9.0'],
-  /** Errors of scripts call commands those of Valkey, and no longer of Redis. */
+  /** Script errors say "Valkey command" instead of "Redis command". */
   callsItselfValkey: [NEVER, '9.0'],
-  /** The errors of scripts lack the name of the script or function. */
+  /** Script errors omit the name of the script or function. */
   omitsScriptName: [NEVER, '9.0'],
-  /** An error object without a message is called an unknown error. */
+  /** An error object without a message is reported as an unknown error. */
   namesUnknownErrors: ['8.0', '9.0'],
-  /** redis.log speaks of a log level, and redis.set_repl of one argument. */
+  /** Corrected error messages: redis.log says "log level", and redis.set_repl says "one argument". */
   correctsScriptErrors: ['7.2', '7.2'],
-  /** redis.error_reply leaves line ends around a text without a code. */
+  /** redis.error_reply doesn't trim line breaks from a message that has no error code. */
   keepsLineEndsOfErrors: [NEVER, '9.0'],
-  /** redis.acl_check_cmd wants a request with all its arguments: so in Debian's 8.0.2, and not yet in 8.0.6. */
+  /** redis.acl_check_cmd also checks the command's arity. Debian's 8.0.2 does this, although upstream 8.0.6 doesn't. */
   checksCountInScripts: ['8.0', NEVER],
-  /** In a cluster, a command of a script with keys in several slots, or in one that no node has, has an error of its own. */
+  /**
+   * In a cluster, a script gets a specific error if a command's keys span several slots, or are in an unassigned slot.
+   */
   tellsSlotsInScripts: ['8.0', '8.0'],
-  /** And then it has the one of a key on another node, which no longer speaks of a script. */
+  /** A script gets the "non local key" error in all those cases, and the message no longer mentions scripts. */
   tellsNoSlotsInScripts: [NEVER, '9.0'],
-  /** In the first line of a script or a library, words may go on behind a quoted part. */
+  /** In the shebang line of a script or library, a word may continue after a closing quote. */
   joinsQuotedWords: [NEVER, '9.0'],
-  /** The source of a library, and the description of a function, end at the first NUL. */
+  /** A library's source and a function's description are truncated at the first NUL. */
   endsLibraryAtNul: [NEVER, '8.0'],
 
-  // What programs read in replies: a test that expects a reply of its server to the letter notices each of these.
+  // Visible in replies: a test that asserts on the exact reply would notice each of these.
 
-  /** Doubles have as few digits as they need, not 17. */
+  /** Doubles are printed in their shortest form instead of with 17 digits. */
   shortensDoubles: ['7.2', '7.2'],
-  /** GEOPOS and searches show positions with as few digits as they need. */
+  /** GEOPOS and geo searches print coordinates in their shortest form. */
   shortensPositions: ['8.0', NEVER],
   /** A cursor must not be empty or negative. */
   refusesOddCursors: ['7.2', '7.2'],
-  /** SCAN refuses types that do not exist. */
+  /** SCAN rejects an unknown TYPE. */
   refusesUnknownTypes: [NEVER, '8.0'],
-  /** SORT and ranges of scores take neither blanks nor hexadecimal numbers. */
+  /** SORT and score ranges reject whitespace and hexadecimal numbers. */
   readsPlainScores: ['8.0', '9.0'],
-  /** In a cluster, SORT takes patterns whose keys are in the slot of its key. */
+  /** In a cluster, SORT accepts BY and GET patterns that map to the same slot as the sorted key. */
   sortsWithinSlot: ['8.0', '8.0'],
-  /** In a cluster, COPY to another database is out of range, and no longer not allowed. */
+  /** In a cluster, COPY to another database fails with "out of range" instead of "not allowed". */
   limitsCopyInCluster: ['8.0', '8.0'],
-  /** And so are SELECT and MOVE, since a cluster may have several databases. */
+  /** In a cluster, SELECT and MOVE also fail with "out of range", since a cluster may have several databases. */
   limitsDatabasesInCluster: [NEVER, '9.0'],
-  /** SORT takes a number that is too large for a double as infinite, and an empty text as 0. */
+  /** SORT treats a number that overflows a double as infinity, and an empty string as 0. */
   sortsBeyondRange: ['8.0', NEVER],
-  /** Timeouts of blocking commands must end before the last 64-bit time. */
+  /** Blocking commands reject a timeout whose deadline would overflow a 64-bit timestamp. */
   limitsTimeouts: ['7.2', '7.2'],
-  /** GETEX checks the time before it looks at the key. */
+  /** GETEX validates the expire time before it looks up the key. */
   checksTimeOfGetexFirst: [NEVER, '9.0'],
-  /** BITCOUNT and BITPOS check their range before they look at the key. */
+  /** BITCOUNT and BITPOS validate their range before they look up the key. */
   checksBitRangeFirst: ['8.0', '8.0'],
-  /** HEXPIRE and the other commands for fields that expire have Valkey's order of checks, messages and events. */
+  /** HEXPIRE and the other field expiration commands use Valkey's validation order, messages and keyspace events. */
   treatsFieldsAsValkey: [NEVER, '9.0'],
-  /** COPY refuses vector sets. */
+  /** COPY rejects vector sets. */
   refusesVectorSetCopy: ['8.0', NEVER],
-  /** Searches name the member that does not exist. */
+  /** When a geo search starts from a missing member, the error names that member. */
   namesMissingMember: [NEVER, '9.0'],
-  /** GEOSEARCH names BYPOLYGON, too, where an area is missing. */
+  /** When GEOSEARCH is given no shape, the error also mentions BYPOLYGON. */
   namesPolygons: [NEVER, '9.0'],
-  /** The error for commands that may not be in a transaction names the command. */
+  /** The error for a command that isn't allowed in a transaction names the command. */
   namesCommandInTransaction: [NEVER, '9.0'],
-  /** CLIENT PAUSE and CLIENT UNBLOCK ignore further words. */
+  /** CLIENT PAUSE and CLIENT UNBLOCK ignore extra arguments. */
   ignoresFurtherWords: [NEVER, '8.0'],
-  /** An invalid id for CLIENT LIST is a syntax error. */
+  /** An invalid ID in CLIENT LIST is a syntax error. */
   refusesClientIds: [NEVER, '8.0'],
-  /** TIME stays the same for a whole script or transaction. */
+  /** TIME is frozen for the duration of a script or transaction. */
   holdsTime: ['7.2', '7.2'],
-  /** CLUSTER KEYSLOT answers outside of a cluster, too. */
+  /** CLUSTER KEYSLOT also works when cluster mode is disabled. */
   hashesAnywhere: [NEVER, '9.0'],
-  /** READONLY and READWRITE are taken outside of a cluster, too. */
+  /** READONLY and READWRITE are also accepted when cluster mode is disabled. */
   takesReadonlyAnywhere: [NEVER, '8.0'],
-  /** A few members of a set are a listpack, which keeps their order. */
+  /** Small sets use the listpack encoding, which preserves insertion order. */
   packsSets: ['7.2', '7.2'],
 
-  // What consumers of streams see: which entries and consumers there are, and what errors say.
+  // Visible to stream consumers: which entries and consumers exist, and the wording of errors.
 
-  /** XREADGROUP, XCLAIM and XAUTOCLAIM create their consumer even if there is nothing for it. */
+  /** XREADGROUP, XCLAIM and XAUTOCLAIM create the consumer even if it receives no entries. */
   createsConsumersFirst: ['7.2', '7.2'],
-  /** XINFO tells when a consumer has last got an entry. */
+  /** XINFO reports when a consumer last received an entry. */
   tellsActiveConsumers: ['7.2', '7.2'],
-  /** What a group has read is counted on from its last entry, not from the one that it gets. */
+  /** A group's entries-read counter is validated against its last delivered ID, not the ID being delivered. */
   countsReadFromLast: ['7.2', '7.2'],
-  /** The lag of a group is known in more cases: where it is behind all that was deleted, or nothing is left. */
+  /** A group's lag is known in more cases: when the stream is empty, or all deletions precede the remaining entries. */
   knowsLagOfRest: ['8.0', NEVER],
-  /** XADD with `5-*` says that the last id was reached, and no longer that entries are too large. */
+  /**
+   * When XADD with an ID like `5-*` runs out of sequence numbers, the error is about the ID, not about the entry's
+   * size.
+   */
   tellsUsedUpSequence: ['7.2', '7.2'],
-  /** XSETID refuses ids below that of a deleted entry. */
+  /** XSETID rejects an ID lower than the highest deleted ID. */
   keepsDeletedIds: ['7.2', '7.2'],
-  /** XREAD and XREADGROUP name themselves, and the ids that they take, where the number of words is wrong. */
+  /** The "unbalanced" error of XREAD and XREADGROUP names the command and the special IDs that it accepts. */
   namesUnbalancedRead: ['7.2', '7.2'],
-  /** And XREAD says that it takes `+`. */
+  /** XREAD's "unbalanced" error also lists `+`. */
   listsPlusForRead: ['8.0', NEVER],
 
-  // What clients are told without a request, and when: messages, events of keys, and the end of a wait.
+  // Visible in what clients receive unprompted, and when: messages, keyspace notifications and unblocking.
 
-  /** A message that a client gets by its own request comes after the reply: by PUBLISH, and by DEBUG PROTOCOL. */
+  /** A push caused by the client's own request (PUBLISH, DEBUG PROTOCOL) is sent after the reply. */
   pushesAfterReply: ['7.2', '7.2'],
-  /** A time in the past is told as `expired`, not `del`, and SET with one stores nothing. */
+  /**
+   * An expire time in the past raises the `expired` event instead of `del`, and SET with such a time stores nothing.
+   */
   expiresAtOnce: [NEVER, '8.0'],
-  /** A client is told of the keys that its scripts read, and not of those that it has named. */
+  /** Client tracking covers the keys that a script actually reads, not the keys that it declares. */
   tracksReadsOfScripts: ['7.2', '7.2'],
-  /** A client that removes all keys is told of it before it gets its reply. */
+  /** A tracking client that flushes the database receives the invalidation before the reply. */
   tellsOfFlushFirst: ['8.0', NEVER],
-  /** A waiting command runs again, from its start, when one of its keys is ready. */
+  /** A blocked command is executed again from the start when one of its keys becomes ready. */
   repeatsWaiting: ['7.2', '7.2'],
-  /** LTRIM that removes nothing is no change for WATCH. */
+  /** An LTRIM that removes nothing doesn't count as a modification for WATCH. */
   ignoresIdleTrim: [NEVER, '9.0'],
 
-  // What a replica, a log or a listener for effects gets.
+  // Visible to replicas, the AOF and `effect` listeners.
 
-  /** What a group has read in all is an effect of XREADGROUP, also where entries are to be acknowledged. */
+  /** XREADGROUP propagates the group's entries-read counter even without NOACK. */
   sharesEntriesRead: ['7.4', '8.0'],
-  /** The lazyfree parameters are on, so what the server removes itself is an UNLINK. */
+  /** The lazyfree options are on by default, so keys that the server deletes itself are propagated as UNLINK. */
   freesLazily: [NEVER, '8.0'],
 
-  // What those see who manage users.
+  // Visible in ACL commands.
 
-  /** New users have the flag sanitize-payload. */
+  /** New users get the sanitize-payload flag. */
   sanitizesPayloads: ['7.2', '7.2'],
-  /** The flag for payloads has no meaning any more, and is not shown. */
+  /** The sanitize-payload flag is ignored and no longer shown. */
   ignoresPayloadFlag: [NEVER, '9.0'],
-  /** A selector of ACL SETUSER ends at the next `)`, even if others begin in it. */
+  /** In ACL SETUSER, a selector ends at the next `)`, even if it contains another `(`. */
   joinsOpenSelectors: ['7.2', '7.2'],
-  /** What a user may not do is told with the name of the user, and in scripts in the same words. */
+  /** Permission errors include the username, and scripts get the same wording as clients. */
   namesDeniedUser: ['7.2', '7.2'],
-  /** The commands of a user are described by the rules that were given, not by shorter ones. */
+  /** A user's command permissions are listed as the rules that were given, not as a computed shorter form. */
   keepsCommandRules: ['7.2', '7.2'],
-  /** Users may be limited to some databases. */
+  /** Users can be restricted to specific databases. */
   limitsDatabases: [NEVER, '9.0'],
-  /** Entries of ACL LOG have a number and the times of their first and last denial. */
+  /** ACL LOG entries include an ID and the timestamps of the first and last denial. */
   numbersDenials: ['7.2', '7.2'],
 
-  // What tools show that look into a server: dashboards, `redis-cli`, exporters of metrics.
+  // Visible to introspection tools: dashboards, `redis-cli` and metrics exporters.
 
-  /** The encoding of short lists is called listpack. */
+  /** Short lists report the listpack encoding. */
   packsLists: ['7.2', '7.2'],
-  /** Whether a string is `embstr` depends on the length of its key, too. */
+  /** Whether a string is encoded as `embstr` also depends on the length of its key. */
   embedsWithKey: [NEVER, '8.0'],
-  /** Strings of about a hundred bytes can be `embstr`. */
+  /** Strings of up to about a hundred bytes can be encoded as `embstr`. */
   embedsLongStrings: [NEVER, '9.0'],
-  /** Keys share no integers, as OBJECT REFCOUNT shows. */
+  /** Integer values aren't shared between keys, which OBJECT REFCOUNT reveals. */
   sharesNoIntegers: [NEVER, '8.0'],
-  /** A key that RENAME or MOVE has moved counts as new for eviction. */
+  /** RENAME and MOVE reset the key's LRU/LFU data, as if it were new. */
   renewsMovedKeys: ['8.0', '8.0'],
-  /** LATENCY LATEST also tells how many events there were, and how long they took together. */
+  /** LATENCY LATEST also reports the number of events and their total duration. */
   sumsLatencies: [NEVER, '8.0'],
-  /** The slow log shows an empty address for commands of scripts, not `?:0`. */
+  /** The slow log shows an empty address instead of `?:0` for commands called by scripts. */
   showsNoAddressOfScripts: ['8.0', '8.0'],
-  /** The slow log shows the client that has called the script. */
+  /** For commands called by a script, the slow log shows the client that ran the script. */
   tellsScriptCaller: [NEVER, '8.0'],
-  /** A slow log whose length is 0 is off and keeps its entries. */
+  /** A maximum length of 0 disables the slow log but keeps its existing entries. */
   keepsLogOfNoLength: ['8.0', '8.0'],
-  /** LOLWUT says Valkey. */
+  /** LOLWUT prints "Valkey" instead of "Redis". */
   namesValkeyInLolwut: [NEVER, '9.0'],
-  /** Vector sets are part of the server, as a module. */
+  /** Vector sets are a built-in module. */
   hasVectorSets: ['8.0', NEVER],
-  /** The Lua of scripts is a module. */
+  /** The Lua engine is a built-in module. */
   hasLuaModule: [NEVER, '9.1'],
-  /** COMMAND tells of no subcommands with an empty array, not with a set. */
+  /** For a command without subcommands, COMMAND returns an empty array instead of an empty set. */
   listsNoSubcommands: [NEVER, '9.0'],
-  /** Clients share the room for their requests, but for incomplete ones. */
+  /** Clients share one query buffer, unless they have a partially received request. */
   sharesRequestRoom: ['8.0', '8.0'],
-  /** CLIENT LIST tells how many keys a client watches. */
+  /** CLIENT LIST shows how many keys a client watches. */
   tellsWatchedKeys: ['7.4', '8.0'],
-  /** CLIENT LIST tells which thread serves a client. */
+  /** CLIENT LIST shows which I/O thread serves a client. */
   tellsThreadOfClient: ['8.0', NEVER],
-  /** CLIENT LIST tells what a client has said to be capable of. */
+  /** CLIENT LIST shows the capabilities that a client declared with CLIENT CAPA. */
   tellsCapabilities: [NEVER, '8.0'],
-  /** DEBUG DIGEST takes the shortest text of a score. */
+  /** DEBUG DIGEST hashes scores in their shortest form. */
   digestsShortScores: ['7.2', '7.2'],
-  /** DEBUG DIGEST sees which fields of a hash expire. */
+  /** DEBUG DIGEST includes whether each hash field has a TTL. */
   digestsFieldExpiry: ['7.4', NEVER],
 } as const satisfies Readonly<Record<string, Since>>;
 
-/** What an engine does of all this. */
+/** The differences that apply to an engine. */
 export type Differences = Readonly<Record<keyof typeof DIFFERENCES, boolean>>;
 
 export function differencesOf(release: Release): Differences {

@@ -1,4 +1,4 @@
-/** Release: a version of Redis or Valkey, and what it has and does. Here, and only here, versions are compared. */
+/** Release: a version of Redis or Valkey. All version comparisons are made in this file. */
 import type { ServerVersion } from '../base/version.ts';
 
 export type Version = readonly [major: number, minor: number];
@@ -8,41 +8,43 @@ export interface Release {
   readonly version: Version;
 }
 
-/** Since when a command or an option exists. Without either it has always been there. */
+/** The versions that introduced a command or an option. If neither is set, it has always existed. */
 export interface Origin {
-  /** The version of Redis; empty, or with the other one alone: Redis does not have it. */
+  /** The Redis version. Redis lacks the feature if this is empty, or if only `valkeySince` is set. */
   readonly since?: string | undefined;
-  /** The version of Valkey, where it has not been there from the start. */
+  /** The Valkey version, unless Valkey inherited the feature from Redis. */
   readonly valkeySince?: string | undefined;
 }
 
-/** The version of Redis and that of Valkey since which something is so, such as `8.1`; NEVER where it is not. */
+/**
+ * The Redis and Valkey versions that introduced a behaviour, such as `8.1`, or NEVER if that server doesn't have it.
+ */
 export type Since = readonly [redis: string, valkey: string];
 
 export const NEVER = '';
 
-/** The version of Redis that Valkey began as. */
+/** The Redis version that Valkey was forked from. */
 const COMMON: Version = [7, 2];
 
-/** The release of a server that tells its exact version. */
+/** Converts a server's exact version to its release (major and minor). */
 export function releaseOf({ product, version }: Pick<ServerVersion, 'product' | 'version'>): Release {
   return { product, version: readVersion(version) };
 }
 
-/** Whether something is so in a release. */
+/** Whether a release is at least the given version of its product. */
 export function isSince({ product, version }: Release, [redis, valkey]: Since): boolean {
   const since = product === 'valkey' ? valkey : redis;
   return since !== NEVER && isUpTo(readVersion(since), version);
 }
 
-/** Whether a release has something of this origin. */
+/** Whether a release includes a command or option with the given origin. */
 export function isIn(release: Release, { since, valkeySince }: Origin): boolean {
   if (valkeySince !== undefined) return isSince(release, [since ?? NEVER, valkeySince]);
   const { product, version } = release;
   return since === undefined || isUpTo(readVersion(since), product === 'valkey' ? COMMON : version);
 }
 
-/** 7 and 4 of `7.4.0`. */
+/** Parses the major and minor version: `7.4.0` becomes [7, 4]. */
 function readVersion(text: string): Version {
   const [major = 0, minor = 0] = text.split('.').map(Number);
   return [major, minor];

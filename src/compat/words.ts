@@ -1,8 +1,8 @@
-/** Errors that name Redis, in the words of the server that the engine behaves like. */
+/** Rewords errors that mention Redis when the engine imitates Valkey. */
 import { ErrorReply } from '../base/reply.ts';
 import type { ServerVersion } from '../base/version.ts';
 
-/** What Valkey has left out; elsewhere it says its own name. */
+/** Phrases from which Valkey dropped the product name. Everywhere else it replaces "Redis" with "Valkey". */
 const LEFT_OUT: readonly (readonly [words: string, instead: string])[] = [
   ['This Redis instance', 'This instance'],
   ['have a Redis configuration', 'have a configuration'],

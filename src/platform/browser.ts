@@ -1,13 +1,13 @@
 /**
- * The platform of a browser, for bundles that put it in the place of node.ts: the same members, as far as data, commands, scripts
- * and the virtual machine use them. A bundler also has to inject `Buffer`, which is a global in Node.
+ * The browser replacement for node.ts. It exports the same names, but only implements what the keyspace, commands,
+ * scripts and Lua VM use. The bundler must also inject `Buffer`, which is a global in Node.
  */
 import { hmac } from '@noble/hashes/hmac.js';
 import { sha1 } from '@noble/hashes/legacy.js';
 import { sha256 } from '@noble/hashes/sha2.js';
 import { Buffer } from 'buffer/';
 
-/** Members of Node's buffers that the library leaves out. */
+/** Methods of Node's Buffer that the `buffer` package doesn't implement. */
 const MISSING = {
   latin1Slice(this: Buffer, start?: number, end?: number) {
     return this.toString('latin1', start, end);
@@ -49,14 +49,14 @@ function randomBytes(length: number): Buffer {
 export const crypto = {
   randomBytes,
   createHash: (kind: keyof typeof DIGESTS) => new Hash(kind),
-  /** Compares digests of both, so that the time says nothing of where they differ. */
+  /** Compares HMACs of both inputs, so that the timing doesn't reveal where they differ. */
   timingSafeEqual(a: Uint8Array, b: Uint8Array): boolean {
     const key = randomBytes(32);
     return Buffer.from(hmac(sha256, key, a)).equals(Buffer.from(hmac(sha256, key, b)));
   },
 };
 
-/** A browser tells nothing of its memory: what is asked for seems to be there. */
+/** Browsers don't report their memory, so pretend that there is always enough. */
 const UNKNOWN_BYTES = 2 ** 32;
 export const os = { totalmem: () => UNKNOWN_BYTES };
 export const v8 = {
@@ -67,7 +67,7 @@ export const v8 = {
 
 const clock = globalThis.performance;
 
-/** Timers of browsers are numbers; nothing has to be kept running for them. */
+/** Wraps a browser's numeric timer ID. `ref` and `unref` do nothing, since there is no process to keep alive. */
 class Timeout {
   readonly id: number;
 
@@ -108,7 +108,7 @@ export const process = {
   }),
 };
 
-// Compiled Lua is code by nature; called by another name, `eval` sees only global variables.
+// Compiled Lua has to be evaluated. Indirect `eval` (called through another name) sees only global variables.
 // biome-ignore lint/security/noGlobalEval: as above
 const evaluate = eval;
 export const vm = {

@@ -1,7 +1,8 @@
 /**
- * Platform: what data, commands, scripts and the virtual machine take from Node. They import no module of Node themselves, so a
- * bundle for browsers only has to put browser.ts in the place of this file (and engine/browser-environment.ts in that of
- * engine/node-environment.ts). Each module is a whole, because the built package loads it when one of its members is first read.
+ * The Node APIs used by the keyspace, commands, scripts and Lua VM. That code never imports Node modules directly, so a
+ * browser bundle only has to replace this file with browser.ts (and engine/node-environment.ts with
+ * engine/browser-environment.ts). Modules are exported whole, because the built package loads each one on first
+ * property access.
  */
 import * as crypto from 'node:crypto';
 import * as os from 'node:os';

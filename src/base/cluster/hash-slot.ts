@@ -1,4 +1,4 @@
-/** Hash slots: a cluster divides all keys among 16384 of them, and each master has some. */
+/** Hash slots: Redis Cluster maps every key to one of 16384 slots, and each master serves some of them. */
 import type { ByteString } from '../bytes.ts';
 
 export const SLOT_COUNT = 16_384;
@@ -6,7 +6,7 @@ export const SLOT_COUNT = 16_384;
 const POLYNOMIAL = 0x1021;
 const BITS_OF_A_BYTE = 8;
 
-/** CRC16 (XMODEM) of each single byte. */
+/** Lookup table for CRC16 (XMODEM), indexed by byte. */
 const TABLE: Readonly<Uint16Array> = Uint16Array.from({ length: 256 }, (_, byte) => {
   let crc = byte << BITS_OF_A_BYTE;
   for (let bit = 0; bit < BITS_OF_A_BYTE; bit++)
@@ -14,7 +14,7 @@ const TABLE: Readonly<Uint16Array> = Uint16Array.from({ length: 256 }, (_, byte)
   return crc;
 });
 
-/** The slot of a key, 0 to 16383: from its hash tag if it has one, otherwise from the whole key. */
+/** Returns a key's slot, 0 to 16383. Only the hash tag is hashed if the key contains one. */
 export function hashSlotOf(key: ByteString): number {
   const hashed = hashTagOf(key) ?? key;
   let crc = 0;
@@ -23,7 +23,7 @@ export function hashSlotOf(key: ByteString): number {
   return crc & (SLOT_COUNT - 1);
 }
 
-/** What stands between the first `{` and the next `}`; undefined when there is none or nothing in it. */
+/** Returns the hash tag: the text between the first `{` and the next `}`. Undefined if it is missing or empty. */
 export function hashTagOf(key: string): string | undefined {
   const open = key.indexOf('{');
   const close = open < 0 ? -1 : key.indexOf('}', open + 1);

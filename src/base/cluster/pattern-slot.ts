@@ -1,11 +1,11 @@
-/** The slot of all keys that match a pattern, for CLUSTERSCAN and SORT. */
+/** Finds the hash slot shared by all keys that match a glob pattern, for CLUSTERSCAN and SORT. */
 import { type ByteString, bytes } from '../bytes.ts';
 import { hashSlotOf } from './hash-slot.ts';
 
-/** A pattern that only names in one slot can match: the part in braces has nothing special. */
+/** Matches patterns with no wildcard before or inside the hash tag. All keys matching such a pattern share a slot. */
 const IN_ONE_SLOT = /^[^*?[\\{]*(\{[^*?[\\}]+\})/;
 
-/** Undefined if they may be in several slots. */
+/** Returns undefined if the matching keys could be in different slots. */
 export function slotOfPattern(pattern: ByteString): number | undefined {
   const tag = IN_ONE_SLOT.exec(pattern)?.[1];
   if (tag !== undefined) return hashSlotOf(bytes(tag));

@@ -1,32 +1,33 @@
 /**
- * Room: whether this process has memory for more data, in V8's heap and outside of it. Asking V8 takes 1 to 20 µs. So
- * part of the free memory is set aside as an allowance, and V8 is asked again only when that is used up.
+ * Room: checks whether the process has enough memory for more data, both in V8's heap and outside it. Querying V8 takes
+ * 1 to 20 µs, so part of the free memory is set aside as an allowance, and V8 is queried again only when the allowance
+ * is used up.
  */
 import { os, process } from '../../platform/node.ts';
 import { heapLimitBytes, heapRoomBytes, LIGHT_BYTES, noteReleased } from './heap.ts';
 
-/** What is known of the memory, in bytes. */
+/** Measures free memory, in bytes. */
 export interface MemoryGauge {
-  /** How much V8's heap has left. Garbage is collected if there is less than `neededBytes`. */
+  /** Free space in V8's heap. Collects garbage first if there is less than `neededBytes`. */
   heapBytes(neededBytes: number): number;
-  /** How much the machine or container has left: buffers and long strings are outside V8's heap. */
+  /** Free memory on the machine or container. Buffers and long strings are stored outside V8's heap. */
   machineBytes(): number;
 }
 
-/** The allowance is this part of the free memory, because other code in the process uses memory, too. */
+/** Fraction of the free memory granted as an allowance. It is small because other code in the process allocates too. */
 const ALLOWANCE = 1 / 8;
 const MAX_ALLOWANCE_BYTES = 2 ** 24;
-/** With less free memory than this, there is no room: otherwise V8 would have to be asked for every write. */
+/** Below this much free memory, allocations are refused. Otherwise every write would have to query V8. */
 const LEAST_ROOM_BYTES = 2 ** 20;
 /**
- * The part of the heap that is not for data, besides what is kept free anyway. Data stay, and the fuller the heap is with
- * them, the more often V8 makes a full collection.
+ * Fraction of the heap that data may not use, on top of the reserve in heap.ts. Data is long-lived, and the more of the
+ * heap it fills, the more often V8 runs a full garbage collection.
  */
 const FOR_WORK = 1 / 8;
-/** Part of the machine's memory that is kept free. */
+/** Fraction of the machine's memory that is kept free. */
 const RESERVED = 1 / 10;
 
-/** The memory of the machine. */
+/** Returns the machine's total memory. */
 export function machineMemoryBytes(): number {
   return os.totalmem();
 }
@@ -39,7 +40,10 @@ const PROCESS: MemoryGauge = {
   machineBytes: () => machineLimit() * (1 - RESERVED) - process.memoryUsage.rss(),
 };
 
-/** The memory limit. Without a limit of a container, Node reports 0, or more than the machine has. */
+/**
+ * Returns the container's memory limit, or else the machine's memory. Without a container limit, Node reports 0 or more
+ * than the machine has.
+ */
 function machineLimit(): number {
   const constrained = process.constrainedMemory?.() ?? 0;
   return constrained > 0 ? Math.min(constrained, os.totalmem()) : os.totalmem();
@@ -48,22 +52,22 @@ function machineLimit(): number {
 export class Room {
   readonly #gauge: MemoryGauge;
   #allowance: number;
-  /** There was no room at the last request: then removals must be reported with `give`. */
+  /** Whether the last `take` failed. While this is true, callers must report freed data with `give`. */
   isShort = false;
 
-  /** @param allowance bytes that are there without a look */
+  /** @param allowance bytes that can be taken before memory is first measured */
   constructor(gauge: MemoryGauge = PROCESS, allowance = 0) {
     this.#gauge = gauge;
     this.#allowance = allowance;
   }
 
-  /** Whether there is room for this many bytes. They count as used from then on. */
+  /** Reserves `bytes` of memory, and returns whether that much was available. */
   take(bytes: number): boolean {
     this.#allowance -= bytes;
     return this.#allowance >= 0 || this.#look(bytes);
   }
 
-  /** To be called when about this many bytes of data were removed. */
+  /** Call this after removing roughly `bytes` of data. */
   give(bytes: number): void {
     if (this.isShort) noteReleased(bytes);
   }
@@ -71,7 +75,7 @@ export class Room {
   #look(bytes: number): boolean {
     const needed = bytes + LEAST_ROOM_BYTES;
     const room = Math.min(this.#gauge.heapBytes(needed), this.#gauge.machineBytes()) - needed;
-    // An integer, which V8 stores without allocating. Without room it is -1, so that the next request asks V8 again.
+    // Keep the allowance an integer, which V8 stores without allocating. -1 makes the next call query V8 again.
     this.#allowance = room > 0 ? Math.floor(Math.min(room * ALLOWANCE, MAX_ALLOWANCE_BYTES)) : -1;
     this.isShort = room <= 0;
     return room > 0;
@@ -79,7 +83,7 @@ export class Room {
 }
 
 /**
- * One for all engines of the process, because they share its heap. It does not ask V8 before there are some data:
- * `node:v8` takes longer to load than a small engine.
+ * Shared by all engines in the process, because they share its heap. The initial allowance avoids querying V8 until
+ * there is some data, since loading `node:v8` takes longer than starting a small engine.
  */
 export const processRoom = new Room(PROCESS, LIGHT_BYTES);

@@ -1,30 +1,27 @@
 /**
- * Heap: how much room V8's heap has left. When it is full, V8 ends the process, and no error can be caught: so scripts
- * and writes are stopped before. Garbage is collected first, so that nothing is refused because of it.
+ * Measures the free space in V8's heap. When the heap is full, V8 aborts the process with no catchable error, so
+ * scripts and writes must be stopped before that. Garbage is collected first, so that it never causes a refusal.
  */
 import { v8, vm } from '../../platform/node.ts';
 import { RealWorld } from '../world.ts';
 
-/**
- * Part of the heap that is kept free: V8 ends the process when more than four fifths stay full after several
- * collections.
- */
+/** Fraction of the heap that is kept free. V8 aborts when the heap stays over 80% full after several collections. */
 const RESERVED = 1 / 4;
 
 /**
- * Part of V8's memory pages that is kept free, because V8 also ends the process when it has no more pages. Pages are
- * not always full: with strings of 90 kB, a third of them is unused.
+ * Fraction of V8's memory pages that is kept free, because V8 also aborts when it runs out of pages. Pages aren't
+ * always full: with 90 kB strings, a third of their space is wasted.
  */
 const RESERVED_PAGES = 1 / 10;
-/** Pages are counted only when they take more than this part of the limit, because counting takes longer. */
+/** Pages are only counted once they exceed this fraction of the limit, because counting them is slower. */
 const FEW_PAGES = 0.7;
-/** The part of the limit for new values: three times V8's semi-space at its default size. */
+/** The young generation's share of the heap limit: three times V8's default semi-space size. */
 const YOUNG_BYTES = 48 * 2 ** 20;
 const YOUNG_SPACES = new Set(['new_space', 'new_large_object_space']);
 
 /**
- * How many bytes may still be used, without the part that is kept free. Garbage counts as used; but when there seems
- * to be less than `neededBytes`, it is collected first.
+ * Returns how many more bytes may be used, excluding the reserve. Garbage counts as used, but is collected first if
+ * less than `neededBytes` appears to be free.
  */
 export function heapRoomBytes(neededBytes = 0): number {
   const room = uncollectedRoom();
@@ -38,14 +35,14 @@ function uncollectedRoom(): number {
   return pages < limit * FEW_PAGES ? room : Math.min(room, oldPagesRoom(limit - YOUNG_BYTES));
 }
 
-/** New values count, too: the next collection may move all of them to the old pages. */
+/** Free space in the old generation. Young objects count too, because the next collection may promote all of them. */
 function oldPagesRoom(limit: number): number {
   let pages = 0;
   for (const { name, size, used } of heapSpaces()) pages += YOUNG_SPACES.has(name) ? used : size;
   return limit * (1 - RESERVED_PAGES) - pages;
 }
 
-/** The largest size of the heap. */
+/** Returns the maximum size of the heap. */
 export function heapLimitBytes(): number {
   return v8.getHeapStatistics().heap_size_limit;
 }
@@ -56,11 +53,11 @@ export function heapUsedBytes(): number {
 }
 
 /**
- * A collection takes up to a second for each GB of small values that stay. After one, the next is not made before
- * three times as long has passed.
+ * A collection takes up to a second per GB of small live objects. After each one, wait three times its duration before
+ * the next.
  */
 const PAUSE_RATIO = 3;
-/** When the heap has grown by this part since the last collection, the next is made without waiting. */
+/** Collect again without waiting once the new garbage may amount to this fraction of the heap limit. */
 const WORTH_COLLECTING = 1 / 16;
 
 /** Makes V8 collect garbage, but not so often that it slows the process down. */
@@ -70,10 +67,10 @@ class Collector {
   #collect: (() => void) | null | undefined;
   #nextMs = 0;
   #leftBytes = 0;
-  /** Bytes that became garbage since the last collection, as callers have reported. */
+  /** Bytes that callers have reported as garbage since the last collection. */
   releasedBytes = 0;
 
-  /** Whether it has collected. */
+  /** Collects garbage unless the last collection was too recent. Returns whether it did. */
   collect(): boolean {
     const startMs = this.#world.monotonicMs();
     const { heap_size_limit: limit, used_heap_size: used } = v8.getHeapStatistics();
@@ -92,12 +89,12 @@ class Collector {
 
 const collector = new Collector();
 
-/** Makes V8 collect all garbage now, which takes up to a second for each GB. */
+/** Forces a full garbage collection, which takes up to a second per GB. */
 export function collectGarbage(): void {
   findCollect()?.();
 }
 
-/** The spaces of V8's heap, with their sizes and used parts in bytes. */
+/** Returns the spaces of V8's heap, with their total and used sizes in bytes. */
 export function heapSpaces(): readonly {
   readonly name: string;
   readonly size: number;
@@ -110,12 +107,12 @@ export function heapSpaces(): readonly {
   }));
 }
 
-/** Reports that values of this size became garbage. When there is enough of it, it is collected once room is needed. */
+/** Reports that `bytes` of values became garbage. Once enough has built up, the next shortage triggers a collection. */
 export function noteReleased(bytes: number): void {
   collector.releasedBytes += bytes;
 }
 
-/** Finds V8's function `gc`, which only contexts have that are made while the flag --expose-gc is set. */
+/** Obtains V8's `gc` function, which only exists in contexts created while the --expose-gc flag is set. */
 function findCollect(): (() => void) | null {
   try {
     v8.setFlagsFromString('--expose-gc');
@@ -127,15 +124,15 @@ function findCollect(): (() => void) | null {
   }
 }
 
-/** Less than this is not checked: there is always that much, because scripts are stopped earlier. */
+/** Smaller allocations aren't checked. This much is always free, because scripts are stopped before it runs out. */
 export const LIGHT_BYTES = 2 ** 21;
 
-/** How much may be used between two checks of the heap: half of the part that is kept free. */
+/** Returns how many bytes may be allocated between two heap checks: half of the reserve. */
 export function unseenBytes(): number {
   return (heapLimitBytes() * RESERVED) / 2;
 }
 
-/** To be called before making something large at once. @throws RangeError when there is no room for it */
+/** Call this before a single large allocation. @throws RangeError if the heap doesn't have enough space */
 export function checkHeapRoom(bytes: number): void {
   if (bytes > LIGHT_BYTES && heapRoomBytes(bytes) < bytes)
     throw new RangeError('not enough room in the heap');

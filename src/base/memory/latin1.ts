@@ -1,12 +1,13 @@
 /**
- * Makes strings from bytes and writes them, in the fastest way for each length: reading takes 20–56 ns up to 24 bytes,
- * where latin1Slice takes 75–108 (measured on Node 20), and a native call for writing as long as about 20 characters.
+ * Converts between buffers and latin1 strings, using the fastest method for each length. On Node 20, reading up to 24
+ * bytes takes 20–56 ns, compared with 75–108 ns for latin1Slice. A native write call costs as much as copying about 20
+ * characters in a loop.
  */
 import { type ByteString, bytes, EMPTY } from '../bytes.ts';
 
 const C = String.fromCharCode as (...codes: readonly (number | undefined)[]) => string;
 
-/** Up to this length, one call of fromCharCode with each byte as an argument is fastest, and a loop for writing. */
+/** Up to this length, it is fastest to read with a single fromCharCode call and to write with a loop. */
 const SHORT_LIMIT = 24;
 
 /** Writes the text at a position. The buffer must be long enough. */
@@ -17,22 +18,22 @@ export function writeLatin1(to: Buffer, text: ByteString, at: number): void {
 }
 
 /**
- * The bytes `[at, at + length)` of `b` as a string of its own: never a substring of a longer string, which would keep
- * that one in memory.
+ * Copies the bytes `[at, at + length)` of `b` into a new string. The result is never a V8 sliced string, which would
+ * keep its longer parent in memory.
  */
 export function textAt(b: Buffer, at: number, length: number): ByteString {
   if (length <= SHORT_LIMIT) return bytes(shortText(b, at, length));
   return bytes(b.latin1Slice(at, at + length));
 }
 
-/** The longest text that `withByte` makes. */
+/** Maximum length of a string returned by `withByte`. */
 export const EDITED_LIMIT = 64;
-/** Used by `withByte` alone, and only while it runs. */
+/** Scratch buffer for `withByte`. */
 const edited = Buffer.alloc(EDITED_LIMIT);
 
 /**
- * A text with another byte at a position, as a string of its own; zero bytes fill a gap before it. Joining what is before
- * and after it would keep all three parts in memory.
+ * Returns a flat copy of `text` with the byte at `at` replaced, padding with zero bytes if `at` is past the end.
+ * Concatenating the prefix, the byte and the suffix would keep all three parts in memory.
  */
 export function withByte(text: ByteString, at: number, byte: number): ByteString {
   const { length } = text;

@@ -1,16 +1,16 @@
 /**
- * Reads decimal and hexadecimal text as a binary floating point number, as strtod and strtold do: computed exactly
- * with BigInt, then rounded to the nearest, ties to even. Used for hexadecimal doubles (number.ts) and for the x87
- * long double (long-double.ts).
+ * Parses decimal and hexadecimal strings into binary floating point numbers, like strtod and strtold. The value is
+ * computed exactly with BigInt, then rounded to nearest, ties to even. Used for hexadecimal doubles (number.ts) and for
+ * the x87 long double (long-double.ts).
  */
 
 /** A binary floating point format: value = mantissa × 2^exponent, exponent within bounds. */
 export interface FloatFormat {
-  /** Bits of the mantissa. */
+  /** Number of bits in the mantissa. */
   readonly bits: number;
-  /** Least exponent of the mantissa's last bit (that of the smallest denormal). */
+  /** Minimum exponent of the mantissa's last bit, reached by the smallest denormal. */
   readonly minExponent: number;
-  /** Greatest exponent of a full mantissa's last bit. */
+  /** Maximum exponent of the last bit of a full-width mantissa. */
   readonly maxExponent: number;
 }
 
@@ -31,8 +31,8 @@ const DECIMAL = /^([+-]?)(\d*)\.?(\d*)(?:e([+-]?\d+))?$/i;
 const HEX = /^([+-]?)0x([0-9a-f]*)\.?([0-9a-f]*)(?:p([+-]?\d+))?$/i;
 
 /**
- * Reads a decimal or hexadecimal float. Undefined for text that is neither, for overflow, and for a value
- * that is not zero but rounds to it (where strtod sets ERANGE, and redis-server refuses the text).
+ * Parses a decimal or hexadecimal float. Returns undefined for invalid syntax, overflow, or a nonzero value that
+ * underflows to zero (strtod sets ERANGE for these, and redis-server rejects them).
  */
 export function parseBinaryFloat(text: string, format: FloatFormat): BinaryFloat | undefined {
   const isHex = /^[+-]?0x/i.test(text);
@@ -52,11 +52,11 @@ export function parseBinaryFloat(text: string, format: FloatFormat): BinaryFloat
 
 type Magnitude = Omit<BinaryFloat, 'negative'>;
 
-/** whole × 10^power, rounded. */
+/** Returns whole × 10^power, rounded to the format. */
 function roundDecimal(whole: bigint, power: number, format: FloatFormat): Magnitude | undefined {
   if (power >= 0) return roundBinary(whole * powerOfTen(power), 0, false, format);
   const divisor = powerOfTen(-power);
-  // Enough bits for the quotient to have two more than the mantissa. The remainder matters only in being 0 or not.
+  // Shift so that the quotient has two more bits than the mantissa. For the remainder, only zero or nonzero matters.
   const size = Number.isFinite(Number(whole)) ? Math.log2(Number(whole)) : bitLength(whole) - 1;
   const shift = Math.max(0, Math.ceil(format.bits + 3 - size - power * Math.log2(10)));
   const scaled = whole << BigInt(shift);
@@ -65,8 +65,9 @@ function roundDecimal(whole: bigint, power: number, format: FloatFormat): Magnit
 }
 
 /**
- * Rounds whole × 2^exponent to a format. `sticky`: the exact value is a little larger, by less than the last bit of
- * `whole`, which then must have at least two bits more than the mantissa. Undefined on overflow.
+ * Rounds whole × 2^exponent to a format, or returns undefined on overflow. `sticky` means that the exact value is
+ * slightly larger, by less than the last bit of `whole`; `whole` must then have at least two more bits than the
+ * mantissa.
  */
 export function roundBinary(
   whole: bigint,
@@ -86,23 +87,24 @@ export function roundBinary(
   return rounded < format.maxExponent ? { mantissa, exponent: rounded } : fitLarge(mantissa, rounded, format);
 }
 
-/** Checks a large value for overflow, also when its mantissa has few bits and the exponent could be lowered. */
+/**
+ * Returns undefined if the value overflows. A short mantissa may still fit, even if the exponent exceeds the maximum.
+ */
 function fitLarge(mantissa: bigint, exponent: number, format: FloatFormat): Magnitude | undefined {
   return bitLength(mantissa) + exponent > format.bits + format.maxExponent
     ? undefined
     : { mantissa, exponent };
 }
 
-/** How many bits a positive number has; 0 for 0. */
+/** Returns the number of bits in a non-negative integer (0 for 0). */
 function bitLength(value: bigint): number {
   const logarithm = Math.log2(Number(value));
   if (!Number.isFinite(logarithm)) return value === 0n ? 0 : value.toString(2).length;
-  // Rounding may have brought it to the next power of two.
+  // The conversion to Number may have rounded the value up to the next power of two.
   const bits = Math.floor(logarithm) + 1;
   return value >> BigInt(bits - 1) === 0n ? bits - 1 : bits;
 }
 
-/** 10^power. */
 function powerOfTen(power: number): bigint {
   return SMALL_POWERS[power] ?? 10n ** BigInt(power);
 }

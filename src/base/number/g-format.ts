@@ -1,20 +1,24 @@
 /**
- * C's `%g` with few digits, in less than half of the time that toPrecision takes. The number is scaled so that the wanted
- * digits are an integer. One multiplication by an exact power of ten rounds by less than a hundredth, so the digits are
- * right unless what is left over is nearly a half: then, and outside of the usual sizes, the caller takes the long way.
+ * Fast path for C's `%g` with up to 14 digits, taking less than half the time of toPrecision. The number is scaled so
+ * that the wanted digits form an integer. One multiplication by an exact power of ten has a rounding error below 0.01,
+ * so the digits are correct unless the remainder is close to 0.5. In that case, and for very large or small numbers,
+ * the caller uses the slow path.
  */
 
 /** Powers of ten that are exact as doubles. */
 export const POWERS = Array.from({ length: 23 }, (_, i) => Number(`1e${i}`));
-/** With more digits, the product would be rounded too much. */
+/** With more digits, the multiplication's rounding error would be too large. */
 const MOST_DIGITS = 14;
 const SMALLEST = 1e-8;
 const LARGEST = 1e21;
-/** Digits in each half of a fraction, so that both are small integers, which are turned into text fastest. */
+/** A fraction is split into two halves of this many digits, because V8 converts small integers to strings fastest. */
 export const HALF = 7;
 export const HALF_UNIT = 1e7;
 
-/** @param precision significant digits @returns undefined where it takes the long way */
+/**
+ * @param precision significant digits
+ * @returns undefined if the caller must use the slow path
+ */
 export function formatFewDigits(value: number, precision: number): string | undefined {
   const size = Math.abs(value);
   if (!isUsual(size, precision)) return undefined;
@@ -34,24 +38,24 @@ export function formatFewDigits(value: number, precision: number): string | unde
   return `${sign}${whole}${fraction(digits - whole * unit, places)}`;
 }
 
-/** Whether the short way may have the digits of a number without its sign. */
+/** Whether the fast path supports this magnitude and precision. */
 export function isUsual(size: number, precision: number): boolean {
   return precision >= 1 && precision <= MOST_DIGITS && size >= SMALLEST && size < LARGEST;
 }
 
-/** The wanted digits as an integer; undefined where they may be wrong. */
+/** Returns the significant digits as an integer, or undefined if rounding errors could have changed them. */
 export function roundedDigits(size: number, places: number, precision: number): number | undefined {
   const scaled = places >= 0 ? size * (POWERS[places] as number) : size / (POWERS[-places] as number);
   const below = Math.floor(scaled);
   const rest = scaled - below;
   if (rest > 0.49 && rest < 0.51) return undefined;
   const digits = rest < 0.5 ? below : below + 1;
-  // The logarithm is rounded, too: next to a power of ten there may be a digit too many or too few.
+  // The logarithm is rounded too, so near a power of ten there may be one digit too many or too few.
   const isRight = digits >= (POWERS[precision - 1] as number) && digits < (POWERS[precision] as number);
   return isRight ? digits : undefined;
 }
 
-/** A point and these digits after it, without zeros at the end. */
+/** Formats the decimal point and the digits after it, without trailing zeros. */
 function fraction(digits: number, places: number): string {
   if (digits === 0) return '';
   let text: string;

@@ -1,6 +1,6 @@
 /**
- * The 80-bit long double of x86, in which the server computes INCRBYFLOAT and HINCRBYFLOAT. Reads and writes text as
- * string2ld and ld2string (LD_STR_HUMAN) in redis-server's util.c do.
+ * Emulates the 80-bit x86 long double, which Redis uses for INCRBYFLOAT and HINCRBYFLOAT. Parsing and formatting match
+ * string2ld and ld2string (LD_STR_HUMAN) in Redis's util.c.
  */
 
 import { type ByteString, bytes } from '../bytes.ts';
@@ -9,14 +9,16 @@ import { type BinaryFloat, LONG_DOUBLE_FORMAT, parseBinaryFloat, roundBinary } f
 /** A long double: a finite value, or an infinity. */
 export type LongDouble = BinaryFloat | 'inf' | '-inf';
 
-/** Longest text that the server reads (MAX_LONG_DOUBLE_CHARS). */
+/** Length limit for a string that Redis parses as a long double (MAX_LONG_DOUBLE_CHARS). */
 const MAX_CHARS = 5 * 1024;
 const DECIMALS = 17;
 const SCALE = 10n ** BigInt(DECIMALS);
 const ZERO: BinaryFloat = { negative: false, mantissa: 0n, exponent: 0 };
 const SMALL_INTEGER = /^-?\d{1,15}$/;
 
-/** Reads a long double as string2ld does: undefined for spaces, trailing text, NaN, overflow, underflow to 0. */
+/**
+ * Parses a long double like string2ld. Returns undefined for spaces, trailing text, NaN, overflow and underflow to 0.
+ */
 export function parseLongDouble(text: ByteString): LongDouble | undefined {
   if (text.length === 0 || text.length >= MAX_CHARS) return undefined;
   const endsWithLetter = text.charCodeAt(text.length - 1) > 0x39;
@@ -25,7 +27,7 @@ export function parseLongDouble(text: ByteString): LongDouble | undefined {
   return parseBinaryFloat(text, LONG_DOUBLE_FORMAT);
 }
 
-/** The sum, rounded to 64 bits of mantissa. Undefined when it is NaN or infinite, which the server refuses. */
+/** Adds two values, rounding to a 64-bit mantissa. Returns undefined for NaN or infinity, which Redis rejects. */
 export function addLongDouble(a: LongDouble, b: LongDouble): BinaryFloat | undefined {
   if (typeof a === 'string' || typeof b === 'string') return undefined;
   const exponent = Math.min(a.exponent, b.exponent);
@@ -41,7 +43,7 @@ function signed(value: BinaryFloat, exponent: number): bigint {
   return value.negative ? -aligned : aligned;
 }
 
-/** `%.17Lf` without trailing zeros. Minus zero is `0`. */
+/** Formats like `%.17Lf`, without trailing zeros. Negative zero becomes `0`. */
 export function formatLongDouble(value: BinaryFloat): ByteString {
   const { mantissa, exponent } = value;
   if (exponent >= 0) return withSign(value.negative, (mantissa << BigInt(exponent)).toString());
@@ -61,7 +63,7 @@ function withSign(negative: boolean, digits: string): ByteString {
   return bytes(negative && digits !== '0' ? `-${digits}` : digits);
 }
 
-/** The sum, or why there is none: one of the texts is no number, or the sum is not finite. */
+/** The result of an addition, or why it failed: an operand isn't a number, or the sum isn't finite. */
 export type FloatSum =
   | { readonly kind: 'sum'; readonly text: ByteString }
   | { readonly kind: 'bad-value' | 'bad-increment' | 'not-finite' };

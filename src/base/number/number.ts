@@ -1,7 +1,7 @@
 /**
- * Numbers as text: reads integers and doubles as redis-server does (string2ll, strtod), and prints doubles as C's
- * printf does. JS's toExponential and toFixed round a number that lies exactly between two decimals up, C rounds it to
- * the even digit; that is the only difference to correct. The long double of INCRBYFLOAT is in long-double.ts.
+ * Parses integers and doubles like Redis (string2ll, strtod), and formats doubles like C's printf. The only difference
+ * to correct is in ties: JS's toExponential and toFixed round half up, while C rounds half to even. See long-double.ts
+ * for the long double that INCRBYFLOAT uses.
  */
 
 import { type ByteString, bytes } from '../bytes.ts';
@@ -10,14 +10,14 @@ import { formatFewDigits } from './g-format.ts';
 
 const INT64_MAX = 9223372036854775807n;
 const INT64_MIN = -9223372036854775808n;
-/** Length of the text of the smallest 64-bit integer. */
+/** Length of the most negative 64-bit integer in decimal. */
 const MAX_INT64_CHARS = 20;
 /** A safe JS integer has at most this many digits. */
 const SAFE_DIGITS = 16;
 
 /**
- * Reads a 64-bit decimal integer as string2ll does: no spaces, no plus, no leading zeros, no `-0`. Returns a number
- * for a safe integer, otherwise a bigint; undefined when the text is not such an integer.
+ * Parses a 64-bit decimal integer like string2ll: no spaces, plus sign, leading zeros or `-0`. Returns a number for a
+ * safe integer, a bigint for a larger one, and undefined for invalid input.
  */
 export function parseInt64(text: ByteString): number | bigint | undefined {
   const length = text.length;
@@ -33,7 +33,7 @@ export function parseInt64(text: ByteString): number | bigint | undefined {
     if (digit < 0 || digit > 9) return undefined;
     value = value * 10 + digit;
   }
-  // Only the last step can have rounded, and then the sum is not safe either.
+  // Only the last step can have been rounded, and in that case the result exceeds the safe range too.
   if (value > Number.MAX_SAFE_INTEGER) return parseLong(text);
   return negative ? -value : value;
 }
@@ -46,12 +46,12 @@ function parseLong(text: ByteString): number | bigint | undefined {
   return exact > INT64_MAX || exact < INT64_MIN ? undefined : exact;
 }
 
-/** The powers of ten up to the digits of a safe integer. */
+/** Powers of ten, up to the number of digits in a safe integer. */
 const POWERS = [1, 1e1, 1e2, 1e3, 1e4, 1e5, 1e6, 1e7, 1e8, 1e9, 1e10, 1e11, 1e12, 1e13, 1e14, 1e15, 1e16];
 
 /**
- * Reads a decimal without an exponent and with at most 16 digits, in a third of the time of `Number`. The digits, as a
- * safe integer, and the power of ten are exact, so the quotient is the double that is nearest.
+ * Parses a decimal with at most 16 digits and no exponent, in a third of the time that `Number` takes. Both the digits
+ * (a safe integer) and the power of ten are exact, so their quotient is the nearest double.
  */
 function parseShortDecimal(text: ByteString): number | undefined {
   const { length } = text;
@@ -77,8 +77,8 @@ const HEX_START = /^[+-]?0x/i;
 const INFINITY = /^([+-]?)inf(?:inity)?$/i;
 
 /**
- * Reads a double as redis-server reads a score or an increment: decimal, hexadecimal or infinity. Undefined for spaces,
- * trailing text, NaN, a number that is too large, and one that is not zero but is rounded to it.
+ * Parses a double as Redis parses a score or an increment: decimal, hexadecimal or infinity. Returns undefined for
+ * spaces, trailing text, NaN, overflow and underflow to zero.
  */
 export function parseDouble(text: ByteString): number | undefined {
   if (text.length <= SAFE_DIGITS + 2) {
@@ -103,21 +103,22 @@ function parseHexDouble(text: string): number | undefined {
 }
 
 /**
- * mantissa × 2^exponent, exact if the result is a double. In two steps, because `2 ** exponent` may be out of range.
+ * Returns mantissa × 2^exponent, exactly if it is representable. Uses two steps because `2 ** exponent` alone may be
+ * out of range.
  */
 function scaleByPowerOfTwo(mantissa: number, exponent: number): number {
   const half = Math.trunc(exponent / 2);
   return mantissa * 2 ** half * 2 ** (exponent - half);
 }
 
-/** NaN is `-nan`, as on x86, where every NaN that results from arithmetic is negative. */
+/** Formats NaN as `-nan`, because on x86 every NaN produced by arithmetic has its sign bit set. */
 function formatNonFinite(value: number): string {
   return value === Infinity ? 'inf' : value === -Infinity ? '-inf' : '-nan';
 }
 
 /**
- * C's `%.{precision}g`; `%.14g` is Lua's tostring, `%.17g` the server's doubles. NaN is `-nan`.
- * @param precision significant digits, 0 (taken as 1) to 100
+ * Formats like C's `%.{precision}g`. Lua's tostring uses `%.14g`, and Redis uses `%.17g`. NaN becomes `-nan`.
+ * @param precision significant digits, 0 (treated as 1) to 100
  * @example formatG(0.1, 17) // '0.10000000000000001'
  */
 export function formatG(value: number, precision: number): ByteString {
@@ -129,11 +130,11 @@ export function formatG(value: number, precision: number): ByteString {
   if (few !== undefined) return bytes(few);
   if (!Number.isFinite(value)) return bytes(formatNonFinite(value));
   const magnitude = Math.abs(value);
-  // With at most 6 binary digits after the point there are at most 14 decimal ones in all: the shortest text has them.
+  // With at most 6 fractional bits, the value has at most 14 decimal digits, so JS's shortest form is exact.
   if (precision >= 14 && magnitude < 1e8 && Number.isInteger(value * 64)) return bytes(`${value}`);
   if (precision >= 17 && Number.isSafeInteger(value)) return bytes(`${value}`);
   if (magnitude >= 1e-4 && magnitude < 10 ** (precision - 1)) {
-    // If the number lay exactly between two decimals, this product would be an integer (see isTie).
+    // For a rounding tie, this product would be an integer (see isTie).
     if (!Number.isInteger(value * 2 ** (precision + 4)))
       return bytes(trimZeros(value.toPrecision(precision), false));
   }
@@ -189,11 +190,11 @@ export function exponentialFormat(value: number, decimals: number): string {
   return `${mantissa}e${exponent < 0 ? '-' : '+'}${size < 10 ? '0' : ''}${size}`;
 }
 
-/** From here on, JS's toFixed returns an exponent. All such doubles are integers. */
+/** From this value up, JS's toFixed uses exponential notation. All such doubles are integers. */
 const FIXED_LIMIT = 1e21;
 
 /**
- * C's `%.{decimals}f` for a finite value, every digit of it, ties to even.
+ * Formats a finite value like C's `%.{decimals}f`: all digits are printed, and ties round to even.
  * @param decimals 0 to 100
  */
 export function fixedFormat(value: number, decimals: number): string {
@@ -210,20 +211,21 @@ function isOdd(digits: string): boolean {
 }
 
 /**
- * Lowers the last digit by one. It is never 0: JS has rounded up to an odd digit where C rounds down to the even one.
+ * Decrements the last digit, where JS rounded a tie up and C would round it down to even. The digit is odd, so it is
+ * never 0.
  */
 function lastDigitLess(digits: string): string {
   const last = digits.length - 1;
   return digits.slice(0, last) + String.fromCharCode(digits.charCodeAt(last) - 1);
 }
 
-/** 10 to this power is exact as a double, and so is the remainder. */
+/** The largest power of ten that is exact as a double, which makes `%` by it exact too. */
 const MAX_EXACT_POWER = 22;
 
-/** True when the value lies exactly between two decimals of that many places (negative: tens, hundreds …). */
+/** Whether rounding to `places` decimal places is an exact tie. Negative `places` means tens, hundreds and so on. */
 function isTie(value: number, places: number): boolean {
   if (places >= 0) {
-    // A half of 10^-places is an odd multiple of 2^-(places + 1), and the other way round.
+    // A double is halfway between two multiples of 10^-places exactly if it is an odd multiple of 2^-(places + 1).
     const scaled = Math.abs(value) * 2 ** (places + 1);
     return scaled <= Number.MAX_SAFE_INTEGER && scaled % 2 === 1;
   }

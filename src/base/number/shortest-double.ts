@@ -1,18 +1,18 @@
 /**
- * The text that Redis gives for a double since version 7.2, as Valkey does: nearly always the shortest one that is read
- * as the same number. Its algorithm, Grisu2 (Florian Loitsch, Printing Floating-Point Numbers Quickly and Accurately,
- * 2010), finds a longer one in about one case of two thousand, so it is followed step by step.
+ * Formats doubles like Valkey and Redis 7.2 or later, which almost always print the shortest string that parses back to
+ * the same number. They use Grisu2 (Florian Loitsch, Printing Floating-Point Numbers Quickly and Accurately, 2010),
+ * which gives a longer string in about 1 case in 2,000, so this file follows that algorithm step by step.
  */
 import { type ByteString, bytes } from '../bytes.ts';
 import { formatG } from './number.ts';
 
-/** As many zeros may follow the digits of an integer. */
+/** An integer with up to this many trailing zeros is printed without an exponent. */
 const MOST_ZEROS = 7;
-/** As many digits may follow the point, whatever the number. */
+/** A number with up to this many decimal places is printed without an exponent. */
 const MOST_DECIMALS = 6;
-/** Numbers from 10^-3 to 10^4 never have an exponent. */
+/** Fractions from 10^-3 to 10^4 are always printed without an exponent. */
 const MOST_POWER_NEAR_ONE = 3;
-/** Integers up to this have all their digits. */
+/** Integers up to this value are printed in full. */
 const MOST_INTEGER = 2 ** 62;
 
 /**
@@ -25,14 +25,14 @@ export function formatShortest(value: number): ByteString {
   return formatDigits(value);
 }
 
-/** The same without the exception for integers: 1e+10, not 10000000000. */
+/** Like `formatShortest`, but without the special case for integers: 1e+10, not 10000000000. */
 export function formatDigits(value: number): ByteString {
   if (!Number.isFinite(value) || value === 0) return formatG(value, 17);
   const { digits, power } = digitsOf(Math.abs(value));
   return bytes((value < 0 ? '-' : '') + placed(digits, power));
 }
 
-/** The text of `digits` × 10^`power`. */
+/** Formats `digits` × 10^`power` in plain or exponential notation. */
 function placed(digits: string, power: number): string {
   if (power >= 0 && power <= MOST_ZEROS) return digits + '0'.repeat(power);
   const exponent = power + digits.length - 1;
@@ -49,7 +49,7 @@ interface Decimal {
   readonly power: number;
 }
 
-/** `fraction` × 2^`exponent` */
+/** The number `fraction` × 2^`exponent`. */
 interface Scaled {
   readonly fraction: bigint;
   readonly exponent: number;
@@ -59,10 +59,10 @@ const HIDDEN_BIT = 1n << 52n;
 const EXPONENT_BIAS = 1075;
 const WORD = 64;
 const WORD_MASK = (1n << 64n) - 1n;
-/** After the multiplication with a power of ten, the exponent lies between these. */
+/** Bounds for the binary exponent after scaling by a power of ten (alpha and gamma in the paper). */
 const LEAST_SCALED = -60;
 const MOST_SCALED = -32;
-/** Powers of ten are taken in such steps, from the least on. */
+/** The table of powers of ten starts at 10^LEAST_POWER, and its exponents increase by this step. */
 const POWER_STEP = 8;
 const LEAST_POWER = -348;
 
@@ -92,19 +92,19 @@ function exactly(value: number): Scaled {
     : { fraction: fraction | HIDDEN_BIT, exponent: exponent - EXPONENT_BIAS };
 }
 
-/** The same number with a fraction of 64 bits. */
+/** Shifts the fraction so that it fills 64 bits, without changing the value. */
 function normalized({ fraction, exponent }: Scaled): Scaled {
   const shift = WORD - sizeOf(fraction);
   return { fraction: fraction << BigInt(shift), exponent: exponent - shift };
 }
 
-/** How many bits it has; nearly always 53, or one more. */
+/** Returns the bit length of a fraction, which is almost always 53 or 54. */
 function sizeOf(fraction: bigint): number {
   if (fraction < HIDDEN_BIT) return fraction.toString(2).length;
   return fraction < HIDDEN_BIT * 2n ? 53 : 54;
 }
 
-/** Which power of ten brings a number with this exponent into the range between the two. */
+/** Finds the power of ten that brings this binary exponent between LEAST_SCALED and MOST_SCALED. */
 function powerFor(exponent: number): number {
   const approximate = Math.trunc(-(exponent + 87) * Math.LOG10E * Math.LN2);
   let power = LEAST_POWER + Math.trunc((approximate - LEAST_POWER) / POWER_STEP) * POWER_STEP;
@@ -124,13 +124,13 @@ function powerOfTen(power: number): Scaled {
   };
 }
 
-/** The exponent of such a power when its fraction has 64 bits. */
+/** Returns the binary exponent of 10^`power` when its fraction is normalised to 64 bits. */
 function exponentOf(power: number): number {
   return Math.floor(power * Math.log2(10)) - (WORD - 1);
 }
 
 const HEX_DIGITS = 16;
-/** The upper 64 bits of 10^-348, 10^-340 … 10^340, rounded: 16 digits each. */
+/** The top 64 bits of 10^-348, 10^-340 … 10^340, rounded, as 16 hex digits each. */
 const FRACTIONS_OF_POWERS = [
   'fa8fd5a0081c0288baaee17fa23ebf768b16fb203055ac76cf42894a5dce35ea9a6bb0aa55653b2de61acf033d1a45df',
   'ab70fe17c79ac6caff77b1fcbebcdc4fbe5691ef416bd60c8dd01fad907ffc3cd3515c2831559a839d71ac8fada6c9b5',
@@ -150,14 +150,17 @@ const FRACTIONS_OF_POWERS = [
 ].join('');
 
 interface Range {
-  /** The largest number that is read as the same double. */
+  /** The largest number that still parses to the same double. */
   readonly high: bigint;
   readonly width: bigint;
-  /** From the largest down to the exact value. */
+  /** The distance from `high` down to the exact value. */
   readonly distance: bigint;
 }
 
-/** Takes digits of the largest number until what is left is within the range; `point` bits are behind the point. */
+/**
+ * Grisu's digit generation: emits digits of `high` until the remainder fits within the range. `point` is the number of
+ * fractional bits.
+ */
 function generated({ high, width, distance }: Range, point: number, lastPower: number): Decimal {
   const bits = BigInt(point);
   const one = 1n << bits;
@@ -191,11 +194,11 @@ interface Rounding {
   readonly left: bigint;
   readonly width: bigint;
   readonly distance: bigint;
-  /** What the last digit counts. */
+  /** The place value of the last digit. */
   readonly unit: bigint;
 }
 
-/** Lowers the last digit while that comes nearer to the exact value. */
+/** Decrements the last digit for as long as that brings the result closer to the exact value. */
 function nearer(digits: string, { left, width, distance, unit }: Rounding): string {
   let last = Number(digits.at(-1));
   for (let rest = left; rest < distance && width - rest >= unit; rest += unit) {

@@ -1,9 +1,9 @@
-/** Writes numbers into bytes, digit by digit, which takes less time than to make a text of them and to copy that. */
+/** Writes numbers into a buffer digit by digit, which is faster than building a string and copying it. */
 import { HALF, HALF_UNIT, isUsual, POWERS, roundedDigits } from './g-format.ts';
 
-/** Integers from here on are left to others. */
+/** Exclusive upper limit for the numbers that this file can write. */
 export const LARGEST_COUNT = 1e9;
-/** C's `%g` has an exponent below. */
+/** Below this value, C's `%g` uses exponential notation. */
 const SMALLEST = 1e-4;
 
 const MINUS = 45;
@@ -11,8 +11,8 @@ const POINT = 46;
 const ZERO = 48;
 
 /**
- * Writes a number as C's `%g` does.
- * @returns where the next byte goes; undefined where `formatG` has to make the text
+ * Writes a number like C's `%g`.
+ * @returns the offset after the last byte written, or undefined if the caller must fall back to `formatG`
  */
 export function writeFewDigits(
   out: Uint8Array,
@@ -42,7 +42,7 @@ export function writeFewDigits(
   return end;
 }
 
-/** Writes a small integer that is not negative, and returns where the next byte goes. */
+/** Writes a small non-negative integer, and returns the offset after it. */
 export function writeCount(out: Uint8Array, start: number, count: number): number {
   let length = 1;
   for (let unit = 10; unit <= count; unit *= 10) length++;

@@ -7,26 +7,25 @@ import type { DeniedAttempt } from './denial-log.ts';
 import type { KeyUse, Selector } from './selector.ts';
 import type { User } from './user.ts';
 
-/** The words of a request, and the database that its connection has selected. */
+/** A request's arguments, and the database that its connection has selected. */
 export interface Requested {
   readonly argv: readonly ByteString[];
   readonly db: { readonly index: number };
 }
 
-/** Why a request is denied, and the word that is not allowed. */
+/** The reason why a request is denied, and the position of the offending argument. */
 export interface Denial {
   readonly reason: 'database' | 'command' | 'key' | 'channel';
   readonly position: number;
 }
 
 /**
- * The order of the checks. If several selectors deny a request, the error is that of the selector that got furthest.
+ * The order of the checks. If every selector denies a request, the one that passed the most checks provides the error.
  */
 const REACHED = { database: 0, command: 1, key: 2, channel: 3 } as const;
 
 /**
- * For each command with channels: whether all its arguments are channels or only the first, and whether they are
- * patterns.
+ * For each pub/sub command: whether all its arguments are channels or only the first, and whether they are patterns.
  */
 const CHANNELS: Readonly<Record<string, { readonly all: boolean; readonly arePatterns: boolean }>> = {
   publish: { all: false, arePatterns: false },
@@ -36,7 +35,7 @@ const CHANNELS: Readonly<Record<string, { readonly all: boolean; readonly arePat
   psubscribe: { all: true, arePatterns: true },
 };
 
-/** What newer servers say of a denial, to clients and to scripts. */
+/** Returns the permission error as Redis 7.2 and later word it, for both clients and scripts. */
 export function denialText(
   userName: ByteString,
   { reason, fullName }: { readonly reason: DeniedAttempt['reason']; readonly fullName: string },
@@ -45,7 +44,7 @@ export function denialText(
   return `No permissions to access ${reason === 'database' ? reason : `a ${reason}`}`;
 }
 
-/** Why the user may not run the request; undefined when one of its selectors allows it. */
+/** Returns why the user may not run the request, or undefined if one of the user's selectors allows it. */
 export function denialOf(user: User, command: Command, request: Requested): Denial | undefined {
   let told: Denial | undefined;
   for (const selector of user.selectors) {

@@ -1,7 +1,7 @@
 /**
- * The commands that a selector allows. Some may be allowed only with certain first arguments. Its description as rules
- * is the same as the server's, which looks for a short one: categories as long as most of their commands fit, then
- * single commands.
+ * The set of commands that an ACL selector allows. Some commands may be allowed only with specific first arguments.
+ * `describe` produces the same rules as Redis 7.0, which looks for a short description: first categories, as long as
+ * most of their commands match, then individual commands.
  */
 
 import { CATEGORIES } from '../command/category.ts';
@@ -14,13 +14,13 @@ export class CommandSet {
   /** Commands that differ from the initial rule: allowed after `-@all`, or not allowed after `+@all`. */
   readonly #exceptions = new Set<Command['id']>();
   readonly #firstArguments = new Map<Command['id'], readonly string[]>();
-  /** What was given since the initial rule, in order: `+@read`, `-get`. */
+  /** The rules applied since the initial `+@all` or `-@all`, in order, such as `+@read` and `-get`. */
   #rules: readonly string[] = [];
   readonly #keepsRules: boolean;
-  /** The initial rule is `+@all`: all commands are allowed except for the exceptions. */
+  /** True if the initial rule is `+@all`, so that every command not in `#exceptions` is allowed. */
   #beganWithAll = false;
 
-  /** @param keepsRules whether it is described by the rules that were given, as in newer versions */
+  /** @param keepsRules whether `describe` returns the rules as they were given, like Redis 7.2 and later */
   constructor(commands: CommandTable, keepsRules = false) {
     this.#commands = commands;
     this.#keepsRules = keepsRules;
@@ -46,8 +46,9 @@ export class CommandSet {
   }
 
   /**
-   * Allows or forbids a command, such as `get` or `config|get`; `select|0`, with a first argument, can only be
-   * allowed. @throws AclRuleError
+   * Allows or forbids a command, such as `get` or `config|get`. A command with a first argument, such as `select|0`,
+   * can be allowed but not forbidden.
+   * @throws AclRuleError for an unknown command or an invalid rule
    */
   setCommand(name: string, isAllowed: boolean): void {
     const command = this.#commands.withFullName(name);
@@ -85,8 +86,8 @@ export class CommandSet {
   }
 
   /**
-   * Rules that give the same set, beginning with `+@all` or `-@all`.
-   * @param keepsRules whether they are those that were given, in any version
+   * Returns ACL rules that reproduce this set, starting with `+@all` or `-@all`.
+   * @param keepsRules return the rules as they were given, whichever version the engine imitates
    */
   describe(keepsRules = false): string {
     if (keepsRules || this.#keepsRules)
@@ -122,7 +123,7 @@ export class CommandSet {
     return rules.join(' ');
   }
 
-  /** A rule replaces an earlier one for the same, and those for parts of it. */
+  /** Records a rule, replacing earlier rules for the same name and for its subcommands. */
   #note(name: string, isAllowed: boolean): void {
     const word = name.toLowerCase();
     const others = this.#rules.filter(
@@ -131,7 +132,9 @@ export class CommandSet {
     this.#rules = [...others, `${isAllowed ? '+' : '-'}${word}`];
   }
 
-  /** The category with the fewest commands that do not fit; if there are several, the one with the most that do. */
+  /**
+   * Picks the category with the fewest mismatched commands. Ties go to the category with the most matching commands.
+   */
   #bestCategory(categories: ReadonlySet<string>, isAdded: boolean): string | undefined {
     let best: string | undefined;
     let fewest = Number.POSITIVE_INFINITY;

@@ -1,14 +1,16 @@
-/** Which databases a request uses, and the word that says so: users of Valkey 9 may be limited to some. */
+/** Finds the databases that a request uses, since Valkey 9 can restrict a user to specific databases. */
 import type { ByteString } from '../../base/bytes.ts';
 import type { Command } from '../command/command.ts';
 
-/** A database, or all, and the position of the word that names it: 0 for that of the connection. */
+/**
+ * A database (or all of them), and the position of the argument that names it. Position 0 means the selected database.
+ */
 export interface DatabaseUse {
   readonly database: number | 'all';
   readonly position: number;
 }
 
-/** Commands that name databases, and whether they also use that of the connection. */
+/** Commands that take database numbers as arguments. `alone` means that they don't also use the selected database. */
 const NAMED: Readonly<
   Record<string, { readonly positions: (argv: readonly ByteString[]) => readonly number[]; alone?: boolean }>
 > = {
@@ -34,7 +36,7 @@ export function databasesUsed(
   const uses: DatabaseUse[] = [];
   for (const position of named?.positions(argv) ?? []) {
     const word = argv[position] ?? '';
-    // What is no number is refused by the command itself.
+    // Skip non-numeric arguments, which the command itself rejects.
     if (/^\d+$/.test(word)) uses.push({ database: Number(word), position });
   }
   if (usesCurrent) uses.push({ database: current, position: 0 });

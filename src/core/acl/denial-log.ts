@@ -1,30 +1,30 @@
-/** The entries of ACL LOG, the newest first. Equal denials within a minute are one entry with a counter. */
+/** The entries of ACL LOG, newest first. Identical denials within a minute are merged into one entry with a count. */
 import type { ByteString } from '../../base/bytes.ts';
 
 export interface DeniedAttempt {
   readonly reason: 'database' | 'command' | 'key' | 'channel' | 'auth';
   readonly context: 'toplevel' | 'multi' | 'lua';
-  /** The command, key or channel. */
+  /** The command, key or channel that was denied. */
   readonly object: ByteString;
   readonly username: ByteString;
-  /** The line of the client in CLIENT LIST. */
+  /** The client's description, in the format of CLIENT LIST. */
   readonly client: ByteString;
   readonly atMs: number;
 }
 
 export interface LogEntry extends DeniedAttempt {
   readonly count: number;
-  /** Counted from 0, since the server has started. */
+  /** A sequence number that starts at 0 when the server starts. */
   readonly id: number;
   readonly firstAtMs: number;
 }
 
 const GROUPED_MS = 60_000;
-/** How many entries are compared with a new one. */
+/** How many recent entries are searched for a duplicate of a new denial. */
 const COMPARED_ENTRIES = 10;
 
 export class DenialLog {
-  /** How often something was denied, by reason. */
+  /** The number of denials for each reason. */
   readonly counts: Record<DeniedAttempt['reason'], number> = {
     database: 0,
     command: 0,
@@ -39,7 +39,7 @@ export class DenialLog {
     return this.#entries;
   }
 
-  /** At most `maxEntries` are kept: `acllog-max-len`. */
+  /** Logs a denial, keeping at most `maxEntries` entries (`acllog-max-len`). */
   add(attempt: DeniedAttempt, maxEntries: number): void {
     this.counts[attempt.reason]++;
     const same = this.#entries.slice(0, COMPARED_ENTRIES).find((entry) => isSame(entry, attempt));

@@ -1,4 +1,4 @@
-/** The server's messages for invalid ACL rules. */
+/** Errors for invalid ACL rules, worded as in Redis. */
 export class AclRuleError extends Error {}
 
 export const MESSAGES = {
@@ -15,7 +15,7 @@ export const MESSAGES = {
   argumentOfSubcommand: 'Allowing first-arg of a subcommand is not supported',
 } as const;
 
-/** @throws AclRuleError */
+/** @throws AclRuleError with the message for `reason` */
 export function refuse(reason: keyof typeof MESSAGES): never {
   throw new AclRuleError(MESSAGES[reason]);
 }

@@ -1,4 +1,6 @@
-/** A selector: allowed commands, with the keys and channels that they may use. A user has one or several. */
+/**
+ * An ACL selector: a set of allowed commands, with the keys and channels they may access. Each user has at least one.
+ */
 import { type ByteString, bytes } from '../../base/bytes.ts';
 import { compileGlob, type GlobMatcher } from '../../structs/glob.ts';
 import type { CommandSet } from './command-set.ts';
@@ -16,27 +18,27 @@ interface ChannelPattern {
   readonly matches: GlobMatcher;
 }
 
-/** What a command does with a key. */
+/** The kinds of access that a command needs to a key. */
 export interface KeyUse {
   readonly read: boolean;
   readonly write: boolean;
 }
 
-/** Not allowed in patterns, because rules are separated by blanks. */
+/** Characters that patterns may not contain, because rules are separated by whitespace. */
 const BLANK = /[\s\0]/;
 
 export class Selector {
   readonly commands: CommandSet;
-  /** Undefined: all keys. */
+  /** The allowed key patterns, or undefined if all keys are allowed. */
   #keys: readonly KeyPattern[] | undefined = [];
-  /** Undefined: all channels. */
+  /** The allowed channel patterns, or undefined if all channels are allowed. */
   #channels: readonly ChannelPattern[] | undefined = [];
 
-  /** Undefined: all databases. */
+  /** The allowed databases, or undefined if all databases are allowed. */
   #databases: readonly number[] | undefined;
   readonly #limitsDatabases: boolean;
 
-  /** @param limitsDatabases whether there are rules for databases */
+  /** @param limitsDatabases whether database rules such as `db=1,2` are supported (Valkey 9) */
   constructor(commands: CommandSet, limitsDatabases = false) {
     this.commands = commands;
     this.#limitsDatabases = limitsDatabases;
@@ -50,7 +52,7 @@ export class Selector {
     return this.#databases === undefined || (database !== 'all' && this.#databases.includes(database));
   }
 
-  /** Everything is allowed, so requests need no check. */
+  /** Whether everything is allowed, so that requests need no permission check. */
   get isUnrestricted(): boolean {
     return (
       this.#keys === undefined &&
@@ -60,12 +62,12 @@ export class Selector {
     );
   }
 
-  /** The patterns of channels; undefined for all. */
+  /** The allowed channel patterns, or undefined if all channels are allowed. */
   get channelPatterns(): readonly string[] | undefined {
     return this.#channels?.map(({ text }) => text);
   }
 
-  /** Reads one rule, such as `+get`, `~orders:*` or `resetchannels`. @throws AclRuleError */
+  /** Applies one rule, such as `+get`, `~orders:*` or `resetchannels`. @throws AclRuleError if the rule is invalid */
   apply(rule: string): void {
     const word = rule.toLowerCase();
     if (word === 'allkeys' || word === '~*') this.#keys = undefined;
@@ -110,7 +112,7 @@ export class Selector {
     return copy;
   }
 
-  /** The patterns of keys, as rules. */
+  /** Formats the key patterns as ACL rules. */
   describeKeys(): string {
     if (this.#keys === undefined) return '~*';
     return this.#keys
@@ -123,14 +125,14 @@ export class Selector {
     return this.#channels.map(({ text }) => `&${text}`).join(' ');
   }
 
-  /** The databases as ACL GETUSER shows them; undefined where there are no rules for them. */
+  /** Formats the databases for ACL GETUSER. Returns undefined if the imitated server has no database rules. */
   describeDatabases(): string | undefined {
     if (!this.#limitsDatabases) return undefined;
     if (this.#databases === undefined) return 'alldbs';
     return this.#databases.length === 0 ? '' : `db=${this.#databases.join(',')}`;
   }
 
-  /** Rules that give the same selector; the parameter is that of CommandSet. */
+  /** Returns ACL rules that reproduce this selector. See CommandSet.describe for `keepsRules`. */
   describe(keepsRules?: boolean): string {
     const channels = this.#channels === undefined ? '&*' : `resetchannels ${this.describeChannels()}`;
     const databases = this.#databases === undefined ? '' : this.describeDatabases() || 'resetdbs';
@@ -171,7 +173,7 @@ export class Selector {
   }
 }
 
-/** The numbers of `1,2`, in their order. @throws AclRuleError */
+/** Parses a list of database numbers such as `1,2`, and sorts it. @throws AclRuleError if a number is invalid */
 function readDatabases(text: string): readonly number[] {
   const words = text.split(',');
   if (words.some((word) => !/^-?\d+$/.test(word))) refuse('syntax');

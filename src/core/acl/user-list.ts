@@ -1,4 +1,4 @@
-/** Users as text, a line each, as an ACL file and ACL LIST have them: `user alice on >secret ~* +@read`. */
+/** Formats and parses users as in an ACL file or ACL LIST, one per line: `user alice on >secret ~* +@read`. */
 import { type ByteString, bytes } from '../../base/bytes.ts';
 import { AclRuleError, MESSAGES } from './rule-error.ts';
 import { joinSelectors, type User } from './user.ts';
@@ -8,8 +8,8 @@ const NOTHING_DONE =
   'WARNING: ACL errors detected, no change to the previously active ACL rules was performed';
 
 /**
- * The lines of a file. An engine with the commands of all versions keeps the rules that were given: what it finds itself
- * may name commands such as VADD, and redis-server 7.0 would not start with them.
+ * Returns the contents of an ACL file. An engine that supports the commands of all versions writes the rules as they
+ * were given, because computed rules could name commands such as VADD, which would stop redis-server 7.0 from starting.
  */
 export function formatUsers({ all }: Users): ByteString {
   const format = (user: User): string =>
@@ -18,8 +18,8 @@ export function formatUsers({ all }: Users): ByteString {
 }
 
 /**
- * Reads the lines of a file. `problem` is the server's text for all that is wrong in it.
- * @param file how messages call it
+ * Parses an ACL file. On failure, `problem` lists every error in the file, worded as in Redis.
+ * @param file the file name to use in error messages
  */
 export function parseUsers(
   text: ByteString,
@@ -48,7 +48,7 @@ export function parseUsers(
   return problems.length === 0 ? { found } : { problem: problems.join('') + NOTHING_DONE };
 }
 
-/** Applies rules one by one, and returns what is wrong with them. */
+/** Applies rules one at a time, and returns the error messages for the invalid ones. */
 export function applyRules(user: User, words: readonly string[], place: string): readonly string[] {
   const { rules, unmatched } = joinSelectors(words, user.terms.compat);
   if (unmatched !== undefined) return [`${place}: Unmatched parenthesis in selector definition.`];
@@ -61,7 +61,7 @@ export function applyRules(user: User, words: readonly string[], place: string):
       if (!(error instanceof AclRuleError)) throw error;
       const isUnknown = error.message === MESSAGES.unknown;
       const operation = isUnknown ? `Error in applying operation '${rule}': ` : '';
-      // As redis-server, which tells of one such mistake in a line.
+      // Like redis-server, report only the first syntax error on each line.
       if (isUnknown || !hasSyntaxError) problems.push(`${place}: ${operation}${error.message}. `);
       hasSyntaxError ||= !isUnknown;
     }

@@ -1,4 +1,4 @@
-/** A user: its name, the hashes of its passwords, and selectors that say what it may do. */
+/** An ACL user: a name, password hashes, and the selectors that define its permissions. */
 
 import type { ByteString } from '../../base/bytes.ts';
 import type { Behaviour } from '../../compat/compat.ts';
@@ -10,10 +10,10 @@ import { Selector } from './selector.ts';
 
 const HASH = /^[0-9a-f]{64}$/;
 
-/** What decides about all users of an engine. */
+/** The engine settings that apply to all users. */
 export interface UserTerms {
   readonly commands: CommandTable;
-  /** `acl-pubsub-default` says whether new selectors have all channels. */
+  /** `acl-pubsub-default` determines whether new selectors can access all channels. */
   readonly config: { readonly 'acl-pubsub-default': 'allchannels' | 'resetchannels' };
   readonly compat: Pick<
     Behaviour,
@@ -30,12 +30,12 @@ export class User {
   readonly name: ByteString;
   readonly terms: UserTerms;
   isEnabled = false;
-  /** Every password is accepted. */
+  /** The `nopass` flag: any password is accepted. */
   hasNoPassword = false;
-  /** The flag for the payloads of RESTORE. It is only stored: payloads are always checked. */
+  /** The flag for sanitising RESTORE payloads. It is stored but has no effect, since payloads are always validated. */
   #payloads: 'sanitize-payload' | 'skip-sanitize-payload' | undefined;
   #passwords: readonly string[] = [];
-  /** The first has the rules of the user itself; the others are written in parentheses. */
+  /** The first selector holds the user's root permissions. The others come from rules in parentheses. */
   #selectors: readonly Selector[];
   #isUnrestricted = false;
 
@@ -55,12 +55,12 @@ export class User {
     return this.#passwords;
   }
 
-  /** The user may do everything, so requests need no check. */
+  /** Whether the user may do everything, so that requests need no permission check. */
   get isUnrestricted(): boolean {
     return this.#isUnrestricted;
   }
 
-  /** New connections are authenticated as this user without a password, if it is `default`. */
+  /** Whether the user needs no password. If this is true for `default`, new connections start out authenticated. */
   get isOpen(): boolean {
     return this.isEnabled && this.hasNoPassword;
   }
@@ -72,7 +72,11 @@ export class User {
     return this.#passwords.filter((hash) => crypto.timingSafeEqual(Buffer.from(hash), given)).length > 0;
   }
 
-  /** Applies rules as ACL SETUSER takes them, all or none. @throws AclRuleError with the rule that it is about */
+  /**
+   * Applies ACL SETUSER rules atomically: if one is invalid, the user is left unchanged.
+   * @param onRule called before each rule, so that the caller can tell which one failed
+   * @throws AclRuleError if a rule is invalid
+   */
   apply(rules: readonly string[], onRule: (rule: string) => void = () => {}): void {
     const next = new User(this.name, this.terms);
     next.copyFrom(this);
@@ -101,7 +105,7 @@ export class User {
     ];
   }
 
-  /** Rules that give the same user; the parameter is that of CommandSet. */
+  /** Returns ACL rules that reproduce this user. See CommandSet.describe for `keepsRules`. */
   describe(keepsRules?: boolean): string {
     const [own, ...others] = this.#selectors.map((selector) => selector.describe(keepsRules));
     const passwords = this.#passwords.map((hash) => `#${hash}`);
@@ -156,7 +160,10 @@ function hashOf(password: ByteString): string {
   return crypto.createHash('sha256').update(password, 'latin1').digest('hex');
 }
 
-/** Rules as words: a selector may be several, from `(` to `)`. `unmatched` is the first word of one that does not end. */
+/**
+ * Joins the arguments from `(` to `)` into one selector rule (ACLMergeSelectorArguments in Redis). `unmatched` is the
+ * first argument of a selector that is never closed.
+ */
 export function joinSelectors(
   words: readonly string[],
   { joinsOpenSelectors }: Pick<Behaviour, 'joinsOpenSelectors'>,
@@ -169,7 +176,7 @@ export function joinSelectors(
   for (const word of words) {
     const isWhole = word.endsWith(')');
     const isInOpen = joinsOpenSelectors && open.length > 0;
-    // As in the server, one that begins while another has no end takes its place.
+    // As in Redis 7.0, a selector that opens inside an unclosed selector replaces it.
     if (word.startsWith('(') && !isWhole && !isInOpen) open = [word];
     else if (open.length === 0) rules.push(word);
     else {

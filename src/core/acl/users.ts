@@ -1,4 +1,4 @@
-/** The users of an engine. There is always `default`, which at first may do everything. */
+/** An engine's ACL users. The `default` user always exists, and initially has all permissions. */
 import { type ByteString, bytes, compareBytes } from '../../base/bytes.ts';
 import { DenialLog } from './denial-log.ts';
 import { User, type UserTerms } from './user.ts';
@@ -17,7 +17,7 @@ export class Users {
     this.default.apply(['on', 'nopass', '~*', '&*', '+@all']);
   }
 
-  /** All users, in the order of their names. */
+  /** All users, sorted by name. */
   get all(): readonly User[] {
     return [...this.#byName.values()].sort((a, b) => compareBytes(a.name, b.name));
   }
@@ -26,7 +26,7 @@ export class Users {
     return this.#byName.get(name);
   }
 
-  /** Makes a user without any rights. It does not exist for others before it is added. */
+  /** Creates a user with no permissions. The user isn't registered until it is passed to `add`. */
   draft(name: ByteString): User {
     return new User(name, this.#terms);
   }
@@ -42,12 +42,15 @@ export class Users {
     return user;
   }
 
-  /** `requirepass`: the one password of the user `default`; empty for none. */
+  /** Implements `requirepass`: sets the only password of the `default` user. An empty string removes the password. */
   requirePassword(password: string): void {
     this.default.apply(password === '' ? ['nopass'] : ['resetpass', `>${password}`]);
   }
 
-  /** Replaces the users by these; `default` may do everything if it is not among them. Returns those who are no more. */
+  /**
+   * Replaces all users, and returns the removed ones. If `users` doesn't include `default`, that user is reset to full
+   * permissions.
+   */
   replace(users: ReadonlyMap<ByteString, User>): readonly User[] {
     const gone = this.all.filter((user) => user !== this.default);
     for (const user of gone) this.#byName.delete(user.name);
@@ -56,7 +59,7 @@ export class Users {
     return gone;
   }
 
-  /** Replaces the users by copies of those of another engine. */
+  /** Replaces all users with copies of another engine's users. */
   copyFrom(other: Users): void {
     for (const user of this.all)
       if (user !== this.default && other.find(user.name) === undefined) this.delete(user.name);

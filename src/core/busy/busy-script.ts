@@ -1,7 +1,7 @@
 /**
- * BusyScriptRunner: runs a command whose script takes long, in slices, between which the event loop does other work. The
- * command keeps its turn: commands of other clients wait until `busy-reply-threshold` has passed and are answered BUSY
- * from then on, but for the few that the server lets through (flag allow_busy), such as SCRIPT KILL.
+ * BusyScriptRunner: runs a slow script in time slices, and lets the event loop run between them. The script stays
+ * atomic: other clients' commands wait until `busy-reply-threshold` has passed, and then get a BUSY error. The
+ * exceptions are commands with the allow_busy flag, such as SCRIPT KILL.
  */
 import type { ByteString } from '../../base/bytes.ts';
 import { BUSY_FUNCTION, BUSY_SCRIPT } from '../../base/error-reply.ts';
@@ -17,16 +17,16 @@ const NOT_BUSY = new ErrorReply('NOTBUSY No scripts in execution right now.');
 const UNKILLABLE = new ErrorReply(
   'UNKILLABLE Sorry the script already executed write commands against the dataset. You can either wait the script termination or kill the server in a hard way using the SHUTDOWN NOSAVE command.',
 );
-/** The error that a killed script ends in; FUNCTION KILL says the same. */
+/** The error raised in a killed script. FUNCTION KILL uses the same message. */
 const KILLED = 'Script killed by user with SCRIPT KILL...';
 
-/** A request whose command is not over yet. */
+/** A request whose command hasn't finished yet. */
 export interface UnfinishedRequest {
   readonly command: UnfinishedCommand;
   readonly argv: readonly ByteString[];
 }
 
-/** What a command in slices needs of the engine that it keeps busy. */
+/** The parts of the engine that BusyScriptRunner depends on. */
 export interface BusyEngine {
   readonly world: World;
   readonly config: Pick<Config, 'busy-reply-threshold'>;
@@ -48,27 +48,27 @@ export class BusyScriptRunner {
     this.#engine = engine;
   }
 
-  /** A command runs in slices. */
+  /** Whether a command is currently running in time slices. */
   get isActive(): boolean {
     return this.#command !== undefined;
   }
 
-  /** It has run for longer than others have to wait: they are answered BUSY. */
+  /** Whether the script has exceeded `busy-reply-threshold`, so that other clients get a BUSY error. */
   get isBusy(): boolean {
     return this.#isBusy;
   }
 
-  /** The script that takes long. */
+  /** The slow script that is running, if any. */
   get script(): RunningScript | undefined {
     return this.#command?.script;
   }
 
-  /** The request that it belongs to. */
+  /** The request that started the running script. */
   get argv(): readonly ByteString[] {
     return this.#argv;
   }
 
-  /** The answer to commands of others. */
+  /** The BUSY error that other clients receive. */
   get busyReply(): ErrorReply {
     const busy = this.#command?.script.kind === 'function' ? BUSY_FUNCTION : BUSY_SCRIPT;
     return inWordsOf(this.#engine.compat, busy);
@@ -86,7 +86,7 @@ export class BusyScriptRunner {
     this.#continue(command);
   }
 
-  /** SCRIPT KILL and FUNCTION KILL. @throws ErrorReply where no script runs, or it must not be killed */
+  /** Implements SCRIPT KILL and FUNCTION KILL. @throws ErrorReply if no script is running, or it can't be killed */
   kill(kind: RunningScript['kind']): Reply {
     const { script } = this;
     if (script === undefined) throw NOT_BUSY;
@@ -96,18 +96,18 @@ export class BusyScriptRunner {
     return OK;
   }
 
-  /** Ends the script of this session, whatever it has done. */
+  /** Stops this session's running script, even if the script has already written data. */
   stopFor(session: Session, message: string): void {
     if (this.#session === session) this.script?.stop(message);
   }
 
-  /** Does some work of the engine's own between commands: at once, or when the command in slices is over. */
+  /** Runs internal work between commands: immediately, or after the slow script has finished. */
   whenFree(work: () => void): void {
     if (this.isActive) this.#waiting.push(work);
     else work();
   }
 
-  /** Drops the command and the waiting work: the engine closes. */
+  /** Abandons the running command and any queued work. Called when the engine closes. */
   drop(): void {
     this.#command = undefined;
     this.#waiting = [];
@@ -131,7 +131,7 @@ export class BusyScriptRunner {
     else whenReady(next);
   }
 
-  /** Past the threshold, the requests that have been waiting are answered. */
+  /** Once the script exceeds `busy-reply-threshold`, resumes the postponed requests so that they get a BUSY error. */
   #checkBusy({ startedMs }: RunningScript): void {
     const thresholdMs = this.#engine.config['busy-reply-threshold'];
     if (this.#isBusy || thresholdMs === 0) return;

@@ -1,8 +1,8 @@
-/** Whom settings such as `enable-debug-command` allow something. */
+/** Decides which clients are allowed by settings such as `enable-debug-command` (yes, no or local). */
 import type { Allowance } from '../parameter/config.ts';
 import type { Session } from './session.ts';
 
-/** Addresses of callers in the process, over a unix socket (whose port is 0), and on this machine. */
+/** Matches the addresses of local clients: in-process, Unix socket (shown with port 0) and loopback. */
 const LOCAL = /^$|^in-process$|:0$|^(127\.0\.0\.1|\[(::1|::ffff:127\.0\.0\.1)\]):/i;
 
 export function isAllowed(allowance: Allowance, session: Session): boolean {

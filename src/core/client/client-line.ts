@@ -13,7 +13,7 @@ export function clientTypeOf(session: Session): ClientType {
   return session.subscriptionCount + session.shardChannels.size > 0 ? 'pubsub' : 'normal';
 }
 
-/** Reads the argument of TYPE. @throws ErrorReply when there is no such type */
+/** Parses the argument of TYPE. @throws ErrorReply for an unknown client type */
 export function parseClientType(text: ByteString): ClientType {
   const word = text.toLowerCase();
   if (word === 'slave') return 'replica';
@@ -21,13 +21,16 @@ export function parseClientType(text: ByteString): ClientType {
   throw new ErrorReply(`ERR Unknown client type '${text}'`);
 }
 
-/** What decides how a client is described. */
+/** The engine state needed to describe a client. */
 export interface LineTerms extends SizeTerms {
   readonly compat: SizeTerms['compat'] &
     Pick<Differences, 'tellsCapabilities' | 'tellsWatchedKeys' | 'tellsThreadOfClient'>;
 }
 
-/** One text, because a server may have thousands of clients: a list of fields would take four times as long. */
+/**
+ * Formats a client for CLIENT LIST. A server may have thousands of clients, so this builds the string directly; joining
+ * an array of fields takes four times as long.
+ */
 export function clientLine(terms: LineTerms, session: Session): ByteString {
   const { compat, keyspace } = terms;
   const { transaction } = session;
@@ -49,7 +52,7 @@ export function clientLine(terms: LineTerms, session: Session): ByteString {
   );
 }
 
-/** Each piece of a text costs as much as the next, and most clients have none. */
+/** Most clients have no subscriptions, so a constant string saves several concatenations. */
 function subscriptions({ channels, patterns, shardChannels }: Session): string {
   if (channels.size + patterns.size + shardChannels.size === 0) return ' sub=0 psub=0 ssub=0';
   return ` sub=${channels.size} psub=${patterns.size} ssub=${shardChannels.size}`;
@@ -61,7 +64,7 @@ function watchedKeys({ watched }: Session): number {
   return count;
 }
 
-/** The flags of CLIENT LIST. */
+/** Returns the `flags` field of CLIENT LIST. */
 export function flagLetters(session: Session, { addr }: PeerFacts): string {
   let letters = session.isMonitor ? 'O' : '';
   if (session.isReplica) letters += 'S';

@@ -1,6 +1,6 @@
 /**
- * ClientMemory: keeps what clients take (input that is incomplete, queued commands, replies that they do not read) within
- * `maxmemory-clients`, by disconnecting those that take most. It exists while that limit is set.
+ * ClientMemory: enforces `maxmemory-clients` by disconnecting the clients that use the most memory (for partial input,
+ * queued commands and unread replies). An instance only exists while that limit is set.
  */
 import type { World } from '../../base/world.ts';
 import type { Config } from '../parameter/config.ts';
@@ -9,7 +9,7 @@ import { clientLine, clientTypeOf, type LineTerms } from './client-line.ts';
 import { bytesOfClient } from './client-size.ts';
 import type { Session } from './session.ts';
 
-/** The clients, their limit, and who is told when one has to go. */
+/** The parts of the engine that ClientMemory depends on. */
 export interface LimitedClients extends LineTerms {
   readonly world: Pick<World, 'defer'>;
   readonly config: Config;
@@ -18,29 +18,29 @@ export interface LimitedClients extends LineTerms {
   readonly stats: { evictedClients: number };
 }
 
-/** A lower limit counts as this one: clients could not tell the server to raise it. */
+/** The minimum effective limit. With less, no client could stay connected long enough to raise the limit again. */
 const LEAST_LIMIT_BYTES = 128 * 1024;
 
 export class ClientMemory {
   readonly #limited: LimitedClients;
-  /** Those of one size class in the order in which they came into it. */
+  /** Memory used by each client. Clients in the same size class are ordered by when they entered that class. */
   readonly #bytes = new Map<Session, number>();
   #sum = 0;
 
   constructor(limited: LimitedClients) {
     this.#limited = limited;
     for (const session of limited.clients.sessions.values()) this.#count(session);
-    // After the reply to the client that has set the limit.
+    // Defer eviction until the client that set the limit has received its reply.
     limited.world.defer(() => this.#evict());
   }
 
-  /** To be called when the buffers of a client have changed. */
+  /** Call this after a client's buffers have changed. */
   update(session: Session): void {
     this.#count(session);
     if (this.#sum >= this.#limitBytes()) this.#evict();
   }
 
-  /** A client is gone. */
+  /** Stops accounting for a client, for example after it disconnects. */
   forget(session: Session): void {
     this.#sum -= this.#bytes.get(session) ?? 0;
     this.#bytes.delete(session);
@@ -59,7 +59,7 @@ export class ClientMemory {
     this.#bytes.set(session, bytes);
   }
 
-  /** A percentage is one of `maxmemory`. */
+  /** Returns the limit in bytes. A percentage is relative to `maxmemory`. */
   #limitBytes(): number {
     const { 'maxmemory-clients': limit, maxmemory } = this.#limited.config;
     const percent = /^(\d+)%$/.exec(String(limit))?.[1];
@@ -71,7 +71,7 @@ export class ClientMemory {
   #evict(): void {
     const limitBytes = this.#limitBytes();
     if (this.#sum < limitBytes) return;
-    // Those that have been idle take less now.
+    // Recount first, because idle clients have released their query buffers.
     for (const session of [...this.#bytes.keys()]) this.#count(session);
     const largestFirst = [...this.#bytes].sort((a, b) => sizeClassOf(b[1]) - sizeClassOf(a[1]));
     const { log, stats } = this.#limited;
@@ -86,10 +86,10 @@ export class ClientMemory {
   }
 }
 
-/** Up to 32 KiB, and less. */
+/** All clients that use less than 32 KiB share this size class. */
 const SMALLEST_CLASS = 14;
 
-/** Within a class, each of which has clients of up to twice the size of the one before, sizes do not count. */
+/** Groups clients into power-of-two size classes. Eviction treats all clients in a class as equally large. */
 function sizeClassOf(bytes: number): number {
   return Math.max(SMALLEST_CLASS, Math.floor(Math.log2(bytes)));
 }

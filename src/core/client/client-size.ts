@@ -1,19 +1,19 @@
 /**
- * What a client takes, counted as redis-server does, so that `maxmemory-clients` disconnects the same ones. The sizes of its
- * structures are those of 7.0 on 64-bit machines.
+ * Estimates a client's memory usage the way redis-server does, so that `maxmemory-clients` evicts the same clients.
+ * Struct sizes are those of Redis 7.0 on 64-bit machines.
  */
 import type { Differences } from '../../compat/difference.ts';
 import type { PeerFacts, Session } from './session.ts';
 
-/** A client, and its buffer for replies. */
+/** Sizes of the client struct and of its reply buffer. */
 const CLIENT_BYTES = 768;
 export const REPLY_ROOM_BYTES = 1024;
 
-/** Room for requests, which a client has while it has not been idle for longer than this. */
+/** Size of the query buffer, which is released once the client has been idle for KEPT_MS. */
 const REQUEST_ROOM_BYTES = 20_474;
 const KEPT_MS = 3000;
 
-/** What things take besides their texts. */
+/** Overhead per item, not counting its strings. */
 export const ARGUMENT_BYTES = 8;
 const QUEUED_BYTES = 24;
 const WATCHED_BYTES = 56;
@@ -21,13 +21,13 @@ const PATTERN_BYTES = 24;
 const CHANNEL_BYTES = 24;
 const PREFIX_BYTES = 64;
 
-/** What decides how a client is counted. */
+/** The engine state needed to estimate a client's memory usage. */
 export interface SizeTerms {
   readonly compat: Pick<Differences, 'sharesRequestRoom'>;
   readonly keyspace: { nowMs(): number };
 }
 
-/** What one client takes. */
+/** Returns a client's total memory usage (`tot-mem` in CLIENT LIST). */
 export function bytesOfClient(terms: SizeTerms, session: Session, facts = session.peer.describe()): number {
   const { transaction, watched, channels, shardChannels, patterns, tracking } = session;
   const queued = transaction === undefined ? 0 : transaction.bytes + transaction.queue.length * QUEUED_BYTES;
@@ -50,7 +50,7 @@ export function bytesOfClient(terms: SizeTerms, session: Session, facts = sessio
   );
 }
 
-/** The room that waits for input: all of an argument that is on its way, however little of it is there. */
+/** Returns the unused space in the query buffer (`qbuf-free`). A partially received argument is allocated in full. */
 export function freeRequestBytes(
   { compat, keyspace }: SizeTerms,
   session: Session,
@@ -61,7 +61,7 @@ export function freeRequestBytes(
   return Math.max(inputBytes, awaitedBytes, isKept ? REQUEST_ROOM_BYTES : 0) - inputBytes;
 }
 
-/** A table of channels has a power of two of places. */
+/** Estimates the size of a channel hash table, whose bucket count is a power of two. */
 function tableBytes(count: number): number {
   return count === 0 ? 0 : count * CHANNEL_BYTES + 8 * 2 ** Math.ceil(Math.log2(Math.max(4, count)));
 }

@@ -1,25 +1,27 @@
-/** What a client has chosen with CLIENT TRACKING. It is `session.tracking`, undefined while tracking is off. */
+/**
+ * A client's CLIENT TRACKING settings. They are stored in `session.tracking`, which is undefined while tracking is off.
+ */
 import type { ByteString } from '../../base/bytes.ts';
 
 /**
- * Which keys a client is told of: `default` those that it has read; `optin` and `optout` also depend on CLIENT CACHING
- * before the request; `broadcast` all keys with its prefixes.
+ * Selects the keys for which a client receives invalidations. `default`: keys that it has read. `optin` and `optout`:
+ * the same, subject to a preceding CLIENT CACHING. `broadcast`: all keys that match its prefixes.
  */
 export type TrackingMode = 'default' | 'optin' | 'optout' | 'broadcast';
 
 export interface TrackingOptions {
   readonly mode: TrackingMode;
-  /** It is not told of its own changes. */
+  /** NOLOOP: the client gets no invalidations for its own writes. */
   readonly noLoop: boolean;
-  /** The id of the client that gets the messages; 0 for the client itself. */
+  /** REDIRECT: the ID of the client that receives the invalidations, or 0 for this client. */
   readonly redirectTo: number;
-  /** For `broadcast`. */
+  /** The key prefixes, in `broadcast` mode. */
   readonly prefixes: readonly ByteString[];
 }
 
 export interface ClientTracking extends TrackingOptions {
-  /** CLIENT CACHING YES or NO was sent: the next request or transaction is an exception of its mode. */
+  /** Set by CLIENT CACHING YES or NO, which overrides the mode's default for the next request or transaction. */
   isExcepted: boolean;
-  /** The client that gets the messages is gone. */
+  /** Whether the REDIRECT target has disconnected. */
   isRedirectBroken: boolean;
 }

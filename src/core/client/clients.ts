@@ -1,4 +1,4 @@
-/** Clients: the sessions of an engine, from the first request to the last, and the pause that may hold their requests back. */
+/** Clients: manages the lifecycle of an engine's sessions, and the pauses that postpone their requests. */
 import type { Timer, World } from '../../base/world.ts';
 import type { Database } from '../../keyspace/database.ts';
 import type { User } from '../acl/user.ts';
@@ -6,10 +6,10 @@ import type { Config } from '../parameter/config.ts';
 import { newRoutingMode } from './routing-mode.ts';
 import { type Peer, Session } from './session.ts';
 
-/** CLIENT PAUSE and a failover hold requests back, each for itself. */
+/** The reasons for a pause: CLIENT PAUSE, a failover or a shutdown. Each starts and ends independently. */
 type PausePurpose = 'command' | 'failover' | 'shutdown';
 
-/** Until when requests are held back, and whether reads are, too. */
+/** When a pause ends, and whether it applies to all commands or only to writes. */
 interface PauseDemand {
   readonly untilMs: number;
   readonly mode: 'all' | 'write';
@@ -19,27 +19,27 @@ export interface Pause extends PauseDemand {
   readonly timer: Timer;
 }
 
-/** What a new client gets, and who is told of clients. */
+/** The parts of the engine that Clients depends on. */
 export interface ClientHome {
   readonly world: World;
   readonly config: Pick<Config, 'timeout'>;
   readonly keyspace: { readonly databases: readonly Database[] };
   readonly users: { readonly default: User };
   readonly stats: { connectionsReceived: number };
-  /** Undefined where requests are not routed. */
+  /** Undefined unless cluster mode is enabled. */
   readonly cluster: object | undefined;
   readonly replication: { readonly used: { readonly masterSession: Session | undefined } | undefined };
   readonly executor: { resumePostponed(): void };
-  /** Ends what others know of a client that goes. */
+  /** Removes a disconnecting client from the other parts of the engine. */
   forget(session: Session): void;
 }
 
 export class Clients {
-  /** The sessions by their ids. */
+  /** Open sessions, by client ID. */
   readonly sessions = new Map<number, Session>();
   /** Open HTTP connections. They have no lasting session, but count towards `maxclients`. */
   httpCount = 0;
-  /** The strictest of all pauses. */
+  /** The pause in effect, which is the strictest of all active pauses. */
   pause: Pause | undefined;
   readonly #pauses = new Map<PausePurpose, PauseDemand>();
   readonly #home: ClientHome;
@@ -49,7 +49,7 @@ export class Clients {
     this.#home = home;
   }
 
-  /** As CLIENT LIST, CLIENT KILL and INFO see them: also the connection of a replica to its master. */
+  /** The clients shown by CLIENT LIST, CLIENT KILL and INFO. On a replica, this includes the link to the master. */
   get all(): readonly Session[] {
     const master = this.#home.replication.used?.masterSession;
     const clients = [...this.sessions.values()];
@@ -80,7 +80,7 @@ export class Clients {
     session.dialog?.left();
   }
 
-  /** Ends every session and its connection. */
+  /** Closes every session and its connection. */
   closeAll(): void {
     this.pause?.timer.cancel();
     for (const session of [...this.sessions.values()]) {
@@ -89,7 +89,7 @@ export class Clients {
     }
   }
 
-  /** Holds requests back. Of this pause and one for the same purpose, the later end and the stricter mode count. */
+  /** Starts a pause. If one with the same purpose is already active, the later end time and the stricter mode win. */
   startPause(
     purpose: PausePurpose,
     { timeoutMs, mode }: { readonly timeoutMs: number; readonly mode: Pause['mode'] },
@@ -113,7 +113,10 @@ export class Clients {
     for (const [purpose, { untilMs }] of this.#pauses) if (untilMs <= nowMs) this.#pauses.delete(purpose);
   }
 
-  /** The strictest pauses hold until the last of them is over. Then requests are tried again: some may have to wait again. */
+  /**
+   * Recomputes the pause in effect: the strictest mode applies until its last pause ends. Postponed requests are then
+   * retried, and may be postponed again by a weaker pause.
+   */
   #followPauses(): void {
     const { pause: before } = this;
     const { world, executor } = this.#home;
@@ -128,7 +131,7 @@ export class Clients {
       world.defer(() => executor.resumePostponed());
   }
 
-  /** `timeout`: disconnects clients that have sent nothing for longer. */
+  /** Disconnects clients that have been idle for longer than the `timeout` setting. */
   closeIdle(): void {
     const { config, world } = this.#home;
     if (config.timeout === 0) return;
@@ -137,7 +140,7 @@ export class Clients {
       if (session.activeAtMs < silentSinceMs && mayTimeOut(session)) session.peer.close({ flush: false });
   }
 
-  /** When the next client will have been idle for that long; undefined when none will. */
+  /** Returns when the next client will reach the idle timeout, or undefined if none will. */
   nextIdleMs(): number | undefined {
     const { config } = this.#home;
     if (config.timeout === 0) return undefined;
@@ -149,7 +152,7 @@ export class Clients {
   }
 }
 
-/** Not those that wait, listen or replicate. */
+/** Blocked clients, subscribers, monitors and replicas are exempt from the idle timeout. */
 function mayTimeOut(session: Session): boolean {
   const isIdle = !session.isWaiting && !session.isSubscribed;
   return isIdle && !session.isMonitor && !session.isReplica;

@@ -1,4 +1,4 @@
-/** Denials: what a user may not do, with an entry in ACL LOG for each attempt. */
+/** Checks requests against the user's ACL, and records each denial in ACL LOG. */
 import { type ByteString, bytes } from '../../base/bytes.ts';
 import { denialOf } from '../acl/access.ts';
 import type { DeniedAttempt } from '../acl/denial-log.ts';
@@ -7,13 +7,13 @@ import type { Command } from '../command/command.ts';
 import { clientLine, type LineTerms } from './client-line.ts';
 import type { Session } from './session.ts';
 
-/** The engine whose users are limited. */
+/** The parts of the engine that ACL checks depend on. */
 export interface GuardedEngine extends LineTerms {
   readonly users: Users;
   readonly config: { readonly 'acllog-max-len': number };
 }
 
-/** Why the user of a session may not run a request; undefined if it may. */
+/** Returns why the session's user may not run a request, and logs the denial. Returns undefined if it is allowed. */
 export function denialTo(
   engine: GuardedEngine,
   session: Session,

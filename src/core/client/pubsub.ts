@@ -20,14 +20,17 @@ export class PubSub {
   readonly #shardChannels = new Map<ByteString, Set<Session>>();
   readonly #patterns = new Map<ByteString, PatternSubscription>();
 
-  /** How a message is sent, where the client that publishes it gets its reply first. */
+  /**
+   * If set, delivers messages instead of `peer.push`, so that a client that publishes gets its reply before the
+   * message.
+   */
   tell: ((session: Session, message: Push) => void) | undefined;
 
   get hasSubscribers(): boolean {
     return this.#channels.size + this.#patterns.size + this.#shardChannels.size > 0;
   }
 
-  /** Each returns false when the session was (or was not) subscribed already. */
+  /** The subscribe and unsubscribe methods return false if the call changed nothing. */
   subscribe(session: Session, channel: ByteString): boolean {
     return join(this.#channels, session.channels, session, channel);
   }

@@ -1,13 +1,13 @@
-/** What a node of a cluster remembers of a client: how its next requests are routed. */
+/** Per-client cluster state that affects how the client's next requests are routed. */
 
 export interface RoutingMode {
-  /** READONLY: a replica serves its reads. */
+  /** Set by READONLY: a replica may serve this client's reads. */
   isReadonly: boolean;
-  /** ASKING: the next request, or the whole next transaction, may use a slot that is being imported. */
+  /** Set by ASKING: the next request or transaction may access a slot that is being imported. */
   isAsking: boolean;
-  /** The request that ASKING was for has come: the next one clears it. */
+  /** Set once the request after ASKING has arrived, so that the following request clears `isAsking`. */
   isAskingOver: boolean;
-  /** The slot of the running request; -1 when it has no keys. Scripts must stay in it. */
+  /** The slot of the current request, or -1 if it has no keys. A script may only access keys in this slot. */
   slot: number;
 }
 

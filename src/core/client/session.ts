@@ -1,6 +1,6 @@
 /**
- * Session: the state of one client, connected over a socket or in the process: protocol version, selected database,
- * transaction, subscriptions. Its peer is the way back to the client.
+ * Session: the state of one client, whether it is connected over a socket or in-process: protocol version, selected
+ * database, transaction and subscriptions. It corresponds to `client` in Redis. Output goes to the session's peer.
  */
 import { type ByteString, EMPTY } from '../../base/bytes.ts';
 import type { ErrorReply, Reply } from '../../base/reply.ts';
@@ -13,29 +13,26 @@ import type { Block } from '../command/outcome.ts';
 import type { ClientTracking } from './client-tracking.ts';
 import type { RoutingMode } from './routing-mode.ts';
 
-/** A command that talks with its client while it runs: it gets the client's next requests. */
+/** An interactive command, such as a script under SCRIPT DEBUG, which receives the client's requests while it runs. */
 export interface Dialog {
   hear(words: readonly ByteString[]): void;
-  /** The client has gone. */
+  /** Called when the client disconnects. */
   left(): void;
 }
 
-/** Sends to the client of a session: a connection, or a caller in the process. */
+/** The output side of a session: a network connection or an in-process caller. */
 export interface Peer {
-  /** Sends a message that is no reply to a request, such as a published message. */
+  /** Sends an out-of-band message, such as a published message. */
   push(reply: Reply): void;
-  /** Sends bytes that are no replies: a snapshot, or the replication stream. `sent` is called when they have left. */
+  /** Sends raw bytes, such as a snapshot or the replication stream. `sent` is called once they have been written. */
   send?(bytes: Buffer, sent?: () => void): void;
-  /** Sends the reply of a command that had to wait. The next request may then run. */
+  /** Sends the delayed reply of a blocked or postponed command. The client's next request may then run. */
   answer(reply: Reply): void;
   /** Closes the connection; with `flush`, after everything written so far has been sent. */
   close(options: { flush: boolean }): void;
-  /**
-   * Drops the replies that were not sent yet, because the writes that they confirm are lost, and closes the
-   * connection.
-   */
+  /** Discards unsent replies and closes the connection. Used when the writes that they acknowledge have been lost. */
   revoke?(): void;
-  /** Remote and local address as CLIENT LIST shows them, and the bytes waiting at each side. */
+  /** Returns the connection's addresses and buffer sizes, for CLIENT LIST. */
   describe(): PeerFacts;
 }
 
@@ -43,19 +40,19 @@ export interface PeerFacts {
   readonly addr: string;
   readonly laddr: string;
   readonly fd: number;
-  /** Input that no word has been made of yet. */
+  /** Bytes received but not yet parsed into arguments. */
   readonly inputBytes: number;
-  /** How long the word will be that is on its way. */
+  /** The declared length of the argument that is still being received. */
   readonly awaitedBytes?: number;
-  /** The words of the request that runs, waits, or is not complete yet, and their bytes. */
+  /** The argument count and size in bytes of the current request, whether it is running, blocked or incomplete. */
   readonly wordCount?: number;
   readonly requestBytes?: number;
   readonly outputBytes: number;
-  /** Replies to earlier requests have not left yet. */
+  /** Whether replies to earlier requests are still waiting to be sent. */
   readonly hasReplies?: boolean;
 }
 
-/** The peer of sessions that receive nothing: those of scripts and of synchronous callers. */
+/** A peer that discards all output, for the sessions of scripts and synchronous callers. */
 export const SILENT_PEER: Peer = {
   push: () => {},
   answer: () => {},
@@ -63,7 +60,7 @@ export const SILENT_PEER: Peer = {
   describe: () => ({ addr: '', laddr: '', fd: -1, inputBytes: 0, outputBytes: 0 }),
 };
 
-/** Why the requests of a session must be checked before they run (run/request-check.ts), one bit each. */
+/** Bit flags for the reasons why a session's requests must be checked before they run (see run/request-check.ts). */
 export const GUARD = {
   auth: 1,
   multi: 2,
@@ -77,7 +74,7 @@ export const GUARD = {
 const DEFAULT_USER = 'default' as ByteString;
 const SUPERUSER = '(superuser)' as ByteString;
 
-/** A client can wait for its reply, so its scripts may run in slices. */
+/** By default a client can wait for its reply, so its scripts may run in time slices. */
 const CAN_WAIT: RunTerms = { maySuspend: true };
 
 export interface QueuedCommand {
@@ -87,18 +84,21 @@ export interface QueuedCommand {
 
 export interface Transaction {
   readonly queue: QueuedCommand[];
-  /** A request was refused while queueing: EXEC must answer EXECABORT. */
+  /** Set if a command was rejected while being queued. EXEC then fails with EXECABORT. */
   broken: boolean;
-  /** The size of the queued commands. */
+  /** Total size of the queued commands. */
   bytes: number;
-  /** Why a command is refused instead of being queued, where a connection has rules of its own. */
+  /**
+   * An extra check for connections with their own restrictions. Returns an error to reject a command instead of
+   * queueing it.
+   */
   refusalOf?: (command: Command, argv: readonly ByteString[]) => ErrorReply | undefined;
 }
 
-/** A session that waits for keys of a database. */
+/** A session that is blocked on keys. */
 export interface Waiter {
   readonly session: Session;
-  /** Its request. */
+  /** The blocked command. */
   readonly command: Command;
   readonly argv: readonly ByteString[];
   readonly block: Block;
@@ -115,61 +115,67 @@ export class Session {
   name: ByteString = EMPTY;
   libraryName: ByteString = EMPTY;
   libraryVersion: ByteString = EMPTY;
-  /** The user of the client; undefined for callers in the process, which have all rights. */
+  /** The client's ACL user. Undefined for in-process callers, which have all permissions. */
   user: User | undefined;
   authenticated: boolean;
   transaction: Transaction | undefined;
-  /** Keys under WATCH, by database, and whether one of them has changed since. */
+  /** The watched keys, by database. `watchBroken` is set when one of them is modified. */
   readonly watched = new Map<Database, Set<ByteString>>();
   watchBroken = false;
   readonly channels = new Set<ByteString>();
   readonly patterns = new Set<ByteString>();
   readonly shardChannels = new Set<ByteString>();
   waiter: Waiter | undefined;
-  /** A request that is held back by CLIENT PAUSE, or by another client's script that takes long. */
+  /** A request that is postponed by CLIENT PAUSE, or by another client's slow script. */
   postponed: QueuedCommand | undefined;
-  /** Its own script takes long and runs in slices. */
+  /** Whether this client's own script is running in time slices. */
   isSuspended = false;
-  /** How its scripts run. */
+  /** The limits for this client's scripts, and whether they may be suspended. */
   terms: RunTerms = CAN_WAIT;
-  /** SCRIPT DEBUG: its scripts are debugged, on a copy of the data or on the data themselves. */
+  /** The SCRIPT DEBUG mode: scripts are debugged on a copy of the data (`copy`) or on the live data (`sync`). */
   debugging: 'copy' | 'sync' | undefined = undefined;
-  /** Its connection is closed after the reply that it has: others in the same transaction are not sent. */
+  /** Whether the connection closes after the current reply. Later replies in the same transaction aren't sent. */
   hasLastReply = false;
-  /** Its own command that talks with it. */
+  /** The interactive command that is receiving this client's requests, if any. */
   dialog: Dialog | undefined = undefined;
-  /** CLIENT REPLY: with `skip-next` the next request gets no reply, with `skip` the one that runs now. */
+  /** The CLIENT REPLY mode. `skip-next` suppresses the reply to the next request, and `skip` to the current one. */
   replyMode: 'on' | 'off' | 'skip-next' | 'skip' = 'on';
   closing = false;
-  /** CLIENT TRACKING; undefined while it is off. */
+  /** The CLIENT TRACKING settings, or undefined while tracking is off. */
   tracking: ClientTracking | undefined;
-  /** It has sent MONITOR. */
+  /** Whether the client has sent MONITOR. */
   isMonitor = false;
-  /** Messages about its own running request, to be sent after the reply. */
+  /** Push messages caused by the client's current request, which are sent after its reply. */
   readonly owed: Reply[] = [];
-  /** CLIENT NO-EVICT: it is not disconnected to save memory. */
+  /** CLIENT NO-EVICT: the client is exempt from `maxmemory-clients` eviction. */
   noEvict = false;
-  /** CLIENT NO-TOUCH: its commands do not count as a use of their keys. */
+  /** CLIENT NO-TOUCH: the client's commands don't update the LRU/LFU data of keys. */
   noTouch = false;
-  /** CLIENT CAPA: it goes to the master where a replica tells it so. */
+  /** CLIENT CAPA REDIRECT: the client can follow a replica's redirect to the master. */
   followsRedirects = false;
-  /** READONLY, without a cluster: it may read from this replica all the same. */
+  /** READONLY outside cluster mode: the client's reads are served by this replica instead of being redirected. */
   readsReplica = false;
-  /** False for a synchronous caller: a blocking command answers at once, as after its timeout. */
+  /** False for synchronous callers, whose blocking commands return immediately as if they had timed out. */
   mayBlock = true;
-  /** It serves a request of Upstash's REST protocol, so Upstash's rules apply, such as the flag allow-key-locking. */
+  /**
+   * Whether the session serves an Upstash REST request, so that Upstash's rules apply, such as the allow-key-locking
+   * flag.
+   */
   isUpstash = false;
   lastCommand = 'NULL';
-  /** It is the connection of a replica. */
+  /** Whether the client is a replica of this server. */
   isReplica = false;
-  /** It is the connection of this replica to its master. */
+  /** Whether the client is this replica's master. */
   isMaster = false;
-  /** The offset of replication after its last command, for WAIT; kept only while there are replicas. */
+  /** The replication offset after the client's last command, for WAIT. Only updated while there are replicas. */
   replicationOffset = 0;
   activeAtMs: number;
-  /** How requests are routed, if the engine is a node of a cluster. Callers in the process use its own data. */
+  /**
+   * Cluster routing state. Undefined outside cluster mode, and for in-process callers, which always use the node's own
+   * data.
+   */
   routing: RoutingMode | undefined;
-  /** Bits of GUARD. */
+  /** A combination of GUARD flags. If it is 0, requests skip the per-session checks. */
   guard = 0;
 
   constructor(id: number, peer: Peer, db: Database, createdMs: number, authenticated: boolean) {
@@ -182,12 +188,11 @@ export class Session {
     this.refreshGuard();
   }
 
-  /** True while a request has no reply yet: the next one of this session must wait. */
+  /** True while a request is waiting for its reply. The session's next request can't run until then. */
   get isWaiting(): boolean {
     return this.waiter !== undefined || this.postponed !== undefined || this.isSuspended;
   }
 
-  /** The name of its user. */
   get userName(): ByteString {
     return this.isMaster ? SUPERUSER : (this.user?.name ?? DEFAULT_USER);
   }
@@ -196,12 +201,12 @@ export class Session {
     return this.channels.size + this.patterns.size;
   }
 
-  /** Whether it may get messages that are no replies: it is subscribed. */
+  /** Whether the client is subscribed to any channel, pattern or shard channel. */
   get isSubscribed(): boolean {
     return this.subscriptionCount + this.shardChannels.size > 0;
   }
 
-  /** To be called after changing a field that `guard` depends on. */
+  /** Call this after changing any field that `guard` depends on. */
   refreshGuard(): void {
     this.guard =
       (this.authenticated ? 0 : GUARD.auth) |

@@ -1,6 +1,6 @@
-/** What CLIENT LIST shows of a connection. */
+/** Reads the socket details that CLIENT LIST shows. */
 
-/** The part of node:net's Socket that says where it leads. */
+/** The address properties of a node:net Socket. */
 export interface ConnectedSocket {
   readonly remoteAddress?: string | undefined;
   readonly remotePort?: number | undefined;
@@ -14,7 +14,7 @@ export interface SocketFacts {
   readonly fd: number;
 }
 
-/** The file descriptor is in a private property of Node; -1 when it is not there. */
+/** Node only exposes the file descriptor through a private property. If that is missing, `fd` is -1. */
 export function factsOfSocket(socket: ConnectedSocket): SocketFacts {
   const { _handle: handle } = socket as { readonly _handle?: { readonly fd?: number } };
   return {
@@ -24,7 +24,7 @@ export function factsOfSocket(socket: ConnectedSocket): SocketFacts {
   };
 }
 
-/** `127.0.0.1:6379`, `[::1]:6379` */
+/** Formats an address as `127.0.0.1:6379` or `[::1]:6379`. */
 export function formatAddress(host: string | undefined, port: number | undefined): string {
   return host?.includes(':') ? `[${host}]:${port}` : `${host}:${port}`;
 }

@@ -1,30 +1,47 @@
 /**
- * Effects: for every write, a command that repeats it exactly. The effects of one unit (a command, a script, a
- * transaction) are passed on as one group, to `engine.on('effect')` and to whatever keeps a copy of the data.
+ * Effects: every write is recorded as a deterministic command that reproduces it (propagation, in Redis's terms). The
+ * effects of one execution unit (a command, script or transaction) are delivered as a group to `engine.on('effect')`,
+ * the AOF and replicas.
  */
 import { type ByteString, bytes } from '../../base/bytes.ts';
 
-/** A command that repeats one write, on the database `db`. */
+/**
+ * A deterministic command that reproduces one write, as Redis would send it to a replica or the AOF. For example,
+ * `SPOP` is recorded as `SREM`. Listen for effects with `engine.on('effect')`.
+ *
+ * @example
+ * ```ts
+ * engine.on('effect', (effects) => {
+ *   for (const { db, argv } of effects) console.log(db, argv); // 0 ['SET', 'greeting', 'hello']
+ * });
+ * engine.call('SET', 'greeting', 'hello');
+ * ```
+ */
 export interface Effect {
+  /** The number of the database that the command applies to. */
   readonly db: number;
+  /** The command name and its arguments, as binary strings with one character per byte. */
   readonly argv: readonly ByteString[];
-  /** Its only destination: the one that a script has chosen with redis.set_repl; for a published message, replicas. */
+  /**
+   * Set if the effect is meant only for the AOF or only for replicas. Scripts choose this with `redis.set_repl()`, and
+   * published messages go only to replicas.
+   */
   readonly only?: 'aof' | 'replicas' | undefined;
 }
 
-/** The effects of one unit, in order. They must be applied together or not at all. */
+/** The effects of one command, script or transaction, in order. Apply all of them or none. */
 export type EffectGroup = readonly Effect[];
 export type EffectListener = (group: EffectGroup) => void;
 
-/** Collects the effects of the running unit and gives them to the listeners when it ends. */
+/** Collects the effects of the current execution unit, and passes them to the listeners when the unit ends. */
 export class EffectStream {
-  /** Replaced when it changes, so that a listener may end itself while it is called. */
+  /** Copied on every change, so that a listener can unsubscribe while it is being called. */
   #listeners: readonly EffectListener[] = [];
   #pending: Effect[] = [];
-  /** Where the writes of the running script go: what it chose with redis.set_repl. */
+  /** Where the running script's writes are propagated, as chosen with redis.set_repl. */
   reach: 'all' | 'none' | NonNullable<Effect['only']> = 'all';
 
-  /** False when there are no listeners: then nothing needs to be recorded. */
+  /** If false, callers can skip recording effects. */
   get hasListeners(): boolean {
     return this.#listeners.length > 0;
   }
@@ -50,18 +67,20 @@ export class EffectStream {
     this.#add({ db, argv, only: 'replicas' });
   }
 
-  /** Most units have one effect, and `push` makes room for 17 at once. */
+  /** Avoids `push` for the first effect: most units have only one, and V8 would allocate space for 17. */
   #add(effect: Effect): void {
     if (this.#pending.length === 0) this.#pending = [effect];
     else this.#pending.push(effect);
   }
 
-  /** Drops the effects of the running unit, because it was read from the append-only file. */
+  /** Drops the current unit's effects. Used when its commands were replayed from the AOF. */
   discard(): void {
     this.#pending = [];
   }
 
-  /** Ends the unit: the listeners get its effects as one group. @throws the first error of a listener */
+  /**
+   * Ends the unit and passes its effects to the listeners as one group. @throws the first error that a listener threw
+   */
   flush(): void {
     if (this.#pending.length === 0) return;
     const group = this.#pending;
@@ -79,7 +98,7 @@ export class EffectStream {
   }
 }
 
-/** The command that removes a key, as effects name it. */
+/** Returns the command that is propagated to delete a key. */
 export function deletionCommand(isLazy: boolean): ByteString {
   return bytes(isLazy ? 'UNLINK' : 'DEL');
 }
