@@ -1,9 +1,12 @@
 /**
- * tidelock/ioredis: your own ioredis whose clients need no server. Clients of one host and port share their data.
+ * `tidelock/ioredis` is a drop-in replacement for the `ioredis` module in tests. It loads your installed ioredis (5 or
+ * later) and connects its clients to embedded servers. Clients with the same host and port share their data.
  *
  * @example
- * jest.mock('ioredis', () => require('tidelock/ioredis'));
- * vi.mock('ioredis', () => import('tidelock/ioredis'));
+ * ```ts
+ * vi.mock('ioredis', () => import('tidelock/ioredis')); // Vitest
+ * jest.mock('ioredis', () => require('tidelock/ioredis')); // Jest
+ * ```
  */
 import type * as ioredis from 'ioredis';
 import { installed } from './testing/installed-client.ts';
@@ -16,16 +19,38 @@ export { type ExtraOptions, servers };
 const real = installed('ioredis') as typeof ioredis;
 const embedded = embedIoredis(real, servers, { servers });
 
-/** `Redis` of ioredis, connected to an engine in the process. */
+/**
+ * The `Redis` class of ioredis, connected to an embedded server. It accepts the usual options, and also
+ * {@link ExtraOptions}.
+ *
+ * @example
+ * ```ts
+ * import { Redis } from 'tidelock/ioredis';
+ *
+ * const redis = new Redis({ data: { greeting: 'hello' } });
+ * await redis.get('greeting'); // 'hello'
+ * ```
+ */
 export const Redis = embedded.Redis;
-/** `Redis` of ioredis, connected to an engine in the process. */
+/** An ioredis client. */
 export type Redis = ioredis.Redis;
-/** `Cluster` of ioredis, over one node in the process. */
+/**
+ * The `Cluster` class of ioredis. It connects to an embedded single-node cluster, or to `servers.cluster` if you have
+ * set that.
+ *
+ * @example
+ * ```ts
+ * import { Cluster } from 'tidelock/ioredis';
+ *
+ * const cluster = new Cluster([{ host: 'redis-1', port: 7000 }]);
+ * await cluster.set('greeting', 'hello');
+ * ```
+ */
 export const Cluster = embedded.Cluster;
-/** `Cluster` of ioredis, over one node in the process. */
+/** An ioredis cluster client. */
 export type Cluster = ioredis.Cluster;
 
-/** Everything else that ioredis 5 and 6 export, as it is; what yours does not have is undefined. */
+/** Re-exported unchanged from your installed ioredis (5 or 6). An export that your version lacks is `undefined`. */
 export const {
   Command,
   CommandTimeoutDuringMaintenanceError,

@@ -1,14 +1,29 @@
 /**
- * tidelock/jest: a server for the tests of each file, by one line in Jest's configuration.
+ * `tidelock/jest` starts a Redis server for each test file and puts its URL in `process.env.REDIS_URL`. Each test's
+ * changes are rolled back afterwards, while data written in `beforeAll` is there for every test.
  *
  * @example
+ * ```ts
+ * // jest.config.js
  * module.exports = { setupFilesAfterEnv: ['tidelock/jest'] };
+ * ```
  */
 import { installed } from './testing/installed-client.ts';
 import { servers } from './testing/servers.ts';
 import { engineOfTests, type Hooks, serveTests } from './testing/setup.ts';
 
-/** The engine behind `REDIS_URL`. */
+/**
+ * The engine that serves `REDIS_URL`. Use it to seed or inspect data without a client.
+ *
+ * @example
+ * ```ts
+ * import { engine } from 'tidelock/jest';
+ *
+ * beforeAll(() => {
+ *   engine.call('SET', 'stock', 5);
+ * });
+ * ```
+ */
 export const engine = engineOfTests(servers);
 export { servers };
 
@@ -17,13 +32,15 @@ interface JestGlobals extends Hooks {
   readonly expect: { getState(): { readonly currentTestName?: string } };
 }
 
-/** Jest defines this object in every module. The method is new in Jest 30. */
+/**
+ * Jest defines this object in every module. `advanceTimersToNextFrame` exists since Jest 30, so it reveals the version.
+ */
 declare const jest: { readonly advanceTimersToNextFrame?: unknown } | undefined;
 
 const STARTED = Symbol.for('tidelock.jest-setup');
 const home = globalThis as unknown as Partial<JestGlobals> & { [STARTED]?: Promise<void> };
 
-/** With `injectGlobals: false`, they have to be imported. */
+/** Returns Jest's hooks. With `injectGlobals: false` they aren't globals, and have to be imported. */
 function jestGlobals(): JestGlobals {
   return (home.beforeEach === undefined ? installed('@jest/globals') : home) as JestGlobals;
 }
@@ -33,12 +50,16 @@ function start(isSynchronous: boolean): Promise<void> {
   return (home[STARTED] ??= serveTests(servers, { beforeEach, afterEach, isSynchronous }, process.env));
 }
 
-/** Jest 30 calls what a setup file exports, and waits for it. */
+/**
+ * Starts the test file's server. You don't need to call this: Jest 30 calls the function that a setup file exports, and
+ * waits for it.
+ */
 async function setUp(): Promise<void> {
   await start(false);
 }
 
-// Earlier versions ignore the export and load the test file immediately, whose imports may already read the variables.
+// Jest 29 and earlier ignore the export and load the test file immediately. Its imports may read `REDIS_URL`, so set
+// that synchronously.
 const isBeforeJest30 = typeof jest !== 'undefined' && jest.advanceTimersToNextFrame === undefined;
 if (isBeforeJest30 && home[STARTED] === undefined && home.expect?.getState().currentTestName === undefined) {
   const started = start(true);

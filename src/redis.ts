@@ -1,9 +1,12 @@
 /**
- * tidelock/redis: your own node-redis whose clients need no server. Clients of one host and port share their data.
+ * `tidelock/redis` is a drop-in replacement for the `redis` module in tests. It loads your installed node-redis (4 or
+ * later) and connects its clients to embedded servers. Clients with the same host and port share their data.
  *
  * @example
- * jest.mock('redis', () => require('tidelock/redis'));
- * vi.mock('redis', () => import('tidelock/redis'));
+ * ```ts
+ * vi.mock('redis', () => import('tidelock/redis')); // Vitest
+ * jest.mock('redis', () => require('tidelock/redis')); // Jest
+ * ```
  */
 import type * as redis from 'redis';
 import { installed } from './testing/installed-client.ts';
@@ -17,16 +20,35 @@ export { servers };
 const real = installed('redis', '0') as typeof redis;
 const embedded = embedNodeRedis(real, servers);
 
-/** node-redis's `createClient`, connected to an engine in the process. */
+/**
+ * Creates a node-redis client that connects to an embedded server. It accepts the usual options.
+ *
+ * @throws TypeError if the installed node-redis is older than version 4
+ * @example
+ * ```ts
+ * import { createClient } from 'tidelock/redis';
+ *
+ * const redis = await createClient({ url: 'redis://cache:6379' }).connect();
+ * await redis.set('greeting', 'hello');
+ * ```
+ */
 export const createClient = embedded.createClient;
-/** node-redis's `createClientPool`, connected to an engine in the process. */
+/** Creates a pool of node-redis clients that connect to an embedded server. Requires node-redis 5 or later. */
 export const createClientPool = embedded.createClientPool;
-/** node-redis's `createCluster`, over one node in the process. */
+/**
+ * Creates a node-redis cluster client. It connects to an embedded single-node cluster, or to `servers.cluster` if you
+ * have set that.
+ */
 export const createCluster = embedded.createCluster;
-/** node-redis's `createSentinel`, connected to an engine in the process. */
+/**
+ * Creates a node-redis Sentinel client. It connects to an embedded server named after the master, or to
+ * `servers.replicaSet` if you have set that. Requires node-redis 5 or later.
+ */
 export const createSentinel = embedded.createSentinel;
 
-/** Everything else that node-redis 4, 5 and 6 export, as it is; what yours does not have is undefined. */
+/**
+ * Re-exported unchanged from your installed node-redis (4, 5 or 6). An export that your version lacks is `undefined`.
+ */
 export const {
   AR_OPERATIONS,
   AR_PREDICATE_COMBINATORS,
@@ -120,5 +142,5 @@ export const {
   digest,
 } = real as typeof redis & Record<string, unknown>;
 
-/** For `import redis from 'redis'`: all of it. */
+/** The whole module as one object, for `import redis from 'redis'`. */
 export default { ...real, ...embedded, servers } as typeof redis & { readonly servers: typeof servers };

@@ -1,9 +1,17 @@
 /**
- * tidelock/register: connects every ioredis and node-redis client in the process to embedded servers, whoever creates it.
+ * `tidelock/register` connects every ioredis and node-redis client in the process to embedded servers, including the
+ * clients that packages such as BullMQ create. Load it before any Redis client.
  *
  * @example
+ * ```ts
+ * // In vitest.config.ts (under `test`) or jest.config.js:
+ * const config = { setupFiles: ['tidelock/register'] };
+ * ```
+ * @example
+ * ```sh
  * node --import tidelock/register --test
  * mocha --require tidelock/register
+ * ```
  */
 import { patchLibraries, patchLibrariesInJest } from './testing/client-libraries.ts';
 import { findJest } from './testing/jest-modules.ts';

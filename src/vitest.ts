@@ -1,14 +1,32 @@
 /**
- * tidelock/vitest: a server for the tests of each file, by one line in vitest's configuration.
+ * `tidelock/vitest` starts a Redis server for each test file and puts its URL in `process.env.REDIS_URL`. Each test's
+ * changes are rolled back afterwards, while data written in `beforeAll` is there for every test.
  *
  * @example
+ * ```ts
+ * // vitest.config.ts
+ * import { defineConfig } from 'vitest/config';
+ *
  * export default defineConfig({ test: { setupFiles: ['tidelock/vitest'] } });
+ * ```
  */
 import { afterEach, beforeEach } from 'vitest';
 import { servers } from './testing/servers.ts';
 import { engineOfTests, serveTests } from './testing/setup.ts';
 
-/** The engine behind `REDIS_URL`. */
+/**
+ * The engine that serves `REDIS_URL`. Use it to seed or inspect data without a client.
+ *
+ * @example
+ * ```ts
+ * import { engine } from 'tidelock/vitest';
+ * import { beforeAll } from 'vitest';
+ *
+ * beforeAll(() => {
+ *   engine.call('SET', 'stock', 5);
+ * });
+ * ```
+ */
 export const engine = engineOfTests(servers);
 export { servers };
 

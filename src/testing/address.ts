@@ -1,6 +1,9 @@
 /** Server addresses in the forms that clients accept. Clients with the same address share the same data. */
 
-/** An address in any form that clients accept: a URL, `host:port`, a port, a host, a socket path or an object. */
+/**
+ * A server address: a URL, `'host:port'`, a port, a host, the path of a Unix socket, or `{ host, port }`. The host
+ * defaults to `localhost` and the port to 6379.
+ */
 export type Address = string | number | { readonly host?: string; readonly port?: number | string };
 
 /** The part of a client's or a socket's options that says where to connect. */
@@ -12,7 +15,7 @@ export interface ConnectOptions {
 }
 
 const DEFAULT_PORT = 6379;
-/** Names of the local machine, which all lead to the same server. */
+/** Names of the local machine. They all map to the same embedded server. */
 const LOOPBACK: ReadonlySet<string> = new Set(['localhost', '127.0.0.1', '::1', '[::1]', '0.0.0.0']);
 const SOCKET_PATH = /^(\/|\0|\.{1,2}\/|\\\\)/;
 

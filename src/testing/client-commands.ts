@@ -1,6 +1,6 @@
 /**
- * Commands that depend on how a client connects rather than on the engine: a server without a password accepts any
- * credentials, because the configuration under test may have some, and a client that asks a sentinel for the master finds one without replicas.
+ * Command overrides for test clients. A server without a password accepts any credentials, because the application
+ * under test may be configured with some. A Sentinel client is told about a master without replicas.
  */
 import { bytes } from '../base/bytes.ts';
 import { ErrorReply, MapReply, OK, type Reply } from '../base/reply.ts';
@@ -10,13 +10,13 @@ import type { Core } from '../core/core.ts';
 import type { Context } from '../core/run/context.ts';
 import { command, handlerOf } from '../core/run/handler.ts';
 
-/** The address that clients of clusters and sentinels are told. */
+/** The address that is reported to cluster and Sentinel clients. */
 export interface Node {
   readonly host: string;
   readonly port: number;
 }
 
-/** The commands for a client that connects to a single server. */
+/** Returns the command table for a client of a standalone server. */
 export function commandsOfServer(core: Core): CommandsByName {
   return {
     get(name) {
@@ -31,7 +31,7 @@ export function commandsOfServer(core: Core): CommandsByName {
   };
 }
 
-/** HELLO without `AUTH username password`. */
+/** Removes `AUTH username password` from a HELLO command. */
 function withoutCredentials(argv: Argv): Argv {
   const at = argv.findIndex((word, index) => index > 1 && word.toUpperCase() === 'AUTH');
   return at < 0 ? argv : ([...argv.slice(0, at), ...argv.slice(at + 3)] as unknown as Argv);
@@ -52,7 +52,7 @@ const sentinelRow = command(
   () => OK,
 );
 
-/** The commands for a client that asks sentinels for a master, and finds it at the same place. */
+/** Returns the command table for a Sentinel client. The same server acts as both the sentinel and the master. */
 export function commandsOfSentinel(core: Core, master: Node): CommandsByName {
   const commands = commandsOfServer(core);
   return {

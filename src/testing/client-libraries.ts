@@ -1,6 +1,7 @@
 /**
- * Patches the client libraries as they load, for what a socket doesn't reveal: whether its client expects a cluster or
- * sentinels, and ioredis-mock's options. A copy that is missed here is still redirected by socket-hook.ts.
+ * Patches the client libraries as they load, to learn what a socket doesn't reveal: whether the client expects a
+ * cluster or sentinels, and which ioredis-mock options it was given. A copy of a library that is missed here is still
+ * redirected by socket-hook.ts.
  *
  * Only inner files are patched. The packages' entry points stay untouched, so tests can mock them as usual.
  */
@@ -31,7 +32,7 @@ const NODE_REDIS = ['@redis/client', '@node-redis/client'];
 const patchRedis: Patch['apply'] = (exported, servers) =>
   redirectClients(exported.default as typeof ioredis.Redis, servers);
 
-/** Passes the options of the static `create` through `embed`. */
+/** Returns a patch that passes the options of a class's static `create` method through `embed`. */
 function patchCreate<Options>(embed: (options: Options, servers: Servers) => Options): Patch['apply'] {
   return (exported, servers) => {
     const owner = exported.default as { create(options: Options): unknown };
@@ -63,7 +64,10 @@ const PATCHES: readonly Patch[] = [
 
 const PATCHED = Symbol.for('tidelock.patched');
 
-/** Skips a file that is still loading, as in a circular import. It comes here again when it has finished. */
+/**
+ * Applies a patch once. A module that is still loading, as in a circular import, is skipped now and patched when it has
+ * finished.
+ */
 function applyOnce(patch: Patch, exported: Exports, servers: Servers): void {
   if (exported.default === undefined || PATCHED in exported) return;
   Object.defineProperty(exported, PATCHED, { value: true });
@@ -77,7 +81,10 @@ interface NodeModule {
   _compile(code: string, file: string, ...others: readonly unknown[]): unknown;
 }
 
-/** Patches the libraries that Node loads from now on. @throws Error if one is loaded already, and so may have connected */
+/**
+ * Patches the client libraries that Node loads from now on.
+ * @throws Error if a library is already loaded, because it may have connected to a real server
+ */
 export function patchLibraries(servers: Servers): void {
   const { prototype, _cache: cache } = Module as unknown as {
     readonly prototype: NodeModule;
@@ -102,7 +109,7 @@ export function patchLibraries(servers: Servers): void {
   };
 }
 
-/** Does the same in Jest, which has its own module loader. */
+/** Patches the client libraries under Jest, which has its own module loader. */
 export function patchLibrariesInJest(servers: Servers, jest: JestModules): void {
   const ownFile = Module.createRequire(import.meta.url).resolve('tidelock/package.json');
   const copies = oncePerProcess(`copies for ${ownFile}`, () =>

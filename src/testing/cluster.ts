@@ -1,6 +1,6 @@
 /**
- * The commands for a client of a cluster, when the test has started none: it finds one node with all slots, which
- * refuses what a cluster refuses. Other clients of the same engine use it as a single server.
+ * Emulates a single-node cluster for cluster clients when the test hasn't started a real one. The node owns all slots
+ * and rejects what a real cluster would reject. Other clients of the same engine still see a standalone server.
  */
 import { type ByteString, bytes } from '../base/bytes.ts';
 import { hashSlotOf, SLOT_COUNT } from '../base/cluster/hash-slot.ts';
@@ -18,7 +18,9 @@ import { commandsOfServer, type Node } from './client-commands.ts';
 const NODE_ID = bytes('0'.repeat(40));
 const CROSS_SLOT = new ErrorReply("CROSSSLOT Keys in request don't hash to the same slot");
 
-/** The commands for a client of a cluster; `node` is the address that it is told. */
+/**
+ * Returns the command table for a cluster client. `node` is the address that CLUSTER SLOTS and CLUSTER NODES report.
+ */
 export function commandsOfNode(core: Core, node: Node): CommandsByName {
   const commands = commandsOfServer(core);
   const discard = commands.get('discard');
@@ -34,7 +36,7 @@ export function commandsOfNode(core: Core, node: Node): CommandsByName {
   };
 }
 
-/** Commands of clusters that a single node only confirms. */
+/** Cluster commands that have no effect on a single node, and just reply OK. */
 const WITHOUT_EFFECT: ReadonlySet<string> = new Set(['readonly', 'readwrite', 'asking']);
 
 const clusterRow = command(
@@ -52,12 +54,15 @@ const clusterRow = command(
   () => OK,
 );
 
-/** CLUSTER, by which a client finds one node with all slots. */
+/** Returns a CLUSTER command that describes one node with all slots. */
 export function clusterCommand(node: Node): Command {
   return { ...clusterRow, handler: (ctx: Context, argv) => describeCluster(ctx, node, argv) };
 }
 
-/** Refuses keys in several slots, other databases, and what needs all keys. */
+/**
+ * Wraps a command so that it rejects cross-slot keys, and anything else that cluster mode forbids, such as other
+ * databases.
+ */
 function asInCluster(row: Command): Command {
   const handler = handlerOf(row);
   if (handler === undefined) return row;
@@ -70,7 +75,7 @@ function asInCluster(row: Command): Command {
   };
 }
 
-/** MULTI, after which a command with keys in several slots is refused when it comes. */
+/** Wraps MULTI so that a cross-slot command is rejected as soon as it is queued. */
 function beginInCluster(multi: Command): Command {
   return {
     ...multi,
@@ -85,7 +90,7 @@ function beginInCluster(multi: Command): Command {
   };
 }
 
-/** EXEC, for which all commands of the transaction count as one. */
+/** Wraps EXEC so that the keys of all queued commands must be in the same slot. */
 function inOneTransaction(exec: Command, discard: Command | undefined): Command {
   return {
     ...exec,

@@ -1,4 +1,7 @@
-/** Tells from the call stack who is opening a socket. This recognises a client library wherever it is installed. */
+/**
+ * Inspects the call stack to find out who is opening a socket. This recognises a client library wherever it is
+ * installed.
+ */
 import { dirname } from 'node:path';
 import { mainGlobal } from './realm.ts';
 
@@ -8,9 +11,12 @@ export type Caller = 'redis-client' | 'trusted' | 'unknown';
 /** The files in which ioredis, iovalkey and node-redis 4 or later open sockets. */
 const CONNECTING_FILE =
   /\/built\/connectors\/(StandaloneConnector|SentinelConnector\/index)\.js$|\/@(redis|node-redis|valkey)\/client\/dist\/lib\/client\/socket\.js$/;
-/** The function that does so in node-redis 2 and 3. */
+/** The function in which node-redis 2 and 3 open sockets. */
 const LEGACY_FUNCTION = /\bcreate_stream$/;
-/** Below one of these frames, a library has called the application, so the socket is the application's. */
+/**
+ * Frames at which the search stops: here a library or Node has called into the application, so the socket is the
+ * application's.
+ */
 const CALLING_FILE = /^node:|\/built\/|\/dist\/lib\//;
 /** Leaves room for spies and instrumentation around `net.connect`. */
 const MAX_FRAMES = 12;

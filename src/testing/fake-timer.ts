@@ -1,10 +1,11 @@
 /**
- * A world that uses the global clock and timers at each call, so that the fake timers of a test (vitest, Jest, sinon)
- * also move TTLs and waiting commands. Replies do not depend on them. When the tests have ended, Jest takes both away.
+ * A `World` that looks up the global clock and timers on every call, so that a test's fake timers (Vitest, Jest, Sinon)
+ * also drive TTLs and blocking commands. Replies are delivered without these timers. Jest removes the clock and the
+ * timers when a test file ends.
  */
 import { RealWorld, type Timer, type TimerOptions } from '../base/world.ts';
 
-/** Node would fire a longer timer at once. */
+/** The longest delay that setTimeout supports. Node fires a longer timer immediately. */
 const MAX_TIMEOUT_MS = 2 ** 31 - 1;
 
 export class FakeTimerWorld extends RealWorld {
@@ -22,7 +23,9 @@ export class FakeTimerWorld extends RealWorld {
     return this.#hasEnded ? super.nowMs() : Date.now();
   }
 
-  /** The test's clock has whole milliseconds; within one, each call returns a later microsecond. */
+  /**
+   * The test's clock only has millisecond resolution, so each call within one millisecond returns the next microsecond.
+   */
   override nowMicros(): number {
     const ms = this.nowMs() * 1000;
     const within = this.#lastMicros >= ms && this.#lastMicros < ms + 999;
@@ -46,7 +49,7 @@ export class FakeTimerWorld extends RealWorld {
     );
     // jsdom's timers are numbers. It cancels them itself when the test file ends.
     if (options?.keepsAlive !== true) handle?.unref?.();
-    // Taken now, because the test may have replaced the globals when the timer is cancelled.
+    // Capture clearTimeout now, because the test may have replaced the globals by the time the timer is cancelled.
     const clear = clearTimeout;
     const timer: Timer = {
       cancel: () => {
@@ -58,7 +61,7 @@ export class FakeTimerWorld extends RealWorld {
     return timer;
   }
 
-  /** Cancels all timers; from now on there are none. */
+  /** Cancels all timers, and ignores any that are set later. */
   end(): void {
     this.#hasEnded = true;
     for (const timer of this.#timers) timer.cancel();

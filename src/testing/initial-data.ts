@@ -6,7 +6,11 @@ type Text = string | number | Uint8Array;
 type Score = number | { readonly score: number | string };
 type StreamEntry = readonly [id: string, fieldsAndValues: readonly Text[]];
 
-/** The value of a key: a string, a list, a Set, an object for a hash, a Map with scores, or entries of a stream. */
+/**
+ * The initial value of a key. Use a string, number or buffer for a Redis string, an array for a list, a `Set` for a
+ * set, an object for a hash, a `Map` of members to scores for a sorted set, or an array of `[id, fieldsAndValues]`
+ * pairs for a stream.
+ */
 export type InitialValue =
   | Text
   | readonly Text[]
@@ -15,10 +19,10 @@ export type InitialValue =
   | ReadonlyMap<Text, Score>
   | { readonly [field: string]: Text };
 
-/** Keys with their values. */
+/** The keys to create, with their values. */
 export type InitialData = { readonly [key: string]: InitialValue };
 
-/** Where the data are stored: the database, and the prefix of each key. */
+/** The database to write to, and the prefix to add to each key. */
 export interface Target {
   readonly db: number;
   readonly keyPrefix: string;

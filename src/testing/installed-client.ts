@@ -1,20 +1,23 @@
-/** Loads the user's own client library, even if a test has replaced it by this package. */
+/** Loads the user's own client library, even if a test has mocked it with this package. */
 import { createRequire } from 'node:module';
 import { dirname, join } from 'node:path';
 import { checkPeerVersion } from '../base/peer-version.ts';
 
-/** Jest defines this object in every module; its `require` would return the replacement. */
+/** Jest defines this object in every module. Under Jest, a plain `require` would return the mock. */
 declare const jest: { requireActual(name: string): unknown } | undefined;
 
 /** Older versions lack the connection options that tidelock relies on. */
 const MINIMUM_VERSIONS: Readonly<Record<string, string>> = { ioredis: '5', redis: '4' };
 
-/** @throws Error that says what to install, if the package is missing or older than `minimum` */
+/**
+ * Loads an installed package.
+ * @throws Error with installation advice, if the package is missing or older than `minimum`
+ */
 export function installed(name: string, minimum = MINIMUM_VERSIONS[name] ?? '0'): unknown {
   const require = createRequire(import.meta.url);
   const load = typeof jest === 'undefined' ? require : jest.requireActual;
   try {
-    // The name itself may lead here: Jest's `moduleNameMapper` replaces it for everybody.
+    // Load the package by path, because Jest's `moduleNameMapper` may map its name back to tidelock.
     const description = require.resolve(`${name}/package.json`);
     const { main, version } = load(description) as { readonly main: string; readonly version: string };
     checkPeerVersion(version, { feature: 'This part of tidelock', name, minimum });
@@ -27,7 +30,7 @@ export function installed(name: string, minimum = MINIMUM_VERSIONS[name] ?? '0')
   }
 }
 
-/** The class of clients in the module ioredis, which has also been exported by this name since 5.3. */
+/** Returns the client class of ioredis. It is the default export, and since 5.3 also the named export `Redis`. */
 export function clientClassOf<Class>(ioredis: { readonly Redis?: Class; readonly default: Class }): Class {
   return ioredis.Redis ?? ioredis.default;
 }

@@ -1,4 +1,7 @@
-/** Finds every installed copy of some packages. Jest has no hook for loading a module, so it must be told each path. */
+/**
+ * Finds every installed copy of the given packages. Jest has no hook for module loading, so each copy must be mocked by
+ * its path.
+ */
 import { existsSync, readdirSync, realpathSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 
@@ -23,7 +26,7 @@ function ancestors(directory: string): readonly string[] {
   return dirname(directory) === directory ? [directory] : [directory, ...ancestors(dirname(directory))];
 }
 
-/** Scopes and pnpm's store have one more level of directories. */
+/** Lists the package directories in a `node_modules`. Scoped packages and pnpm's store are one level deeper. */
 function listPackages(modules: string): readonly string[] {
   return listDirectory(modules).flatMap((name) => {
     const path = join(modules, name);
@@ -32,7 +35,7 @@ function listPackages(modules: string): readonly string[] {
   });
 }
 
-/** A copy in an unreadable directory can't be loaded either. */
+/** Treats an unreadable directory as empty, because no package could be loaded from it anyway. */
 function listDirectory(path: string): readonly string[] {
   try {
     return readdirSync(path);

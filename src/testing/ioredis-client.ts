@@ -10,11 +10,22 @@ import { fill, type InitialData } from './initial-data.ts';
 import { clientClassOf } from './installed-client.ts';
 import type { Servers } from './servers.ts';
 
-/** Options in addition to those of ioredis. */
+/** Options that `new Redis()` accepts under tidelock, in addition to those of ioredis. They work as in ioredis-mock. */
 export interface ExtraOptions {
-  /** Initial data: strings and numbers, lists, Sets, and objects for hashes. */
+  /**
+   * Keys to write when the client is created, replacing existing ones. Use strings or numbers for Redis strings, arrays
+   * for lists, Sets for sets, objects for hashes and Maps for sorted sets. The client's `db` and `keyPrefix` apply.
+   *
+   * @example
+   * ```ts
+   * const redis = new Redis({ data: { visits: 1, queue: ['a', 'b'], 'user:1': { name: 'Ada' } } });
+   * ```
+   */
   readonly data?: InitialData;
-  /** The keyspace events that the server publishes, as in `CONFIG SET notify-keyspace-events`. */
+  /**
+   * The keyspace notifications to enable on the server, such as `'KEA'`. This has the same effect as `CONFIG SET
+   * notify-keyspace-events`.
+   */
   readonly notifyKeyspaceEvents?: string;
 }
 
@@ -32,8 +43,9 @@ export interface EmbeddedIoredis {
 const MAX_ARGUMENTS = 3;
 
 /**
- * Returns classes that connect to `servers`, and leaves the real ones unchanged. `Redis` is a proxy of the real class, so
- * `instanceof` works for all clients. As in ioredis it is also the module, with `Cluster`, `default` and the properties in `own`.
+ * Returns classes that connect to `servers`, and leaves the real ones unchanged. `Redis` is a proxy of the real class,
+ * so `instanceof` works for all clients. As in ioredis, the class doubles as the module object, so it also has
+ * `Cluster`, `default` and the properties in `own`.
  */
 export function embedIoredis(real: typeof ioredis, servers: Servers, own: object = {}): EmbeddedIoredis {
   const Cluster = embedCluster(real.Cluster, servers);
@@ -163,7 +175,10 @@ export function embedCluster(real: typeof ioredis.Cluster, servers: Servers): ty
   };
 }
 
-/** Leads to `servers.cluster`, with its credentials in place of the client's. Without one, leads to a single node. */
+/**
+ * Returns options that connect a cluster client to `servers.cluster`, with that cluster's credentials in place of the
+ * client's. If no cluster was started, they connect it to an emulated single node.
+ */
 function clusterOptions(
   addresses: readonly Address[],
   servers: Servers,
@@ -181,7 +196,10 @@ function clusterOptions(
 
 const keepName: ioredis.DNSLookupFunction = (name, done) => done(null, name);
 
-/** A cluster creates its subscriber without the given options. */
+/**
+ * An ioredis cluster creates its subscriber connection without `redisOptions`, so replace that connection's connector
+ * whenever it is assigned.
+ */
 function keepSubscriberInProcess(cluster: object, Connector: ConnectorClass): void {
   const { subscriber: owner } = cluster as { subscriber: { subscriber: unknown } };
   let current = owner.subscriber;

@@ -5,7 +5,7 @@ import { createRequire } from 'node:module';
 export interface JestModules {
   mock(name: string, factory: () => unknown): unknown;
   requireActual(name: string): object;
-  /** Since Jest 29.5. */
+  /** Available since Jest 29.5. */
   isEnvironmentTornDown?(): boolean;
 }
 
@@ -14,7 +14,7 @@ declare const jest: JestModules | undefined;
 /** Returns undefined outside Jest. */
 export function findJest(): JestModules | undefined {
   if (typeof jest !== 'undefined') return jest;
-  // With `injectGlobals: false`, it has to be imported.
+  // With `injectGlobals: false`, the `jest` object has to be imported.
   try {
     return process.env.JEST_WORKER_ID === undefined
       ? undefined

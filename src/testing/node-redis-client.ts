@@ -40,7 +40,10 @@ function refuseVersion3(): never {
   );
 }
 
-/** Version 3 may be loaded without being used, so only creating a client fails. */
+/**
+ * Factories for node-redis 3 and earlier. An application may import the module without using it, so only creating a
+ * client throws.
+ */
 const WITHOUT_CLIENTS: Factories & { readonly RedisClient: unknown } = {
   createClient: refuseVersion3,
   createClientPool: refuseVersion3,
@@ -66,7 +69,7 @@ export function embedNodeRedis(real: Factories, servers: Servers): Factories {
   } as unknown as Factories;
 }
 
-/** `duplicate({ socket })` replaces the socket options, and with them the route. */
+/** Wraps `duplicate`, because `duplicate({ socket })` replaces the socket options and would drop the route. */
 function withDuplicates(client: object, embed: (options?: ClientOptions) => ClientOptions): object {
   const own = client as { duplicate(options?: ClientOptions): object };
   const { duplicate } = own;

@@ -1,6 +1,7 @@
 /**
- * State for the whole process. Jest and Vitest's VM pools run each test file in its own realm, with a fresh copy of this
- * package, but all realms share Node's built-in modules. A hook in one of those must be installed only once.
+ * Process-wide state. Jest and Vitest's VM pools run each test file in its own realm, with a fresh copy of this
+ * package, but all realms share Node's built-in modules. A hook in a built-in module must therefore be installed only
+ * once.
  */
 import { runInThisContext } from 'node:vm';
 

@@ -3,26 +3,37 @@ import { checkOptions } from '../base/option-name.ts';
 import type { EngineOptions } from '../engine/option/engine-option.ts';
 import { type Address, normalizeAddress } from './address.ts';
 
-/** Settings of an embedded server. Without a `password`, it accepts any credentials. */
+/** The settings of one embedded server. Without a `password`, the server accepts any credentials. */
 export type ServerSettings = Pick<EngineOptions, 'password' | 'databases' | 'config'>;
 
-/** Options of `servers.configure`. The settings apply to every server. */
+/**
+ * Options of `servers.configure`. `password`, `databases` and `config` apply to every server. The first two default to
+ * the environment variables `TIDELOCK_PASSWORD` and `TIDELOCK_DATABASES`.
+ */
 export interface ServersOptions extends ServerSettings {
   /**
-   * The addresses that exist. Connections to all others fail with ECONNREFUSED. An object may also override settings for its
-   * server. Default: every address exists.
+   * The addresses that accept connections. Connections to all others fail with `ECONNREFUSED`, so you can test what
+   * happens when Redis is down. An entry that is an object can override `password`, `databases` and `config` for its
+   * server.
+   *
+   * @defaultValue the comma-separated list in `TIDELOCK_ADDRESSES`, or else every address
    */
   readonly addresses?: readonly (
     | Address
     | ({ readonly host?: string; readonly port?: number } & ServerSettings)
   )[];
-  /** Addresses of real servers that `tidelock/register` lets clients connect to. Default: none. */
+  /**
+   * The addresses of real Redis servers that clients may connect to under `tidelock/register`. Cluster and Sentinel
+   * clients ignore this option.
+   *
+   * @defaultValue `[]`
+   */
   readonly passthrough?: readonly Address[];
 }
 
 const SETTINGS = ['password', 'databases', 'config'];
 
-/** Validated options. Its methods take normalized addresses. */
+/** The validated options of `servers.configure`. The methods expect normalized addresses. */
 export class ServersConfig {
   readonly #shared: ServerSettings;
   readonly #listed: ReadonlyMap<string, ServerSettings> | undefined;

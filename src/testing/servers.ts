@@ -1,8 +1,10 @@
 /**
- * Servers: the engines that replace the servers of a test, one for each address that a client uses. The test and the
- * code under test must get the same engines, whichever entry of this package and whichever module system they use. So
- * there is one instance, on the global object, and `reset` empties it. Each entry may contain its own copy of this
- * code; only the copy that created an engine may open connections to it, so they are opened here.
+ * The registry of embedded servers for tests: one engine for each address that a client uses.
+ *
+ * The test and the code under test must get the same engines, whichever entry point and module system they use. So
+ * there is a single instance, stored on the global object, and `reset` clears its data. Each entry point may bundle its
+ * own copy of this code, and only the copy that created an engine may connect to it, so all connections are opened
+ * here.
  */
 
 import { RealWorld } from '../base/world.ts';
@@ -24,34 +26,37 @@ import { type ServerSettings, ServersConfig, type ServersOptions } from './serve
 import { type Entrance, localSocket, socketPath } from './unix-socket.ts';
 import { gateOfParent } from './worker-thread.ts';
 
-/** The address that clients of clusters and sentinels are told when they use a socket; they continue to use it. */
+/**
+ * The address that is reported to cluster and Sentinel clients that connect over a socket. They are routed to that
+ * socket regardless.
+ */
 const NODE: Node = { host: 'localhost', port: 6379 };
 
-/** What a client finds at the end of a socket, by its kind. */
+/** The command table for each kind of client that connects over a socket. */
 const COMMANDS = {
   single: commandsOfServer,
   cluster: (core: Core) => commandsOfNode(core, NODE),
   sentinel: (core: Core) => commandsOfSentinel(core, NODE),
 } as const;
 
-/** Jest defines this object in every module. It has the method since Jest 29.5. */
+/** Jest defines this object in every module. `isEnvironmentTornDown` exists since Jest 29.5. */
 declare const jest: { isEnvironmentTornDown?(): boolean } | undefined;
 
-/** Whether the test file that has loaded this code is over, but not the process. */
+/** Whether the Jest test file that loaded this module has finished. The process may go on to run other files. */
 const haveTestsEnded = (): boolean => typeof jest !== 'undefined' && jest.isEnvironmentTornDown?.() === true;
 
-/** How often that is asked. */
+/** How often to check whether the test file has finished. */
 const END_CHECK_MS = 1_000;
 
 /** A server of a cluster or a replica set. */
 interface StartedNode extends Node {
   readonly isRunning: boolean;
-  /** In a cluster: the address that the node tells its clients. */
+  /** The address that a cluster node announces to its clients. */
   readonly announced?: { readonly port: number };
   readonly engine: { call(name: string, ...args: readonly string[]): unknown };
 }
 
-/** A `Cluster` of this package. */
+/** A cluster that you started with `Cluster.start()`. */
 export interface StartedCluster {
   readonly nodes: readonly StartedNode[];
   ioredis(): readonly [
@@ -64,7 +69,7 @@ export interface StartedCluster {
   };
 }
 
-/** A `ReplicaSet` of this package. */
+/** A master with replicas and sentinels that you started with `ReplicaSet.start()`. */
 export interface StartedReplicaSet {
   readonly nodes: readonly StartedNode[];
   ioredis(): {
@@ -79,33 +84,55 @@ export interface StartedReplicaSet {
   };
 }
 
-/** The embedded servers behind `tidelock/ioredis` and `tidelock/redis`. */
+/**
+ * The embedded servers that clients connect to in tests, one for each address. Use the shared `servers` object to seed,
+ * inspect, stop and reset them.
+ *
+ * @example
+ * ```ts
+ * import { servers } from 'tidelock/register';
+ * import { afterEach } from 'vitest';
+ *
+ * servers.at().call('SET', 'greeting', 'hello'); // localhost:6379
+ * afterEach(() => servers.reset());
+ * ```
+ */
 export class Servers {
   /**
-   * A cluster that the test has started, to which all clients of clusters then connect, whatever addresses they are given.
-   * Without one, they find a single node.
+   * Set this to a cluster that you have started, to test failovers or several nodes. Cluster clients that are created
+   * afterwards connect to it, whatever addresses they are given.
    *
+   * @defaultValue `undefined`: cluster clients connect to a single-node cluster
    * @example
+   * ```ts
    * servers.cluster = await Cluster.start({ masters: 3, replicas: 1 });
+   * ```
    */
   cluster: StartedCluster | undefined;
   /**
-   * A master with replicas that the test has started, to which all clients that ask sentinels then connect, whatever
-   * addresses and name they are given. Without one, they find a server whose host is the name of the master.
+   * Set this to a replica set that you have started, to test failovers. Sentinel clients that are created afterwards
+   * connect to it, whatever addresses and master name they are given.
    *
+   * @defaultValue `undefined`: Sentinel clients connect to a server named after the master, such as
+   * `servers.at('mymaster')`
    * @example
+   * ```ts
    * servers.replicaSet = await ReplicaSet.start({ replicas: 2 });
+   * ```
    */
   replicaSet: StartedReplicaSet | undefined;
   readonly #engines = new Map<string, Engine>();
   readonly #blank = new Map<Engine, Snapshot>();
-  /** The commands of each engine for in-process clients. Connections that share them also share a name cache. */
+  /**
+   * Each engine's command table for in-process clients. Connections that share a table also share its cache of command
+   * names.
+   */
   readonly #commands = new Map<Engine, CommandsByName>();
-  /** Addresses at which an engine really listens. */
+  /** Addresses at which an engine has a real TCP listener. */
   readonly #listening = new Set<string>();
   #config = new ServersConfig();
   #refusedPath: string | undefined;
-  /** The sockets for clients of each kind. */
+  /** Each engine's socket path, by kind of client. */
   readonly #paths = {
     single: new Map<Engine, string>(),
     cluster: new Map<Engine, string>(),
@@ -113,21 +140,23 @@ export class Servers {
   };
   readonly #entrances = new Map<Engine, Entrance[]>();
   readonly #stopped = new Set<Engine>();
-  /** In a thread of the code under test: the servers are elsewhere. */
+  /** Defined only in a worker thread that the code under test started. The servers then live in the parent thread. */
   readonly #gate = gateOfParent();
 
   /**
-   * Sets which addresses exist and how their servers are configured, replacing the previous call's options. Call it in a
-   * setup file, before clients connect. `reset` keeps these options.
-   * @throws TypeError for an invalid option, or if it would change `databases` of a server that already exists
+   * Sets which addresses accept connections and how their servers are configured. Call it in a setup file, before any
+   * client connects. Each call replaces the options of the previous one, and `reset` keeps them.
    *
+   * @throws TypeError if an option is invalid, or if it would change `databases` for a server that already exists
    * @example
+   * ```ts
    * servers.configure({ addresses: ['localhost:6379'] }); // all other addresses are refused
    * servers.configure({ password: 'secret', databases: 32 });
+   * ```
    */
   configure(options: ServersOptions): void {
     const config = new ServersConfig(options);
-    // Validates everything before anything changes.
+    // Validate all settings before changing anything.
     createEngine(config.settingsFor(''));
     const changes = [...this.#blank.keys()].map((engine) => {
       const [address = ''] = [...this.#engines].find(([, each]) => each === engine) ?? [];
@@ -149,12 +178,16 @@ export class Servers {
   }
 
   /**
-   * The engine for an address; created at the first call.
-   * @throws Error in a thread that the code under test has started
+   * Returns the engine for an address, and creates it on first use. Use it to seed or inspect the data that clients
+   * see.
    *
+   * @param address defaults to `localhost:6379`
+   * @throws Error if you call it in a worker thread that the code under test started
    * @example
-   * servers.at().call('SET', 'greeting', 'hello'); // what `new Redis()` will find
+   * ```ts
+   * servers.at().call('SET', 'greeting', 'hello'); // `new Redis()` sees this key
    * servers.at('redis://cache:6380').call('DBSIZE');
+   * ```
    */
   at(address?: Address): Engine {
     if (this.#gate !== undefined)
@@ -165,7 +198,10 @@ export class Servers {
     return this.#engines.get(place) ?? this.#add(place, createEngine(this.#config.settingsFor(place)));
   }
 
-  /** Uses the same engine for several addresses: the nodes of a cluster. */
+  /**
+   * Makes several addresses share one engine, as the seed nodes of a cluster client do, and returns that engine. An
+   * address that already has an engine keeps it.
+   */
   join(addresses: readonly Address[]): Engine {
     const all = addresses.map(normalizeAddress);
     const existing = all.filter((place) => this.#exists(place));
@@ -177,12 +213,17 @@ export class Servers {
   }
 
   /**
-   * Stops a server, to test what happens without it: connections break, and new ones are refused with ECONNREFUSED. It
-   * keeps its data. For a server of a cluster or a replica set that the test has started, use `kill`.
+   * Stops a server, so that you can test what happens when Redis is down. Its connections are closed, and new ones fail
+   * with `ECONNREFUSED`. The server keeps its data. To stop a node of a `Cluster` or `ReplicaSet`, use the node's
+   * `kill` method instead.
    *
+   * @param address defaults to `localhost:6379`
    * @example
+   * ```ts
    * await servers.stop('redis://cache:6380');
+   * // … check that your code copes …
    * await servers.start('redis://cache:6380');
+   * ```
    */
   async stop(address?: Address): Promise<void> {
     const engine = this.at(address);
@@ -192,20 +233,37 @@ export class Servers {
     await Promise.all(this.#entrancesOf(engine).map((each) => each.close()));
   }
 
-  /** Lets clients connect again to a server that was stopped. */
+  /**
+   * Starts a stopped server again, with the data that it had. Does nothing if the server is running.
+   *
+   * @param address defaults to `localhost:6379`
+   * @example
+   * ```ts
+   * await servers.start('redis://cache:6380');
+   * ```
+   */
   async start(address?: Address): Promise<void> {
     await this.#open(this.at(address));
   }
 
-  /** Adds another way to an engine, which `stop` closes and `start` opens. */
+  /**
+   * Registers a listener of an engine, so that `stop` closes it and `start` reopens it. The setup files use this; tests
+   * rarely need it.
+   */
   async addEntrance(engine: Engine, entrance: Entrance): Promise<void> {
     this.#entrancesOf(engine).push(entrance);
     if (!this.#stopped.has(engine)) await entrance.open();
   }
 
   /**
-   * Resets every server: no data, no scripts, default parameters. Clients stay connected, and stopped servers start. A
-   * cluster or replica set that the test has started keeps its parameters.
+   * Deletes the data and scripts of every server, and restores the settings from `configure`. Clients stay connected,
+   * and stopped servers start again. `servers.cluster` and `servers.replicaSet` are emptied too, but keep their
+   * settings.
+   *
+   * @example
+   * ```ts
+   * afterEach(() => servers.reset());
+   * ```
    */
   reset(): void {
     for (const engine of this.#stopped) void this.#open(engine);
@@ -214,8 +272,9 @@ export class Servers {
   }
 
   /**
-   * Gives up all timers, and the ports of servers without clients. Jest runs many test files in one process: each would stay in
-   * its memory with all modules that it has loaded.
+   * Cancels all timers, and closes the ports of servers that have no clients. tidelock calls this when a Jest test file
+   * ends. Jest runs many files in one process, and each would otherwise stay in memory with all the modules that it
+   * loaded.
    */
   async release(): Promise<void> {
     for (const { core } of this.#blank.keys()) if (core.world instanceof FakeTimerWorld) core.world.end();
@@ -234,7 +293,10 @@ export class Servers {
     return this.#listening.has(normalizeAddress(address));
   }
 
-  /** Whether connections to an address are left alone: it is passed through, or belongs to a started group. @internal */
+  /**
+   * Whether connections to an address bypass the redirection, because it is in `passthrough` or belongs to `cluster` or
+   * `replicaSet`. @internal
+   */
   isReal(address: Address): boolean {
     const place = normalizeAddress(address);
     const nodes = [this.cluster?.nodes, this.replicaSet?.nodes, this.replicaSet?.ioredis().sentinels].flat();
@@ -252,7 +314,10 @@ export class Servers {
     });
   }
 
-  /** The node of `cluster` for a client with these seed addresses that connects to `address`; undefined if refused. @internal */
+  /**
+   * Picks the node of `cluster` that a client with these seed addresses reaches at `address`. Returns undefined if the
+   * connection is refused. @internal
+   */
   findClusterNode(seeds: readonly Address[], address: Address): Node | undefined {
     const { nodes = [] } = this.cluster ?? {};
     const place = normalizeAddress(address);
@@ -274,14 +339,22 @@ export class Servers {
     return (this.#refusedPath ??= socketPath(new RealWorld().randomName(8)));
   }
 
-  /** Options that connect an ioredis client to the server of an address. `via` lists the sentinels that it would ask. */
+  /**
+   * Returns ioredis options that connect a client to the embedded server for an address, without a socket.
+   *
+   * @param via the connection succeeds only if one of these addresses is reachable; for a Sentinel client, pass its
+   * sentinels
+   */
   connect(address: Address, via: readonly Address[] = [address]): SocketlessOptions {
     if (this.#gate !== undefined) return this.#gate.connector('pathTo', address, via);
     const engine = this.at(address);
     return this.#socketless(engine, this.#commandsOf(engine), via);
   }
 
-  /** Opens a connection for a client that has asked for a socket. In a worker thread, returns where to open one. @internal */
+  /**
+   * Opens an in-process connection for a client that asked for a socket. In a worker thread, returns a socket path to
+   * connect to instead. @internal
+   */
   openSocket(options: ConnectOptions): InProcessSocket | { readonly path: string } {
     const address = toAddress(options);
     if (this.#gate !== undefined) return { path: this.pathTo(address) };
@@ -293,7 +366,12 @@ export class Servers {
     );
   }
 
-  /** The same for a cluster client with these addresses; `node` is the address that it is told for its node. */
+  /**
+   * Returns ioredis options that connect a cluster client to an embedded single-node cluster, without a socket.
+   *
+   * @param addresses the client's seed nodes
+   * @param node the address that the cluster reports for its only node
+   */
   connectToCluster(addresses: readonly Address[], node: Node): SocketlessOptions {
     if (this.#gate !== undefined) return this.#gate.connector('pathToCluster', addresses);
     const engine = this.join(addresses);
@@ -309,19 +387,30 @@ export class Servers {
     throw new TypeError('fetch failed', { cause });
   }
 
-  /** The path of a socket that leads to the server of an address, for clients that need one. */
+  /**
+   * Returns the path of a Unix socket (a named pipe on Windows) that connects to the embedded server for an address.
+   * Use it for a client that needs a real socket.
+   *
+   * @param via connections are refused unless one of these addresses is reachable when you call this
+   */
   pathTo(address: Address, via: readonly Address[] = [address]): string {
     if (this.#gate !== undefined) return this.#gate.path('pathTo', address, via);
     return this.isReachable(via) ? this.#socketOf(this.at(address), 'single') : this.refusedPath;
   }
 
-  /** The same for a cluster client with these addresses. */
+  /**
+   * Returns the path of a socket that connects a cluster client with these seed nodes to an embedded single-node
+   * cluster.
+   */
   pathToCluster(addresses: readonly Address[]): string {
     if (this.#gate !== undefined) return this.#gate.path('pathToCluster', addresses);
     return this.isReachable(addresses) ? this.#socketOf(this.join(addresses), 'cluster') : this.refusedPath;
   }
 
-  /** The same for a client that asks sentinels for the master of this name. */
+  /**
+   * Returns the path of a socket for a Sentinel client. The server behind it acts as both the sentinel and the master
+   * called `name`.
+   */
   pathToSentinel(name: string, sentinels: readonly Address[] = [{ host: name }]): string {
     if (this.#gate !== undefined) return this.#gate.path('pathToSentinel', name, sentinels);
     return this.isReachable(sentinels)
@@ -346,7 +435,7 @@ export class Servers {
     });
   }
 
-  /** The path of the one socket that an engine has for clients of this kind. */
+  /** Returns the path of the engine's socket for this kind of client, and opens the socket on first use. */
   #socketOf(engine: Engine, kind: keyof typeof COMMANDS): string {
     const known = this.#paths[kind].get(engine);
     if (known !== undefined) return known;
@@ -377,7 +466,10 @@ function createEngine(settings: ServerSettings): Engine {
   return new Engine({ world: new FakeTimerWorld(haveTestsEnded), ...optionsOfTests(), ...settings });
 }
 
-/** Removes data and scripts; replicas follow their master. */
+/**
+ * Flushes a node's scripts, and on a master also its data and functions. Replicas get those flushes through
+ * replication.
+ */
 function empty({ isRunning, engine }: StartedNode): void {
   if (!isRunning) return;
   engine.call('SCRIPT', 'FLUSH');
@@ -390,7 +482,19 @@ function empty({ isRunning, engine }: StartedNode): void {
 const KEY = Symbol.for('tidelock.servers');
 const home = globalThis as { [KEY]?: Servers };
 
-/** The servers of this process, or of this test file if the test runner gives each file its own globals. */
+/**
+ * The embedded servers that Redis clients connect to. They are shared by the whole process, or by one test file if the
+ * test runner isolates files.
+ *
+ * @example
+ * ```ts
+ * import { servers } from 'tidelock/register';
+ *
+ * servers.at().call('SET', 'greeting', 'hello'); // seed localhost:6379
+ * await servers.stop(); // simulate an outage
+ * servers.reset(); // start again, without data
+ * ```
+ */
 export const servers: Servers = (home[KEY] ??= releasedAfterTests(new Servers()));
 
 function releasedAfterTests(created: Servers): Servers {

@@ -1,6 +1,6 @@
 /**
- * What the set-up files of vitest and Jest do: each test file gets a server, which the code under test finds by `REDIS_URL`,
- * and each test's changes are undone after it.
+ * The shared implementation of `tidelock/vitest` and `tidelock/jest`. Each test file gets a server whose URL is in
+ * `REDIS_URL`, and each test's changes are rolled back afterwards.
  */
 import { type AddressInfo, createServer } from 'node:net';
 import { type ByteString, toText } from '../base/bytes.ts';
@@ -11,13 +11,13 @@ import { usesUpstash } from '../upstash/environment.ts';
 import { serveUpstash } from '../upstash/test-hook.ts';
 import type { Servers } from './servers.ts';
 
-/** The functions that a test runner provides for set-up files. */
+/** The lifecycle hooks that a test runner provides to setup files. */
 export interface Hooks {
   beforeEach(hook: () => void): void;
   afterEach(hook: () => void): void;
 }
 
-/** An address that no configuration uses. */
+/** The host name under which the test file's engine is registered. No real configuration uses it. */
 const TEST_SERVER = 'server-of-tests';
 
 /** The engine of the test server. */
@@ -26,9 +26,9 @@ export function engineOfTests(servers: Servers): Engine {
 }
 
 /**
- * Starts the server on a free port of this machine and sets `REDIS_URL` in `environment`, and Upstash's variables if the
- * project uses it. Data that `beforeAll` has written is there in every test of its block; the changes of a test are undone
- * after it. With `isSynchronous`, the variables are set before this function returns its promise.
+ * Starts the server on a free local port and sets `REDIS_URL` in `environment`, plus Upstash's variables if the project
+ * uses Upstash. Each test's changes are rolled back afterwards, while data written in `beforeAll` stays. With
+ * `isSynchronous`, the variables are set before this function returns its promise.
  */
 export async function serveTests(
   servers: Servers,
@@ -70,7 +70,10 @@ export async function serveTests(
   ]);
 }
 
-/** Node binds synchronously only if it is given no host. The probe is closed before it can accept anything. */
+/**
+ * Finds a free port synchronously. Node only binds synchronously when it is given no host. The probe is closed before
+ * it can accept a connection.
+ */
 function findFreePort(): number {
   const probe = createServer().listen({ port: 0, exclusive: true });
   const { port } = probe.address() as AddressInfo;

@@ -12,7 +12,7 @@ import { identifyCaller } from './connect-caller.ts';
 import { mainGlobal, oncePerProcess } from './realm.ts';
 import { findRegistration, type Router } from './registration.ts';
 
-/** Opens the connection that a client has asked for, or says where to open it instead. */
+/** Opens the connection that a client asked for, or returns the address to connect to instead. */
 export type Route = (options: ConnectOptions) => Duplex | ConnectOptions;
 
 /** A socket option that holds a `Route`. It works without `tidelock/register`. */
@@ -66,7 +66,7 @@ function readArguments([first, second]: readonly unknown[]): SocketOptions {
   return { port: Number(first), host: typeof second === 'string' ? second : undefined };
 }
 
-/** The error of a stopped server would name our unix socket. */
+/** Rewrites a connection error to show the address that the client asked for, instead of our internal Unix socket. */
 function nameRequestedAddress(error: NodeJS.ErrnoException, options: ConnectOptions): void {
   if (error.syscall !== 'connect' || !(error.code === 'ECONNREFUSED' || error.code === 'ENOENT')) return;
   const refusal = connectionRefused(options);
@@ -98,7 +98,10 @@ function mayConnect(options: ConnectOptions, servers: Router): boolean {
   return servers.isReal(address) || servers.listensAt(address) || isServedByThisProcess(address);
 }
 
-/** A server that the test has opened itself, as with `engine.listen()`, holds nobody's real data. */
+/**
+ * Whether this process itself listens at the address, as with `engine.listen()`. Such a server holds no real data, so
+ * it is safe to use.
+ */
 function isServedByThisProcess(address: Address): boolean {
   const { _getActiveHandles } = mainGlobal.process as { _getActiveHandles?: () => readonly unknown[] };
   return (_getActiveHandles?.() ?? []).some((handle) => {

@@ -1,5 +1,6 @@
 /**
- * A unix socket (or a named pipe) for clients that need one. It is removed when the process ends.
+ * Serves an engine on a Unix socket (a named pipe on Windows), for clients that need one. The socket is removed when
+ * the process exits.
  */
 import { rmSync } from 'node:fs';
 import type { Server } from 'node:net';
@@ -12,20 +13,20 @@ import { closed, listenAt } from '../server/listener.ts';
 import { mainGlobal, oncePerProcess } from './realm.ts';
 
 /**
- * The server shares its thread with its clients, so it accepts none until they have all called `connect`. A unix socket fails
- * with EAGAIN once its backlog is full. The system lowers this number to its own limit.
+ * The server shares a thread with its clients, so it can't accept any until they have all called `connect`, and a Unix
+ * socket fails with EAGAIN once its backlog is full. The operating system lowers this number to its own limit.
  */
 const BACKLOG = 65_535;
 
-/** A way to a server from outside: it can be closed, and opened again at the same place. */
+/** A listener of a server, such as a port or a Unix socket, that can be closed and reopened at the same address. */
 export interface Entrance {
-  /** Is open when the call returns. */
+  /** Starts listening. */
   open(): Promise<void>;
-  /** Also breaks its connections. */
+  /** Stops listening, and closes the listener's connections. */
   close(): Promise<void>;
 }
 
-/** A socket for clients with these `commands`; not open yet. */
+/** Creates a socket listener that serves `commands`. Call `open` to start it. */
 export function localSocket(
   core: Core,
   commands: CommandsByName,
@@ -49,7 +50,7 @@ export function localSocket(
   };
 }
 
-/** A free path for a socket, which is removed when the process ends. */
+/** Returns an unused socket path. If it is a file, it is removed when the process exits. */
 export function socketPath(random: string, platform: NodeJS.Platform = process.platform): string {
   const name = `tidelock-${random}`;
   if (platform === 'linux') return `\0${name}`;
@@ -59,7 +60,7 @@ export function socketPath(random: string, platform: NodeJS.Platform = process.p
   return path;
 }
 
-/** Listens on the real process, because Jest's copy of it never emits `exit`. */
+/** Returns a set of files to delete on exit. Listens on the real `process`, because Jest's copy never emits `exit`. */
 function removeAtExit(): Set<string> {
   const paths = new Set<string>();
   mainGlobal.process.once('exit', () => {

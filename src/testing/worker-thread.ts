@@ -1,6 +1,7 @@
 /**
- * A program under test may have threads: their clients connect to the servers of the thread that has started them, through a
- * gate that it opens then. Where a test runner gives each file a thread, files have servers of their own.
+ * Connects the clients in worker threads to the embedded servers of the thread that started them. The parent opens a
+ * socket for this, called the gate, when it starts its first worker. If the test runner itself gives each file a
+ * thread, each file keeps its own servers.
  */
 import { createRequire, syncBuiltinESMExports } from 'node:module';
 import { connect, createServer, type Socket } from 'node:net';
@@ -18,21 +19,24 @@ import { mainGlobal, oncePerProcess } from './realm.ts';
 import { findRegistration } from './registration.ts';
 import { socketPath } from './unix-socket.ts';
 
-/** The sockets that lead to the servers. */
+/** The methods of `Servers` that return socket paths. */
 export interface Paths {
   pathTo(address: Address, via?: readonly Address[]): string;
   pathToCluster(addresses: readonly Address[]): string;
   pathToSentinel(name: string, sentinels?: readonly Address[]): string;
 }
 
-/** Which socket a client wants: a method of `Paths`, and its arguments. */
+/** A worker's request for a socket: the name of a `Paths` method, followed by its arguments. */
 type Way = { readonly [Name in keyof Paths]: readonly [Name, ...Parameters<Paths[Name]>] }[keyof Paths];
 
-/** What a thread knows of the one that has started it. */
+/** The environment data that a parent thread passes to its workers. */
 interface Parent {
   readonly path: string;
   readonly threadId: number;
-  /** vitest says so to its own threads, which are not started by the code under test. */
+  /**
+   * The parent's `VITEST` variable. Vitest sets it for its own pool threads, so a different value marks a thread that
+   * Vitest started.
+   */
   readonly vitest: string | undefined;
 }
 
@@ -86,7 +90,7 @@ function withPreload(thread: typeof Worker): typeof Worker {
       try {
         return start(process.execArgv);
       } catch (error) {
-        // It names the flags that only a process can have; they hold for its threads anyway.
+        // The error lists the flags that are only valid for a process. They apply to its threads anyway, so drop them.
         const { code, message } = error as NodeJS.ErrnoException;
         if (code !== 'ERR_WORKER_INVALID_EXEC_ARGV') throw error;
         return start(process.execArgv.filter((flag) => !message.includes(flag)));
@@ -95,7 +99,9 @@ function withPreload(thread: typeof Worker): typeof Worker {
   });
 }
 
-/** The first line says where the client wants to go; what follows is for the server. */
+/**
+ * Handles a connection from a worker. Its first line says which server it wants, and the rest is piped to that server.
+ */
 function admit(client: Socket, paths: Paths): void {
   client.unref().once('data', (first) => {
     const end = first.indexOf(END_OF_WAY);
@@ -114,7 +120,7 @@ function admit(client: Socket, paths: Paths): void {
   });
 }
 
-/** Where one ends, the other does. */
+/** Pipes two sockets into each other. When either closes, the other is destroyed. */
 function join(one: Socket, other: Socket): void {
   for (const [from, to] of [
     [one, other],
@@ -126,7 +132,7 @@ function join(one: Socket, other: Socket): void {
       .pipe(to);
 }
 
-/** The way to the servers of the thread that has started this one. */
+/** A worker thread's access to the embedded servers of its parent thread. */
 export class ThreadGate {
   readonly #path: string;
   readonly #paths = new Map<string, string>();
@@ -135,7 +141,7 @@ export class ThreadGate {
     this.#path = path;
   }
 
-  /** Options for ioredis. */
+  /** Returns ioredis options that connect through the gate. */
   connector(...way: Way): SocketlessOptions {
     const open = (): Socket => this.#open(way);
     return {
@@ -158,7 +164,10 @@ export class ThreadGate {
     };
   }
 
-  /** A socket of this thread, for clients that need a path. */
+  /**
+   * Opens a local socket that forwards to the gate, and returns its path. This is for clients that can only connect to
+   * a path.
+   */
   path(...way: Way): string {
     const key = JSON.stringify(way);
     const known = this.#paths.get(key);
@@ -178,7 +187,7 @@ export class ThreadGate {
   }
 }
 
-/** Undefined where this thread has servers of its own. */
+/** Returns the gate to the parent thread's servers, or undefined if this thread has its own servers. */
 export function gateOfParent(): ThreadGate | undefined {
   const parent = getEnvironmentData(KEY) as unknown as Parent | undefined;
   if (parent === undefined || parent.threadId === threadId) return undefined;

@@ -10,7 +10,7 @@ export function isLoopback(host: string): boolean {
   return LOOPBACK.test(host);
 }
 
-/** Returns the check for each request, which throws a RestError. */
+/** Returns a function that checks a request, and throws a RestError if access is denied. */
 export function accessCheck(core: Core, token: string | undefined): (request: IncomingMessage) => void {
   return (request) => {
     const { origin, 'sec-fetch-site': site = 'none', host = '' } = request.headers;

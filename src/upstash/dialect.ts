@@ -1,4 +1,7 @@
-/** Where Upstash's commands differ from those of Redis: what REST doesn't allow, what it adds, and what tidelock lacks. */
+/**
+ * Translates between Upstash's commands and Redis's: commands that REST forbids, Upstash's extensions, and those that
+ * tidelock lacks.
+ */
 import { type ByteString, bytes } from '../base/bytes.ts';
 import { oneLine } from '../base/error-reply.ts';
 import { ErrorReply, type Reply } from '../base/reply.ts';
@@ -9,7 +12,7 @@ type Words = readonly ByteString[];
 /** Runs commands in order on one connection, and returns a reply for each. */
 export type Send = (commands: readonly Words[]) => Promise<readonly Reply[]>;
 
-/** A command in Redis's terms, and how its reply is turned into Upstash's. */
+/** The Redis command to run for an Upstash command, and optionally a function that converts its reply. */
 export interface Translation {
   readonly argv: Words;
   readonly finish?: (reply: Reply, send: Send) => Reply | Promise<Reply>;
@@ -39,7 +42,7 @@ const DIFFERENCES = new Map<string, (argv: Words) => Translation | undefined>([
     'copy',
     (argv) => (argv[1] === argv[2] && (argv.length === 3 || argv.length === 4) ? constant(0) : undefined),
   ],
-  // Upstash trims exactly, even if it may approximate.
+  // Upstash trims exactly, even when `~` allows it to approximate.
   [
     'xtrim',
     (argv) => (argv.length === 5 && argv[3] === '~' ? { argv: argv.with(3, bytes('=')) } : undefined),
@@ -53,7 +56,7 @@ const DIFFERENCES = new Map<string, (argv: Words) => Translation | undefined>([
   ],
 ]);
 
-/** Translates a command, or returns the error that it gets instead of running. */
+/** Translates a command to its Redis form, or returns an error reply if it isn't allowed or supported. */
 export function translate(command: RestCommand): Translation | ErrorReply {
   if (command instanceof ErrorReply) return command;
   const name = wordAt(command, 0);
@@ -78,7 +81,7 @@ function isAllowed(name: string, argv: Words): boolean {
   return !options.slice(0, options.indexOf('streams')).includes('block');
 }
 
-/** With WITHTYPE, the list alternates keys and their types. */
+/** Implements Upstash's `SCAN … WITHTYPE`, whose reply alternates keys and their types. */
 function translateScan(argv: Words): Translation {
   const at = argv.findIndex((_, i) => i >= 2 && i % 2 === 0 && wordAt(argv, i) === 'withtype');
   if (at < 0) return { argv };

@@ -7,7 +7,7 @@ type Environment = Readonly<Record<string, string | undefined>>;
 /** pnpm links every package of a workspace into `.pnpm/node_modules`. */
 const SDK_PATHS = ['@upstash/redis', '@vercel/kv', '.pnpm/node_modules/@upstash/redis'];
 
-/** The URLs that are set. */
+/** Returns the Upstash URLs that are set in the environment. */
 export function upstashUrls({ UPSTASH_REDIS_REST_URL, KV_REST_API_URL }: Environment): readonly string[] {
   return [UPSTASH_REDIS_REST_URL, KV_REST_API_URL].flatMap((url) => url || []);
 }

@@ -72,7 +72,9 @@ export async function listenHttp(core: Core, options: ListenOptions): Promise<Se
 interface Site {
   readonly core: Core;
   readonly checkAccess: (request: IncomingMessage) => void;
-  /** A request leaves no state in its session, and creating one costs more than most commands. */
+  /**
+   * Sessions kept for reuse. A request leaves no state in its session, and creating one costs more than most commands.
+   */
   readonly idleSessions: Send[];
 }
 

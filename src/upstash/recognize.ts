@@ -1,10 +1,12 @@
-/** Tells requests to Upstash Redis from all other calls of `fetch`, without reading their bodies. */
+/** Distinguishes requests to Upstash Redis from all other `fetch` calls, without reading their bodies. */
 import { upstashUrls } from './environment.ts';
 
 /** The hosts of databases. Upstash's other products (QStash, Vector, Search) share the domain. */
 const DATABASE_HOST = /^(?!qstash[.-]|.*-(vector|search)\.).*\.(upstash\.io|kv\.vercel-storage\.com)$/;
 
-/** The URL of a request if it goes to a database, by its host, the environment or the SDK's headers. */
+/**
+ * Returns a request's URL if its host, the environment or the SDK's headers show that it goes to an Upstash database.
+ */
 export function upstashUrlOf(
   [input, init]: Parameters<typeof fetch>,
   environment: Readonly<Record<string, string | undefined>>,

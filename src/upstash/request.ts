@@ -1,4 +1,7 @@
-/** Parses a request of Upstash's REST protocol into Redis commands. It knows neither sockets nor the engine. */
+/**
+ * Parses a request in Upstash's REST protocol into Redis commands. This module is independent of sockets and the
+ * engine.
+ */
 import { type ByteString, bytes, fromBuffer, fromText } from '../base/bytes.ts';
 import { ErrorReply } from '../base/reply.ts';
 
@@ -19,12 +22,12 @@ export const tooLarge = (): RestError => new RestError(413, 'ERR max request siz
 export interface RestRequest {
   /** The path and the query, still percent-encoded. */
   readonly target: string;
-  /** By lower-case name. */
+  /** Keyed by lower-case header name. */
   readonly headers: Readonly<Record<string, string | readonly string[] | undefined>>;
   readonly body: Buffer;
 }
 
-/** A command's name and arguments, or the error that it gets instead of running. */
+/** A command's name and arguments, or the error reply for a command that couldn't be parsed. */
 export type RestCommand = readonly ByteString[] | ErrorReply;
 export type ReplyFormat = 'json' | 'base64' | 'resp2';
 
@@ -68,7 +71,7 @@ export function parseRequest({ target, headers, body }: RestRequest): RestCall {
   return isStream ? { kind: 'stream', argv: command } : { kind: 'command', commands: [command], format };
 }
 
-/** The path without a trailing slash, and the query. */
+/** Splits a request target into the path, without a trailing slash, and the query. */
 export function splitTarget(target: string): readonly [path: string, query: string] {
   const at = target.indexOf('?');
   const path = at < 0 ? target : target.slice(0, at);

@@ -63,7 +63,7 @@ export function batchResponse(replies: readonly Reply[], format: ReplyFormat): R
 export function streamEvent(reply: Reply): string {
   if (reply instanceof Sequence) return reply.replies.map(streamEvent).join('');
   const words = reply instanceof Push ? reply.items : [reply instanceof Status ? reply.text : reply];
-  // MONITOR's confirmation is in quotes.
+  // Upstash sends MONITOR's confirmation in quotes.
   const text = words.length === 1 && words[0] === 'OK' ? '"OK"' : toText(words.join(',') as ByteString);
   return `data: ${text.replace(/\r\n?|\n/g, '\ndata: ')}\n\n`;
 }
@@ -80,7 +80,7 @@ function respResponse(status: number, replies: readonly Reply[]): RestResponse {
 
 function envelope(reply: Reply, format: ReplyFormat): string {
   if (reply instanceof ErrorReply) return toJson(reply, format);
-  // The SDK decodes a nested "OK", so only a whole result is exempt from base64.
+  // The SDK base64-decodes a nested "OK", so only a top-level "OK" is sent unencoded.
   const isOk = reply instanceof Status && reply.text === 'OK';
   return `{"result":${isOk ? '"OK"' : toJson(reply, format)}}`;
 }

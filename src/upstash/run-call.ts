@@ -29,7 +29,10 @@ export async function runCall(
   return kind === 'command' ? commandResponse(replies[0] ?? null, format) : batchResponse(replies, format);
 }
 
-/** Returns a single error if the transaction is discarded. The first one says why, whereas EXECABORT doesn't. */
+/**
+ * Runs requests in MULTI/EXEC. If the transaction is discarded, returns the first error, which gives the reason that
+ * EXECABORT omits.
+ */
 async function transact(requests: Parameters<Send>[0], send: Send): Promise<readonly Reply[] | ErrorReply> {
   const replies = await send([MULTI, ...requests, EXEC]);
   return replies.find(isError) ?? (replies.at(-1) as readonly Reply[]);

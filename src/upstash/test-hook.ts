@@ -19,11 +19,11 @@ interface Servers {
 
 type Environment = Record<string, string | undefined>;
 
-/** Stands for the default address. It can never resolve, so a request that escapes the hook fails. */
+/** The URL that represents the default server. It can never resolve, so a request that escapes the hook fails. */
 const PLACEHOLDER_URL = 'http://tidelock.invalid';
 
 interface Routing {
-  /** Whether local servers are replaced too, like all others. */
+  /** Whether requests to loopback addresses are redirected too. */
   readonly replacesLocal?: boolean;
   /** The address that replaces all remote hosts. By default, each host has its own engine. */
   readonly remote?: Address;
@@ -73,7 +73,10 @@ function hookFetch(servers: Servers, environment: Environment, routing: Routing)
   globalThis.fetch = Object.assign(fetch, { [HOOK]: state });
 }
 
-/** A URL without a port leads to the same engine as `rediss://host:6379`, as it does at Upstash. */
+/**
+ * Returns the embedded server's address for a URL, or undefined to let the request through. As at Upstash, a URL
+ * without a port has the same data as `rediss://host:6379`.
+ */
 function route(servers: Servers, url: URL, { replacesLocal, remote }: Routing): Address | undefined {
   if (url.origin === PLACEHOLDER_URL) return {};
   const address = { host: url.hostname, ...(url.port !== '' && { port: Number(url.port) }) };
