@@ -1,4 +1,4 @@
-/** tidelock: Redis Lua scripting and distributed locks for Node, with the server in the box. */
+/** An embedded Redis for Node.js: a single server, a cluster or a Sentinel setup inside your process. */
 
 export type { ScriptLimits } from './base/script-call.ts';
 export type { Compat, CompatServer } from './compat/compat.ts';

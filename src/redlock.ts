@@ -1,6 +1,8 @@
 /**
- * tidelock/redlock: locks on a quorum of Redis instances, embedded and remote. Only this file connects the locks with
- * the client libraries.
+ * Distributed locks on one Redis server or on a quorum of several: the Redlock algorithm with fencing tokens.
+ *
+ * This is the only file that connects the locks to the client libraries. It is long because it contains the
+ * documentation of the public API.
  */
 import { type LockClient, toInstance, toInstances } from './client/to-instance.ts';
 import { RedisFence, type RedisFenceOptions } from './redlock/fence/redis-fence.ts';
@@ -84,39 +86,59 @@ export {
 } from './redlock/telemetry/open-telemetry.ts';
 export type { LockCallback } from './redlock/using.ts';
 
-/** Options of the calls that don't wait for a lock. */
+/** Options for `tryAcquire` and `tryUsing`, which don't wait for the lock. */
 export type TryOptions = Omit<LockOptions, 'waitMs' | 'retry'>;
 
-/** Options of `adopt`. `ttlMs` defaults to the TTL with which the sender acquired the lock. */
+/** Options for `adopt`. Here, `ttlMs` defaults to the TTL with which the sender acquired the lock. */
 export type AdoptOptions = Pick<LockOptions, 'ttlMs' | 'waitMs' | 'label' | 'maxHoldMs' | 'signal'>;
 
-/** Options of `close`. */
+/** Options for `close`. */
 export interface CloseOptions {
-  /** How long running callbacks keep their locks, ms. Default 10,000. */
+  /**
+   * How long running callbacks may keep their locks before these are released anyway, in milliseconds.
+   * @defaultValue `10_000`
+   */
   readonly timeoutMs?: number;
 }
 
 const HOLDING = ['ttlMs', 'label', 'maxHoldMs', 'signal'] as const;
 
 /**
- * Distributed locks on one Redis or on a quorum of several: the Redlock algorithm, with fencing tokens, a grace period
- * after restarts and failovers, and a signal that tells the holder when its lock is lost.
+ * Distributed locks on one Redis server or on a quorum of several. Create one `Redlock` per process and reuse it.
  *
- * No lock can ensure that its holder notices the deadline before its next write, because a process can be paused between a
- * check and a write. Use the fencing token where that matters.
+ * It implements the Redlock algorithm, and adds fencing tokens, a grace period after restarts and failovers, and an
+ * `AbortSignal` that tells the holder when its lock is lost.
+ *
+ * Your process can be paused between checking a lock and writing, so no lock alone can rule out a late write. Where
+ * that matters, have the resource check the fencing token: see {@link redisFence} and {@link SqlFence}.
  *
  * @example
- * const locks = new Redlock([new Redis(process.env.REDIS_URL)]);
- * await locks.using('orders:42', async (lock) => { … }); // renews the lock, and releases it
+ * ```ts
+ * import { Redis } from 'ioredis';
+ * import { Redlock } from 'tidelock/redlock';
+ *
+ * const redis = new Redis('redis://localhost:6379');
+ * const locks = new Redlock([redis]);
+ *
+ * await locks.using('orders:42', async (lock) => {
+ *   await charge(42, { signal: lock.signal }); // the signal aborts if the lock is lost
+ * });
+ * ```
  */
 export class Redlock {
   readonly #locks: QuorumLocks;
 
   /**
-   * @param clients each has one vote: embedded engines and remote clients in any combination. `close` does not close
-   * them, only what the locks have opened themselves
-   * @throws RangeError for options out of bounds, a quorum below a majority, or a duplicate client
-   * @throws TypeError for an object that is not a supported client
+   * @param clients One client for each independent Redis server. With several, a lock needs a majority of them. You can
+   * mix client libraries. `close()` leaves your clients open.
+   * @param options Settings for the quorum, and defaults for every lock.
+   * @throws RangeError if an option is out of range, `quorum` is less than a majority, or a server is listed twice.
+   * @throws TypeError if a client isn't supported, or an option is unknown.
+   * @example
+   * ```ts
+   * const urls = ['redis://cache-a:6379', 'redis://cache-b:6379', 'redis://cache-c:6379'];
+   * const locks = new Redlock(urls.map((url) => new Redis(url)), { ttlMs: 30_000 });
+   * ```
    */
   constructor(clients: readonly LockClient[], options: RedlockOptions = {}) {
     if (!Array.isArray(clients))
@@ -130,39 +152,51 @@ export class Redlock {
     );
   }
 
-  /** The sizes of the quorum. */
+  /** The number of servers, how many of them must grant a lock, and how many may fail. */
   get quorum(): Quorum {
     return this.#locks.quorum;
   }
 
-  /** Counts of rounds, grants, refusals, extensions, losses and releases so far, and of locks that are held now. */
+  /** Totals of rounds, grants, refusals, extensions, losses and releases, and the number of locks held right now. */
   get counters(): LockCounters {
     return this.#locks.counters;
   }
 
-  /** Names of the instances, as they appear in verdicts. */
+  /** The names of the servers as they appear in errors and events, such as `cache:6379`. */
   get instances(): readonly string[] {
     return this.#locks.instances;
   }
 
   /**
-   * Acquires a lock on one or several resources, all of them or none; waits for it up to `waitMs`. Callers of the same
-   * Redlock object get a resource in the order in which they came. Options select the kind of lock: a mutex by default,
-   * `shared` for readers, `permits` for a semaphore, `reentrant` inside of `using`.
+   * Acquires a lock, waiting up to `waitMs` for it. You must extend and release the lock yourself;
+   * {@link Redlock.using} does both for you.
    *
+   * The lock is a mutex unless you pass `shared` (a read lock) or `permits` (a semaphore). Callers that use the same
+   * `Redlock` get a resource in the order of their calls.
+   *
+   * @param resources The name to lock, or up to 256 names. You get all of them or none.
+   * @param options Options for this lock, or a number, which is the TTL in milliseconds.
+   * @param more Further options, if `options` is a number.
+   * @throws {@link LockUnavailable} if the lock isn't acquired in time. `error.isContention` is true if someone else
+   * holds it, and false for an outage.
+   * @throws The reason of `options.signal`, if that aborts. Anything granted so far is released.
+   * @throws RangeError or TypeError if a name or an option is invalid.
    * @example
-   * await using lock = await locks.acquire(['account:1', 'account:2'], { ttlMs: 5_000, waitMs: 1_000 });
-   * @throws LockUnavailable if the lock cannot be acquired in time, with the answer of each instance
-   * @throws the signal's reason when `signal` aborts; the instances then release the request
-   * @param options a number is the TTL, ms, as in other libraries; other options may follow it
-   * @throws RangeError, TypeError for resources and options out of bounds
+   * ```ts
+   * const lock = await locks.acquire(['account:1', 'account:2'], { ttlMs: 5_000, waitMs: 1_000 });
+   * try {
+   *   await moveMoney(1, 2);
+   * } finally {
+   *   await lock.release();
+   * }
+   * ```
    */
   acquire(
     resources: string | readonly string[],
     options?: LockOptions | number,
     more?: LockOptions,
   ): Promise<Lock> {
-    // Not async: that would put a second promise around the first.
+    // This method isn't async, because that would wrap the promise in a second one.
     try {
       return this.#locks.acquire(resources, lockOptionsOf(options, more));
     } catch (error) {
@@ -171,12 +205,22 @@ export class Redlock {
   }
 
   /**
-   * Acquires a lock without waiting. Resolves to undefined only if someone else holds it.
+   * Acquires a lock without waiting for it.
    *
+   * @param resources The name to lock, or up to 256 names. You get all of them or none.
+   * @param options Options for this lock, or a number, which is the TTL in milliseconds.
+   * @returns The lock, or `undefined` if someone else holds it. An outage is never reported as `undefined`.
+   * @throws {@link LockUnavailable} if Redis is down, rejects the request, or is in its grace period after a restart.
    * @example
+   * ```ts
    * const lock = await locks.tryAcquire('nightly-report');
-   * if (lock === undefined) return; // another process has it
-   * @throws LockUnavailable if Redis is down, refuses the request, or is in its grace period
+   * if (lock === undefined) return; // another process holds it
+   * try {
+   *   await buildReport();
+   * } finally {
+   *   await lock.release();
+   * }
+   * ```
    */
   async tryAcquire(
     resources: string | readonly string[],
@@ -186,16 +230,23 @@ export class Redlock {
   }
 
   /**
-   * Runs a callback under a lock, which is renewed for as long as the callback takes and then released. Returns the
-   * callback's result or throws its error. If the lock is lost, `lock.signal` aborts, and the callback has one second to
-   * stop before `using` rejects.
+   * Acquires a lock, renews it while your callback runs, and then releases it.
    *
+   * If the lock is lost, `lock.signal` aborts, and your callback has one second to stop before `using` rejects. Before
+   * the callback, you can pass options, a TTL in milliseconds, or both.
+   *
+   * @param resources The name to lock, or up to 256 names. You get all of them or none.
+   * @returns The callback's result.
+   * @throws {@link LockUnavailable} if the lock isn't acquired within `waitMs`.
+   * @throws {@link LockLost} if the lock is lost before the callback finishes.
+   * @throws Whatever the callback throws. If the lock was lost too, the `LockLost` is added as the error's `cause`.
    * @example
-   * const sum = await locks.using('orders:42', { ttlMs: 5_000 }, async (lock) => {
-   *   const order = await load({ signal: lock.signal });
+   * ```ts
+   * const receipt = await locks.using('orders:42', { ttlMs: 5_000 }, async (lock) => {
+   *   const order = await loadOrder(42, { signal: lock.signal });
    *   return charge(order, lock.token);
    * });
-   * @throws LockLost if the lock was lost before the callback finished, and as `acquire`
+   * ```
    */
   using<T>(resources: string | readonly string[], callback: LockCallback<T>): Promise<T>;
   using<T>(
@@ -219,11 +270,16 @@ export class Redlock {
   }
 
   /**
-   * As `using`, but skips the callback if someone else holds the lock.
+   * Like {@link Redlock.using}, but skips the callback instead of waiting if someone else holds the lock.
    *
+   * @returns `{ ran: true, value }` with the callback's result, or `{ ran: false }`.
+   * @throws {@link LockUnavailable} if Redis is down, rejects the request, or is in its grace period after a restart.
+   * @throws {@link LockLost} if the lock is lost before the callback finishes.
    * @example
+   * ```ts
    * const { ran } = await locks.tryUsing('rebuild-index', rebuildIndex);
-   * @throws LockUnavailable for an outage, as `tryAcquire`; LockLost as `using`
+   * if (!ran) console.log('another process is rebuilding the index');
+   * ```
    */
   tryUsing<T>(resources: string | readonly string[], callback: LockCallback<T>): Promise<Outcome<T>>;
   tryUsing<T>(
@@ -241,15 +297,23 @@ export class Redlock {
   }
 
   /**
-   * Runs a periodic job on one process per period. Call it from every process's scheduler: the first call of a period runs
-   * the callback under the lock `name`, and the others are skipped. So is a call while the previous run is still going on.
+   * Runs a cron job or another periodic job on only one process per period.
    *
-   * A call may be a quarter of a period early or late without losing its turn. A run uses up its period even if the
+   * Call it from the scheduler of every process. The first call in a period runs the callback under the lock `name`,
+   * and the others are skipped. A call is also skipped while the previous run is still in progress.
+   *
+   * A call may be a quarter of a period early or late without being skipped. A run uses up its period even if the
    * callback throws or its process dies.
    *
+   * @returns `{ ran: true, value }` with the callback's result, or `{ ran: false }`.
+   * @throws {@link LockUnavailable} if Redis is down, rejects the request, or is in its grace period after a restart.
+   * @throws {@link LockLost} if the lock is lost before the callback finishes.
    * @example
-   * cron.schedule('0 * * * *', () => locks.runOnce('hourly-report', { periodMs: 3_600_000 }, buildReport));
-   * @throws LockUnavailable for an outage, as `tryAcquire`; LockLost as `using`
+   * ```ts
+   * cron.schedule('0 * * * *', async () => {
+   *   await locks.runOnce('hourly-report', { periodMs: 3_600_000 }, buildReport);
+   * });
+   * ```
    */
   async runOnce<T>(name: string, options: RunOnceOptions, callback: LockCallback<T>): Promise<Outcome<T>> {
     if (typeof options !== 'object' || options === null)
@@ -259,16 +323,20 @@ export class Redlock {
   }
 
   /**
-   * Takes part in a leader election until you resign or close the locks. The callback is called whenever this process
-   * becomes the leader. When it loses the lead, `lock.signal` aborts; once the callback has stopped, the process campaigns
-   * again. A callback that returns stays the leader, and one that throws steps down.
+   * Joins a leader election, and stays in it until you call `resign()` or close the locks.
    *
+   * The callback runs each time this process becomes the leader. If the process loses the leadership, `lock.signal`
+   * aborts, and the process campaigns again once the callback has stopped. If the callback returns, the process remains
+   * the leader. If it throws, the process steps down.
+   *
+   * @throws RangeError or TypeError if an argument is invalid.
    * @example
+   * ```ts
    * const election = locks.elect('scheduler', async ({ signal }) => {
    *   while (!signal.aborted) await dispatchDueJobs({ signal });
    * });
    * process.once('SIGTERM', () => election.resign());
-   * @throws RangeError, TypeError for invalid arguments
+   * ```
    */
   elect(name: string, callback: LockCallback<unknown>, options: ElectOptions = {}): Election {
     checkedNames(options, ['onError', ...HOLDING], 'elect');
@@ -276,14 +344,21 @@ export class Redlock {
   }
 
   /**
-   * Takes over a lock that another process has handed on with `lock.transfer()`. It gets a new fencing token. With a
-   * callback, the lock is renewed and released as by `using`.
+   * Takes over a lock that another process has handed over with {@link Lock.transfer}. The lock gets a new, larger
+   * fencing token.
    *
+   * With a callback, the lock is renewed and released as in {@link Redlock.using}. Without one, `adopt` resolves to the
+   * lock.
+   *
+   * @param ticket The string that `lock.transfer()` returned. A ticket can be adopted only once.
+   * @throws {@link LockLost} if the lock has expired or was already adopted, for example because a job was delivered
+   * twice.
+   * @throws {@link LockUnavailable} if Redis is unavailable. The ticket remains valid.
+   * @throws TypeError if the ticket is damaged, or was created by a `Redlock` with a different `prefix`.
    * @example
-   * new Worker('export', (job) => locks.adopt(job.data.ticket, (lock) => runExport(job, lock)));
-   * @throws LockLost if the lock has been adopted before, as by a job that is delivered twice, or has expired
-   * @throws LockUnavailable for an outage; the ticket is then still valid
-   * @throws TypeError for a damaged ticket, or one for locks with another `prefix`
+   * ```ts
+   * new Worker('export', (job) => locks.adopt(job.data.ticket, (lock) => runExport(job, lock)), { connection });
+   * ```
    */
   adopt(ticket: string, options?: AdoptOptions): Promise<Lock>;
   adopt<T>(ticket: string, callback: LockCallback<T>): Promise<T>;
@@ -300,24 +375,35 @@ export class Redlock {
   }
 
   /**
-   * Reports who holds a lock; undefined if it is free. This is an observation: the holder may change at any time.
+   * Reports who holds a lock. Use it for dashboards and debugging, not to decide whether to work: the holder can change
+   * at any moment.
    *
+   * @returns The holder, or `undefined` if the lock is free.
+   * @throws {@link LockUnavailable} if Redis is down, or if it is in its grace period and can't tell whether the lock
+   * is free.
    * @example
-   * await locks.inspect('nightly-report'); // { label: 'web-7:4211', token: 1795706613003, remainingMs: 8120, readers: 0 }
-   * @throws LockUnavailable if Redis is down, or is in its grace period and doesn't have the lock
+   * ```ts
+   * await locks.inspect('nightly-report');
+   * // { label: 'web-7:4211', token: 1795706613003, remainingMs: 8120, readers: 0 }
+   * ```
    */
   async inspect(name: string, options: InspectOptions = {}): Promise<LockHolder | undefined> {
     return inspect(this.#locks, nameOf(name), checkedNames(options, ['slot'], 'inspect'));
   }
 
   /**
-   * Removes the holder with this fencing token, and no other. Its signal aborts within about two seconds; until then it
-   * may go on working beside the next holder. Resolves to false if that holder no longer has the lock.
+   * Takes a lock away from the holder with the given fencing token. Any other holder is left alone.
    *
+   * The holder's signal aborts within about two seconds. Until then, it may keep working alongside the next holder.
+   *
+   * @returns `true` if the lock was released, or `false` if that holder no longer has it.
+   * @throws {@link LockUnavailable} if Redis is unavailable.
+   * @throws RangeError if the lock is held by readers.
    * @example
+   * ```ts
    * const holder = await locks.inspect('nightly-report');
    * if (holder) await locks.forceRelease('nightly-report', { token: holder.token });
-   * @throws LockUnavailable for an outage; RangeError for a lock that readers hold
+   * ```
    */
   async forceRelease(name: string, options: ForceReleaseOptions): Promise<boolean> {
     if (options?.token === undefined)
@@ -328,49 +414,65 @@ export class Redlock {
   }
 
   /**
-   * Shuts the locks down: rejects waiting calls, ends elections, and aborts the signal of every lock. Callbacks that are
-   * running keep their locks until they finish, or until `timeoutMs` has passed. Then all locks are released. Your Redis
-   * clients stay open. Inside a callback, `close` resolves at once, and the rest happens when the callback returns.
+   * Shuts down gracefully: rejects waiting calls, leaves all elections, and aborts the signal of every lock.
+   *
+   * Running callbacks keep their locks until they finish or `timeoutMs` has passed, and then all locks are released.
+   * Your Redis clients stay open. If you call `close` inside a callback, it resolves immediately, and the shutdown
+   * completes when the callback returns.
    *
    * @example
+   * ```ts
    * process.once('SIGTERM', async () => {
    *   await locks.close();
    *   await redis.quit();
    * });
+   * ```
    */
   async close(options?: CloseOptions): Promise<void> {
-    // `close` may be passed as a listener, and then gets the event's arguments.
+    // `close` may be used as an event listener, in which case `options` is the event's argument.
     const timeoutMs = options?.timeoutMs;
     await this.#locks.close(
       timeoutMs === undefined ? undefined : whole('timeoutMs', timeoutMs, 0, LONGEST_MS),
     );
   }
 
+  /** Calls {@link Redlock.close}, for `await using`. */
   async [Symbol.asyncDispose](): Promise<void> {
     await this.close();
   }
 }
 
 /**
- * A fence for data in one Redis, embedded or remote, or in one Cluster: see RedisFence.
+ * Creates a fence for data stored in Redis. The fence rejects writes from a holder whose lock has passed to someone
+ * else.
  *
+ * @param client A client for the Redis server or cluster that stores the data. It doesn't have to be one of the lock
+ * servers.
+ * @throws TypeError if the client isn't supported or `prefix` is invalid.
+ * @throws RangeError if `idleMs` is invalid.
  * @example
+ * ```ts
  * const fence = redisFence(redis);
- * await fence.enter(lock);
- * @throws TypeError for an object that cannot run scripts, and for options of the wrong type
+ *
+ * await locks.using('stock:{shoe}', async (lock) => {
+ *   await fence.enter(lock); // before the first read
+ *   const stock = Number(await redis.get('stock:{shoe}'));
+ *   await fence.eval(lock, "return redis.call('SET', KEYS[1], ARGV[1])", ['stock:{shoe}'], [stock - 1]);
+ * });
+ * ```
  */
 export function redisFence(client: LockClient, options: RedisFenceOptions = {}): RedisFence {
   return new RedisFence(toInstance(client, 'guarded'), options);
 }
 
-/** @throws TypeError if it is not a function */
+/** @throws TypeError if `callback` isn't a function */
 function callbackOf<T>(method: string, callback: unknown): LockCallback<T> {
   if (typeof callback !== 'function')
     throw new TypeError(`${method} needs a callback, got ${typeof callback}`);
   return callback as LockCallback<T>;
 }
 
-/** @throws TypeError if it is not a string */
+/** @throws TypeError if `name` isn't a string */
 function nameOf(name: string): string {
   if (typeof name !== 'string') throw new TypeError(`the name of a lock is a string, got ${typeof name}`);
   return name;

@@ -12,8 +12,8 @@ import { isNoScript } from './reply-word.ts';
 import { type AofConnection, waitingForDisk } from './wait-aof.ts';
 
 /**
- * The part of an engine that is used here; `Engine` of this package has it. Its core is only an object here, because the
- * types of ES modules and CommonJS have a class `Core` each, and a program may use both.
+ * The part of an `Engine` that the locks use. Locks on an engine only exclude callers in the same process, so use them
+ * in tests.
  */
 export interface EmbeddedEngine {
   /** @internal */

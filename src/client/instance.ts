@@ -1,45 +1,56 @@
 /**
- * The interface to one Redis: all that locks need from it. Anything that can run a script with keys and arguments can
- * be an instance; this folder has the ready-made ones.
+ * Defines `Instance`, everything that the locks need from one Redis server. Anything that can run a script with keys
+ * and arguments can be an instance. The other files in this directory adapt the supported clients.
  */
 
-/** A script that an instance runs. */
+/** A Lua script that an {@link Instance} must run. */
 export interface Script {
-  /** The name of its file in the package's lua/redlock, without the extension. */
+  /** The script's file name in the package's `lua/redlock` directory, without the extension. */
   readonly name: string;
+  /** The Lua source, for `EVAL`. */
   readonly source: string;
-  /** SHA1 of the source, 40 hex digits, for EVALSHA. */
+  /** The SHA1 digest of the source as 40 hex digits, for `EVALSHA`. */
   readonly sha1: string;
 }
 
-/** Ends a subscription; calling it again has no effect. */
+/** Cancels a subscription. Calling it again has no effect. */
 export type Unsubscribe = () => void;
 
 /**
- * One Redis of a quorum, embedded or remote.
- *
+ * An adapter for one Redis server. Implement it to use the locks with a client library that isn't supported directly.
+ * Only `name` and `evaluate` are required.
  *
  * @example
+ * ```ts
  * const instance: Instance = {
  *   name: 'redis-a',
  *   evaluate: ({ source }, keys, args) => client.eval(source, keys.length, ...keys, ...args),
  * };
+ * const locks = new Redlock([instance]);
+ * ```
  */
 export interface Instance {
-  /** Identifies the instance in votes and events; unique within a quorum. */
+  /** Identifies the server in errors and events. It must be unique within a quorum. */
   readonly name: string;
-  /** The keys of one call must share a hash slot, and releases are published with SPUBLISH. Default false. */
+  /**
+   * Whether the server is a Redis Cluster. If so, the keys of one call share a hash slot, and releases are published
+   * with `SPUBLISH`.
+   * @defaultValue `false`
+   */
   readonly isCluster?: boolean;
   /**
-   * Runs a script and returns its reply (numbers, text or bytes), directly or by a promise. Throws or rejects with the
-   * server's error. It handles NOSCRIPT itself, so that every script seems to be loaded.
-   * @param signal aborts when the answer is no longer needed; an instance may ignore it
+   * Runs a script and returns its reply (numbers, strings or bytes), or a promise of it. It must throw or reject with
+   * the server's error, and handle `NOSCRIPT` itself if it uses `EVALSHA`.
+   *
+   * @param signal Aborts when the reply is no longer needed. You may ignore it.
    */
   evaluate(script: Script, keys: readonly string[], args: readonly string[], signal: AbortSignal): unknown;
   /**
-   * As `evaluate`, but answers only when the script's writes are on the instance's own disk (WAITAOF, Redis 7.2).
-   * Rejects if that takes longer than `timeoutMs`, and if the connection was lost in between, because then the state
-   * of the disk is unknown. Optional: without it, the option `waitForDisk` refuses the instance.
+   * Like `evaluate`, but resolves only once the script's writes are on the server's disk (`WAITAOF`, Redis 7.2). The
+   * option `waitForDisk` requires this method.
+   *
+   * It must reject if that takes longer than `timeoutMs`, or if the connection is lost meanwhile, because the writes
+   * may then not be on disk.
    */
   evaluateOnDisk?(
     script: Script,
@@ -48,25 +59,30 @@ export interface Instance {
     wait: { readonly timeoutMs: number; readonly signal: AbortSignal },
   ): Promise<unknown>;
   /**
-   * The run id of the server if it has each write on its disk before it answers (`appendfsync always`); undefined if not,
-   * or if that is not known. Optional: with it, such a server votes again directly after a restart.
+   * Resolves to the server's run ID if the server syncs every write to disk before it replies (`appendfsync always`),
+   * and to `undefined` if it doesn't or you can't tell. With this method, such a server needs no grace period after a
+   * restart.
    */
   syncedRun?(): Promise<string | undefined>;
   /**
-   * The reply to INFO, sent by the client itself. Optional: with it, locks can identify a server that refuses INFO in
-   * scripts, as Redis Cloud does.
+   * Sends `INFO` outside of a script and resolves to the reply. With this method, tidelock can identify a server that
+   * doesn't allow `INFO` in scripts, such as Redis Cloud.
    */
   info?(): Promise<string>;
   /**
-   * Calls back whenever the client has reconnected. Must not keep `listener` from being garbage-collected. Optional: with
-   * it, a grace period starts and holders reclaim their locks right after a restart, not at their next request.
+   * Registers a listener to call whenever the client has reconnected. Hold `listener` weakly, so that it can be
+   * garbage-collected.
+   *
+   * With this method, the grace period starts and holders reclaim their locks right after a restart, instead of at
+   * their next request.
    */
   onReconnect?(listener: () => void): void;
   /**
-   * Listens to a channel; resolves when the server has confirmed the subscription. Optional: without it, waiting
-   * callers try again when the lock should have expired. On a cluster, the subscription must be sharded (SSUBSCRIBE).
-   * @param onLost to be called once when messages may have been missed, for instance after a lost connection. The
-   * subscription has ended then, and whoever still needs it subscribes again
+   * Subscribes to a channel, and resolves once the server has confirmed the subscription. On a cluster, use
+   * `SSUBSCRIBE`. Without this method, waiting callers poll instead of being woken by a release.
+   *
+   * @param onLost Call it once if messages may have been missed, for example after a lost connection. The subscription
+   * is then considered closed, and tidelock subscribes again if it still needs to.
    */
   subscribe?(
     channel: string,
@@ -74,13 +90,12 @@ export interface Instance {
     onLost?: () => void,
   ): Promise<Unsubscribe>;
   /**
-   * What is wrong with its connection, for the error of a lock that it did not answer; undefined if nothing is known to be.
-   * Optional.
+   * Returns the connection's current error, or `undefined` if none is known. If the server doesn't reply, this becomes
+   * the `cause` of the `LockUnavailable`.
    */
   connectionError?(): Error | undefined;
   /**
-   * Closes what the instance has opened itself (such as connections for subscriptions), not the client that it was
-   * given.
+   * Closes whatever the adapter has opened itself, such as subscriber connections. It must not close the user's client.
    */
   close?(): void | Promise<void>;
 }

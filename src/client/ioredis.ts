@@ -11,7 +11,7 @@ import { isNoScript } from './reply-word.ts';
 import { Subscriber } from './subscriber.ts';
 import { lending, waitingForDisk } from './wait-aof.ts';
 
-/** The methods that every such client has. */
+/** A client with the `eval` and `evalsha` methods of ioredis, such as ioredis itself or iovalkey. */
 export interface EvalClient {
   evalsha(sha1: string, numberOfKeys: number, ...words: string[]): Promise<unknown>;
   eval(source: string, numberOfKeys: number, ...words: string[]): Promise<unknown>;

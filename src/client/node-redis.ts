@@ -23,7 +23,7 @@ interface EvalOptions {
   readonly arguments: string[];
 }
 
-/** The method that every such client has. */
+/** A node-redis client, pool, sentinel client or cluster, version 4 or later. */
 export interface NodeRedisClient {
   evalSha(sha1: string, options: EvalOptions): Promise<unknown>;
   eval(source: string, options: EvalOptions): Promise<unknown>;

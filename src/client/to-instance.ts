@@ -9,12 +9,25 @@ import { type EvalClient, ioredisInstance, sentinelGroupOf } from './ioredis.ts'
 import { type NodeRedisClient, nodeRedisInstance } from './node-redis.ts';
 import { isUpstash, type UpstashClient, upstashInstance } from './upstash.ts';
 
-/** A function that runs a script: the simplest way to use a client that is not supported directly. */
+/**
+ * A function that runs a Lua script on one server. This is the simplest way to use a client library that isn't
+ * supported directly.
+ *
+ * @example
+ * ```ts
+ * const locks = new Redlock([({ source }, keys, args) => client.runScript(source, keys, args)]);
+ * ```
+ */
 export type EvaluateFunction = Instance['evaluate'];
 
 /**
- * A client that can vote: an embedded Engine; a client of ioredis, iovalkey or node-redis, also with Sentinel or a
- * Cluster; a client of @upstash/redis; any object with ioredis's `eval` and `evalsha`; a function; or an Instance.
+ * A client that `Redlock` accepts:
+ *
+ * - ioredis, iovalkey or node-redis, including their Sentinel and Cluster clients
+ * - `@upstash/redis`
+ * - any object with the `eval` and `evalsha` methods of ioredis
+ * - an {@link EvaluateFunction} or an {@link Instance} of your own
+ * - an `Engine`, for tests
  */
 export type LockClient =
   | Instance

@@ -1,5 +1,6 @@
 /**
- * Engine: the embedded Redis. Core, commands, scripts and server are wired together here.
+ * Defines `Engine`, the embedded Redis, which wires together the core, the commands, scripts and the server. It is long
+ * because it contains the documentation of the public API.
  */
 import { type ByteString, fromText, isAscii } from '../base/bytes.ts';
 import { checkOptions } from '../base/option-name.ts';
@@ -54,21 +55,31 @@ import { answerSentRequests } from './sent-requests.ts';
 import { contentsOf, copyInto, type Snapshot, snapshotOf } from './snapshot.ts';
 import { RUN_THROUGH, synchronousSession } from './synchronous-session.ts';
 
-/** Options of `Engine.open`: those of an engine, and how its data are stored. */
+/** Options for {@link Engine.open}: all options of an engine, plus where and how to persist its data. */
 export interface OpenOptions extends EngineOptions, LoadOptions, StorageOptions {
   /**
-   * Called with the engine before its data are loaded. If it opens a server, clients get the error LOADING until then.
+   * Called with the engine before its data is loaded. If you call `listen` here, clients get a `LOADING` error until
+   * loading has finished.
    */
   readonly onLoading?: (engine: Engine) => void | Promise<void>;
 }
 
-/** The clock of an engine. */
+/** An engine's clock, available as `engine.clock`. */
 export interface Clock {
-  /** Wall clock, ms since the epoch. */
+  /** Returns the engine's current time, in milliseconds since the Unix epoch. */
   nowMs(): number;
   /**
-   * Moves the time forward, for everything in the engine: expiry, TIME, stream ids, timeouts of blocking commands.
-   * @throws TypeError when the engine's clock is real
+   * Moves a manual clock forward by `ms` milliseconds. This affects TTLs, `TIME`, stream IDs and the timeouts of
+   * blocking commands.
+   *
+   * @throws TypeError unless the engine was created with `clock: 'manual'`.
+   * @example
+   * ```ts
+   * const engine = new Engine({ clock: 'manual' });
+   * engine.call('SET', 'session', 'x', 'PX', 1_000);
+   * engine.clock.advance(1_001);
+   * engine.call('EXISTS', 'session'); // 0
+   * ```
    */
   advance(ms: number): void;
 }
@@ -78,17 +89,22 @@ type EngineListener =
   | readonly [event: 'effect', listener: (group: EffectGroup) => void];
 
 /**
- * An embedded Redis.
+ * A Redis server inside your process. Call it directly, connect ioredis to it without a socket, or let it listen on a
+ * port.
+ *
+ * `new Engine()` keeps its data in memory. To persist the data to disk, use {@link Engine.open}.
  *
  * @example
+ * ```ts
+ * import { Engine } from 'tidelock';
+ *
  * const engine = new Engine();
  * engine.call('SET', 'greeting', 'hello');
  * engine.eval("return redis.call('GET', KEYS[1])", ['greeting']); // 'hello'
- * const redis = new Redis(engine.ioredis()); // a real ioredis client, no socket
- * const server = await engine.listen({ port: 6379 }); // any client
+ * ```
  */
 export class Engine {
-  /** The clock; `advance` needs `clock: 'manual'`. */
+  /** The engine's clock. With `clock: 'manual'`, you can move it forward. */
   readonly clock: Clock;
   readonly #core: Core;
   readonly #digests = new Set<string>();
@@ -98,7 +114,7 @@ export class Engine {
   readonly #pending: PendingCalls;
   readonly #counter: ScriptCounter | undefined;
   #lock: FolderLock | undefined;
-  /** Nothing is saved any more when the process ends. */
+  /** Unregisters the handler that saves the data when the process exits. */
   #forgetExit = (): void => {};
   #closing: Promise<void> | undefined;
 
@@ -116,7 +132,7 @@ export class Engine {
     this.#core = new Core(world, commands, config, compat);
     this.#counter = options.coverage === true ? new ScriptCounter() : undefined;
     this.#core.scripts.make = () => scriptRunner(this.#core, this.#counter, options);
-    // An unknown name is an error at once.
+    // Creating the script runner now makes an unknown `like` name throw from the constructor.
     if (options.like) this.#core.scripts.get();
     this.#core.serializer = joinPayloads(this.#core);
     this.#core.callRemote = (...call) => remoteCalls(world)(...call);
@@ -134,11 +150,16 @@ export class Engine {
   }
 
   /**
-   * Makes an engine with the data of an RDB file, given by its path or its bytes. All versions since Redis 2.4 can be
-   * read, also compressed with gzip. The file is not changed; later writes are only in memory.
-   * @throws RdbFileError that says why the file cannot be loaded, where, and what can be done
+   * Creates an engine with the data of an RDB file. It reads files from Redis 2.4 onwards, even if they are gzipped.
+   * The file is never modified: later writes stay in memory.
+   *
+   * @param source The file's path or its contents.
+   * @throws {@link RdbFileError} if the file can't be loaded. The message says why, at which position, and what to do.
    * @example
+   * ```ts
    * const engine = await Engine.load('dump.rdb');
+   * engine.call('DBSIZE');
+   * ```
    */
   static async load(source: string | Uint8Array, options: EngineOptions & LoadOptions = {}): Promise<Engine> {
     const { skipModules, checksum, onProgress, onLoaded, ...engineOptions } = options;
@@ -153,12 +174,20 @@ export class Engine {
   }
 
   /**
-   * Opens an engine whose data are stored in a folder. It reads existing data, writes snapshots as `save` says, and
-   * writes all data when it is closed, or when the process ends by itself.
-   * @throws FolderInUse when another engine or server uses the folder
-   * @throws RdbFileError or LogFileError when the data cannot be read; then they are unchanged
+   * Creates an engine that persists its data in a directory, and loads any data that is already there.
+   *
+   * The engine writes snapshots according to `save`, and saves everything when you close it or the process exits
+   * without being killed. To keep writes across a crash, set `appendonly: true`.
+   *
+   * @throws {@link DirectoryInUse} if another engine or server is using the directory.
+   * @throws {@link RdbFileError} or {@link AofFileError} if the existing data can't be read. The files are left
+   * unchanged.
    * @example
-   * const engine = await Engine.open({ dir: 'data' });
+   * ```ts
+   * const engine = await Engine.open({ dir: 'data', appendonly: true });
+   * engine.call('INCR', 'visits');
+   * await engine.close();
+   * ```
    */
   static async open(options: OpenOptions): Promise<Engine> {
     checkOpenOptions(options);
@@ -208,9 +237,17 @@ export class Engine {
   }
 
   /**
-   * Runs one command and returns its reply. Text is UTF-8; maps become objects, doubles numbers.
-   * A blocking command returns at once, as after its timeout.
-   * @throws CommandError when the reply is an error
+   * Runs one command synchronously and returns its reply.
+   *
+   * Strings are encoded as UTF-8. Maps are returned as objects, and doubles as numbers. A blocking command doesn't
+   * block: it returns as if it had timed out.
+   *
+   * @throws {@link CommandError} if the reply is an error.
+   * @example
+   * ```ts
+   * engine.call('HSET', 'user:1', 'name', 'Ada', 'visits', 1); // 2
+   * engine.call('HGETALL', 'user:1'); // { name: 'Ada', visits: '1' }
+   * ```
    */
   call<Name extends CommandName>(name: Name, ...args: readonly Word[]): CallReply<Name>;
   call(name: string, ...args: readonly Word[]): Plain<string>;
@@ -218,14 +255,37 @@ export class Engine {
     return toPlainText(this.#run(words));
   }
 
-  /** As `call`, with Buffers for bulk strings. The names of fields in an object are text, from which no two become one. */
+  /**
+   * Like {@link Engine.call}, but returns Buffers instead of strings, for binary data.
+   *
+   * The field names of a map are still strings. Invalid UTF-8 in them is escaped, and restored when you pass the name
+   * back.
+   *
+   * @throws {@link CommandError} if the reply is an error.
+   * @example
+   * ```ts
+   * engine.call('SET', 'image', Buffer.from([0xff, 0xd8]));
+   * engine.callBuffer('GET', 'image'); // <Buffer ff d8>
+   * ```
+   */
   callBuffer(name: string, ...args: readonly Word[]): Plain<Buffer> {
     return toPlainBuffer(this.#run([name, ...args]));
   }
 
   /**
-   * Runs a Lua script as one unit. It is compiled only once. The arguments may also have the form of the command EVAL.
-   * @throws CommandError for an error reply, and for a script that does not compile or fails
+   * Runs a Lua script synchronously and atomically, and returns its reply. Each script is compiled only once.
+   *
+   * Pass the keys and arguments as two arrays, or as for the `EVAL` command: the number of keys, the keys, then the
+   * arguments.
+   *
+   * @param limits Limits on the script's time, steps and memory.
+   * @throws {@link CommandError} if the script doesn't compile, fails or returns an error.
+   * @example
+   * ```ts
+   * const script = "return redis.call('INCRBY', KEYS[1], ARGV[1])";
+   * engine.eval(script, ['visits'], [5]); // 5
+   * engine.eval(script, 1, 'visits', 5); // 10
+   * ```
    */
   eval(
     script: string | Uint8Array,
@@ -238,7 +298,16 @@ export class Engine {
     return this.#runScript(evaluation('EVAL', script, tail), 1, optionsOf(tail));
   }
 
-  /** As `eval`, for a cached script by its SHA1. @throws CommandError `NOSCRIPT` when it is not cached */
+  /**
+   * Like {@link Engine.eval}, but runs a cached script by its SHA1 digest.
+   *
+   * @throws {@link CommandError} with the code `NOSCRIPT` if the script isn't cached.
+   * @example
+   * ```ts
+   * const sha1 = String(engine.call('SCRIPT', 'LOAD', 'return ARGV[1]'));
+   * engine.evalsha(sha1, [], ['hello']); // 'hello'
+   * ```
+   */
   evalsha(sha1: string, keys?: readonly Word[], args?: readonly Word[], limits?: ScriptLimits): Plain<string>;
   evalsha(sha1: string, numkeys: number, ...keysAndArgs: readonly Word[]): Plain<string>;
   evalsha(sha1: string, ...tail: EvaluationTail): Plain<string> {
@@ -247,8 +316,17 @@ export class Engine {
   }
 
   /**
-   * As `eval`, for a script that may take long: it runs in slices of a few ms. Between them the event loop can work, but
-   * other clients wait, and get the error BUSY after `busy-reply-threshold` ms. `options.signal` stops the script.
+   * Like {@link Engine.eval}, but doesn't block the event loop, so use it for scripts that may run for a long time.
+   *
+   * The script runs in slices of a few milliseconds, and is still atomic: other clients wait, and get a `BUSY` error
+   * after `busy-reply-threshold` milliseconds.
+   *
+   * @throws {@link CommandError} if the script doesn't compile, fails or returns an error.
+   * @throws The reason of `options.signal`, if that aborts.
+   * @example
+   * ```ts
+   * await engine.evalAsync(script, ['jobs'], [], { signal: AbortSignal.timeout(5_000) });
+   * ```
    */
   evalAsync(
     script: string | Uint8Array,
@@ -268,16 +346,33 @@ export class Engine {
   }
 
   /**
-   * Options for `new Redis(…)` of ioredis 5 or 6, which connect the client to this engine inside the process.
-   * `duplicate()`, subscriptions, blocking commands and pipelines work as over a socket.
+   * Returns options that connect ioredis 5 or 6 to this engine without a socket. Subscriptions, blocking commands,
+   * pipelines and `duplicate()` all work as usual.
+   *
+   * @example
+   * ```ts
+   * import { Redis } from 'ioredis';
+   *
+   * const redis = new Redis({ ...engine.ioredis(), keyPrefix: 'app:' });
+   * await redis.set('greeting', 'hello');
+   * ```
    */
   ioredis(): SocketlessOptions {
     return socketless(this.#core);
   }
 
   /**
-   * Opens a server on TCP or a unix socket; resolves when it accepts connections.
-   * `listen(6379)` and `listen(6379, host)` are short for `listen({ port: 6379, host })`.
+   * Listens on a TCP port or a Unix socket, so that any Redis client can connect. Resolves once it accepts connections.
+   *
+   * `listen(6379, host)` is short for `listen({ port: 6379, host })`. Without arguments, it picks a free port on
+   * 127.0.0.1.
+   *
+   * @throws Error from `node:net`, such as `EADDRINUSE`.
+   * @example
+   * ```ts
+   * const server = await engine.listen();
+   * server.url; // such as 'redis://127.0.0.1:40123'
+   * ```
    */
   listen(options?: ListenOptions): Promise<Server>;
   listen(port: number, host?: string): Promise<Server>;
@@ -288,15 +383,30 @@ export class Engine {
     return server;
   }
 
-  /** What has run of each script and library, with the option `coverage`. `tidelock coverage` does it for whole projects. */
+  /**
+   * The lines, functions and branches that have run, for each script and function library. To measure a whole project,
+   * use `tidelock coverage`.
+   *
+   * @throws TypeError unless the engine was created with `coverage: true`.
+   */
   get coverage(): readonly ScriptCoverage[] {
     if (this.#counter === undefined) throw new TypeError('construct the engine with { coverage: true }');
     return this.#counter.scripts;
   }
 
   /**
-   * Adds a listener, and returns a function that removes it. `effect`: the changes of one command, script or transaction,
-   * as commands that repeat them. `log`: each line that the server would log, from `loglevel` up.
+   * Adds an event listener.
+   *
+   * - `'effect'` receives the writes of one command, script or transaction, as commands that replay them.
+   * - `'log'` receives each line that redis-server would log, at `loglevel` or above, including `redis.log` in scripts.
+   *
+   * @returns A function that removes the listener.
+   * @example
+   * ```ts
+   * const stop = engine.on('log', ({ level, message }) => console.log(level, message));
+   * engine.eval("redis.log(redis.LOG_WARNING, 'hello')");
+   * stop();
+   * ```
    */
   on(event: 'log', listener: (line: LogLine) => void): () => void;
   on(event: 'effect', listener: (group: EffectGroup) => void): () => void;
@@ -308,8 +418,15 @@ export class Engine {
   }
 
   /**
-   * Makes a new engine with a copy of the data, the parameters and the scripts. O(n) in the data.
-   * @throws CommandError `OOM` when memory is not enough; so do `snapshot` and `restore`, which then change nothing
+   * Creates an independent engine with a copy of this engine's data, settings and scripts. It takes time proportional
+   * to the size of the data.
+   *
+   * @throws {@link CommandError} with the code `OOM` if there isn't enough memory for the copy.
+   * @example
+   * ```ts
+   * const copy = engine.fork();
+   * copy.call('FLUSHALL'); // doesn't affect `engine`
+   * ```
    */
   fork(...none: readonly never[]): Engine {
     checkOptions(none[0], [], { what: 'engine.fork' });
@@ -322,14 +439,35 @@ export class Engine {
     return copy;
   }
 
-  /** Makes a copy of the data, the parameters and the scripts, for `restore`. O(n) in the data. */
+  /**
+   * Copies the data, settings and scripts in memory, so that you can {@link Engine.restore} them later. It takes time
+   * proportional to the size of the data.
+   *
+   * @throws {@link CommandError} with the code `OOM` if there isn't enough memory for the copy.
+   * @example
+   * ```ts
+   * const seeded = engine.snapshot();
+   * afterEach(() => engine.restore(seeded));
+   * ```
+   */
   snapshot(...none: readonly never[]): Snapshot {
     checkOptions(none[0], [], { what: 'engine.snapshot' });
     this.#checkFree();
     return snapshotOf(this.#core);
   }
 
-  /** Restores a snapshot, which can be used again. Clients stay connected; keys that they WATCH count as changed. */
+  /**
+   * Replaces the data, settings and scripts with those of a snapshot. You can restore a snapshot any number of times.
+   * Clients stay connected, and keys that they `WATCH` count as modified.
+   *
+   * @throws {@link CommandError} with the code `OOM` if there isn't enough memory. The engine is then unchanged.
+   * @example
+   * ```ts
+   * const before = engine.snapshot();
+   * engine.call('FLUSHALL');
+   * engine.restore(before);
+   * ```
+   */
   restore(snapshot: Snapshot): void {
     const contents = contentsOf(snapshot);
     this.#checkFree();
@@ -339,10 +477,16 @@ export class Engine {
   }
 
   /**
-   * Writes all current data to an RDB file, which redis-server 7.0 can read. Other calls can run meanwhile. The file
-   * gets its name only when it is complete and on the disk: after a crash there is either the old file or the new one.
-   * @param path default: the snapshot in the folder of the engine
-   * @throws Error of the disk
+   * Writes all data to an RDB file that redis-server 7.0 can read. Other commands can run meanwhile. The file is
+   * replaced atomically, so a crash leaves either the old file or the new one.
+   *
+   * @param path Where to write the file. It is optional for an engine from {@link Engine.open}, which defaults to its
+   * own snapshot file.
+   * @throws Error if the file can't be written.
+   * @example
+   * ```ts
+   * await engine.save('backup.rdb');
+   * ```
    */
   async save(path: string | undefined = this.#snapshots.path): Promise<void> {
     if (typeof path !== 'string')
@@ -352,27 +496,35 @@ export class Engine {
   }
 
   /**
-   * Answers the requests that clients have already sent, closes all servers and connections, and stops all timers.
-   * An engine with a folder also writes the data that are not written yet, and refuses writes from then on. The engine must not be used afterwards.
-   * @throws Error when the data cannot be written. They stay in memory: `close` tries again, `save(path)` saves a copy
+   * Shuts the engine down. It answers the requests that clients have already sent, closes all servers and connections,
+   * and stops all timers. Don't use the engine afterwards.
+   *
+   * An engine from {@link Engine.open} also saves any unsaved data, and rejects writes from then on.
+   *
+   * @throws Error if the data can't be written. It stays in memory, so you can call `close` again, or `save(path)` to
+   * write it elsewhere.
+   * @example
+   * ```ts
+   * process.once('SIGTERM', () => engine.close());
+   * ```
    */
   close(): Promise<void> {
     if (this.#closing !== undefined || this.#core.clients.sessions.size === 0) return this.halt();
     return answerSentRequests(this.#core).then(() => this.halt());
   }
 
-  /** Like `close`, but drops requests that are on their way, as after SHUTDOWN or a crash. @internal */
+  /** Like `close`, but drops requests that are in flight, as SHUTDOWN or a crash would. @internal */
   halt(): Promise<void> {
     this.#closing ??= this.#end().finally(() => (this.#closing = undefined));
     return this.#closing;
   }
 
-  /** For `await using engine = …`: as `close`. */
+  /** Calls {@link Engine.close}, for `await using`. */
   [Symbol.asyncDispose](): Promise<void> {
     return this.close();
   }
 
-  /** An engine in memory only has them when a command or `save` has asked for them. */
+  /** Created on first use: an in-memory engine only needs it for `save` and the persistence commands. */
   get #snapshots(): Snapshots {
     const persistence = this.#core.persistence.get();
     if (persistence instanceof Snapshots) return persistence;
@@ -385,7 +537,7 @@ export class Engine {
       this.#core.replication.used?.settle();
       if (this.#core.persistence.used !== undefined) await this.#snapshots.close();
     } finally {
-      // Even where data are left: nothing else of the engine may keep the process running.
+      // Even if the data couldn't be saved, the engine must not keep the process alive.
       this.#core.close();
       this.#pending.close();
     }
@@ -394,13 +546,13 @@ export class Engine {
     this.#lock = undefined;
   }
 
-  /** Checks that no script runs in slices: between two slices, the data would be incomplete. */
+  /** Throws if an async script is paused between two slices, when its writes are only partly applied. */
   #checkFree(): void {
     if (this.#core.executor.slices.isActive)
       throw new Error('a script is running: wait for its end, or kill it');
   }
 
-  /** Whether this SHA1 was checked to be ASCII before. Checking it again takes as long as a short script. */
+  /** Whether this SHA1 is already known to be ASCII. Checking it again would take as long as a short script. */
   #isKnownDigest(sha1: string): boolean {
     const digests = this.#digests;
     if (digests.has(sha1)) return true;
@@ -421,11 +573,11 @@ export class Engine {
     }
   }
 
-  /** Runs a command. The words from index `ready` on are converted in place, so the array must belong to the caller. */
+  /** Runs a command. The arguments from index `ready` on are converted in place, so the array must not be shared. */
   #run(words: Word[], ready = 0): Reply {
     if (words.length === 0) throw new TypeError('a call needs the name of a command');
     const core = this.#core;
-    // The name is often half of the text of a request, and one that is known needs no encoding.
+    // The command name is often half of a request's text, and a known name needs no encoding.
     const known = typeof words[0] === 'string' ? core.commands.findSpelled(words[0]) : undefined;
     for (let i = known === undefined ? ready : ready || 1; i < words.length; i++)
       words[i] = toWord(words[i] as Word);

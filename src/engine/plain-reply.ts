@@ -23,12 +23,15 @@ import { type Peer, SILENT_PEER } from '../core/client/session.ts';
 import { CommandError } from './command-error.ts';
 import { fromName, nameOf } from './field-name.ts';
 
-/** One argument of a command. Numbers are converted to decimal text. */
+/** One argument of a command. Strings are encoded as UTF-8, and numbers as decimal strings. */
 export type Word = string | number | bigint | Uint8Array;
 
 /**
- * A reply as plain JS, `Text` being `string` or `Buffer`: integers and doubles are numbers (integers past
- * 2^53 bigints), status replies strings, maps plain objects, sets arrays.
+ * A reply as a plain JavaScript value. `Text` is the type of bulk strings: `string` for `call`, `Buffer` for
+ * `callBuffer`.
+ *
+ * Integers and doubles are numbers, and integers beyond 2^53 are bigints. Status replies are strings, maps are objects,
+ * and sets are arrays.
  */
 export type Plain<Text> =
   | null

@@ -2,9 +2,9 @@
 import { checkOptions } from '../base/option-name.ts';
 import type { ScriptLimits } from '../base/script-call.ts';
 
-/** Options of a script that the caller waits for. */
+/** Options for {@link Engine.evalAsync}. */
 export interface ScriptOptions extends ScriptLimits {
-  /** Stops the script; the promise is rejected with the signal's reason. */
+  /** Stops the script. The promise then rejects with the signal's reason. */
   readonly signal?: AbortSignal;
 }
 

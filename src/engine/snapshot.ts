@@ -5,7 +5,10 @@ import { Config } from '../core/parameter/config.ts';
 import { CommandError } from './command-error.ts';
 import { luaScriptRunner } from './script/lua-script-runner.ts';
 
-/** The data, parameters and scripts of an engine at one moment, for `engine.restore`. It never changes. */
+/**
+ * An immutable in-memory copy of an engine's data, settings and scripts. Create it with {@link Engine.snapshot}, and
+ * pass it to {@link Engine.restore}.
+ */
 export interface Snapshot {
   readonly kind: 'snapshot';
 }

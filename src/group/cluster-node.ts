@@ -1,4 +1,4 @@
-/** ClusterNode: one node of a Cluster, which tests can kill, restart, and look into. */
+/** Defines `ClusterNode`, one node of a `Cluster`, which tests can kill, restart and inspect. */
 import { bytes } from '../base/bytes.ts';
 import { LocalNode } from '../cluster/local-node.ts';
 import type { Bus } from '../cluster/node/bus.ts';
@@ -15,19 +15,21 @@ import {
   startServer,
 } from './server.ts';
 
-/** Where a node listens. */
+/** The address on which a cluster node listens. */
 export interface ClusterAddress {
+  /** The IP address or host name. */
   readonly host: string;
+  /** The TCP port. */
   readonly port: number;
 }
 
-/** What nodes of one cluster share. */
+/** The state and settings that all nodes of a cluster share. */
 export interface ClusterParts extends ServerParts {
   readonly bus: Bus;
   readonly nodeTimeoutMs: number;
 }
 
-/** Starts the engine of a node; `recovered` gives it what it had before a crash. */
+/** Starts a node's engine. `recovered` is called before it listens, to restore the data from before a crash. */
 export function startEngine(
   parts: ClusterParts,
   { port, recovered }: { readonly port: number; readonly recovered?: (engine: Engine) => void },
@@ -41,19 +43,31 @@ export function startEngine(
   });
 }
 
-/** What runs while a node does. */
+/** The objects that exist only while a node is running. */
 interface Running {
   readonly engine: Engine;
   readonly local: LocalNode;
 }
 
-/** One node of a Cluster: a server with its own data, that can be killed and started again. */
+/**
+ * One node of a {@link Cluster}. You can kill it, restart it, delay its replication and inspect its data.
+ *
+ * @example
+ * ```ts
+ * const node = cluster.masterOf('user:1');
+ * await node.kill();
+ * await node.restart({ memory: 'lost' });
+ * node.engine.call('DBSIZE');
+ * ```
+ */
 export class ClusterNode {
+  /** The IP address or host name. */
   readonly host: string;
+  /** The TCP port. */
   readonly port: number;
   readonly #parts: ClusterParts;
   #engine: Engine;
-  /** What the server keeps in its file nodes.conf. */
+  /** The state that redis-server would keep in nodes.conf. */
   readonly #state: ClusterState;
   #running: Running | undefined;
   #lagMs = 0;
@@ -68,26 +82,30 @@ export class ClusterNode {
     this.#run();
   }
 
-  /** The id of the node, as in CLUSTER MYID. */
+  /** The node's ID, as returned by `CLUSTER MYID`. */
   get id(): string {
     return this.#state.myself.id;
   }
 
-  /** Its role in its own eyes. */
+  /** The role that the node believes it has. During a partition, the other nodes may disagree. */
   get role(): 'master' | 'replica' {
     return isMaster(this.#state.myself) ? 'master' : 'replica';
   }
 
+  /** Whether the node is running. */
   get isRunning(): boolean {
     return this.#running !== undefined;
   }
 
-  /** The engine with its data. Calls on it are not redirected: they use what this node has. */
+  /**
+   * The engine that holds the node's data. Calls on it are never redirected to other nodes. A restart creates a new
+   * engine.
+   */
   get engine(): Engine {
     return this.#engine;
   }
 
-  /** For Cluster: the address that it tells to others and to clients. */
+  /** The address that the node announces to clients and to other nodes. */
   get announced(): NodeAddress {
     return this.#state.myself.address;
   }
@@ -97,18 +115,18 @@ export class ClusterNode {
     return this.#running?.local;
   }
 
-  /** For Cluster: how a client in the process connects; undefined while it does not run. */
+  /** Options that connect ioredis to this node alone, without a socket, or `undefined` while the node is down. */
   get client(): SocketlessOptions | undefined {
     return this.#running?.engine.ioredis();
   }
 
-  /** Lets what its master writes arrive so many ms later, until it is called with 0. */
+  /** Delays replication from the node's master by `ms` milliseconds. Call it with 0 to remove the delay. */
   lag(ms: number): void {
     this.#lagMs = ms;
     this.#running?.local.role.lag(ms);
   }
 
-  /** Ends it as a crash would: connections break, and others notice after the node timeout. */
+  /** Simulates a crash. Connections break, and the other nodes notice after `nodeTimeoutMs`. */
   async kill(): Promise<void> {
     const running = this.#running;
     if (running === undefined) return;
@@ -118,8 +136,11 @@ export class ClusterNode {
   }
 
   /**
-   * Starts it again at the same address, as the same node. When it resolves, the node has heard from the others: a former
-   * master that was replaced is a replica. Scripts must be sent again.
+   * Restarts the node with the same address and ID, killing it first if necessary. Its script cache is empty
+   * afterwards.
+   *
+   * When the promise resolves, the node has rejoined the cluster. A master that was replaced meanwhile is now a
+   * replica.
    */
   async restart(options: RestartOptions = {}): Promise<void> {
     const isKept = keepsData(options);
@@ -131,7 +152,7 @@ export class ClusterNode {
     this.#engine = engine;
     this.#state.restart(this.#parts.world.nowMs());
     this.#run();
-    // In the first turn it asks the others, and in the second it knows whether it may serve.
+    // In the first tick the node pings the others, and in the second it knows whether it may serve its slots.
     for (let turn = 0; turn < 2; turn++) {
       this.#running?.local.tick();
       this.#parts.bus.deliver();
@@ -147,7 +168,7 @@ export class ClusterNode {
   }
 }
 
-/** The address of a node, for others and for clients. */
+/** Builds the address that a node announces. */
 export function nodeAddress(host: string, port: number): NodeAddress {
   return { ip: bytes(host), port, busPort: busPortOf(port), hostname: '' };
 }

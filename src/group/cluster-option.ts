@@ -1,4 +1,4 @@
-/** The options of a cluster, and their check: unknown names and invalid values are refused. */
+/** The options of a cluster, and their validation. */
 import { checkOptions, optionNames } from '../base/option-name.ts';
 import {
   checkRange,
@@ -9,20 +9,29 @@ import {
   readGroupOptions,
 } from './option.ts';
 
-/** Options of `Cluster.start`. */
+/** Options for {@link Cluster.start}. */
 export interface ClusterOptions extends GroupOptions {
-  /** How many masters share the slots. Default 3; with 0 there are only nodes that `addNode` starts. */
+  /**
+   * The number of masters, which divide the hash slots among them. With 0, the cluster is empty until you call
+   * `addNode`.
+   * @defaultValue `3`
+   */
   readonly masters?: number;
-  /** How many replicas each master has. Default 0. */
+  /**
+   * The number of replicas for each master.
+   * @defaultValue `0`
+   */
   readonly replicas?: number;
   /**
-   * Where the nodes tell clients that they are, if that is not where they listen: behind NAT, for the options `natMap`
-   * and `nodeAddressMap` of clients. The port is that of the first node.
+   * The address that nodes announce to clients, if it differs from where they listen. Use it to simulate NAT, and to
+   * test a client's `natMap` or `nodeAddressMap`. `port` is the first node's port, and the others count up from it.
+   * @defaultValue The addresses on which the nodes listen
    */
   readonly announce?: { readonly host?: string; readonly port?: number };
   /**
-   * After this time without an answer a node is taken for failed, ms. Default 100, so that clients with their default
-   * settings live through a failover; in redis-server 15,000.
+   * How long a node may be unreachable before it is considered failed, in milliseconds. The default is far below
+   * redis-server's 15,000, so that clients with default settings survive a failover.
+   * @defaultValue `100`
    */
   readonly nodeTimeoutMs?: number;
 }
@@ -43,7 +52,10 @@ const ALIASES = {
   slaves: 'replicas',
 };
 
-/** The options with their defaults. @throws TypeError for an unknown name, RangeError for a number out of range */
+/**
+ * Validates the options and fills in defaults. @throws TypeError for an unknown name, RangeError for a number out of
+ * range
+ */
 export function readClusterOptions(
   options: ClusterOptions,
 ): GroupPlan & Required<Pick<ClusterOptions, 'masters' | 'replicas' | 'announce' | 'nodeTimeoutMs'>> {

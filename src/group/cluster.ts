@@ -1,4 +1,4 @@
-/** Cluster: a whole Redis Cluster in this process, for tests: ready at once, and it fails on command. */
+/** Defines `Cluster`, a whole Redis Cluster in one process, for tests. It starts instantly, and fails on demand. */
 import { type ByteString, bytes } from '../base/bytes.ts';
 import type { Timer } from '../base/world.ts';
 import { TICK_MS } from '../cluster/gossip/tick.ts';
@@ -20,26 +20,40 @@ import { readSlot, SlotMove } from './slot-move.ts';
 
 const ID_BYTES = 20;
 
-/** Options for `createCluster` of node-redis. */
+/** Options for node-redis's `createCluster`, as returned by {@link Cluster.nodeRedis}. */
 export interface NodeRedisCluster {
   readonly rootNodes: { readonly url: string }[];
   readonly defaults?: { readonly password: string };
 }
 
-/** How a master is replaced. */
+/** Options for {@link Cluster.failover}. */
 export interface FailoverOptions {
-  /** The writes of this many ms are lost. Default 0. */
+  /**
+   * Loses the writes of the last so many milliseconds, as if they hadn't been replicated yet.
+   * @defaultValue `0`
+   */
   readonly loseLastMs?: number;
 }
 
 /**
- * A Redis Cluster whose nodes are engines of this process.
+ * A Redis Cluster inside your process, for tests. You can kill nodes, trigger failovers, partition the network and
+ * migrate slots.
  *
  * @example
- * const cluster = await Cluster.start({ masters: 3 });
- * const redis = new Redis.Cluster(cluster.addresses);     // over TCP: the code under test is unchanged
- * const inside = new Redis.Cluster(...cluster.ioredis()); // without a socket
+ * ```ts
+ * import { Redis } from 'ioredis';
+ * import { Cluster } from 'tidelock';
+ *
+ * const cluster = await Cluster.start({ masters: 3, replicas: 1 });
+ * const redis = new Redis.Cluster(cluster.addresses);
+ *
+ * await redis.set('user:1', 'Ada');
  * await cluster.masterOf('user:1').kill();
+ * await redis.get('user:1'); // 'Ada', from the promoted replica
+ *
+ * redis.disconnect();
+ * await cluster.close();
+ * ```
  */
 export class Cluster {
   readonly #nodes: ClusterNode[];
@@ -52,15 +66,21 @@ export class Cluster {
     this.#schedule();
   }
 
-  /** Its nodes, those that were masters at the start first. */
+  /** All nodes, beginning with those that started as masters. */
   get nodes(): readonly ClusterNode[] {
     return this.#nodes;
   }
 
   /**
-   * Starts a cluster. When it resolves, every node knows all others, and serves its slots.
-   * @param runsOn for the lab: where the nodes run. Default: engines that listen on TCP
-   * @throws TypeError for unknown options, RangeError for numbers out of range
+   * Starts a cluster. When the promise resolves, all nodes know each other and serve their slots.
+   *
+   * @param runsOn Only for tidelock's own simulations. By default, the nodes are engines that listen on TCP.
+   * @throws TypeError if an option is unknown.
+   * @throws RangeError if a number is out of range.
+   * @example
+   * ```ts
+   * await using cluster = await Cluster.start({ masters: 3, replicas: 1, port: 7000 });
+   * ```
    */
   static async start(options: ClusterOptions = {}, runsOn: Host = TCP_HOST): Promise<Cluster> {
     const { masters, replicas, port, announce, ...shared } = readClusterOptions(options);
@@ -85,20 +105,32 @@ export class Cluster {
     return new Cluster(nodes, parts);
   }
 
-  /** Where the nodes listen, for `new Redis.Cluster(cluster.addresses)` and clients in any language. */
+  /** The TCP addresses of all nodes, for `new Redis.Cluster(cluster.addresses)` or a client in any language. */
   get addresses(): ClusterAddress[] {
     return this.nodes.map(({ host, port }) => ({ host, port }));
   }
 
   /**
-   * Arguments for `new Redis.Cluster(...)` of ioredis 5 or 6, which connect it inside the process.
-   * Only the connection for SUBSCRIBE uses a socket, because ioredis makes it without these options.
+   * Returns arguments that connect ioredis 5 or 6 to the cluster without sockets. Only the subscriber connection uses a
+   * socket, because ioredis creates it without these options.
+   *
+   * @example
+   * ```ts
+   * const redis = new Redis.Cluster(...cluster.ioredis());
+   * ```
    */
   ioredis(): IoredisCluster {
     return ioredisCluster(this.nodes, this.#parts.password);
   }
 
-  /** Options for `createCluster` of node-redis, which needs sockets. */
+  /**
+   * Returns options that connect node-redis to the cluster over TCP.
+   *
+   * @example
+   * ```ts
+   * const redis = await createCluster(cluster.nodeRedis()).connect();
+   * ```
+   */
   nodeRedis(): NodeRedisCluster {
     const { password } = this.#parts;
     const rootNodes = this.nodes.map(({ host, port }) => ({ url: `redis://${host}:${port}` }));
@@ -106,8 +138,15 @@ export class Cluster {
   }
 
   /**
-   * The node that serves a key, or a slot given by its number. A former master that was cut off does not count.
-   * @throws Error when no running node does
+   * Returns the master that serves a key or a hash slot. It ignores a former master that is cut off and doesn't yet
+   * know that it was replaced.
+   *
+   * @param key A key, or the number of a hash slot.
+   * @throws Error if no running node serves the slot.
+   * @example
+   * ```ts
+   * cluster.masterOf('user:1').engine.call('GET', 'user:1');
+   * ```
    */
   masterOf(key: string | number): ClusterNode {
     const slot = readSlot(key);
@@ -117,25 +156,43 @@ export class Cluster {
     return node;
   }
 
-  /** The replicas of a node, as it sees them itself; of a node that does not run, none. */
+  /** Returns the replicas that a master knows of. If the master is down, the array is empty. */
   replicasOf(master: ClusterNode): readonly ClusterNode[] {
     const ids = new Set(master.local?.state.replicasOf(master.local.state.myself).map(({ id }) => id));
     return this.nodes.filter(({ id }) => ids.has(id as ByteString));
   }
 
   /**
-   * Begins to move a slot to another master, and leaves it half-way until the move is finished or cancelled.
-   * @throws CommandError when the slot is there already, or the node is a replica
+   * Starts migrating a hash slot to another master. The migration stays half-finished until you finish or cancel it, so
+   * you can test how your client handles `ASK` and `TRYAGAIN`.
+   *
+   * @param slot The number of a hash slot, or a key in it.
+   * @throws {@link CommandError} if `to` already serves the slot, or is a replica.
+   * @example
+   * ```ts
+   * const target = cluster.nodes.find((node) => node !== cluster.masterOf('user:1'));
+   * const move = cluster.moveSlot('user:1', target!);
+   * await move.keys(1);
+   * await redis.get('user:1'); // follows the ASK redirection
+   * await move.finish();
+   * ```
    */
   moveSlot(slot: number | string, to: ClusterNode): SlotMove {
     return new SlotMove(readSlot(slot), this.masterOf(slot), to);
   }
 
   /**
-   * Makes a replica of this master the master in its place, at once. With `loseLastMs` what was written in that time is
-   * lost, unless a client has read it from the replica: it had not been sent yet. The old master, if it runs, becomes a
-   * replica. Returns the new master.
-   * @throws Error when the node has no replica that runs
+   * Immediately promotes a replica of the given master. If the old master is running, it becomes a replica.
+   *
+   * With `loseLastMs`, recent writes are lost as if they hadn't been replicated yet, except those that a client has
+   * already read from the replica.
+   *
+   * @returns The new master.
+   * @throws Error if the node has no running replica.
+   * @example
+   * ```ts
+   * await cluster.failover(cluster.masterOf('user:1'), { loseLastMs: 100 });
+   * ```
    */
   async failover(node: ClusterNode, { loseLastMs = 0 }: FailoverOptions = {}): Promise<ClusterNode> {
     const replicas = this.#nodes.filter(({ local }) => local?.state.myself.master?.id === node.id);
@@ -146,29 +203,40 @@ export class Cluster {
     return best;
   }
 
-  /** Cuts the link between two nodes: neither messages nor replicated data pass, until `heal`. */
+  /**
+   * Partitions the network between two nodes, which blocks both gossip and replication until you call
+   * {@link Cluster.heal}. Clients can still reach both nodes.
+   *
+   * @example
+   * ```ts
+   * const master = cluster.masterOf('user:1');
+   * for (const node of cluster.nodes) if (node !== master) cluster.cut(master, node);
+   * ```
+   */
   cut(a: ClusterNode, b: ClusterNode): void {
     this.#parts.bus.cut(a.announced, b.announced);
     this.#updateRoles();
   }
 
-  /** Restores all links. */
+  /** Removes all network partitions. */
   heal(): void {
     this.#parts.bus.heal();
     this.#updateRoles();
   }
 
   /**
-   * Moves the time of all nodes forward: expiry, elections, lag, and timeouts of blocking commands.
-   * @throws TypeError when the clock is real: start the cluster with `clock: 'manual'`
+   * Moves the manual clock of all nodes forward by `ms` milliseconds. This affects TTLs, failure detection, elections,
+   * replication lag and the timeouts of blocking commands.
+   *
+   * @throws TypeError unless the cluster was started with `clock: 'manual'`.
    */
   advance(ms: number): void {
     advanceClock(this.#parts.world, ms);
   }
 
   /**
-   * Starts another node, which knows nobody yet: for `CLUSTER MEET` and `redis-cli --cluster add-node`. With
-   * `masters: 0` all nodes of a cluster can begin so.
+   * Starts a node that isn't part of the cluster yet. Join it with `CLUSTER MEET` or `redis-cli --cluster add-node`.
+   * With `masters: 0`, you can build a whole cluster this way. Without a `port`, it listens on a free one.
    */
   async addNode({ port = 0 }: { readonly port?: number } = {}): Promise<ClusterNode> {
     const { world, host } = this.#parts;
@@ -187,6 +255,7 @@ export class Cluster {
     await Promise.all(this.nodes.map((node) => node.kill()));
   }
 
+  /** Calls {@link Cluster.close}, for `await using`. */
   [Symbol.asyncDispose](): Promise<void> {
     return this.close();
   }
@@ -212,7 +281,7 @@ function offsetOf({ local }: ClusterNode): number {
   return local?.role.offset ?? 0;
 }
 
-/** Starts engines side by side, at ports that follow each other or are free. All are closed when one cannot listen. */
+/** Starts engines concurrently, on consecutive or free ports. If one can't listen, all are closed. */
 async function startAll(
   parts: ClusterParts,
   { count, port }: { readonly count: number; readonly port: number },

@@ -3,7 +3,7 @@ import type { SocketlessOptions } from '../server/ioredis-connector.ts';
 import type { ClusterAddress } from './cluster-node.ts';
 import { RefusedStream } from './refused-stream.ts';
 
-/** The arguments of `new Redis.Cluster(...)`. */
+/** The arguments for ioredis's `new Redis.Cluster(...)`, as returned by {@link Cluster.ioredis}. */
 export type IoredisCluster = [
   startupNodes: ClusterAddress[],
   options: { readonly redisOptions: SocketlessOptions & { readonly password?: string } },

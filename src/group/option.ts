@@ -1,14 +1,20 @@
-/** What the options of Cluster and ReplicaSet have in common. */
+/** The options that `Cluster` and `ReplicaSet` have in common. */
 import type { World } from '../base/world.ts';
 import type { ConfigOption } from '../engine/option/config-option.ts';
 import { type EngineOptions, worldOf } from '../engine/option/engine-option.ts';
 
-/** Options of both. */
+/** Options for both `Cluster.start` and `ReplicaSet.start`. The engine options apply to every server. */
 export interface GroupOptions
   extends Pick<EngineOptions, 'clock' | 'startMs' | 'seed' | 'world' | 'password' | 'config' | 'compat'> {
-  /** The address that the servers listen on and tell to clients. Default `127.0.0.1`. */
+  /**
+   * The address on which the servers listen, and which they announce to clients.
+   * @defaultValue `'127.0.0.1'`
+   */
   readonly host?: string;
-  /** The port of the first server; the others follow it. Default 0: free ones. */
+  /**
+   * The first server's port. The others count up from it. With 0, each server gets a free port.
+   * @defaultValue `0`
+   */
   readonly port?: number;
 }
 
@@ -36,14 +42,14 @@ export interface GroupPlan {
   readonly world: World;
 }
 
-/** These options with their defaults. @throws RangeError for a number out of range */
+/** Validates the shared options and fills in defaults. @throws RangeError for a number out of range */
 export function readGroupOptions(options: GroupOptions): GroupPlan {
   const { host = '127.0.0.1', port = 0, password = '', config = {}, compat = {} } = options;
   checkRange('port', port, [0, MAX_PORT]);
   return { host, port, password, config, compat, world: worldOf(options) };
 }
 
-/** @throws RangeError for what is no whole number in the range */
+/** @throws RangeError unless `value` is an integer within the range */
 export function checkRange(name: string, value: number, [least, most]: readonly [number, number]): void {
   if (!Number.isInteger(value) || value < least || value > most)
     throw new RangeError(`${name} is a whole number from ${least} to ${most}, not ${value}`);

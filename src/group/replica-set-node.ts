@@ -1,4 +1,4 @@
-/** ReplicaSetNode: one server of a ReplicaSet, which tests can kill, restart, and look into. */
+/** Defines `ReplicaSetNode`, one server of a `ReplicaSet`, which tests can kill, restart and inspect. */
 import type { Core } from '../core/core.ts';
 import type { NeighbourReplication, ServerAddress } from '../core/port/replication.ts';
 import type { Engine } from '../engine/engine.ts';
@@ -13,18 +13,33 @@ import {
   startServer,
 } from './server.ts';
 
-/** What the servers of a group share. */
+/** The state and settings that all servers of a replica set share. */
 export interface ReplicaSetParts extends ServerParts {
   readonly network: Network;
-  /** The server at an address. */
+  /** Finds the server that listens on an address. */
   readonly nodeAt: (address: ServerAddress) => ReplicaSetNode | undefined;
 }
 
-/** One server of a ReplicaSet: an engine that listens on a port, and can be killed and started again. */
+/**
+ * One server of a {@link ReplicaSet}. You can kill it, restart it, delay its replication and inspect its data.
+ *
+ * @example
+ * ```ts
+ * const old = group.master;
+ * await old.kill(); // the sentinels promote a replica
+ * await redis.set('k', 'v');
+ * await old.restart(); // the sentinels make it a replica
+ * ```
+ */
 export class ReplicaSetNode implements WatchedServer {
+  /** The IP address or host name. */
   readonly host: string;
+  /** The TCP port. */
   readonly port: number;
-  /** For the sentinels. */
+  /**
+   * The latest master configuration that a sentinel has announced on this server. The sentinels use it to inform each
+   * other.
+   */
   hello: MasterConfig | undefined;
   readonly #parts: ReplicaSetParts;
   #engine: Engine;
@@ -40,32 +55,33 @@ export class ReplicaSetNode implements WatchedServer {
     this.#meetNeighbours();
   }
 
+  /** Whether the server is running. */
   get isRunning(): boolean {
     return this.#isRunning && !this.#engine.core.isClosed;
   }
 
-  /** Its role in its own eyes. */
+  /** The role that the server believes it has. During a partition, the sentinels may disagree. */
   get role(): 'master' | 'replica' {
     return this.#replication.isReplica ? 'replica' : 'master';
   }
 
-  /** The engine with its data. */
+  /** The engine that holds the server's data. A restart creates a new engine. */
   get engine(): Engine {
     return this.#engine;
   }
 
-  /** The server that it follows; undefined for a master. */
+  /** The server that this one replicates, or `undefined` if this one is a master. */
   get master(): ReplicaSetNode | undefined {
     return this.role === 'replica' ? this.#configuredMaster : undefined;
   }
 
-  /** Lets what its master writes arrive so many ms later, until it is called with 0. */
+  /** Delays replication from the server's master by `ms` milliseconds. Call it with 0 to remove the delay. */
   lag(ms: number): void {
     this.#lagMs = ms;
     this.#replication.link?.lag(ms);
   }
 
-  /** Ends it as a crash would: connections break, and the sentinels notice after a while. */
+  /** Simulates a crash. Connections break, and the sentinels notice after `downAfterMs`. */
   async kill(): Promise<void> {
     if (!this.#isRunning) return;
     this.#isRunning = false;
@@ -73,8 +89,8 @@ export class ReplicaSetNode implements WatchedServer {
   }
 
   /**
-   * Starts it again at the same address, in the role that it had. A master may find that there is another one now. Its data
-   * are `kept` (default), as with an append-only file, or `lost`.
+   * Restarts the server with the same address and role, killing it first if necessary. If it was the master and has
+   * been replaced meanwhile, the sentinels turn it into a replica.
    */
   async restart(options: RestartOptions = {}): Promise<void> {
     const isKept = keepsData(options);
@@ -93,37 +109,47 @@ export class ReplicaSetNode implements WatchedServer {
     this.updateLink();
   }
 
+  /** The `run_id` that `INFO` reports. It changes with every restart. */
   get runId(): string {
     return this.#engine.core.identity.runId;
   }
 
+  /** The server's `replica-priority` setting. */
   get priority(): number {
     return this.#engine.core.config['replica-priority'];
   }
 
+  /** The replication offset, in bytes. */
   get offset(): number {
     return this.#replication.offset + (this.#replication.link?.arrivedBytes ?? 0);
   }
 
+  /** Whether the replication link to the master is up. */
   get isConnectedToMaster(): boolean {
     return this.#replication.link?.isUp === true;
   }
 
-  /** For sentinels: makes it the master. Its clients must look for the master again. */
+  /**
+   * Promotes the server to master and disconnects its clients. The sentinels call this; in a test, use
+   * {@link ReplicaSet.failover}.
+   */
   lead(loseLastMs = 0): void {
     this.#replication.promote({ loseLastMs });
     this.#engine.core.config.replicaof = '';
     this.#disconnectClients();
   }
 
-  /** For sentinels: makes it a replica. */
+  /** Makes the server a replica of the given address and disconnects its clients. The sentinels call this. */
   follow({ host, port }: ServerAddress): void {
     this.#engine.core.config.replicaof = `${host} ${port}`;
     this.updateLink();
     this.#disconnectClients();
   }
 
-  /** To be called when its master has restarted, or a link was cut or healed. */
+  /**
+   * Updates the replication link after the master has restarted or a partition has changed. The `ReplicaSet` calls this
+   * for you.
+   */
   updateLink(): void {
     const master = this.#configuredMaster;
     if (master === undefined || !this.isRunning) return;
@@ -143,7 +169,7 @@ export class ReplicaSetNode implements WatchedServer {
     return replication;
   }
 
-  /** The server that `replicaof` names, which REPLICAOF and FAILOVER change, too. */
+  /** The server named by the `replicaof` setting, which REPLICAOF and FAILOVER also change. */
   get #configuredMaster(): ReplicaSetNode | undefined {
     const [host = '', port] = this.#engine.core.config.replicaof.split(' ');
     return this.#parts.nodeAt({ host, port: Number(port) });
@@ -154,7 +180,7 @@ export class ReplicaSetNode implements WatchedServer {
       if (!session.isReplica) session.peer.close({ flush: true });
   }
 
-  /** REPLICAOF with the address of another server of the group needs no socket. */
+  /** Lets REPLICAOF reach the other servers of the group without a socket. */
   #meetNeighbours(): void {
     this.#replication.neighbourAt = (address) => this.#parts.nodeAt(address)?.engine.core;
   }

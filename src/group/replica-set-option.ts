@@ -1,4 +1,4 @@
-/** The options of a ReplicaSet, and their check: unknown names and invalid values are refused. */
+/** The options of a `ReplicaSet`, and their validation. */
 import { checkOptions, optionNames } from '../base/option-name.ts';
 import type { MonitorSettings } from '../sentinel/monitor/monitor.ts';
 import {
@@ -11,21 +11,44 @@ import {
   readGroupOptions,
 } from './option.ts';
 
-/** Options of `ReplicaSet.start`. */
+/** Options for {@link ReplicaSet.start}. */
 export interface ReplicaSetOptions extends GroupOptions {
-  /** The name by which clients ask the sentinels for the master. Default `mymaster`. */
+  /**
+   * The master name that clients pass to the sentinels.
+   * @defaultValue `'mymaster'`
+   */
   readonly name?: string;
-  /** How many replicas the master has. Default 1. */
+  /**
+   * The number of replicas.
+   * @defaultValue `1`
+   */
   readonly replicas?: number;
-  /** How many sentinels there are. Default 3. */
+  /**
+   * The number of sentinels.
+   * @defaultValue `3`
+   */
   readonly sentinels?: number;
-  /** How many of them must see that the master is down. Default: most of them. */
+  /**
+   * How many sentinels must agree that the master is down before a failover starts.
+   * @defaultValue A majority of the sentinels
+   */
   readonly quorum?: number;
-  /** The port of the first sentinel; the others follow it. Default 0: free ones. */
+  /**
+   * The first sentinel's port. The others count up from it. With 0, each sentinel gets a free port.
+   * @defaultValue `0`
+   */
   readonly sentinelPort?: number;
-  /** After this time without an answer a server is taken for failed, ms. Default 100; in redis-server 30,000. */
+  /**
+   * How long a server may be unreachable before the sentinels consider it down, in milliseconds. Redis Sentinel's own
+   * default is 30,000.
+   * @defaultValue `100`
+   */
   readonly downAfterMs?: number;
-  /** An election that has failed is repeated after twice this time, ms. Default 1000; in redis-server 180,000. */
+  /**
+   * The sentinels' `failover-timeout`, in milliseconds. A failed election is retried after twice this time. Redis
+   * Sentinel's own default is 180,000.
+   * @defaultValue `1_000`
+   */
   readonly failoverTimeoutMs?: number;
 }
 
@@ -54,7 +77,10 @@ export interface ReplicaSetPlan extends GroupPlan {
   readonly settings: MonitorSettings;
 }
 
-/** The options with their defaults. @throws TypeError for an unknown name, RangeError for a number out of range */
+/**
+ * Validates the options and fills in defaults. @throws TypeError for an unknown name, RangeError for a number out of
+ * range
+ */
 export function readReplicaSetOptions(options: ReplicaSetOptions): ReplicaSetPlan {
   checkOptions(options, NAMES, { what: 'ReplicaSet.start', aliases: ALIASES });
   const { name = 'mymaster', replicas = 1, sentinels = 3, sentinelPort = 0 } = options;

@@ -1,4 +1,4 @@
-/** ReplicaSet: a master, its replicas and the sentinels that watch them, in this process, for tests. */
+/** Defines `ReplicaSet`: a master, its replicas and their sentinels in one process, for tests. */
 import type { Timer, World } from '../base/world.ts';
 import { advanceClock } from '../engine/option/engine-option.ts';
 import { type Host, TCP_HOST } from '../engine/server-host.ts';
@@ -9,41 +9,52 @@ import { type ReplicaSetOptions, type ReplicaSetPlan, readReplicaSetOptions } fr
 import { SentinelNode } from './sentinel-node.ts';
 import { startServer } from './server.ts';
 
-/** Where a server or a sentinel listens. */
+/** The address on which a server or a sentinel listens. */
 interface Address {
   host: string;
   port: number;
 }
 
-/** What ioredis needs to find the master. */
+/** Sentinel options for ioredis, as returned by {@link ReplicaSet.ioredis}. */
 export interface SentinelClientOptions {
   readonly name: string;
   readonly sentinels: Address[];
   readonly password?: string;
 }
 
-/** What node-redis needs for it. */
+/** Options for node-redis's `createSentinel`, as returned by {@link ReplicaSet.nodeRedis}. */
 export interface NodeRedisSentinelOptions {
   readonly name: string;
   readonly sentinelRootNodes: Address[];
   readonly nodeClientOptions?: { readonly password: string };
 }
 
-/** The sentinels look after the servers so many times within `downAfterMs`. */
+/** How many times the sentinels check the servers within `downAfterMs`. */
 const LOOKS = 4;
 
 /**
- * A master with replicas, watched by sentinels. When the master fails, the sentinels elect a leader, which makes the best
- * replica the master; clients that know the sentinels follow.
+ * A Redis Sentinel setup inside your process, for tests: a master, its replicas and the sentinels that monitor them.
+ * When the master fails, the sentinels promote the best replica, and Sentinel clients switch to it.
  *
  * @example
- * const group = await ReplicaSet.start({ name: 'mymaster', replicas: 2, sentinels: 3 });
+ * ```ts
+ * import { Redis } from 'ioredis';
+ * import { ReplicaSet } from 'tidelock';
+ *
+ * const group = await ReplicaSet.start({ replicas: 2, sentinels: 3 });
  * const redis = new Redis(group.ioredis());
+ *
  * await group.master.kill();
- * await redis.set('k', 'v'); // at the new master
+ * await redis.set('k', 'v'); // goes to the new master
+ *
+ * redis.disconnect();
+ * await group.close();
+ * ```
  */
 export class ReplicaSet {
+  /** All servers, beginning with the one that started as the master. */
   readonly nodes: readonly ReplicaSetNode[];
+  /** All sentinels. */
   readonly sentinels: readonly SentinelNode[];
   readonly #world: World;
   readonly #network: Network;
@@ -65,9 +76,16 @@ export class ReplicaSet {
   }
 
   /**
-   * Starts a group. When it resolves, the replicas have the data of the master, and the sentinels know all of them.
-   * @param runsOn for the lab: where the servers run. Default: engines that listen on TCP
-   * @throws TypeError for unknown options, RangeError for numbers out of range
+   * Starts a master, its replicas and the sentinels. When the promise resolves, the replicas are in sync, and the
+   * sentinels know all servers.
+   *
+   * @param runsOn Only for tidelock's own simulations. By default, the servers are engines that listen on TCP.
+   * @throws TypeError if an option is unknown.
+   * @throws RangeError if a number is out of range.
+   * @example
+   * ```ts
+   * await using group = await ReplicaSet.start({ name: 'cache', replicas: 2, sentinelPort: 26379 });
+   * ```
    */
   static async start(options: ReplicaSetOptions = {}, runsOn: Host = TCP_HOST): Promise<ReplicaSet> {
     const plan = readReplicaSetOptions(options);
@@ -104,12 +122,12 @@ export class ReplicaSet {
     return new ReplicaSet(plan, { nodes, sentinels, network });
   }
 
-  /** The name by which clients ask for the master. */
+  /** The master name that clients pass to the sentinels. */
   get name(): string {
     return this.#settings.name;
   }
 
-  /** The master, as most of the sentinels that run see it. */
+  /** The current master, according to the running sentinel with the newest configuration. */
   get master(): ReplicaSetNode {
     const running = this.sentinels.filter(({ isRunning }) => isRunning);
     const newest = [...(running.length === 0 ? this.sentinels : running)].sort(
@@ -118,19 +136,33 @@ export class ReplicaSet {
     return this.nodes.find((node) => node === newest?.monitor.master) as ReplicaSetNode;
   }
 
-  /** All servers but the master. */
+  /** All servers except the current master. */
   get replicas(): readonly ReplicaSetNode[] {
     const { master } = this;
     return this.nodes.filter((node) => node !== master);
   }
 
-  /** Options for `new Redis(…)` of ioredis and iovalkey. */
+  /**
+   * Returns options that connect ioredis or iovalkey through the sentinels.
+   *
+   * @example
+   * ```ts
+   * const redis = new Redis(group.ioredis());
+   * ```
+   */
   ioredis(): SentinelClientOptions {
     const sentinels = this.sentinels.map(({ host, port }) => ({ host, port }));
     return { name: this.name, sentinels, ...(this.#password !== '' && { password: this.#password }) };
   }
 
-  /** Options for `createSentinel` of node-redis. */
+  /**
+   * Returns options that connect node-redis through the sentinels.
+   *
+   * @example
+   * ```ts
+   * const redis = await createSentinel(group.nodeRedis()).connect();
+   * ```
+   */
   nodeRedis(): NodeRedisSentinelOptions {
     const { name, sentinels, password } = this.ioredis();
     return {
@@ -141,9 +173,19 @@ export class ReplicaSet {
   }
 
   /**
-   * Makes the best replica the master, at once. With `loseLastMs` what was written in that time is lost, unless a client
-   * has read it from the replica: it had not been sent yet. The old master becomes a replica. Returns the new master.
-   * @throws Error when no replica can be it, or no sentinel runs
+   * Immediately promotes the best replica. The old master becomes a replica.
+   *
+   * With `loseLastMs`, the writes of the last so many milliseconds are lost as if they hadn't been replicated yet,
+   * except those that a client has already read from the replica.
+   *
+   * @returns The new master.
+   * @throws Error if no sentinel is running, or no replica can be promoted.
+   * @example
+   * ```ts
+   * await redis.set('k', 'v');
+   * group.failover({ loseLastMs: 1_000 });
+   * await redis.get('k'); // null
+   * ```
    */
   failover({ loseLastMs = 0 }: { readonly loseLastMs?: number } = {}): ReplicaSetNode {
     const running = this.sentinels.filter(({ isRunning }) => isRunning);
@@ -154,21 +196,32 @@ export class ReplicaSet {
     return this.master;
   }
 
-  /** Cuts the link between two servers, two sentinels, or one of each, until `heal`. */
+  /**
+   * Partitions the network between two servers, two sentinels, or a server and a sentinel, until you call
+   * {@link ReplicaSet.heal}. Clients can still reach both.
+   *
+   * @example
+   * ```ts
+   * const { master } = group;
+   * for (const other of [...group.replicas, ...group.sentinels]) group.cut(master, other);
+   * ```
+   */
   cut(a: Endpoint, b: Endpoint): void {
     this.#network.cut(a, b);
     for (const node of this.nodes) node.updateLink();
   }
 
-  /** Restores all links. */
+  /** Removes all network partitions. */
   heal(): void {
     this.#network.heal();
     for (const node of this.nodes) node.updateLink();
   }
 
   /**
-   * Moves the time of all forward: expiry, elections, lag, and timeouts of blocking commands.
-   * @throws TypeError when the clock is real: start the group with `clock: 'manual'`
+   * Moves the manual clock of all servers and sentinels forward by `ms` milliseconds. This affects TTLs, failure
+   * detection, elections, replication lag and the timeouts of blocking commands.
+   *
+   * @throws TypeError unless the replica set was started with `clock: 'manual'`.
    */
   advance(ms: number): void {
     advanceClock(this.#world, ms);
@@ -181,6 +234,7 @@ export class ReplicaSet {
     await Promise.all([...this.sentinels, ...this.nodes].map((node) => node.kill()));
   }
 
+  /** Calls {@link ReplicaSet.close}, for `await using`. */
   [Symbol.asyncDispose](): Promise<void> {
     return this.close();
   }

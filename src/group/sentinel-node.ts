@@ -1,4 +1,7 @@
-/** SentinelNode: one sentinel of a ReplicaSet: a server that clients ask for the master, with its own view of it. */
+/**
+ * Defines `SentinelNode`, one sentinel of a `ReplicaSet`: a server that tells clients which server it believes to be
+ * the master.
+ */
 import { bytes } from '../base/bytes.ts';
 import type { World } from '../base/world.ts';
 import type { CommandTable } from '../core/command/command-table.ts';
@@ -12,10 +15,11 @@ import { sentinelTable } from '../sentinel/subcommand/table.ts';
 
 const ID_BYTES = 20;
 
-/** One sentinel: it can be killed and started again, and then remembers what it knew. */
+/** One sentinel of a {@link ReplicaSet}. You can kill and restart it. */
 export class SentinelNode {
+  /** The IP address or host name. */
   readonly host: string;
-  /** Set when it listens for the first time. */
+  /** Assigned when the sentinel first listens, if it was started with port 0. */
   #port: number;
   /** @internal For the other sentinels. */
   readonly monitor: Monitor;
@@ -54,15 +58,17 @@ export class SentinelNode {
     this.#core = this.#newCore();
   }
 
+  /** The TCP port. */
   get port(): number {
     return this.#port;
   }
 
+  /** Whether the sentinel is running. */
   get isRunning(): boolean {
     return this.#server !== undefined;
   }
 
-  /** Ends it: its clients lose their connections, and it has no vote. */
+  /** Simulates a crash. Its clients lose their connections, and it no longer votes in elections. */
   async kill(): Promise<void> {
     const server = this.#server;
     this.#server = undefined;
@@ -70,7 +76,7 @@ export class SentinelNode {
     this.#core.close();
   }
 
-  /** Starts it at its address, with what it knew. */
+  /** Restarts the sentinel on the same address. It remembers its configuration. */
   async restart(): Promise<void> {
     await this.kill();
     this.#core = this.#newCore();

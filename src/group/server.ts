@@ -1,22 +1,25 @@
-/** Starts the servers of a Cluster or a ReplicaSet, and starts them again after a crash. */
+/** Starts the servers of a `Cluster` or a `ReplicaSet`, and restarts them after a crash. */
 import type { Core } from '../core/core.ts';
 import type { Engine } from '../engine/engine.ts';
 import type { Host } from '../engine/server-host.ts';
 import type { GroupPlan } from './option.ts';
 
-/** How a server starts again. */
+/** Options for restarting a node of a {@link Cluster} or a {@link ReplicaSet}. */
 export interface RestartOptions {
-  /** Its data: `kept` (default), as with an append-only file, or `lost`. */
+  /**
+   * Whether the node's data survives the restart: `'kept'`, as with an AOF, or `'lost'`, as without persistence.
+   * @defaultValue `'kept'`
+   */
   readonly memory?: 'kept' | 'lost';
 }
 
-/** An engine, and the port where it listens. */
+/** An engine and the port on which it listens. */
 export interface ListeningEngine {
   readonly engine: Engine;
   readonly port: number;
 }
 
-/** What the servers of a group share. */
+/** The settings that all servers of a group share. */
 export type ServerParts = Omit<GroupPlan, 'port'> & { readonly runsOn: Host };
 
 /** Starts a server; `prepare` is called before it listens. */
@@ -34,14 +37,14 @@ export async function startServer(
   }
 }
 
-/** Whether a server has its data when it starts again. @throws TypeError for another value of `memory` */
+/** Whether a server keeps its data across the restart. @throws TypeError if `memory` is invalid */
 export function keepsData({ memory = 'kept' }: RestartOptions): boolean {
   if (memory !== 'kept' && memory !== 'lost')
     throw new TypeError(`memory is 'kept' or 'lost', not ${JSON.stringify(memory)}`);
   return memory === 'kept';
 }
 
-/** Gives the new engine what has outlived a crash; scripts never do. */
+/** Copies the data that survived a crash into the new engine. The script cache never survives. */
 export function recover(engine: Engine, old: Core, isKept: boolean): void {
   if (isKept) engine.core.copyFrom(old);
   engine.core.scripts.used?.flush();

@@ -1,22 +1,27 @@
-/** SlotMove: a slot on its way from one master to another, which a test can stop half-way. */
+/** Defines `SlotMove`, a slot migration that a test can pause half-way. */
 import { fromText } from '../base/bytes.ts';
 import { hashSlotOf, SLOT_COUNT } from '../base/cluster/hash-slot.ts';
 import type { Engine } from '../engine/engine.ts';
 import type { ClusterNode } from './cluster-node.ts';
 
-/** Keys that one step moves when it is not told how many. */
+/** How many keys one step moves by default. */
 const KEYS_AT_ONCE = 100;
 
 /**
- * A slot that moves. Until `finish`, the old node answers requests for keys that are gone with ASK, and those for
- * several keys of which some are gone with TRYAGAIN.
+ * A hash slot migration in progress, started by {@link Cluster.moveSlot}.
+ *
+ * Until you call `finish`, the source node replies with `ASK` for a key that has moved, and with `TRYAGAIN` if only
+ * some of a command's keys have moved.
  */
 export class SlotMove {
+  /** The number of the hash slot. */
   readonly slot: number;
+  /** The source node. */
   readonly from: ClusterNode;
+  /** The target node. */
   readonly to: ClusterNode;
 
-  /** For Cluster alone. */
+  /** Use {@link Cluster.moveSlot} instead. */
   constructor(slot: number, from: ClusterNode, to: ClusterNode) {
     this.slot = slot;
     this.from = from;
@@ -25,21 +30,29 @@ export class SlotMove {
     from.engine.call('CLUSTER', 'SETSLOT', slot, 'MIGRATING', to.id);
   }
 
-  /** Moves up to `count` keys, the newest first, and returns how many it has moved. */
+  /**
+   * Moves some of the slot's keys, newest first.
+   *
+   * @param count The most keys to move, 100 by default.
+   * @returns The number of keys moved.
+   */
   async keys(count = KEYS_AT_ONCE): Promise<number> {
     const keys = this.from.engine.callBuffer('CLUSTER', 'GETKEYSINSLOT', this.slot, count) as Buffer[];
     for (const key of keys) moveKey(key, this.from.engine, this.to.engine);
     return keys.length;
   }
 
-  /** Moves all other keys, and gives the slot to the new node. Every node knows it when this resolves. */
+  /**
+   * Moves the remaining keys and assigns the slot to the target node. When the promise resolves, all nodes know about
+   * it.
+   */
   async finish(): Promise<void> {
     while ((await this.keys()) > 0);
     for (const { engine } of [this.to, this.from])
       engine.call('CLUSTER', 'SETSLOT', this.slot, 'NODE', this.to.id);
   }
 
-  /** Takes the moved keys back, and leaves the slot where it was. */
+  /** Moves the keys back, and leaves the slot on the source node. */
   async cancel(): Promise<void> {
     const keys = this.to.engine.callBuffer('CLUSTER', 'GETKEYSINSLOT', this.slot, Number.MAX_SAFE_INTEGER);
     for (const key of keys as Buffer[]) moveKey(key, this.to.engine, this.from.engine);
@@ -55,7 +68,7 @@ function moveKey(key: Buffer, from: Engine, to: Engine): void {
   from.call('DEL', key);
 }
 
-/** A slot, given by its number or by a key in it. @throws RangeError when there is no such slot */
+/** Returns the slot for a slot number or a key. @throws RangeError if the number is out of range */
 export function readSlot(slot: number | string): number {
   if (typeof slot === 'string') return hashSlotOf(fromText(slot));
   if (Number.isInteger(slot) && slot >= 0 && slot < SLOT_COUNT) return slot;

@@ -1,4 +1,4 @@
-/** Lock: what the holder of a lock gets. */
+/** Defines `Lock`, the handle that users get for a held lock. */
 
 import type { ExtendOptions, HeldLock } from './hold/held-lock.ts';
 import type { Release } from './hold/release.ts';
@@ -6,28 +6,31 @@ import { extendOptionsOf } from './option-check.ts';
 import { LockLost, type Verdict } from './round/error.ts';
 
 /**
- * A lock on a quorum of instances. It ends when it is released, when its time is over, or when a quorum answers that
- * this holder no longer has it. Then `signal` aborts, with a LockLost as its reason.
+ * A lock that you hold. You get one from {@link Redlock.acquire}, or as the argument of your callback.
  *
+ * You hold it until you release it, it expires, or Redis reports that it is gone. Then `signal` aborts, with a
+ * {@link LockLost} as its reason.
  *
  * @example
- * await using lock = await locks.acquire('orders:42');
+ * ```ts
+ * await using lock = await locks.acquire('orders:42'); // released at the end of the block
  * await fetch(url, { signal: lock.signal });
- * lock.ensureValid(); // throws LockLost when it is too late
+ * lock.ensureValid(); // throws LockLost if the lock has expired meanwhile
+ * ```
  */
 export class Lock {
   /** The names of the locked resources, sorted. */
   readonly resources: readonly string[];
-  /** Identifies the holder at the instances; unique. */
+  /** The unique value that identifies this holder in Redis. */
   readonly value: string;
   /**
-   * The fencing token: larger than that of every earlier holder of any of the resources. A resource that stores the
-   * largest token it has seen can reject holders that are too late.
+   * The fencing token. It is larger than the token of every earlier holder of any of these resources, so a resource
+   * that stores the largest token it has seen can reject writes from stale holders.
    */
   readonly token: number;
   readonly #heldLock: HeldLock;
   readonly #isNested: boolean;
-  /** Set when a nested lock was released; the lock around it continues. */
+  /** Set once a nested lock has been released. The outer lock is still held. */
   #left: Release | undefined;
 
   /**
@@ -53,58 +56,82 @@ export class Lock {
   }
 
   /**
-   * The number of a semaphore's permit, from 0; undefined for other locks. Tokens only increase within a permit, so a
-   * protected resource must store them for each permit separately.
+   * The number of the semaphore's permit, starting at 0, or `undefined` for other kinds of locks. Fencing tokens only
+   * increase within one permit, so a fence must track each permit separately.
    */
   get slot(): number | undefined {
     return this.#heldLock.slot;
   }
 
-  /** Aborts when the lock is released or lost, at the latest at its deadline, and on `close()`. The reason is a LockLost. */
+  /**
+   * Aborts when the lock expires, is lost or is released, and when you call `close()`. Pass it to your I/O, so that the
+   * work stops with the lock. Its `reason` is a {@link LockLost}.
+   */
   get signal(): AbortSignal {
     return this.#heldLock.signal;
   }
 
-  /** Whether the lock has ended: for routines that were written for the signal of redlock 5. */
+  /** The same as `signal.aborted`. It exists for callbacks written for the `redlock` package, version 5. */
   get aborted(): boolean {
     return this.signal.aborted;
   }
 
-  /** Why the lock has ended; undefined while it is held. For the same routines as `aborted`. */
+  /**
+   * The same as `signal.reason`: why the signal aborted, or `undefined`. It exists for callbacks written for the
+   * `redlock` package, version 5.
+   */
   get error(): LockLost | undefined {
     return this.signal.reason;
   }
 
   /**
-   * The remaining time by the less favourable of both clocks, without the allowance for drift, ms; 0 if the lock has
-   * ended.
+   * How long you can still rely on the lock, in milliseconds, or 0 if it is no longer held. It allows for clock drift,
+   * and uses the wall clock or the monotonic clock, whichever leaves less time.
    */
   get remainingMs(): number {
     return this.#left === undefined ? this.#heldLock.remainingMs : 0;
   }
 
-  /** Whether the lock is held now, according to the clocks of this process. */
+  /** Whether the lock is still held, according to this process's clocks. Reading it doesn't contact Redis. */
   get isHeld(): boolean {
     return this.remainingMs > 0;
   }
 
-  /** What each instance answered in the round that granted or last extended the lock. */
+  /** Each server's reply to the request that acquired or last extended the lock. */
   get verdicts(): readonly Verdict[] {
     return this.#heldLock.verdicts;
   }
 
-  /** Returns if the lock is held. @throws LockLost if it is not */
+  /**
+   * Throws unless the lock is still held. It doesn't contact Redis.
+   *
+   * @throws {@link LockLost} if the lock has expired, was lost or was released.
+   * @example
+   * ```ts
+   * const invoice = await renderInvoice();
+   * lock.ensureValid();
+   * await sendEmail(invoice);
+   * ```
+   */
   ensureValid(): void {
     if (this.#left !== undefined) throw this.#lossOfNested();
     this.#heldLock.ensureValid();
   }
 
   /**
-   * Extends the lock; its token stays the same. Resolves to the remaining time, ms. If too few instances answer, the
-   * lock keeps the time that it had.
-   * @param options a number is the new TTL, ms
-   * @throws LockLost if the lock has ended, or a quorum answers that this holder does not have it
-   * @throws LockUnavailable if too few instances answered in time
+   * Extends the lock. Its fencing token stays the same. Inside `using`, tidelock does this for you.
+   *
+   * @param options Options, or a number, which is the new TTL in milliseconds.
+   * @returns The new `remainingMs`.
+   * @throws {@link LockLost} if the lock has expired or was released, or Redis no longer has it.
+   * @throws {@link LockUnavailable} if too few servers reply in time. You keep the lock until its previous deadline.
+   * @example
+   * ```ts
+   * for (const batch of batches) {
+   *   await lock.extend(30_000);
+   *   await importBatch(batch);
+   * }
+   * ```
    */
   async extend(options: ExtendOptions | number = {}): Promise<number> {
     const known = extendOptionsOf(options);
@@ -113,9 +140,14 @@ export class Lock {
   }
 
   /**
-   * Releases the lock at every instance. Resolves to their answers; that the lock had expired is a result, not an
-   * error. Further calls return the same result. Never rejects. For a lock that was entered again, only the inner one
-   * ends.
+   * Releases the lock on every server. It never rejects, and calling it again returns the same result. If you
+   * re-acquired the lock with `reentrant`, the outer lock stays held.
+   *
+   * @example
+   * ```ts
+   * const { wasHeld } = await lock.release();
+   * if (!wasHeld) console.warn('the lock may have expired before the work was done');
+   * ```
    */
   release(): Promise<Release> {
     if (!this.#isNested) return this.#heldLock.release();
@@ -124,14 +156,21 @@ export class Lock {
   }
 
   /**
-   * Hands the lock to another process, such as a background job. Resolves to a ticket for `locks.adopt`. You no longer
-   * hold the lock afterwards: `release()` and the end of `using` leave it in place, and it expires unless it is adopted.
+   * Hands the lock over to another process, such as a background job.
    *
-   * @param options a number is how long the lock waits to be adopted, ms. Default: its TTL, counted from now
-   * @throws as `extend`, in which case you still hold the lock if it isn't lost
-   * @throws RangeError for a shared lock, and for one that was entered again with `reentrant`
+   * Afterwards you no longer hold the lock. Neither `release()` nor the end of `using` removes it from Redis, and it
+   * expires unless it is adopted.
+   *
+   * @param options Options, or a number, which is how long the lock waits to be adopted, in milliseconds. By default
+   * that is the lock's TTL, counted from now.
+   * @returns A ticket to pass to {@link Redlock.adopt}.
+   * @throws {@link LockLost} if you no longer hold the lock.
+   * @throws {@link LockUnavailable} if too few servers reply in time. You still hold the lock.
+   * @throws RangeError for a read lock, and for a lock that was re-acquired with `reentrant`.
    * @example
+   * ```ts
    * await queue.add('export', { ticket: await lock.transfer({ ttlMs: 60_000 }) });
+   * ```
    */
   async transfer(options: ExtendOptions | number = {}): Promise<string> {
     if (this.#isNested)
@@ -139,6 +178,7 @@ export class Lock {
     return this.#heldLock.transfer(extendOptionsOf(options));
   }
 
+  /** Calls {@link Lock.release}, for `await using`. */
   async [Symbol.asyncDispose](): Promise<void> {
     await this.release();
   }

@@ -34,7 +34,7 @@ const VALUE_BYTES = 12;
 /** How long `close` waits for running callbacks by default. */
 const CLOSE_TIMEOUT_MS = 10_000;
 
-/** The result of a call that runs a callback only if it gets the lock. */
+/** The result of `tryUsing` and `runOnce`: whether the callback ran, and if so, what it returned. */
 export type Outcome<T> = { readonly ran: true; readonly value: T } | { readonly ran: false };
 
 export class QuorumLocks {

@@ -5,7 +5,7 @@ import type { HeldLock } from './hold/held-lock.ts';
 import type { Lock } from './lock.ts';
 import { LockLost } from './round/error.ts';
 
-/** A function that runs while a lock is held. */
+/** A function that runs while you hold a lock. Watch `lock.signal` to stop if the lock is lost. */
 export type LockCallback<T> = (lock: Lock) => Promise<T> | T;
 
 /** A lock is extended when this share of its remaining time has passed, which leaves time for several more attempts. */

@@ -23,7 +23,10 @@ interface Connector {
   disconnect(): void;
 }
 
-/** Options for `new Redis(options)`: spread them with your own (`keyPrefix`, `lazyConnect`, …). */
+/**
+ * Options that connect ioredis to an engine without a socket, as returned by {@link Engine.ioredis}. You can spread
+ * them together with your own, such as `keyPrefix`.
+ */
 export interface SocketlessOptions {
   // biome-ignore lint/suspicious/noExplicitAny: ioredis types its option by a class of its own, 5 and 6 differently.
   readonly Connector: any;

@@ -1,6 +1,4 @@
-/**
- * The server: listens on TCP addresses and a unix socket.
- */
+/** Makes an engine listen on TCP addresses and a Unix socket. */
 import { chmodSync, existsSync, lstatSync, rmSync } from 'node:fs';
 import type { Server as NetServer } from 'node:net';
 import type { TlsOptions } from 'node:tls';
@@ -12,56 +10,76 @@ import { CANNOT_LISTEN, type MovePort, type PortName } from '../core/port/listen
 import { Acceptor } from './acceptor.ts';
 import { closed, type ListenerTerms, listenAt, TcpListener } from './listener.ts';
 
-/** Where a server listens. */
+/** Options for {@link Engine.listen}. */
 export interface ListenOptions {
-  /** TCP port; 0 selects a free one. Default 0. With a `path`, a port is only opened if this option is set. */
+  /**
+   * The TCP port. With 0, a free port is chosen. If you set `path`, a port is only opened if you set this option too.
+   * @defaultValue `0`
+   */
   readonly port?: number;
   /**
-   * Address to listen on, or several. Default `127.0.0.1`. An address with a `-` before it is skipped if this machine
-   * does not have it, as in the server's `bind`.
+   * The address or addresses to listen on. As with `bind` in redis.conf, an address prefixed with `-` is skipped if
+   * this machine doesn't have it.
+   * @defaultValue `'127.0.0.1'`
    */
   readonly host?: string | readonly string[];
-  /** Path of a unix socket. A socket that a dead server has left there is replaced; any other file is not. */
+  /**
+   * The path of a Unix socket to listen on. An existing socket file at that path is replaced, but any other file is
+   * left alone.
+   */
   readonly path?: string;
   /**
-   * Whether clients of other machines are refused while there is no password. Default true; as `CONFIG SET
-   * protected-mode` it holds for the whole engine.
+   * Rejects clients from other machines as long as no password is set. Like `CONFIG SET protected-mode`, it applies to
+   * the whole engine.
+   * @defaultValue `true`
    */
   readonly protectedMode?: boolean;
   /**
-   * Certificate, key and the rest, as for Node's `tls.createServer`: the port then speaks TLS only. For clients with and
-   * without TLS call `listen` twice.
+   * Makes the port accept only TLS connections. It takes the options of Node's `tls.createServer`, such as `cert` and
+   * `key`. To accept plain connections too, call `listen` again with another port.
    */
   readonly tls?: TlsOptions;
   /**
-   * Makes the port speak Upstash's REST protocol instead of RESP, for `@upstash/redis` and `@vercel/kv`. To serve both,
-   * call `listen` twice. Without a `token`, any token is accepted, which is allowed only on a loopback address and only
-   * if the engine has no password.
+   * Serves Upstash's REST protocol instead of RESP, for `@upstash/redis` and `@vercel/kv`. To serve both protocols,
+   * call `listen` twice.
+   *
+   * Without a `token`, any token is accepted. That is only allowed on a loopback address, and only if the engine has no
+   * password.
+   * @defaultValue `false`
    * @example
+   * ```ts
+   * import { Redis } from '@upstash/redis';
+   *
    * const { url } = await engine.listen({ http: { token: 'secret' } });
    * const redis = new Redis({ url, token: 'secret' });
+   * ```
    */
   readonly http?: boolean | { readonly token?: string };
 }
 
-/** A server that accepts connections. `CONFIG SET port` and `bind` move it, and its fields follow. */
+/**
+ * A listening server, as returned by {@link Engine.listen}. If `CONFIG SET` changes `port` or `bind`, the server moves
+ * and its properties are updated.
+ */
 export interface Server {
-  /** Such as `127.0.0.1:6379`; without a port, the path of the unix socket. */
+  /** The address, such as `127.0.0.1:6379`. If there is no TCP port, it is the path of the Unix socket. */
   readonly address: string;
-  /** Such as `redis://127.0.0.1:6379`, for clients and `REDIS_URL`; it has no password. */
+  /** A URL for clients and `REDIS_URL`, such as `redis://127.0.0.1:6379`. It doesn't include the password. */
   readonly url: string;
-  /** The TCP port; 0 for a unix socket alone, and while `CONFIG SET port 0` holds. */
+  /** The TCP port. It is 0 if the server only has a Unix socket, or after `CONFIG SET port 0`. */
   readonly port: number;
-  /** The unix socket, if there is one. */
+  /** The path of the Unix socket, if there is one. */
   readonly path: string | undefined;
   /**
-   * Takes another certificate, key and so on for the TLS connections to come, as the method of Node's TLS servers; here
-   * `requestCert` and `rejectUnauthorized` can change, too. @throws Error if they do not fit; then nothing has changed
+   * Replaces the certificate, key and other TLS options for new connections, like the method of Node's `tls.Server`. It
+   * can also change `requestCert` and `rejectUnauthorized`.
+   *
+   * @throws Error if the options are invalid or the server doesn't use TLS. Nothing is changed then.
    */
   setSecureContext(options: TlsOptions): void;
-  /** Stops listening and closes all connections of this server. */
+  /** Stops listening and closes this server's connections. The engine keeps running. */
   close(): Promise<void>;
-  /** Lets the process end while the server is listening, as in node:net. */
+  /** Lets the process exit even though the server is listening, as in `node:net`. */
   unref(): void;
 }
 

@@ -11,7 +11,7 @@ import {
 } from '../../core/parameter/parameter.ts';
 import { findParameterOf, parameterNamesOf } from '../../core/parameter/parameter-table.ts';
 
-/** Settings by their names in redis.conf. */
+/** Server settings, by their names in redis.conf. */
 export type ConfigOption = Readonly<Record<string, string | number | boolean>>;
 
 const OPEN = 'it is an option of Engine.open';

@@ -1,4 +1,4 @@
-/** The options of an engine, and their check: unknown names and invalid values are refused. */
+/** The options of an engine, and their validation. */
 import { checkOptions, optionNames } from '../../base/option-name.ts';
 import { ManualWorld, RealWorld, type World } from '../../base/world.ts';
 import {
@@ -12,39 +12,57 @@ import {
 import type { TargetName } from '../../portable/target/row.ts';
 import { type ConfigOption, settingHints } from './config-option.ts';
 
-/** Options of an embedded engine. */
+/** Options for `new Engine`. */
 export interface EngineOptions {
   /**
-   * `real` (default): the clock of the machine, even while a test uses fake timers. `manual`: only
-   * `engine.clock.advance(ms)` moves the time, and random numbers are determined by `seed`.
+   * Which clock the engine uses. `'real'` is the system clock, even while a test uses fake timers. With `'manual'`,
+   * time only passes when you call `engine.clock.advance(ms)`, and `seed` determines all random numbers.
+   * @defaultValue `'real'`
    */
   readonly clock?: 'real' | 'manual';
-  /** With a manual clock: the time at the start, ms since the epoch. Default 1_700_000_000_000. */
+  /**
+   * The initial time of a manual clock, in milliseconds since the Unix epoch.
+   * @defaultValue `1_700_000_000_000`
+   */
   readonly startMs?: number;
-  /** With a manual clock: the seed of all random numbers. Default 1. */
+  /**
+   * Seeds all random numbers, such as those behind `SPOP` and `RANDOMKEY`. It only applies with a manual clock.
+   * @defaultValue `1`
+   */
   readonly seed?: number;
-  /** Number of databases. Default 16. */
+  /**
+   * The number of databases.
+   * @defaultValue `16`
+   */
   readonly databases?: number;
-  /** The password that clients must give with AUTH. Default none. */
+  /** The password that clients must send with `AUTH`. Without it, no authentication is required. */
   readonly password?: string;
   /**
-   * Settings of the server by their names in redis.conf, such as `{ maxmemory: '100mb', 'maxmemory-policy': 'allkeys-lru' }`:
-   * all that `CONFIG SET` can change.
+   * Server settings, by their names in redis.conf. It accepts everything that `CONFIG SET` can change.
+   *
+   * @example
+   * ```ts
+   * new Engine({ config: { maxmemory: '100mb', 'maxmemory-policy': 'allkeys-lru' } });
+   * ```
    */
   readonly config?: ConfigOption;
   /**
-   * The server that the engine behaves like where versions differ, such as `'valkey-9.1'`. Default `'redis-7.0'`. An object
-   * changes single behaviours of that.
+   * The server version to emulate where versions differ, such as `'valkey-9.1'`. Pass an object instead to override
+   * individual behaviours of Redis 7.0.
+   * @defaultValue `'redis-7.0'`
    */
   readonly compat?: CompatServer | Partial<Compat>;
   /**
-   * A service or another server on which scripts must run, such as `'cluster'` or `'dragonfly'`: what it would refuse is an error
-   * here, too. Default: none.
+   * Applies the script restrictions of a managed service or another server, such as `'cluster'` or `'dragonfly'`. A
+   * script that would be rejected there fails here too.
    */
   readonly like?: TargetName;
-  /** Counts which lines, functions and branches of scripts run, for `engine.coverage`. */
+  /**
+   * Records which lines, functions and branches of your scripts run. Read the result from `engine.coverage`.
+   * @defaultValue `false`
+   */
   readonly coverage?: boolean;
-  /** Another source of time and random numbers, such as a simulation. Used instead of `clock`. */
+  /** Replaces the source of time, timers and random numbers, for simulations. It takes precedence over `clock`. */
   readonly world?: World;
 }
 

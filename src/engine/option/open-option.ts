@@ -1,26 +1,31 @@
-/** The options of `Engine.open` that say how the data are stored, and their check. */
+/** The persistence options of `Engine.open`, and their validation. */
 import { checkOptions, optionNames } from '../../base/option-name.ts';
 import type { LoadOptions } from '../../persistence/load/load.ts';
 import { settingHints } from './config-option.ts';
 import { ENGINE_OPTIONS } from './engine-option.ts';
 
-/** How the data of an engine are stored. */
+/** Where and how an engine persists its data. */
 export interface StorageOptions {
-  /** The folder for the data; created if it does not exist. Only one engine or server at a time can use it. */
+  /** The data directory. It is created if it doesn't exist. Only one engine or server can use it at a time. */
   readonly dir: string;
   /**
-   * When to write a snapshot: pairs of seconds and the minimum number of changes in that time. With `''` only commands
-   * write snapshots. Default `'3600 1 300 100 60 10000'`.
+   * When to write a snapshot, as in redis.conf: pairs of seconds and changes. For example, `'60 1000'` writes one after
+   * 60 seconds if there were at least 1,000 changes. `''` turns automatic snapshots off.
+   * @defaultValue `'3600 1 300 100 60 10000'`
    */
   readonly save?: string;
   /**
-   * Also write each change to an append-only file; `config: { appendfsync }` decides when it is flushed to the disk.
-   * Default: true if the folder has such a file. `false` stops using it, after writing a snapshot of its data.
+   * Also writes every change to an append-only file (AOF). `config: { appendfsync }` controls how often it is synced to
+   * disk. If an AOF exists and you pass `false`, its data is saved to a snapshot, and the AOF is no longer used.
+   * @defaultValue `true` if the directory contains an AOF, otherwise `false`
    */
   readonly appendonly?: boolean;
-  /** The file of the snapshots. Default `dump.rdb`. */
+  /**
+   * The name of the snapshot file in `dir`.
+   * @defaultValue `'dump.rdb'`
+   */
   readonly dbfilename?: string;
-  /** Called with the messages that redis-server would write to its log. */
+  /** Receives the messages about loading and saving that redis-server would write to its log. */
   readonly onLog?: (message: string) => void;
 }
 

@@ -17,15 +17,15 @@ import type { RdbValue } from '../../rdb/value/rdb-value.ts';
 import { KeyTable } from '../../structs/key-table.ts';
 import { type ValueHome, valueFrom } from '../value/from-rdb.ts';
 
-/** What came of loading a file. */
+/** A summary of a loaded file, passed to `onLoaded`. */
 export interface LoadReport {
-  /** Keys that are there now. */
+  /** The number of keys loaded. */
   readonly keysLoaded: number;
-  /** Keys that were left out because their time had passed. */
+  /** The number of keys skipped because they had already expired. */
   readonly keysExpired: number;
-  /** Modules whose data were stepped over, each once. */
+  /** The names of the Redis modules whose data was skipped. */
   readonly modules: readonly string[];
-  /** Hash fields that had an expiry and are kept without one: none since fields can expire. */
+  /** Always 0. Earlier versions counted the hash fields whose TTL was dropped here. */
   readonly persistedFields: number;
 }
 

@@ -3,9 +3,9 @@ import type { Core } from '../../core/core.ts';
 import { DatasetLoader, type LoadReport } from './dataset-loader.ts';
 import { type ReadOptions, readRdbBytes, readRdbFile } from './rdb-input.ts';
 
-/** How a file is loaded. */
+/** Options for loading an RDB file with {@link Engine.load} or {@link Engine.open}. */
 export interface LoadOptions extends ReadOptions {
-  /** Is told what was loaded, and what was left out. */
+  /** Called after loading, with a summary of what was loaded and what was skipped. */
   readonly onLoaded?: (report: LoadReport) => void;
 }
 

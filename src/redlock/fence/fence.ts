@@ -1,39 +1,57 @@
 /**
- * Fences: how a protected resource rejects a holder whose lock has passed on. The resource stores the largest fencing
- * token that it was shown, its mark. Before its first read, a holder *enters*, which sets the mark to its token. Its
- * writes then only succeed while the mark is still its own. To check writes alone would not be enough: between the
- * first read and the first write of a later holder, an earlier one could still write, and its change would be
- * overwritten.
+ * Fencing: how a protected resource rejects a holder whose lock has passed to someone else. The resource stores the
+ * largest fencing token that it has seen, called its *mark*. Before its first read, a holder *enters*, which sets the
+ * mark to its token. Its writes then succeed only while the mark is unchanged.
+ *
+ * Checking writes alone isn't enough: an earlier holder could still write between a later holder's first read and first
+ * write, and that update would be lost.
  */
 import { recogniseCopies } from '../../base/error.ts';
 
-/** An object with a token; every held Lock is one. */
+/** Anything that carries a fencing token, such as a {@link Lock}. */
 export interface Fenced {
-  /** The protected resources; each has its own mark. */
+  /** The names of the protected resources. A fence tracks the largest token for each of them separately. */
   readonly resources: readonly string[];
+  /** The holder's fencing token. */
   readonly token: number;
 }
 
-/** Why a fence rejected a token. */
+/**
+ * Why a fence rejected a fencing token.
+ *
+ * - `'stale'`: a later holder has entered with a larger token.
+ * - `'not-entered'`: the resource has never seen this token. Call `enter` before the first read.
+ */
 export type StaleReason =
-  /** The resource has been shown a larger token: a later holder has entered. */
   | 'stale'
-  /** The resource was never shown this token: call `enter` before the first read. */
   | 'not-entered';
 
 /**
- * A fence rejected a token: the lock has passed to another holder, and whatever the previous holder has read may have
- * changed. Nothing was written. The holder must acquire the lock again.
+ * Thrown when a fence rejects a fencing token, usually because the lock has passed to another holder.
+ *
+ * Nothing was written, but what you have read may be out of date. Acquire the lock again and start over.
+ *
+ * @example
+ * ```ts
+ * try {
+ *   await fence.update(lock, row, { total });
+ * } catch (error) {
+ *   if (!(error instanceof StaleToken)) throw error;
+ *   console.warn(`lost ${error.resource} to another holder`);
+ * }
+ * ```
  */
 export class StaleToken extends Error {
   static {
     recogniseCopies(StaleToken, 'StaleToken');
   }
+  /** The resource that rejected the token. */
   readonly resource: string;
-  /** The rejected token. */
+  /** The fencing token that was rejected. */
   readonly token: number;
-  /** The mark of the resource; undefined if it has none, or if the fence cannot read it. */
+  /** The largest token that the resource has seen, or `undefined` if it has seen none or the fence can't read it. */
   readonly highest: number | undefined;
+  /** Why the token was rejected. */
   readonly reason: StaleReason;
 
   constructor(evidence: {
@@ -60,8 +78,8 @@ export class StaleToken extends Error {
 }
 
 /**
- * @throws TypeError for what is no lock, such as the result of a `tryAcquire` that has found it taken, and for a value that cannot be
- * a token, because a comparison with it would give a random result
+ * @throws TypeError if there is no lock, as when `tryAcquire` returned undefined, or if its token isn't a non-negative
+ * integer, which would make comparisons meaningless
  */
 export function assertFenced(fenced: Pick<Fenced, 'token'> | null | undefined): void {
   if (fenced === undefined || fenced === null)

@@ -1,22 +1,29 @@
-/** A fence in memory, for resources of one process: a cache, a file that only this process writes, or a test. */
+/** An in-memory fence. */
 import { assertFenced, type Fenced, StaleToken } from './fence.ts';
 
 /**
- * Protects resources of this process. One mark is stored for each resource until `forget`.
- *
+ * A fence for a resource inside this process, such as a cache, a file that only this process writes, or a fake in a
+ * test. It remembers the largest fencing token for each resource until you call `forget`.
  *
  * @example
+ * ```ts
  * const fence = new MemoryFence();
- * fence.enter(lock);              // throws StaleToken when a later holder was here
- * const stock = await read();
- * fence.run(lock, () => { shelf.stock = stock - 1; });
+ *
+ * await locks.using('stock', async (lock) => {
+ *   fence.enter(lock); // throws StaleToken if a later holder has entered
+ *   const stock = await readStock();
+ *   fence.run(lock, () => shelf.set('stock', stock - 1));
+ * });
+ * ```
  */
 export class MemoryFence {
   readonly #marks = new Map<string, number>();
 
   /**
-   * Shows the token; to be called before the first read. Either all resources of the lock are entered, or none.
-   * @throws StaleToken if one of them has been shown a larger token
+   * Presents the lock's fencing token, which shuts out all earlier holders. Call it before your first read. It applies
+   * to all of the lock's resources, or to none if it throws.
+   *
+   * @throws {@link StaleToken} if a resource has already seen a larger token.
    */
   enter(fenced: Fenced): void {
     assertFenced(fenced);
@@ -29,9 +36,11 @@ export class MemoryFence {
   }
 
   /**
-   * Runs a write if no other holder has entered since. The write must be synchronous, because the check would no
-   * longer hold after an `await`.
-   * @throws StaleToken, and the errors of the write
+   * Runs `write` if no other holder has entered since you did. `write` must be synchronous, because another holder
+   * could enter during an `await`.
+   *
+   * @returns The result of `write`.
+   * @throws {@link StaleToken} if another holder has entered, or you never did.
    */
   run<T>(fenced: Fenced, write: () => T): T {
     assertFenced(fenced);
@@ -43,12 +52,14 @@ export class MemoryFence {
     return write();
   }
 
-  /** The largest token that a resource was shown. */
+  /** Returns the largest fencing token that a resource has seen, or `undefined` if it has seen none. */
   markOf(resource: string): number | undefined {
     return this.#marks.get(resource);
   }
 
-  /** Deletes the mark of a resource that no longer exists. A late holder could enter it again. */
+  /**
+   * Forgets the token of a resource that no longer exists. Afterwards, a stale holder could enter that resource again.
+   */
   forget(resource: string): void {
     this.#marks.delete(resource);
   }

@@ -1,7 +1,6 @@
 /**
- * A fence in Redis: the resource is data in one Redis (or one Cluster), and each write is a script that first checks
- * the mark. Mark and data are in the same Redis, so they cannot be lost separately. This Redis need not belong to the
- * quorum.
+ * A fence for data in one Redis server or cluster. Each write is a script that first checks the mark. The mark is
+ * stored with the data, so neither can be lost without the other. The server doesn't have to belong to the quorum.
  */
 
 import { createHash } from 'node:crypto';
@@ -13,29 +12,36 @@ import type { Instance, Script } from '../../client/instance.ts';
 import { numberOf, textOf } from '../../client/reply-word.ts';
 import { assertFenced, type Fenced, StaleToken } from './fence.ts';
 
-/** Options of a fence in Redis. */
+/** Options for {@link redisFence}. */
 export interface RedisFenceOptions {
-  /** Prefix of the keys for marks. Default `fence:`. A resource without a hash tag is used as the tag. */
+  /**
+   * The prefix of the keys that store each resource's largest token. If a resource's name has no hash tag, the whole
+   * name is used as the tag, as in `fence:{orders}`.
+   * @defaultValue `'fence:'`
+   */
   readonly prefix?: string;
   /**
-   * How long an unused mark is kept, ms; choose more than any holder can be late. Default 0: marks are kept for ever.
+   * How long to keep the token of an unused resource, in milliseconds. Choose longer than any holder could be paused.
+   * With 0, tokens are kept forever.
+   * @defaultValue `0`
    */
   readonly idleMs?: number;
 }
 
 const STALE = /STALETOKEN (\d+) (\d+)/;
-/** How many scripts are kept with their digests. */
+/** How many scripts are cached with their digests. */
 const MAX_SCRIPTS = 256;
 
 /**
- * Protects data in one Redis.
- *
+ * A fence for data stored in Redis. Create one with {@link redisFence}.
  *
  * @example
+ * ```ts
  * const fence = redisFence(redis);
  * await fence.enter(lock);
  * const stock = Number(await redis.get('stock:{shoe}'));
  * await fence.eval(lock, "return redis.call('SET', KEYS[1], ARGV[1])", ['stock:{shoe}'], [stock - 1]);
+ * ```
  */
 export class RedisFence {
   readonly #instance: Instance;
@@ -56,8 +62,10 @@ export class RedisFence {
   }
 
   /**
-   * Shows the token; to be called before the first read. Either all resources of the lock are entered, or none.
-   * @throws StaleToken if one of them has been shown a larger token, and the errors of the client
+   * Presents the lock's fencing token, which shuts out all earlier holders. Call it before your first read. It applies
+   * to all of the lock's resources, or to none if it throws.
+   *
+   * @throws {@link StaleToken} if a resource has already seen a larger token.
    */
   async enter(fenced: Fenced, signal: AbortSignal = NEVER): Promise<void> {
     assertFenced(fenced);
@@ -71,9 +79,15 @@ export class RedisFence {
   }
 
   /**
-   * Runs a script of the caller if no other holder has entered since. Check and writes are one atomic call.
-   * @returns the reply of the script as the client decodes it
-   * @throws StaleToken, the error of the script, and the errors of the client
+   * Runs your Lua script if no other holder has entered since you did. The check and the script are one atomic call.
+   *
+   * @returns The script's reply, as your client decodes it.
+   * @throws {@link StaleToken} if another holder has entered, or you never did.
+   * @throws RangeError on a cluster, if the keys and the lock's resources don't share a hash slot.
+   * @example
+   * ```ts
+   * await fence.eval(lock, "return redis.call('DECRBY', KEYS[1], ARGV[1])", ['stock:{shoe}'], [1]);
+   * ```
    */
   async eval(
     fenced: Fenced,
@@ -83,7 +97,7 @@ export class RedisFence {
     signal: AbortSignal = NEVER,
   ): Promise<unknown> {
     assertFenced(fenced);
-    // A single key as a string would be taken for a key for each letter.
+    // A string passed instead of an array would be split into one key per character.
     if (!Array.isArray(keys) || !Array.isArray(args))
       throw new TypeError("keys and arguments are arrays: fence.eval(lock, script, ['key'], ['argument'])");
     const { resources, token } = fenced;
@@ -97,7 +111,7 @@ export class RedisFence {
     }
   }
 
-  /** @throws RangeError for a key that a cluster would store in another slot than the marks */
+  /** @throws RangeError if a key is in a different hash slot than the marks */
   #marksOf({ resources }: Fenced, keys: readonly string[]): readonly string[] {
     const all = [...resources.map((resource) => this.#markOf(resource)), ...keys];
     const [first = ''] = all;

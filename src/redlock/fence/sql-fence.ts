@@ -1,36 +1,47 @@
 /**
- * A fence in SQL: each protected row has a column for its mark, and every statement has a condition on it. Since mark
- * and data are in the same row, the database itself orders the statements of two holders, at every isolation level.
- * Works with any driver that runs statements with parameters.
+ * A fence for SQL rows. Each protected row stores its mark in a column, and every statement has a condition on that
+ * column. Because the mark and the data are in the same row, the database orders the statements of two holders at every
+ * isolation level. Works with any driver that supports parameters.
  */
 import { assertFenced, type Fenced, StaleToken } from './fence.ts';
 
-/** The value of a parameter. Drivers accept many types, so any value is passed on. */
+/** The value of a statement parameter. It is passed to your driver unchanged. */
 export type SqlValue = unknown;
 
 /**
- * Runs one statement and returns how many rows *matched*. (mysql2 does so by default. A count of the rows that
- * changed would be too low for a write that leaves a row as it was.)
+ * Runs one SQL statement, and returns the number of rows that it *matched*, as pg and mysql2 do by default. The number
+ * of *changed* rows would be too low when a write leaves a row as it was.
  */
 export type RunSql = (sql: string, params: readonly SqlValue[]) => Promise<number> | number;
 
-/** Options of a fence in SQL. */
+/** Options for {@link SqlFence}. */
 export interface SqlFenceOptions {
-  /** Column of the mark: a 64-bit integer; NULL counts as 0. Default `fence`. */
+  /**
+   * The column that stores the row's largest fencing token. It must be a 64-bit integer. NULL counts as 0.
+   * @defaultValue `'fence'`
+   */
   readonly column?: string;
-  /** `question`: `?` (SQLite, MySQL); `dollar`: `$1` (Postgres); `at`: `@p1` (SQL Server). Default `question`. */
+  /**
+   * How your driver writes parameters: `'question'` for `?` (SQLite, MySQL), `'dollar'` for `$1` (Postgres), or `'at'`
+   * for `@p1` (SQL Server).
+   * @defaultValue `'question'`
+   */
   readonly placeholder?: 'question' | 'dollar' | 'at';
 }
 
-/** One row, identified by its table and the columns of a unique key. */
+/** Identifies one row of a table. */
 export interface SqlRow {
+  /** The table's name, optionally with its schema. */
   readonly table: string;
+  /** The columns of a unique key with their values, such as `{ id: 42 }`. */
   readonly key: Readonly<Record<string, SqlValue>>;
 }
 
-/** A condition for a WHERE clause, with its parameters. */
+/** A condition for a `WHERE` clause, with its parameters. */
 export interface SqlPredicate {
+  /** The condition, such as `fence = $1`. */
   readonly sql: string;
+  /** The values for the condition's placeholders. */
   readonly params: readonly SqlValue[];
 }
 
@@ -40,22 +51,27 @@ const PLACEHOLDERS: Readonly<Record<'question' | 'dollar' | 'at', (position: num
   at: (position) => `@p${position}`,
 };
 
-/** Names of tables and columns are inserted into the statement itself, so other text is refused. */
+/** Table and column names are interpolated into the statement, so only plain identifiers are accepted. */
 const NAME = /^[A-Za-z_][A-Za-z0-9_$]*(\.[A-Za-z_][A-Za-z0-9_$]*)*$/;
 
 /**
- * Protects rows of a database.
- *
+ * A fence for rows in a SQL database. It rejects writes from a holder whose lock has passed to someone else. Each
+ * protected table needs a column for the fencing token.
  *
  * @example
+ * ```ts
  * // ALTER TABLE orders ADD COLUMN fence BIGINT
  * const fence = new SqlFence(async (sql, params) => (await pool.query(sql, [...params])).rowCount ?? 0, {
  *   placeholder: 'dollar',
  * });
  * const row = { table: 'orders', key: { id: 42 } };
- * await fence.enter(lock, row);                       // before the first read
- * const { total } = await readOrder(42);
- * await fence.update(lock, row, { total: total + 5 }); // throws StaleToken when somebody has entered since
+ *
+ * await locks.using('orders:42', async (lock) => {
+ *   await fence.enter(lock, row); // before the first read
+ *   const { total } = await readOrder(42);
+ *   await fence.update(lock, row, { total: total + 5 }); // throws StaleToken if another holder has entered
+ * });
+ * ```
  */
 export class SqlFence {
   readonly #run: RunSql;
@@ -74,9 +90,11 @@ export class SqlFence {
   }
 
   /**
-   * Shows the token to a row; to be called before the first read. Call it in a transaction of its own or in that of
-   * the reader: a mark that is not committed only stops holders that wait for the transaction.
-   * @throws StaleToken if the row has been shown a larger token, or does not exist
+   * Writes the lock's fencing token to the row, which shuts out all earlier holders. Call it before your first read,
+   * either in its own transaction or in the one that reads. Until it is committed, it only stops holders that wait for
+   * that transaction.
+   *
+   * @throws {@link StaleToken} if the row has already seen a larger token, or doesn't exist.
    */
   async enter(fenced: Pick<Fenced, 'token'>, row: SqlRow): Promise<void> {
     assertFenced(fenced);
@@ -91,8 +109,13 @@ export class SqlFence {
   }
 
   /**
-   * Updates columns of a row if no other holder has entered since.
-   * @throws StaleToken if another holder has entered, or this token never has
+   * Updates columns of a row if no other holder has entered since you did.
+   *
+   * @throws {@link StaleToken} if another holder has entered, or you never did.
+   * @example
+   * ```ts
+   * await fence.update(lock, { table: 'orders', key: { id: 42 } }, { status: 'paid' });
+   * ```
    */
   async update(
     fenced: Pick<Fenced, 'token'>,
@@ -117,16 +140,28 @@ export class SqlFence {
   }
 
   /**
-   * The condition for the caller's own statements (`DELETE`, `UPDATE … SET total = total + 5`): true while no other
-   * holder has entered. Pass the number of matched rows to `ensure`.
-   * @param position of the first parameter, from 1, where placeholders are numbered
+   * Returns a condition to add to your own statements. It is true as long as no other holder has entered. Pass the
+   * number of matched rows to {@link SqlFence.ensure}.
+   *
+   * @param position The number of the condition's parameter, starting at 1. It only matters for numbered placeholders.
+   * @example
+   * ```ts
+   * const { sql, params } = fence.predicate(lock, 2);
+   * const { rowCount } = await pool.query(`DELETE FROM orders WHERE id = $1 AND ${sql}`, [42, ...params]);
+   * fence.ensure(lock, { table: 'orders', key: { id: 42 } }, rowCount ?? 0);
+   * ```
    */
   predicate(fenced: Pick<Fenced, 'token'>, position = 1): SqlPredicate {
     assertFenced(fenced);
     return { sql: `${this.#column} = ${this.#placeholder(position)}`, params: [fenced.token] };
   }
 
-  /** Returns if a statement with the condition matched its row. @throws StaleToken if it did not */
+  /**
+   * Checks that a statement guarded by {@link SqlFence.predicate} matched its row.
+   *
+   * @param rows The number of rows that the statement matched.
+   * @throws {@link StaleToken} if it matched none.
+   */
   ensure({ token }: Pick<Fenced, 'token'>, row: SqlRow, rows: number): void {
     if (typeof rows !== 'number' || Number.isNaN(rows))
       throw new TypeError(`the number of rows is needed, got ${String(rows)}`);

@@ -38,13 +38,19 @@ const JOIN_REMAINING_AFTER_MS = 10;
 /** How many rounds an extension may take, because instances that are needed may only just have got the lock. */
 const MAX_EXTENSION_TRIES = 3;
 
-/** Options of an extension. */
+/** Options for {@link Lock.extend} and {@link Lock.transfer}. */
 export interface ExtendOptions {
-  /** The new TTL, counted from now, ms. Default: the TTL with which the lock was acquired. */
+  /**
+   * The new TTL, counted from now, in milliseconds.
+   * @defaultValue The lock's current TTL
+   */
   readonly ttlMs?: number;
-  /** An extension with less validity than this fails, ms. Default: the option of the locks. */
+  /**
+   * Fails the extension if less than this is left of the new TTL when Redis confirms it, in milliseconds.
+   * @defaultValue The `minValidityMs` passed to `new Redlock`, or `0`
+   */
   readonly minValidityMs?: number;
-  /** Stops waiting for the extension; the lock stays as it is. */
+  /** Stops waiting for the extension. You keep the lock. */
   readonly signal?: AbortSignal;
 }
 

@@ -13,10 +13,11 @@ import type { PendingReleases } from '../quorum/pending-releases.ts';
 import type { QuorumContext } from '../quorum/quorum-context.ts';
 import { listenersOf, type ReleaseVerdict, readRelease, releasedIn } from '../round/release-vote.ts';
 
-/** The result of a release. If the lock had expired, that is a result, not an error. */
+/** The result of {@link Lock.release}. Releasing an expired lock isn't an error: `wasHeld` is then false. */
 export interface Release {
-  /** True if a quorum still held the lock: then nobody else can have held it before the release. */
+  /** Whether a quorum of servers still had the lock. If so, nobody else can have held it before the release. */
   readonly wasHeld: boolean;
+  /** Each server's reply. */
   readonly verdicts: readonly ReleaseVerdict[];
 }
 

@@ -8,13 +8,14 @@ import { isAwaitedByCallback, type LockCallback, runCallback } from '../using.ts
 import { sleep, wakerOf } from '../wait/sleep.ts';
 import { inspect, type LockHolder } from './inspect.ts';
 
-/** Options of `elect`. */
+/** Options for {@link Redlock.elect}. */
 export interface ElectOptions extends Pick<LockOptions, 'ttlMs' | 'label' | 'maxHoldMs'> {
-  /** Resigns when it aborts. */
+  /** Resigns from the election when it aborts. */
   readonly signal?: AbortSignal;
   /**
-   * Gets the errors of the callback, and a LockUnavailable for each outage that lasts beyond 10 s. The campaign goes on
-   * after both. Default: they are printed as process warnings.
+   * Receives the errors that your callback throws, and a `LockUnavailable` for each outage that lasts longer than 10
+   * seconds. In both cases, the process keeps campaigning.
+   * @defaultValue Emits a process warning with the code `TIDELOCK_ELECTION`
    */
   readonly onError?: (error: unknown) => void;
 }
@@ -26,7 +27,15 @@ const PAUSE_AFTER_ERROR_MS = 1_000;
 /** How long `resign` waits for the callback to stop before it releases the lock anyway. */
 const RESIGN_TIMEOUT_MS = 10_000;
 
-/** This process's part in an election. Created by `elect`. */
+/**
+ * This process's participation in a leader election. {@link Redlock.elect} returns it.
+ *
+ * @example
+ * ```ts
+ * const election = locks.elect('scheduler', ({ signal }) => runScheduler(signal));
+ * app.get('/health', (_, res) => res.json({ isLeader: election.isLeader }));
+ * ```
+ */
 export class Election {
   readonly #locks: QuorumLocks;
   readonly #name: string;
@@ -49,19 +58,34 @@ export class Election {
     );
   }
 
-  /** Whether this process leads right now. */
+  /** Whether this process is the leader right now. */
   get isLeader(): boolean {
     return this.#lock?.isHeld === true && !this.#lock.signal.aborted;
   }
 
-  /** The current leader, whichever process it is; undefined between two terms. @throws LockUnavailable for an outage */
+  /**
+   * Looks up the current leader, whichever process it is.
+   *
+   * @returns The leader, or `undefined` if there is none at the moment.
+   * @throws {@link LockUnavailable} if Redis is unavailable.
+   * @example
+   * ```ts
+   * const leader = await election.leader();
+   * console.log(leader?.label); // 'web-7:4211'
+   * ```
+   */
   leader(): Promise<LockHolder | undefined> {
     return inspect(this.#locks, this.#name);
   }
 
   /**
-   * Leaves the election. A leader's signal is aborted, and it stays the leader until its callback has stopped, for 10 s at
-   * most. Resolves when the lock is released.
+   * Leaves the election. If this process is the leader, its signal aborts, and it keeps the lock until the callback has
+   * stopped, for at most 10 seconds. Resolves once the lock is released.
+   *
+   * @example
+   * ```ts
+   * process.once('SIGTERM', () => election.resign());
+   * ```
    */
   async resign(): Promise<void> {
     const lock = this.#lock;
@@ -72,6 +96,7 @@ export class Election {
     await lock?.release();
   }
 
+  /** Calls {@link Election.resign}, for `await using`. */
   async [Symbol.asyncDispose](): Promise<void> {
     await this.resign();
   }

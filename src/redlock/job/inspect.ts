@@ -9,27 +9,30 @@ import type { QuorumLocks } from '../quorum-locks.ts';
 import { releasedIn } from '../round/release-vote.ts';
 import { MAX_TOKEN } from '../round/vote.ts';
 
-/** The holder of a lock at one moment. It may have changed by the time you read this. */
+/** The holder of a lock, as {@link Redlock.inspect} found it. The lock may have changed hands since. */
 export interface LockHolder {
-  /** The holder's `label` option, by default `hostname:pid`. Empty for a client of version 0.1. */
+  /** The holder's `label` option, which is `hostname:pid` by default. It is empty if the holder runs tidelock 0.1. */
   readonly label: string;
-  /** Its fencing token. For a shared lock, the latest reader's. */
+  /** The holder's fencing token. For a read lock, this is the token of the latest reader. */
   readonly token: number;
-  /** The time until the lock expires unless it is extended, ms. */
+  /** The time until the lock expires unless it is renewed, in milliseconds. */
   readonly remainingMs: number;
-  /** How many readers share the lock; 0 for an exclusive lock. `label` is that of the reader that stays longest. */
+  /**
+   * The number of readers that share the lock, or 0 for an exclusive lock. With readers, `label` names the one whose
+   * lock expires last.
+   */
   readonly readers: number;
 }
 
-/** Options of `inspect`. */
+/** Options for {@link Redlock.inspect}. */
 export interface InspectOptions {
-  /** The permit of a semaphore to look at, from 0. Default: the mutex with that name. */
+  /** Selects one permit of a semaphore, numbered from 0. Without it, the call applies to the mutex with that name. */
   readonly slot?: number;
 }
 
-/** Options of `forceRelease`. */
+/** Options for {@link Redlock.forceRelease}. */
 export interface ForceReleaseOptions extends InspectOptions {
-  /** The fencing token of the holder to remove, as `inspect` reports it. */
+  /** The fencing token of the holder to remove, as reported by `inspect`. */
   readonly token: number;
 }
 

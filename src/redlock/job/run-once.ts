@@ -11,9 +11,9 @@ import type { QuorumContext } from '../quorum/quorum-context.ts';
 import type { Outcome, QuorumLocks } from '../quorum-locks.ts';
 import type { LockCallback } from '../using.ts';
 
-/** Options of `runOnce`. */
+/** Options for {@link Redlock.runOnce}. */
 export interface RunOnceOptions extends Pick<LockOptions, 'ttlMs' | 'label' | 'maxHoldMs' | 'signal'> {
-  /** The interval at which your scheduler calls `runOnce`, ms. All processes must use the same. */
+  /** The interval at which your scheduler calls `runOnce`, in milliseconds. All processes must use the same value. */
   readonly periodMs: number;
 }
 

@@ -1,4 +1,6 @@
-/** Options of the locks: defaults, limits, and the errors for values beyond them. */
+/**
+ * The options of the locks, with their defaults and validation. It is long because it documents every public option.
+ */
 import { hostname } from 'node:os';
 import { RealWorld, type World } from '../../base/world.ts';
 import type { FaultBudget } from '../round/quorum.ts';
@@ -6,122 +8,190 @@ import { driftMs } from '../round/validity.ts';
 import type { LockTelemetry } from '../telemetry/event-reporter.ts';
 
 /**
- * How tidelock notices that a server may have lost locks. Such a server grants nothing new for a grace period.
+ * How tidelock detects that a server may have lost locks. Such a server grants no new locks during a grace period.
  *
- * - `record` (default): notices restarts, failovers and slot migrations, at almost no cost.
- * - `run-id`: also compares the server's run id in every call, which takes about 16 µs of the server's time.
- * - `disk`: notices only the loss of all data. For servers that never lose a write.
- * - `nothing`: never waits. For locks whose loss is harmless, or together with `tolerate: { amnesia }`.
+ * - `'record'` detects restarts, failovers and slot migrations, at almost no cost.
+ * - `'run-id'` also compares the server's run ID in every call, which costs the server about 16 µs.
+ * - `'disk'` only detects the loss of all data. Use it for servers that never lose a write.
+ * - `'nothing'` never starts a grace period. Use it if losing a lock is harmless, or together with `tolerate: {
+ *   dataLoss }`.
  */
 export type RestartSign = 'record' | 'run-id' | 'disk' | 'nothing';
 
-/** Returns how long to wait before the next round, in milliseconds; `attempt` counts from 1. */
+/** Returns how long to wait before the next attempt, in milliseconds. `attempt` starts at 1. */
 export type RetryDelay = (attempt: number) => number;
 
-/** Exponential backoff with full jitter: a uniform delay below min(capMs, baseMs · 2^(attempt − 1)). */
+/**
+ * Exponential backoff with full jitter: each delay is random, between 0 and `min(capMs, baseMs * 2 ** (attempt - 1))`.
+ */
 export interface Backoff {
-  /** Default 5. */
+  /**
+   * The upper limit of the first delay, in milliseconds. It doubles with each attempt.
+   * @defaultValue `5`
+   */
   readonly baseMs?: number;
-  /** Default 1000. */
+  /**
+   * The upper limit of any delay, in milliseconds.
+   * @defaultValue `1_000`
+   */
   readonly capMs?: number;
 }
 
-/** Options of one lock. */
+/**
+ * Options for one lock. If you pass `ttlMs`, `minValidityMs`, `waitMs`, `retry`, `label` or `maxHoldMs` to `new
+ * Redlock`, they become the defaults for every call.
+ */
 export interface LockOptions {
-  /** TTL of the lock, ms, an integer. Default: `ttlMs` of the locks, 10,000. */
+  /**
+   * How long the lock lasts unless it is renewed, in milliseconds. If your process dies, others wait up to this long.
+   * It must be an integer of at least 5.
+   * @defaultValue `10_000`, or `maxTtlMs` if that is lower
+   */
   readonly ttlMs?: number;
-  /** A lock that would be valid for less than this is not accepted, ms. Default: the option of the locks, 0. */
+  /**
+   * Rejects a grant that has less than this left of its TTL when it arrives, in milliseconds.
+   * @defaultValue `0`
+   */
   readonly minValidityMs?: number;
   /**
-   * How long to wait for the lock, ms; `Infinity` for no limit. Default: the option of the locks. If neither is set,
-   * 10,000, not counting the grace period after a restart or failover.
+   * How long to wait for the lock before rejecting with `LockUnavailable`, in milliseconds. Pass `Infinity` to wait
+   * without a limit.
+   *
+   * By default, a grace period after a restart or failover extends the wait. If you set this option, it doesn't.
+   * @defaultValue `10_000`
    */
   readonly waitMs?: number;
-  /** Delay between rounds: exponential with full jitter, or a function. Default: the option of the locks. */
+  /**
+   * The delay between attempts when no release can wake the caller, such as during an outage. Pass backoff settings or
+   * a function.
+   * @defaultValue `{ baseMs: 5, capMs: 1_000 }`
+   */
   readonly retry?: Backoff | RetryDelay;
-  /** Cancels the call at once and releases everything; the call rejects with the signal's reason. */
+  /**
+   * Cancels the wait for the lock. The call then rejects with the signal's reason, and anything granted so far is
+   * released.
+   */
   readonly signal?: AbortSignal;
   /**
-   * Acquires the lock as a reader: any number of readers can hold it together, but not with a holder that did not use
-   * this option. While a writer waits, no new readers are admitted. Default false.
+   * Acquires a read lock. Any number of readers can hold it together, but never at the same time as a writer, which is
+   * a caller without this option. While a writer is waiting, no new readers are admitted.
+   * @defaultValue `false`
    */
   readonly shared?: boolean;
   /**
-   * The number of permits, 1 to 128: the resource is a semaphore, and the lock is one permit. All clients must use
-   * the same number. Permits are independent of other locks on the same resource. Default: a mutex.
+   * Makes the resource a semaphore with this many permits, from 1 to 128, and acquires one of them. All callers must
+   * pass the same number. Permits and ordinary locks on the same name don't exclude each other. Without this option,
+   * the lock is a mutex.
    */
   readonly permits?: number;
   /**
-   * In the routine of a `using` with this option, a request that has it, too, enters the held lock again, with the
-   * same token; this also works after an `await`. Default false.
+   * Lets a `using` callback acquire its own lock again instead of waiting for itself. Set it in both the outer and the
+   * inner call. The inner lock has the same fencing token. This also works after an `await`.
+   * @defaultValue `false`
    */
   readonly reentrant?: boolean;
   /**
-   * First come, first served among all callers with this option: nobody is overtaken by a caller that came after its
-   * place in the queue was final. Costs one more round trip, and for each waiting caller one request at every release
-   * and two per second. A waiting process that dies holds up the others for up to 2 s. Only for exclusive locks.
-   * Default false: waiters are then served in the order of their own clocks, without a guarantee.
+   * Guarantees first come, first served among the callers that use this option: once a caller has its place in the
+   * queue, no later caller overtakes it. Without it, waiters are served in the order of their own clocks, with no
+   * guarantee.
+   *
+   * It costs an extra round trip, and each waiter sends two requests per second and one at every release. A waiter that
+   * dies delays the others by up to 2 seconds. You can't combine it with `shared` or `permits`.
+   * @defaultValue `false`
    */
   readonly fair?: boolean;
-  /** Names the holder in `inspect` and `tidelock locks`; up to 200 characters. Default: `hostname:pid`. */
+  /**
+   * Names the holder in `inspect` and `tidelock locks`. It can have up to 200 characters.
+   * @defaultValue `hostname:pid`
+   */
   readonly label?: string;
   /**
-   * The lock expires this long after it was granted, however often it is renewed, ms. Keeps a callback that hangs from
-   * holding its lock for ever. Default: no limit.
+   * Lets the lock expire this long after it was acquired, however often it is renewed, in milliseconds. Use it so that
+   * a callback that hangs doesn't keep its lock forever.
+   * @defaultValue `Infinity`
    */
   readonly maxHoldMs?: number;
 }
 
-/** Options of the locks of one quorum. */
+/** Options for `new Redlock`: settings for the quorum, and defaults for every lock. */
 export interface RedlockOptions
   extends Omit<LockOptions, 'signal' | 'shared' | 'permits' | 'reentrant' | 'fair'> {
-  /** How many instances may lose their data at once without any recovery: makes the quorum larger. Default none. */
+  /**
+   * Enlarges the quorum so that locks stay safe when some servers lose their data, even without a grace period. For
+   * example, `{ dataLoss: 1 }` requires four of five servers.
+   * @defaultValue `{ dataLoss: 0 }`
+   */
   readonly tolerate?: FaultBudget;
-  /** How many votes a lock needs. Default: as many as `tolerate` requires; fewer are refused. */
+  /**
+   * How many servers must grant a lock. A value below the default throws a `RangeError`.
+   * @defaultValue A majority, or more if `tolerate` requires it
+   */
   readonly quorum?: number;
   /**
-   * ρ: every clock runs at a rate within 1 ± ρ of real time. The validity of each lock is reduced by 2ρ of the TTL
-   * and 2 ms. Default 0.005.
+   * The largest clock drift to allow for, as a fraction: 0.005 means that every clock runs within 0.5% of real time. A
+   * lock's validity is its TTL minus twice this fraction of the TTL, minus 2 ms.
+   * @defaultValue `0.005`
    */
   readonly clockRateBound?: number;
   /**
-   * After this time without an answer, an instance is considered slow, and the others are asked first, ms. An answer that
-   * is still needed counts even if it comes later. Default: a tenth of the TTL, at most 200; with `waitForDisk` a quarter,
-   * at most 2,000.
+   * How long a server may take to reply before it is considered slow and the others are asked first, in milliseconds. A
+   * later reply still counts if it is needed.
+   * @defaultValue A tenth of the TTL, at most `200`. With `waitForDisk`, a quarter of the TTL, at most `2_000`
    */
   readonly instanceTimeoutMs?: number;
   /**
-   * A quorum of instances is asked first, the others after this time, ms. Most locks are decided without them, and a
-   * lock that is held for longer is then brought to them. 0 asks all at once. Default 20.
+   * With several servers, a request goes to a quorum first, and to the remaining servers after this delay, in
+   * milliseconds. Most locks are granted without those, and a lock that is held for longer is copied to them
+   * afterwards. With 0, all servers are asked at once.
+   * @defaultValue `20`
    */
   readonly spareAfterMs?: number;
-  /** How a restart is detected. Default `record`. */
+  /**
+   * How tidelock detects that a server has restarted or failed over, and needs a grace period. See {@link RestartSign}.
+   * @defaultValue `'record'`
+   */
   readonly restart?: RestartSign;
   /**
-   * A grant or an extension only counts when it is on the instance's own disk (WAITAOF, Redis 7.2 with `appendonly
-   * yes`). So an instance that restarts from its disk has lost no vote. Each request waits for an fsync, up to a
-   * second with `appendfsync everysec`, and so does its connection. Redis 7.4, and Valkey from 8.0 on, need
-   * `appendfsync always`: with `everysec` they answer too early and are refused. Default false.
+   * Counts a grant or an extension only once it is on the server's disk, so a server that restarts from its AOF has
+   * lost no lock and needs no grace period. It uses `WAITAOF`, which requires Redis 7.2 and `appendonly yes`, and
+   * doesn't work on clusters.
+   *
+   * Each request blocks its connection until the next fsync, which takes up to a second with `appendfsync everysec`.
+   * Redis 7.4 and Valkey 8.0 or later require `appendfsync always`, because they reply too early otherwise.
+   * @defaultValue `false`
    */
   readonly waitForDisk?: boolean;
   /**
-   * The longest allowed TTL, and the length of the grace period after data loss, ms. With it, every lock survives a restart
-   * even if its holder is cut off. Default: any TTL is allowed, the grace period is 10 s, and a longer lock survives if its
-   * holder reaches the server within that time.
+   * Limits all TTLs, and sets the grace period after a restart or data loss to the same length, in milliseconds. Every
+   * lock then survives a restart, even if its holder is frozen or cut off. Give all clients the same value.
+   *
+   * Without it, any TTL is allowed and the grace period is 10 seconds. A lock with a longer TTL survives if its holder
+   * reaches the server within that time.
+   * @defaultValue No limit
    */
   readonly maxTtlMs?: number;
   /**
-   * How long a release leaves a tombstone, which stops requests of the same holder that arrive later, ms. Default
-   * 10,000.
+   * How long a release leaves a marker in Redis that rejects delayed requests for the same lock, in milliseconds.
+   * @defaultValue `10_000`
    */
   readonly tombstoneMs?: number;
-  /** How long the fencing counter of an unused resource is kept, ms. Tokens still increase after that. Default 300,000 (5 minutes). */
+  /**
+   * How long Redis keeps the fencing counter of an unused resource, in milliseconds. Fencing tokens still increase
+   * after the counter has expired.
+   * @defaultValue `300_000`
+   */
   readonly counterIdleMs?: number;
-  /** Prefix of every key and channel. Default `lock:`. */
+  /**
+   * The prefix of every key and channel. It must not contain braces.
+   * @defaultValue `'lock:'`
+   */
   readonly prefix?: string;
-  /** Receives spans and measurements, such as `openTelemetry(api)`. Default none. */
+  /** Receives spans and metrics. For OpenTelemetry, pass the result of {@link openTelemetry}. */
   readonly telemetry?: LockTelemetry;
-  /** Time, random numbers and timers. Default: real ones. */
+  /**
+   * Replaces the source of time, timers and random numbers, for simulations.
+   * @defaultValue Real time, or the clocks of any engines with `clock: 'manual'`
+   */
   readonly world?: World;
 }
 

@@ -1,41 +1,62 @@
-/** The errors of locks that cannot be acquired or are no longer held, with what the instances answered. */
+/** The errors for a lock that can't be acquired or is no longer held. They carry each instance's reply. */
 import { recogniseCopies } from '../../base/error.ts';
 import { describeVote, type Vote } from './vote.ts';
 
-/** What one instance answered in the last round. */
+/**
+ * One server's reply in the last attempt, with the server's name in `instance`. See {@link Vote} for the values of
+ * `kind`; `'unanswered'` means that no reply had arrived when the attempt was decided.
+ */
 export type Verdict = {
   readonly instance: string;
-  /** If it did not answer: what is wrong with the connection, if that is known. */
+  /** The connection's error, if the server didn't reply and the client knows why. */
   readonly connectionError?: Error;
 } & (Vote | { readonly kind: 'unanswered' });
 
-/** Why a lock was not granted. */
+/**
+ * Why a lock wasn't acquired.
+ *
+ * - `'refused'`: too few servers granted it, because someone else holds it or because of an outage.
+ * - `'too-late'`: the replies took so long that too little of the TTL was left.
+ * - `'behind'`: the wait timed out while other callers were ahead in the queue of a fair lock.
+ * - `'queued'`: the wait timed out while other callers in this process were ahead, so Redis was never asked.
+ */
 export type UnavailableReason =
-  /** No quorum of instances granted it: another client holds it, or too few instances are available. */
   | 'refused'
-  /** A quorum granted it, but too late for the TTL. */
   | 'too-late'
-  /** The time was over while other callers were ahead in the queue of a fair lock. */
   | 'behind'
-  /** The time was over while other callers in this process were ahead; no instance was asked. */
   | 'queued';
 
 /**
- * The lock could not be acquired or extended. `isContention` tells a lock that is held by someone else from an outage;
- * for an outage, the message and `cause` say what is wrong. `verdicts` has each instance's answer in the last round.
+ * Thrown when a lock can't be acquired or extended.
+ *
+ * If `isContention` is true, someone else holds the lock. Otherwise there is an outage, and the message and `cause` say
+ * what is wrong.
+ *
+ * @example
+ * ```ts
+ * try {
+ *   await locks.using('orders:42', { waitMs: 1_000 }, checkOut);
+ * } catch (error) {
+ *   if (!(error instanceof LockUnavailable)) throw error;
+ *   res.sendStatus(error.isContention ? 409 : 503);
+ * }
+ * ```
  */
 export class LockUnavailable extends Error {
   static {
     recogniseCopies(LockUnavailable, 'LockUnavailable');
   }
+  /** The names of the resources that were requested. */
   readonly resources: readonly string[];
+  /** Why the lock wasn't acquired. */
   readonly reason: UnavailableReason;
+  /** Each server's reply in the last attempt. */
   readonly verdicts: readonly Verdict[];
-  /** How many votes were needed. */
+  /** How many servers had to grant the lock. */
   readonly quorum: number;
-  /** How many rounds were made. */
+  /** How many attempts were made. */
   readonly attempts: number;
-  /** True if Redis works, and another caller holds the lock or is ahead in its queue. False for an outage. */
+  /** True if Redis is working, and another caller holds the lock or is ahead in the queue. False for an outage. */
   readonly isContention: boolean;
 
   constructor(evidence: {
@@ -44,9 +65,12 @@ export class LockUnavailable extends Error {
     readonly verdicts: readonly Verdict[];
     readonly quorum: number;
     readonly attempts: number;
-    /** Sentences about what can be done. Default none. */
+    /** Sentences to append to the message, which say what to do. */
     readonly advice?: readonly string[];
-    /** The operation that failed. Default `acquire`. */
+    /**
+     * The verb for the operation that failed.
+     * @defaultValue `'acquire'`
+     */
     readonly action?: string;
   }) {
     const isContention = isContended(evidence);
@@ -62,24 +86,44 @@ export class LockUnavailable extends Error {
   }
 }
 
-/** Why a lock is no longer held. */
+/**
+ * Why a lock is no longer held.
+ *
+ * - `'expired'`: its TTL or `maxHoldMs` ran out.
+ * - `'lost'`: Redis no longer has it, for example after data loss or `forceRelease`.
+ * - `'released'`: you released or transferred it, or called `close()` or `resign()`.
+ */
 export type LossReason =
-  /** Its time was over. */
   | 'expired'
-  /** A quorum answered that this holder does not have it. */
   | 'lost'
-  /** It was released. */
   | 'released';
 
-/** The lock is no longer held. `atMs` is when its holder was notified, by the wall clock. */
+/**
+ * Thrown when you use a lock that you no longer hold. It is also the `reason` of `lock.signal`.
+ *
+ * Unless `reason` is `'released'`, another process may have acquired the lock while you were still working.
+ *
+ * @example
+ * ```ts
+ * try {
+ *   await locks.using('nightly-report', ({ signal }) => buildReport(signal));
+ * } catch (error) {
+ *   if (!(error instanceof LockLost)) throw error;
+ *   console.warn(`the report is incomplete: ${error.message}`);
+ * }
+ * ```
+ */
 export class LockLost extends Error {
   static {
     recogniseCopies(LockLost, 'LockLost');
   }
+  /** The names of the resources that were locked. */
   readonly resources: readonly string[];
+  /** Why the lock is no longer held. */
   readonly reason: LossReason;
+  /** When the loss was detected, in milliseconds since the Unix epoch. */
   readonly atMs: number;
-  /** The answers of the instances, if the loss was detected by asking them; otherwise empty. */
+  /** Each server's reply, if that is how the loss was detected. Otherwise it is empty. */
   readonly verdicts: readonly Verdict[];
 
   constructor(evidence: {
@@ -87,7 +131,7 @@ export class LockLost extends Error {
     readonly reason: LossReason;
     readonly atMs: number;
     readonly verdicts?: readonly Verdict[];
-    /** Replaces the usual words for the reason. */
+    /** Replaces the default wording for the reason in the message. */
     readonly detail?: string | undefined;
   }) {
     super(`the lock on ${evidence.resources.join(', ')} ${evidence.detail ?? LOSSES[evidence.reason]}`);

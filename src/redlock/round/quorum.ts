@@ -1,37 +1,46 @@
 /**
- * Quorum arithmetic: how many votes make a lock, given the number of instances and how many of them may lose their
- * data.
+ * Quorum arithmetic: how many instances must grant a lock, given how many there are and how many may lose their data.
  */
 
-/** The most instances of one quorum: more than anybody uses, and a limit for the cost of a round. */
+/** The most instances in one quorum. It is more than anyone uses, and bounds the cost of a round. */
 export const MAX_INSTANCES = 64;
 
-/** Faults that may happen at the same time without two clients holding the same lock. */
+/** The faults that a quorum must survive without granting a lock twice. See the option `tolerate`. */
 export interface FaultBudget {
   /**
-   * How many instances may lose their locks, or have clocks that jump, at once and without any recovery. Default 0:
-   * then an instance that has lost data must be kept from voting (option `restart`).
+   * How many servers may lose their locks, or have their clocks jump, at the same time and without a grace period. With
+   * 0, safety depends on the grace period (see the option `restart`).
+   * @defaultValue `0`
    */
   readonly amnesia?: number;
 }
 
-/** The sizes that follow from a number of instances and a fault budget. */
+/** The size of a quorum, and the failures that it tolerates. */
 export interface Quorum {
-  /** How many instances there are. */
+  /** The number of servers. */
   readonly instances: number;
-  /** How many votes make a lock. */
+  /** How many servers must grant a lock. */
   readonly votes: number;
-  /** How many instances may be down while locks can still be acquired. */
+  /** How many servers may be down while locks can still be acquired. */
   readonly mayBeSilent: number;
-  /** How many instances may lose their data at once without two clients holding the same lock. */
+  /** How many servers may lose their data at the same time without two clients holding the same lock. */
   readonly mayForget: number;
 }
 
 /**
- * The quorum for `instances` and a fault budget: q = ⌈(n + k + 1) / 2⌉. Then two quorums share at least 2q − n ≥ k +
- * 1 instances, so that one of them still has its data if k lose theirs.
- * @throws RangeError for a number out of bounds, for too few `votes`, and for a budget that this many instances
- * cannot meet
+ * Calculates the quorum for a number of servers, to help you plan a deployment.
+ *
+ * With n servers, of which k may lose their data, a lock needs q = ⌈(n + k + 1) / 2⌉ of them. Any two quorums then
+ * share at least k + 1 servers, so at least one of those still has the lock.
+ *
+ * @param instances The number of servers, from 1 to 64.
+ * @param votes A larger quorum than necessary, as with the option `quorum`.
+ * @throws RangeError if a number is out of range, or `votes` is too low to be safe.
+ * @example
+ * ```ts
+ * quorumOf(5); // { instances: 5, votes: 3, mayBeSilent: 2, mayForget: 0 }
+ * quorumOf(5, { dataLoss: 1 }); // { instances: 5, votes: 4, mayBeSilent: 1, mayForget: 2 }
+ * ```
  */
 export function quorumOf(instances: number, tolerate: FaultBudget = {}, votes?: number): Quorum {
   assertCount('instances', instances, 1, MAX_INSTANCES);

@@ -2,15 +2,15 @@
 import { isError } from '../../base/error.ts';
 import { textOf } from '../../client/reply-word.ts';
 
-/** What one instance answered to a release. */
+/** One server's reply to a release, with the server's name in `instance`. */
 export type ReleaseVerdict = { readonly instance: string } & (
   | { readonly kind: 'released' }
-  /** The lock was no longer there: it had expired. */
+  /** The server no longer had the lock, usually because it had expired. */
   | { readonly kind: 'gone' }
   | { readonly kind: 'down'; readonly cause: Error }
-  /** The instance was never asked for the lock, because a quorum of others was enough. */
+  /** The server was never asked for the lock, because the others already formed a quorum. */
   | { readonly kind: 'not-asked' }
-  /** There was no answer when the release was decided; the request is still on its way. */
+  /** No reply had arrived when `release()` resolved. The request is still in flight. */
   | { readonly kind: 'unanswered' }
 );
 

@@ -6,13 +6,14 @@
 import { isError } from '../../base/error.ts';
 import { numberOf, textOf } from '../../client/reply-word.ts';
 
-/** One instance's answer to one request. */
+/** One server's reply to a request for a lock. */
 export type Vote =
-  /** The instance holds the lock for us; `token` is its fencing counter. */
+  /** The server granted the lock. `token` is the value of its fencing counter. */
   | { readonly kind: 'granted'; readonly token: number }
   /**
-   * Another client holds the lock, for at most `pttlMs` more (−1: without an expiry); `token` is the value of the
-   * counter. `by` is set if the reason is not a single exclusive holder: readers, or, for a reader, a waiting writer.
+   * Someone else holds the lock for at most `pttlMs` more milliseconds, or without a TTL if that is -1. `token` is the
+   * value of the fencing counter. `by` is set if readers hold the lock, or if a reader was refused because a writer is
+   * waiting.
    */
   | {
       readonly kind: 'held';
@@ -22,24 +23,29 @@ export type Vote =
       /** @internal The holder's release will ignore the queue of waiters. */
       readonly ignoresQueue?: true;
     }
-  /** This value was released before: the request was delayed and found the tombstone. */
+  /** The request was delayed, and arrived after its own release. */
   | { readonly kind: 'released' }
-  /** The instance does not hold the lock for us (the answer to an extension or a raise). */
+  /** The server doesn't have this holder's lock, so it can't extend or confirm it. */
   | { readonly kind: 'lost' }
-  /** The instance has no record: it is new, or has lost all its data. */
+  /** The server is new or has lost all its data, and hasn't joined the quorum yet. */
   | { readonly kind: 'amnesiac' }
-  /** The instance may have lost locks, so it grants no new ones for `leftMs` more: its grace period. */
+  /**
+   * The server is in its grace period: it may have lost locks, so it grants no new ones for `leftMs` more milliseconds.
+   */
   | { readonly kind: 'quarantined'; readonly leftMs: number; readonly why?: QuarantineReason }
-  /** The quarantine is over, but the counters are not recovered yet. `untilMs` identifies the quarantine. */
+  /**
+   * The grace period is over, but the server's fencing counters haven't been restored yet. `untilMs` is when the grace
+   * period ended.
+   */
   | { readonly kind: 'unrecovered'; readonly untilMs: number }
-  /** The instance could not be reached, or answered with an error. */
+  /** The server is unreachable, or replied with an error. */
   | { readonly kind: 'down'; readonly cause: Error }
-  /** The instance did not answer in time. */
+  /** The server didn't reply within `afterMs` milliseconds. */
   | { readonly kind: 'timed-out'; readonly afterMs: number };
 
 /**
- * The cause of a grace period: a restart, the promotion of a replica, a hash slot that has moved to this node, the loss
- * of all data, or one of these on a server that doesn't say which.
+ * The cause of a grace period: a restart, the promotion of a replica, a hash slot that moved to this node, or the loss
+ * of all data. `'unsure'` means that the server doesn't reveal which of these happened.
  */
 export type QuarantineReason = 'restarted' | 'promoted' | 'moved' | 'emptied' | 'unsure';
 

@@ -5,37 +5,42 @@
 import { type Channel, channel } from 'node:diagnostics_channel';
 import { LOCK_CHANNELS, type LockEvent, type LockEvents } from './event.ts';
 
-/** Counts since the locks were created. */
+/** Totals since the `Redlock` was created. See {@link Redlock.counters}. */
 export interface LockCounters {
-  /** Decided rounds. */
+  /** Attempts to acquire a lock, successful or not. One call can make several. */
   readonly rounds: number;
-  /** Granted locks. */
+  /** Locks acquired. */
   readonly grants: number;
-  /** Calls that ended without a lock. */
+  /** Calls that didn't get their lock. */
   readonly refusals: number;
   /** Extensions, including those that failed. */
   readonly extensions: number;
-  /** Locks that ended before they were released. */
+  /** Locks that expired or were lost before they were released. */
   readonly losses: number;
-  /** Releases. */
+  /** Locks released. */
   readonly releases: number;
-  /** Locks that are held now. */
+  /** Locks held right now. */
   readonly held: number;
 }
 
-/** An operation that is traced as a span. */
+/** Describes an operation to trace as a span. */
 export interface LockSpan<T> {
   readonly operation: 'acquire' | 'round' | 'extend' | 'release';
   readonly resources: readonly string[];
-  /** Attributes that the result adds: outcome, token, number of rounds. */
+  /**
+   * Returns the span attributes for the operation's result, such as the outcome, fencing token and number of attempts.
+   */
   readonly describe: (result: T) => Readonly<Record<string, string | number | boolean>>;
 }
 
-/** The interface for telemetry. `openTelemetry` implements it; other implementations are possible. */
+/**
+ * Receives the spans and events of a `Redlock`. Use {@link openTelemetry}, or implement it for another monitoring
+ * system.
+ */
 export interface LockTelemetry {
-  /** Runs an operation inside a span, and returns or throws what the operation does. */
+  /** Calls `run` inside a span, and passes on its result or error. */
   span<T>(span: LockSpan<T>, run: () => Promise<T>): Promise<T>;
-  /** Records an event; called after it, in the async context of the call that caused it. */
+  /** Records an event. It is called after the event, in the async context of the call that caused it. */
   record(event: LockEvent): void;
 }
 

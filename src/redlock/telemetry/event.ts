@@ -1,99 +1,123 @@
 /**
- * Events of locks; diagnostics channels and telemetry get the same objects. Each kind is published on the channel
- * `tidelock:redlock:` followed by its name.
+ * The events of the locks. Diagnostics channels and telemetry receive the same objects. Each kind is published on the
+ * channel `tidelock:redlock:<kind>`.
  */
 import type { LossReason, UnavailableReason, Verdict } from '../round/error.ts';
 import type { ReleaseVerdict } from '../round/release-vote.ts';
 
-/** A round was decided. */
+/** Published after each round, which is one attempt to acquire a lock from the servers. */
 export interface RoundEvent {
   readonly kind: 'round';
+  /** The names of the lock's resources. */
   readonly resources: readonly string[];
-  /** Identifies the holder at the instances, if the round was won. */
+  /** The value that identifies the holder in Redis, if the round was won. */
   readonly value: string;
-  /** The number of the round within one call, from 1. */
+  /** The number of this attempt within the call, starting at 1. */
   readonly attempt: number;
+  /** Whether the lock was granted. With `'too-late'`, too little of the TTL was left. */
   readonly outcome: 'won' | 'refused' | 'too-late';
-  /** The fencing token; 0 if the round was lost. */
+  /** The fencing token, or 0 if the round was lost. */
   readonly token: number;
+  /** How long it took, in milliseconds. */
   readonly tookMs: number;
+  /** Each server's reply. */
   readonly verdicts: readonly Verdict[];
 }
 
-/** A lock was granted. */
+/** Published when a lock is acquired. */
 export interface GrantEvent {
   readonly kind: 'grant';
+  /** The names of the lock's resources. */
   readonly resources: readonly string[];
+  /** The value that identifies the holder in Redis. */
   readonly value: string;
+  /** The lock's fencing token. */
   readonly token: number;
-  /** How many rounds it took. */
+  /** How many attempts it took. */
   readonly attempts: number;
-  /** Time since the call. */
+  /** The time from the call to the grant, in milliseconds. */
   readonly waitedMs: number;
-  /** How long the lock is valid, without the allowance for drift. */
+  /** How long the lock is valid, after allowing for clock drift, in milliseconds. */
   readonly validityMs: number;
 }
 
-/** A call of acquire or tryAcquire ended without a lock. */
+/** Published when a call doesn't get its lock. */
 export interface RefusalEvent {
   readonly kind: 'refusal';
+  /** The names of the lock's resources. */
   readonly resources: readonly string[];
-  /** `aborted`: by the caller's signal. */
+  /** Why the call failed. `'aborted'` means that it was cancelled, for example by its signal. */
   readonly reason: UnavailableReason | 'aborted';
+  /** How many attempts were made. */
   readonly attempts: number;
+  /** How long the call waited, in milliseconds. */
   readonly waitedMs: number;
-  /** The answers of the last round; empty if no instance was asked. */
+  /** Each server's reply in the last attempt. It is empty if Redis was never asked. */
   readonly verdicts: readonly Verdict[];
 }
 
-/** An extension succeeded or failed. */
+/** Published when an extension succeeds or fails. */
 export interface ExtensionEvent {
   readonly kind: 'extension';
+  /** The names of the lock's resources. */
   readonly resources: readonly string[];
+  /** The value that identifies the holder in Redis. */
   readonly value: string;
+  /** The lock's fencing token. */
   readonly token: number;
   /**
-   * `lost`: a quorum answered that this holder does not have the lock. `refused`, `too-late`: the lock keeps the time
-   * that it had.
+   * With `'lost'`, Redis no longer has the lock. With `'refused'` and `'too-late'`, the lock keeps its previous
+   * deadline.
    */
   readonly outcome: 'extended' | 'lost' | 'refused' | 'too-late';
-  /** The remaining time; 0 if the lock is lost. */
+  /** How long the lock is still valid, in milliseconds, or 0 if it is lost. */
   readonly validityMs: number;
+  /** How long it took, in milliseconds. */
   readonly tookMs: number;
+  /** Each server's reply. */
   readonly verdicts: readonly Verdict[];
 }
 
-/** A lock ended without being released; the holder is notified at the same time. */
+/** Published when a lock expires or is lost before it is released. Its signal aborts at the same time. */
 export interface LossEvent {
   readonly kind: 'loss';
+  /** The names of the lock's resources. */
   readonly resources: readonly string[];
+  /** The value that identifies the holder in Redis. */
   readonly value: string;
+  /** The lock's fencing token. */
   readonly token: number;
+  /** Whether the lock expired, or Redis no longer had it. */
   readonly reason: Exclude<LossReason, 'released'>;
-  /** Time since it was granted. */
+  /** How long the lock was held, in milliseconds. */
   readonly heldMs: number;
+  /** Each server's reply. */
   readonly verdicts: readonly Verdict[];
 }
 
-/** The instances have answered a release, or their time is over. */
+/** Published when a release has completed or timed out. */
 export interface ReleaseEvent {
   readonly kind: 'release';
+  /** The names of the lock's resources. */
   readonly resources: readonly string[];
+  /** The value that identifies the holder in Redis. */
   readonly value: string;
+  /** The lock's fencing token. */
   readonly token: number;
-  /** Whether a quorum still held the lock. */
+  /** Whether a quorum of servers still had the lock. */
   readonly wasHeld: boolean;
-  /** The lock had been lost before, which was reported as `loss`. */
+  /** Whether the lock had already expired or been lost, which was published as a `loss` event. */
   readonly hadEnded: boolean;
-  /** Time since it was granted. */
+  /** How long the lock was held, in milliseconds. */
   readonly heldMs: number;
+  /** Each server's reply. */
   readonly verdicts: readonly ReleaseVerdict[];
 }
 
-/** Any event. */
+/** Any lock event. Use `kind` to tell them apart. */
 export type LockEvent = RoundEvent | GrantEvent | RefusalEvent | ExtensionEvent | LossEvent | ReleaseEvent;
 
-/** The events by kind, which is also the end of the channel's name. */
+/** Maps each `kind` to its event type. */
 export interface LockEvents {
   readonly round: RoundEvent;
   readonly grant: GrantEvent;
@@ -104,12 +128,16 @@ export interface LockEvents {
 }
 
 /**
- * Names of the diagnostics channels. An event object is only created if its channel has subscribers.
- *
+ * The names of the `node:diagnostics_channel` channels on which lock events are published. Events are only created for
+ * channels that have subscribers.
  *
  * @example
+ * ```ts
  * import { subscribe } from 'node:diagnostics_channel';
- * subscribe(LOCK_CHANNELS.loss, (event) => log.warn((event as LossEvent).resources, 'lock lost'));
+ * import { LOCK_CHANNELS, type LossEvent } from 'tidelock/redlock';
+ *
+ * subscribe(LOCK_CHANNELS.loss, (event) => console.warn('lock lost:', (event as LossEvent).resources));
+ * ```
  */
 export const LOCK_CHANNELS = {
   round: 'tidelock:redlock:round',

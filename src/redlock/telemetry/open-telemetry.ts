@@ -1,17 +1,17 @@
 /**
- * Spans and metrics of locks for OpenTelemetry, with the caller's own `@opentelemetry/api`. This module never imports
- * that package, and only declares the parts of it that are used.
+ * Reports spans and metrics through the user's own `@opentelemetry/api`. This module never imports that package; it
+ * only declares the parts that it uses.
  */
 import { isError } from '../../base/error.ts';
 import type { LockEvent } from './event.ts';
 import type { LockSpan, LockTelemetry } from './event-reporter.ts';
 
-/** An attribute of a span or a measurement. */
+/** The value of a span or metric attribute. */
 export type TelemetryValue = string | number | boolean;
 
 type Attributes = Record<string, TelemetryValue>;
 
-/** The part of a span that is used here. */
+/** The methods of an OpenTelemetry span that tidelock uses. */
 export interface TelemetrySpan {
   setAttribute(name: string, value: TelemetryValue): unknown;
   setStatus(status: { code: number; message?: string }): unknown;
@@ -19,7 +19,7 @@ export interface TelemetrySpan {
   end(): void;
 }
 
-/** The part of a tracer that is used here. */
+/** The methods of an OpenTelemetry tracer that tidelock uses. */
 export interface TelemetryTracer {
   startActiveSpan<T>(name: string, options: { attributes: Attributes }, run: (span: TelemetrySpan) => T): T;
 }
@@ -29,7 +29,7 @@ interface InstrumentOptions {
   unit: string;
 }
 
-/** The part of a meter that is used here. */
+/** The methods of an OpenTelemetry meter that tidelock uses. */
 export interface TelemetryMeter {
   createCounter(name: string, options: InstrumentOptions): { add(n: number, attributes?: Attributes): void };
   createUpDownCounter(name: string, options: InstrumentOptions): { add(n: number): void };
@@ -39,7 +39,7 @@ export interface TelemetryMeter {
   ): { record(value: number, attributes?: Attributes): void };
 }
 
-/** The part of `@opentelemetry/api` that is used here. */
+/** The exports of `@opentelemetry/api` that tidelock uses. */
 export interface OpenTelemetryApi {
   readonly trace: { getTracer(name: string): TelemetryTracer };
   readonly metrics: { getMeter(name: string): TelemetryMeter };
@@ -51,17 +51,24 @@ const STATUS_ERROR = 2;
 const MS_IN_SECOND = 1_000;
 
 /**
- * Telemetry with OpenTelemetry. Spans: `redlock acquire`, with a `redlock round` inside it for each round, `redlock
- * extend` and `redlock release`. Metrics: counters `redlock.rounds`, `redlock.grants`, `redlock.refusals`,
- * `redlock.extensions`, `redlock.losses`, `redlock.releases` with their outcome; the up-down counter `redlock.held`;
- * histograms `redlock.acquire.duration` and `redlock.hold.duration`, in seconds. Names of resources are attributes of
- * spans (`redlock.resources`), but not of metrics, where each name would create a series of its own.
+ * Reports locks to OpenTelemetry. Pass the result as the option `telemetry`.
  *
+ * - Spans: `redlock acquire`, with a child `redlock round` for each attempt, `redlock extend` and `redlock release`.
+ * - Counters: `redlock.rounds`, `redlock.grants`, `redlock.refusals`, `redlock.extensions`, `redlock.losses` and
+ *   `redlock.releases`, with the outcome as an attribute, and the up-down counter `redlock.held`.
+ * - Histograms, in seconds: `redlock.acquire.duration` and `redlock.hold.duration`.
  *
+ * Spans carry the resource names in `redlock.resources`. Metrics don't, because each name would create its own time
+ * series.
+ *
+ * @param api The module `@opentelemetry/api`, version 1.3 or later.
+ * @throws TypeError if the module is older than that.
  * @example
+ * ```ts
  * import * as api from '@opentelemetry/api';
- * const locks = new Redlock(clients, { telemetry: openTelemetry(api) });
- * @param api the module `@opentelemetry/api`, 1.0 or later; `metrics` from 1.3
+ *
+ * const locks = new Redlock([redis], { telemetry: openTelemetry(api) });
+ * ```
  */
 export function openTelemetry(api: OpenTelemetryApi): LockTelemetry {
   if (api.metrics === undefined)
