@@ -1,6 +1,6 @@
 /**
- * Defines `Engine`, the embedded Redis, which wires together the core, the commands, scripts and the server. It is long
- * because it contains the documentation of the public API.
+ * Defines `Engine`, the embedded Redis, which wires together the core, the commands, scripts and the server.
+ * It is long because it contains the documentation of the public API.
  */
 import { type ByteString, fromText, isAscii } from '../base/bytes.ts';
 import { checkOptions } from '../base/option-name.ts';

@@ -92,7 +92,7 @@ export class Snapshots implements Persistence {
 
   /**
    * Reads the log, or the file of the snapshots where there is none; `onLoading` comes before. The log then goes on, or
-   * begins, or ends, as `appendonly` says; undefined leaves it as it is. @throws RdbFileError or LogFileError
+   * begins, or ends, as `appendonly` says; undefined leaves it as it is. @throws RdbFileError or AofFileError
    */
   async load(
     { appendonly, ...options }: LoadOptions & { readonly appendonly?: boolean | undefined },

@@ -44,7 +44,7 @@ const REDLOCK: Names<RedlockOptions> = {
 };
 
 const BACKOFF: Names<Backoff> = { baseMs: true, capMs: true };
-const TOLERATE: Names<FaultBudget> = { amnesia: true };
+const TOLERATE: Names<FaultBudget> = { dataLoss: true, amnesia: true };
 
 /** What redlock, redis-semaphore and other libraries call these options. */
 const ALIASES: Readonly<Record<string, string>> = {

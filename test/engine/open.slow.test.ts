@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { Engine } from '../../src/engine/engine.ts';
-import { FolderInUse } from '../../src/persistence/disk/folder-in-use.ts';
+import { DirectoryInUse } from '../../src/persistence/disk/directory-in-use.ts';
 import { RdbFileError } from '../../src/rdb/file/rdb-file-error.ts';
 import { programArguments, runProgram } from '../support/program.ts';
 import { RawConnection } from '../support/wire/raw-connection.ts';
@@ -42,7 +42,7 @@ describe('an engine with a folder', () => {
 
   it('shares it with nobody', async () => {
     const first = await Engine.open({ dir });
-    await expect(Engine.open({ dir })).rejects.toThrow(FolderInUse);
+    await expect(Engine.open({ dir })).rejects.toThrow(DirectoryInUse);
     await first.close();
     await (await Engine.open({ dir })).close();
   });
@@ -171,7 +171,7 @@ describe('an engine with a folder', () => {
       child.stdout.once('data', () => resolve());
       child.once('exit', () => reject(new Error(errors)));
     });
-    await expect(Engine.open({ dir: data })).rejects.toThrow(FolderInUse);
+    await expect(Engine.open({ dir: data })).rejects.toThrow(DirectoryInUse);
     await new Promise((resolve) => {
       child.once('exit', resolve);
       child.kill('SIGKILL');

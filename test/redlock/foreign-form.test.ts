@@ -62,7 +62,7 @@ describe('an option within an option', () => {
   });
 
   it('is refused in a call, too', async () => {
-    const locks = new Redlock(engines(), { retry: () => 5, tolerate: { amnesia: 0 } });
+    const locks = new Redlock(engines(), { retry: () => 5, tolerate: { dataLoss: 0 } });
     await expect(locks.acquire('a', { retry: { capms: 9, cup: 9 } } as object)).rejects.toThrow(
       "no option 'capms'",
     );

@@ -24,7 +24,7 @@ import { connect, createServer, type Server } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { RealWorld, type Timer, type World } from '../../base/world.ts';
-import { FolderInUse } from './folder-in-use.ts';
+import { DirectoryInUse } from './directory-in-use.ts';
 
 const LOCK_FILE = /^\.tidelock-([0-9a-f]{16})\.lock$/;
 /** Earlier versions listened on this socket in the directory. */
@@ -44,10 +44,10 @@ export interface FolderLock {
   release(): Promise<void>;
 }
 
-/** Becomes the owner of a directory. @throws FolderInUse */
+/** Becomes the owner of a directory. @throws DirectoryInUse */
 export async function lockFolder(folder: string, world: World = new RealWorld()): Promise<FolderLock> {
   const legacy = join(folder, LEGACY_SOCKET);
-  if (fitsSocket(legacy) && (await probe(legacy)) === 'alive') throw new FolderInUse(folder);
+  if (fitsSocket(legacy) && (await probe(legacy)) === 'alive') throw new DirectoryInUse(folder);
   await rm(legacy, { force: true });
   const id = randomBytes(8).toString('hex');
   const lock = await createLock(folder, id, world);
@@ -56,7 +56,8 @@ export async function lockFolder(folder: string, world: World = new RealWorld())
       const rivals = await findRivals(folder, id, world);
       if (rivals.length === 0) return lock;
       // Of contenders that start at the same time, the one with the smallest id stays.
-      if (polls === MAX_POLLS || rivals.some(({ mayGiveWay }) => !mayGiveWay)) throw new FolderInUse(folder);
+      if (polls === MAX_POLLS || rivals.some(({ mayGiveWay }) => !mayGiveWay))
+        throw new DirectoryInUse(folder);
       await pause(world);
     }
   } catch (error) {

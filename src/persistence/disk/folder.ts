@@ -10,7 +10,7 @@ export interface OwnedFolder {
   readonly lock: FolderLock;
 }
 
-/** @throws FolderInUse, or Error of the disk */
+/** @throws DirectoryInUse, or Error of the disk */
 export async function openFolder(dir: string): Promise<OwnedFolder> {
   const path = resolve(dir);
   try {

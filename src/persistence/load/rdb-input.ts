@@ -17,9 +17,9 @@ import { UnfitContent } from './dataset-loader.ts';
 /** Some milliseconds of work each. */
 const PIECE_BYTES = 256 * 1024;
 
-/** How an RDB is read. */
+/** Options for reading an RDB file. */
 export interface ReadOptions extends Pick<RdbParserOptions, 'skipModules' | 'checksum'> {
-  /** Is told how far the reading has come, in bytes of the file. */
+  /** Called repeatedly while a file is loading, with the number of bytes read so far and the total. */
   readonly onProgress?: (progress: { readonly bytes: number; readonly totalBytes: number }) => void;
 }
 

@@ -105,7 +105,7 @@ export class AppendLog {
     return this.#writer.refusal;
   }
 
-  /** Reads the log; undefined where there is none. @throws LogFileError or RdbFileError, and the files are as they were */
+  /** Reads the log; undefined where there is none. @throws AofFileError or RdbFileError, and the files are as they were */
   async load(options: ReadOptions): Promise<LogReport | undefined> {
     const manifest = await this.#folder.read();
     if (manifest === undefined && !this.#folder.hasSingle) return undefined;
@@ -128,7 +128,7 @@ export class AppendLog {
   }
 
   /**
-   * Puts what the files hold in the place of the data (DEBUG LOADAOF). @throws ErrorReply, LogFileError or RdbFileError;
+   * Puts what the files hold in the place of the data (DEBUG LOADAOF). @throws ErrorReply, AofFileError or RdbFileError;
    * then the data are as they were
    */
   reload(): LogReport {

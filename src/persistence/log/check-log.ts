@@ -55,7 +55,7 @@ export async function repairFile({ path, wholeBytes }: CheckedFile): Promise<str
 
 /**
  * Makes a log end where `broken` can no longer be read. Files after it no longer belong to it: they keep their content
- * under another name. Returns what was put aside. @throws LogFileError or Error of the disk
+ * under another name. Returns what was put aside. @throws AofFileError or Error of the disk
  */
 export async function repairLog(
   folder: LogFolder,

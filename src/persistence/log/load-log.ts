@@ -12,8 +12,8 @@ import { InputFile } from '../disk/input-file.ts';
 import { type Procedure, perform } from '../disk/operation.ts';
 import { DatasetLoader, type LoadReport } from '../load/dataset-loader.ts';
 import { failureOf, type ReadOptions } from '../load/rdb-input.ts';
+import { AofFileError } from './file/aof-file-error.ts';
 import { type CommandGroup, readLogFile } from './file/log-file.ts';
-import { LogFileError } from './file/log-file-error.ts';
 
 const PIECE_BYTES = 256 * 1024;
 const NO_ROOM =
@@ -36,7 +36,7 @@ export interface LogReport extends LoadReport {
   readonly cut: { readonly path: string; readonly wholeBytes: number; readonly size: number } | undefined;
 }
 
-/** @throws LogFileError or RdbFileError; nothing on the disk was changed */
+/** @throws AofFileError or RdbFileError; nothing on the disk was changed */
 export function* loadLog(core: Core, files: LogFiles, options: ReadOptions = {}): Procedure<LogReport> {
   const sizes = files.paths.map((path) => statSync(path).size);
   const totalBytes = sizes.reduce((sum, size) => sum + size, 0);
@@ -72,19 +72,19 @@ function damageOf(
   path: string,
   offset: number,
   { isLast, repair }: { readonly isLast: boolean; readonly repair: string },
-): LogFileError {
+): AofFileError {
   const problem = isLast
     ? `it is damaged at byte ${offset}, and more was written after that`
     : `it is damaged or incomplete at byte ${offset}, and another file goes on after it`;
-  return new LogFileError(
+  return new AofFileError(
     path,
     `${problem}. Nothing was changed. Take a copy of the folder; \`${repair}\` then keeps what comes before`,
     offset,
   );
 }
 
-function cutOf(path: string, offset: number, repair: string): LogFileError {
-  return new LogFileError(
+function cutOf(path: string, offset: number, repair: string): AofFileError {
+  return new AofFileError(
     path,
     `its last write was cut off at byte ${offset}, and aof-load-truncated is off. \`${repair}\` keeps what comes before`,
     offset,
@@ -111,12 +111,12 @@ class Replay {
     for (const argv of group) {
       const command = this.#find(argv);
       if ((command.mask & FLAGS.denyoom) !== 0 && !memory.admits(argv))
-        throw new LogFileError(this.path, NO_ROOM);
+        throw new AofFileError(this.path, NO_ROOM);
       const outcome = executor.replay(this.#session, command, argv as Argv);
       if (!(outcome instanceof ErrorReply)) continue;
       const failure = `${argv[0]}: ${outcome.text}`;
       if (config['propagation-error-behavior'] === 'panic')
-        throw new LogFileError(
+        throw new AofFileError(
           this.path,
           `a command fails (${failure}), and propagation-error-behavior is panic`,
         );
@@ -128,7 +128,7 @@ class Replay {
     const found = this.#core.commands.findWritten(argv[0] as string);
     const command = found === undefined ? undefined : resolveSubcommand(found, argv);
     if (command?.handler !== undefined) return command;
-    throw new LogFileError(this.path, `it has the command '${argv[0]}', which is unknown here`);
+    throw new AofFileError(this.path, `it has the command '${argv[0]}', which is unknown here`);
   }
 }
 

@@ -4,7 +4,7 @@ import { readFile, rm } from 'node:fs/promises';
 import { basename, dirname, join, resolve } from 'node:path';
 import { bytes, fromText, toText } from '../../base/bytes.ts';
 import { TEMPORARY } from '../disk/save-file.ts';
-import { LogFileError } from './file/log-file-error.ts';
+import { AofFileError } from './file/aof-file-error.ts';
 import type { LogFiles } from './load-log.ts';
 import { isUnfinished, type LogPart, type Manifest, parseManifest, partsOf } from './manifest.ts';
 
@@ -56,7 +56,7 @@ export class LogFolder {
     return join(this.dataFolder, toText(bytes(this.#names.appendfilename)));
   }
 
-  /** The files that count, in order; of the log of a version before 7.0 the one. @throws LogFileError */
+  /** The files that count, in order; of the log of a version before 7.0 the one. @throws AofFileError */
   async paths(): Promise<readonly string[]> {
     const manifest = await this.read();
     if (manifest !== undefined) return partsOf(manifest).map(({ name }) => this.file(name));
@@ -81,12 +81,12 @@ export class LogFolder {
     return { paths, repair: `tidelock check --fix ${manifest === undefined ? this.singlePath : this.path}` };
   }
 
-  /** What belongs to the log; undefined where there is none. @throws LogFileError where nobody can know that */
+  /** What belongs to the log; undefined where there is none. @throws AofFileError where nobody can know that */
   async read(): Promise<Manifest | undefined> {
     const appendfilename = this.#name;
     const other = logsIn(this.path).find((name) => name !== appendfilename);
     if (other !== undefined)
-      throw new LogFileError(
+      throw new AofFileError(
         this.path,
         `it has a log that is called ${other}, and appendfilename is ${appendfilename}: set appendfilename to ${other}, or move that log away`,
       );
@@ -95,7 +95,7 @@ export class LogFolder {
         ? readdirSync(this.path).find((name) => /\.(aof|rdb)$/.test(name) && !name.startsWith('temp-'))
         : undefined;
       if (orphan === undefined) return undefined;
-      throw new LogFileError(
+      throw new AofFileError(
         this.path,
         `it has files of a log (${orphan}) and no ${appendfilename}${MANIFEST} that says which of them count: bring the manifest back, or move the folder away to begin without them`,
       );
@@ -103,13 +103,13 @@ export class LogFolder {
     const text = await readFile(this.manifestPath, 'latin1');
     if (isUnfinished(text)) return undefined;
     const manifest = parseManifest(text);
-    if (typeof manifest === 'string') throw new LogFileError(this.manifestPath, manifest);
+    if (typeof manifest === 'string') throw new AofFileError(this.manifestPath, manifest);
     const stored = (part: LogPart): LogPart => ({ ...part, name: this.#storedPart(part.name) });
     const base = manifest.base === undefined ? undefined : stored(manifest.base);
     const found = { ...manifest, base, increments: manifest.increments.map(stored) };
     for (const { name } of partsOf(found))
       if (!existsSync(this.file(name)))
-        throw new LogFileError(this.file(name), 'the manifest names it, and it is not there');
+        throw new AofFileError(this.file(name), 'the manifest names it, and it is not there');
     return found;
   }
 

@@ -17,7 +17,7 @@ const ZONE_STEP_SECONDS = 15 * 60;
 /** The times in a ZIP archive are even seconds. */
 const ZIP_SECONDS = 2;
 
-/** Whether a snapshot was begun after the last write into the log. @throws LogFileError */
+/** Whether a snapshot was begun after the last write into the log. @throws AofFileError */
 export async function isOutdated(log: LogFolder, snapshot: string): Promise<boolean> {
   if (!existsSync(snapshot)) return false;
   const paths = await log.paths();
@@ -54,7 +54,7 @@ export interface OutdatedLog {
   setAside(): Promise<void>;
 }
 
-/** Undefined if the log is not outdated, or there is none. @throws LogFileError */
+/** Undefined if the log is not outdated, or there is none. @throws AofFileError */
 export async function findOutdated(
   { folder, disk, log }: { folder?: string; disk: Disk; log?: (message: string) => void },
   snapshot: string | undefined,

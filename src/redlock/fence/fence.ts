@@ -22,9 +22,7 @@ export interface Fenced {
  * - `'stale'`: a later holder has entered with a larger token.
  * - `'not-entered'`: the resource has never seen this token. Call `enter` before the first read.
  */
-export type StaleReason =
-  | 'stale'
-  | 'not-entered';
+export type StaleReason = 'stale' | 'not-entered';
 
 /**
  * Thrown when a fence rejects a fencing token, usually because the lock has passed to another holder.

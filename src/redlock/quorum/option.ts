@@ -13,8 +13,8 @@ import type { LockTelemetry } from '../telemetry/event-reporter.ts';
  * - `'record'` detects restarts, failovers and slot migrations, at almost no cost.
  * - `'run-id'` also compares the server's run ID in every call, which costs the server about 16 µs.
  * - `'disk'` only detects the loss of all data. Use it for servers that never lose a write.
- * - `'nothing'` never starts a grace period. Use it if losing a lock is harmless, or together with `tolerate: {
- *   dataLoss }`.
+ * - `'nothing'` never starts a grace period. Use it if losing a lock is harmless, or together with
+ *   `tolerate: { dataLoss }`.
  */
 export type RestartSign = 'record' | 'run-id' | 'disk' | 'nothing';
 

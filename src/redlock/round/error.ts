@@ -20,11 +20,7 @@ export type Verdict = {
  * - `'behind'`: the wait timed out while other callers were ahead in the queue of a fair lock.
  * - `'queued'`: the wait timed out while other callers in this process were ahead, so Redis was never asked.
  */
-export type UnavailableReason =
-  | 'refused'
-  | 'too-late'
-  | 'behind'
-  | 'queued';
+export type UnavailableReason = 'refused' | 'too-late' | 'behind' | 'queued';
 
 /**
  * Thrown when a lock can't be acquired or extended.
@@ -93,10 +89,7 @@ export class LockUnavailable extends Error {
  * - `'lost'`: Redis no longer has it, for example after data loss or `forceRelease`.
  * - `'released'`: you released or transferred it, or called `close()` or `resign()`.
  */
-export type LossReason =
-  | 'expired'
-  | 'lost'
-  | 'released';
+export type LossReason = 'expired' | 'lost' | 'released';
 
 /**
  * Thrown when you use a lock that you no longer hold. It is also the `reason` of `lock.signal`.

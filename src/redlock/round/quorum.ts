@@ -12,6 +12,8 @@ export interface FaultBudget {
    * 0, safety depends on the grace period (see the option `restart`).
    * @defaultValue `0`
    */
+  readonly dataLoss?: number;
+  /** @deprecated Use `dataLoss`, which means the same. */
   readonly amnesia?: number;
 }
 
@@ -44,11 +46,12 @@ export interface Quorum {
  */
 export function quorumOf(instances: number, tolerate: FaultBudget = {}, votes?: number): Quorum {
   assertCount('instances', instances, 1, MAX_INSTANCES);
-  const amnesia = tolerate.amnesia ?? 0;
-  assertCount('tolerate.amnesia', amnesia, 0, instances - 1);
-  const least = Math.ceil((instances + amnesia + 1) / 2);
-  if (least > instances)
-    throw new RangeError(`${instances} instances cannot tolerate ${amnesia} that forget: add instances`);
+  if (tolerate.dataLoss !== undefined && tolerate.amnesia !== undefined)
+    throw new TypeError('tolerate.amnesia is the former name of tolerate.dataLoss: pass only dataLoss');
+  const name = tolerate.amnesia === undefined ? 'dataLoss' : 'amnesia';
+  const dataLoss = tolerate[name] ?? 0;
+  assertCount(`tolerate.${name}`, dataLoss, 0, instances - 1);
+  const least = Math.ceil((instances + dataLoss + 1) / 2);
   const chosen = votes ?? least;
   assertCount('quorum', chosen, 1, instances);
   if (chosen < least)

@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { Engine } from '../../../src/engine/engine.ts';
-import { FolderInUse } from '../../../src/persistence/disk/folder-in-use.ts';
+import { DirectoryInUse } from '../../../src/persistence/disk/directory-in-use.ts';
 import { lockFolder } from '../../../src/persistence/disk/folder-lock.ts';
 import { runProgram } from '../../support/program.ts';
 
@@ -37,9 +37,9 @@ function foreignLockFile(): string {
 describe('the lock of a data directory', () => {
   it('rejects a second owner until the first has released it, and leaves no file', async () => {
     const first = await lockFolder(dir);
-    await expect(lockFolder(dir)).rejects.toThrow(FolderInUse);
+    await expect(lockFolder(dir)).rejects.toThrow(DirectoryInUse);
     await expect(lockFolder(join(dir, '..', dir.split('/').at(-1) ?? ''))).rejects.toThrow(
-      /another engine or server/,
+      /another running engine or server/,
     );
     await first.release();
     await (await lockFolder(dir)).release();
@@ -59,7 +59,7 @@ describe('the lock of a data directory', () => {
     const [one, other] = [join(dir, name, 'one'), join(dir, name, 'other')];
     for (const folder of [one, other]) mkdirSync(folder, { recursive: true });
     const locks = [await lockFolder(one), await lockFolder(other)];
-    await expect(lockFolder(one)).rejects.toThrow(FolderInUse);
+    await expect(lockFolder(one)).rejects.toThrow(DirectoryInUse);
     for (const lock of locks) await lock.release();
     await (await lockFolder(one)).release();
     expect(readdirSync(dir)).toEqual([name]);
@@ -69,7 +69,7 @@ describe('the lock of a data directory', () => {
     const path = foreignLockFile();
     let seconds = Date.now() / 1000;
     const renewing = setInterval(() => utimesSync(path, ++seconds, seconds), 10);
-    await expect(lockFolder(dir).finally(() => clearInterval(renewing))).rejects.toThrow(FolderInUse);
+    await expect(lockFolder(dir).finally(() => clearInterval(renewing))).rejects.toThrow(DirectoryInUse);
     utimesSync(path, 1, 1);
     await (await lockFolder(dir)).release();
     expect(readdirSync(dir)).toEqual([]);
@@ -78,7 +78,7 @@ describe('the lock of a data directory', () => {
   it('respects the socket of an earlier version', async () => {
     const server = createServer((socket) => socket.destroy());
     await new Promise<void>((resolve) => server.listen(join(dir, '.tidelock.sock'), resolve));
-    await expect(lockFolder(dir)).rejects.toThrow(FolderInUse);
+    await expect(lockFolder(dir)).rejects.toThrow(DirectoryInUse);
     server.close();
   });
 
@@ -95,6 +95,6 @@ describe('the lock of a data directory', () => {
     await cp(join(dir, 'data'), join(dir, 'copy'), { recursive: true });
     await using copy = await Engine.open({ dir: join(dir, 'copy') });
     expect(copy.call('GET', 'greeting')).toBe('hello');
-    await expect(Engine.open({ dir: join(dir, 'data') })).rejects.toThrow(FolderInUse);
+    await expect(Engine.open({ dir: join(dir, 'data') })).rejects.toThrow(DirectoryInUse);
   });
 });

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { checkPath } from '../../../src/cli/dump/check.ts';
 import { Engine } from '../../../src/engine/engine.ts';
-import { LogFileError } from '../../../src/index.ts';
+import { AofFileError } from '../../../src/index.ts';
 import { LogFolder } from '../../../src/persistence/log/log-folder.ts';
 import { oracleAvailable, RawConnection, requireOracle } from '../../support/redis/oracle.ts';
 
@@ -44,7 +44,7 @@ describe('a log with a name of its own', () => {
     const files = readdirSync(join(dir, 'appendonlydir'));
     for (const appendonly of [true, false]) {
       const opened = Engine.open({ dir, appendonly });
-      await expect(opened).rejects.toThrow(LogFileError);
+      await expect(opened).rejects.toThrow(AofFileError);
       await expect(opened).rejects.toThrow(/called ours\.aof, and appendfilename is appendonly\.aof: set/);
     }
     expect(readdirSync(join(dir, 'appendonlydir'))).toEqual(files);

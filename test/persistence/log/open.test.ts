@@ -12,7 +12,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { Engine, type OpenOptions } from '../../../src/engine/engine.ts';
-import { LogFileError } from '../../../src/index.ts';
+import { AofFileError } from '../../../src/index.ts';
 import { until } from '../../support/until.ts';
 
 let dir = '';
@@ -187,7 +187,7 @@ describe('a folder with a log', () => {
     await (await open({ appendonly: true })).close();
     const manifest = readFileSync(logFile('appendonly.aof.manifest'));
     rmSync(logFile('appendonly.aof.manifest'));
-    await expect(open()).rejects.toThrow(LogFileError);
+    await expect(open()).rejects.toThrow(AofFileError);
     await expect(open()).rejects.toThrow(/has files of a log .* no appendonly\.aof\.manifest/);
     writeFileSync(logFile('appendonly.aof.manifest'), manifest);
     rmSync(logFile('appendonly.aof.1.incr.aof'));

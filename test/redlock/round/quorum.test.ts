@@ -2,12 +2,12 @@ import { describe, expect, it } from 'vitest';
 import { quorumOf, readersOf } from '../../../src/redlock/round/quorum.ts';
 
 /** Draws the quorum of every n up to 9, so that a change of the arithmetic is seen as a picture. */
-function draw(amnesia: number): string {
+function draw(dataLoss: number): string {
   const rows: string[] = [];
   for (let n = 1; n <= 9; n++) {
-    if (amnesia >= n) continue;
+    if (dataLoss >= n) continue;
     try {
-      const { votes, mayBeSilent, mayForget } = quorumOf(n, { amnesia });
+      const { votes, mayBeSilent, mayForget } = quorumOf(n, { dataLoss });
       const picture = '#'.repeat(votes) + '.'.repeat(mayBeSilent);
       rows.push(`${n} ${picture.padEnd(9)} ${votes} votes, ${mayBeSilent} silent, ${mayForget} forget`);
     } catch {
@@ -66,7 +66,7 @@ describe('a quorum', () => {
   it('always shares more instances with another than may forget, and with its readers one', () => {
     for (let n = 1; n <= 64; n++)
       for (let k = 0; k < n; k++) {
-        const quorum = quorumOf(n, { amnesia: k });
+        const quorum = quorumOf(n, { dataLoss: k });
         expect(2 * quorum.votes - n).toBeGreaterThan(k);
         expect(quorum.votes + readersOf(quorum)).toBeGreaterThan(n);
         if (quorum.votes > 1) expect(2 * (quorum.votes - 1) - n).toBeLessThanOrEqual(k);
@@ -76,16 +76,22 @@ describe('a quorum', () => {
   it.each([
     [3, {}, 1, 'a quorum of 1 of 3 lets two hold one lock: 2 is the least'],
     [4, {}, 2, 'a quorum of 2 of 4 lets two hold one lock: 3 is the least'],
-    [5, { amnesia: 1 }, 3, 'a quorum of 3 of 5 lets two hold one lock: 4 is the least'],
+    [5, { dataLoss: 1 }, 3, 'a quorum of 3 of 5 lets two hold one lock: 4 is the least'],
     [3, {}, 4, 'quorum must be a whole number from 1 to 3, got 4'],
     [0, {}, undefined, 'instances must be a whole number from 1 to 64, got 0'],
     [65, {}, undefined, 'instances must be a whole number from 1 to 64, got 65'],
-    [3, { amnesia: 3 }, undefined, 'tolerate.amnesia must be a whole number from 0 to 2, got 3'],
-    [3, { amnesia: -1 }, undefined, 'tolerate.amnesia must be a whole number from 0 to 2, got -1'],
-    [3, { amnesia: 0.5 }, undefined, 'tolerate.amnesia must be a whole number from 0 to 2, got 0.5'],
+    [3, { dataLoss: 3 }, undefined, 'tolerate.dataLoss must be a whole number from 0 to 2, got 3'],
+    [3, { dataLoss: -1 }, undefined, 'tolerate.dataLoss must be a whole number from 0 to 2, got -1'],
+    [3, { dataLoss: 0.5 }, undefined, 'tolerate.dataLoss must be a whole number from 0 to 2, got 0.5'],
     [3, {}, Number.NaN, 'quorum must be a whole number from 1 to 3, got NaN'],
   ])('of %i with %o and %s votes is refused', (instances, tolerate, votes, message) => {
     expect(() => quorumOf(instances, tolerate, votes)).toThrow(new RangeError(message));
+  });
+
+  it('accepts amnesia, the former name of dataLoss', () => {
+    expect(quorumOf(5, { amnesia: 1 })).toEqual(quorumOf(5, { dataLoss: 1 }));
+    expect(() => quorumOf(3, { amnesia: 3 })).toThrow('tolerate.amnesia must be');
+    expect(() => quorumOf(5, { amnesia: 1, dataLoss: 0 })).toThrow('pass only dataLoss');
   });
 
   it('may be larger than it must', () => {

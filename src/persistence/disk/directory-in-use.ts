@@ -1,0 +1,28 @@
+/** The error for a data directory that is already locked. */
+
+/** Thrown by {@link Engine.open} when another running engine or server is using the data directory. */
+export class DirectoryInUse extends Error {
+  /** The class's former name, which existing programs may compare with. */
+  override readonly name = 'FolderInUse';
+  /** The path of the directory. */
+  readonly dir: string;
+  /** @deprecated Use `dir`. */
+  readonly folder: string;
+
+  constructor(dir: string) {
+    super(`${dir} is in use by another running engine or server: stop it, or choose a different directory`);
+    this.dir = dir;
+    this.folder = dir;
+  }
+}
+
+/**
+ * The former name of {@link DirectoryInUse}.
+ * @deprecated Use `DirectoryInUse`, which is the same class.
+ */
+export const FolderInUse = DirectoryInUse;
+/**
+ * The former name of {@link DirectoryInUse}.
+ * @deprecated Use `DirectoryInUse`, which is the same class.
+ */
+export type FolderInUse = DirectoryInUse;

@@ -1,0 +1,31 @@
+/** The error for an AOF that can't be loaded. */
+
+/**
+ * Thrown by {@link Engine.open} when the append-only file (AOF) can't be loaded. The message names the file, the
+ * position, the problem and the repair. The files are left unchanged.
+ */
+export class AofFileError extends Error {
+  /** The class's former name, which existing programs may compare with. */
+  override readonly name = 'LogFileError';
+  /** The path of the file. */
+  readonly file: string;
+  /** The number of intact bytes at the start of the file, if that is known. */
+  readonly offset: number | undefined;
+
+  constructor(file: string, problem: string, offset?: number) {
+    super(`cannot read ${file}: ${problem}`);
+    this.file = file;
+    this.offset = offset;
+  }
+}
+
+/**
+ * The former name of {@link AofFileError}.
+ * @deprecated Use `AofFileError`, which is the same class.
+ */
+export const LogFileError = AofFileError;
+/**
+ * The former name of {@link AofFileError}.
+ * @deprecated Use `AofFileError`, which is the same class.
+ */
+export type LogFileError = AofFileError;
