@@ -5,6 +5,8 @@
  * there is a single instance, stored on the global object, and `reset` clears its data. Each entry point may bundle its
  * own copy of this code, and only the copy that created an engine may connect to it, so all connections are opened
  * here.
+ *
+ * It is long because every kind of connection needs the same private state, and the public methods have examples.
  */
 
 import { RealWorld } from '../base/world.ts';
