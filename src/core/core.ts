@@ -1,4 +1,4 @@
-/** Core: connects the parts of one Redis: its data, its clients, what runs their commands, and who is told of it. */
+/** Core: wires together the parts of one Redis server: the keyspace, clients, command execution and monitoring. */
 import type { World } from '../base/world.ts';
 import { type Behaviour, REDIS_7_0 } from '../compat/compat.ts';
 import { Memory } from '../keyspace/usage/memory.ts';
@@ -39,7 +39,7 @@ export class Core implements RunningEngine {
   readonly compat: Behaviour;
   readonly log: Log;
   readonly identity: Identity;
-  /** Shared by all engines, but for one that has renamed some. */
+  /** The command table, which engines share unless one uses `rename-command`. */
   commands: CommandTable;
   readonly executor: Executor;
   readonly cron: Cron;
@@ -73,7 +73,7 @@ export class Core implements RunningEngine {
   isSentinel = false;
   opensScripts = false;
   onShutDown: () => void = () => this.close();
-  /** Nothing is expected of this engine any more. */
+  /** Whether the engine has been closed. */
   isClosed = false;
 
   constructor(
@@ -111,14 +111,14 @@ export class Core implements RunningEngine {
     ];
   }
 
-  /** Begins a snapshot if one is due, but not while a command runs in slices; returns when to look again. */
+  /** Starts a snapshot if one is due, unless a slow script is running. Returns the time of the next check. */
   #nextSaveMs(): number | undefined {
     const persistence = this.persistence.used;
     if (persistence === undefined) return undefined;
     return this.executor.slices.isActive ? this.world.nowMs() : persistence.tick();
   }
 
-  /** What others know of a client that goes is forgotten. */
+  /** Removes all references to a disconnecting client. */
   forget(session: Session): void {
     if (session.waiter !== undefined) this.waiting.remove(session.waiter);
     session.waiter = undefined;
@@ -131,8 +131,8 @@ export class Core implements RunningEngine {
   }
 
   /**
-   * Replaces the data, the parameters and the scripts by copies of those of another core.
-   * @throws ErrorReply OOM where there is no room for it; then nothing has changed
+   * Replaces the data, configuration and scripts with copies from another core.
+   * @throws ErrorReply OOM if there isn't enough memory, in which case nothing is changed
    */
   copyFrom(other: Core): void {
     this.copyDataFrom(other);
@@ -148,7 +148,10 @@ export class Core implements RunningEngine {
     for (const source of other.scripts.used?.sources().values() ?? []) this.scripts.get()?.load(source);
   }
 
-  /** The same for the data and the functions alone, as a replica takes them over. @throws ErrorReply OOM */
+  /**
+   * Copies only the data and functions, as in a replica's full sync. @throws ErrorReply OOM if there isn't enough
+   * memory
+   */
   copyDataFrom(other: Core): void {
     other.replication.used?.settle();
     const contents = other.keyspace.databases.map((db) => db.copyContents(this.memory));
@@ -170,7 +173,7 @@ export class Core implements RunningEngine {
     this.cron.isAsleep = true;
   }
 
-  /** Ends every timer and session. */
+  /** Cancels all timers and closes all sessions. */
   close(): void {
     this.isClosed = true;
     this.cron.close();

@@ -1,6 +1,6 @@
 /**
- * TrackingTable: which clients have read which keys, so that they are told when a key changes and can drop it from their
- * cache. A key is forgotten when it has changed: whoever wants to know more reads it again.
+ * TrackingTable: the server side of client-side caching (tracking.c in Redis). It records which clients have read which
+ * keys, and sends them an invalidation when a key changes. The key is then forgotten until a client reads it again.
  */
 import { type ByteString, bytes, compareBytes } from '../../base/bytes.ts';
 import { microtask } from '../../base/event-loop.ts';
@@ -15,13 +15,13 @@ import type { Session } from './session.ts';
 const INVALIDATE = bytes('invalidate');
 const REDIRECT_BROKEN = bytes('tracking-redir-broken');
 const MESSAGE = bytes('message');
-/** Where clients that speak RESP2 get the messages of others. */
+/** The channel on which RESP2 clients receive invalidations that are redirected to them. */
 const CHANNEL = bytes('__redis__:invalidate');
 
-/** The clients that are told of every key with a prefix, and the keys that have changed since they were told. */
+/** The clients that track a key prefix in BCAST mode, and the matching keys that changed since the last broadcast. */
 interface Broadcast {
   readonly sessions: Set<Session>;
-  /** Each with the client that changed it last. */
+  /** Maps each changed key to the client that last modified it. */
   changed: Map<ByteString, Session | undefined>;
 }
 
@@ -30,7 +30,7 @@ interface Request {
   readonly argv: readonly ByteString[];
 }
 
-/** The clients that may track, and how they are told. */
+/** The parts of the engine that TrackingTable depends on. */
 export interface TrackingEngine {
   readonly config: Pick<Config, 'tracking-table-max-keys'>;
   readonly compat: Pick<Differences, 'tracksReadsOfScripts' | 'tellsOfFlushFirst'>;
@@ -44,12 +44,15 @@ export interface TrackingEngine {
 
 export class TrackingTable {
   readonly #engine: TrackingEngine;
-  /** The ids of the clients that have read a key: a number where it is one, which is usual and takes less memory. */
+  /**
+   * The IDs of the clients that have read each key. A single ID, the usual case, is stored without a Set to save
+   * memory.
+   */
   readonly #readers = new Map<ByteString, number | Set<number>>();
   readonly #broadcasts = new Map<ByteString, Broadcast>();
   readonly #clients = new Set<Session>();
   #willBroadcast = false;
-  /** Changes of keys must be reported here: a client tracks, or has done so. */
+  /** Set once any client has enabled tracking. From then on, key changes must be reported to `keyChanged`. */
   isActive = false;
 
   constructor(engine: TrackingEngine) {
@@ -60,7 +63,7 @@ export class TrackingTable {
     return this.#clients.size > 0;
   }
 
-  /** The figures of INFO: clients, keys, readers of keys, and prefixes. */
+  /** The tracking statistics for INFO. `items` counts (key, client) pairs. */
   get counts(): {
     readonly clients: number;
     readonly keys: number;
@@ -77,7 +80,7 @@ export class TrackingTable {
     };
   }
 
-  /** Begins to track for a client, or changes how. Prefixes are added to those that it has. */
+  /** Enables tracking for a client, or changes its options. New prefixes are added to its existing ones. */
   start(session: Session, options: TrackingOptions): void {
     const known = session.tracking?.prefixes ?? [];
     const prefixes = [...known, ...options.prefixes.filter((prefix) => !known.includes(prefix))].sort(
@@ -94,7 +97,7 @@ export class TrackingTable {
     }
   }
 
-  /** The keys that the client has read are forgotten when they change. */
+  /** Disables tracking for a client. Its entries in `#readers` are removed lazily, when those keys change. */
   stop(session: Session): void {
     for (const prefix of session.tracking?.prefixes ?? []) {
       const broadcast = this.#broadcasts.get(prefix);
@@ -106,12 +109,12 @@ export class TrackingTable {
     this.#clients.delete(session);
   }
 
-  /** Runs a request of a client that tracks, and remembers the keys that it has read. */
+  /** Runs a tracking client's request, and records the keys that the request read. */
   watch<Result>(session: Session, request: Request, run: () => Result): Result {
     const readsBefore = this.#reads;
     const result = run();
     const { mask } = request.command;
-    // A script is taken for its KEYS, as in the server, if it has looked any key up.
+    // As in Redis 7.0, a script that looked up any key counts as having read all of its KEYS.
     const isScript = (mask & FLAGS.skip_monitor) !== 0;
     const hasRead = isScript
       ? this.#reads > readsBefore && !this.#engine.compat.tracksReadsOfScripts
@@ -120,19 +123,21 @@ export class TrackingTable {
     return result;
   }
 
-  /** CLIENT CACHING holds for the next request or transaction, but not for further ones of CLIENT. */
+  /**
+   * Resets CLIENT CACHING, which only applies to the next request or transaction. CLIENT subcommands don't reset it.
+   */
   endException({ tracking, transaction }: Session, { fullName }: Command): void {
     if (tracking !== undefined && transaction === undefined && !fullName.startsWith('client'))
       tracking.isExcepted = false;
   }
 
-  /** A key has changed by a command of `client`; or, without a client, it has expired or been evicted. */
+  /** Invalidates a key that `client` modified. `client` is undefined if the key expired or was evicted. */
   keyChanged(key: ByteString, client: Session | undefined): void {
     if (this.#broadcasts.size > 0) this.#noteForBroadcast(key, client);
     this.#invalidate(key);
   }
 
-  /** All keys of a database are gone. */
+  /** Invalidates all keys, after a database was flushed. */
   allChanged(): void {
     this.#readers.clear();
     const isFirst = this.#engine.compat.tellsOfFlushFirst;
@@ -144,7 +149,7 @@ export class TrackingTable {
     return found + missed;
   }
 
-  /** Remembers the keys that a request reads, which is one of the client or of its script. */
+  /** Records the keys read by a request, which comes from the client itself or from a script that it runs. */
   remember(session: Session, { command, argv }: Request): void {
     const { tracking } = session;
     if (tracking === undefined || tracking.mode === 'broadcast' || (command.mask & FLAGS.pubsub) !== 0)
@@ -156,8 +161,8 @@ export class TrackingTable {
   }
 
   /**
-   * Forgets keys beyond `tracking-table-max-keys`, soon: whoever has read them is told, and this is no change of the client
-   * whose request runs.
+   * Enforces `tracking-table-max-keys` by invalidating the excess keys. This is deferred, so that NOLOOP doesn't treat
+   * the invalidations as changes made by the current client.
    */
   limit(): void {
     const isOver = (): boolean => {
@@ -197,7 +202,7 @@ export class TrackingTable {
     microtask(() => this.#broadcast());
   }
 
-  /** Tells of all changes since the last time at once: of those that came in one packet, or in one turn. */
+  /** Sends one invalidation per prefix for all changes since the last broadcast, such as those from one pipeline. */
   #broadcast(): void {
     this.#willBroadcast = false;
     for (const [, broadcast] of [...this.#broadcasts].sort(([a], [b]) => compareBytes(a, b))) {
@@ -216,7 +221,10 @@ export class TrackingTable {
     }
   }
 
-  /** Sends keys, or null for all, to a client or where it wants them; with `isFirst` before the reply that it waits for. */
+  /**
+   * Sends an invalidation to a client or its REDIRECT target. `keys` is null to invalidate everything. With `isFirst`,
+   * the message is sent before the reply to the client's current request.
+   */
   #send(session: Session, keys: readonly ByteString[] | null, isFirst = false): void {
     const { tracking } = session;
     if (tracking === undefined) return;
@@ -236,7 +244,7 @@ export class TrackingTable {
   }
 }
 
-/** In RESP2 there are only published messages; a client cannot get them between its replies. */
+/** RESP2 has no push type, so invalidations can only be sent as pub/sub messages to a subscribed REDIRECT target. */
 function messageFor(target: Session, keys: Reply, isRedirected: boolean): Push | undefined {
   if (target.resp === 3) return new Push([INVALIDATE, keys]);
   return isRedirected && target.isSubscribed ? new Push([MESSAGE, CHANNEL, keys]) : undefined;

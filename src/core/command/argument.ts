@@ -1,5 +1,5 @@
 /**
- * Reads arguments: numbers, timeouts and option words. What is wrong is refused with the server's own messages.
+ * Parses command arguments: numbers, timeouts and option keywords. Invalid arguments throw the same errors as in Redis.
  */
 
 import type { ByteString } from '../../base/bytes.ts';
@@ -25,9 +25,9 @@ const NOT_INT32 = new ErrorReply(
 );
 
 /**
- * A 64-bit integer as a number. Beyond 2^53 it is rounded to the nearest double, which is exact enough for positions,
- * counts and times; where every bit counts, use `int64Arg`.
- * @throws ErrorReply `error`, by default "value is not an integer or out of range".
+ * Parses a 64-bit integer as a number. Values beyond 2^53 are rounded to the nearest double, which is precise enough
+ * for indexes, counts and times. Use `int64Arg` if you need the exact value.
+ * @throws ErrorReply `error`, by default "value is not an integer or out of range"
  */
 export function integerArg(text: ByteString, error: ErrorReply = NOT_INTEGER): number {
   const value = parseInt64(text);
@@ -35,47 +35,47 @@ export function integerArg(text: ByteString, error: ErrorReply = NOT_INTEGER): n
   return typeof value === 'number' ? value : Number(value);
 }
 
-/** A 64-bit integer, exact. */
+/** Parses a 64-bit integer exactly, as a bigint if necessary. */
 export function int64Arg(text: ByteString, error: ErrorReply = NOT_INTEGER): number | bigint {
   const value = parseInt64(text);
   if (value === undefined) throw error;
   return value;
 }
 
-/** An integer between two bounds, both allowed. */
+/** Parses an integer between `min` and `max`, inclusive. */
 export function boundedArg(text: ByteString, min: number, max: number, error: ErrorReply): number {
   const value = integerArg(text, error);
   if (value < min || value > max) throw error;
   return value;
 }
 
-/** A 32-bit integer, such as the number of a database. */
+/** Parses a 32-bit integer, such as a database number. */
 export function int32Arg(text: ByteString): number {
   const value = integerArg(text);
   if (value < INT32_MIN || value > INT32_MAX) throw NOT_INT32;
   return value;
 }
 
-/** A floating point number; infinities pass, NaN does not. */
+/** Parses a floating point number. Infinity is accepted, but NaN isn't. */
 export function floatArg(text: ByteString, error: ErrorReply = NOT_FLOAT): number {
   const value = parseDouble(text);
   if (value === undefined) throw error;
   return value;
 }
 
-/** What the limit of a timeout depends on. */
+/** The engine state needed to validate a timeout. */
 interface TimeoutTerms {
   readonly compat: Pick<Differences, 'limitsTimeouts'>;
   nowMs(): number;
 }
 
-/** A shorter timeout is within all limits. */
+/** Timeouts below this value can't overflow, so they need no further checks. */
 const FAR_MS = 2 ** 62;
 
 /**
- * The timeout of a blocking command: given in seconds with a fraction, returned in whole ms, rounded up; 0 waits for
- * ever. A timeout whose ms do not fit in 64 bits, infinity included, becomes negative in the server and is refused as
- * negative. Newer versions say what is wrong, also of the time at which it would end.
+ * Parses the timeout of a blocking command from fractional seconds to whole milliseconds, rounding up. 0 means no
+ * timeout. In Redis 7.0, a timeout that overflows 64 bits (including infinity) wraps around and is rejected as
+ * negative. Newer versions report it as out of range, and also check that the deadline doesn't overflow.
  */
 export function timeoutArg(text: ByteString, terms: TimeoutTerms): number {
   const seconds = parseInt64(text);
@@ -88,7 +88,10 @@ export function timeoutArg(text: ByteString, terms: TimeoutTerms): number {
   return ms;
 }
 
-/** The server multiplies long doubles: -0.001 s is a little more than -1 ms there, which rounds up to 0. */
+/**
+ * Converts seconds to milliseconds in long double precision, like Redis: -0.001 s is just above -1 ms, and rounds up to
+ * 0.
+ */
 function fractionalMs(text: ByteString): number {
   const seconds = parseLongDouble(text);
   if (seconds === undefined) throw TIMEOUT_NOT_FLOAT;
@@ -101,7 +104,7 @@ function fractionalMs(text: ByteString): number {
   return Number(whole << shift === product.mantissa ? whole : whole + 1n);
 }
 
-/** True when a word is the option, in either case. `upper` is the option's name in capitals. */
+/** Whether an argument equals an option keyword, ignoring case. `upper` must be uppercase. */
 export function isWord(text: ByteString | undefined, upper: string): boolean {
   return (
     text !== undefined && text.length === upper.length && (text === upper || text.toUpperCase() === upper)

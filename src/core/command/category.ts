@@ -1,4 +1,4 @@
-/** The categories of commands, in the order in which the server lists them. */
+/** The ACL categories, in the order in which Redis lists them. */
 import type { Command } from './command.ts';
 
 export const CATEGORIES: readonly string[] = [
@@ -25,7 +25,7 @@ export const CATEGORIES: readonly string[] = [
   'scripting',
 ];
 
-/** Every command and every subcommand, all of them and by category. */
+/** All commands and subcommands, as a flat list and grouped by ACL category. */
 export interface ByCategory {
   readonly all: readonly Command[];
   readonly of: ReadonlyMap<string, readonly Command[]>;

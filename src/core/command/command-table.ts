@@ -1,6 +1,7 @@
 /**
- * CommandTable: the commands by name. They are declared in families, and a family is loaded when one of its commands is
- * first looked for, because most programs use few commands and need not wait for the others.
+ * CommandTable: looks up commands by name. Commands are declared in families, and each family is loaded when one of its
+ * commands is first looked up, because most applications use only a few commands and shouldn't wait for the rest to
+ * load.
  */
 import { type ByteString, toUpper } from '../../base/bytes.ts';
 import { isIn, type Release } from '../../compat/release.ts';
@@ -8,7 +9,7 @@ import { type ByCategory, byCategory } from './category.ts';
 import { type Command, numbered, type TableFacts } from './command.ts';
 import { rowsOf } from './version-difference.ts';
 
-/** What a family has. */
+/** Describes a family's commands without loading them. */
 export interface FamilyContents {
   /** The names of the commands in lower case, separated by spaces. */
   readonly names: string;
@@ -28,48 +29,50 @@ export function contentsOf(commands: readonly Command[]): FamilyContents {
   };
 }
 
-/** A family that is not loaded yet, and the first id of its commands. */
+/** A family that isn't loaded yet, and the first ID reserved for its commands. */
 interface Unloaded {
   readonly family: CommandFamily;
   readonly firstId: number;
 }
 
-/** A command under a name in one of its two usual spellings: all lower case, or all upper case. */
+/** A command, with its name in one of the two common spellings: all lowercase or all uppercase. */
 interface Spelled {
   readonly name: string;
   readonly command: Command;
 }
 
-/** Size of the cache of names found last: a power of two. */
+/** Size of the cache of recently used names. Must be a power of two. */
 const PLACES = 512;
 
-/** A name's place in the cache. Of 189 commands 54 share one: they replace each other, which costs a look-up in a Map. */
+/** Hashes a name to a cache index. 54 of 189 commands collide with another, and a collision costs one Map lookup. */
 function placeOf(name: string): number {
   return (name.charCodeAt(0) + 26 * name.charCodeAt(1) + 59 * name.length) & (PLACES - 1);
 }
 
-/** Where a request finds its command, by the name in lower case. */
+/** Looks up a command by its lowercase name. */
 export type CommandsByName = Pick<CommandTable, 'get'>;
 
 export class CommandTable {
-  /** Lower-case name to command; containers hold their subcommands. */
+  /** Loaded commands by lowercase name. Subcommands are stored in their container command. */
   #commands = new Map<string, Command>();
   #unloaded: readonly Unloaded[];
-  /** By both usual spellings, because converting a name to lower case first takes as long as a short command. */
+  /**
+   * Commands by lowercase and by uppercase name, because lowercasing a name takes as long as running a fast command.
+   */
   readonly #spelled = new Map<string, Spelled>();
-  /** A cache of the names found last: 2 ns where a Map takes 12. */
+  /** A direct-mapped cache of recently used names. A hit takes 2 ns, compared with 12 ns for a Map. */
   readonly #recent: (Spelled | undefined)[] = new Array(PLACES).fill(undefined);
 
-  /** Commands by the names that were taken from them. */
+  /** Commands that were renamed or disabled by `rename-command`, by their original name. */
   readonly #renamed = new Map<string, Command>();
 
-  /** Commands and subcommands: their ids are 0 up to this. */
+  /** The number of commands and subcommands. Their IDs range from 0 to `idCount - 1`. */
   readonly idCount: number;
 
   readonly #families: readonly CommandFamily[];
-  /** The only release whose commands it has. */
+  /** If set, the table only contains the commands of this release. */
   readonly #release: Release | undefined;
-  /** What that release makes of a command. */
+  /** The adjustments that `#release` makes to each command's metadata. */
   readonly #change: Omit<TableFacts, 'nextId'>;
   readonly #ofReleases = new Map<string, CommandTable>();
   #categories: ByCategory | undefined;
@@ -87,12 +90,12 @@ export class CommandTable {
     this.idCount = idCount;
   }
 
-  /** A table of commands that are there already. */
+  /** Creates a table from commands that are already loaded. */
   static of(commands: readonly Command[]): CommandTable {
     return new CommandTable([{ ...contentsOf(commands), load: () => commands }]);
   }
 
-  /** The table of what this release has; the same one each time. */
+  /** Returns the table for a specific release. The result is cached. */
   ofRelease(release: Release): CommandTable {
     const name = `${release.product} ${release.version}`;
     const made = this.#ofReleases.get(name) ?? new CommandTable(this.#families, release);
@@ -100,7 +103,7 @@ export class CommandTable {
     return made;
   }
 
-  /** A table of its own, in which commands can get other names. */
+  /** Returns an unshared copy of the table, whose commands can safely be renamed. */
   copy(): CommandTable {
     return CommandTable.of([...this.values()]);
   }
@@ -110,7 +113,7 @@ export class CommandTable {
     return this.#all().size;
   }
 
-  /** The names that the families declare, in lower case. None is loaded for them. */
+  /** The lowercase names of all declared commands. Reading this doesn't load any family. */
   get declaredNames(): readonly string[] {
     return this.#families.flatMap(({ names }) => names.split(' '));
   }
@@ -120,17 +123,17 @@ export class CommandTable {
     return this.#all().values();
   }
 
-  /** All commands and subcommands by their categories. */
+  /** All commands and subcommands, grouped by ACL category. */
   get categories(): ByCategory {
     return (this.#categories ??= byCategory(this.values()));
   }
 
-  /** The command of this name in lower case. */
+  /** Looks up a command by its lowercase name, loading its family if necessary. */
   get(name: string): Command | undefined {
     return this.#commands.get(name) ?? this.#loadFor(name);
   }
 
-  /** The command of a full name such as `get` or `config|get`, in whatever case. */
+  /** Looks up a command by its full name, such as `get` or `config|get`, ignoring case. */
   withFullName(name: string): Command | undefined {
     const [first = '', second, ...more] = name.toLowerCase().split('|');
     const command = this.get(first);
@@ -139,8 +142,9 @@ export class CommandTable {
   }
 
   /**
-   * `rename-command`: gives a command another name, or none where `to` is empty. Logs and masters may still use the old
-   * one (findWritten). @throws Error that says why not, as redis-server does
+   * Implements `rename-command`. An empty `to` disables the command. The AOF and a master may still use the old name
+   * (see `findWritten`).
+   * @throws Error with Redis's message if `from` doesn't exist or `to` is taken
    */
   rename(from: string, to: string): void {
     const commands = this.#all();
@@ -155,17 +159,19 @@ export class CommandTable {
     for (const [name, spelled] of this.#spelled) if (spelled.command === command) this.#spelled.delete(name);
   }
 
-  /** The command that a log or a master means, which may know it by the name that it had before. */
+  /** Looks up a command from the AOF or a master, which may use its name from before `rename-command`. */
   findWritten(name: string): Command | undefined {
     return this.find(name) ?? this.#renamed.get(name.toLowerCase());
   }
 
-  /** The command of this name, in whatever case. */
+  /** Looks up a command by name, ignoring case. */
   find(name: string): Command | undefined {
     return this.findSpelled(name) ?? this.get(name.toLowerCase());
   }
 
-  /** The same if it has been loaded, and the name has one of the usual spellings, which are ASCII. */
+  /**
+   * Fast path of `find`. Only finds commands that are already loaded, by an all-lowercase or all-uppercase ASCII name.
+   */
   findSpelled(name: string): Command | undefined {
     const place = placeOf(name);
     const recent = this.#recent[place];
@@ -175,7 +181,7 @@ export class CommandTable {
     return spelled?.command;
   }
 
-  /** Loads the family that has a command of this name, if there is one that is not loaded yet. */
+  /** Loads the family that declares this command, if it isn't loaded yet, and returns the command. */
   #loadFor(name: string): Command | undefined {
     const found = this.#unloaded.find(({ family }) => ` ${family.names} `.includes(` ${name} `));
     if (found === undefined) return undefined;
@@ -197,7 +203,7 @@ export class CommandTable {
     }
   }
 
-  /** The commands of all families; those that are loaded only now go to their places. */
+  /** Loads any remaining families, and returns all commands in declaration order. */
   #all(): Map<string, Command> {
     if (this.#unloaded.length === 0) return this.#commands;
     for (const each of this.#unloaded) this.#load(each);

@@ -1,6 +1,6 @@
 /**
- * Command: one object for each command of the server, with its arity, flags and keys, and its handler. The checks
- * before a call, COMMAND, ACL and the docs all read it. A handler returns its reply; it never writes to a connection.
+ * Command: one object per command, with its arity, flags, key specs and handler. Request validation, COMMAND, ACL and
+ * the docs all read this metadata. A handler returns its reply, and never writes to a connection.
  */
 import type { ByteString } from '../../base/bytes.ts';
 import { isIn, type Origin, type Release } from '../../compat/release.ts';
@@ -8,16 +8,16 @@ import type { KeySpec } from './key-spec.ts';
 import type { Outcome } from './outcome.ts';
 import type { RowSyntax } from './syntax.ts';
 
-/** `Count` words, as a tuple. */
+/** A tuple of `Count` byte strings. */
 type Words<
   Count extends number,
   Built extends readonly ByteString[] = readonly [],
 > = Built['length'] extends Count ? Built : Words<Count, readonly [...Built, ByteString]>;
 
 /**
- * A request: the command's name, then its arguments. The type promises what the arity promises, for the arity has been
- * checked before a handler is called: `Argv<3>` has three words, `Argv<-3>` three or more. Further ones may be missing;
- * where the code knows better (it has looked at the length), it says so with `arg`.
+ * A request: the command name followed by its arguments. Arity is checked before a handler is called, so the type
+ * reflects it: `Argv<3>` has exactly three elements, and `Argv<-3>` has three or more. To read a later element after
+ * checking the length yourself, use `arg`.
  */
 export type Argv<Arity extends number = -1> = number extends Arity
   ? readonly [ByteString, ...ByteString[]]
@@ -30,7 +30,7 @@ export function arg(argv: readonly ByteString[], position: number): ByteString {
   return argv[position] as ByteString;
 }
 
-/** The server's own flag words, one bit each, in the order in which COMMAND INFO lists them. */
+/** Redis's command flags as bits, in the order in which COMMAND INFO lists them. */
 export const FLAGS = {
   write: 1 << 0,
   readonly: 1 << 1,
@@ -43,7 +43,7 @@ export const FLAGS = {
   stale: 1 << 8,
   skip_monitor: 1 << 9,
   skip_slowlog: 1 << 10,
-  /** What Valkey calls the same. */
+  /** Valkey's name for `skip_slowlog`. */
   skip_commandlog: 1 << 10,
   asking: 1 << 11,
   fast: 1 << 12,
@@ -79,48 +79,57 @@ export type Group =
   | 'vector-set';
 
 export interface CommandSpec extends Origin {
-  /** Lower case; a subcommand gives only its own word. */
+  /** The lowercase name. For a subcommand, this excludes the container's name. */
   readonly name: string;
   readonly summary: string;
-  /** The version of Redis that brought it; empty where Redis does not have it. */
+  /** The Redis version that introduced the command, or an empty string if Redis doesn't have it. */
   readonly since: string;
   readonly group: Group;
-  /** Empty where it is not told. */
+  /** The time complexity, or an empty string if it isn't documented. */
   readonly complexity: string;
-  /** Number of words with the name itself; negative: at least that many. */
+  /** The number of arguments, including the command name. -N means at least N. */
   readonly arity: number;
-  /** The server's flag words, space separated, such as `write denyoom fast`. */
+  /** Command flags, separated by spaces, such as `write denyoom fast`. */
   readonly flags: string;
   /** ACL categories without the @, space separated, such as `write string fast`. */
   readonly acl: string;
   readonly keys?: readonly KeySpec[] | undefined;
-  /** COMMAND's tips, such as `nondeterministic_output`. */
+  /** Command tips for clients, such as `nondeterministic_output`. */
   readonly tips?: readonly string[] | undefined;
   /** The arguments as the documentation writes them: `key value [NX|XX] [EX seconds|PX milliseconds]` (syntax.ts). */
   readonly syntax: string;
-  /** What it replies, as `string? | string[] with count` (reply-form.ts); undefined where that cannot be said in short. */
+  /**
+   * The shape of the reply, such as `string? | string[] with count` (see reply-form.ts). Undefined if it is too complex
+   * for that notation.
+   */
   readonly reply?: string | undefined;
-  /** What has changed beside new options, which the syntax tells: `7.0.0 It takes several sections.` */
+  /**
+   * History notes, each starting with a version. New options aren't listed here, since `syntax` already has their
+   * versions.
+   */
   readonly history?: readonly string[] | undefined;
-  /** Since when nobody should use it any more, and what to use instead. */
+  /** The version that deprecated the command, and its replacement. */
   readonly deprecated?: readonly [since: string, instead: string] | undefined;
-  /** Only servers send it, or their tests. */
+  /** Whether the command is only meant for other servers or for Redis's own tests. */
   readonly isInternal?: boolean | undefined;
-  /** The positions of passwords in a request: MONITOR and SLOWLOG do not show them. */
+  /** Returns the positions of passwords in a request, which MONITOR and SLOWLOG redact. */
   readonly secretsIn?: ((argv: readonly ByteString[]) => readonly number[]) | undefined;
-  /** A container's parts; a container has no handler of its own unless it says otherwise. */
+  /** The subcommands of a container command such as CONFIG. Most containers have no handler of their own. */
   readonly subcommands?: readonly Command[] | undefined;
 }
 
-/** A row of the command table. Immutable; shared by every engine of the process. */
+/** A row of the command table. Rows are immutable, and shared by all engines in the process. */
 export interface Command extends CommandSpec, RowSyntax {
   /** `get`, or `config|get` for a subcommand. */
   readonly fullName: string;
-  /** Bits of FLAGS. */
+  /** `flags` as a bit mask (see FLAGS). */
   readonly mask: number;
-  /** Its number in the command table, which gives it: the index of its counters. Subcommands have their own. */
+  /** The ID assigned by the command table, used to index per-command statistics. Subcommands have their own IDs. */
   readonly id: number;
-  /** Its code. Who reads a row need not know what that works with; run/handler.ts does. */
+  /**
+   * The implementation. `ctx` is typed `never` so that this file needn't depend on Context; run/handler.ts has the real
+   * type.
+   */
   readonly handler: ((ctx: never, argv: Argv) => Outcome) | undefined;
   readonly subcommandNamed: ReadonlyMap<string, Command> | undefined;
 }
@@ -128,12 +137,14 @@ export interface Command extends CommandSpec, RowSyntax {
 /** The `id` of a command that is not in a table yet. */
 const NO_ID = -1;
 
-/** The command of a row that is in no table yet. Families declare theirs with `command` (run/handler.ts). */
+/** Creates a command that isn't in a table yet. Command families call this through `command` in run/handler.ts. */
 export function declared(spec: CommandSpec, handler: Command['handler']): Command {
   return makeRow(spec, { fullName: spec.name, id: NO_ID, handler });
 }
 
-/** The commands that modules export, one by one or in lists: a new one needs no other mention. */
+/**
+ * Collects the commands that modules export, individually or in arrays, so that a new command needn't be registered.
+ */
 export function commandsIn(...modules: readonly object[]): readonly Command[] {
   return modules.flatMap((each): readonly unknown[] => Object.values(each).flat()).filter(isCommand);
 }
@@ -142,17 +153,18 @@ function isCommand(value: unknown): value is Command {
   return typeof value === 'object' && value !== null && 'fullName' in value && 'handler' in value;
 }
 
-/** What a table gives to its commands. */
+/** The values that a table supplies when it adds a command. */
 export interface TableFacts {
   readonly nextId: () => number;
-  /** Only what this release has. */
+  /** If set, subcommands that this release lacks are dropped. */
   readonly release?: Release | undefined;
-  /** The row of a command of this name, as that release has it. */
+  /** Adjusts a command's metadata to match `release`. */
   readonly rowOf?: (spec: CommandSpec, fullName: string) => CommandSpec;
 }
 
 /**
- * The command as a table holds it, with ids for itself and its subcommands; those are called `config|get` and so on.
+ * Prepares a command for a table: assigns IDs to it and its subcommands, and gives them full names such as
+ * `config|get`.
  */
 export function numbered(declared: Command, facts: TableFacts, prefix = ''): Command {
   const { nextId, release, rowOf } = facts;
@@ -164,8 +176,8 @@ export function numbered(declared: Command, facts: TableFacts, prefix = ''): Com
 }
 
 /**
- * All rows have all properties in one order, and so one hidden class: with a class for each set of optional ones, V8
- * takes 15 ns more for a GET from a script.
+ * Gives every row the same properties in the same order, so that all rows share one V8 hidden class. With a class for
+ * each combination of optional properties, a GET from a script takes 15 ns longer.
  */
 function makeRow(spec: CommandSpec, own: Pick<Command, 'fullName' | 'id' | 'handler'>): Command {
   return {
@@ -206,7 +218,7 @@ function maskOf(flags: string): number {
   return mask;
 }
 
-/** True when a request of `count` words fits the arity. */
+/** Whether `count` arguments, including the command name, satisfy the arity. */
 export function fitsArity(arity: number, count: number): boolean {
   return arity >= 0 ? count === arity : count >= -arity;
 }

@@ -1,7 +1,6 @@
 /**
- * Expire times: turns an argument such as EX 10 into a time in ms since the epoch, and such a time into the integer of
- * a reply. Overflow is checked exactly, at 64 bits; a time beyond 2^53 ms (the
- * year 287396) is then kept as the nearest double.
+ * Converts arguments such as EX 10 to a Unix time in milliseconds, and converts such times to integer replies. Overflow
+ * is checked exactly, at 64 bits. A time beyond 2^53 ms (the year 287396) is then stored as the nearest double.
  */
 import type { ByteString } from '../../base/bytes.ts';
 import { ErrorReply } from '../../base/reply.ts';
@@ -10,7 +9,7 @@ import { int64Arg } from './argument.ts';
 const INT64_MAX = (1n << 63n) - 1n;
 const INT64_MIN = -(1n << 63n);
 
-/** How a time is given: EX and PX count from now, EXAT and PXAT from the epoch. */
+/** The unit and origin of an expire time. EX and PX are relative to now, while EXAT and PXAT are Unix times. */
 export interface TimeForm {
   readonly unitMs: 1 | 1000;
   readonly isRelative: boolean;
@@ -21,26 +20,26 @@ export const PX: TimeForm = { unitMs: 1, isRelative: true };
 export const EXAT: TimeForm = { unitMs: 1000, isRelative: false };
 export const PXAT: TimeForm = { unitMs: 1, isRelative: false };
 
-/** How the syntax of a command tells all four; the time must lie ahead. */
+/** The syntax fragment for all four expire options, each of which requires a positive value. */
 export const TIME_SYNTAX =
   'EX seconds!positive|PX milliseconds!positive|EXAT unix-time-seconds!positive|PXAT unix-time-milliseconds!positive';
 
-/** The time that EX and PX count from, and the command that an error message names. */
+/** The current time, for EX and PX, and the command name to use in error messages. */
 export interface TimeOrigin {
   readonly nowMs: number;
   readonly commandName: string;
 }
 
 /**
- * The time that an argument means, ms since the epoch. It may be in the past.
- * @throws ErrorReply "value is not an integer or out of range", or "invalid expire time in '…' command" when
- * it does not fit 64 bits.
+ * Parses an expire argument to a Unix time in milliseconds, which may be in the past.
+ * @throws ErrorReply "value is not an integer or out of range", or "invalid expire time in '…' command" if the result
+ * overflows 64 bits
  */
 export function instantArg(text: ByteString, form: TimeForm, origin: TimeOrigin): number {
   return instantOf(int64Arg(text), form, origin);
 }
 
-/** As `instantArg`, but a time that is not positive is refused too, as SET and GETEX do. */
+/** Like `instantArg`, but also rejects zero and negative values, as SET and GETEX do. */
 export function positiveInstantArg(text: ByteString, form: TimeForm, origin: TimeOrigin): number {
   const time = int64Arg(text);
   if (time <= 0) throw invalidExpireTime(origin.commandName);
@@ -64,7 +63,7 @@ export function invalidExpireTime(commandName: string): ErrorReply {
   return new ErrorReply(`ERR invalid expire time in '${commandName}' command`);
 }
 
-/** A time minus `fromMs`, as a 64-bit integer; what is too large becomes the largest one. */
+/** Returns `atMs - fromMs` as a 64-bit integer, after clamping `atMs` to the largest 64-bit value. */
 export function millisecondsReply(atMs: number, fromMs = 0): number | bigint {
   const difference = atMs - fromMs;
   if (Number.isSafeInteger(difference)) return difference;
@@ -72,7 +71,7 @@ export function millisecondsReply(atMs: number, fromMs = 0): number | bigint {
   return (exact > INT64_MAX ? INT64_MAX : exact) - BigInt(fromMs);
 }
 
-/** The same in seconds, rounded to the nearest as TTL does. */
+/** Like `millisecondsReply`, but rounded to the nearest second, as TTL does. */
 export function secondsReply(atMs: number, fromMs = 0): number | bigint {
   const ms = millisecondsReply(atMs, fromMs);
   return typeof ms === 'number' ? Math.floor((ms + 500) / 1000) : (ms + 500n) / 1000n;

@@ -1,6 +1,4 @@
-/**
- * Adding 64-bit integers exactly: safe integers as numbers, the others as bigints.
- */
+/** Exact 64-bit integer addition. Safe integers are represented as numbers, and larger ones as bigints. */
 
 const MAX = 2n ** 63n - 1n;
 const MIN = -(2n ** 63n);

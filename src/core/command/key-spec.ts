@@ -1,5 +1,6 @@
 /**
- * Key specifications: where the keys are in a request. COMMAND INFO shows them; COMMAND GETKEYS and ACL use them.
+ * Key specifications describe where the keys are in a request. COMMAND INFO shows them, and COMMAND GETKEYS and ACL use
+ * them.
  */
 import type { ByteString } from '../../base/bytes.ts';
 
@@ -19,7 +20,7 @@ type Find =
   | { readonly kind: 'unknown' };
 
 export interface KeySpec {
-  /** The server's words, space separated, such as `RW ACCESS UPDATE`. */
+  /** Key flags, separated by spaces, such as `RW ACCESS UPDATE`. */
   readonly flags: string;
   /** For commands whose flags depend on the request (VARIABLE_FLAGS), such as SET with GET or without it. */
   readonly flagsOf?: (argv: readonly ByteString[]) => string;
@@ -28,21 +29,24 @@ export interface KeySpec {
   readonly notes?: string;
   /** Finds the positions of the keys, if `begin` and `find` cannot describe them. */
   readonly positionsOf?: (argv: readonly ByteString[]) => readonly number[];
-  /** False for requests that do not have these keys, whatever `begin` and `find` say. Default: all have them. */
+  /**
+   * Returns false for requests that don't contain these keys, overriding `begin` and `find`. If omitted, every request
+   * does.
+   */
   readonly isIn?: (argv: readonly ByteString[]) => boolean;
 }
 
-/** One key at a position (1 is the word after the name). */
+/** A single key at `index`, where 1 is the first argument after the command name. */
 export function keyAt(index: number, flags: string): KeySpec {
   return keyRange(index, 0, 1, flags);
 }
 
-/** Keys from `index` on; `lastKey` counts from there, negative from the end. */
+/** A range of keys starting at `index`. `lastKey` is relative to `index`, or to the end of the request if negative. */
 export function keyRange(index: number, lastKey: number, step: number, flags: string): KeySpec {
   return { flags, begin: { kind: 'index', index }, find: { kind: 'range', lastKey, step, limit: 0 } };
 }
 
-/** A count at `index`, then that many keys, each followed by `step - 1` other words. */
+/** A key count at `index`, followed by that many keys, each with `step - 1` further arguments. */
 export function keyNum(index: number, flags: string, step = 1): KeySpec {
   return {
     flags,
@@ -51,7 +55,9 @@ export function keyNum(index: number, flags: string, step = 1): KeySpec {
   };
 }
 
-/** Keys after a keyword, such as STREAMS; `limit` 2 takes the first half of what follows. */
+/**
+ * Keys after a keyword such as STREAMS. A `limit` of 2 means that the first half of the remaining arguments are keys.
+ */
 export function keysAfter(
   keyword: string,
   startFrom: number,
@@ -66,7 +72,9 @@ export function keysUnknown(spec: Pick<KeySpec, 'flags' | 'notes' | 'positionsOf
   return { ...spec, begin: { kind: 'unknown' }, find: { kind: 'unknown' } };
 }
 
-/** Positions of the keys in a request, or undefined when the request's own counts are wrong. */
+/**
+ * Returns the positions of the keys in a request, or undefined if its key count is invalid or arguments are missing.
+ */
 export function keyPositions(
   specs: readonly KeySpec[],
   argv: readonly ByteString[],

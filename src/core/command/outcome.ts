@@ -1,27 +1,28 @@
 /**
- * Outcome: what the handler of a command returns. Most return a reply. One that must wait for a key returns a Block, and one
- * in which a script takes long, or which waits for another server, an UnfinishedCommand.
+ * Outcome: the return value of a command handler, usually a reply. A command that must wait for a key returns a Block.
+ * A command that runs a slow script or waits for another server returns an UnfinishedCommand.
  */
 import type { ByteString } from '../../base/bytes.ts';
 import type { Reply } from '../../base/reply.ts';
 
 export type Outcome = Reply | Block | UnfinishedCommand;
 
-/** A command that waits: for which keys, for how long, and how it will be answered. */
+/** Describes a blocked command: the keys it waits for, its timeout, and how to produce its reply. */
 export class Block {
-  /** The keys that it waits for. */
   readonly keys: readonly ByteString[];
-  /** 0 waits for ever. */
+  /** The timeout, or 0 to wait indefinitely. */
   readonly timeoutMs: number;
   readonly #timeoutReply: Reply | (() => Reply);
-  /** The immediate reply where waiting is not possible: in a transaction, a script or a synchronous call. */
+  /** The reply to give immediately if blocking isn't allowed: in a transaction, a script or a synchronous call. */
   readonly deniedReply: Reply;
   /**
-   * Called when one of the keys got a value, or is gone: returns the reply, or undefined to go on waiting. It runs as a
-   * command of the waiting session: it may write, publish events and record effects.
+   * Called when one of the keys receives a value or is deleted. Returns the reply, or undefined to keep waiting. It
+   * runs as a command of the blocked session, so it may write, publish keyspace events and record effects.
    */
   readonly serve: (key: ByteString) => Reply | undefined;
-  /** The request that newer servers repeat, if it is not the one that came: XREAD replaces `$` by an id. */
+  /**
+   * The request to re-execute in Redis 7.2 and later, if it differs from the original. XREAD replaces `$` with an ID.
+   */
   repeated: readonly ByteString[] | undefined = undefined;
 
   constructor(
@@ -35,40 +36,38 @@ export class Block {
     this.timeoutMs = timeoutMs;
     this.#timeoutReply = timeoutReply;
     this.serve = serve;
-    // A null is a reply, too.
+    // Don't use `??` here, because null is a valid reply.
     this.deniedReply = deniedReply === undefined ? this.timeoutReply : deniedReply;
   }
 
-  /** The reply after the timeout. */
+  /** The reply to send when the timeout expires. */
   get timeoutReply(): Reply {
     return typeof this.#timeoutReply === 'function' ? this.#timeoutReply() : this.#timeoutReply;
   }
 }
 
-/** The script or function that takes long. */
+/** A slow script or function that is still running. */
 export interface RunningScript {
   readonly kind: 'script' | 'function';
-  /** Its SHA1, or the function's name. */
+  /** The script's SHA1, or the function's name. */
   readonly name: ByteString;
-  /** On the world's monotonic clock. */
+  /** The start time, on the World's monotonic clock. */
   readonly startedMs: number;
-  /** It has called a command that writes. */
+  /** Whether the script has called a write command. */
   hasWritten(): boolean;
-  /** Ends it with this error at its next step. */
+  /** Stops the script at its next step, with this error message. */
   stop(message: string): void;
 }
 
-/**
- * A command that goes on slice by slice (busy/busy-script.ts). Its reply comes with the last one.
- */
+/** A command that runs in time slices (see busy/busy-script.ts). The last slice returns its reply. */
 export class UnfinishedCommand {
   readonly script: RunningScript;
-  /** Runs one slice; undefined while the command is not over. */
+  /** Runs one slice. Returns undefined if the command hasn't finished. */
   readonly step: () => Outcome | undefined;
 
   /**
-   * Calls back when `step` has something to do, for a command that waits for another server. Without it, the next slice
-   * follows in the next turn of the event loop. Nobody else is answered meanwhile, not even BUSY.
+   * For a command that waits for another server: calls `resume` once `step` can make progress. Until then, other
+   * clients get no replies, not even BUSY. If undefined, the next slice runs in the next turn of the event loop.
    */
   readonly whenReady: ((resume: () => void) => void) | undefined;
 
@@ -82,7 +81,7 @@ export class UnfinishedCommand {
     this.whenReady = whenReady;
   }
 
-  /** The same command, which finishes with the reply of `recover` if a slice throws. */
+  /** Wraps this command so that, if a slice throws, it finishes with the reply returned by `recover`. */
   catching(recover: (thrown: unknown) => Reply): UnfinishedCommand {
     const step = (): Outcome | undefined => {
       try {
@@ -95,7 +94,10 @@ export class UnfinishedCommand {
     return new UnfinishedCommand(this.script, step, this.whenReady);
   }
 
-  /** The same command with something to do at its end, which may be unfinished in its turn: EXEC goes on like this. */
+  /**
+   * Chains `next` to run when this command finishes, like Promise.then. `next` may return another unfinished command,
+   * which is how EXEC continues after a slow script.
+   */
   after(next: (outcome: Outcome) => Outcome): UnfinishedCommand {
     const step = (): Outcome | undefined => {
       const outcome = this.step();

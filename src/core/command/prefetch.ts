@@ -1,27 +1,28 @@
 /**
- * Finds the keys of a command that has several, before the first of them is used. In a large database each look-up has to
- * wait for memory; so they wait together (structs/key-table.ts). Nothing changes by it, and nothing depends on it.
+ * Prefetches the keys of a multi-key command. In a large database every lookup is a CPU cache miss, and looking up
+ * several keys together overlaps those misses (see structs/key-table.ts). This is purely an optimisation, with no
+ * effect on behaviour.
  */
 import type { ByteString } from '../../base/bytes.ts';
 import type { Database } from '../../keyspace/database.ts';
 import type { Argv } from './command.ts';
 
-/** Finding keys ahead is worth it from this size of a table on: smaller ones are in the processor's cache. */
+/** The minimum table size at which prefetching pays off. Smaller tables fit in the CPU cache. */
 export const LARGE_TABLE = 4096;
-/** Fewer keys take as long without it. */
+/** With fewer keys than this, prefetching gains nothing. */
 const FEWEST = 4;
-/** So many are found at a time, because each removal of a key looks at all that are found and still to come. */
+/** The maximum batch size. Deleting a key scans the rest of the batch, so batches must stay small. */
 const MOST = 16;
 
-/** The keys of a command, found ahead. */
+/** A cursor over a command's prefetched keys. */
 interface PrefetchedKeys {
-  /** To be called after the use of each key: the next one is in turn. */
+  /** Call this after using each key, to advance to the next. */
   next(): void;
 }
 
 const NOT_FOUND: PrefetchedKeys = { next: () => undefined };
 
-/** The keys are the arguments from 1 on, or, with a step of 2, every other one. */
+/** Prefetches the keys in `argv`, starting at index 1. With a `step` of 2, every other argument is a key. */
 export function prefetchKeys(db: Database, argv: Argv, step = 1): PrefetchedKeys {
   if (db.size < LARGE_TABLE || argv.length <= FEWEST * step) return NOT_FOUND;
   let at = 1;

@@ -1,13 +1,13 @@
 /**
- * What a command replies, read from its row: `string?`, `OK`, `string? | string[] with count`.
+ * Parses the reply notation used in the command table, such as `string?`, `OK` or `string? | string[] with count`.
  *
- * - `integer`, `double` and `string` are what they say, `decimal` is a number that RESP3 has as a string, too. `OK` and
- *   `status(none|list)` are statuses, and `map` has strings under strings.
- * - `[string double]` is a list of just these, and `string|double` is one of them.
- * - Behind any of them, `?` means: or nothing. `[]` makes a list, `[n]` one with an element for each argument, and `[*]`
- *   one of all that a value has.
- * - `with GET NX` follows the reply to requests that have one of these options, or the argument that is not always there.
- *   `other` is one of which nothing is told.
+ * - The basic types are `integer`, `double` and `string`. `decimal` is a number that is sent as a string even in RESP3.
+ *   `OK` and `status(none|list)` are status replies, and `map` maps strings to strings.
+ * - `[string double]` is a tuple, and `string|double` is a union.
+ * - Suffixes: `?` means nullable, `[]` an array, `[n]` an array with one element per argument, and `[*]` an array that
+ *   can be as large as the stored value.
+ * - `with GET NX` marks the reply to requests that include one of these options or optional arguments.
+ * - `other` is a reply whose shape isn't specified.
  */
 export type ReplyForm =
   | { readonly kind: 'integer' | 'double' | 'string' | 'decimal' | 'map' | 'other' }
@@ -16,13 +16,13 @@ export type ReplyForm =
   | { readonly kind: 'optional'; readonly form: ReplyForm }
   | { readonly kind: 'list'; readonly element: ReplyForm; readonly length: ListLength };
 
-/** Given by the request, growing with the data, or neither. */
+/** Whether an array's length is set by the request (`given`), grows with the data (`unbounded`), or neither (`any`). */
 export type ListLength = 'given' | 'unbounded' | 'any';
 
-/** One of the replies of a command. */
+/** One of the possible reply shapes of a command. */
 export interface ReplyCase {
   readonly form: ReplyForm;
-  /** What requests have that get it; none for the usual one, which comes first. */
+  /** The options that select this reply. Empty for the default reply, which is listed first. */
   readonly options: readonly string[];
 }
 

@@ -1,14 +1,16 @@
-/** What a request asks for: the command that it names, and whether that writes. */
+/** Resolves the subcommand that a request names, and checks whether a command can write. */
 import type { ByteString } from '../../base/bytes.ts';
 import { type Command, FLAGS } from './command.ts';
 
-/** The command of a request: itself, or the subcommand of a container; undefined when there is no such subcommand. */
+/**
+ * Returns the subcommand named by the request, or `command` itself if it has none. Undefined for an unknown subcommand.
+ */
 export function resolveSubcommand(command: Command, argv: readonly ByteString[]): Command | undefined {
   if (command.subcommandNamed === undefined || argv.length < 2) return command;
   return command.subcommandNamed.get((argv[1] as ByteString).toLowerCase());
 }
 
-/** Whether a command writes, or reaches replicas in another way, as PUBLISH does. */
+/** Whether a command writes, or is otherwise propagated to replicas, like PUBLISH. */
 export function mayWrite(command: Command): boolean {
   return (command.mask & (FLAGS.write | FLAGS.may_replicate)) !== 0;
 }

@@ -1,14 +1,14 @@
 /**
- * Random picks for SRANDMEMBER, HRANDFIELD and ZRANDMEMBER, from a collection whose elements have places from 0 to
- * size - 1. Callers pass the source of random numbers, uniform in [0, 1).
+ * Random sampling for SRANDMEMBER, HRANDFIELD and ZRANDMEMBER, from a collection indexed from 0 to size - 1. Callers
+ * pass a random number generator that is uniform in [0, 1).
  */
 import type { ByteString } from '../../base/bytes.ts';
 import { ErrorReply } from '../../base/reply.ts';
 import { int64Arg } from './argument.ts';
 
 /**
- * Most picks with repetition that one reply may hold. The server has no limit and would run out of memory; here, 2^25
- * picks are 256 MiB of references before any of the reply is written.
+ * The maximum number of elements in a reply that allows repeats. Redis has no limit and would run out of memory. Here,
+ * 2^25 elements already take 256 MiB of references before any of the reply is written.
  */
 const MOST_PICKS = 2 ** 25;
 const TOO_MANY_PICKS = new ErrorReply('ERR value is out of range');
@@ -19,10 +19,10 @@ const COUNT_OUT_OF_RANGE = new ErrorReply(
 const INT64_MIN = -(2n ** 63n);
 
 /**
- * How many to pick: a positive count means different elements, a negative one that many with repetition. Beyond 2^53 it
- * is rounded to the nearest double.
- * @throws ErrorReply "value is not an integer or out of range", or the server's message for -2^63, whose opposite does
- * not fit in 64 bits
+ * Parses the count argument. A positive count asks for distinct elements, and a negative count allows repeats. Values
+ * beyond 2^53 are rounded to the nearest double.
+ * @throws ErrorReply "value is not an integer or out of range", or Redis's error for -2^63, which can't be negated in
+ * 64 bits
  */
 export function pickCountArg(text: ByteString): number {
   const count = int64Arg(text);
@@ -30,14 +30,14 @@ export function pickCountArg(text: ByteString): number {
   return Number(count);
 }
 
-/** Any place, each as likely as the other; `size` is at least 1. */
+/** Returns a uniformly random index. `size` must be at least 1. */
 export function randomPlace(size: number, random: () => number): number {
   return Math.floor(random() * size);
 }
 
 /**
- * `count` places, each chosen from all of them, so that some may come twice.
- * @throws ErrorReply "value is out of range" above 2^25 picks, a limit of ours
+ * Returns `count` random indexes, possibly with repeats.
+ * @throws ErrorReply "value is out of range" if `count` exceeds 2^25, a limit that Redis doesn't have
  */
 export function repeatedPlaces(size: number, count: number, random: () => number): number[] {
   if (count > MOST_PICKS) throw TOO_MANY_PICKS;
@@ -47,9 +47,8 @@ export function repeatedPlaces(size: number, count: number, random: () => number
 }
 
 /**
- * `count` different places in random order; every selection and every order is equally likely. It is a shuffle that
- * stops after `count` swaps, with a map of the places that have moved, so that the cost grows with `count` and not
- * with `size`.
+ * Returns `count` distinct indexes in uniformly random order. This is a partial Fisher-Yates shuffle that records its
+ * swaps in a Map, so the cost depends on `count` rather than `size`.
  */
 export function distinctPlaces(size: number, count: number, random: () => number): number[] {
   const moved = new Map<number, number>();

@@ -1,6 +1,6 @@
 /**
- * The arguments of SCAN, HSCAN, SSCAN and ZSCAN: the cursor, then MATCH, COUNT and those that only one of them has. What a cursor
- * means is defined by the collection that is scanned.
+ * Parses the arguments of SCAN, HSCAN, SSCAN and ZSCAN: the cursor, MATCH, COUNT and command-specific options. Each
+ * collection defines the meaning of its own cursor.
  */
 import { type ByteString, bytes } from '../../base/bytes.ts';
 import { INVALID_CURSOR, SYNTAX } from '../../base/error-reply.ts';
@@ -11,31 +11,30 @@ import type { Differences } from '../../compat/difference.ts';
 import { compileGlob, type GlobMatcher } from '../../structs/glob.ts';
 import { integerArg, isWord } from './argument.ts';
 
-/** How many elements a call looks at without COUNT. */
+/** The number of elements to examine per call if COUNT isn't given. */
 const DEFAULT_COUNT = 10;
 const MAX_CURSOR = (1n << 64n) - 1n;
 
-/** The options of a scan. */
 export interface ScanOptions {
-  /** About how many elements to look at, from 1 up. */
+  /** COUNT: roughly how many elements to examine. At least 1. */
   readonly count: number;
-  /** Whether an element matches the pattern of MATCH; undefined without MATCH. */
+  /** Tests an element against the MATCH pattern. Undefined if all elements match. */
   readonly accepts: GlobMatcher | undefined;
-  /** The argument of TYPE as it was given. */
+  /** The raw argument of TYPE. */
   readonly type: ByteString | undefined;
-  /** Only fields without their values, or only members without their scores. */
+  /** NOVALUES or NOSCORES: return only the fields or members. */
   readonly isBrief: boolean;
 }
 
-/** What is scanned. */
+/** The kind of collection being scanned. */
 export type Scanned = 'keys' | 'hash' | 'set' | 'zset';
 
 const HASH_ONLY = new ErrorReply('ERR NOVALUES option can only be used in HSCAN');
 const ZSET_ONLY = new ErrorReply('ERR NOSCORES option can only be used in ZSCAN');
 
 /**
- * Reads a cursor as C's strtoul does, so `''`, `+7` and `-1` are accepted. Newer versions refuse what is empty or a
- * negative integer, but take blanks before the number. Beyond 2^53 it is rounded to the nearest double: no collection is
+ * Parses a cursor like C's strtoul, which accepts `''`, `+7` and `-1`. Newer versions reject an empty or negative
+ * cursor, but allow leading whitespace. Values beyond 2^53 are rounded to the nearest double, since no collection is
  * that large.
  * @throws ErrorReply `ERR invalid cursor`
  */
@@ -57,7 +56,7 @@ function readCursor(text: string): number {
 }
 
 /**
- * Reads the options behind the cursor. Only SCAN has TYPE; elsewhere it is a syntax error.
+ * Parses the options after the cursor. TYPE is only valid for SCAN.
  * @throws ErrorReply syntax error, or "value is not an integer or out of range" for COUNT
  */
 export function scanOptions(has: Additions, argv: readonly ByteString[], scanned: Scanned): ScanOptions {
@@ -84,7 +83,9 @@ export function scanOptions(has: Additions, argv: readonly ByteString[], scanned
   return { count, accepts, type, isBrief };
 }
 
-/** Whether a word is NOVALUES or NOSCORES. @throws ErrorReply where it has no meaning */
+/**
+ * Whether an argument is NOVALUES or NOSCORES. @throws ErrorReply if that option belongs to a different scan command
+ */
 function isBriefOption(has: Additions, word: ByteString | undefined, scanned: Scanned): boolean {
   if (word?.length !== 'NOVALUES'.length) return false;
   if (has.scansWithoutValues && isWord(word, 'NOVALUES')) {
@@ -96,7 +97,7 @@ function isBriefOption(has: Additions, word: ByteString | undefined, scanned: Sc
   return true;
 }
 
-/** The reply of every scan: the cursor to go on from, then what was found. */
+/** Builds a scan reply: the next cursor, followed by the elements found. */
 export function scanReply(cursor: number, found: readonly Reply[]): Reply {
   return [bytes(String(cursor)), found];
 }

@@ -1,28 +1,29 @@
 /**
- * The arguments of a command, read from the syntax in its row: `key value [condition(NX|XX) +2.6.12] [GET +6.2.0]`.
+ * Parses the argument notation used in the command table, such as `key value [condition(NX|XX) +2.6.12] [GET +6.2.0]`.
  *
- * - `[…]` is optional, `name(a|b)` a choice and `name(a b)` a block. What is repeated is followed by `...`, or by
- *   `...TOKEN` where its token is repeated with it.
- * - Words in capitals are tokens. `EX seconds` is a value after a token, `change=CH` a token under another name.
- * - `+6.2.0` and `-2.8.12` say since which version the argument before them exists, or is deprecated. `valkey+8.0.0` does so
- *   for Valkey; without a version of Redis beside it, Redis does not have the argument.
- * - The type of a value follows from its name (TYPES); where it does not, it is given: `min<double>`. `@1` is the number
- *   of the key specification that finds the key, if it is not the first. `addr~ip:port` is shown to people as `ip:port`.
- * - `increment!double` says what the server takes, where its documentation says something else or nothing: see Taken.
+ * - `[…]` is optional, `name(a|b)` is a choice and `name(a b)` is a block. `...` follows a repeatable argument, and
+ *   `...TOKEN` one whose token is repeated too.
+ * - Uppercase words are tokens. `EX seconds` is a value preceded by a token, and `change=CH` is a token named `change`.
+ * - `+6.2.0` and `-2.8.12` give the version that added or deprecated the preceding argument. `valkey+8.0.0` gives the
+ *   Valkey version; if there is no Redis version next to it, Redis doesn't have the argument.
+ * - A value's type is inferred from its name (see TYPES), or given explicitly: `min<double>`. `@1` is the index of a
+ *   key's key specification, if it isn't the first. `addr~ip:port` is displayed as `ip:port`.
+ * - `increment!double` states what Redis actually accepts, where its documentation is wrong or silent (see Taken).
  */
 import type { Origin } from '../../compat/release.ts';
 
 /**
- * `positive` is an integer above 0. With `nothing`, the argument may be missing, and with `one`, a choice takes only one of
- * its options: in others, the last of several counts.
+ * What Redis actually accepts for an argument. `positive` is an integer above 0, and `nothing` means that the argument
+ * may be omitted. `one` marks a choice that allows only one option; other choices accept several, and the last one
+ * wins.
  */
 export type Taken = 'double' | 'string' | 'positive' | 'nothing' | 'one';
 
-/** An argument, or with `parts` a choice or a block of them. */
+/** An argument. If it has `parts`, it is a choice or a block of arguments. */
 export interface Argument extends Origin {
   readonly name: string;
   readonly type: string;
-  /** What people are shown, where it is not the name. */
+  /** The display text, if it differs from the name. */
   readonly display?: string | undefined;
   readonly keySpec?: number | undefined;
   readonly taken?: Taken | undefined;
@@ -35,7 +36,7 @@ export interface Argument extends Origin {
 /** The part of a command's row that describes its arguments. */
 export interface RowSyntax {
   readonly syntax: string;
-  /** Set by `readSyntax`, because `lint` needs it for every call of the command. */
+  /** Cached by `readSyntax`, because the linter needs it for every call to the command. */
   parsedSyntax: readonly Argument[] | undefined;
 }
 
@@ -45,7 +46,7 @@ export function readSyntax(row: RowSyntax): readonly Argument[] {
   return row.parsedSyntax;
 }
 
-/** Names that mean no string, by type. */
+/** Argument names that imply a type other than string, grouped by type. */
 const NAMES: Readonly<Record<string, string>> = {
   key: 'key key1 key2 destination destkey dst source sourcekey src newkey',
   integer:
@@ -59,9 +60,9 @@ const TYPES = new Map(
   Object.entries(NAMES).flatMap(([type, names]) => names.split(' ').map((name) => [name, type] as const)),
 );
 
-/** A value: its name, and if need be what is shown, its type, the number of its key specification, and what is taken. */
+/** Matches a value: its name, then optionally ~display, <type>, @keySpec and !taken. */
 const VALUE = /^([^<@=~!]+)(?:~([^<@=!]+))?(?:<(\w+)>)?(?:@(\d))?(?:!(\w+))?$/;
-/** A token under another name. */
+/** Matches a token with an explicit name, such as `change=CH`. */
 const NAMED_TOKEN = /^([a-z][\w-]*)=(.+)$/;
 const TOKEN = /^([A-Z][A-Z0-9-]*|"")$/;
 
@@ -73,7 +74,7 @@ class Reader {
     this.#words = syntax.match(/[[\]()|]|[^\s[\]()|]+/g) ?? [];
   }
 
-  /** Arguments up to the end, a closing bracket or a bar. */
+  /** Reads arguments up to a closing bracket, a `|` or the end. */
   sequence(): readonly Argument[] {
     const found: Argument[] = [];
     for (let word = this.#next(); word !== undefined; word = this.#next()) {
@@ -85,7 +86,9 @@ class Reader {
     return found;
   }
 
-  /** The next word of this sequence; undefined at its end, which stays unread. */
+  /**
+   * Consumes the next word of the current sequence. At the end of the sequence, returns undefined and consumes nothing.
+   */
   #next(): string | undefined {
     const word = this.#words[this.#at];
     if (word === undefined || word === ']' || word === ')' || word === '|') return undefined;
@@ -93,14 +96,14 @@ class Reader {
     return word;
   }
 
-  /** Sequences parted by bars, and the closing bracket. */
+  /** Reads sequences separated by `|`, and the closing bracket. */
   #choices(): readonly (readonly Argument[])[] {
     const choices = [this.sequence()];
     while (this.#words[this.#at++] === '|') choices.push(this.sequence());
     return choices;
   }
 
-  /** Several arguments without a name get that of the first. */
+  /** Reads the contents of `[…]`. An unnamed group is named after its first argument. */
   #optional(): Argument {
     const choices = this.#choices();
     const parts = choices.flat();
@@ -140,7 +143,7 @@ function unquoted(token: string): string {
   return token === '""' ? '' : token;
 }
 
-/** What says more about the argument before it. */
+/** Whether a word annotates the preceding argument, like `...` or `+6.2.0`. */
 function isRemark(word: string): boolean {
   return /^(\.\.\.|(valkey)?[+-]\d)/.test(word);
 }

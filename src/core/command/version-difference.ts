@@ -1,6 +1,6 @@
 /**
- * How the rows of commands differ between versions beside what they have added, which the rows tell themselves: so that COMMAND, ACL and the checks of requests are
- * those of the server that an engine behaves like.
+ * Differences in command metadata between server versions, so that COMMAND, ACL and request validation match the server
+ * being imitated. New commands and options aren't listed here, since the command table already records their versions.
  */
 import { isSince, NEVER, type Release, type Since } from '../../compat/release.ts';
 import type { CommandSpec } from './command.ts';
@@ -14,22 +14,22 @@ const ON_ALL_NODES = ['request_policy:all_nodes', 'response_policy:all_succeeded
 
 interface RowChange {
   readonly since?: Since;
-  /** The first versions in which it is no longer so. */
+  /** The first versions to which this change no longer applies. */
   readonly until?: Since;
   /** Full names, separated by spaces. */
   readonly commands: string;
-  /** Words that are added and left out: `+blocking -noscript`. */
+  /** Flags to add and remove, such as `+blocking -noscript`. */
   readonly flags?: string;
   readonly acl?: string;
   readonly arity?: number;
   readonly complexity?: string;
   readonly tips?: readonly string[];
-  /** Since when the command is said to exist. */
+  /** Overrides the `since` version that the command reports. */
   readonly origin?: string;
   readonly keys?: (before: readonly KeySpec[]) => readonly KeySpec[];
 }
 
-/** Specifications that may miss keys; the server then reads the request as the command does. */
+/** Marks key specs as INCOMPLETE, meaning that they may miss keys. Redis then uses the command's own key parser. */
 function incomplete(notes: string): NonNullable<RowChange['keys']> {
   return (before) =>
     before.map((spec) => ({
@@ -41,7 +41,7 @@ function incomplete(notes: string): NonNullable<RowChange['keys']> {
 }
 
 const CHANGES: readonly RowChange[] = [
-  // Without WITHSCORE.
+  // WITHSCORE was only added in 7.2.
   { until: REDIS_7_2, commands: 'zrank zrevrank', arity: 3 },
   {
     since: REDIS_7_2,
@@ -86,7 +86,7 @@ const CHANGES: readonly RowChange[] = [
     commands: 'hgetex',
     keys: (before) => before.map((spec) => ({ ...spec, notes: 'RW and UPDATE because it changes the TTL' })),
   },
-  // In 8.0 these belong to a module, which has said little of them.
+  // In Redis 8.0 these commands come from a module that declares very little metadata.
   {
     since: ['8.0', NEVER],
     commands: 'vadd vcard vdim vemb vgetattr vinfo vismember vlinks vrandmember vrem vsetattr vsim',
@@ -124,7 +124,7 @@ const CHANGES: readonly RowChange[] = [
           : spec,
       ),
   },
-  // So in Debian's 8.0.2, and not yet in 8.0.6.
+  // Debian's 8.0.2 reports these specs as incomplete, although upstream 8.0.6 doesn't.
   {
     since: ['8.0', NEVER],
     commands: 'xread',
@@ -151,7 +151,7 @@ const CHANGES: readonly RowChange[] = [
   },
 ];
 
-/** What a release makes of the row of a command, which is known by its full name. */
+/** Returns a function that adjusts a command's metadata to match the given release. */
 export function rowsOf(release: Release): (spec: CommandSpec, fullName: string) => CommandSpec {
   const changes = CHANGES.filter(({ since, until }) =>
     since === undefined ? until !== undefined && !isSince(release, until) : isSince(release, since),

@@ -1,11 +1,15 @@
-/** Commands that wait for something outside of the engine, such as another server: nobody else is served meanwhile. */
+/**
+ * Commands that wait for something outside the engine, such as another server. No other client is served in the
+ * meantime.
+ */
 import { bytes } from '../../base/bytes.ts';
 import type { Reply } from '../../base/reply.ts';
 import { UnfinishedCommand } from './outcome.ts';
 
 /**
- * A command that goes on when `ready` is: with the function that makes its reply, which must not throw.
- * @param name for messages about a command that takes long
+ * Creates a command that waits for `ready`. The promise resolves to a function that builds the reply and must not
+ * throw.
+ * @param name identifies the command in messages about slow commands
  */
 export function commandUntil(
   name: string,

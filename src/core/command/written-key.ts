@@ -1,11 +1,17 @@
-/** Which keys a request may write. Not in request.ts, because an engine does not need it for its first command. */
+/**
+ * Finds the keys that a request may write. Separate from request.ts, so that it isn't loaded for an engine's first
+ * command.
+ */
 import type { ByteString } from '../../base/bytes.ts';
 import { FLAGS } from './command.ts';
 import type { CommandTable } from './command-table.ts';
 import { keyPositions } from './key-spec.ts';
 import { resolveSubcommand } from './request.ts';
 
-/** `any` for a command that writes and names no keys, such as FLUSHALL. Keys that it only reads are among them. */
+/**
+ * Returns all keys of a write command, including those it only reads. Returns `any` for a keyless write such as
+ * FLUSHALL.
+ */
 export function keysWrittenBy(
   commands: CommandTable,
   argv: readonly ByteString[],

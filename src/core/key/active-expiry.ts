@@ -1,6 +1,7 @@
 /**
- * ActiveExpiry: removes the keys and fields whose time has passed, although nobody looks them up. The cron begins it. Where
- * very many expire at once, it goes on a few at a time, and leaves clients three quarters of the time, as the server does.
+ * ActiveExpiry: deletes expired keys and hash fields that no client accesses (activeExpireCycle in Redis). The cron
+ * starts each cycle. If very many expire at once, they are deleted in batches using at most 25% of the time, as in
+ * Redis.
  */
 import type { ByteString } from '../../base/bytes.ts';
 import type { Timer, World } from '../../base/world.ts';
@@ -9,13 +10,13 @@ import { TimedKeys } from '../../keyspace/value/timed-keys.ts';
 import type { FieldExpiry } from './field-expiry.ts';
 import type { Keyspace } from './keyspace.ts';
 
-/** Keys of a database that are removed without a pause: about 5 ms. */
+/** The maximum number of keys deleted from a database in one batch, which takes about 5 ms. */
 const AT_ONCE = 5000;
-/** A pause is this many times as long as the work before it. */
+/** The pause after a batch lasts this many times as long as the batch took. */
 const PAUSE_RATIO = 3;
 const MIN_PAUSE_MS = 1;
 
-/** Where keys expire, and who measures how long it takes. */
+/** The parts of the engine that ActiveExpiry depends on. */
 export interface ExpiringEngine {
   readonly world: World;
   readonly keyspace: Keyspace;
@@ -26,25 +27,28 @@ export interface ExpiringEngine {
 }
 
 export class ActiveExpiry {
-  /** DEBUG SET-ACTIVE-EXPIRE */
+  /** Controlled by DEBUG SET-ACTIVE-EXPIRE. */
   isEnabled = true;
   readonly #engine: ExpiringEngine;
   readonly #ofReplica = new Map<Database, TimedKeys>();
-  /** Ends the pause. */
+  /** The timer that ends the pause between batches. */
   #rest: Timer | undefined;
 
   constructor(engine: ExpiringEngine) {
     this.#engine = engine;
   }
 
-  /** A replica waits for the deletions of its master; but this key is its own. */
+  /**
+   * Tracks a key whose TTL was set directly on a writable replica. The master won't send a DEL for it, so the replica
+   * must expire it.
+   */
   addOfReplica(db: Database, key: ByteString, atMs: number): void {
     const keys = this.#ofReplica.get(db) ?? new TimedKeys();
     this.#ofReplica.set(db, keys);
     keys.set(key, atMs);
   }
 
-  /** Keys that clients of this replica have given a time, and that have not been removed since. */
+  /** The number of keys tracked by `addOfReplica` that haven't been expired yet. */
   get ownKeysOfReplica(): number {
     let count = 0;
     for (const keys of this.#ofReplica.values()) count += keys.size;
@@ -55,7 +59,10 @@ export class ActiveExpiry {
     return this.isEnabled && this.#engine.keyspace.expiredKeys === 'removed';
   }
 
-  /** When the next key or field expires, ms since the epoch; undefined when none does, or if it is not removed here. */
+  /**
+   * Returns the Unix time in ms of the next expiration that this server must handle itself, or undefined if there is
+   * none.
+   */
   nextMs(): number | undefined {
     if (!this.isOn) return this.#nextOfReplicaMs();
     let next = this.#engine.fieldExpiry.nextMs();
@@ -66,7 +73,7 @@ export class ActiveExpiry {
     return next;
   }
 
-  /** Removes what has expired, now and after pauses. */
+  /** Deletes one batch of expired keys, and schedules more batches if needed. */
   run(): void {
     const { executor, keyspace } = this.#engine;
     if (this.isOn && this.#rest === undefined) executor.background(() => this.#removeSome());
@@ -87,7 +94,7 @@ export class ActiveExpiry {
       for (let count = 0; count < AT_ONCE && keys.firstMs < this.#engine.keyspace.nowMs(); count++) {
         const key = keys.firstKey as ByteString;
         keys.delete(key);
-        // It may have got another time since, or none.
+        // Check again, because the key's TTL may have been changed or removed since.
         if (!db.has(key)) db.write(key);
       }
   }

@@ -1,4 +1,6 @@
-/** The clients that wait for keys, after commands such as BLPOP, and the keys that are ready to serve them. */
+/**
+ * Tracks the clients blocked by commands such as BLPOP, and the keys that are ready to serve them (blocked.c in Redis).
+ */
 import type { ByteString } from '../../base/bytes.ts';
 import type { Database } from '../../keyspace/database.ts';
 import type { Waiter } from '../client/session.ts';
@@ -9,10 +11,10 @@ const NO_WAITERS: readonly Waiter[] = [];
 export class BlockedClients {
   readonly #waiters = new Map<Database, Map<ByteString, Set<Waiter>>>();
   #ready: { readonly db: Database; readonly key: ByteString }[] = [];
-  /** Also those that wait for no key, as after WAIT. */
+  /** All blocked sessions, including those that aren't waiting for a key, such as in WAIT. */
   readonly #all = new Set<Waiter>();
 
-  /** How many sessions wait. */
+  /** The number of blocked sessions. */
   get size(): number {
     return this.#all.size;
   }
@@ -49,19 +51,22 @@ export class BlockedClients {
     if (byKey.size === 0) this.#waiters.delete(waiter.db);
   }
 
-  /** Notes that a key may serve a waiting session; cheap when none waits for it. */
+  /**
+   * Marks a key as possibly able to serve a blocked session (signalKeyAsReady in Redis). Cheap if no session is waiting
+   * for it.
+   */
   markReady(db: Database, key: ByteString): void {
     if (this.size === 0 || !this.#waiters.get(db)?.has(key)) return;
     if (this.#ready.some((r) => r.db === db && r.key === key)) return;
     this.#ready.push({ db, key });
   }
 
-  /** The same for all keys of a database that sessions wait for: SWAPDB and FLUSHDB may change any of them. */
+  /** Marks every awaited key in a database as ready, because SWAPDB and FLUSHDB can change any of them. */
   markAllReady(db: Database): void {
     for (const key of this.#waiters.get(db)?.keys() ?? []) this.markReady(db, key);
   }
 
-  /** How many keys sessions wait for, with any command or with this one. */
+  /** Counts the keys that sessions are blocked on, optionally only for the command with the given name. */
   keyCount(name?: string): number {
     let count = 0;
     for (const byKey of this.#waiters.values())
@@ -76,7 +81,10 @@ export class BlockedClients {
     return ready;
   }
 
-  /** The sessions that wait for a key, in order of arrival: a live view, which a session leaves when it is served. */
+  /**
+   * Returns the sessions blocked on a key, in order of arrival. This is a live view: sessions leave it as they are
+   * served.
+   */
   waitingFor(db: Database, key: ByteString): Iterable<Waiter> {
     return this.#waiters.get(db)?.get(key) ?? NO_WAITERS;
   }

@@ -1,4 +1,4 @@
-/** The conditions NX, XX, GT and LT of EXPIRE and its like, for keys and for fields. */
+/** The NX, XX, GT and LT conditions of the EXPIRE family of commands, for both keys and hash fields. */
 import type { ByteString } from '../../base/bytes.ts';
 import { oneLine } from '../../base/error-reply.ts';
 import { ErrorReply } from '../../base/reply.ts';
@@ -8,13 +8,13 @@ import { type Argv, arg } from '../command/command.ts';
 const NX_ALONE = new ErrorReply('ERR NX and XX, GT or LT options at the same time are not compatible');
 const GT_OR_LT = new ErrorReply('ERR GT and LT options at the same time are not compatible');
 
-/** The conditions of a request, one bit each. */
+/** Bit flags for the conditions. */
 const NX = 1;
 const XX = 2;
 const GT = 4;
 const LT = 8;
 
-/** Reads the conditions between the time and a position. @throws ErrorReply */
+/** Parses the conditions between the time argument and `end`. @throws ErrorReply for unknown or conflicting options */
 export function readConditions(argv: Argv, end = argv.length): number {
   let conditions = 0;
   for (let i = 3; i < end; i++) conditions |= conditionOf(arg(argv, i));

@@ -1,7 +1,7 @@
 /**
- * FieldExpiry: removes the fields of hashes whose time has passed (HEXPIRE of Redis 7.4). A command that looks a hash up
- * finds it without them, and the cron removes those that nobody looks up. For that, it knows the keys of such hashes; a
- * key that has changed since is noticed when its time comes.
+ * FieldExpiry: deletes expired hash fields (HEXPIRE, from Redis 7.4). Fields are deleted lazily when a command looks up
+ * the hash, and actively by the cron. For the cron, this class indexes the hashes that have fields with a TTL. An index
+ * entry may be stale, so it is checked again when it becomes due.
  */
 import { type ByteString, bytes } from '../../base/bytes.ts';
 import type { Database } from '../../keyspace/database.ts';
@@ -13,32 +13,32 @@ import type { Keyspace } from './keyspace.ts';
 
 export class FieldExpiry {
   readonly #engine: { readonly keyspace: Keyspace; readonly effects: EffectStream };
-  /** By database: the keys of hashes with fields that expire, with the first of these times. */
+  /** For each database, the keys of hashes that have expiring fields, with the earliest expire time of each. */
   #keys: TimedKeys[] = [];
-  /** How many fields were removed because they had expired. */
+  /** The number of fields that have expired. */
   expiredFields = 0;
 
   constructor(engine: { readonly keyspace: Keyspace; readonly effects: EffectStream }) {
     this.#engine = engine;
   }
 
-  /** Whether a hash may have fields that expire. */
+  /** Whether any hash may contain fields with a TTL. */
   get isUsed(): boolean {
     return this.#keys.some(({ size }) => size > 0);
   }
 
-  /** When the next field expires, ms since the epoch; undefined when none does. */
+  /** Returns the Unix time in ms at which the next field expires, or undefined if no field has a TTL. */
   nextMs(): number | undefined {
     const firstMs = Math.min(...this.#keys.map((keys) => keys.firstMs));
     return firstMs === Number.POSITIVE_INFINITY ? undefined : firstMs;
   }
 
-  /** To be called when a key was stored, or when fields were given an expiry. */
+  /** Call this after storing a key or setting a TTL on its fields. */
   watch(db: Database, key: ByteString, value: Value): void {
     if (value instanceof HashValue && value.expires) this.#keysOf(db.index).set(key, value.firstExpiryMs);
   }
 
-  /** Removes what has expired of a hash; false when nothing is left of it, and its key is gone, too. */
+  /** Deletes a hash's expired fields. Returns false if that emptied the hash, in which case the key is deleted too. */
   purge(db: Database, key: ByteString, hash: HashValue): boolean {
     const { keyspace, effects } = this.#engine;
     if (keyspace.expiredKeys !== 'removed' || hash.firstExpiryMs >= keyspace.nowMs()) return true;
@@ -68,19 +68,19 @@ export class FieldExpiry {
     }
   }
 
-  /** All keys of a database are gone. */
+  /** Call this after a database was flushed. */
   clear(db: Database): void {
     if (this.#keys[db.index] !== undefined) this.#keys[db.index] = new TimedKeys();
   }
 
-  /** Two databases have exchanged their contents. */
+  /** Call this after two databases were swapped. */
   swap(first: Database, second: Database): void {
     const [ofFirst, ofSecond] = [this.#keysOf(first.index), this.#keysOf(second.index)];
     this.#keys[first.index] = ofSecond;
     this.#keys[second.index] = ofFirst;
   }
 
-  /** The data were replaced by a copy of those of another engine. */
+  /** Call this after the data was replaced with a copy of another engine's data. */
   copyFrom(other: FieldExpiry): void {
     this.#keys = other.#keys.map((keys) => keys.clone());
   }
@@ -92,8 +92,8 @@ export class FieldExpiry {
 }
 
 /**
- * A hash that was looked up, without the fields that have expired; undefined when nothing is left of it. A replica, whose
- * fields its master will delete in a moment, shows a copy.
+ * Returns a hash without its expired fields, or undefined if no fields remain. A replica must wait for its master to
+ * delete the fields, so it returns a filtered copy instead.
  */
 export function withoutExpired(
   ctx: {

@@ -1,7 +1,7 @@
 /**
- * Keyspace: the databases of an engine, with the clock by which their keys expire, and what a change of a key leads to:
- * transactions that fail, clients that are served or told, keyspace events. Commands report their changes through their
- * Context.
+ * Keyspace: an engine's databases, the clock used to expire keys, and the side effects of changing a key: aborting
+ * transactions that WATCH it, waking blocked clients, invalidating tracking clients and publishing keyspace
+ * notifications. Commands report their changes through their Context.
  */
 import type { ByteString } from '../../base/bytes.ts';
 import type { World } from '../../base/world.ts';
@@ -16,7 +16,7 @@ import { deletionCommand, type EffectStream } from '../command/effect.ts';
 import type { Config } from '../parameter/config.ts';
 import { EVENT_CLASS, type EventClass, eventMessages } from '../parameter/keyspace-event.ts';
 
-/** Whom changes of keys concern. */
+/** The parts of the engine that react to key changes. */
 export interface Concerned {
   readonly world: World;
   readonly config: Config;
@@ -43,25 +43,25 @@ export interface Concerned {
 }
 
 export class Keyspace implements DatabaseHost<Database> {
-  /** The limits up to which values are stored in little memory are among them. */
+  /** The configuration, which includes the size limits for compact encodings such as listpack. */
   readonly config: Config;
   readonly databases: readonly Database[];
-  /** Field names of small hashes: many hashes have the same ones, and each is kept once. */
+  /** Interns the field names of small hashes, since many hashes have the same fields. */
   readonly fieldNames = new StringPool();
   readonly hits: { found: number; missed: number };
-  /** Bits of EVENT_CLASS; 0 while neither K nor E is configured. */
+  /** The enabled keyspace notifications, as EVENT_CLASS bits. 0 if neither K nor E is configured. */
   eventMask = 0;
   idleClock = 0;
-  /** Counts how often keys are used; undefined unless `maxmemory-policy` is an LFU one. */
+  /** Tracks how frequently keys are accessed. Undefined unless `maxmemory-policy` is an LFU policy. */
   useCount: UseCount | undefined;
-  /** The same, except while a command runs whose client does not want it to count. */
+  /** Normally the same as `useCount`, but overridden while a command from a CLIENT NO-TOUCH client runs. */
   useRule: UseRule | undefined;
-  /** A file is being loaded: most commands are refused. */
+  /** True while an RDB or AOF file is being loaded. Most commands are rejected during that time. */
   isLoading = false;
-  /** Writes of the master are being applied. */
+  /** True while a replica is applying commands from its master. */
   isApplying = false;
   readonly #concerned: Concerned;
-  // Each write passes here: a part in a field of its own is one load less.
+  // Copied from `#concerned` to save a property load on every write.
   readonly #waiting: Concerned['waiting'];
   readonly #watches: Concerned['watches'];
   readonly #tracking: Concerned['tracking'];
@@ -85,23 +85,25 @@ export class Keyspace implements DatabaseHost<Database> {
     );
   }
 
-  /** The time of the running command, script or transaction: the clock is read once, when first asked for. */
+  /**
+   * Returns the current time, which is frozen for each command, script or transaction. The clock is read on first use.
+   */
   nowMs(): number {
     if (this.#unitNowMs === 0) this.#unitNowMs = this.#concerned.world.nowMs();
     return this.#unitNowMs;
   }
 
-  /** Forgets that time; called by the executor before each command. */
+  /** Clears the time cached by `nowMs`. The executor calls this before each command. */
   beginUnit(): void {
     this.#unitNowMs = 0;
   }
 
-  /** Sets the clock by which uses of keys are marked; called by the cron. */
+  /** Updates the LRU clock, which timestamps key accesses. Called by the cron. */
   refreshIdleClock(): void {
     this.idleClock = Math.floor(this.#concerned.world.nowMs() / 1000);
   }
 
-  /** Begins or ends to count uses, as an LFU policy needs it. Then all keys are as new. */
+  /** Turns LFU access counting on or off. Switching resets the access data of all keys. */
   countUses(isOn: boolean): void {
     if (isOn === (this.useCount !== undefined)) return;
     const { world, config } = this.#concerned;
@@ -111,8 +113,9 @@ export class Keyspace implements DatabaseHost<Database> {
   }
 
   /**
-   * A replica hides expired keys until its master deletes them, and a master while clients are paused, as a failover
-   * needs data that stay the same. What a file or the master writes never expires.
+   * How expired keys are treated right now. A replica hides them until its master deletes them. A master hides them
+   * while clients are paused, because a failover needs the data to stay unchanged. Keys never expire while a file is
+   * being loaded or the master's commands are being applied.
    */
   get expiredKeys(): ExpiredKeys {
     if (this.isLoading || this.isApplying) return 'kept';
@@ -125,7 +128,7 @@ export class Keyspace implements DatabaseHost<Database> {
     return this.#waiting.size > 0;
   }
 
-  /** `isByClient`: a command has changed the key. It has not expired, nor been evicted. */
+  /** Reports a modified key (signalModifiedKey in Redis). `isByClient` is false if the key expired or was evicted. */
   keyModified(db: Database, key: ByteString, isByClient = true): void {
     const { eviction } = this.#limits;
     if (eviction !== undefined) eviction.keyModified(db, key);
@@ -148,7 +151,10 @@ export class Keyspace implements DatabaseHost<Database> {
     this.notify('x', 'expired', key, db);
   }
 
-  /** No master will remove a key that has its time from a client of a replica. */
+  /**
+   * Called when a key gets a TTL. A writable replica must expire such a key itself, because its master doesn't know
+   * about it.
+   */
   keyTimed(db: Database, key: ByteString, atMs: number): void {
     if (!this.config['replica-read-only'] && this.expiredKeys === 'replaceable')
       this.#concerned.expiry.addOfReplica(db, key, atMs);
@@ -172,7 +178,7 @@ export class Keyspace implements DatabaseHost<Database> {
     if (waiting.size > 0) waiting.markAllReady(db);
   }
 
-  /** Publishes a keyspace event, if `notify-keyspace-events` asks for its class. */
+  /** Publishes a keyspace notification if its class is enabled in `notify-keyspace-events`. */
   notify(eventClass: EventClass, event: string, key: ByteString, db: Database): void {
     if (this.eventMask === 0 || (this.eventMask & EVENT_CLASS[eventClass]) === 0) return;
     for (const [channel, message] of eventMessages(this.eventMask, db.index, event, key))

@@ -19,7 +19,7 @@ export class WatchTable {
     else sessions.add(session);
   }
 
-  /** Removes all watched keys of a session, whether they have changed or not. */
+  /** Unwatches all of a session's keys, and clears its `watchBroken` flag. */
   unwatch(session: Session): void {
     for (const [db, keys] of session.watched) {
       const byKey = this.#watchers.get(db);
@@ -46,7 +46,9 @@ export class WatchTable {
     for (const session of this.#watchers.get(db)?.get(key) ?? []) session.watchBroken = true;
   }
 
-  /** FLUSHDB and SWAPDB: counts as a change of every watched key that exists before or afterwards. */
+  /**
+   * For FLUSHDB and SWAPDB: marks every watched key as modified if it exists in `db` or in its replacement, `willHave`.
+   */
   touchAll(db: Database, willHave: Database | undefined): void {
     for (const [key, sessions] of this.#watchers.get(db) ?? [])
       if (db.has(key) || willHave?.has(key)) for (const session of sessions) session.watchBroken = true;

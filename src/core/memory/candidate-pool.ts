@@ -1,23 +1,24 @@
 /**
- * CandidatePool: the keys that deserved most to be evicted among all that were drawn so far. With it, a few draws for each
- * eviction find keys about as old as the oldest ones (evict.c of the server).
+ * CandidatePool: the best eviction candidates among all keys sampled so far, like the eviction pool in Redis's evict.c.
+ * With it, a few samples per eviction are enough to find keys that are nearly the oldest.
  *
- * A candidate is a slot of a database and the mark that the key in it had (key-use.ts). Where the mark is the same later, the
- * key that is there deserves it as much, even if it is another one. So neither keys nor their texts are looked at.
+ * A candidate is a database slot plus the LRU/LFU mark of the key in it (see key-use.ts). If the slot still has that
+ * mark later, its key is just as good a candidate, even if it is a different key. So the pool never needs to read or
+ * compare key names.
  */
 import type { KeyUse, UseClock } from '../../keyspace/usage/key-use.ts';
 
-/** Twice as many as are taken between two draws: with fewer, good candidates of earlier draws would be lost. */
+/** Twice the number of evictions per sampling round. A smaller pool would lose good candidates from earlier rounds. */
 const CAPACITY = 32;
 
-/** What is known of the use of the keys in a database. */
+/** The access data that the pool needs from a database. */
 interface UsedDatabase {
   readonly size: number;
   readonly use: Pick<KeyUse, 'markOf' | 'ageOf'>;
   readonly expiries: { has(slot: number): boolean };
 }
 
-/** A slot of a database. */
+/** Identifies a key by its database and slot. */
 export interface Place<Database> {
   readonly db: Database;
   readonly slot: number;
@@ -29,7 +30,7 @@ interface Candidate<Database> extends Place<Database> {
 }
 
 export class CandidatePool<Database extends UsedDatabase> {
-  /** The youngest first. */
+  /** Sorted by age, youngest first. */
   readonly #candidates: Candidate<Database>[] = [];
   readonly #clock: UseClock;
 
@@ -37,7 +38,7 @@ export class CandidatePool<Database extends UsedDatabase> {
     this.#clock = clock;
   }
 
-  /** Adds the key in a slot, unless it is there already, or the pool is full of older ones. */
+  /** Adds the key in `slot`, unless it is already in the pool or the pool is full of older keys. */
   add(db: Database, slot: number): void {
     const candidates = this.#candidates;
     const isFull = candidates.length === CAPACITY;
@@ -51,7 +52,10 @@ export class CandidatePool<Database extends UsedDatabase> {
     candidates.splice(place, 0, { db, slot, mark, age });
   }
 
-  /** Takes out the oldest key that was not used since; `hasExpiry`: and has an expiry. */
+  /**
+   * Removes and returns the oldest candidate that hasn't been accessed since it was sampled. With `hasExpiry`, it must
+   * also have a TTL.
+   */
   take(hasExpiry: boolean): Place<Database> | undefined {
     for (let oldest = this.#candidates.pop(); oldest !== undefined; oldest = this.#candidates.pop()) {
       const { db, slot, mark } = oldest;

@@ -1,7 +1,7 @@
 /**
- * Eviction: keeps the data within `maxmemory`. Before each request, keys are removed until the data fit, in the order
- * that `maxmemory-policy` names. Where no key may be removed, requests that make the data grow are refused
- * (keyspace/usage/memory.ts). An engine without a limit has no Eviction, and no sizes are kept.
+ * Eviction: enforces `maxmemory`. Before each request, keys are evicted according to `maxmemory-policy` until the data
+ * fits. If no key can be evicted, commands that would use more memory are rejected (see keyspace/usage/memory.ts). An
+ * engine without a limit has no Eviction, and doesn't track sizes.
  */
 import type { ByteString } from '../../base/bytes.ts';
 import type { Timer, World } from '../../base/world.ts';
@@ -13,16 +13,16 @@ import type { Config } from '../parameter/config.ts';
 import { CandidatePool, type Place } from './candidate-pool.ts';
 import { bytesBesideData, type MemoryUsers } from './used-memory.ts';
 
-/** The time is looked at after this many evictions. */
+/** Check the time limit once per this many evictions. */
 const TIMED_EVERY = 16;
 
 /**
- * Keys are drawn for so many evictions at once. They are all over the memory, and the processor waits for many of them about
- * as long as for one.
+ * Keys are sampled for this many evictions at once. They are scattered in memory, and the CPU can overlap the cache
+ * misses, so many samples take about as long as one.
  */
 const DRAWN_FOR = 16;
 
-/** The engine whose data are to fit. */
+/** The parts of the engine that Eviction depends on. */
 export interface FullEngine extends MemoryUsers {
   readonly config: Config;
   readonly world: World;
@@ -37,11 +37,11 @@ export interface FullEngine extends MemoryUsers {
 export class Eviction {
   readonly #engine: FullEngine;
   readonly #data: DataSize;
-  /** Buffers of clients, scripts and the like, as the cron has seen them last. */
+  /** Memory used by client buffers, scripts and other overhead, as last measured by the cron. */
   #besideData = 0;
   readonly #policy: EvictionPolicy;
   #rest: Timer | undefined;
-  /** The key that has just been evicted: there is nothing left to measure. */
+  /** The key that is being evicted, which `keyModified` doesn't need to measure again. */
   #evicted: ByteString | undefined;
 
   constructor(engine: FullEngine) {
@@ -59,7 +59,7 @@ export class Eviction {
     return this.#data.bytes;
   }
 
-  /** To be called by the cron: looks at what takes memory beside the data, and evicts although no request comes. */
+  /** Called by the cron. Measures the overhead again, and evicts keys even if no requests arrive. */
   tick(): void {
     this.#besideData = bytesBesideData(this.#engine);
     const { executor, keyspace } = this.#engine;
@@ -67,8 +67,8 @@ export class Eviction {
   }
 
   /**
-   * Whether the data are larger than they may be. To be asked before each request. A replica follows its master, unless
-   * `replica-ignore-maxmemory` is off, and while clients are paused the data stay the same.
+   * Whether memory usage exceeds `maxmemory`. Checked before each request. Always false while clients are paused, and
+   * on a replica unless `replica-ignore-maxmemory` is off.
    */
   isDue(): boolean {
     const { config, memory, replication, clients } = this.#engine;
@@ -79,13 +79,16 @@ export class Eviction {
     return false;
   }
 
-  /** A key was changed by the command that runs. */
+  /** Updates the recorded size of a key that the current command modified. */
   keyModified(db: Database, key: ByteString): void {
     if (key === this.#evicted) return;
     db.measureAgain(key, this.#engine.memory.stored);
   }
 
-  /** Removes keys until the data fit, or the time for it is over: then it goes on soon, and requests are not refused. */
+  /**
+   * Evicts keys until the data fits. If the time limit is reached first, a timer continues the work, and requests are
+   * allowed meanwhile.
+   */
   run(): void {
     const { memory, world } = this.#engine;
     const limitMs = timeLimitMs(this.#engine.config['maxmemory-eviction-tenacity']);
@@ -106,7 +109,7 @@ export class Eviction {
     memory.isFull = false;
   }
 
-  /** Ends the limit. */
+  /** Stops enforcing the limit and tracking sizes. */
   end(): void {
     this.#rest?.cancel();
     this.#engine.memory.isLimited = false;
@@ -134,20 +137,23 @@ export class Eviction {
   }
 }
 
-/** How long requests may wait for evictions, by `maxmemory-eviction-tenacity`: up to 0.5 ms by default, as the server. */
+/**
+ * Converts `maxmemory-eviction-tenacity` to the time that eviction may delay a request. The default gives 0.5 ms, as in
+ * Redis.
+ */
 function timeLimitMs(tenacity: number): number {
   if (tenacity <= 10) return tenacity * 0.05;
   return tenacity < 100 ? 0.5 * 1.15 ** (tenacity - 10) : Number.POSITIVE_INFINITY;
 }
 
-/** Which key goes first, by `maxmemory-policy`: the one that was used longest ago or least, the first to expire, or any. */
+/** Chooses the next key to evict according to `maxmemory-policy`: LRU, LFU, shortest TTL or random. */
 class EvictionPolicy {
   readonly #keyspace: Keyspace;
   readonly #terms: Pick<FullEngine, 'config' | 'world'>;
   readonly #pool: CandidatePool<Database>;
-  /** How many more evictions the last draw is for. */
+  /** The number of evictions left before keys are sampled again. */
   #drawnFor = 0;
-  /** The database from which a key is taken next under the random policies. */
+  /** The round-robin counter that selects the next database under the random policies. */
   #turn = 0;
 
   constructor(keyspace: Keyspace, terms: Pick<FullEngine, 'config' | 'world'>) {
@@ -156,7 +162,7 @@ class EvictionPolicy {
     this.#pool = new CandidatePool(keyspace);
   }
 
-  /** The next key to go; undefined when none may. */
+  /** Returns the next key to evict, or undefined if the policy allows none. */
   choose(): Place<Database> | undefined {
     const policy = this.#terms.config['maxmemory-policy'];
     if (policy === 'noeviction') return undefined;
@@ -176,7 +182,10 @@ class EvictionPolicy {
     return undefined;
   }
 
-  /** The server samples here as well; the heap of expiries knows the very first. */
+  /**
+   * Returns the key with the shortest TTL. Redis approximates this by sampling, but our expiry heap gives the exact
+   * answer.
+   */
   #firstToExpire(): Place<Database> | undefined {
     let first: Database | undefined;
     let firstMs = Number.POSITIVE_INFINITY;
@@ -189,7 +198,7 @@ class EvictionPolicy {
     return first && { db: first, slot: first.expiries.peekSlot() };
   }
 
-  /** The key that was used least or longest ago, of those that are drawn and the best of earlier draws. */
+  /** Returns the least recently or least frequently used key among the new samples and the pool. */
   #oldest(hasExpiry: boolean): Place<Database> | undefined {
     if (this.#drawnFor > 0) {
       this.#drawnFor--;
@@ -200,7 +209,7 @@ class EvictionPolicy {
     this.#draw(hasExpiry);
     const victim = this.#pool.take(hasExpiry);
     if (victim !== undefined) return victim;
-    // The pool was full of keys that were used since. It is empty now, and takes any.
+    // Every candidate in the pool had been accessed since it was sampled. The pool is now empty, so sample again.
     this.#draw(hasExpiry);
     return this.#pool.take(hasExpiry);
   }
@@ -219,7 +228,7 @@ class EvictionPolicy {
   }
 }
 
-/** The slot of a key, by a number below the count of keys; `hasExpiry`: of those that have an expiry. */
+/** Returns the slot of the nth key. With `hasExpiry`, only keys that have a TTL are counted. */
 function slotAt(db: Database, place: number, hasExpiry: boolean): number {
   return hasExpiry ? db.expiries.slotAt(place) : place;
 }

@@ -1,4 +1,4 @@
-/** MemoryLimits: what the parameters allow to the data, to clients, and to the output that waits for a client. */
+/** MemoryLimits: applies the configured limits for data (`maxmemory`), client memory and client output buffers. */
 import { ClientMemory, type LimitedClients } from '../client/client-memory.ts';
 import {
   formatOutputLimits,
@@ -8,7 +8,7 @@ import {
 } from '../parameter/output-limit.ts';
 import { Eviction, type FullEngine } from './eviction.ts';
 
-/** The engine that has the limits. */
+/** The parts of the engine that MemoryLimits depends on. */
 export interface LimitedEngine extends FullEngine, LimitedClients {
   readonly world: FullEngine['world'];
   readonly compat: FullEngine['compat'] & LimitedClients['compat'];
@@ -21,9 +21,9 @@ export interface LimitedEngine extends FullEngine, LimitedClients {
 }
 
 export class MemoryLimits {
-  /** Keeps the data within `maxmemory`; undefined without a limit. */
+  /** Enforces `maxmemory`. Undefined if there is no limit. */
   eviction: Eviction | undefined;
-  /** Keeps the buffers of clients within `maxmemory-clients`; undefined without a limit. */
+  /** Enforces `maxmemory-clients`. Undefined if there is no limit. */
   clients: ClientMemory | undefined;
   output: OutputLimits = NO_OUTPUT_LIMITS;
   readonly #engine: LimitedEngine;
@@ -32,7 +32,7 @@ export class MemoryLimits {
     this.#engine = engine;
   }
 
-  /** Puts the parameters into effect: to be called at the start, and after a change of them. */
+  /** Applies the current configuration. Call this at startup and whenever one of these settings changes. */
   follow(): void {
     const { config, keyspace, executor } = this.#engine;
     keyspace.countUses(config['maxmemory-policy'].endsWith('-lfu'));

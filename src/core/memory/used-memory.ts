@@ -1,6 +1,6 @@
 /**
- * What the memory of an engine is used for, as INFO and MEMORY STATS show it. Sizes are those of the engine alone: the
- * process may have more engines, a program around them, and garbage.
+ * Breaks down an engine's memory usage for INFO and MEMORY STATS. The sizes cover only this engine, whereas the process
+ * may also contain other engines, the application and garbage.
  */
 
 import { machineMemoryBytes } from '../../base/memory/free-memory.ts';
@@ -13,31 +13,31 @@ import type { StringPool } from '../../structs/string-pool.ts';
 import { bytesOfClient, type SizeTerms } from '../client/client-size.ts';
 import type { Session } from '../client/session.ts';
 
-/** What an engine without any key takes. */
+/** The memory used by an empty engine. */
 const ENGINE_BYTES = 50_000;
-/** How many keys of each database are measured when no sizes are kept. */
+/** The number of keys sampled per database to estimate its size, when sizes aren't being tracked. */
 const SAMPLED_KEYS = 256;
 
-/** The process is asked anew after this time, as by the server: the system takes 0.1 ms to answer. */
+/** How long the process's memory statistics are cached, as in Redis. Querying the OS takes 0.1 ms. */
 const ASKED_EVERY_MS = 100;
 
 export interface MemoryUsage {
-  /** The greatest total that was ever looked at. */
+  /** The highest `totalBytes` measured so far. */
   readonly peakBytes: number;
-  /** Everything: what `maxmemory` limits. */
+  /** Total usage, which is what `maxmemory` limits. */
   readonly totalBytes: number;
   readonly startBytes: number;
   readonly clientBytes: number;
   readonly scriptBytes: number;
   readonly functionBytes: number;
   readonly keyCount: number;
-  /** Part of the data: the tables of the databases. */
+  /** The overhead of the databases' key and expiry tables. */
   readonly tableBytes: number;
-  /** The rest of the data: keys and values. */
+  /** The keys and values, excluding `tableBytes`. */
   readonly datasetBytes: number;
 }
 
-/** Whatever takes memory in an engine. */
+/** The parts of an engine that use memory. */
 export interface MemoryUsers extends SizeTerms {
   readonly memory: Memory;
   readonly keyspace: SizeTerms['keyspace'] & {
@@ -46,11 +46,11 @@ export interface MemoryUsers extends SizeTerms {
   };
   readonly clients: { readonly sessions: ReadonlyMap<number, Session> };
   readonly scripts: { readonly used: StoredScripts | undefined };
-  /** It knows the size of the data. */
+  /** If `maxmemory` is set, Eviction already tracks the size of the data. */
   readonly limits: { readonly eviction: { readonly dataBytes: number } | undefined };
 }
 
-/** The sources that are kept. */
+/** The script cache and the function libraries. */
 interface StoredScripts {
   usage(): { readonly sourceBytes: number };
   readonly functions: { usage(): { readonly bytes: number } };
@@ -82,7 +82,7 @@ export function memoryUsage(users: MemoryUsers): MemoryUsage {
   };
 }
 
-/** What INFO and MEMORY say of the process. */
+/** Returns the process's memory statistics, for INFO and MEMORY. */
 export function processMemory({
   memory,
   world,
@@ -97,13 +97,13 @@ export function processMemory({
   return memory.ofProcess;
 }
 
-/** All but the data. */
+/** Returns the memory used by everything except the keyspace. */
 export function bytesBesideData(users: MemoryUsers): number {
   const functions = users.scripts.used?.functions.usage().bytes ?? 0;
   return ENGINE_BYTES + clientsBytes(users) + (users.scripts.used?.usage().sourceBytes ?? 0) + functions;
 }
 
-/** Without `maxmemory` no sizes are kept: then they are estimated from some of the keys. */
+/** Estimates the data size from a sample of keys, since sizes are only tracked when `maxmemory` is set. */
 function estimateData({ keyspace: { databases, fieldNames } }: MemoryUsers): number {
   let sum = 0;
   for (const db of databases) {

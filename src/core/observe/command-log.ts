@@ -1,27 +1,26 @@
 /**
- * CommandLog: requests that took long, which SLOWLOG shows; and for COMMANDLOG of Valkey also those that were large, or had
+ * CommandLog: stores the slow requests that SLOWLOG shows. Valkey's COMMANDLOG also uses it for large requests and
  * large replies.
  */
 import { type ByteString, bytes } from '../../base/bytes.ts';
 import type { Config } from '../parameter/config.ts';
 
-/** What a log is about. */
+/** The types of command log. */
 export type LogName = 'slow' | 'large-request' | 'large-reply';
 
-/** For each log: from which amount on a request is logged, where -1 is never, and how many are kept. */
+/** The two settings for each log: its threshold (-1 disables logging) and its maximum length. */
 const PARAMETERS = {
   slow: ['slowlog-log-slower-than', 'slowlog-max-len'],
   'large-request': ['commandlog-request-larger-than', 'commandlog-large-request-max-len'],
   'large-reply': ['commandlog-reply-larger-than', 'commandlog-large-reply-max-len'],
 } as const satisfies Readonly<Record<LogName, readonly [least: keyof Config, length: keyof Config]>>;
 
-/** A request in a log. */
 export interface LoggedRequest {
   readonly argv: readonly ByteString[];
-  /** How long it ran, microseconds; or the bytes of the request or the reply. */
+  /** The duration in microseconds, or the size of the request or reply in bytes, depending on the log. */
   readonly amount: number;
   readonly atMs: number;
-  /** Address and name of its client. */
+  /** The client's address. */
   readonly addr: string;
   readonly clientName: ByteString;
 }
@@ -30,16 +29,16 @@ export interface LogEntry extends LoggedRequest {
   readonly id: number;
 }
 
-/** Longer requests are shortened, so that the log stays small: to this many words of this many bytes. */
+/** Logged requests are truncated to this many arguments, and each argument to MOST_BYTES, to keep the log small. */
 const MOST_WORDS = 32;
 const MOST_BYTES = 128;
 
 export class CommandLog {
   readonly #config: Config;
   readonly #name: LogName;
-  /** Whether a log whose length is 0 is off and keeps what it has. */
+  /** Whether a maximum length of 0 disables the log but keeps its existing entries. */
   readonly #keepsLast: boolean;
-  /** The oldest first. */
+  /** Sorted from oldest to newest. */
   #entries: LogEntry[] = [];
   #nextId = 0;
 
@@ -49,7 +48,7 @@ export class CommandLog {
     this.#keepsLast = keepsLast;
   }
 
-  /** From which amount on requests are logged; Infinity: none are. */
+  /** The threshold at which requests are logged, or Infinity if the log is disabled. */
   get least(): number {
     const [least, length] = PARAMETERS[this.#name];
     const isOff = this.#config[least] < 0 || (this.#keepsLast && this.#config[length] === 0);
@@ -67,7 +66,7 @@ export class CommandLog {
     else if (excess > 1) this.#entries.splice(0, excess);
   }
 
-  /** The newest entries, the newest first. */
+  /** Returns the latest `count` entries, newest first. */
   newest(count: number): readonly LogEntry[] {
     return count === 0 ? [] : this.#entries.slice(-count).reverse();
   }
@@ -83,7 +82,7 @@ function shortened(argv: readonly ByteString[]): readonly ByteString[] {
   return [...shown, bytes(`... (${argv.length - shown.length} more arguments)`)];
 }
 
-/** The beginning is copied: a slice of a string keeps the whole of it in memory. */
+/** Truncates an argument. The prefix is copied, because a V8 string slice would keep the whole string in memory. */
 function shortenedWord(word: ByteString): ByteString {
   if (word.length <= MOST_BYTES) return word;
   const beginning = Buffer.from(word.slice(0, MOST_BYTES), 'latin1').latin1Slice();

@@ -1,15 +1,15 @@
 /**
- * ErrorCounts: how many errors there were of each code, for INFO errorstats. Scripts can return any code, so there is a limit,
- * as in later versions of Redis and Valkey; redis-server 7.0 has none.
+ * ErrorCounts: counts errors by code, for INFO errorstats. Scripts can return arbitrary codes, so the number of codes
+ * is limited, as in Valkey and later versions of Redis. Redis 7.0 has no limit.
  */
 
-/** Codes of scripts beyond this many are counted together. */
+/** Once there are this many codes, further custom codes are counted together. */
 const MOST_CODES = 128;
 const OTHERS = 'ERRORSTATS_OVERFLOW';
-/** A longer first word is none: the error counts as ERR. */
+/** If an error's first word is longer than this, it isn't treated as a code, and the error is counted as ERR. */
 const LONGEST_CODE = 30;
 
-/** The codes of the server itself are always counted one by one. */
+/** Redis's own error codes, which are always counted individually. */
 const OWN_CODES: ReadonlySet<string> = new Set(
   'ASK BUSY BUSYGROUP BUSYKEY CLUSTERDOWN CROSSSLOT ERR EXECABORT INPROG IOERR LOADING MASTERDOWN MISCONF MOVED NOAUTH NOGOODSLAVE NOGROUP NOMASTERLINK NOPERM NOPROTO NOREPLICAS NOSCRIPT NOTBUSY OOM READONLY TRYAGAIN UNBLOCKED UNKILLABLE WRONGPASS WRONGTYPE'.split(
     ' ',

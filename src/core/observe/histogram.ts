@@ -1,24 +1,24 @@
 /**
- * Histogram: how often something took how long, with two significant digits, as HdrHistogram counts it: a value below
- * 256 ns has a bucket of its own, and from there on each power of two has 128 buckets.
+ * Histogram: counts durations with two significant digits of precision, like HdrHistogram. Each value below 256 ns has
+ * its own bucket, and above that each power of two is split into 128 buckets.
  */
 
-/** Bits of a value that are kept. */
+/** The number of significant bits kept for each value. */
 const PRECISION = 8;
 const MAX_NANOS = 1e9;
-/** The first step of `steps`, ns, is 2 to this power; each further one is twice as long. */
+/** The first step returned by `steps` ends at 2^FIRST_STEP_POWER ns, and each later step doubles that. */
 const FIRST_STEP_POWER = 10;
 
-/** How many values were not longer than this. */
+/** A cumulative count: `count` values took at most `micros`. */
 export interface HistogramStep {
   readonly micros: number;
   readonly count: number;
 }
 
 export class Histogram {
-  /** How many values a bucket has, by its highest value. */
+  /** The count for each bucket, keyed by the bucket's highest value. */
   readonly #counts = new Map<number, number>();
-  /** How many values belong to each step, and to no shorter one. */
+  /** The non-cumulative count for each power-of-two step. */
   readonly #steps: number[] = [];
   #total = 0;
 
@@ -26,7 +26,7 @@ export class Histogram {
     return this.#total;
   }
 
-  /** Adds a duration in ns, `times` times. Longer ones than a second count as one second. */
+  /** Records a duration in ns, `times` times. Durations are capped at one second. */
   add(nanos: number, times: number): void {
     const highest = highestOfBucket(Math.min(Math.max(Math.floor(nanos), 1), MAX_NANOS));
     this.#counts.set(highest, (this.#counts.get(highest) ?? 0) + times);
@@ -36,7 +36,7 @@ export class Histogram {
     this.#steps[step] = (this.#steps[step] as number) + times;
   }
 
-  /** The duration in µs that `percent` of the values do not exceed; for 0 the shortest. */
+  /** Returns the given percentile in µs. Percentile 0 is the minimum. */
   percentile(percent: number): number {
     const wanted = Math.max(1, Math.floor((percent / 100) * this.#total + 0.5));
     let count = 0;
@@ -47,7 +47,7 @@ export class Histogram {
     return 0;
   }
 
-  /** Counts of values up to 1 µs, 2 µs, 4 µs and so on, without the steps that add nothing. */
+  /** Returns cumulative counts up to 1 µs, 2 µs, 4 µs and so on, omitting empty steps. */
   steps(): readonly HistogramStep[] {
     const steps: HistogramStep[] = [];
     let count = 0;
@@ -64,7 +64,7 @@ export class Histogram {
   }
 }
 
-/** The first step that is not shorter than a bucket. */
+/** Returns the index of the first step that covers the bucket with this highest value. */
 function stepOf(highest: number): number {
   const power = Math.max(FIRST_STEP_POWER, 31 - Math.clz32(highest));
   return power - FIRST_STEP_POWER + (highest > highestOfBucket(2 ** power) ? 1 : 0);

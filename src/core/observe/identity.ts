@@ -1,4 +1,4 @@
-/** Identity: by what others know an engine, and take it for the same one as before. */
+/** Identity: the IDs by which clients and replicas recognise an engine, and detect that it has restarted. */
 import { type ByteString, bytes } from '../../base/bytes.ts';
 import type { World } from '../../base/world.ts';
 
@@ -16,13 +16,13 @@ export class Identity {
     this.runId = this.#newRunId();
   }
 
-  /** What clients take for the start of another process: a run id of its own, and an uptime from now on. */
+  /** Simulates a process restart: generates a new run ID and resets the uptime. */
   startAnew(): void {
     this.startedAtMs = this.#world.nowMs();
     this.runId = this.#newRunId();
   }
 
-  /** By which replicas know the data, until these belong to another history. Drawn when it is first asked for. */
+  /** The initial replication ID, which identifies the dataset's history to replicas. Generated on first use. */
   get historyId(): string {
     return (this.#historyId ??= this.#world.randomName(20));
   }

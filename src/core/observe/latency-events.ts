@@ -1,18 +1,18 @@
-/** LATENCY: for each kind of event, the times when it took longer than `latency-monitor-threshold`. */
+/** The latency monitor: for each event type, records the events that reached `latency-monitor-threshold`. */
 import type { Config } from '../parameter/config.ts';
 
-/** The longest event of one second. */
+/** The longest event within one second. */
 export interface LatencySample {
   readonly atSeconds: number;
   readonly ms: number;
 }
 
 export interface LatencySeries {
-  /** The oldest first, at most MOST_SAMPLES. */
+  /** Up to MOST_SAMPLES samples, oldest first. */
   readonly samples: readonly LatencySample[];
-  /** The longest event ever, ms. */
+  /** The all-time maximum latency. */
   readonly maxMs: number;
-  /** How many events there were, and how long they took together. */
+  /** The number of events. `sumMs` is their total duration. */
   readonly count: number;
   readonly sumMs: number;
 }
@@ -32,12 +32,12 @@ export class LatencyEvents {
     return this.#config['latency-monitor-threshold'] > 0;
   }
 
-  /** The series by the name of their events. */
+  /** The recorded series, by event name. */
   get series(): ReadonlyMap<string, LatencySeries> {
     return this.#series;
   }
 
-  /** Adds an event, if it took long enough. `nowMs` is the wall clock. */
+  /** Records an event if it reached the threshold. `nowMs` is the wall clock time. */
   add(event: string, ms: number, nowMs: number): void {
     const threshold = this.#config['latency-monitor-threshold'];
     const whole = Math.floor(ms);
@@ -56,7 +56,7 @@ export class LatencyEvents {
     });
   }
 
-  /** Forgets the events of a name, or all. Returns how many series there were. */
+  /** Clears the series with this name, or all series. Returns the number of series cleared. */
   reset(name?: string): number {
     const names = [...this.#series.keys()].filter((each) => name === undefined || each === name);
     for (const each of names) this.#series.delete(each);

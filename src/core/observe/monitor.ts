@@ -1,4 +1,7 @@
-/** MONITOR: the clients that are sent every command as a line of text, with its time, database and sender. */
+/**
+ * MONITOR: sends each executed command to monitoring clients as a line of text, with its time, database and client
+ * address.
+ */
 import { type ByteString, bytes } from '../../base/bytes.ts';
 import { quoteWord } from '../../base/quoted-words.ts';
 import { type Reply, Status } from '../../base/reply.ts';
@@ -7,7 +10,7 @@ import type { Session } from '../client/session.ts';
 import { type Command, FLAGS } from '../command/command.ts';
 import { withoutSecrets } from './redaction.ts';
 
-/** For whom a command runs. */
+/** The client or script that sent a command. */
 interface Sender {
   readonly session: Session;
   readonly inScript: boolean;
@@ -15,7 +18,7 @@ interface Sender {
 
 const MICROS_PER_SECOND = 1_000_000;
 
-/** An engine whose commands can be shown. */
+/** The parts of the engine that Monitors depends on. */
 export interface MonitoredEngine {
   readonly world: World;
   readonly executor: { tell(session: Session, message: Reply): void };
@@ -41,7 +44,7 @@ export class Monitors {
     this.#sessions.delete(session);
   }
 
-  /** Shows a command to all monitors. Administrative commands are not shown, as in the server. */
+  /** Sends a command to all monitors. As in Redis, admin commands are skipped. */
   show(sender: Sender, command: Command, argv: readonly ByteString[]): void {
     if (this.#sessions.size === 0 || (command.mask & FLAGS.admin) !== 0) return;
     const micros = this.#engine.world.nowMicros();

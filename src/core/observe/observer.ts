@@ -1,8 +1,8 @@
 /**
- * Observer: times commands and shows them to whoever looks: MONITOR, SLOWLOG, LATENCY and the statistics of INFO.
- * Reading the clock twice takes as long as a GET. So while nobody looks at every command, only these are timed: the
- * first calls of each command, one in SAMPLE_EVERY after them, and those that may take long (short-request.ts). The
- * others are watched together where they come from a client (short-calls.ts).
+ * Observer: times commands and reports them to MONITOR, SLOWLOG, LATENCY and the INFO statistics.
+ * Reading the clock twice costs as much as a GET. So unless a monitor or setting needs every command, we only time the
+ * first few calls of each command, one in SAMPLE_EVERY after that, and requests that may be slow (see
+ * short-request.ts). A client's other requests are timed in batches (see short-calls.ts).
  */
 import type { ByteString } from '../../base/bytes.ts';
 import type { Behaviour } from '../../compat/compat.ts';
@@ -19,14 +19,14 @@ import { wordsOfShort } from './short-request.ts';
 import { type SlowRequest, slowestOf } from './slow-request.ts';
 import type { Stats } from './stats.ts';
 
-/** So many first calls of a command are timed. */
+/** The first this many calls of each command are always timed. */
 const FIRST_CALLS = 16;
-/** After them, one call in this many is. A power of two. */
+/** After FIRST_CALLS, one in this many calls is timed. Must be a power of two. */
 const SAMPLE_EVERY = 128;
-/** With a lower `slowlog-log-slower-than`, µs, every command is timed. */
+/** If `slowlog-log-slower-than` is below this many microseconds, every command is timed. */
 const LEAST_SLOW_MICROS = 1000;
 
-/** The engine whose commands are observed. */
+/** The parts of the engine that Observer depends on. */
 export interface ObservedEngine extends MonitoredEngine {
   readonly config: Config;
   readonly compat: Behaviour;
@@ -34,7 +34,7 @@ export interface ObservedEngine extends MonitoredEngine {
   readonly commands: CommandTable;
 }
 
-/** For whom a command runs, as its context says (run/context.ts). */
+/** The subset of Context (run/context.ts) that identifies who is running a command. */
 export interface Running {
   readonly session: Session;
   readonly client: Session;
@@ -42,7 +42,7 @@ export interface Running {
   scriptSinceMs: number | undefined;
 }
 
-/** A request that runs or has run. */
+/** A command and its arguments. */
 export interface Call {
   readonly command: Command;
   readonly argv: readonly ByteString[];
@@ -51,12 +51,12 @@ export interface Call {
 export class Observer {
   readonly monitors: Monitors;
   readonly logs: Readonly<Record<LogName, CommandLog>>;
-  /** From how many bytes on requests and replies are logged. */
+  /** The size thresholds, in bytes, for logging large requests and replies. */
   largeRequest = Number.POSITIVE_INFINITY;
   largeReply = Number.POSITIVE_INFINITY;
   readonly latency: LatencyEvents;
   readonly #engine: ObservedEngine;
-  /** The requests that are not timed one by one. */
+  /** Times, in batches, the requests that aren't timed individually. */
   readonly shortCalls: ShortCalls;
   #seesAll = false;
 
@@ -75,15 +75,15 @@ export class Observer {
     );
   }
 
-  /** A script runs that is timed as a command. */
+  /** Whether the running script is already being timed as a command. */
   #timesScript = false;
 
-  /** Every command is timed. */
+  /** Whether every command is timed, rather than a sample. */
   get seesAll(): boolean {
     return this.#seesAll;
   }
 
-  /** Makes a client a monitor, which is sent every command, or no longer. */
+  /** Turns MONITOR mode on or off for a client. */
   setMonitor(session: Session, isMonitor: boolean): void {
     session.isMonitor = isMonitor;
     session.refreshGuard();
@@ -92,7 +92,7 @@ export class Observer {
     this.refresh();
   }
 
-  /** To be called when a parameter has changed that decides what is timed. */
+  /** Call this after changing a setting that affects which commands are timed. */
   refresh(): void {
     const { config, stats } = this.#engine;
     const slowerThan = config['slowlog-log-slower-than'];
@@ -105,7 +105,9 @@ export class Observer {
     this.largeReply = this.logs['large-reply'].least;
   }
 
-  /** Whether this call is to be timed and shown. Only asked where `timedFrom` and `shortWords` of Stats say so. */
+  /**
+   * Whether this call should be timed and reported. Only called when the cheaper check `Stats.isUntimed` returns false.
+   */
   wants(command: Command, argv: readonly ByteString[]): boolean {
     if (this.#seesAll) return true;
     const { id } = command;
@@ -119,7 +121,10 @@ export class Observer {
     return calls === next || argv.length > shortWords;
   }
 
-  /** A call begins. Returns the time. A script is shown to monitors now, so that it comes before its commands. */
+  /**
+   * Called when a timed call starts; returns the start time. A script is sent to monitors now, so that it appears
+   * before its commands.
+   */
   begins(ctx: Running, { command, argv }: Call): number {
     if ((command.mask & FLAGS.skip_monitor) !== 0) {
       this.monitors.show(ctx, command, argv);
@@ -131,18 +136,18 @@ export class Observer {
     return nowMs;
   }
 
-  /** A script takes long, or calls a command that may: it will be timed. */
+  /** Starts timing the running script, because it is slow or is calling a command that may be slow. */
   scriptIsLong(ctx: Running, nowMs: number): void {
     const sinceMs = this.shortCalls.take(nowMs);
     ctx.scriptSinceMs ??= sinceMs;
   }
 
-  /** Shows a call that is over to monitors. */
+  /** Sends a finished call to monitors. */
   ends(ctx: Running, { command, argv }: Call): void {
     if ((command.mask & FLAGS.skip_monitor) === 0) this.monitors.show(ctx, command, argv);
   }
 
-  /** Tells how long a call took that has begun at `sinceMs`, on the monotonic clock, and was chosen by `wants`. */
+  /** Records the duration of a call that `wants` selected. `sinceMs` is its start time on the monotonic clock. */
   took(ctx: Running, call: Call, sinceMs: number): void {
     const ms = this.#lap() - sinceMs;
     if ((call.command.mask & FLAGS.skip_monitor) !== 0) this.#timesScript = false;
@@ -150,7 +155,10 @@ export class Observer {
     this.#record(ctx, call, ms);
   }
 
-  /** The same for a call that was not chosen, but has taken long: a script that was suspended. */
+  /**
+   * Records the duration of a call that `wants` didn't select but that turned out to be slow, such as a suspended
+   * script.
+   */
   tookLong(ctx: Running, call: Call, sinceMs: number): void {
     const ms = this.#lap() - sinceMs;
     this.#timesScript = false;
@@ -158,7 +166,7 @@ export class Observer {
     this.#record(ctx, call, ms);
   }
 
-  /** The same for a script that was not suspended. It is left out if it was chosen. */
+  /** Records the duration of a slow script that wasn't suspended, unless it is already being timed as a command. */
   scriptTook(ctx: Running, argv: readonly ByteString[], sinceMs: number): void {
     const command = this.#engine.commands.find(argv[0] as ByteString);
     if (command !== undefined && !this.#timesScript) this.tookLong(ctx, { command, argv }, sinceMs);
@@ -180,14 +188,14 @@ export class Observer {
     else this.#log(ctx.session, slow);
   }
 
-  /** A command that a script has called: only Valkey shows for whom the script runs. */
+  /** Logs a slow command called by a script. Only Valkey attributes it to the client that ran the script. */
   #logOfScript({ session, client }: Running, slow: SlowRequest): void {
     const { tellsScriptCaller, showsNoAddressOfScripts } = this.#engine.compat;
     if (tellsScriptCaller) this.#log(client, slow);
     else this.#log(session, slow, showsNoAddressOfScripts ? '' : '?:0');
   }
 
-  /** Short requests have taken long together. */
+  /** Logs the most likely culprit when a batch of normally fast requests was slow. */
   #logSlowest(session: Session, requests: readonly (readonly ByteString[])[], ms: number): void {
     const slow = slowestOf(this.#engine, session.db, { requests, ms });
     if (slow !== undefined && this.#isSlow(slow.ms)) this.#log(session, slow);

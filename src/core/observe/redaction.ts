@@ -1,22 +1,22 @@
-/** Passwords in requests: MONITOR and the slow log show them as `(redacted)`. */
+/** Replaces passwords in requests with `(redacted)`, for MONITOR and the slow log. */
 import { type ByteString, bytes } from '../../base/bytes.ts';
 import type { Command } from '../command/command.ts';
 
 const REDACTED = bytes('(redacted)');
 
-/** The request with its passwords replaced; the same array where it has none. */
+/** Returns the request with its passwords redacted, or the same array if it contains none. */
 export function withoutSecrets({ secretsIn }: Command, argv: readonly ByteString[]): readonly ByteString[] {
   const positions = secretsIn?.(argv) ?? [];
   if (positions.length === 0) return argv;
   return argv.map((word, i) => (positions.includes(i) ? REDACTED : word));
 }
 
-/** The positions of all words from `first` on. */
+/** Returns the positions of all arguments from `first` to the end. */
 export function positionsFrom(first: number, argv: readonly ByteString[]): readonly number[] {
   return argv.flatMap((_, i) => (i >= first ? [i] : []));
 }
 
-/** The positions of the `count` words after an option, which stands at `first` or later. */
+/** Returns the positions of the `count` arguments after `option`, which is searched for starting at `first`. */
 export function positionsAfter(
   option: string,
   count: number,

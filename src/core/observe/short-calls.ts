@@ -1,7 +1,7 @@
 /**
- * ShortCalls: notices when a command takes long that was expected to be short, because of an unusually large value, the
- * garbage collector, or another process that had the processor. Reading the clock takes a tenth of the time of a SET, so
- * it is read only once for up to MOST_CALLS requests that a client has sent together.
+ * ShortCalls: detects when a normally fast command is slow, because of an unusually large value, a garbage collection,
+ * or the OS descheduling the process. Reading the clock costs a tenth of a SET, so it is only read once per batch of up
+ * to MOST_CALLS pipelined requests.
  */
 import type { ByteString } from '../../base/bytes.ts';
 import type { World } from '../../base/world.ts';
@@ -10,17 +10,20 @@ import type { Session } from '../client/session.ts';
 /** The clock is read after this many calls. */
 const MOST_CALLS = 16;
 
-/** Is given the requests between two readings of the clock that took long together. */
+/** Receives a batch of requests whose total duration reached the slow threshold. */
 export type Judge = (session: Session, requests: readonly (readonly ByteString[])[], ms: number) => void;
 
 export class ShortCalls {
-  /** What is long, ms. With Infinity, nothing is watched. */
+  /** The threshold for a slow batch. Infinity disables batch timing. */
   longMs = Number.POSITIVE_INFINITY;
   readonly #world: Pick<World, 'monotonicMs'>;
   readonly #judge: Judge;
-  /** The client whose requests are watched now. */
+  /** The client whose requests are being timed. */
   #session: Session | undefined;
-  /** The requests since the clock was last read. A new array each time, because V8 is slower to fill an old one. */
+  /**
+   * The requests since the clock was last read. Replaced for each batch, because V8 fills a new array faster than an
+   * old one.
+   */
   #requests: (readonly ByteString[])[] = [];
   #sinceMs = 0;
 
@@ -29,30 +32,32 @@ export class ShortCalls {
     this.#judge = judge;
   }
 
-  /** Whether requests are watched now. */
+  /** Whether a batch is being timed. */
   get isOpen(): boolean {
     return this.#session !== undefined;
   }
 
-  /** Some requests of a client begin that have come together. */
+  /** Starts timing the requests that arrived together from a client. */
   open(session: Session): void {
     if (this.longMs === Number.POSITIVE_INFINITY) return;
     this.#session = session;
     this.#sinceMs = this.#world.monotonicMs();
   }
 
-  /** They are over. */
+  /** Finishes timing the requests started by `open`. */
   close(): void {
     if (this.#requests.length > 0) this.lap(this.#world.monotonicMs());
     this.#session = undefined;
   }
 
-  /** One of them is over, and was not timed. */
+  /** Adds a finished request that wasn't timed individually to the batch. */
   add(request: readonly ByteString[]): void {
     if (this.#requests.push(request) === MOST_CALLS) this.lap(this.#world.monotonicMs());
   }
 
-  /** To be called when a command begins or ends that is timed: the time until then was that of the others. */
+  /**
+   * Ends the current batch and starts a new one. Also called around an individually timed command, to exclude its time.
+   */
   lap(nowMs: number): void {
     const ms = nowMs - this.#sinceMs;
     if (ms >= this.longMs && this.#session !== undefined && this.#requests.length > 0)
@@ -60,7 +65,7 @@ export class ShortCalls {
     this.#restart(nowMs);
   }
 
-  /** To be called when a script turns out to take long: the time until then was its own. Returns when it began. */
+  /** Attributes the current batch's time to a script that turned out to be slow. Returns the batch's start time. */
   take(nowMs: number): number {
     const sinceMs = this.isOpen ? this.#sinceMs : nowMs;
     this.#restart(nowMs);

@@ -1,12 +1,12 @@
-/** Which requests are sure to be short, unless something unusual happens: they are not timed one by one. */
+/** Identifies requests that are normally fast, and so don't need to be timed individually. */
 import { type Command, FLAGS } from '../command/command.ts';
 
-/** A request of this many words takes some microseconds, even if something is done for each. */
+/** A request with this many arguments takes only microseconds, even if the command does work for each argument. */
 const SHORT = 64;
 
 /**
- * The most words of a short request where the command's flags do not tell. Its flag `fast` means that it never delays
- * others, but some have a count, or work for each subscriber; others lack it that only work for each of their words.
+ * Argument limits for commands whose `fast` flag is misleading. Some `fast` commands take a count, or do work for each
+ * subscriber. Others lack the flag, although their cost only depends on the number of arguments.
  */
 const MOST_WORDS: Readonly<Record<string, number>> = {
   lpop: 2,
@@ -34,7 +34,10 @@ const MOST_WORDS: Readonly<Record<string, number>> = {
   exec: Number.POSITIVE_INFINITY,
 };
 
-/** Up to how many words a request of this command is short. Scripts tell themselves when they take long. */
+/**
+ * Returns the most arguments with which a command counts as fast. Scripts always count, since they report their own
+ * slowness.
+ */
 export function wordsOfShort({ name, mask, complexity }: Command): number {
   if ((mask & FLAGS.skip_monitor) !== 0) return Number.POSITIVE_INFINITY;
   return MOST_WORDS[name] ?? ((mask & FLAGS.fast) !== 0 || /^(O\(1\))?$/.test(complexity) ? SHORT : 0);

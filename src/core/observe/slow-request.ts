@@ -1,6 +1,6 @@
 /**
- * Several short requests have taken long together, so one of them did. Which one cannot be known; most likely it is the
- * one with the largest value.
+ * Guesses which request was responsible when a batch of normally fast requests was slow. There is no way to know, so we
+ * pick the request with the largest value.
  */
 import { type ByteString, bytes } from '../../base/bytes.ts';
 import type { Database } from '../../keyspace/database.ts';
@@ -17,7 +17,7 @@ export interface SlowRequest {
   readonly ms: number;
 }
 
-/** The request that has most likely taken long; undefined when none of them belongs into the slow log. */
+/** Returns the request that was most likely slow, or undefined if all of them are exempt from the slow log. */
 export function slowestOf(
   { commands, stats }: { readonly commands: CommandTable; readonly stats: Stats },
   db: Database,
@@ -39,7 +39,7 @@ export function slowestOf(
   };
 }
 
-/** The size of its words, and of the value of its first key. */
+/** Returns the size of a request's arguments plus the value of its first key. */
 function sizeIn(db: Database, argv: readonly ByteString[]): number {
   const value = argv[1] === undefined ? undefined : db.peek(argv[1]);
   return argv.reduce((sum, { length }) => sum + length, value === undefined ? 0 : sizeOf(value));

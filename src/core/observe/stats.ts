@@ -1,13 +1,13 @@
 /**
- * Stats: the counters that INFO shows. Reading the clock costs as much as a GET, so only some calls of a command are
- * timed (observe/observer.ts says which): each stands for the untimed ones before it.
+ * Stats: the counters shown by INFO. Reading the clock costs as much as a GET, so only a sample of calls is timed (see
+ * observe/observer.ts). Each sample is also used as the estimate for the untimed calls before it.
  */
 import type { Command } from '../command/command.ts';
 import type { Config } from '../parameter/config.ts';
 import { ErrorCounts } from './error-counts.ts';
 import { Histogram } from './histogram.ts';
 
-/** The counters of which INFO also shows what happened in a second. */
+/** The counters for which INFO also shows a per-second rate. */
 const RATED = ['commandsProcessed', 'inputBytes', 'outputBytes', 'masterBytes', 'replicaBytes'] as const;
 type Rated = (typeof RATED)[number];
 
@@ -22,43 +22,46 @@ export class Stats {
   expiredKeys = 0;
   evictedKeys = 0;
   evictedClients = 0;
-  /** Since the last save, as INFO's rdb_changes_since_last_save. */
+  /** Changes since the last save (rdb_changes_since_last_save in INFO). */
   unsavedChanges = 0;
   inputBytes = 0;
   outputBytes = 0;
-  /** The part of these bytes that came from a master, and that went to replicas. */
+  /** The part of `inputBytes` received from a master, and the part of `outputBytes` sent to replicas. */
   masterBytes = 0;
   replicaBytes = 0;
   errorReplies = 0;
-  /** Commands of a master that have failed here. */
+  /** The number of commands from the master that failed on this replica. */
   unexpectedErrors = 0;
   totalBlocked = 0;
-  /** How many values of modules there have been: each has a number, which VINFO shows. */
+  /** The number of module values created so far. Used to give each one the ID that VINFO shows. */
   moduleValues = 0;
-  /** Synchronisations with replicas: with all data, with the missing ones, and how often those were gone. */
+  /** Replica synchronisations: full, partial, and partial ones refused because the backlog no longer had the data. */
   fullSyncs = 0;
   partialSyncs = 0;
   refusedPartialSyncs = 0;
-  /** How often something was read from a connection, and written to one. */
+  /** The number of reads from and writes to connections. */
   reads = 0;
   writes = 0;
-  /** The time that removing expired keys has taken. */
+  /** Total time spent on active expiration. */
   expiryMs = 0;
-  /** What happened in a second, refreshed by the cron. */
+  /** Per-second rates, refreshed by the cron. */
   rates = ofRated(() => 0);
   #counted = this.rates;
   #countedAtMs = 0;
   readonly hits = { found: 0, missed: 0 };
   readonly errorsByCode = new ErrorCounts();
-  /** Counters of each command, by its id. A call counts when it is over. */
+  /** Per-command counters, indexed by command ID. A call is counted when it finishes. */
   readonly calls: Float64Array;
   readonly failed: Float64Array;
   readonly rejected: Float64Array;
-  /** From which number of calls on the next one is timed. */
+  /** For each command, the call count at which the next timed sample is due. */
   readonly timedFrom: Float64Array;
-  /** A request of more words is timed, whatever their number. */
+  /** For each command, the argument count above which a request is always timed. */
   readonly shortWords: Float64Array;
-  /** How many calls a known or an estimated time, the sum of these times, and the last one that was measured, µs. */
+  /**
+   * For each command: the number of calls with a measured or estimated duration, their total in µs, and the last
+   * measurement.
+   */
   readonly #timedCalls: Float64Array;
   readonly #micros: Float64Array;
   readonly #lastMicros: Float64Array;
@@ -66,7 +69,7 @@ export class Stats {
 
   readonly #config: Config;
 
-  /** @param idCount how many ids the command table has given */
+  /** @param idCount the number of command IDs in the command table */
   constructor(idCount: number, config: Config) {
     this.#config = config;
     this.calls = new Float64Array(idCount);
@@ -79,20 +82,20 @@ export class Stats {
     this.#lastMicros = new Float64Array(idCount);
   }
 
-  /** A command has run. */
+  /** Counts a finished call. */
   count({ id }: Command): void {
     this.commandsProcessed++;
     this.calls[id] = (this.calls[id] as number) + 1;
   }
 
-  /** Whether a call of so many words is surely none that the observer wants to time. */
+  /** Fast check: true if the observer definitely won't time a call with this many arguments. */
   isUntimed({ id }: Command, words: number): boolean {
     return (
       (this.calls[id] as number) < (this.timedFrom[id] as number) && words <= (this.shortWords[id] as number)
     );
   }
 
-  /** Adds the time of the last call, µs, which stands for the untimed calls before it, too. */
+  /** Records a sampled duration in µs, and uses it as the estimate for the untimed calls since the previous sample. */
   addSample(command: Command, micros: number): void {
     const { id } = command;
     this.#lastMicros[id] = micros;
@@ -113,13 +116,13 @@ export class Stats {
     this.#histograms[id].add(Math.floor(micros) * 1000, calls);
   }
 
-  /** The time of all calls of a command, µs. */
+  /** Returns the estimated total duration of all calls to a command, in µs. */
   microsOf({ id }: Command): number {
     const untimed = Math.max(0, (this.calls[id] as number) - (this.#timedCalls[id] as number));
     return (this.#micros[id] as number) + untimed * (this.#lastMicros[id] as number);
   }
 
-  /** How long the calls of a command took; undefined when none was timed, or `latency-tracking` is off. */
+  /** Returns a command's latency histogram, or undefined if no call was timed or `latency-tracking` is off. */
   histogramOf(command: Command): Histogram | undefined {
     const { id } = command;
     const histogram = this.#histograms[id];
@@ -147,7 +150,7 @@ export class Stats {
     this.#countedAtMs = nowMs;
   }
 
-  /** CONFIG RESETSTAT. */
+  /** Implements CONFIG RESETSTAT. */
   reset(): void {
     this.commandsProcessed = 0;
     this.connectionsReceived = 0;

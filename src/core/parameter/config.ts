@@ -3,17 +3,17 @@
  * names, types and bounds for CONFIG GET and SET are in src/core/parameter.
  */
 
-/** `local` are clients on this machine. */
+/** The values of settings such as `enable-debug-command`. `local` allows only clients on this machine. */
 export type Allowance = 'yes' | 'no' | 'local';
 
-/** Every parameter with its default. Sizes in bytes, times as the name says. */
+/** Every parameter with its default value. Sizes are in bytes, and times use the same units as in redis.conf. */
 export class Config {
   'hash-max-listpack-entries' = 512;
   'hash-max-listpack-value' = 64;
   'list-max-listpack-size' = -2;
   'list-compress-depth' = 0;
   'set-max-intset-entries' = 512;
-  /** 0 where sets are no listpacks. */
+  /** 0 when imitating a version that has no listpack encoding for sets. */
   'set-max-listpack-entries' = 0;
   'set-max-listpack-value' = 64;
   'zset-max-listpack-entries' = 128;
@@ -26,7 +26,7 @@ export class Config {
   'busy-reply-threshold' = 5000;
   'notify-keyspace-events' = '';
   requirepass = '';
-  /** Whether new users may use all channels. */
+  /** The maximum number of entries in ACL LOG. */
   'acllog-max-len' = 128;
   'acl-pubsub-default': 'allchannels' | 'resetchannels' = 'resetchannels';
   'protected-mode' = true;
@@ -37,12 +37,12 @@ export class Config {
   port = 0;
   bind = '127.0.0.1';
   unixsocket = '';
-  /** Permissions in octal digits; 0 leaves them to the system. */
+  /** File permissions in octal digits. 0 uses the system default. */
   unixsocketperm = 0;
   databases = 16;
-  /** Who may use DEBUG. */
+  /** Which clients may use DEBUG. */
   'enable-debug-command': Allowance = 'yes';
-  /** Who may change `dbfilename`. */
+  /** Which clients may change protected settings such as `dbfilename`. */
   'enable-protected-configs': Allowance = 'no';
   hz = 10;
   maxmemory = 0;
@@ -55,14 +55,14 @@ export class Config {
   'lfu-decay-time' = 1;
   'client-output-buffer-limit' = 'normal 0 0 0 slave 268435456 67108864 60 pubsub 33554432 8388608 60';
   appendonly = false;
-  /** The folder of the log, below `dir`, and how its files begin. */
+  /** The AOF directory, relative to `dir`. `appendfilename` is the prefix of the files in it. */
   appenddirname = 'appendonlydir';
   appendfilename = 'appendonly.aof';
   appendfsync: 'always' | 'everysec' | 'no' = 'everysec';
   'auto-aof-rewrite-percentage' = 100;
   'auto-aof-rewrite-min-size' = 64 * 1024 * 1024;
   'aof-timestamp-enabled' = false;
-  /** Files that a rewrite of the log has replaced stay. */
+  /** Keeps the old files after an AOF rewrite. */
   'aof-disable-auto-gc' = false;
   'aof-load-truncated' = true;
   'aof-use-rdb-preamble' = true;
@@ -85,7 +85,7 @@ export class Config {
   replicaof = '';
   masterauth = '';
   masteruser = '';
-  /** The connection to a master has TLS, with these certificates and keys in PEM files. */
+  /** Whether to use TLS for the connection to the master. The `tls-*-file` settings are paths to PEM files. */
   'tls-replication' = false;
   'tls-port' = 0;
   'tls-ca-cert-file' = '';
@@ -102,17 +102,20 @@ export class Config {
   'replica-ignore-maxmemory' = true;
   'replica-read-only' = true;
   'replica-serve-stale-data' = true;
-  /** Whether a server ends when a command that its master or its log has fails here: `panic` means both. */
+  /**
+   * Whether to exit when a replicated command fails: `panic` for the master's and the AOF's, `panic-on-replicas` for
+   * the master's only.
+   */
   'propagation-error-behavior': 'ignore' | 'panic' | 'panic-on-replicas' = 'ignore';
   /** Whether the engine is a node of a cluster (src/cluster). */
   'cluster-enabled' = false;
   'cluster-node-timeout' = 15_000;
-  /** What a node tells others and clients of itself: empty or 0 for what it knows. */
+  /** The address that a node announces to other nodes and to clients. Empty or 0 means its actual address. */
   'cluster-announce-hostname' = '';
   'cluster-announce-ip' = '';
   'cluster-announce-port' = 0;
   'cluster-announce-bus-port' = 0;
-  /** What clients are sent to. */
+  /** The kind of address used when redirecting clients. */
   'cluster-preferred-endpoint-type': 'ip' | 'hostname' | 'unknown-endpoint' = 'ip';
   'cluster-require-full-coverage' = true;
   'cluster-allow-reads-when-down' = false;
@@ -122,15 +125,15 @@ export class Config {
   'cluster-replica-no-failover' = false;
   'cluster-replica-validity-factor' = 10;
   loglevel = 'notice';
-  /** Microseconds; negative: never. */
+  /** In microseconds. A negative value disables the slow log. */
   'slowlog-log-slower-than' = 10_000;
   'slowlog-max-len' = 128;
-  /** Bytes; negative: never. */
+  /** In bytes. A negative value disables the log. */
   'commandlog-request-larger-than' = 1024 * 1024;
   'commandlog-large-request-max-len' = 128;
   'commandlog-reply-larger-than' = 1024 * 1024;
   'commandlog-large-reply-max-len' = 128;
-  /** Milliseconds; 0: off. */
+  /** In milliseconds. 0 disables the latency monitor. */
   'latency-monitor-threshold' = 0;
   'tracking-table-max-keys' = 1_000_000;
   'latency-tracking' = true;

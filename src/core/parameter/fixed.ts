@@ -1,14 +1,14 @@
 /**
- * The parameters of redis-server 7.0 that have only one value here, because this engine lacks the feature that they
- * control. Setting one to that value is accepted, anything else is refused. When the feature is built, its parameter
- * moves to `Config`, with a row in supported.ts.
+ * Redis 7.0 parameters that are fixed to one value, because tidelock doesn't implement the feature they control.
+ * Setting that value is accepted, and any other is rejected. If the feature is implemented later, move its parameter to
+ * `Config` and add a row in supported.ts.
  */
 import { BOOLEAN, integer, oneOf, type Rule, TEXT } from './parameter-type.ts';
 
 /**
- * The rule, the only value, and what else holds. `immutable`: CONFIG SET refuses it whatever the value. `ignorable`:
- * nobody loses data or safety when another value is ignored, so a server that starts accepts one, and says in its log
- * that it has no effect.
+ * A parameter's validation rule, its only value, and optional marks. `immutable`: CONFIG SET rejects it regardless of
+ * the value. `ignorable`: ignoring another value risks neither data nor security, so the server accepts one at startup
+ * and logs that it has no effect.
  */
 export type FixedParameter = readonly [
   rule: Rule,

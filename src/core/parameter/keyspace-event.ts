@@ -1,9 +1,9 @@
 /**
- * Keyspace events: which classes `notify-keyspace-events` asks for, and the two channels of each event.
+ * Keyspace notifications: parses and formats `notify-keyspace-events`, and builds the keyspace and keyevent messages.
  */
 import { type ByteString, bytes } from '../../base/bytes.ts';
 
-/** The class letters of the configuration, one bit each. */
+/** The bit flag for each letter in `notify-keyspace-events`. */
 export const EVENT_CLASS = {
   K: 1,
   E: 2,
@@ -23,12 +23,12 @@ export const EVENT_CLASS = {
 export type EventClass = Exclude<keyof typeof EVENT_CLASS, 'K' | 'E'>;
 
 const ALL = 'g$lshzxetd';
-/** The order in which CONFIG GET writes the letters back. */
+/** The classes that `A` stands for, in the order in which CONFIG GET lists them. */
 const WRITTEN = ['g', '$', 'l', 's', 'h', 'z', 'x', 'e', 't', 'd'] as const;
-/** Written after those; where `A` stands for all of them, the server leaves `n` out. */
+/** The letters listed after WRITTEN. As in Redis, `n` is omitted when the output contains `A`. */
 const WRITTEN_APART = ['K', 'E', 'm'] as const;
 
-/** Bits of a configuration such as `KEA`; undefined when a letter is unknown. */
+/** Parses a setting such as `KEA` into a bit mask. Returns undefined if it contains an unknown letter. */
 export function parseEventClasses(text: string): number | undefined {
   let mask = 0;
   for (const letter of text) {
@@ -39,7 +39,7 @@ export function parseEventClasses(text: string): number | undefined {
   return mask;
 }
 
-/** The letters of a mask in the server's own order. */
+/** Formats a bit mask as letters, in the same order as Redis. */
 export function formatEventClasses(mask: number): string {
   const has = (letter: keyof typeof EVENT_CLASS): boolean => (mask & EVENT_CLASS[letter]) !== 0;
   const all = WRITTEN.every(has);
@@ -48,7 +48,9 @@ export function formatEventClasses(mask: number): string {
   return text;
 }
 
-/** Channel and message of each form of an event that the mask asks for. */
+/**
+ * Returns the (channel, message) pairs for an event: the keyspace form if K is set, and the keyevent form if E is set.
+ */
 export function eventMessages(
   mask: number,
   db: number,

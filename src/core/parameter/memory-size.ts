@@ -1,4 +1,4 @@
-/** Sizes of memory as parameters have them: `100mb`, `1GB`, `4096`. */
+/** Parses memory sizes in configuration values, such as `100mb`, `1GB` or `4096`. */
 
 const UNITS: Readonly<Record<string, number>> = {
   '': 1,
@@ -11,7 +11,7 @@ const UNITS: Readonly<Record<string, number>> = {
   gb: 1024 ** 3,
 };
 
-/** Reads a size; undefined when the text is none. Text without digits is zero, as in the server. */
+/** Returns the size in bytes, or undefined if it is invalid. As in Redis, a value without digits is zero. */
 export function parseMemory(text: string): number | undefined {
   const match = /^(\d{0,15})([a-z]*)$/i.exec(text);
   const unit = UNITS[(match?.[2] ?? '').toLowerCase()];

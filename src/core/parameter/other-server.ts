@@ -1,12 +1,12 @@
 /**
- * The settings that configuration files of other servers have and redis-server 7.0 lacks: of Redis 7.2 to 8.10, of Valkey
- * up to 9, and of versions before 7.0. Only whoever starts a server knows them; for CONFIG they do not exist.
+ * Settings that Redis 7.0 lacks, but that appear in configuration files for Redis 7.2 to 8.10, Valkey up to 9, and
+ * Redis before 7.0. They are recognised at startup, but not by CONFIG GET or SET on the default engine.
  */
 import type { FixedParameter } from './fixed.ts';
 import { findParameter, fixedParameter, type Parameter, parameterNames } from './parameter.ts';
 import { BOOLEAN, INT_MAX, integer, memory, oneOf, TEXT } from './parameter-type.ts';
 
-/** Other names for parameters of 7.0. */
+/** Newer aliases for Redis 7.0 parameters. */
 const NAMES: Readonly<Record<string, string>> = {
   'aof-rewrite-cpulist': 'aof_rewrite_cpulist',
   'bgsave-cpulist': 'bgsave_cpulist',
@@ -22,8 +22,8 @@ const COUNT = integer(0);
 const PORT = integer(0, '65535');
 
 /**
- * Settings without an effect here, each with its default, which needs no mention in the log. One that is not ignorable
- * would decide who may do what, or which data there are.
+ * Settings that have no effect in tidelock, with their defaults. Using the default isn't logged. Settings without the
+ * `ignorable` mark would affect access control or the stored data, so other values are rejected.
  */
 const SETTINGS: Readonly<Record<string, FixedParameter>> = {
   'active-defrag-cycle-us': [integer(0, '100000'), '500', 'ignorable'],
@@ -62,7 +62,7 @@ const SETTINGS: Readonly<Record<string, FixedParameter>> = {
   'hash-rdb-load-max-template-entries': [COUNT, '0', 'ignorable'],
   'hash-rdb-load-min-template-entries': [COUNT, '0', 'ignorable'],
   'hash-rdb-load-template-disassembly-threshold': [COUNT, '0', 'ignorable'],
-  // The default of Valkey is yes. The log here has names of clients and users, so that is worth a mention.
+  // Valkey defaults to yes, but our log contains client and user names, so we warn when this is enabled.
   'hide-user-data-from-log': [BOOLEAN, 'no', 'ignorable'],
   'import-mode': [BOOLEAN, 'no'],
   'key-memory-histograms': [BOOLEAN, 'no', 'ignorable'],
@@ -107,7 +107,7 @@ const PARAMETERS: ReadonlyMap<string, Parameter> = new Map([
   ...Object.entries(SETTINGS).map(([name, row]) => [name, fixedParameter(name, row)] as const),
 ]);
 
-/** The parameter that a line of a configuration file sets, whichever server the file was written for. */
+/** Looks up a setting from a configuration file, whichever server the file was written for. */
 export function findSetting(name: string): Parameter | undefined {
   return findParameter(name) ?? PARAMETERS.get(name.toLowerCase());
 }

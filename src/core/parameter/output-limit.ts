@@ -1,14 +1,14 @@
 /**
- * Output limits: how much output may wait for a client that does not read it, for each class of clients
- * (`client-output-buffer-limit`). A client with more is disconnected.
+ * Implements `client-output-buffer-limit`: how much unread output may accumulate for each class of client before the
+ * client is disconnected.
  */
 import type { World } from '../../base/world.ts';
 import { parseMemory } from './memory-size.ts';
 
 export interface OutputLimit {
-  /** More than this ends the connection at once; 0 for no limit. */
+  /** Exceeding this disconnects the client immediately. 0 means no limit. */
   readonly hardBytes: number;
-  /** More than this ends it after `softSeconds`; 0 for no limit. */
+  /** Exceeding this for `softSeconds` disconnects the client. 0 means no limit. */
   readonly softBytes: number;
   readonly softSeconds: number;
 }
@@ -16,7 +16,7 @@ export interface OutputLimit {
 export type LimitedClass = 'normal' | 'slave' | 'pubsub';
 export type OutputLimits = Readonly<Record<LimitedClass, OutputLimit>>;
 
-/** The limits that the parameter of this text names; for classes that it leaves out, those of `present`. */
+/** Parses a value of `client-output-buffer-limit`. Classes that it doesn't mention keep their limits from `present`. */
 export function parseOutputLimits(text: string, present: OutputLimits): OutputLimits | { problem: string } {
   const words = text.split(' ').filter((word) => word !== '');
   if (words.length % 4 !== 0) return { problem: 'Wrong number of arguments in buffer limit configuration.' };
@@ -35,7 +35,7 @@ export function parseOutputLimits(text: string, present: OutputLimits): OutputLi
   return limits;
 }
 
-/** The text that CONFIG GET gives. */
+/** Formats the limits for CONFIG GET. */
 export function formatOutputLimits(limits: OutputLimits): string {
   return (['normal', 'slave', 'pubsub'] as const)
     .map((name) => {
@@ -55,11 +55,14 @@ const UNLIMITED: OutputLimit = { hardBytes: 0, softBytes: 0, softSeconds: 0 };
 
 export const NO_OUTPUT_LIMITS: OutputLimits = { normal: UNLIMITED, slave: UNLIMITED, pubsub: UNLIMITED };
 
-/** Watches the output of one client: notices when there has been too much for too long. */
+/** Checks one client's output buffer against its limits, and tracks how long it has exceeded the soft limit. */
 export class OutputWatch {
   #softSinceMs: number | undefined;
 
-  /** How long a client may keep this much output unread: 0 when it is to be disconnected, undefined for ever. */
+  /**
+   * Returns how much longer the client may leave this much output unread: 0 to disconnect now, or undefined for no
+   * limit.
+   */
   waitMs(
     unreadBytes: number,
     { hardBytes, softBytes, softSeconds }: OutputLimit,

@@ -1,6 +1,7 @@
 /**
- * The parameters that CONFIG GET and SET have, according to the server that the engine behaves like: those of 7.0, and what
- * newer versions have added and removed. The engine follows few of the new ones; others have only their default.
+ * The parameters available to CONFIG GET and SET for the server being imitated: those of Redis 7.0, adjusted for what
+ * newer versions added and removed. Only a few of the new parameters have an effect; the rest are fixed to their
+ * defaults.
  */
 import type { Behaviour } from '../../compat/compat.ts';
 import { isSince, NEVER, type Release, releaseOf, type Since } from '../../compat/release.ts';
@@ -31,7 +32,7 @@ const REMOVED: readonly (readonly [since: Since, names: string])[] = [
   [[NEVER, '9.0'], 'sanitize-dump-payload'],
 ];
 
-/** Rules that have changed. */
+/** Parameters whose valid values changed in newer versions. */
 const RULES: readonly (readonly [since: Since, name: string, rule: Rule, change?: Parameter['change']])[] = [
   [['7.4', '8.0'], 'loglevel', oneOf(...LOG_LEVELS, 'nothing')],
   [[NEVER, '9.0'], 'log-format', oneOf('legacy', 'logfmt', 'json')],
@@ -42,13 +43,13 @@ const RULES: readonly (readonly [since: Since, name: string, rule: Rule, change?
   [[NEVER, '9.0'], 'shutdown-on-sigterm', shutdownWords('safe', 'failover')],
 ];
 
-/** Only values that Valkey has changed, of parameters that have no other one here. */
+/** Fixed parameters whose default is different in Valkey. */
 const VALKEY_VALUES: Readonly<Record<string, string>> = {
   'hide-user-data-from-log': 'yes',
   'syslog-ident': 'valkey',
 };
 
-/** New parameters that this engine follows. */
+/** New parameters that tidelock implements. */
 const FOLLOWED: Readonly<Record<string, Rule>> = {
   'commandlog-large-reply-max-len': integer(),
   'commandlog-large-request-max-len': integer(),
@@ -63,7 +64,7 @@ function findAdded(name: string): Parameter | undefined {
   return rule === undefined ? findSetting(name) : { name, rule, change: 'always' };
 }
 
-/** The parameter behind a name or an alias, in any case. */
+/** Looks up a parameter of the imitated server by name or alias, ignoring case. */
 export function findParameterOf(
   { compat }: { readonly compat: Behaviour },
   name: string,

@@ -1,4 +1,4 @@
-/** Rules: how the value of each type of parameter is read and written, and redis-server's message for a wrong one. */
+/** Rules for parsing and validating each type of configuration value, with the same error messages as Redis. */
 
 import { parseEventClasses } from './keyspace-event.ts';
 import { parseMemory } from './memory-size.ts';
@@ -24,7 +24,7 @@ export type Rule =
         | 'output limits';
     };
 
-/** A value read from text, or why the text is not one. */
+/** A parsed value, or the reason why parsing failed. */
 export type Parsed = { readonly value: Value } | { readonly problem: string };
 
 const LONG_MAX = '9223372036854775807';
@@ -60,7 +60,7 @@ export function parseValue(rule: Rule, text: string): Parsed {
         "argument couldn't be parsed into an integer",
       );
     case 'octal':
-      // The digits are kept as they are.
+      // The octal digits are stored as if they were decimal: 700 stays 700.
       return checkNumber(
         rule,
         /^[0-7]{1,5}$/.test(text) ? Number(text) : undefined,
@@ -149,7 +149,10 @@ function parsePercentiles(text: string): Parsed {
   return { value: values.map((value) => String(Number(value.toFixed(6)))).join(' ') };
 }
 
-/** `default`, or several words, which are written in this order. */
+/**
+ * The rule for `shutdown-on-sigint` and `shutdown-on-sigterm`: `default`, or several flags, which are output in this
+ * order.
+ */
 export function shutdownWords(...further: readonly string[]): Rule {
   return { kind: 'shutdown', words: ['default', 'save', 'nosave', 'now', 'force', ...further] };
 }

@@ -1,6 +1,6 @@
 /**
- * Parameters by name, for CONFIG GET and SET, the command line and the configuration file. Every parameter of
- * redis-server 7.0 is known; a value is accepted only if it takes effect or is the one that the parameter has.
+ * Looks up, validates and applies parameters for CONFIG GET and SET, the command line and the configuration file. All
+ * Redis 7.0 parameters are known, but a value is only accepted if it takes effect or equals the current value.
  */
 
 import type { Config } from './config.ts';
@@ -15,15 +15,15 @@ export interface Parameter {
   readonly rule: Rule;
   readonly change: SupportedParameter['change'] | 'always';
   readonly isProtected?: boolean;
-  /** Its only value, for a parameter that is no field of Config. */
+  /** The only allowed value, for a parameter that isn't a field of Config. */
   readonly fixedValue?: string;
-  /** A server that starts accepts other values as well, although they have no effect. */
+  /** Whether other values are accepted at startup, even though they have no effect. */
   readonly isIgnorable?: boolean;
-  /** Its default as text, for a parameter that is a field of Config only where it was set. */
+  /** The default value as a string, for a parameter that is only added to Config once it has been set. */
   readonly initial?: string;
 }
 
-/** Names from earlier versions that the server still answers to. */
+/** Old parameter names that Redis still accepts. */
 const ALIASES: Readonly<Record<string, string>> = {
   'cluster-slave-no-failover': 'cluster-replica-no-failover',
   'cluster-slave-validity-factor': 'cluster-replica-validity-factor',
@@ -63,7 +63,7 @@ export function fixedParameter(name: string, [rule, fixedValue, ...marks]: Fixed
   return { name, rule, change, fixedValue, isIgnorable: marks.includes('ignorable') };
 }
 
-/** Parameters that CONFIG GET shows only to those who ask for them by name. */
+/** Parameters that CONFIG GET only returns when asked for by exact name, not by pattern. */
 const HIDDEN: ReadonlySet<string> = new Set([
   'key-load-delay',
   'loading-process-events-interval-bytes',
@@ -74,17 +74,17 @@ const HIDDEN: ReadonlySet<string> = new Set([
 
 const SHOWN: readonly string[] = [...PARAMETERS.keys()].filter((name) => !HIDDEN.has(name));
 
-/** Every name that CONFIG GET finds by a pattern, aliases included. */
+/** Returns all names that a CONFIG GET pattern can match, including aliases. */
 export function parameterNames(): readonly string[] {
   return SHOWN;
 }
 
-/** The parameter behind a name or an alias, in any case. */
+/** Looks up a parameter by name or alias, ignoring case. */
 export function findParameter(name: string): Parameter | undefined {
   return PARAMETERS.get(name.toLowerCase());
 }
 
-/** The value as CONFIG GET writes it. */
+/** Formats a parameter's current value for CONFIG GET. */
 export function formatParameter(config: Config, { name, rule, fixedValue, initial }: Parameter): string {
   if (fixedValue !== undefined) return fixedValue;
   const value = (config as unknown as Readonly<Record<string, Value>>)[name] ?? initial ?? '';
@@ -93,7 +93,7 @@ export function formatParameter(config: Config, { name, rule, fixedValue, initia
     : formatValue(value);
 }
 
-/** The value that it has, for `applyParameter`. */
+/** Returns a parameter's current value, in the form that `applyParameter` takes. */
 export function presentValue(config: Config, parameter: Parameter): Value {
   const parsed = parseValue(parameter.rule, formatParameter(config, parameter));
   return 'value' in parsed ? parsed.value : '';
@@ -103,7 +103,7 @@ function formatValue(value: Value): string {
   return typeof value === 'boolean' ? (value ? 'yes' : 'no') : String(value);
 }
 
-/** Why a client cannot set a parameter at all, whatever the value; undefined when it can. */
+/** Returns why a client can't set this parameter to any value, or undefined if it can. */
 export function lockOf(
   { change, isProtected = false }: Parameter,
   mayChangeProtected: boolean,
@@ -112,7 +112,7 @@ export function lockOf(
   return isProtected && !mayChangeProtected ? "can't set protected config" : undefined;
 }
 
-/** Reads a value for a parameter of a running server, or of one that is about to start. */
+/** Parses a value, and checks that the parameter may be set to it, either at startup (`atStart`) or at runtime. */
 export function readParameter(
   config: Config,
   parameter: Parameter,
@@ -133,7 +133,7 @@ export function readParameter(
   };
 }
 
-/** Whether a server that starts accepts this value, and does not follow it. */
+/** Whether this value is accepted at startup but has no effect. */
 export function isIgnored({ rule, fixedValue, isIgnorable }: Parameter, text: string): boolean {
   const parsed = parseValue(rule, text);
   return isIgnorable === true && 'value' in parsed && formatValue(parsed.value) !== fixedValue;
@@ -141,10 +141,10 @@ export function isIgnored({ rule, fixedValue, isIgnorable }: Parameter, text: st
 
 const LEAST_BACKLOG_BYTES = 16 * 1024;
 
-/** Parameters that limit memory. */
+/** The parameters that MemoryLimits depends on. */
 const FOLLOWED = /^(maxmemory|maxmemory-policy|maxmemory-clients|client-output-buffer-limit)$/;
 
-/** Parts that derive something from parameters. */
+/** The parts of the engine that must be notified when a parameter changes. */
 export interface ConfiguredEngine {
   readonly config: Config;
   readonly keyspace: { eventMask: number };
@@ -159,7 +159,7 @@ export interface ConfiguredEngine {
   };
 }
 
-/** Puts a value into effect. */
+/** Stores a parameter's new value, and notifies the parts of the engine that depend on it. */
 export function applyParameter(
   engine: ConfiguredEngine,
   { name, fixedValue }: Parameter,
@@ -179,7 +179,7 @@ export function applyParameter(
   engine.keyspace.eventMask = (mask & (EVENT_CLASS.K | EVENT_CLASS.E)) === 0 ? 0 : mask;
 }
 
-/** A few values outside their bounds are corrected, not refused, as in the server. */
+/** As in Redis, a few parameters clamp out-of-range values instead of rejecting them. */
 function corrected(name: string, value: Value): Value {
   if (name === 'hz') return Math.min(500, Math.max(1, Number(value)));
   return name === 'repl-backlog-size' ? Math.max(LEAST_BACKLOG_BYTES, Number(value)) : value;

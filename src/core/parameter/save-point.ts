@@ -1,6 +1,6 @@
-/** Save points: `save 3600 1` asks for a snapshot when 3600 seconds have passed and there is at least one change. */
+/** Save points: `save 3600 1` takes a snapshot once 3600 seconds have passed and at least one change was made. */
 
-/** The server's default for `save`. */
+/** Redis's default value for `save`. */
 export const DEFAULT_SAVE = '3600 1 300 100 60 10000';
 
 export interface SavePoint {
@@ -8,7 +8,7 @@ export interface SavePoint {
   readonly changes: number;
 }
 
-/** Reads pairs of seconds and changes; `''` has none. Undefined when the text is not such a list. */
+/** Parses pairs of seconds and changes. An empty string means no save points. Returns undefined for invalid input. */
 export function parseSavePoints(text: string): readonly SavePoint[] | undefined {
   const words = text.split(' ').filter((word) => word !== '');
   if (words.length % 2 !== 0) return undefined;
@@ -22,7 +22,7 @@ export function parseSavePoints(text: string): readonly SavePoint[] | undefined 
   return points;
 }
 
-/** When a snapshot is due after so many changes since the last one, ms since the epoch; undefined for never. */
+/** Returns the Unix time in ms at which the next snapshot is due, or undefined if no save point has enough changes. */
 export function dueMs(
   points: readonly SavePoint[],
   since: { readonly lastSaveMs: number; readonly unsavedChanges: number },

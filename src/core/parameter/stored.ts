@@ -1,6 +1,6 @@
 /**
- * The parameters that an engine only keeps and reports. Either they tell redis-server how to go about its work, which
- * clients cannot see, or whoever starts a server has read them (src/cli/serve).
+ * Parameters that the engine stores and reports, but doesn't act on. They either tune Redis internals that clients
+ * can't observe, or are handled by the code that starts the server (src/cli/serve).
  */
 
 import {
@@ -15,13 +15,16 @@ import {
 } from './parameter-type.ts';
 import type { SupportedParameter } from './supported.ts';
 
-/** The rule, the default as text, and when it can be changed, if not at any time. */
+/** The validation rule, the default as a string, and any restriction on when it can be changed. */
 type StoredParameter = readonly [rule: Rule, initial: string, change?: SupportedParameter['change']];
 
 const PORT = integer(0, '65535');
 const CPUS: StoredParameter = [TEXT, '', 'immutable'];
 const FILE: StoredParameter = [TEXT, '', 'immutable'];
-/** The next connection to a master takes them as they are; the server's own port, as they were when it was opened. */
+/**
+ * TLS settings. Each new connection to a master uses the current values; the listening port uses those from when it
+ * opened.
+ */
 const TLS_TEXT: StoredParameter = [TEXT, ''];
 
 export const STORED: Readonly<Record<string, StoredParameter>> = {
@@ -44,7 +47,7 @@ export const STORED: Readonly<Record<string, StoredParameter>> = {
   'crash-memcheck-enabled': [BOOLEAN, 'yes'],
   'disable-thp': [BOOLEAN, 'yes', 'immutable'],
   'ignore-warnings': [TEXT, ''],
-  // For tests of the server's own: here, keys are saved and loaded without a delay.
+  // Used by Redis's own tests. tidelock always saves and loads keys without a delay.
   'key-load-delay': [integer(-2147483648, INT_MAX), '0'],
   'rdb-key-save-delay': [integer(-2147483648, INT_MAX), '0'],
   'loading-process-events-interval-bytes': [integer(1024, INT_MAX), '2097152'],
@@ -56,14 +59,14 @@ export const STORED: Readonly<Record<string, StoredParameter>> = {
   'oom-score-adj': [oneOf('no', 'yes', 'relative', 'absolute'), 'no'],
   'oom-score-adj-values': [TEXT, '0 200 800'],
   'proc-title-template': [TEXT, '{title} {listen-addr} {server-mode}'],
-  // The writes of a master go on where the disk fails.
+  // tidelock always keeps applying a master's writes when the disk fails.
   'replica-ignore-disk-write-errors': [BOOLEAN, 'no'],
-  // Nothing is ever written to a file for a replica, and every payload is checked.
+  // tidelock never writes temporary files for replication, and always validates RESTORE payloads.
   'rdb-del-sync-files': [BOOLEAN, 'no'],
   'sanitize-dump-payload': [oneOf('no', 'yes', 'clients'), 'no'],
   'rdb-save-incremental-fsync': [BOOLEAN, 'yes'],
   'set-proc-title': [BOOLEAN, 'yes', 'immutable'],
-  // Whoever starts the server has read these.
+  // These are handled by the code that starts the server.
   aclfile: FILE,
   daemonize: [BOOLEAN, 'no', 'immutable'],
   logfile: FILE,

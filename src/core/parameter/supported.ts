@@ -1,5 +1,6 @@
 /**
- * The parameters that have an effect here: one row for each field of `Config`, with redis-server's types and bounds.
+ * The parameters that tidelock implements: one row for each field of `Config`, with the same types and bounds as in
+ * Redis.
  */
 import type { Config } from './config.ts';
 import { BOOLEAN, fileName, INT_MAX, integer, memory, oneOf, type Rule, TEXT } from './parameter-type.ts';
@@ -7,11 +8,11 @@ import { BOOLEAN, fileName, INT_MAX, integer, memory, oneOf, type Rule, TEXT } f
 export interface SupportedParameter {
   readonly rule: Rule;
   /**
-   * When it can be changed, if not at any time. `start`: at the start; later, CONFIG SET is accepted only for the
-   * value that it has, unlike in redis-server. `never`: only the value that it has is accepted, at the start as well.
+   * Restricts when the parameter can be changed. `start`: only at startup; unlike in Redis, CONFIG SET then accepts
+   * only the current value. `never`: only the current value is accepted, even at startup.
    */
   readonly change?: 'immutable' | 'start' | 'never';
-  /** Only clients whom `enable-protected-configs` allows it may change it. */
+  /** Whether only the clients allowed by `enable-protected-configs` may change it. */
   readonly isProtected?: boolean;
 }
 
@@ -29,7 +30,7 @@ const POLICIES = [
 ] as const;
 const MIB = 1024 * 1024;
 
-/** Parameters that 7.0 lacks. */
+/** Parameters that don't exist in Redis 7.0. */
 type Newer = `set-max-listpack-${string}` | `commandlog-${string}`;
 
 export const SUPPORTED: Readonly<Record<Exclude<keyof Config, Newer>, SupportedParameter>> = {
@@ -91,10 +92,10 @@ export const SUPPORTED: Readonly<Record<Exclude<keyof Config, Newer>, SupportedP
   'lfu-log-factor': { rule: integer(0, INT_MAX) },
   'lfu-decay-time': { rule: integer(0, INT_MAX) },
   'client-output-buffer-limit': { rule: { kind: 'output limits' } },
-  // The garbage collector frees memory either way. What differs is the effect: UNLINK in the place of DEL.
+  // The garbage collector frees the memory either way. These only decide whether UNLINK or DEL is propagated.
   'lazyfree-lazy-eviction': { rule: BOOLEAN },
   'lazyfree-lazy-expire': { rule: BOOLEAN },
-  // In memory there is nothing to write a log beside: persistence refuses it then.
+  // An in-memory engine has no directory for an AOF, so the persistence layer rejects this setting there.
   appendonly: { rule: BOOLEAN },
   appenddirname: { rule: fileName('appenddirname'), change: 'immutable' },
   appendfilename: { rule: fileName('appendfilename'), change: 'immutable' },
@@ -147,7 +148,8 @@ export const SUPPORTED: Readonly<Record<Exclude<keyof Config, Newer>, SupportedP
   'lazyfree-lazy-server-del': { rule: BOOLEAN },
   'lazyfree-lazy-user-del': { rule: BOOLEAN },
   'lazyfree-lazy-user-flush': { rule: BOOLEAN },
-  // A replica gets all data at once, never by way of a file, and its own data stay until the new ones are there.
+  // A replica always receives the full dataset directly, without a file, and keeps its old data until the new data has
+  // loaded.
   'repl-disable-tcp-nodelay': { rule: BOOLEAN },
   'repl-diskless-load': { rule: oneOf('disabled', 'on-empty-db', 'swapdb') },
   'repl-diskless-sync': { rule: BOOLEAN },

@@ -1,4 +1,4 @@
-/** The parameters whose defaults depend on the version. Config has those of Redis 7.0. */
+/** Parameter defaults that depend on the imitated version. Config itself has the defaults of Redis 7.0. */
 
 import type { Differences } from '../../compat/difference.ts';
 import type { Config } from './config.ts';

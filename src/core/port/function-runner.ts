@@ -1,6 +1,4 @@
-/**
- * FunctionRunner: what FUNCTION and FCALL need of the Lua side. A part of ScriptRunner.
- */
+/** FunctionRunner: the interface through which FUNCTION and FCALL use the Lua runtime. It is part of ScriptRunner. */
 import type { ByteString } from '../../base/bytes.ts';
 import type { ScriptWords } from '../../base/script-call.ts';
 import type { Outcome } from '../command/outcome.ts';
@@ -12,18 +10,18 @@ export interface FunctionRunner {
   usage(): { readonly count: number; readonly libraries: number; readonly bytes: number };
   /** True when FCALL would find a function of this name. */
   has(name: ByteString): boolean;
-  /** FCALL and FCALL_RO of a function that exists. */
+  /** Implements FCALL and FCALL_RO. The function must exist. */
   call(name: ByteString, words: ScriptWords, mode: ScriptMode): Outcome;
-  /** Loads a library and returns its name. @throws ErrorReply; then nothing has changed */
+  /** Loads a library and returns its name. @throws ErrorReply, in which case nothing has changed */
   load(source: ByteString, options: { readonly replace: boolean }): ByteString;
-  /** Removes a library; false if there is none of that name. */
+  /** Removes a library. Returns false if it doesn't exist. */
   delete(name: ByteString): boolean;
   flush(): void;
-  /** Every library, as RESTORE takes it. */
+  /** Serialises all libraries for FUNCTION DUMP. */
   dump(): ByteString;
-  /** Loads what `dump` returned, here or in another engine. @throws ErrorReply; then nothing has changed */
+  /** Loads a payload returned by `dump` on any engine. @throws ErrorReply, in which case nothing has changed */
   restore(payload: ByteString, policy: 'append' | 'replace' | 'flush'): void;
-  /** Replaces all libraries by those of another engine. */
+  /** Replaces all libraries with those of another engine. */
   copyFrom(other: FunctionRunner): void;
 }
 
@@ -36,11 +34,11 @@ export interface LibraryInfo {
 export interface FunctionInfo {
   readonly name: ByteString;
   readonly description: ByteString | undefined;
-  /** The flags it declared. */
+  /** The flags that the function was registered with. */
   readonly flags: ReadonlySet<string>;
 }
 
-/** The function that FCALL finds by this name, and the source of its library. */
+/** Looks up a function by name, like FCALL, and returns its flags and its library's source. */
 export function functionNamed(
   runner: FunctionRunner | undefined,
   name: ByteString,
@@ -55,10 +53,13 @@ export function functionNamed(
 
 export interface ScriptMode {
   readonly readonly: boolean;
-  /** The script has declared that it may write when memory is short (flag allow-oom). */
+  /** Whether the script has the allow-oom flag, which lets it write when memory is full. */
   readonly allowsOom?: boolean;
-  /** In a cluster, all its keys must be in one slot: it has declared flags, and allow-cross-slot-keys is not one. */
+  /**
+   * Whether, in a cluster, all keys must share a slot. True if the script declares flags, but not
+   * allow-cross-slot-keys.
+   */
   readonly staysInSlot?: boolean;
-  /** The only keys that it may use, if it has Upstash's flag allow-key-locking. */
+  /** The only keys that the script may access, if it has Upstash's allow-key-locking flag. */
   readonly lockedKeys?: readonly ByteString[];
 }

@@ -1,12 +1,15 @@
-/** What INFO replication says of the history of an engine, also of one that never had a replica, nor a master. */
+/**
+ * The replication ID, offset and backlog fields of INFO replication, also for an engine that has never used
+ * replication.
+ */
 import type { Identity } from '../observe/identity.ts';
 import type { Config } from '../parameter/config.ts';
 import type { ReplicationFacts } from './replication.ts';
 
-/** Stands where a history has no second id. */
+/** The value of `master_replid2` when there is no previous replication ID. */
 export const NO_ID = '0'.repeat(40);
 
-/** The state of a history (src/replication/stream/history.ts). */
+/** The state of a replication history (src/replication/stream/history.ts). */
 interface HistoryState {
   readonly id: string;
   readonly secondId: string;

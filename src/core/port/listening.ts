@@ -1,15 +1,15 @@
-/** The TCP ports of an engine's server, for CONFIG SET, which moves them while clients are connected. */
+/** The TCP ports that an engine's server listens on. CONFIG SET can change them while clients are connected. */
 
-/** The parameters with their numbers: without and with TLS. */
+/** The parameters for the plain port and the TLS port. */
 export type PortName = 'port' | 'tls-port';
 
 /**
- * Listens on this port instead, or on none for 0, at these addresses; connections live on. Resolves to what CONFIG SET says
- * if that fails: then the server listens as before, and its log has the reason.
+ * Switches to listening on `port` at `hosts`, or stops listening if `port` is 0. Existing connections stay open. On
+ * failure, the server keeps its old port, logs the reason, and resolves to the error message for CONFIG SET.
  */
 export type MovePort = (port: number, hosts: readonly string[]) => Promise<string | undefined>;
 
-/** Those that can move. */
+/** The ports that can be changed at runtime. */
 export type Listening = Partial<Record<PortName, MovePort>>;
 
 export const CANNOT_LISTEN = 'Unable to listen on this port. Check server logs.';

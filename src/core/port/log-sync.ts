@@ -1,21 +1,27 @@
-/** LogSync: what the append-only log and the servers around an engine know of each other, to wait for the disk together. */
+/**
+ * LogSync: state shared between the AOF and an engine's network servers, so that they can batch writes and fsyncs
+ * (group commit).
+ */
 
 import type { ErrorReply } from '../../base/reply.ts';
 
-/** How much a log has taken, in bytes over all of its files. */
+/** How much has been appended to the AOF, in bytes, across all of its files. */
 export interface LogProgress {
   readonly takenBytes: number;
-  /** So much of that is on the disk; -1 until the log has a base. */
+  /** How many of those bytes have been fsynced. -1 until the AOF has a base file. */
   readonly syncedBytes: number;
 }
 
 export class LogSync {
-  /** Writes what replies confirm into the log, before they leave; undefined while all is written. Returns what prevents it. */
+  /**
+   * Flushes the AOF before replies are sent, and returns an error if that fails. Undefined while there is nothing to
+   * flush.
+   */
   beforeReplies: (() => ErrorReply | undefined) | undefined;
-  /** How long the last sync took, for which replies had to wait (`appendfsync always`); otherwise 0. */
+  /** The duration of the last fsync if replies had to wait for it (`appendfsync always`), otherwise 0. */
   lastMs = 0;
-  /** How many servers have replies that leave at the end of their turn, and will have the log written then. */
+  /** The number of servers that will send replies, and therefore flush the AOF, at the end of this event loop turn. */
   turnsWithReplies = 0;
-  /** Undefined while there is no log. */
+  /** Returns undefined while the AOF is disabled. */
   progress: () => LogProgress | undefined = () => undefined;
 }

@@ -1,6 +1,6 @@
 /**
- * Membership: what an engine needs of the cluster that it is a node of (src/cluster). An engine that is no node has
- * none, and nothing here is called for it.
+ * Membership: the interface through which a cluster node's engine uses the cluster (src/cluster). An engine outside
+ * cluster mode has no Membership.
  */
 import type { ByteString } from '../../base/bytes.ts';
 import type { ErrorReply } from '../../base/reply.ts';
@@ -13,17 +13,17 @@ import type { Outcome } from '../command/outcome.ts';
 export interface ScriptRequest {
   readonly command: Command;
   readonly argv: readonly ByteString[];
-  /** All keys that the script uses must be in one slot. */
+  /** Whether all keys that the script accesses must be in the same slot. */
   readonly staysInSlot: boolean;
 }
 
-/** The keys of a node by their slots. */
+/** An index of a node's keys by hash slot. */
 export interface SlotIndex {
-  /** Changes when keys get other indexes. */
+  /** A version tag that changes whenever keys are renumbered, which invalidates existing cursors. */
   readonly mark: string;
-  /** A short name that is in a slot. */
+  /** Returns a short string that hashes to the given slot. */
   nameIn(slot: number): string;
-  /** Up to `count` keys of a slot from an index on, and the index where to go on. */
+  /** Returns up to `count` keys of a slot starting at `index`, and the index to continue from. */
   from(
     slot: number,
     index: number,
@@ -33,26 +33,26 @@ export interface SlotIndex {
 
 export interface Membership {
   readonly slotKeys: SlotIndex;
-  /** Whether the keys of a slot are on this node, as a master or as a replica. */
+  /** Whether this node stores the keys of a slot, as a master or as a replica. */
   hasKeysOf(slot: number): boolean;
-  /** Why this node does not serve a request, such as MOVED; undefined when it does. */
+  /** Returns an error such as MOVED if this node can't serve the request, or undefined if it can. */
   refusalOf(session: Session, command: Command, argv: readonly ByteString[]): ErrorReply | undefined;
-  /** The same for a command that a script calls; `mode` is that of the client that runs the script. */
+  /** Like `refusalOf`, for a command called by a script. `mode` belongs to the client that runs the script. */
   refusalInScript(mode: RoutingMode, request: ScriptRequest): ErrorReply | undefined;
-  /** Sends a client to the master of a slot; undefined when that is this node. */
+  /** Returns the MOVED error that redirects to a slot's master, or undefined if this node is that master. */
   movedTo(slot: number): ErrorReply | undefined;
-  /** Answers ASKING, READONLY, READWRITE, and CLUSTER: then `name` is that of the subcommand. */
+  /** Implements ASKING, READONLY, READWRITE and CLUSTER. For CLUSTER, `name` is the subcommand. */
   answer(session: Session, name: string, argv: readonly ByteString[]): Outcome;
-  /** Whether this node is a master with slots. */
+  /** Whether this node is a master that serves at least one slot. */
   readonly isNeeded: boolean;
-  /** Makes the replica that has most of the data the master in the place of this one, if there is a replica. */
+  /** Fails over to this node's most up-to-date replica, if it has any. */
   handOver(): void;
-  /** What it announces of itself has been changed by CONFIG SET. */
+  /** Called when CONFIG SET changes one of the `cluster-announce-*` settings. */
   configured(): void;
-  /** A key was added to the data. */
+  /** Called when a key is created. */
   keyAdded(key: ByteString): void;
-  /** All data were replaced by those of another engine. */
+  /** Called when the whole dataset is replaced with another engine's. */
   dataReplaced(): void;
-  /** Sends a published message to the other nodes; one on a shard channel only to those that have its slot. */
+  /** Forwards a published message to the other nodes. A shard message only goes to the nodes that serve its slot. */
   spread(channel: ByteString, message: ByteString, options: { readonly isShard: boolean }): void;
 }

@@ -1,20 +1,20 @@
-/** OnDemand: a part of an engine that is made when it is first needed, because it takes long to load and many never need it. */
+/** OnDemand: a lazily created part of an engine, for parts that are slow to load and often unused. */
 export class OnDemand<Part> {
-  /** Makes it; undefined in an engine that cannot have it. */
+  /** Creates the part. Undefined if this engine doesn't support it. */
   make: (() => Part) | undefined;
   #part: Part | undefined;
 
-  /** The part, which is made now if there is none yet. */
+  /** Returns the part, creating it on first use. */
   get(): Part | undefined {
     return (this.#part ??= this.make?.());
   }
 
-  /** Takes this part in place of the one that it would make. */
+  /** Uses the given part instead of creating one. */
   set(part: Part): void {
     this.#part = part;
   }
 
-  /** The part; undefined as long as nobody has needed it. */
+  /** The part if it has been created, otherwise undefined. */
   get used(): Part | undefined {
     return this.#part;
   }

@@ -1,47 +1,51 @@
-/** Persistence: what commands need of the part that keeps the data in files, src/persistence. */
+/** Persistence: the interface through which commands use snapshots and the AOF (src/persistence). */
 import type { ErrorReply } from '../../base/reply.ts';
 import type { Command } from '../command/command.ts';
 
-/** The fields of INFO persistence, with the server's names and in its order. */
+/** The fields of INFO persistence, with the same names and order as in Redis. */
 export type PersistenceFacts = Readonly<Record<string, string | number>>;
 
 export interface Persistence {
-  /** When the last snapshot succeeded, seconds since the epoch; before the first one, when the engine started. */
+  /** The Unix time in seconds of the last successful snapshot, or of the engine's start if there hasn't been one. */
   readonly lastSaveSeconds: number;
-  /** Writes a snapshot; no command runs meanwhile. @throws ErrorReply */
+  /** Writes a snapshot, blocking all other commands (SAVE). @throws ErrorReply */
   save(): void;
   /**
-   * Begins to write a snapshot while commands go on. `schedules`: not before the running unit is over; `isPatient`:
-   * later, if it cannot begin now. @throws ErrorReply
+   * Starts writing a snapshot while commands keep running (BGSAVE). With `schedules`, it starts after the current
+   * script or transaction. With `isPatient`, it is scheduled for later if it can't start now.
+   * @throws ErrorReply
    */
   saveInBackground(options: {
     readonly schedules: boolean;
     readonly isPatient?: boolean;
   }): 'started' | 'scheduled';
-  /** Ends the snapshot that is being written, or the wish for one; undefined where there is neither. */
+  /** Cancels a running or scheduled snapshot. Returns undefined if there is neither. */
   cancelSave(): 'ended' | 'unscheduled' | undefined;
-  /** Begins to rewrite the append-only file while commands go on, or as soon as possible. @throws ErrorReply */
+  /** Starts or schedules a background rewrite of the AOF (BGREWRITEAOF). @throws ErrorReply */
   rewriteLog(options: { readonly schedules: boolean }): 'started' | 'scheduled';
-  /** Switches the append-only file on or off. @throws ErrorReply; then nothing has changed */
+  /** Turns the AOF on or off. @throws ErrorReply, in which case nothing has changed */
   switchLog(isOn: boolean): void;
-  /** To be called when the data were replaced without effects, as by a snapshot. */
+  /** Call this after the dataset was replaced without recording effects, for example by loading a snapshot. */
   dataReplaced(): void;
   /**
-   * Gives out all data as an RDB, piece by piece, while commands go on. They are as they were when `begin` was called.
-   * @throws what `take` throws
+   * Streams the dataset as an RDB, in chunks, while commands keep running. The RDB reflects the data at the time
+   * `begin` is called.
+   * @throws any error thrown by `take`
    */
   transfer(transfer: Transfer): Promise<void>;
-  /** Writes the data and reads them back. @throws ErrorReply; then the data are unchanged */
+  /** Saves and reloads the dataset (DEBUG RELOAD). @throws ErrorReply, in which case the data is unchanged */
   reload(options: ReloadOptions): void;
-  /** Reads the data from the append-only file again. @throws ErrorReply; then the data are unchanged */
+  /** Reloads the dataset from the AOF (DEBUG LOADAOF). @throws ErrorReply, in which case the data is unchanged */
   reloadLog(): void;
-  /** What SHUTDOWN does before it ends; false when the data could not be saved. */
+  /** Saves the data as part of SHUTDOWN. Returns false if saving failed. */
   saveAtShutdown(wanted: 'save' | 'nosave' | undefined): boolean;
-  /** FLUSHALL has removed every key. */
+  /** Called after FLUSHALL. */
   flushed(): void;
-  /** Begins a snapshot if one is due. Returns when to call this again, ms since the epoch; undefined for never. */
+  /**
+   * Starts a snapshot if one is due. Returns the Unix time in ms at which to call this again, or undefined for never.
+   */
   tick(): number | undefined;
-  /** The error for a command that may not run because the data cannot be saved; undefined when it may. */
+  /** Returns an error if the command must be rejected because saving has failed, otherwise undefined. */
   refusalOf(command: Command): ErrorReply | undefined;
   facts(): PersistenceFacts;
 }
@@ -49,16 +53,16 @@ export interface Persistence {
 export interface Transfer {
   readonly begin: () => void;
   readonly take: (piece: Buffer) => Promise<void>;
-  /** The version of Valkey that reads it; undefined: Redis reads it. */
+  /** The Valkey version of the receiver, or undefined if the receiver is Redis. */
   readonly valkeyVersion: number | undefined;
 }
 
 /** The options of DEBUG RELOAD. */
 export interface ReloadOptions {
-  /** A key in the file may exist already, and is replaced. */
+  /** MERGE: a key in the file replaces an existing key with the same name. */
   readonly merges: boolean;
-  /** The existing keys are not removed first. */
+  /** NOFLUSH: don't remove the existing keys first. */
   readonly keepsData: boolean;
-  /** Nothing is written first: the file of the last snapshot is read. */
+  /** NOSAVE: load the last snapshot without saving first. */
   readonly skipsSave: boolean;
 }

@@ -1,4 +1,4 @@
-/** Calls of other servers, for commands such as MIGRATE. src/server makes the connections. */
+/** Sends commands to other servers, for MIGRATE and similar commands. The connections are made by src/server. */
 import type { ByteString } from '../../base/bytes.ts';
 import type { Reply } from '../../base/reply.ts';
 
@@ -9,8 +9,8 @@ export interface RemoteServer {
 }
 
 /**
- * Sends requests to another server, on a connection of their own, and returns the replies.
- * @throws RemoteFailure
+ * Sends requests to another server over a new connection, and returns the replies.
+ * @throws RemoteFailure if the server is unreachable or times out
  */
 export type RemoteCall = (
   server: RemoteServer,

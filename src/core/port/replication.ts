@@ -1,6 +1,6 @@
 /**
- * Replication: what the rest of the engine needs of src/replication, which makes an engine the master of replicas or the
- * replica of a master. It is `core.replication`.
+ * Replication: the interface through which the rest of the engine uses src/replication, which implements both the
+ * master and the replica role. Available as `core.replication`.
  */
 import type { ByteString } from '../../base/bytes.ts';
 import type { ErrorReply, Reply } from '../../base/reply.ts';
@@ -8,144 +8,152 @@ import type { Session } from '../client/session.ts';
 import type { Command } from '../command/command.ts';
 import type { Outcome } from '../command/outcome.ts';
 
-/** Where clients reach a server. */
+/** The network address of a server. */
 export interface ServerAddress {
   readonly host: string;
   readonly port: number;
 }
 
-/** Up to where data belong to a stream of writes, as RDB files tell it. */
+/** A position in the replication stream, as stored in RDB files. */
 export interface StreamPlace {
-  /** 40 hex digits: two servers with the same id have the same data at the same offset. */
+  /** The replication ID (40 hex digits). Two servers with the same ID and offset have the same data. */
   readonly id: string;
   readonly offset: number;
-  /** The database that the stream has selected there. */
+  /** The database that is selected in the stream at this offset. */
   readonly db: number;
 }
 
-/** The fields of INFO replication, with the server's names and in its order. */
+/** The fields of INFO replication, with the same names and order as in Redis. */
 export type ReplicationFacts = Readonly<Record<string, string | number>>;
 
 export interface Replication {
   readonly isReplica: boolean;
-  /** How far its history goes: the bytes that its master, or it as a master, has written into the stream. */
+  /** The replication offset: the number of bytes that this engine, or its master, has written to the stream. */
   readonly offset: number;
-  /** How much of that is in a log on the disk of this engine; -1 without a log. */
+  /** The offset up to which this engine's AOF has been fsynced, or -1 if the AOF is disabled. */
   readonly diskOffset: number;
   readonly replicas: Replicas;
-  /** Up to where its data belong to a stream; undefined where there is none. */
+  /** The dataset's position in the replication stream, or undefined if there is no stream. */
   readonly place: StreamPlace | undefined;
-  /** The data were loaded, and belong to a stream up to there: a replica goes on with it, and the replicas of a master do. */
+  /**
+   * Restores the replication position stored with a loaded dataset, so that this replica, or this master's replicas,
+   * can resync partially.
+   */
   resume(place: StreamPlace): void;
-  /** The client that a master on a connection is; undefined while there is none. */
+  /** The session that represents the master's network connection, or undefined if there is none. */
   readonly masterSession: Session | undefined;
-  /** Makes this engine the replica of the server there; false where it is that already. */
+  /** Makes this engine a replica of the server at `address`. Returns false if it already is. */
   replicaOf(address: ServerAddress): boolean;
   /**
-   * Makes this engine a master with the data that it has; for a master nothing changes. `loseLastMs` leaves out writes
-   * that are younger, as if the master had failed before it could send them; what somebody has read from the replica stays.
-   * Returns how many units were left out.
+   * Promotes this engine to master with its current data, or does nothing if it already is one. `loseLastMs` drops the
+   * most recent writes, as if the master had failed before sending them, except for writes that a client has already
+   * read from the replica. Returns the number of execution units dropped.
    */
   promote(options?: { readonly loseLastMs?: number }): number;
-  /** A replica applies what has arrived. To be called before its data are read in another way than by a request. */
+  /**
+   * Makes a replica apply the writes that it has received. Call this before reading its data other than through a
+   * request.
+   */
   settle(): void;
-  /** The data are others than before, and no command says how they came: replicas get all of them again. */
+  /** Call this after the dataset was replaced without propagating commands. Replicas then need a full resync. */
   dataReplaced(): void;
-  /** To be called before a request of a client is checked: a replica then applies what has arrived. */
+  /** Call this before checking a client's request, so that a replica first applies the writes that it has received. */
   beforeRequest(command: Command, session: Session): void;
-  /** Why a command with these flags, bits of FLAGS, may not run in this role; undefined when it may. */
+  /** Returns an error if a command with this FLAGS mask isn't allowed in the current role, otherwise undefined. */
   refusalOf(mask: number, session?: Session): ErrorReply | undefined;
-  /** ROLE */
+  /** Returns the reply to ROLE. */
   role(): Reply;
   facts(): ReplicationFacts;
-  /** More of the append-only log is on the disk. */
+  /** Called after each fsync of the AOF. */
   logSynced(): void;
-  /** To be called when a parameter has changed. */
+  /** Call this after a configuration change. */
   configured(): void;
   close(): void;
 }
 
-/** The same with engines of the same process, which need no connection. */
+/** Extends Replication to engines in the same process, which replicate without a socket. */
 export interface NeighbourReplication<Engine> extends Replication {
-  /** The connection to a master in the same process. */
+  /** The link to this engine's master, if the master is in the same process. */
   readonly link: ReplicaLink<Engine> | undefined;
   /**
-   * Finds an engine of the same process by the address that REPLICAOF names. Default: none, and a socket is opened.
+   * Finds the in-process engine for an address given to REPLICAOF. By default it finds none, and a socket is opened
+   * instead.
    */
   neighbourAt: (address: ServerAddress) => Engine | undefined;
   /**
-   * Makes this engine the replica of another one in the same process. It has the master's data when this returns, or, if
-   * a command is running, soon after. Replaces what it followed before.
+   * Makes this engine a replica of another engine in the same process, replacing any previous master. The data is
+   * synced before this returns, or soon afterwards if a command is running.
    */
   follow(master: Engine, options?: FollowOptions): ReplicaLink<Engine>;
-  /** Called when this engine has become a master, with the one that it followed if that is in this process. */
+  /** Called when this engine is promoted. `before` is its previous master, if that is in the same process. */
   onPromoted: (before: Engine | undefined) => void;
 }
 
-/** The replicas of an engine, as its commands need them. */
+/** The master side of replication, as used by commands. */
 export interface Replicas {
-  /** WAIT */
+  /** Implements WAIT. */
   wait(session: Session, options: { readonly replicas: number; readonly timeoutMs: number }): Outcome;
-  /** WAITAOF */
+  /** Implements WAITAOF. */
   waitForDisks(
     session: Session,
     options: { readonly isLocal: boolean; readonly replicas: number; readonly timeoutMs: number },
   ): Outcome;
-  /** REPLCONF: what a replica says about itself, and how far it is. */
+  /** Implements REPLCONF, by which a replica reports its address, capabilities and offset. */
   configure(session: Session, words: readonly ByteString[]): Reply;
-  /** PSYNC and SYNC: the connection of the session becomes that of a replica. */
+  /** Implements PSYNC and SYNC, which turn the session into a replica connection. */
   synchronize(session: Session, request: SyncRequest): Reply;
-  /** FAILOVER */
+  /** Implements FAILOVER. */
   failOver(options: FailoverOptions): void;
-  /** FAILOVER ABORT */
+  /** Implements FAILOVER ABORT. */
   abortFailover(): void;
   /**
-   * SHUTDOWN: holds writes back until all replicas have everything, or `shutdown-timeout` is over. Resolves with false if the
-   * server stays after all; undefined where nobody lacks anything, or does not matter (`isNow`) and no other SHUTDOWN waits.
+   * For SHUTDOWN: pauses writes until all replicas have caught up or `shutdown-timeout` expires. Resolves to false if
+   * the shutdown is aborted. Returns undefined if there is no need to wait: no replica is behind, or `isNow` is set and
+   * no other SHUTDOWN is waiting.
    */
   leaveBehind(options: { readonly isNow: boolean }): Promise<boolean> | undefined;
-  /** SHUTDOWN ABORT; false where there was no SHUTDOWN that waits. */
+  /** Implements SHUTDOWN ABORT. Returns false if no SHUTDOWN was waiting. */
   stay(): boolean;
-  /** The connection of a session has ended. */
+  /** Called when a session disconnects. */
   left(session: Session): void;
 }
 
 export interface SyncRequest {
-  /** Where the replica wants to go on; undefined with SYNC. */
+  /** The position from which the replica wants to continue. Undefined for SYNC. */
   readonly from?: { readonly id: string; readonly offset: number };
-  /** This replica is to become the master first. */
+  /** PSYNC FAILOVER: this server, currently a replica, must promote itself first. */
   readonly isFailover?: boolean;
 }
 
 export interface FailoverOptions {
   readonly target: ServerAddress | undefined;
-  /** 0 waits for ever. */
+  /** The timeout, or 0 to wait indefinitely. */
   readonly timeoutMs: number;
-  /** The target becomes master after the time even if it lacks some writes. */
+  /** FORCE: promote the target after the timeout, even if it hasn't caught up. */
   readonly isForced: boolean;
 }
 
 export interface FollowOptions {
-  /** The master's address for INFO and ROLE. Default: where it listens. */
+  /** The master's address to show in INFO and ROLE. Defaults to the address that the master listens on. */
   readonly address?: ServerAddress;
-  /** It cannot be reached yet: the replica keeps the data that it has until `heal`. */
+  /** Starts with the link down. The replica keeps its own data until `heal` is called. */
   readonly isCut?: boolean;
 }
 
 /** The connection of a replica to a master in the same process. */
 export interface ReplicaLink<Engine> {
-  /** The engine of the master. */
+  /** The master's engine. */
   readonly from: Engine;
   readonly isUp: boolean;
-  /** How many bytes of the stream have arrived that nobody has asked the replica for. */
+  /** Bytes of the stream that have arrived but aren't applied yet, because nothing has read from the replica since. */
   readonly arrivedBytes: number;
-  /** From now on, what the master writes arrives this much later, in the time of the master's World. */
+  /** Delays the master's future writes by `ms`, measured on the master's clock. */
   lag(ms: number): void;
-  /** Interrupts it: what is under way is lost, and nothing more arrives. */
+  /** Breaks the link. Writes in flight are lost, and no more arrive. */
   cut(): void;
   /**
-   * Connects again: the replica gets what it has missed, or all data if the master does not have that any more. Does
-   * nothing while the master follows this replica itself, by way of others or not.
+   * Reconnects, with a partial resync if the master still has the missed writes, and a full resync otherwise. Does
+   * nothing if the master is itself replicating from this replica, directly or indirectly.
    */
   heal(): void;
 }

@@ -1,6 +1,6 @@
 /**
- * ScriptRunner: what commands such as EVAL need of the part that runs scripts. Nothing in src/core knows Lua; the
- * implementation is engine/script/lua-script-runner.ts.
+ * ScriptRunner: the interface through which commands such as EVAL run scripts, so that src/core needn't depend on Lua.
+ * It is implemented in engine/script/lua-script-runner.ts.
  */
 import type { ByteString } from '../../base/bytes.ts';
 import type { ScriptWords } from '../../base/script-call.ts';
@@ -10,24 +10,26 @@ import type { FunctionRunner, ScriptMode } from './function-runner.ts';
 
 export interface ScriptRunner {
   readonly functions: FunctionRunner;
-  /** EVAL and EVAL_RO. */
+  /** Implements EVAL and EVAL_RO. */
   eval(source: ByteString, words: ScriptWords, mode: ScriptMode): Outcome;
-  /** EVALSHA and EVALSHA_RO; the digest in either case. */
+  /** Implements EVALSHA and EVALSHA_RO. The SHA1 is case-insensitive. */
   evalSha(sha: ByteString, words: ScriptWords, mode: ScriptMode): Outcome;
-  /** EVAL and EVAL_RO of a client that has sent SCRIPT DEBUG. `words` may throw an ErrorReply. */
+  /** Implements EVAL and EVAL_RO for a client that has sent SCRIPT DEBUG. `words` may throw an ErrorReply. */
   debug(argv: Argv, words: () => ScriptWords, mode: ScriptMode): Outcome;
   /**
-   * Whether the script or function that a request calls has declared to write; undefined where it has declared nothing,
-   * or does not exist.
+   * Whether the flags of the requested script or function allow writes. Undefined if it declares no flags or doesn't
+   * exist.
    */
   declaresWrites(command: Command, argv: readonly ByteString[]): boolean | undefined;
-  /** Compiles and caches a script. Returns its SHA1 in lower-case hex. @throws ErrorReply when it does not compile */
+  /** Compiles and caches a script, and returns its SHA1 in lowercase hex. @throws ErrorReply if it doesn't compile */
   load(source: ByteString): ByteString;
   exists(sha: ByteString): boolean;
   flush(): void;
-  /** For clients the same as `flush`, but a script that is sent again is not compiled again. */
+  /**
+   * Looks like `flush` to clients, but keeps the compiled code, so that sending a script again doesn't recompile it.
+   */
   rest(): void;
-  /** The sources in the cache, by SHA1, for a copy of the engine. */
+  /** Returns the cached sources by SHA1, for copying to another engine. */
   sources(): ReadonlyMap<ByteString, ByteString>;
   /** For INFO: the size of the cache. */
   usage(): ScriptUsage;
@@ -36,6 +38,6 @@ export interface ScriptRunner {
 export interface ScriptUsage {
   readonly count: number;
   readonly sourceBytes: number;
-  /** Scripts that were dropped because there were too many. */
+  /** The number of scripts evicted because the cache was full. */
   readonly evicted: number;
 }

@@ -1,10 +1,15 @@
-/** Serializer: what DUMP and RESTORE need of the part that turns values into the server's format, src/persistence. */
+/**
+ * Serializer: the interface through which DUMP and RESTORE convert values to and from the RDB format (src/persistence).
+ */
 import type { ByteString } from '../../base/bytes.ts';
 import type { Value } from '../../keyspace/value/value.ts';
 
 export interface Serializer {
-  /** The value as DUMP gives it, with version and checksum. */
+  /** Returns the DUMP payload for a value, including the RDB version and checksum. */
   dump(value: Value): ByteString;
-  /** The value of such a payload; `'sealed badly'` when version or checksum are wrong, `'damaged'` otherwise. */
+  /**
+   * Parses a DUMP payload. Returns `'sealed badly'` for a wrong version or checksum, and `'damaged'` for invalid
+   * contents.
+   */
   restore(payload: ByteString): { readonly value: Value } | 'sealed badly' | 'damaged';
 }

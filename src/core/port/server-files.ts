@@ -1,15 +1,18 @@
-/** Files of whoever has started a server, as commands need them: the configuration, and the users. */
+/** Gives commands access to the configuration file and the ACL file that a server was started with. */
 export interface ServerFiles {
   /** The configuration file, for INFO. */
   readonly configurationPath?: string;
   /** The highest `maxclients` that the limit on open files allows. */
   readonly clientLimit?: number;
-  /** CONFIG REWRITE. @throws Error when it cannot be written */
+  /** Implements CONFIG REWRITE. @throws Error if the file can't be written */
   readonly rewriteConfiguration?: () => void;
-  /** Has the TLS port take the certificates that the parameters name. @throws Error, and it goes on with those before */
+  /**
+   * Reloads the TLS port's certificates from the current settings. @throws Error, in which case the old ones stay in
+   * use
+   */
   readonly applyCertificates?: () => void;
-  /** ACL LOAD; returns what is wrong in the file, in which case nothing has changed. */
+  /** Implements ACL LOAD. Returns an error message if the file is invalid, in which case nothing has changed. */
   readonly loadUsers?: () => string | undefined;
-  /** ACL SAVE. @throws Error when it cannot be written */
+  /** Implements ACL SAVE. @throws Error if the file can't be written */
   readonly saveUsers?: () => void;
 }

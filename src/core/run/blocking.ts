@@ -1,4 +1,4 @@
-/** Serves a client that waits for a key, after a command such as BLPOP, when the key is ready. */
+/** Serves a client blocked by a command such as BLPOP, once one of its keys is ready. */
 import type { ByteString } from '../../base/bytes.ts';
 import type { Reply } from '../../base/reply.ts';
 import { type TypeName, typeOf } from '../../keyspace/value/value.ts';
@@ -8,17 +8,17 @@ import { Block } from '../command/outcome.ts';
 import type { Context } from './context.ts';
 import type { Handler } from './handler.ts';
 
-/** The type of value that the commands of a group wait for. */
+/** The value type that the blocking commands of each group wait for. */
 const AWAITED: Partial<Record<Group, TypeName>> = { list: 'list', 'sorted-set': 'zset', stream: 'stream' };
 
-/** Runs the command of a waiting session, whose key is ready. Its reply; undefined to go on waiting. @throws ErrorReply */
+/** Retries a blocked command whose key is ready. Returns its reply, or undefined to keep waiting. @throws ErrorReply */
 export function serveWaiter(ctx: Context, waiter: Waiter, key: ByteString): Reply | undefined {
   return ctx.compat.repeatsWaiting ? repeat(ctx, waiter, key) : waiter.block.serve(key);
 }
 
 /**
- * As newer servers do it: the request runs again, so that it takes from the first of its keys that has something, and not
- * from the one that became ready. Only XREADGROUP is told that a key is gone.
+ * Re-executes the request, like Redis 7.2 and later. It therefore uses the first of its keys that has data, which may
+ * not be the key that became ready. Only XREADGROUP is woken when a key is deleted.
  */
 function repeat(ctx: Context, { command, argv, block }: Waiter, key: ByteString): Reply | undefined {
   const value = ctx.db.peek(key);

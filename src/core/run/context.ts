@@ -1,8 +1,8 @@
 /**
- * Context: what the handler of a command works with. It gives access to the session, the database and the server,
- * and the handler reports its changes here. There is one object for an engine: its fields are set before each command.
+ * Context: the first argument of every command handler. It provides the session, the database and the server, and the
+ * handler reports its changes through it. Each engine reuses one Context, and sets its fields before each command.
  *
- * A command, a script or a transaction that runs as a whole is called a unit.
+ * A command, script or transaction that executes atomically is called a unit (an execution unit in Redis).
  */
 import type { ByteString } from '../../base/bytes.ts';
 import type { World } from '../../base/world.ts';
@@ -15,29 +15,32 @@ import type { EventClass } from '../parameter/keyspace-event.ts';
 import type { Server } from './server.ts';
 
 export class Context {
-  /** For commands that are about the server and not about its data. */
+  /** For commands that operate on the server itself rather than on keys. */
   readonly server: Server;
   readonly keyspace: Keyspace;
   readonly config: Config;
   readonly compat: Behaviour;
   readonly world: World;
   session: Session;
-  /** The client whose request runs: `session`, but for the commands of its scripts, which have a session of their own. */
+  /** The client whose request is running. Same as `session`, except inside a script, which has its own session. */
   client: Session;
   db: Database;
   /** The protocol version of the reply: the session's, or the one that a script chose with redis.setresp. */
   resp: 2 | 3 = 2;
-  /** How many changes the running unit has made. A command that did not increase it leaves no effect. */
+  /**
+   * The number of changes made by the current unit (`server.dirty` in Redis). A command that doesn't increase it isn't
+   * propagated.
+   */
   dirty = 0;
-  /** True while a script runs: blocking commands answer at once. */
+  /** True while a script is running. Blocking commands then return immediately. */
   inScript = false;
-  /** Since when a script that takes long has run, on the monotonic clock; undefined for a short one. */
+  /** The start time of the running script on the monotonic clock. Only set once the script turns out to be slow. */
   scriptSinceMs: number | undefined;
-  /** True while EXEC runs the queued commands: blocking ones answer at once. */
+  /** True while EXEC is running the queued commands. Blocking commands then return immediately. */
   inTransaction = false;
-  /** What TIME has said in the script or transaction that runs, where it stays the same. */
+  /** The cached result of TIME, for versions that freeze it during a script or transaction. */
   heldMicros: number | undefined;
-  /** The handler has called `effect`, so the request itself is not recorded. */
+  /** Set when the handler calls `effect`, so that the original request isn't propagated as well. */
   effectReplaced = false;
 
   constructor(server: Server, session: Session) {
@@ -51,19 +54,19 @@ export class Context {
     this.db = session.db;
   }
 
-  /** Whether a command may wait for keys, or make the client one that is only listening. */
+  /** Whether the current command may block, or switch the client to a listening mode such as MONITOR. */
   get mayBlock(): boolean {
     return this.session.mayBlock && !this.inTransaction;
   }
 
-  /** The time, ms since the epoch. It stays the same from the start of a unit to its end. */
+  /** Returns the Unix time in milliseconds, which is frozen for the duration of a unit. */
   nowMs(): number {
     return this.keyspace.nowMs();
   }
 
   /**
-   * To be called when a key was changed: fails transactions that WATCH it, publishes the keyspace event and counts the
-   * changes.
+   * Call this after modifying a key. It aborts transactions that WATCH the key, counts the changes and publishes the
+   * keyspace notification.
    */
   wrote(eventClass: EventClass, event: string, key: ByteString, changes = 1): void {
     this.keyspace.keyModified(this.db, key);
@@ -71,37 +74,39 @@ export class Context {
     this.notify(eventClass, event, key);
   }
 
-  /** Publishes a keyspace event and nothing else. */
+  /** Publishes a keyspace notification, without marking the key as modified. */
   notify(eventClass: EventClass, event: string, key: ByteString, db: Database = this.db): void {
     if (this.keyspace.eventMask !== 0) this.keyspace.notify(eventClass, event, key, db);
   }
 
-  /** The same without an event, where there is none or it is published separately; nothing is counted. */
+  /** Marks a key as modified, like `wrote`, but without counting a change or publishing a notification. */
   touched(key: ByteString, db: Database = this.db): void {
     this.keyspace.keyModified(db, key);
   }
 
   /**
-   * Records a command that has the same effect whenever it is repeated, instead of the request itself: `PEXPIREAT` for
-   * `EXPIRE`. May be called several times; `effect()` without words records that there is nothing to repeat.
+   * Propagates a deterministic command instead of the original request, such as `PEXPIREAT` for `EXPIRE`. It can be
+   * called several times. With no arguments, it suppresses propagation of the request.
    */
   effect(...argv: readonly string[]): void {
     this.effectReplaced = true;
     if (argv.length > 0) this.server.effects.record(this.db.index, argv as readonly ByteString[]);
   }
 
-  /** For `maxmemory`: tells the element that is added to a collection, where it is not in the request. */
+  /**
+   * For `maxmemory` accounting: reports an element being added to a collection, if that element isn't in the request.
+   */
   adds(key: ByteString, element: ByteString): void {
     if (this.server.limits.eviction !== undefined) this.server.memory.stored = [key, key, element];
   }
 
-  /** As `effect`, but only for replicas and not for the append-only file. */
+  /** Like `effect`, but propagates only to replicas, not to the AOF. */
   effectForReplicas(...argv: readonly string[]): void {
     this.effectReplaced = true;
     this.server.effects.recordForReplicas(this.db.index, argv as readonly ByteString[]);
   }
 
-  /** Deletes a key that the command has emptied, with its `del` event. */
+  /** Deletes a key whose collection the command has emptied, and publishes the `del` event. */
   removeEmptied(key: ByteString): void {
     this.db.delete(key);
     this.notify('g', 'del', key);

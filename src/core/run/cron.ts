@@ -1,15 +1,15 @@
-/** Cron: what an engine does by itself, `hz` times a second while there is something to do. */
+/** Cron: runs an engine's background tasks (serverCron in Redis), `hz` times per second while there is work to do. */
 import type { Timer, World } from '../../base/world.ts';
 import type { Config } from '../parameter/config.ts';
 
-/** Work that comes up as time goes by. */
+/** A periodic background task. */
 export interface Chore {
   run(): void;
-  /** When there is more to do, ms since the epoch; undefined for never. */
+  /** Returns the Unix time in ms at which the task next has work to do, or undefined for never. */
   nextMs(): number | undefined;
 }
 
-/** When the chores are done, and the clock that is set before them. */
+/** The parts of the engine that Cron depends on. */
 export interface CronTerms {
   readonly world: World;
   readonly config: Pick<Config, 'hz'>;
@@ -17,9 +17,9 @@ export interface CronTerms {
 }
 
 export class Cron {
-  /** It is stopped or waits for long: the next command must call `wake`. */
+  /** True while the cron is stopped or in a long sleep. The next command must then call `wake`. */
   isAsleep = true;
-  /** DEBUG PAUSE-CRON: nothing is done by itself. */
+  /** Set by DEBUG PAUSE-CRON, which suspends all background tasks. */
   isPaused = false;
   readonly #terms: CronTerms;
   readonly #chores: readonly Chore[];
@@ -31,7 +31,7 @@ export class Cron {
     this.#chores = chores;
   }
 
-  /** Starts it, or makes it run often again. */
+  /** Starts the cron, or ends its sleep so that it runs `hz` times per second again. */
   wake(): void {
     this.isAsleep = false;
     this.#terms.keyspace.refreshIdleClock();

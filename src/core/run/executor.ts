@@ -1,9 +1,9 @@
 /**
- * Executor: runs one unit (a command, a script or a transaction) at a time, from start to end. Then it passes on the
- * effects and serves the sessions that waited for a key that was written. All this is synchronous, except for a script
- * that takes long (busy-script.ts).
+ * Executor: runs one unit (a command, script or transaction) at a time, to completion. It then propagates the effects,
+ * and serves the sessions blocked on keys that were written. All of this is synchronous, except for slow scripts (see
+ * busy-script.ts).
  *
- * It is long because all steps of a unit depend on what is running now, which nobody else may change.
+ * It is long because every step depends on private state about the running unit, which no other file may change.
  */
 import type { ByteString } from '../../base/bytes.ts';
 import { OUT_OF_MEMORY, unknownCommand, unknownSubcommand, wrongArity } from '../../base/error-reply.ts';
@@ -26,27 +26,30 @@ import { hasRoomToRun, queueRequest } from './queued-request.ts';
 import { checkRequest } from './request-check.ts';
 import type { CheckingPart, CommandRunner, Server } from './server.ts';
 
-/** A request that does not run; it may name no command. */
+/** A rejected request. `command` is missing if the command is unknown. */
 interface Refused {
   readonly command?: Command | undefined;
   readonly argv: readonly ByteString[];
 }
 
-/** Commands that may return a Block or an UnfinishedCommand: blocking ones, EVAL, FCALL, EXEC and WAIT, and MIGRATE. */
+/**
+ * Flags that identify commands that can return a Block or an UnfinishedCommand: blocking commands, EVAL, FCALL, EXEC,
+ * WAIT and MIGRATE.
+ */
 const MAY_BE_LATE = FLAGS.blocking | FLAGS.noscript | FLAGS.movablekeys;
 
-/** The engine whose commands run. */
+/** The parts of the engine that Executor depends on. */
 export interface RunningEngine extends Server {
   readonly cron: { readonly isAsleep: boolean; isPaused: boolean; wake(): void };
 }
 
 export class Executor implements CommandRunner {
   readonly ctx: Context;
-  /** Runs a command whose script takes long. */
+  /** Runs slow scripts in time slices. */
   readonly slices: BusyScriptRunner;
-  /** The context of the few commands that may run while another one runs in slices. */
+  /** A separate context for the few commands that are allowed while a slow script is running. */
   readonly #busyContext: Context;
-  /** Sessions whose request was held back, in order of arrival. */
+  /** Sessions with a postponed request, in order of arrival. */
   #postponed: Session[] = [];
   readonly #engine: RunningEngine;
   readonly #checking = new Set<CheckingPart>();
@@ -67,7 +70,7 @@ export class Executor implements CommandRunner {
     return this.#mayRefuse;
   }
 
-  /** To be called by a part that begins, or stops, to refuse commands (request-check.ts). */
+  /** Called by a part of the engine when it starts or stops rejecting commands (see request-check.ts). */
   checkRequestsFor(part: CheckingPart, isOn: boolean): void {
     if (isOn) this.#checking.add(part);
     else this.#checking.delete(part);
@@ -75,8 +78,8 @@ export class Executor implements CommandRunner {
   }
 
   /**
-   * Runs one request of a session. `found` is the command of argv[0], if there is one. Returns undefined when the
-   * session has to wait: then its peer gets the reply later.
+   * Runs one request. `found` is the command named by argv[0], or undefined if there is none. Returns undefined if the
+   * session has to wait, in which case the reply is sent to its peer later.
    */
   execute(session: Session, found: Command | undefined, argv: readonly ByteString[]): Reply | undefined {
     const engine = this.#engine;
@@ -113,7 +116,10 @@ export class Executor implements CommandRunner {
     return this.#runIfFits(session, command, argv as Argv);
   }
 
-  /** Runs the requests that were held back, in order of arrival. Some may have to wait again. So did expiry and eviction. */
+  /**
+   * Retries postponed requests in order of arrival; some may be postponed again. Also wakes the cron, since expiry and
+   * eviction were paused too.
+   */
   resumePostponed(): void {
     if (this.#engine.cron.isAsleep) this.#engine.cron.wake();
     const postponed = this.#postponed;
@@ -127,7 +133,7 @@ export class Executor implements CommandRunner {
     }
   }
 
-  /** Runs work of the engine itself, such as active expiry, as a unit. */
+  /** Runs internal work, such as active expiry, as a unit. */
   background(work: () => void): void {
     if (this.#running) return;
     this.#engine.keyspace.beginUnit();
@@ -135,22 +141,20 @@ export class Executor implements CommandRunner {
     this.#afterUnit();
   }
 
-  /** The client whose request runs; undefined while none does. */
+  /** The client whose request is running, if any. */
   get client(): Session | undefined {
     return this.#running ? this.ctx.client : undefined;
   }
 
-  /**
-   * Sends a message that is no reply. The client whose request runs gets it after its reply.
-   */
+  /** Sends an out-of-band message. If the client's own request is running, the message is sent after the reply. */
   tell(session: Session, message: Reply): void {
     if (this.#running && session === this.ctx.client) session.owed.push(message);
     else session.peer.push(message);
   }
 
   /**
-   * Calls the handler of a command: of a request, of a queued request of EXEC, or of a script's redis.call. The caller
-   * has checked that it may run, and has set the session and the database of the context.
+   * Calls a command's handler, for a request, a command queued in a transaction, or a script's redis.call. The caller
+   * must have checked that the command is allowed, and set the context's session and database.
    */
   invoke(command: Command, argv: Argv): Outcome {
     const { observer, stats } = this.#engine;
@@ -161,7 +165,7 @@ export class Executor implements CommandRunner {
     return outcome;
   }
 
-  /** Calls a command, and tells the observer how it went. */
+  /** Calls a command, timing it and reporting it to the observer. */
   #observe(command: Command, argv: Argv): Outcome {
     const { ctx } = this;
     const { observer } = this.#engine;
@@ -173,7 +177,7 @@ export class Executor implements CommandRunner {
         observer.ends(ctx, call);
         return late;
       });
-    // The time of a command that waits is known when it has been served.
+    // A blocked command is timed later, when it is served.
     if (!(outcome instanceof Block) || !ctx.mayBlock) observer.took(ctx, call, sinceMs);
     observer.ends(ctx, call);
     return outcome;
@@ -217,8 +221,9 @@ export class Executor implements CommandRunner {
   }
 
   /**
-   * Repeats a command of an append-only file: without checks, and without effects, which are in the file already.
-   * @throws an unexpected exception of the command, because loading must fail rather than skip a write
+   * Replays a command from the AOF. Request checks are skipped, and its effects are discarded because the AOF already
+   * contains them.
+   * @throws any unexpected exception from the command, because loading must fail rather than skip a write
    */
   replay(session: Session, command: Command, argv: Argv): Outcome {
     this.#enter(session);
@@ -233,7 +238,7 @@ export class Executor implements CommandRunner {
     }
   }
 
-  /** Lets `work` run commands in the middle of a command, which then goes on. */
+  /** Suspends the current command so that `work` can run other commands, then restores its context. */
   interrupt<Result>(work: () => Result): Result {
     const { ctx } = this;
     const { session, client, db, resp, dirty } = ctx;
@@ -246,14 +251,14 @@ export class Executor implements CommandRunner {
     }
   }
 
-  /** Whether a command is running, also between its slices. */
+  /** Whether a command is running. Stays true between the time slices of a slow script. */
   get isRunning(): boolean {
     return this.#running;
   }
 
   /**
-   * Runs what a master has written, as one unit: it was checked there, and no key has expired but by its commands. Errors
-   * are given to `onError`.
+   * Applies commands from the master as one unit. Request checks are skipped, and keys don't expire unless the master
+   * deletes them. Errors are passed to `onError`.
    */
   apply(session: Session, unit: readonly QueuedCommand[], onError: (error: ErrorReply) => void): void {
     const { keyspace, limits, memory, stats } = this.#engine;
@@ -273,7 +278,7 @@ export class Executor implements CommandRunner {
     this.#afterUnit();
   }
 
-  /** Ends the wait of a blocked session with this reply. */
+  /** Unblocks a session and sends it this reply. */
   endWait(session: Session, reply: Reply): void {
     const waiter = session.waiter;
     if (waiter === undefined) return;
@@ -283,13 +288,13 @@ export class Executor implements CommandRunner {
     this.#answer(session, reply);
   }
 
-  /** Sends a late reply, and the messages that had to wait for it. */
+  /** Sends a delayed reply, followed by any push messages that were waiting for it. */
   #answer(session: Session, reply: Reply): void {
     session.peer.answer(reply);
     for (const message of session.owed.splice(0)) session.peer.push(message);
   }
 
-  /** Runs the request of a client that may get messages about its own requests: they follow the reply. */
+  /** Runs a request that may cause push messages to its own client, and appends those messages after the reply. */
   #unitAndMessages(session: Session, command: Command, argv: Argv): Reply | undefined {
     const { tracking } = this.#engine;
     const run = () => this.#runIfFits(session, command, argv);
@@ -308,7 +313,10 @@ export class Executor implements CommandRunner {
     return this.#unit(session, command, argv);
   }
 
-  /** Runs the request of a client that gets messages about its requests, or that has sent CLIENT NO-TOUCH. */
+  /**
+   * Slow path for clients that can receive push messages caused by their own requests, or that have set CLIENT
+   * NO-TOUCH.
+   */
   #runSpecially(session: Session, command: Command, argv: Argv): Reply | undefined {
     const { keyspace } = this.#engine;
     if ((session.guard & GUARD.noTouch) !== 0 && command.name !== 'touch')
@@ -322,7 +330,7 @@ export class Executor implements CommandRunner {
     }
   }
 
-  /** While a script runs in slices, nothing may change. */
+  /** Evicts keys, unless data is loading or a slow script is running, which must not see keys disappear. */
   #evict(eviction: Eviction): void {
     if (!this.slices.isActive && !this.#engine.keyspace.isLoading) this.background(() => eviction.run());
   }
@@ -353,7 +361,7 @@ export class Executor implements CommandRunner {
     return outcome as Reply;
   }
 
-  /** The command goes on in slices; the session's peer gets the reply when it is over. */
+  /** Continues a command in time slices, and sends the reply to the session's peer when it finishes. */
   #runInSlices(session: Session, request: UnfinishedRequest): undefined {
     this.#running = true;
     session.isSuspended = true;
@@ -372,7 +380,7 @@ export class Executor implements CommandRunner {
     this.#postponed.push(session);
   }
 
-  /** Runs a command while another one runs in slices. It touches no data and has a context of its own. */
+  /** Runs an allow_busy command during a slow script. Such commands touch no keys, and use a separate context. */
   #runWhileBusy(session: Session, command: Command, argv: Argv): Reply {
     const ctx = this.#busyContext;
     const { stats, observer } = this.#engine;
@@ -413,13 +421,15 @@ export class Executor implements CommandRunner {
     if (waiting.hasReady) this.#serveReady();
   }
 
-  /** Repeats until no key is ready: a BLMOVE that is served writes to its destination, which may serve others. */
+  /**
+   * Loops until no key is ready, because serving a BLMOVE writes to its destination, which may unblock other clients.
+   */
   #serveReady(): void {
     const { waiting } = this.#engine;
     while (waiting.hasReady) for (const { db, key } of waiting.takeReady()) this.#serveKey(db, key);
   }
 
-  /** Serves waiting sessions in order of arrival, until the key is empty. */
+  /** Serves the sessions blocked on a key in order of arrival, until the key is empty. */
   #serveKey(db: Database, key: ByteString): void {
     const wasThere = db.has(key);
     for (const waiter of this.#engine.waiting.waitingFor(db, key)) {
@@ -471,7 +481,7 @@ export class Executor implements CommandRunner {
     });
   }
 
-  /** For CLIENT LIST and `timeout`: also a request that is refused shows that the client is there. */
+  /** Records client activity for CLIENT LIST and the idle `timeout`. Rejected requests count as activity too. */
   #heard(session: Session, command: Command | undefined): void {
     session.lastCommand = command?.fullName ?? 'NULL';
     session.activeAtMs = this.#engine.keyspace.idleClock * 1000;
@@ -487,7 +497,10 @@ export class Executor implements CommandRunner {
     return reply;
   }
 
-  /** EXEC itself is refused: the transaction ends. Unlike other commands that are refused, monitors see it. */
+  /**
+   * Aborts the transaction when EXEC itself is rejected. Unlike other rejected commands, this EXEC is shown to
+   * monitors.
+   */
   #abort(session: Session, { command, argv }: Call, error: ErrorReply): ErrorReply {
     const { observer, watches } = this.#engine;
     session.transaction = undefined;

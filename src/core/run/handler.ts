@@ -1,11 +1,11 @@
-/** Handler: the code of a command; and how a family of commands declares one: its row, then its handler. */
+/** The type of a command's handler, and the functions that command families use to declare commands. */
 import { type Argv, type Command, type CommandSpec, declared } from '../command/command.ts';
 import type { Outcome } from '../command/outcome.ts';
 import type { Context } from './context.ts';
 
 export type Handler<Arity extends number = number> = (ctx: Context, argv: Argv<Arity>) => Outcome;
 
-/** Declares a command: its row, then its handler, which may rely on the arity that the row states. */
+/** Declares a command from its metadata and handler. The handler can rely on the declared arity. */
 export function command<const Arity extends number>(
   spec: CommandSpec & { readonly arity: Arity },
   handler?: Handler<Arity>,
@@ -13,7 +13,7 @@ export function command<const Arity extends number>(
   return declared(spec, handler as Handler | undefined);
 }
 
-/** Declares a container such as CONFIG; `handler` answers where no subcommand is given. */
+/** Declares a container command such as CONFIG. `handler` runs if no subcommand is given. */
 export function container(
   spec: CommandSpec & { readonly subcommands: readonly Command[] },
   handler?: Handler,
@@ -21,7 +21,7 @@ export function container(
   return command(spec, handler);
 }
 
-/** The handler of a command, to be called with the context of the engine that has the command. */
+/** Returns a command's handler with its real type. Call it with the context of the engine that owns the command. */
 export function handlerOf({ handler }: Command): Handler | undefined {
   return handler as Handler | undefined;
 }

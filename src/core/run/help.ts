@@ -4,7 +4,7 @@ import { Status } from '../../base/reply.ts';
 import type { Command, Group } from '../command/command.ts';
 import { command } from './handler.ts';
 
-/** What differs between the HELP subcommands. */
+/** The metadata that differs between HELP subcommands. */
 export interface HelpRow {
   readonly group: Group;
   readonly acl: string;
@@ -12,7 +12,7 @@ export interface HelpRow {
   readonly valkeySince?: string;
 }
 
-/** The reply of HELP; `lines` are the usages, each explained by indented lines after it. */
+/** Builds the reply to HELP. `lines` contains each subcommand's usage, followed by its indented description. */
 export function helpText(container: string, lines: readonly string[]): readonly Status[] {
   return [
     `${container} <subcommand> [<arg> [value] [opt] ...]. Subcommands are:`,
@@ -22,7 +22,7 @@ export function helpText(container: string, lines: readonly string[]): readonly 
   ].map((line) => new Status(bytes(line)));
 }
 
-/** The subcommand HELP of a container, with lines as in `helpText`. */
+/** Declares a container's HELP subcommand. See `helpText` for the format of `lines`. */
 export function helpCommand(container: string, row: HelpRow, lines: readonly string[]): Command {
   const text = helpText(container, lines);
   return command(

@@ -1,9 +1,9 @@
-/** What happens to a key whose time to live is over when it is set. */
+/** Handles an expire time that is already in the past when it is set. */
 import type { ByteString } from '../../base/bytes.ts';
 import { deletionCommand } from '../command/effect.ts';
 import type { Context } from './context.ts';
 
-/** Removes it at once. Valkey calls that expired, others deleted. */
+/** Deletes the key immediately. Valkey publishes an `expired` event for this, and Redis a `del` event. */
 export function removePast(ctx: Context, key: ByteString): void {
   const { compat, config } = ctx;
   ctx.db.delete(key);

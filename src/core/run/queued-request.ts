@@ -1,4 +1,4 @@
-/** Requests between MULTI and EXEC. */
+/** Queues the requests sent between MULTI and EXEC. */
 import type { ByteString } from '../../base/bytes.ts';
 import { QUEUED, type Reply } from '../../base/reply.ts';
 import type { Memory } from '../../keyspace/usage/memory.ts';
@@ -16,7 +16,7 @@ export function queueRequest(session: Session, command: Command, argv: readonly 
   return QUEUED;
 }
 
-/** EXEC is refused when one of its commands would be. */
+/** Whether there is enough memory for EXEC. If not, it is rejected when any queued command has the denyoom flag. */
 export function hasRoomToRun(memory: Memory, { transaction }: Session): boolean {
   const grows = transaction?.queue.some(({ command }) => (command.mask & FLAGS.denyoom) !== 0);
   return grows !== true || transaction?.broken === true || memory.admits([]);

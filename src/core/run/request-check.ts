@@ -1,6 +1,6 @@
 /**
- * The checks before the command of a client runs: authentication, MULTI, subscriptions, CLIENT PAUSE, a busy
- * script. They are skipped for a session without any of these (`guard` is 0), which is most of the time.
+ * The checks made before a client's command runs (processCommand in Redis): authentication, MULTI, subscriptions,
+ * CLIENT PAUSE and busy scripts. Most requests skip them, because none of these applies and the session's `guard` is 0.
  */
 import type { ByteString } from '../../base/bytes.ts';
 import { NO_AUTH } from '../../base/error-reply.ts';
@@ -14,7 +14,7 @@ import { type Argv, type Command, FLAGS } from '../command/command.ts';
 import { mayWrite } from '../command/request.ts';
 import type { Server } from './server.ts';
 
-/** What happens to a request: it is refused with an error, queued by MULTI, held back, or (undefined) run. */
+/** The result of checking a request: reject it with an error, queue it in MULTI, postpone it, or run it (undefined). */
 export type Decision = ErrorReply | 'queue' | 'postpone' | undefined;
 
 const LOADING = new ErrorReply('LOADING Redis is loading the dataset in memory');
@@ -36,12 +36,12 @@ const WHILE_SUBSCRIBED: ReadonlySet<string> = new Set([
   'reset',
 ]);
 
-/** What a monitor may not send: to redis-server it is a kind of replica. */
+/** Flags of the commands that a MONITOR client may not send, because Redis treats a monitor as a kind of replica. */
 const REACHES_KEYS = FLAGS.readonly | FLAGS.write | FLAGS.may_replicate;
 
 /**
- * Decides about a request, in redis-server's order. Needed where `session.guard` is not 0, while the engine is paused or
- * busy, and while the executor says `mayRefuse`.
+ * Checks a request, in the same order as Redis. Only needed if `session.guard` isn't 0, the engine is paused or busy,
+ * or the executor's `mayRefuse` is set.
  */
 export function checkRequest(
   server: Server,
@@ -61,7 +61,8 @@ export function checkRequest(
     });
     if (reason !== undefined) return noPermission(server, session, { reason, command });
   }
-  // EXEC checks its transaction itself (commands/transaction), because it ends with another error than EXECABORT.
+  // EXEC checks its own slots (see commands/transaction), because it must fail with a cluster error instead of
+  // EXECABORT.
   if ((session.guard & GUARD.cluster) !== 0 && command.name !== 'exec') {
     const refusal = server.cluster?.refusalOf(session, command, argv);
     if (refusal !== undefined) return refusal;
@@ -90,8 +91,8 @@ export function checkRequest(
 const ALLOWANCES = FLAGS.stale | FLAGS.loading;
 
 /**
- * The error for commands that may not run now: the data could not be saved, the engine is a replica, or a file is being
- * loaded.
+ * Returns an error if the server's state forbids a command: saving has failed, the engine is a replica, or data is
+ * loading.
  */
 function refusalOf(server: Server, command: Command, session: Session): ErrorReply | undefined {
   const queue = command.name === 'exec' ? session.transaction?.queue : undefined;
@@ -136,14 +137,14 @@ function notWhileSubscribed(fullName: string): ErrorReply {
   );
 }
 
-/** CLIENT PAUSE WRITE holds back only commands that may write, and EXEC if one of its commands may. */
+/** CLIENT PAUSE WRITE only postpones commands that may write, and EXEC if any queued command may write. */
 function isPaused(server: Server, session: Session, request: QueuedCommand): boolean {
   if (server.clients.pause?.mode === 'all' || mayRequestWrite(server, request)) return true;
   if (request.command.name !== 'exec') return false;
   return session.transaction?.queue.some((queued) => mayRequestWrite(server, queued)) ?? false;
 }
 
-/** As `mayWrite`, but for a script what it has declared. */
+/** Like `mayWrite`, but uses a script's declared flags if it has any. */
 function mayRequestWrite({ scripts }: Server, { command, argv }: QueuedCommand): boolean {
   const isScript = (command.mask & FLAGS.skip_monitor) !== 0;
   return (isScript ? scripts.get()?.declaresWrites(command, argv) : undefined) ?? mayWrite(command);

@@ -1,7 +1,7 @@
 /**
- * ScriptCaller: runs the commands that a script calls, after checking that the script may. It implements ScriptHost
- * (src/script/host.ts), and so is all that scripts see of the engine. While a script runs, the context has a session of
- * the script's own instead of the caller's: SELECT in a script does not change the caller's database.
+ * ScriptCaller: checks and runs the commands that a script calls. It implements ScriptHost (src/script/host.ts), the
+ * only view that scripts have of the engine. A script runs in its own session, so SELECT in a script doesn't change the
+ * caller's database.
  */
 import { type ByteString, toText } from '../../base/bytes.ts';
 import { OUT_OF_MEMORY } from '../../base/error-reply.ts';
@@ -33,26 +33,28 @@ const REACHES = ['none', 'aof', 'replicas', 'all'] as const;
 
 export class ScriptCaller {
   readonly compat: Behaviour;
-  /** Where the commands run. */
+  /** The context in which the script's commands run. */
   readonly ctx: Context;
   readonly #server: Server;
   readonly #refusals: ReturnType<typeof refusalsOf>;
   readonly #session: Session;
   #caller: Session | undefined;
   #mode: ScriptMode = { readonly: false };
-  /** The user of the script has limited rights, so its commands must be checked. */
+  /** Whether the script's user has ACL restrictions, so that each command must be checked. */
   #isRestricted = false;
-  /** How the requests of the script's client are routed, if the engine is a node of a cluster. */
+  /** The calling client's cluster routing state, in cluster mode. */
   #routing: RoutingMode | undefined;
-  /** The data are old ones of a replica: only commands that need none may run. */
+  /** Whether this is a replica with stale data, where only commands with the `stale` flag may run. */
   #isStale = false;
-  /** The client is told when keys change that the script has read. */
+  /** Whether the keys that the script reads must be recorded for CLIENT TRACKING. */
   #isTracked = false;
-  /** One of these: commands without special flags must be checked, too. */
+  /**
+   * Whether any condition above applies, or keys are locked, so that even commands without CHECKED flags need checking.
+   */
   #isGuarded = false;
-  /** The script has called a command that writes. */
+  /** Whether the script has called a write command. */
   hasWritten = false;
-  /** The error of the last command that was refused before it ran. */
+  /** The error for the last command that was rejected before it ran. */
   refusal: ErrorReply | undefined = undefined;
 
   constructor(server: Server, ctx: Context) {
@@ -71,7 +73,7 @@ export class ScriptCaller {
     this.#session.mayBlock = false;
   }
 
-  /** Begins a run. */
+  /** Called before a script runs. Switches the context to the script's session. */
   enter(mode: ScriptMode): void {
     const { ctx } = this;
     this.#caller = ctx.session;
@@ -96,7 +98,7 @@ export class ScriptCaller {
     ctx.inScript = true;
   }
 
-  /** Ends a run. The effects of its commands have been recorded; EVAL itself has none. */
+  /** Called after a script has run. The script's commands were already propagated, so EVAL itself isn't. */
   leave(): void {
     const { ctx } = this;
     if (this.#caller === undefined) return;
@@ -113,7 +115,7 @@ export class ScriptCaller {
     return this.#server.commands.find(name);
   }
 
-  /** Runs one command of the script. @param known what `commandNamed` returned for it, if it was called */
+  /** Runs one command for the script. @param known the result of `commandNamed`, if the caller already has it */
   call(argv: readonly ByteString[], resp: 2 | 3, known?: Command): Reply {
     const server = this.#server;
     const found = known ?? server.commands.find(argv[0] as ByteString);
@@ -136,7 +138,9 @@ export class ScriptCaller {
       : (outcome as Reply);
   }
 
-  /** Whether the user may call a command with these arguments; undefined when there is no such command. */
+  /**
+   * Implements redis.acl_check_cmd: whether the user may run this command. Returns undefined for an unknown command.
+   */
   mayCall(argv: readonly ByteString[]): boolean | 'miscounted' | undefined {
     const found = this.#server.commands.find(argv[0] as ByteString);
     const command = found?.subcommandNamed === undefined ? found : resolveSubcommand(found, argv);
@@ -151,12 +155,14 @@ export class ScriptCaller {
     );
   }
 
-  /** redis.set_repl: 1 is the AOF, 2 the replicas. With 0, the writes that follow leave no effect. */
+  /**
+   * Implements redis.set_repl. Bit 1 selects the AOF and bit 2 the replicas. With 0, later writes aren't propagated.
+   */
   setReplication(flags: number): void {
     this.#server.effects.reach = REACHES[flags] ?? 'all';
   }
 
-  /** redis.log */
+  /** Implements redis.log. */
   log(level: number, message: ByteString): void {
     const { log } = this.#server;
     const name = LOG_LEVELS[level] ?? 'warning';
@@ -173,7 +179,7 @@ export class ScriptCaller {
     return this.#server.world.monotonicMs();
   }
 
-  /** Called when a run takes long: fixes the time by which keys expire for the rest of it, if it is not fixed already. */
+  /** Called when a script turns out to be slow. Freezes the time used for key expiry, unless it is already frozen. */
   holdTime(): void {
     const { observer, keyspace, world } = this.#server;
     observer.scriptIsLong(this.ctx, world.monotonicMs());
@@ -200,13 +206,19 @@ export class ScriptCaller {
     return server.cluster?.refusalInScript(this.#routing, { command, argv, staysInSlot });
   }
 
-  /** DEBUG SET-DISABLE-DENY-SCRIPTS opens all but what would end redis-server: scripts within scripts, and replicas. */
+  /**
+   * Whether scripts are forbidden to call a command. DEBUG SET-DISABLE-DENY-SCRIPTS lifts this, except for nested
+   * scripts and (P)SYNC, which would crash redis-server.
+   */
   #isClosed({ mask, group, name }: Command): boolean {
     if ((mask & FLAGS.noscript) === 0) return false;
     return !this.#server.opensScripts || group === 'scripting' || name === 'psync' || name === 'sync';
   }
 
-  /** As in the server, a script that has written may go on writing; its budget stops it before the heap is full. */
+  /**
+   * As in Redis, a script that has already written may keep writing when memory is full. Its run budget stops it before
+   * the heap overflows.
+   */
   #refusalOf(command: Command, argv: readonly ByteString[]): ErrorReply | undefined {
     if (this.#isClosed(command)) return this.#refusals.notAllowed;
     if (this.#mode.readonly && mayWrite(command)) return READ_ONLY;

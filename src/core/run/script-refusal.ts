@@ -1,4 +1,4 @@
-/** Why a script may not call a command: the errors, in the words of the server that the engine behaves like. */
+/** The errors for commands that a script may not call, worded as in the server being imitated. */
 import type { ByteString } from '../../base/bytes.ts';
 import { oneLine, unknownSubcommand } from '../../base/error-reply.ts';
 import { ErrorReply } from '../../base/reply.ts';
@@ -8,7 +8,7 @@ import type { DeniedAttempt } from '../acl/denial-log.ts';
 import type { Command } from '../command/command.ts';
 import { keyPositions } from '../command/key-spec.ts';
 
-/** The words for requests that no script may send. */
+/** The errors for requests that are invalid in any script. */
 interface Refusals {
   readonly unknown: ErrorReply;
   readonly wrongCount: ErrorReply;
@@ -37,7 +37,7 @@ export function refusalsOf({ product, callsItselfValkey }: Behaviour): Refusals 
   return callsItselfValkey ? VALKEY_9 : VALKEY;
 }
 
-/** The error for a command that is not there; `found` is its container, where only the subcommand is unknown. */
+/** Returns the error for an unknown command. If only the subcommand is unknown, `found` is its container. */
 export function unknownInScript(
   compat: Behaviour,
   found: Command | undefined,
@@ -48,7 +48,7 @@ export function unknownInScript(
     : refusalsOf(compat).unknown;
 }
 
-/** The errors of 7.0 for a script whose user has no permission. */
+/** Redis 7.0's errors for a script whose user lacks a permission. */
 const DENIED: Readonly<Record<DeniedAttempt['reason'], ErrorReply>> = {
   database: new ErrorReply('ERR The user executing the script is limited to other databases'),
   command: new ErrorReply("ERR The user executing the script can't run this command or subcommand"),

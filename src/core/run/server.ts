@@ -1,4 +1,4 @@
-/** Server: what commands find around the data, where they are about the server itself. Its parts stand together in core.ts. */
+/** Server: the parts of the engine that handlers can reach through `ctx.server`. They are wired together in core.ts. */
 import type { Reply } from '../../base/reply.ts';
 import type { World } from '../../base/world.ts';
 import type { Behaviour } from '../../compat/compat.ts';
@@ -34,14 +34,14 @@ import type { ScriptRunner } from '../port/script-runner.ts';
 import type { Serializer } from '../port/serializer.ts';
 import type { ServerFiles } from '../port/server-files.ts';
 
-/** What runs the commands (executor.ts). */
+/** The interface of the executor (executor.ts). */
 export interface CommandRunner {
-  /** Runs a command whose script takes long. */
+  /** Runs slow scripts in time slices. */
   readonly slices: BusyScriptRunner;
   readonly isRunning: boolean;
-  /** The client whose request runs; undefined while none does. */
+  /** The client whose request is running, if any. */
   readonly client: Session | undefined;
-  /** Some commands may not run now, so that each request is checked. */
+  /** Whether the server's state forbids some commands, so that every request must be checked. */
   readonly mayRefuse: boolean;
   checkRequestsFor(part: CheckingPart, isOn: boolean): void;
   /** Calls the handler of a command that EXEC or a script runs. */
@@ -52,7 +52,7 @@ export interface CommandRunner {
   tell(session: Session, message: Reply): void;
 }
 
-/** Parts of an engine that at times refuse commands. */
+/** The parts of an engine that can temporarily reject commands. */
 export type CheckingPart = 'loading' | 'persistence' | 'replication' | 'cluster' | 'memory';
 
 export interface Server {
@@ -68,7 +68,7 @@ export interface Server {
   readonly fieldExpiry: FieldExpiry;
   readonly expiry: ActiveExpiry;
   readonly cron: { isPaused: boolean };
-  /** DEBUG has let scripts call commands with the flag noscript. */
+  /** Set by DEBUG SET-DISABLE-DENY-SCRIPTS, which lets scripts call commands that have the noscript flag. */
   opensScripts: boolean;
   readonly memory: Memory;
   readonly limits: MemoryLimits;
@@ -86,21 +86,21 @@ export interface Server {
 
   readonly scripts: OnDemand<ScriptRunner>;
   readonly replication: OnDemand<Replication>;
-  /** Keeps the data in files. */
+  /** Snapshots and the AOF. */
   readonly persistence: OnDemand<Persistence>;
-  /** Turns values into the bytes of DUMP, and back. */
+  /** Converts values to and from DUMP payloads. */
   readonly serializer: Serializer | undefined;
-  /** The files of whoever has started a server around this engine. */
+  /** The configuration and ACL files, if the engine was started as a server. */
   readonly files: ServerFiles | undefined;
-  /** Calls commands of other servers. */
+  /** Sends commands to other servers. */
   readonly callRemote: RemoteCall | undefined;
-  /** The TCP ports of the server around this engine. */
+  /** The TCP ports on which this engine is served. */
   readonly listening: Listening;
   /** The cluster that this engine is a node of. */
   readonly cluster: Membership | undefined;
-  /** It is a sentinel, and has no data. */
+  /** Whether the engine runs in Sentinel mode, in which it stores no data. */
   readonly isSentinel: boolean;
-  /** What SHUTDOWN calls; an Engine that has opened servers closes them too. */
+  /** Called by SHUTDOWN. An Engine overrides this to close its network servers too. */
   readonly onShutDown: () => void;
   readonly isClosed: boolean;
 }
