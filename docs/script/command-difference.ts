@@ -1,29 +1,37 @@
-/** The words of docs/commands.md that no table knows: its head, and where a command differs from redis-server 7.0. */
+/** The hand-written parts of docs/commands.md: the introduction, and the ways in which commands differ from Redis. */
 
-export const HEAD = `# Commands
+export const INTRODUCTION = `tidelock supports every command of Redis 7.0, and the newer Redis and Valkey commands listed below. All of them are available
+by default. To get only the commands of one server version, set [\`compat\`](compatibility.md). To see a command's syntax, run
+\`COMMAND DOCS\` with its name.
 
-The tests compare each reply with redis-server 7.0.15, byte by byte, in RESP2 and RESP3; later commands with Redis 8.0 and Valkey 8.1
-and 9.1. An engine has all of these, unless [\`compat\`](compatibility.md) names a server. \`COMMAND DOCS name\` explains each.
-\`npm run docs\` writes this page.
+Commands from Redis modules aren't supported, except for vector sets. That excludes RedisJSON (\`JSON.*\`), RediSearch (\`FT.*\`),
+RedisTimeSeries (\`TS.*\`) and RedisBloom (\`BF.*\`).
 
-Two differences concern all commands. After \`CLIENT REPLY OFF\`, QUIT and protocol errors close the connection at once. Inside EXEC,
-a message that a client publishes to itself arrives before the reply, and a client that kills itself still gets the remaining
-replies.`;
+tidelock's tests compare each reply byte for byte with redis-server 7.0.15, in both RESP2 and RESP3. Newer commands are compared with
+Redis 8.0, Valkey 8.1 and Valkey 9.1.`;
+
+export const GENERAL_DIFFERENCES = `Two more differences aren't specific to one command:
+
+- After \`CLIENT REPLY OFF\`, \`QUIT\` or a protocol error closes the connection immediately.
+- Inside \`EXEC\`, a message that a client publishes to itself arrives before the reply. A client that kills its own connection still
+  receives the remaining replies.`;
 
 export const DIFFERENCES: Readonly<Record<string, string>> = {
-  client: '`REPLY` inside EXEC takes effect for the whole of it',
-  cluster: 'for nodes of a [cluster](cluster.md); other engines answer that cluster support is disabled',
+  client: 'Inside a transaction, `CLIENT REPLY` applies to the whole transaction.',
+  cluster:
+    'Works only on the nodes of a [cluster](cluster.md). Other engines reply that cluster support is disabled.',
   command:
-    'its texts, and every `HELP`, are in our own words; arguments have their names of 7.0 with every `compat`',
+    'Command descriptions and `HELP` texts are worded differently. Arguments keep their Redis 7.0 names, whatever `compat` is set to.',
   config:
-    'some settings [have no effect](cli.md#settings); `key-load-delay` and `rdb-key-save-delay` delay nothing',
+    'Some settings [are accepted but have no effect](cli.md#settings). `key-load-delay` and `rdb-key-save-delay` add no delay.',
   debug:
-    'allowed unless `enable-debug-command` is `no`; `DEBUG HELP` lists the subcommands that are there; `OBJECT` shows no address and no serialized length; `QUICKLIST-PACKED-THRESHOLD` and `REPLYBUFFER` are accepted and do nothing; with `SET-DISABLE-DENY-SCRIPTS` scripts still cannot run scripts; `CONFIG-REWRITE-FORCE-ALL` writes what `CONFIG REWRITE` does',
-  info: 'no fork and no allocator to tell of; of the calls after the first 16, one in 128 is timed; `errorstats` has up to 128 codes of scripts, and counts further ones together',
-  lolwut: 'the drawings are our own',
-  memory: "sizes are those of V8's heap; `DOCTOR` knows other troubles",
-  migrate: 'only for clients: scripts and `engine.call` get an error',
-  vadd: 'a new vector for an element also goes to replicas and logs; 8.0 keeps it to itself',
+    "Allowed unless you set `enable-debug-command` to `no`. `DEBUG HELP` lists the supported subcommands. `DEBUG OBJECT` doesn't report an address or a serialized length. `QUICKLIST-PACKED-THRESHOLD` and `REPLYBUFFER` are accepted but do nothing. A script can't run another script, even with `SET-DISABLE-DENY-SCRIPTS`. `CONFIG-REWRITE-FORCE-ALL` writes the same file as `CONFIG REWRITE`.",
+  info: "Fork and allocator statistics aren't available. Command timings are sampled: tidelock times the first 16 calls of a command, and then one call in 128. `errorstats` lists up to 128 error codes from scripts, and counts any others as `ERRORSTATS_OVERFLOW`.",
+  lolwut: 'Draws different pictures.',
+  memory:
+    "Sizes refer to the JavaScript heap, so they don't match those of Redis. `MEMORY DOCTOR` checks for different problems.",
+  migrate: 'Works only from a client connection. Scripts and `engine.call()` get an error.',
   shutdown:
-    'closes the engine, not the process around it; without a file `SAVE` answers as where it cannot be written',
+    'Closes the engine, but not the Node process that contains it. If the engine has no data file, `SHUTDOWN SAVE` fails with the error that Redis gives when it cannot write its snapshot.',
+  vadd: "Replacing an element's vector is also sent to replicas and written to the AOF. Redis 8.0 doesn't propagate that change.",
 };

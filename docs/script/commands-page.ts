@@ -1,5 +1,5 @@
 /**
- * Writes docs/commands.md from the command table: each command of Redis 7.0, its state here, and how it differs.
+ * Writes docs/commands.md from the command table: the supported commands, and how they differ from Redis.
  * Run: npm run docs. After a merge conflict in the page, run it again.
  */
 import { readFileSync, writeFileSync } from 'node:fs';
@@ -8,9 +8,10 @@ import { commandTable } from '../../src/commands/table.ts';
 import { isIn, type Origin } from '../../src/compat/release.ts';
 import type { Command } from '../../src/core/command/command.ts';
 import { type Argument, readSyntax } from '../../src/core/command/syntax.ts';
-import { DIFFERENCES, HEAD } from './command-difference.ts';
+import { DIFFERENCES, GENERAL_DIFFERENCES, INTRODUCTION } from './command-difference.ts';
+import { generatedNotice, joinBlocks, table } from './markdown.ts';
 
-/** Group to command to its subcommands, as COMMAND DOCS of redis-server 7.0.15 lists them. */
+/** The commands of each group with their subcommands, as listed by COMMAND DOCS in redis-server 7.0.15. */
 type Listing = Readonly<Record<string, Readonly<Record<string, string>>>>;
 
 const PAGE = fileURLToPath(new URL('../commands.md', import.meta.url));
@@ -18,44 +19,47 @@ const LISTING = new URL('./redis-7.0-commands.json', import.meta.url);
 
 const words = (text: string): readonly string[] => text.split(' ').filter((word) => word !== '');
 
-/** The page as it should be. */
 export function renderCommandsPage(): string {
   const listing = JSON.parse(readFileSync(LISTING, 'utf8')) as Listing;
   const ofRedis7 = Object.values(listing).flatMap((commands) => Object.entries(commands));
   const known = new Set(ofRedis7.map(([name]) => name));
   const newer = [...commandTable.values()].filter(({ name }) => !known.has(name)).toSorted(byName);
   const isThere = (name: string): boolean => commandTable.get(name) !== undefined;
-  const groups = Object.entries(listing).map(
-    ([group, commands]) => `| ${group} | ${Object.keys(commands).filter(isThere).map(titleOf).join(' ')} |`,
-  );
+  const groups = Object.entries(listing).map(([group, commands]) => [
+    group,
+    Object.keys(commands).filter(isThere).map(titleOf).join(' '),
+  ]);
   const missing = [...known].filter((name) => !isThere(name));
-  const later = groupBy(newer, versionsOf).map(
-    ([since, commands]) => `| ${since} | ${commands.map(({ name }) => titleOf(name)).join(' ')} |`,
+  const later = groupBy(newer, versionsOf)
+    .toSorted(([a], [b]) => (a < b ? -1 : 1))
+    .map(([since, commands]) => [since, commands.map(({ name }) => titleOf(name)).join(' ')]);
+  const options = ofRedis7.flatMap(([name, subcommands]) =>
+    optionsRow(commandTable.get(name), words(subcommands)),
   );
-  const notes = [
-    ...ofRedis7.flatMap(([name, subcommands]) => noteRow(commandTable.get(name), words(subcommands))),
-    ...newer.flatMap(({ name }) =>
-      name in DIFFERENCES ? [`| ${titleOf(name)} | ${DIFFERENCES[name]} |`] : [],
-    ),
-  ];
-  return `${[
-    HEAD,
-    table('Commands of Redis 7.0', '| group | commands |', groups),
-    ...(missing.length === 0 ? [] : [`Not there: ${missing.map(titleOf).join(' ')}`]),
-    table('Later commands', '| since | commands |', later.toSorted()),
-    table('Later options, and what differs', '| command | notes |', notes),
-  ].join('\n\n')}\n`;
+  const differences = Object.entries(DIFFERENCES).map(([name, text]) => [titleOf(name), text]);
+  return joinBlocks([
+    generatedNotice('the command table and docs/script/command-difference.ts'),
+    '# Supported Redis commands',
+    INTRODUCTION,
+    '## Redis 7.0 commands',
+    table(['Group', 'Commands'], groups),
+    missing.length === 0 ? '' : `Not supported: ${missing.map(titleOf).join(' ')}`,
+    '## Commands from newer versions',
+    'A version number without a name is a Redis version.',
+    table(['Added in', 'Commands'], later),
+    '## Options from newer versions',
+    'tidelock also supports these subcommands and options, which were added after Redis 7.0.',
+    table(['Command', 'Subcommands and options'], options),
+    '## Commands that behave differently',
+    table(['Command', 'Difference from Redis'], differences),
+    GENERAL_DIFFERENCES,
+  ]);
 }
 
 const byName = (a: Command, b: Command): number => (a.name < b.name ? -1 : 1);
 const titleOf = (name: string): string => `\`${name.toUpperCase()}\``;
 
-function table(title: string, head: string, rows: readonly string[]): string {
-  const line = head.replace(/[^|]+/g, '---');
-  return [`## ${title}`, '', head, line, ...rows].join('\n');
-}
-
-/** `7.4, Valkey 9.0` */
+/** Formats the versions that added a command, such as `7.4, Valkey 9.0`. */
 function versionsOf({ since = '', valkeySince = '' }: Origin): string {
   const short = (version: string): string => version.split('.').slice(0, 2).join('.');
   const ofValkey = valkeySince === '' ? [] : [`Valkey ${short(valkeySince)}`];
@@ -67,19 +71,18 @@ function groupBy<Item>(items: readonly Item[], keyOf: (item: Item) => string): [
   return keys.map((key) => [key, items.filter((item) => keyOf(item) === key)]);
 }
 
-/** What a command has that 7.0 lacks, and how it differs; none where it is all the same. `known`: its subcommands in 7.0. */
-function noteRow(command: Command | undefined, known: readonly string[]): readonly string[] {
+/** Returns a row if the command's options differ from Redis 7.0, where it has the subcommands in `known`. */
+function optionsRow(command: Command | undefined, known: readonly string[]): readonly string[][] {
   if (command === undefined) return [];
-  const without = known.filter((each) => !command.subcommandNamed?.has(each));
+  const missing = known.filter((each) => !command.subcommandNamed?.has(each));
   const notes = [
     ...additions(command, known),
-    ...(without.length > 0 ? [`without ${without.map(titleOf).join(', ')}`] : []),
-    ...(DIFFERENCES[command.name] === undefined ? [] : [DIFFERENCES[command.name]]),
+    ...(missing.length > 0 ? [`Not supported: ${missing.map(titleOf).join(', ')}.`] : []),
   ];
-  return notes.length === 0 ? [] : [`| ${titleOf(command.name)} | ${notes.join('; ')} |`];
+  return notes.length === 0 ? [] : [[titleOf(command.name), notes.join(' ')]];
 }
 
-/** Subcommands and options that 7.0 does not have, by the versions that brought them: `since 7.2: SETINFO, KILL with MAXAGE`. */
+/** Lists the newer subcommands and options by version, such as `Added in 7.2: SETINFO, KILL with MAXAGE.` */
 function additions(command: Command, known: readonly string[]): readonly string[] {
   const optionsOf = (row: Command, subcommand: string) =>
     laterOptions(readSyntax(row)).map(({ token, name, ...origin }) => ({
@@ -100,11 +103,11 @@ function additions(command: Command, known: readonly string[]): readonly string[
       const list = [...new Set(all.map(({ word }) => word))].join(' ');
       return subcommand === '' ? list : `${titleOf(subcommand)} with ${list}`;
     });
-    return `since ${since}: ${lists.join(', ')}`;
+    return `Added in ${since}: ${lists.join(', ')}.`;
   });
 }
 
-/** The outermost arguments that 7.0 lacks. */
+/** Lists the arguments that were added after Redis 7.0, without the arguments nested in them. */
 function laterOptions(args: readonly Argument[]): readonly Argument[] {
   return args.flatMap((each) =>
     isIn({ product: 'redis', version: [7, 0] }, each) ? laterOptions(each.parts ?? []) : [each],

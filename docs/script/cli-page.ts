@@ -1,0 +1,114 @@
+/** Renders docs/reference/cli.md from the commands, options and help texts of the `tidelock` command. */
+import { type Argument, Command, type Option } from 'commander';
+import { code, fence, generatedNotice, joinBlocks, slugify, table } from './markdown.ts';
+
+const INTRODUCTION = `This page lists every \`tidelock\` command with its arguments, options and examples. To see the same in a terminal, run
+\`npx tidelock <command> --help\`. Some commands also read [environment variables](environment.md).`;
+
+export async function renderCliPage(): Promise<string> {
+  const commands = subcommandsOf(await loadProgram());
+  const overview = commands.map((command) => [
+    `[${code(fullName(command))}](#${slugify(fullName(command))})`,
+    prose(command.summary() || command.description()),
+  ]);
+  return joinBlocks([
+    generatedNotice('the commands in src/cli'),
+    '# Command-line reference',
+    INTRODUCTION,
+    table(['Command', 'Description'], overview),
+    ...commands.flatMap((command) => sectionOf(command, 2)),
+  ]);
+}
+
+/** main.ts defines the program and runs it at once. Replacing `parseAsync` yields the program without running it. */
+async function loadProgram(): Promise<Command> {
+  const { parseAsync } = Command.prototype;
+  let program: Command | undefined;
+  Command.prototype.parseAsync = async function (this: Command) {
+    program = this;
+    return this;
+  };
+  try {
+    await import('../../src/cli/main.ts');
+  } finally {
+    Command.prototype.parseAsync = parseAsync;
+  }
+  if (program === undefined) throw new Error('src/cli/main.ts did not call parseAsync');
+  return program;
+}
+
+function subcommandsOf(command: Command): readonly Command[] {
+  return command
+    .createHelp()
+    .visibleCommands(command)
+    .filter((each) => each.name() !== 'help');
+}
+
+function fullName(command: Command): string {
+  return command.parent === null ? command.name() : `${fullName(command.parent)} ${command.name()}`;
+}
+
+function sectionOf(command: Command, level: number): readonly string[] {
+  const help = command.createHelp();
+  const options = help.visibleOptions(command).filter(({ long }) => long !== '--help');
+  const argumentRows = help.visibleArguments(command).map((each) => rowOf(each.name(), each));
+  return [
+    `${'#'.repeat(level)} ${fullName(command)}`,
+    prose(command.description()),
+    fence('text', help.commandUsage(command)),
+    table(['Argument', 'Default', 'Description'], argumentRows),
+    table(
+      ['Option', 'Default', 'Description'],
+      options.map((each) => rowOf(each.flags, each)),
+    ),
+    ...notesOf(command),
+    ...subcommandsOf(command).flatMap((each) => sectionOf(each, level + 1)),
+  ];
+}
+
+/** A default is either known to commander, or written in the description as `(default: …)`. */
+function rowOf(name: string, item: Argument | Option): readonly string[] {
+  const [written = '', writtenDefault] = / \(default: ([^()]*)\)/.exec(item.description) ?? [];
+  const value = [item.defaultValue ?? []].flat().join(', ');
+  const described = item.defaultValueDescription ?? writtenDefault;
+  const isRequired = 'mandatory' in item && item.mandatory;
+  const choices = item.argChoices ? ` One of ${item.argChoices.map(code).join(', ')}.` : '';
+  return [
+    code(name),
+    isRequired ? 'Required' : described === undefined ? value && code(value) : prose(described),
+    `${sentence(prose(item.description.replace(written, '')))}${choices}`,
+  ];
+}
+
+/** Converts the text that `--help` prints after the options. Indented lines are examples or lists, and become code blocks. */
+function notesOf(command: Command): readonly string[] {
+  let printed = '';
+  const output = { ...command.configureOutput() };
+  command.configureOutput({ writeOut: (text) => void (printed += text) });
+  command.outputHelp();
+  const notes = printed.replace(command.helpInformation(), '');
+  command.configureOutput(output);
+  const runs = notes.match(/(?:^ +\S.*\n?)+|(?:^\S.*\n?)+/gm) ?? [];
+  return runs.map((run) => {
+    if (!run.startsWith(' ')) return prose(run.trim());
+    const lines = run.replace(/^ {2}/gm, '').trimEnd();
+    const isPasteable = /^(tidelock|npx|#) /.test(lines) && !/\S {2,}[^\s#]/.test(lines);
+    return fence(isPasteable ? 'sh' : 'text', lines);
+  });
+}
+
+/** Marks up plain text: options and environment variables become code, and paths in docs/ become links. */
+function prose(text: string): string {
+  const tokens =
+    /`[^`]*`|(?<![\w-])--[a-z][\w-]*(?: \d+\b)?|\b[A-Z]+(?:_[A-Z]+)+\b|\bdocs\/[\w/-]+\.md(?:#[\w-]+)?|[<*\\]/g;
+  return text.replace(tokens, (token) => {
+    if (token.startsWith('`')) return token;
+    if (token.startsWith('docs/')) return `[${token}](../${token.slice('docs/'.length)})`;
+    return token.length === 1 ? `\\${token}` : code(token);
+  });
+}
+
+function sentence(text: string): string {
+  const capitalized = text.replace(/^[a-z](?=[a-z]*[ ,])/, (letter) => letter.toUpperCase());
+  return /[.?]$|^$/.test(text) ? capitalized : `${capitalized}.`;
+}

@@ -1,0 +1,14 @@
+/** Writes the generated pages of docs/reference. Run: npm run docs. After a merge conflict in one of them, run it again. */
+import { writeFileSync } from 'node:fs';
+import { fileURLToPath } from 'node:url';
+import { renderApiPages } from './api/render.ts';
+import { renderCliPage } from './cli-page.ts';
+
+/** Returns the text of each page, by its file name. */
+export async function renderReference(): Promise<ReadonlyMap<string, string>> {
+  return new Map([...(await renderApiPages()), ['cli.md', await renderCliPage()]]);
+}
+
+if (process.argv[1] === fileURLToPath(import.meta.url))
+  for (const [file, text] of await renderReference())
+    writeFileSync(new URL(`../reference/${file}`, import.meta.url), text);

@@ -1,0 +1,55 @@
+/** The reference covers every entry point and every environment variable. */
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, it } from 'vitest';
+import { API_PAGES } from '../../docs/script/api/page.ts';
+import { filesBelow, ROOT } from '../support/project-files.ts';
+
+const read = (path: string): string => readFileSync(join(ROOT, path), 'utf8');
+
+it('has a page for every entry point in the exports of package.json', () => {
+  const exported = Object.entries(JSON.parse(read('package.json')).exports)
+    .filter(([, target]) => typeof target === 'object')
+    .map(([path]) => (path === '.' ? 'index' : path.slice('./'.length)))
+    .toSorted();
+  expect(JSON.parse(read('typedoc.json')).entryPoints.toSorted()).toEqual(
+    exported.map((name) => `src/${name}.ts`),
+  );
+  expect(API_PAGES.flatMap(({ modules }) => modules).toSorted()).toEqual(exported);
+});
+
+/** The ways in which the source code names a variable. */
+const USES = [
+  /\b(?:env|environment)(?:\(\))?\.([A-Z][A-Z\d_]+)\b/g,
+  /\b(?:env|environment)\[['"](\w+)['"]\]/g,
+  /\b((?:TIDELOCK|REDIS|UPSTASH|KV_REST|NODE|FORCE)_[A-Z_]+)(?=[:',])/g,
+];
+const DESTRUCTURING = /\{([^{}]*)\}(?: = process\.env|: Environment)\b/g;
+
+/** Warning codes and constants, which only look like environment variables. */
+const NOT_VARIABLES = new Set([
+  'REDIS_FLUSH_MODES',
+  'REDIS_STYLE',
+  'REDIS_VERSION',
+  'REDIS_VERSION_NUM',
+  'TIDELOCK_EVICTION',
+  'TIDELOCK_UNKNOWN_SERVER',
+  'TIDELOCK_ELECTION',
+]);
+
+function variablesIn(source: string): readonly string[] {
+  const code = source.replace(/\/\*[\s\S]*?\*\//g, '');
+  const destructured = [...code.matchAll(DESTRUCTURING)].flatMap(
+    ([, names = '']) => names.match(/(?<!\[)\b[A-Z][A-Z\d_]+\b/g) ?? [],
+  );
+  return [...destructured, ...USES.flatMap((use) => [...code.matchAll(use)].map(([, name = '']) => name))];
+}
+
+it('lists exactly the environment variables that the source code uses', () => {
+  const sources = filesBelow(join(ROOT, 'src'), /\.(ts|cjs)$/).map((path) => readFileSync(path, 'utf8'));
+  const used = new Set(sources.flatMap(variablesIn).filter((name) => !NOT_VARIABLES.has(name)));
+  const listed = new Set(
+    read('docs/reference/environment.md').match(/(?<=`)(?:[A-Z]+(?:_[A-Z]+)+|VITEST)(?=`)/g),
+  );
+  expect([...listed].toSorted(), 'docs/reference/environment.md').toEqual([...used].toSorted());
+});
