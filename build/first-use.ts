@@ -63,7 +63,7 @@ export const PARTS: Parts = {
     ]),
   ),
   ...Object.fromEntries(
-    SUBCOMMANDS.map((name) => [`cli-${name}`, { [`cli/${name}/command.ts`]: ['cli/main.ts'] }]),
+    SUBCOMMANDS.map((name) => [`cli-${name}`, { [`cli/${name}/command.ts`]: ['cli/program.ts'] }]),
   ),
   'cli-coverage-action': { 'cli/coverage/coverage.ts': ['cli/coverage/command.ts'] },
   'cli-coverage-report': { 'project/project.ts': ['cli/coverage/coverage.ts'] },

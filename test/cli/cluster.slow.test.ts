@@ -37,7 +37,7 @@ describe('tidelock cluster', () => {
 
   it('says what is wrong', async () => {
     const wrong = await tidelock.run(['cluster', '--masters', 'x']);
-    expect(wrong.stderr).toContain('a whole number from 0 up is wanted');
+    expect(wrong.stderr).toContain('Expected an integer of 0 or more');
     const blocker = tidelock.start(['serve', '--port', '0']);
     running.push(blocker);
     const [, port = ''] = await blocker.printed(/Ready to accept connections on \S+:(\d+)\n/);

@@ -76,30 +76,30 @@ describe('tidelock lab run', () => {
     [
       'a library that nobody knows',
       ['-l', 'zookeeper'],
-      /unknown library zookeeper: expected one of tidelock, redlock@4/,
+      /Unknown library zookeeper: expected one of tidelock, redlock@4/,
     ],
     [
       'a fault that is none',
       ['-l', 'tidelock', '--faults', 'rain'],
-      /unknown fault rain: expected one of pause,/,
+      /Unknown fault rain: expected one of pause,/,
     ],
-    ['an assumption that is none', ['-l', 'tidelock', '--beyond', 'luck'], /unknown assumption luck/],
+    ['an assumption that is none', ['-l', 'tidelock', '--beyond', 'luck'], /Unknown assumption luck/],
     [
       'a level that is none',
       ['-l', 'tidelock', '--level', 'tcp'],
-      /unknown level tcp: expected one of port, socket/,
+      /Unknown level tcp: expected one of port, socket/,
     ],
     [
       'a topology that is none',
       ['-l', 'tidelock', '--topology', 'ring'],
-      /unknown topology ring: expected one of single, sentinel, cluster/,
+      /Unknown topology ring: expected one of single, sentinel, cluster/,
     ],
     [
       'a cluster without real clients',
       ['-l', 'tidelock', '--topology', 'cluster'],
       /a cluster redirects real clients: it needs the level socket/,
     ],
-    ['too many instances', ['-l', 'tidelock', '-i', '10'], /expected a whole number from 1 to 9/],
+    ['too many instances', ['-l', 'tidelock', '-i', '10'], /Expected an integer from 1 to 9/],
     ['no library', [], /required option '-l, --library <name>' not specified/],
   ])('says what is wrong with %s', async (_title, args, text) => {
     const { code, stderr } = await tidelock.run(['lab', 'run', ...args]);

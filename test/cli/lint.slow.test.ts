@@ -187,7 +187,7 @@ ${file}:7:59 error SET has no option 'XN': did you mean NX? (command-arguments)
     ['a folder without files', [at('empty')], 'there are no Lua files and no programs in'],
     ['a pattern without files', [at('*.luau')], 'there are no Lua files and no programs in'],
     ['an unknown option', ['--fromat', 'json'], "unknown option '--fromat'"],
-    ['a count that is none', ['--max-warnings', 'few'], 'a count is a whole number'],
+    ['a count that is none', ['--max-warnings', 'few'], 'Expected an integer of 0 or more'],
     ['an unknown format', ['--format', 'xml'], 'text, json, github, sarif, checkstyle'],
     ['an unknown rule', ['--ignore', 'unused', at('good.lua')], "there is no rule 'unused'"],
     ['an unknown target', ['--target', 'mysql', at('good.lua')], "there is no target 'mysql'"],

@@ -13,13 +13,13 @@ beforeAll(async () => {
 
 describe('tidelock', () => {
   it.concurrent.each([
-    ['shows examples of both commands', ['--help'], /serve --port 7000 .*eval script\.lua key1 key2 , arg1/s],
+    ['groups the commands by task', ['--help'], /Run Redis:\n {2}exec .*Lua scripts:\n {2}eval .*Examples:/s],
     [
-      'teaches serve',
+      'explains serve',
       ['serve', '--help'],
-      /--unixsocket .*--requirepass .*--dir .*only in memory.*redis-cli -p 7000/s,
+      /--unixsocket .*--requirepass .*--dir .*only in memory.*--appendonly .*--replicaof .*--tls-port .*--port 7000/s,
     ],
-    ['teaches eval', ['eval', '--help'], /--url .*empty engine in this process.*keys|eval - counter , 41/s],
+    ['explains eval', ['eval', '--help'], /temporary, empty server.*keys.*--url .*eval - counter , 41/s],
   ])('%s', async (_title, args, text) => {
     const { code, stdout } = await tidelock.run(args);
     expect(code).toBe(0);
@@ -40,8 +40,8 @@ describe('tidelock', () => {
   it.concurrent.each([
     ['an unknown command', ['sevre'], /unknown command 'sevre'\n\(Did you mean serve\?\)/],
     ['no command', [], /Usage: tidelock/],
-    ['a port that is none', ['serve', '--port', '70000'], /'70000' is invalid\. a port is a whole number/],
-    ['a number of databases that is none', ['serve', '--databases', '0'], /whole number from 1 to 10000/],
+    ['a port that is none', ['serve', '--port', '70000'], /'70000' is invalid\. Expected a port number/],
+    ['a number of databases that is none', ['serve', '--databases', '0'], /integer from 1 to 10000/],
     ['a missing script', ['eval'], /missing required argument 'script'/],
   ])('ends with code 1 at %s, and tells more', async (_title, args, text) => {
     const { code, stdout, stderr } = await tidelock.run(args);

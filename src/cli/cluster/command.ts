@@ -8,20 +8,23 @@ const DEFAULT_PORT = 7000;
 export function addCluster(program: Command): void {
   program
     .command('cluster')
-    .description('Run a Redis Cluster, all nodes in one process, for development and tests.')
-    .option('-m, --masters <count>', 'masters, which share the slots', wholeNumber, 3)
-    .option('-r, --replicas <count>', 'replicas of each master', wholeNumber, 0)
+    .summary('Start a Redis Cluster')
+    .description(
+      'Start a Redis Cluster for development and tests. All nodes run in one process and keep their data in memory. tidelock prints "Ready" once every node serves its slots. SIGINT or SIGTERM stops all nodes.',
+    )
+    .option('-m, --masters <count>', 'number of masters', wholeNumber, 3)
+    .option('-r, --replicas <count>', 'number of replicas per master', wholeNumber, 0)
     .option(
       '-p, --port <port>',
-      'port of the first node, the others follow; 0 takes free ones',
+      'port of the first node; the others use the next ports, and 0 picks free ones',
       wholeNumber,
       DEFAULT_PORT,
     )
-    .option('-h, --host <address>', 'address that the nodes listen on and tell to clients', '127.0.0.1')
-    .option('-a, --requirepass <password>', 'password that clients must give with AUTH (none: anyone may)')
+    .option('-h, --host <address>', 'address that the nodes listen on and announce to clients', '127.0.0.1')
+    .option('-a, --requirepass <password>', 'password that clients must send (default: none)')
     .option(
       '--node-timeout <ms>',
-      'after this time a node that does not answer is replaced',
+      'how long a master can be unreachable before a replica takes over',
       wholeNumber,
       100,
     )
@@ -30,16 +33,18 @@ export function addCluster(program: Command): void {
     .addHelpText(
       'after',
       `
-The line that says "Ready" comes when every node serves its slots. SIGINT or SIGTERM end them all. The data is in memory.
-  tidelock cluster --masters 3 --replicas 1 --port 7000 &
+Examples:
+  # Start three masters and three replicas on ports 7000 to 7005
+  npx tidelock cluster --masters 3 --replicas 1 --port 7000
+
+  # In another terminal, write a key, then stop a master to cause a failover
   redis-cli -c -p 7000 set greeting hello
-  redis-cli --cluster check 127.0.0.1:7000
-  redis-cli -p 7000 shutdown        # ends one node: its replica takes over`,
+  redis-cli -p 7000 shutdown`,
     )
     .action((options: ClusterCommandOptions) => serveCluster(options));
 }
 
 function wholeNumber(text: string): number {
-  if (!/^\d{1,9}$/.test(text)) throw new InvalidArgumentError('a whole number from 0 up is wanted');
+  if (!/^\d{1,9}$/.test(text)) throw new InvalidArgumentError('Expected an integer of 0 or more.');
   return Number(text);
 }

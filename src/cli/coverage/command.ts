@@ -16,7 +16,7 @@ const list =
 function percent(text: string): number {
   const value = Number(text);
   if (!(text.trim() !== '' && value >= 0 && value <= 100))
-    throw new InvalidArgumentError('A number from 0 to 100 is needed.');
+    throw new InvalidArgumentError('Expected a number from 0 to 100.');
   return value;
 }
 
@@ -26,7 +26,7 @@ const DEFAULT_REPORTERS = ['text', 'lcov'];
 function reporters(text: string, previous: readonly string[]): readonly string[] {
   const names = list(DEFAULT_REPORTERS)(text, previous);
   if (!names.every((name) => REPORTERS.includes(name)))
-    throw new InvalidArgumentError(`The reporters are ${REPORTERS.join(', ')}.`);
+    throw new InvalidArgumentError(`Expected one or more of ${REPORTERS.join(', ')}.`);
   return names;
 }
 
@@ -36,35 +36,44 @@ const patterns = (flags: string, description: string, defaults: readonly string[
 export function addCoverage(program: Command): void {
   program
     .command('coverage')
-    .description('Run a command, and show which lines of Lua scripts ran on its engines.')
-    .argument('<command...>', 'what to run, such as npm test')
+    .summary('Report which lines of your scripts the tests ran')
+    .description(
+      "Run a command and report the line, branch and function coverage of your Lua scripts. This covers scripts that run on tidelock in any of the command's processes or worker threads, but not scripts that run on a real Redis server.\n\nPut options before the command. The exit code is the command's, or 1 if it succeeds but coverage is too low.",
+    )
+    .argument('<command...>', 'the command to run, such as npm test')
     .addOption(
-      patterns('--include <patterns>', 'files to report', INCLUDE).default(
+      patterns('--include <patterns>', 'globs of the files to report', INCLUDE).default(
         INCLUDE,
-        '.lua files, and programs with scripts',
+        '.lua files, and source files that contain scripts',
       ),
     )
     .addOption(
-      patterns('-x, --exclude <patterns>', 'files to leave out', EXCLUDE).default(
+      patterns('-x, --exclude <patterns>', 'globs of the files to skip', EXCLUDE).default(
         EXCLUDE,
-        'tests, and what was built',
+        'tests and build output',
       ),
     )
-    .option('-r, --reporter <names>', 'text, lcov, json', reporters, DEFAULT_REPORTERS)
-    .option('--root <folder>', 'the folder of the project', '.')
-    .option('-o, --reports-dir <folder>', 'where reports are written', 'coverage/lua')
-    .option('--lines <percent>', 'fail if fewer lines ran', percent)
-    .option('--functions <percent>', 'fail if fewer functions ran', percent)
-    .option('--branches <percent>', 'fail if fewer outcomes of conditions occurred', percent)
-    .option('--check-coverage', 'the same as --lines 90')
-    .option('--per-file', 'each file must reach the percentages')
+    .addOption(
+      new Option('-r, --reporter <names>', `comma-separated report formats: ${REPORTERS.join(', ')}`)
+        .argParser(reporters)
+        .default(DEFAULT_REPORTERS, DEFAULT_REPORTERS.join()),
+    )
+    .option('--root <directory>', 'project directory to search for scripts', '.')
+    .option('-o, --reports-dir <directory>', 'directory for the lcov and json reports', 'coverage/lua')
+    .option('--lines <percent>', 'fail if line coverage is below this', percent)
+    .option('--functions <percent>', 'fail if function coverage is below this', percent)
+    .option('--branches <percent>', 'fail if branch coverage is below this', percent)
+    .option('--check-coverage', 'same as --lines 90')
+    .option('--per-file', 'apply the thresholds to each file instead of the total')
     .passThroughOptions()
     .addHelpText(
       'after',
       `
-Every engine of tidelock in every process of the command is counted: in tests, in workers, in tidelock serve.
-  tidelock coverage npm test
-  tidelock coverage --include 'lua/**' --lines 80 -- vitest run`,
+Examples:
+  npx tidelock coverage npm test
+
+  # Fail if the tests run less than 80% of the lines in lua/
+  npx tidelock coverage --include "lua/**" --lines 80 npm test`,
     )
     .action((words, options) => cover(words, options));
 }

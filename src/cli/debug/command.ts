@@ -8,28 +8,39 @@ import { debug } from './debug.ts';
 export function addDebug(program: Command): void {
   program
     .command('debug')
-    .description('Run a Lua script line by line, forward and back: alone, or when a program calls it.')
-    .argument(
-      '[what...]',
-      'a Lua file with keys , arguments (for a library first the function); or a command such as npm test',
+    .summary('Step through a script, forwards and backwards')
+    .description(
+      'Step through a Lua script in the terminal, forwards and backwards. Give it a script to run, or a command such as npm test to stop whenever that command calls a script.\n\nType "help" at the prompt to list the debugger\'s commands. You can also pipe them in.',
     )
-    .option('--script <name>', 'a command: stop only in scripts of this file, function or text')
+    .argument(
+      '[target...]',
+      'a script followed by "keys , arguments" (for a function library, put the function name before the keys), or a command to run',
+    )
+    .option(
+      '--script <name>',
+      'with a command: stop only in scripts that have this file, function or constant name, or contain this text',
+    )
     .addOption(dataOption())
     .addOption(beforeOption())
     .addOption(compatOption())
     .option(
       '--dap [port]',
-      'speak the Debug Adapter Protocol of editors, on standard input and output or on a port',
+      'run as a Debug Adapter Protocol server for an editor, on this port or on standard input and output',
       port,
     )
-    .passThroughOptions() // Options are only read before the script: after it, `-5` is an argument.
+    .passThroughOptions() // Parse options only before the script, so that `-5` after it is an argument.
     .addHelpText(
       'after',
       `
-Commands are read from the terminal, or from standard input; "help" lists them.
-  tidelock debug --before 'SET stock 5' buy.lua stock , 2
-  tidelock debug --data dump.rdb library.lua my_function key1 , arg1
-  tidelock debug --script limit npm test          stops when the tests call it, with their data`,
+Examples:
+  # Debug buy.lua with the key "stock" and the argument 2
+  npx tidelock debug --before "SET stock 5" buy.lua stock , 2
+
+  # Debug a function in a library, on a copy of a snapshot
+  npx tidelock debug --data dump.rdb library.lua my_function key1 , arg1
+
+  # Stop whenever your tests call limit.lua
+  npx tidelock debug --script limit npm test`,
     )
     .action(debug);
 }

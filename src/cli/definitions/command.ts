@@ -5,15 +5,19 @@ import { writeDefinitions } from './definitions.ts';
 export function addDefinitions(program: Command): void {
   program
     .command('definitions')
+    .summary('Write Redis type definitions for lua-language-server')
     .description(
-      "Write what scripts have as definitions for lua-language-server, also the type of each command's reply.",
+      "Write type definitions for lua-language-server, so that it knows the Redis scripting API and each command's reply type.",
     )
-    .argument('<folder>', 'a new folder, or one that this command has written')
+    .argument('<directory>', 'a new directory, or one that this command wrote earlier')
     .addHelpText(
       'after',
       `
-In .luarc.json, the folder is then a library:
-  { "runtime.version": "Lua 5.1", "workspace.library": ["types/redis/library"] }`,
+Then add the definitions to .luarc.json:
+  { "runtime.version": "Lua 5.1", "workspace.library": ["types/redis/library"] }
+
+Examples:
+  npx tidelock definitions types/redis`,
     )
     .action((folder: string) => writeDefinitions(folder));
 }

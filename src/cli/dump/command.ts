@@ -12,17 +12,27 @@ interface DumpOptions {
 }
 
 const SHOWN = 20;
+const PATH = 'an RDB file (optionally gzipped), an AOF, or a data directory';
 
 export function addDump(program: Command): void {
   program
     .command('dump')
-    .description('Show the contents of a data file: keys, types and sizes, the largest first.')
-    .argument(
-      '<path>',
-      'a dump of Redis or Valkey (also with gzip), a file of an append-only log, or a data folder',
+    .summary('List the keys in an RDB file or AOF')
+    .description(
+      'List the keys in an RDB file or append-only file (AOF) with their types, sizes and expiry times, largest first. Files from Redis and Valkey work too.',
     )
-    .option('-n, --limit <count>', `keys to show (default ${SHOWN}; with --json all)`, count)
-    .option('--json', 'print JSON')
+    .argument('<path>', PATH)
+    .option('-n, --limit <count>', `number of keys to show (default: ${SHOWN}, or all with --json)`, count)
+    .option('--json', 'print JSON instead of a table')
+    .addHelpText(
+      'after',
+      `
+Examples:
+  npx tidelock dump dump.rdb
+
+  # Print every key in a data directory as JSON
+  npx tidelock dump data --json`,
+    )
     .action(async (file: string, options: DumpOptions) => {
       const contents = await read(await findData(file));
       const keys = contents.keys.slice(0, options.limit ?? (options.json ? undefined : SHOWN));
@@ -30,14 +40,26 @@ export function addDump(program: Command): void {
         options.json ? JSON.stringify({ ...contents, keys }, undefined, 2) : contentsText(contents, keys),
       );
     });
+}
+
+export function addCheck(program: Command): void {
   program
     .command('check')
-    .description('Check whether an RDB file or an append-only log is whole. Exits with code 1 if it is not.')
-    .argument(
-      '<path>',
-      'a dump of Redis or Valkey (also with gzip), a file of an append-only log, or a data folder',
+    .summary('Check an RDB file or AOF for damage, and repair an AOF')
+    .description(
+      'Check that an RDB file or append-only file (AOF) is intact. Exits with code 1 if it is damaged or incomplete.',
     )
-    .option('--fix', 'cut a log at the first damaged place; the original is kept in a copy')
+    .argument('<path>', PATH)
+    .option('--fix', 'truncate a damaged AOF after its last intact write, and keep the original as a backup')
+    .addHelpText(
+      'after',
+      `
+Examples:
+  npx tidelock check dump.rdb
+
+  # Repair the AOF in a data directory
+  npx tidelock check --fix data`,
+    )
     .action(async (given: string, { fix = false }: { readonly fix?: boolean }) => {
       const path = await findData(given);
       const verdict = await checkPath(path, { fixes: fix });
@@ -57,6 +79,7 @@ async function read(file: string): Promise<Contents> {
 
 function count(text: string): number {
   const value = Number(text);
-  if (!Number.isInteger(value) || value < 0) throw new InvalidArgumentError('expected a whole number from 0');
+  if (!Number.isInteger(value) || value < 0)
+    throw new InvalidArgumentError('Expected an integer of 0 or more.');
   return value;
 }

@@ -8,31 +8,41 @@ import { runScript } from './eval.ts';
 export function addEval(program: Command): void {
   const command = program
     .command('eval')
-    .description('Run a Lua script, in the form of redis-cli --eval: keys, a comma, arguments.')
-    .argument('<script>', 'a Lua file, or - for standard input')
-    .argument('[words...]', 'keys , arguments (the comma stands alone)')
+    .summary('Run a script and print its reply')
+    .description(
+      'Run a Lua script and print its reply, like redis-cli --eval. Without --url, the script runs on a temporary, empty server in this process. Exits with code 1 if the reply is an error.\n\nIf the file is a function library (#!lua name=…), put the name of the function before the keys, or omit it to list the functions.',
+    )
+    .argument(
+      '<script>',
+      'a Lua file, a script in a source file such as src/limit.ts:TAKE, or - for standard input',
+    )
+    .argument('[args...]', 'the keys, then a comma with spaces around it, then the arguments')
     .option(
       '-u, --url <url>',
-      'run it on a server: redis://[[user:]password@]host[:port][/db], rediss://… for TLS, or unix:///path',
+      'run the script on this server: redis://[[user:]password@]host[:port][/db], rediss://… for TLS, or unix:///path; you can also put the password in REDISCLI_AUTH',
     )
     .addOption(dataOption())
     .addOption(beforeOption())
     .addOption(compatOption())
-    .option('--raw', 'print replies without types and quotes (default when the output is not a terminal)')
-    .option('--no-raw', 'print replies with types and quotes');
+    .option('--raw', 'print the reply without types and quotes (the default when output is piped)')
+    .option('--no-raw', 'print the reply with types and quotes (the default in a terminal)');
   addTlsOptions(command)
-    .passThroughOptions() // Options are only read before the script: after it, `-5` is an argument.
+    .passThroughOptions() // Parse options only before the script, so that `-5` after it is an argument.
     .addHelpText(
       'after',
       `
-Without --url the script runs on an engine in this process, which is empty without --data and --before. An error reply ends with code 1.
-A library (#!lua name=…) is loaded, and the function called that the first word names; without words, they are listed.
-The password of a server may stand in the URL or, unseen by others, in the environment as REDISCLI_AUTH.
-  tidelock eval script.lua key1 key2 , arg1 arg2
-  echo "return redis.call('INCR', KEYS[1]) + ARGV[1]" | tidelock eval - counter , 41
-  tidelock eval --before 'SET stock 5' buy.lua stock , 2
-  tidelock eval --url redis://127.0.0.1:6379/2 script.lua key1
-  tidelock eval library.lua my_function key1 , arg1`,
+Examples:
+  # Run a script from standard input with one key and one argument: prints 42
+  echo "return redis.call('INCR', KEYS[1]) + ARGV[1]" | npx tidelock eval - counter , 41
+
+  # Create some data first
+  npx tidelock eval --before "SET stock 5" buy.lua stock , 2
+
+  # Run a script on a real server
+  npx tidelock eval --url redis://127.0.0.1:6379 script.lua key1 key2 , arg1
+
+  # Call a function in a library
+  npx tidelock eval library.lua my_function key1 , arg1`,
     )
     .action(runScript);
 }

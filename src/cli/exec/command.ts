@@ -6,46 +6,69 @@ import { exec } from './exec.ts';
 
 const MAX_COUNT = 1_000;
 
+const HELP_FOOTER = `
+The command gets these environment variables:
+  REDIS_URL, REDIS_HOST, REDIS_PORT  the first server
+  REDIS_PASSWORD                     the password, with --requirepass
+  REDIS_URLS                         all independent servers, comma-separated
+  REDIS_CLUSTER_NODES                host:port of each cluster node
+  REDIS_SENTINELS                    host:port of each sentinel
+  REDIS_SENTINEL_NAME                the name of the monitored master
+  UPSTASH_REDIS_REST_URL and _TOKEN  if the project uses @upstash/redis
+  KV_REST_API_URL and _TOKEN         the same values, for @vercel/kv
+
+Examples:
+  # Use a free port, which the tests read from REDIS_URL
+  npx tidelock exec -- npm test
+
+  # Use a fixed port
+  npx tidelock exec --port 6379 -- npm test
+
+  # Start a six-node cluster on ports 7000 to 7005
+  npx tidelock exec --cluster-port 7000 --replicas 1 -- npm test`;
+
 export function addExec(program: Command): void {
   program
     .command('exec')
-    .description('Start Redis servers, run a command with REDIS_URL set, and stop them afterwards.')
+    .summary('Run a command, such as npm test, with a temporary Redis server')
+    .description(
+      "Start one or more Redis servers, run a command with REDIS_URL set, and stop the servers when it exits. This works with any test runner, client or language.\n\nThe exit code is the command's. If a port is already in use, tidelock exits with code 1 and doesn't run the command.",
+    )
     .argument('<command...>', 'the command to run, such as npm test')
-    .option('-p, --port <ports>', 'start a server on each of these ports (default: one free port)', addPorts)
+    .option(
+      '-p, --port <ports>',
+      'start a server on each of these comma-separated ports (default: one free port)',
+      addPorts,
+    )
     .option('--servers <count>', 'start this many independent servers on free ports', countFrom(1))
-    .option('--cluster', 'start a Redis Cluster')
-    .option('--cluster-port <port>', 'the same, on consecutive ports from this one', port)
-    .option('--masters <count>', 'masters in the cluster (default: 3)', countFrom(1))
-    .option('--sentinel', 'start a master and replicas, monitored by sentinels')
-    .option('--sentinel-port <port>', 'the same, with the sentinels on consecutive ports from this one', port)
+    .option('-a, --requirepass <password>', 'password that clients must send (default: none)')
+    .option(
+      '--databases <count>',
+      'number of databases in each independent server (default: 16)',
+      countFrom(1),
+    )
+    .option('--config <name=value>', 'a redis.conf setting for every server; can be repeated', addSetting)
+    .addOption(compatOption())
+    .optionsGroup('Cluster and Sentinel options:')
+    .option('--cluster', 'start a Redis Cluster on free ports')
+    .option('--cluster-port <port>', 'start a Redis Cluster on consecutive ports from this one', port)
+    .option('--masters <count>', 'number of masters in the cluster (default: 3)', countFrom(1))
+    .option('--sentinel', 'start a master, replicas and sentinels on free ports')
+    .option(
+      '--sentinel-port <port>',
+      'like --sentinel, with the sentinels on consecutive ports from this one',
+      port,
+    )
     .option('--sentinels <count>', 'number of sentinels (default: 3)', countFrom(1))
     .option('--master-name <name>', 'name of the monitored master (default: mymaster)')
-    .option('--master-port <port>', 'port of the monitored master; its replicas use the next ones', port)
-    .option('--replicas <count>', 'replicas per master (default: 0 in a cluster, otherwise 1)', countFrom(0))
-    .option('-a, --requirepass <password>', 'password that clients must send')
-    .option('--databases <count>', 'databases of each independent server (default: 16)', countFrom(1))
-    .option('--config <name=value>', 'a redis.conf setting; repeat it for more', addSetting)
-    .addOption(compatOption())
-    .passThroughOptions()
-    .addHelpText(
-      'after',
-      `
-Examples:
-  tidelock exec -- npm test
-  tidelock exec --port 6379 -- pytest
-  tidelock exec --port 6379,6380,6381 -- npm test
-  tidelock exec --port 6379 --cluster-port 7000 --replicas 1 -- npm test
-
-The command gets these environment variables:
-  REDIS_URL, REDIS_HOST, REDIS_PORT      the first server
-  REDIS_PASSWORD                         with --requirepass
-  REDIS_URLS                             all independent servers, separated by commas
-  REDIS_CLUSTER_NODES                    host:port of each cluster node, separated by commas
-  REDIS_SENTINELS, REDIS_SENTINEL_NAME   host:port of each sentinel, and the master's name
-  UPSTASH_REDIS_REST_URL and _TOKEN      if the project uses @upstash/redis; also KV_REST_API_URL and _TOKEN
-
-tidelock exits with the command's exit code. If a port is in use, it exits with 1 and doesn't run the command.`,
+    .option('--master-port <port>', 'port of the monitored master; its replicas use the next ports', port)
+    .option(
+      '--replicas <count>',
+      'number of replicas per master (default: 0 in a cluster, 1 with sentinels)',
+      countFrom(0),
     )
+    .passThroughOptions()
+    .addHelpText('after', HELP_FOOTER)
     .action(exec);
 }
 

@@ -1,5 +1,5 @@
 /** The `lab` subcommands and their options. */
-import type { Command } from 'commander';
+import { type Command, Option } from 'commander';
 import { MOST } from '../../lab/run/plan.ts';
 import {
   assumptionNames,
@@ -15,117 +15,188 @@ import {
 const MAX_SECONDS = 86_400;
 const MAX_SEEDS = 1e9;
 
-const TOPOLOGY =
-  'what each instance is: single (default), sentinel (a master with a replica) or cluster (needs --level socket)';
+const LIBRARY = 'the lock library to test; `tidelock lab list` shows the choices';
 
-/** Loaded at the first use, because the lab is half of this package. */
+/** Imports the actions on first use, because the lab makes up half of this package. */
 const actions = () => import('./actions.ts');
 
 export function addLab(program: Command): void {
   const lab = program
     .command('lab')
-    .description('Test lock libraries in a deterministic simulation with faults.')
+    .summary('Test a lock library under simulated faults')
+    .description(
+      'Test whether a Redis lock library keeps its guarantees, such as mutual exclusion, when clocks drift, processes pause, networks fail and servers crash. The simulation is deterministic, so you can replay every run. Searching requires fast-check: npm install --save-dev fast-check',
+    )
+    .usage('<command> [options]')
     .addHelpText(
       'after',
       `
 Examples:
-  tidelock lab run --library redlock@5 --seconds 20 --html report.html
-  tidelock lab run --library tidelock --faults drift,pause,crash --seeds 500
-  tidelock lab replay tl1-…                        the run that a token stands for
-  tidelock lab compare --seconds 10 --html matrix.html`,
+  npx tidelock lab list
+  npx tidelock lab run --library tidelock --seconds 5`,
     );
+  lab.commandsGroup('Search for violations:');
+  addRun(lab);
+  addExplore(lab);
+  addCompare(lab);
+  lab.commandsGroup('Inspect:');
+  addReplay(lab);
+  lab
+    .command('list')
+    .summary('List the libraries, faults, assumptions and guarantees')
+    .description(
+      'List the libraries that the lab can test and whether they are installed, the values that its options accept, and the guarantees that it checks.',
+    )
+    .addHelpText('after', '\nExamples:\n  npx tidelock lab list')
+    .action(async () => (await actions()).labList());
+  lab.commandsGroup('Get help:').helpCommand('help [command]', "Show a command's options and examples");
+}
+
+function addRun(lab: Command): void {
   withSearchOptions(
     lab
       .command('run')
-      .description('Search for promises that a library breaks, and reduce each case to a small one.')
-      .requiredOption('-l, --library <name>', 'the library: see tidelock lab list', libraryName),
+      .summary('Test one library with random faults')
+      .description(
+        'Run a lock library through many random simulations, and shrink each violation of a guarantee to a minimal run.\n\nEach run declares assumptions that the library may rely on, such as a limit on clock drift. A violation while all of them hold is a bug, and tidelock exits with code 1. Otherwise, the report names the assumption that was broken.',
+      )
+      .requiredOption('-l, --library <name>', LIBRARY, libraryName),
   )
     .addHelpText(
       'after',
       `
-Every run declares what it may rely on. A promise that is broken inside of that is a bug, and the command ends with
-code 1; outside of it the assumption is named. --beyond breaks an assumption on purpose.
-  tidelock lab run -l redlock@5 --beyond clock-step --faults clock-step`,
+Examples:
+  # Test tidelock's own locks with three kinds of fault
+  npx tidelock lab run --library tidelock --faults drift,pause,crash --seeds 500
+
+  # Test an installed redlock 5, and write a report with diagrams
+  npx tidelock lab run --library redlock@5 --seconds 20 --html report.html
+
+  # See what happens when clocks jump further than the library assumes
+  npx tidelock lab run --library redlock@5 --faults clock-step --beyond clock-step`,
     )
     .action(async (words) => (await actions()).labRun(words));
-  addExplore(lab);
-  lab
-    .command('replay')
-    .description('Repeat one run from its token, and describe it.')
-    .argument('<token>', 'the token that was printed with a violation')
-    .option('--html <file>', 'write the run as an HTML page with a picture')
-    .option('--svg <file>', 'write the picture alone')
-    .option('--history <file>', 'write all events, as one line of JSON each')
-    .action(async (token, words) => (await actions()).labReplay(token, words));
-  lab
-    .command('list')
-    .description('List libraries, faults, assumptions and promises.')
-    .action(async () => (await actions()).labList());
-  withSearchOptions(
-    lab
-      .command('compare')
-      .description('Search several libraries in the same way, and print a table of promises.')
-      .option('--libraries <names>', 'separated by commas (default: all that are installed)', libraryNames),
-  ).action(async (words) => (await actions()).labCompare(words));
 }
 
 function addExplore(lab: Command): void {
   lab
     .command('explore')
-    .description('Try every order in which the messages of a small run can arrive, up to a limit.')
-    .requiredOption('-l, --library <name>', 'the library: see tidelock lab list', libraryName)
-    .option('--late <n>', 'how many messages of a run may be late', whole(0, 10), 2)
-    .option('-i, --instances <n>', 'instances', whole(1, MOST.instances), 3)
+    .summary('Test one library with every combination of a few late messages')
+    .description(
+      'Simulate a small run repeatedly, with every combination of up to --late delayed messages. A delay is either just long enough to reorder messages, a fraction of the TTL, or longer than the TTL. Runs with fewer late messages are tried first. Exits with code 1 if it finds a bug.',
+    )
+    .requiredOption('-l, --library <name>', LIBRARY, libraryName)
+    .option('--late <n>', 'maximum number of late messages in a run', whole(0, 10), 2)
+    .option('-i, --instances <n>', 'number of Redis instances', whole(1, MOST.instances), 3)
     .option(
       '--topology <name>',
-      'single (default), or sentinel: a master fails over during the run',
+      'single, or sentinel to fail over a master during the run (default: single)',
       topologyName,
     )
-    .option('-c, --clients <n>', 'clients', whole(1, MOST.clients), 2)
-    .option('--rounds <n>', 'rounds of each client', whole(1, 1_000), 1)
-    .option('--ttl <ms>', 'life of a lock', whole(5, MOST.ms), 100)
-    .option(
-      '-s, --seconds <n>',
-      'stop after this time (default: when all runs are done)',
-      whole(1, MAX_SECONDS),
+    .option('-c, --clients <n>', 'number of clients', whole(1, MOST.clients), 2)
+    .option('--rounds <n>', 'how many times each client requests the lock', whole(1, 1_000), 1)
+    .option('--ttl <ms>', 'TTL of the lock', whole(5, MOST.ms), 100)
+    .option('-s, --seconds <n>', 'time limit for the search (default: none)', whole(1, MAX_SECONDS))
+    .option('--html <file>', 'write an HTML report with a diagram of each violation')
+    .addHelpText('after', '\nExamples:\n  npx tidelock lab explore --library tidelock --late 1')
+    .action(async (words) => (await actions()).labExplore(words));
+}
+
+function addCompare(lab: Command): void {
+  withSearchOptions(
+    lab
+      .command('compare')
+      .summary('Test several libraries and compare their guarantees')
+      .description(
+        "Run the same search as `lab run` on several libraries, and print a Markdown table of the guarantees that each one kept. Violations don't affect the exit code.",
+      )
+      .option(
+        '--libraries <names>',
+        'comma-separated libraries to test (default: all installed ones)',
+        libraryNames,
+      ),
+  )
+    .addHelpText('after', '\nExamples:\n  npx tidelock lab compare --seconds 10 --html matrix.html')
+    .action(async (words) => (await actions()).labCompare(words));
+}
+
+function addReplay(lab: Command): void {
+  lab
+    .command('replay')
+    .summary('Reproduce a run from its replay token')
+    .description(
+      'Reproduce a simulated run from its replay token, and print its timeline and events. Exits with code 1 if the run shows a bug.',
     )
-    .option('--html <file>', 'write the picture of the first violation')
+    .argument('<token>', 'the replay token that was printed with a violation; it starts with tl1-')
+    .option('--html <file>', 'write an HTML page with a diagram of the run')
+    .option('--svg <file>', 'write the diagram as an SVG file')
+    .option('--history <file>', 'write all events as JSON, one per line')
     .addHelpText(
       'after',
       `
-Every link takes the same time, and nothing goes wrong but that messages are late: by less than the next, by a part of
-the TTL, or by more than it. What is found first has as few late messages as there can be.`,
+Examples:
+  # With TOKEN set to a replay token from "lab run"
+  npx tidelock lab replay "$TOKEN" --html run.html`,
     )
-    .action(async (words) => (await actions()).labExplore(words));
+    .action(async (token, words) => (await actions()).labReplay(token, words));
 }
 
 function withSearchOptions(command: Command): Command {
   return command
-    .option('-s, --seconds <n>', 'how long to search each library (default: 10)', whole(1, MAX_SECONDS))
-    .option('-n, --seeds <n>', 'how many seeds to run', whole(1, MAX_SEEDS))
-    .option('--seed <n>', 'the first seed', whole(0, 2 ** 31 - 1), 1)
-    .option('--level <level>', 'port: calls; socket: a real client over simulated sockets', levelName, 'port')
-    .option('-i, --instances <n>', 'instances (default: 3 or 5)', whole(1, MOST.instances))
-    .option('--topology <name>', TOPOLOGY, topologyName)
-    .option('-c, --clients <n>', 'clients (default: 1 to 4)', whole(1, MOST.clients))
-    .option('--callers <n>', 'callers side by side in each client (default: 1)', whole(1, MOST.callers))
-    .option('--ttl <ms>', 'life of a lock (default: 50, 200 or 1000)', whole(5, MOST.ms))
-    .option('--rounds <n>', 'the most rounds of a client', whole(1, 1_000), 20)
     .option(
-      '--faults <kinds>',
-      'separated by commas, or none (default: all but snapshot, unsubscribe)',
-      faultKinds,
+      '-s, --seconds <n>',
+      'time limit for each library (default: 10, or none with --seeds)',
+      whole(1, MAX_SECONDS),
     )
+    .option('-n, --seeds <n>', 'number of seeds to try; each seed is one simulated run', whole(1, MAX_SEEDS))
+    .option('--seed <n>', 'the first seed', whole(0, 2 ** 31 - 1), 1)
+    .option(
+      '--shrink <n>',
+      'maximum number of runs to spend on shrinking a violation',
+      whole(0, 100_000),
+      500,
+    )
+    .optionsGroup('Simulation options:')
+    .option(
+      '--level <level>',
+      'port simulates each Redis call as one message; socket runs a real client over simulated sockets',
+      levelName,
+      'port',
+    )
+    .option('-i, --instances <n>', 'number of Redis instances (default: 3 or 5)', whole(1, MOST.instances))
+    .option(
+      '--topology <name>',
+      'layout of each instance: single, sentinel (a master with a replica) or cluster, which requires --level socket (default: single)',
+      topologyName,
+    )
+    .option('-c, --clients <n>', 'number of client processes (default: 1 to 4)', whole(1, MOST.clients))
+    .option(
+      '--callers <n>',
+      'number of concurrent callers in each client (default: 1)',
+      whole(1, MOST.callers),
+    )
+    .option('--ttl <ms>', 'TTL of the locks (default: 50, 200 or 1000)', whole(5, MOST.ms))
+    .option('--rounds <n>', 'maximum number of times that each client requests a lock', whole(1, 1_000), 20)
     .option(
       '--habits <names>',
-      'what clients do in some rounds, or none (default: all but joins, nests)',
+      'comma-separated client behaviours, such as extends or abandons, or none (default: all except joins and nests)',
       habitNames,
     )
-    .option('--amnesia <n>', 'how many instances may lose data', whole(0, MOST.instances), 0)
-    .option('--clock-step <ms>', 'how far the wall clocks of clients may jump', whole(0, MOST.ms), 0)
-    .option('--beyond <assumptions>', 'break these assumptions on purpose', assumptionNames, [])
-    .option('--shrink <n>', 'how many runs may be used to reduce a violation', whole(0, 100_000), 500)
-    .option('--html <file>', 'write an HTML page: the violations with pictures, or the table')
+    .optionsGroup('Fault options:')
+    .option(
+      '--faults <kinds>',
+      'comma-separated faults to inject, or none (default: all except snapshot and unsubscribe)',
+      faultKinds,
+    )
+    .option('--amnesia <n>', 'number of instances that may lose data', whole(0, MOST.instances), 0)
+    .option('--clock-step <ms>', "how far the clients' wall clocks may jump", whole(0, MOST.ms), 0)
+    .addOption(
+      new Option('--beyond <assumptions>', 'comma-separated assumptions to break on purpose')
+        .argParser(assumptionNames)
+        .default([], 'none'),
+    )
+    .optionsGroup('Report options:')
+    .option('--html <file>', 'write an HTML report')
     .option('--json <file>', 'write the results as JSON')
-    .option('--junit <file>', 'write a report for CI');
+    .option('--junit <file>', 'write a JUnit XML report for CI');
 }

@@ -101,7 +101,7 @@ export function whole(least: number, most: number): (word: string) => number {
   return (word) => {
     const value = Number(word);
     if (!Number.isInteger(value) || value < least || value > most)
-      throw new InvalidArgumentError(`expected a whole number from ${least} to ${most}`);
+      throw new InvalidArgumentError(`Expected an integer from ${least} to ${most}.`);
     return value;
   };
 }
@@ -132,5 +132,5 @@ function listOf(words: string): readonly string[] {
 }
 
 function unknown(what: string, word: string, known: readonly string[]): InvalidArgumentError {
-  return new InvalidArgumentError(`unknown ${what} ${word}: expected one of ${known.join(', ')}`);
+  return new InvalidArgumentError(`Unknown ${what} ${word}: expected one of ${known.join(', ')}.`);
 }

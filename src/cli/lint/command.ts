@@ -10,39 +10,53 @@ const words = (list: string, before: readonly string[] = []): readonly string[] 
 ];
 
 function readCount(word: string): number {
-  if (!/^\d+$/.test(word)) throw new InvalidArgumentError('a count is a whole number.');
+  if (!/^\d+$/.test(word)) throw new InvalidArgumentError('Expected an integer of 0 or more.');
   return Number(word);
 }
 
 export function addLint(program: Command): void {
   program
     .command('lint')
-    .description('Find what would fail in Redis scripts, without running them.')
+    .summary('Find mistakes in scripts without running them')
+    .description(
+      "Find mistakes in Redis Lua scripts without running them, both in .lua files and in strings in your source code. Exits with code 1 if there are errors, or 2 if the arguments are invalid or a file can't be read.",
+    )
     .argument(
       '[paths...]',
-      'Lua files, programs, folders, patterns such as "src/**/*.lua", or - for standard input (default: .)',
+      'Lua files, source files, directories, globs such as "src/**/*.lua", or - for standard input (default: the current directory)',
     )
-    .addOption(new Option('-f, --format <format>', 'how to print findings').choices(FORMATS).default('text'))
+    .addOption(new Option('-f, --format <format>', 'output format').choices(FORMATS).default('text'))
     .option(
       '-t, --target <names>',
-      'where scripts must run, separated by commas: redis7.2, valkey8, cluster, dragonfly, ...',
+      'comma-separated servers or services that the scripts must run on, such as redis7.2, valkey8, cluster or dragonfly',
     )
     .addOption(
       new Option(
         '-l, --language <name>',
-        'what files with other endings, and standard input, are written in',
+        'language of standard input, and of files with an unknown extension',
       ).choices(Object.keys(LANGUAGES)),
     )
-    .option('-i, --ignore <rules>', 'rules that are not used, separated by commas', words)
-    .option('-g, --globals <names>', 'global variables that something adds before a script is sent', words)
-    .option('-q, --quiet', 'only errors, no warnings')
-    .option('--max-warnings <count>', 'more warnings than this end with code 1, too', readCount)
+    .option('-i, --ignore <rules>', 'comma-separated rules to turn off', words)
+    .option(
+      '-g, --globals <names>',
+      'comma-separated global variables that your code adds to scripts before sending them',
+      words,
+    )
+    .option('-q, --quiet', 'report errors only')
+    .option('--max-warnings <count>', 'exit with code 1 if there are more warnings than this', readCount)
     .exitOverride(({ exitCode }) => process.exit(exitCode === 0 ? 0 : 2))
     .addHelpText(
       'after',
       `
-Ends with code 1 if there are errors, and with 2 if it was called wrongly or could not read all files.
-A comment silences a line: -- tidelock: ignore undeclared-key`,
+To turn off a rule for one line, add a Lua comment:
+  -- tidelock: ignore undeclared-key
+
+Examples:
+  # Check every script in the current directory and below
+  npx tidelock lint
+
+  # Check that the scripts in src/ also work on a Redis Cluster
+  npx tidelock lint src --target cluster`,
     )
     .action(lint);
 }

@@ -9,35 +9,38 @@ const UNIT_MS: Readonly<Record<string, number>> = { ms: 1, s: 1_000, m: 60_000, 
 export function addLock(program: Command): void {
   const command = program
     .command('lock')
-    .description('Run a command while holding a distributed lock, like flock.')
+    .summary('Run a command while holding a lock')
+    .description(
+      'Run a command while holding a distributed lock in Redis, like flock across machines. tidelock renews the lock while the command runs, passes signals on to it, and puts the fencing token in TIDELOCK_TOKEN. If the lock is lost, the command gets SIGTERM, and SIGKILL five seconds later.',
+    )
     .usage('<name> [options] -- <command...>')
     .argument('<name>', 'the name of the lock')
     .argument('<command...>', 'the command to run')
     .option(
       '-w, --wait <duration>',
-      'give up after this time, such as 30s or 5m (default: wait for ever)',
+      'how long to wait for the lock, such as 30s or 5m (default: no limit)',
       duration,
     )
-    .option('-n, --no-wait', 'give up at once if the lock is held')
-    .option('--ttl <duration>', 'how long the lock outlives a process that has died (default: 10s)', duration)
+    .option('-n, --no-wait', 'fail immediately if someone else holds the lock')
+    .option('--ttl <duration>', 'how long the lock stays held if this process dies (default: 10s)', duration)
     .option('--max-hold <duration>', 'stop the command if it runs for longer than this', duration)
-    .option('--label <text>', 'names the holder in `tidelock locks` (default: hostname:pid)');
+    .option('--label <text>', 'the holder name that `tidelock locks` shows (default: hostname:pid)');
   addServerOptions(command)
     .addHelpText(
       'after',
       `
-Examples:
-  tidelock lock migrate --url redis://cache:6379 -- npm run migrate
-  tidelock lock backup --no-wait -- ./backup.sh
-
-The lock is renewed while the command runs, and its fencing token is in TIDELOCK_TOKEN. Signals are passed on.
-If the lock is lost, the command gets SIGTERM, and SIGKILL five seconds later.
-
 tidelock exits with the command's exit code, or with:
   69   Redis is unavailable
   70   the lock was lost
   75   someone else holds the lock
-  127  the command could not be started`,
+  127  the command could not be started
+
+Examples:
+  # Run migrations on one machine at a time
+  npx tidelock lock migrate --url redis://127.0.0.1:6379 -- npm run migrate
+
+  # Skip a cron job if it is already running
+  npx tidelock lock backup --no-wait -- ./backup.sh`,
     )
     .action(runLocked);
 }
@@ -45,10 +48,13 @@ tidelock exits with the command's exit code, or with:
 export function addLocks(program: Command): void {
   const command = program
     .command('locks')
-    .description('List the distributed locks that are held.')
+    .summary('List the locks that are currently held')
+    .description(
+      'List the distributed locks that are currently held, with the holder, fencing token and remaining TTL of each. This only reads from Redis.',
+    )
     .option('--json', 'print JSON instead of a table');
   addServerOptions(command)
-    .addHelpText('after', '\nExample:\n  tidelock locks --url redis://cache:6379')
+    .addHelpText('after', '\nExamples:\n  npx tidelock locks --url redis://127.0.0.1:6379')
     .action(listLocks);
 }
 
@@ -57,10 +63,10 @@ function addServerOptions(command: Command): Command {
     command
       .option(
         '-u, --url <url>',
-        'redis://[[user:]password@]host[:port][/db]; repeat it for a quorum (default: REDIS_URL, or 127.0.0.1:6379)',
+        'the Redis server, as redis://[[user:]password@]host[:port][/db]; repeat the option for a quorum of servers (default: REDIS_URL, or 127.0.0.1:6379)',
         (url, previous: readonly string[] = []) => [...previous, url],
       )
-      .option('--prefix <prefix>', "the locks' key prefix, including your client's keyPrefix", 'lock:'),
+      .option('--prefix <prefix>', "prefix of the lock keys, including your client's keyPrefix", 'lock:'),
   );
 }
 

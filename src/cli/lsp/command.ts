@@ -5,15 +5,18 @@ import { serveLanguage } from './serve.ts';
 export function addLsp(program: Command): void {
   program
     .command('lsp')
+    .summary('Start the language server')
     .description(
-      'Show editors what Redis scripts have and do: a language server on standard input and output.',
+      'Start the language server, which provides diagnostics, completion and documentation for Redis scripts in Lua, JavaScript and TypeScript files. Your editor runs this command and talks to it over standard input and output. See docs/editors.md for the setup.',
     )
-    .option('--stdio', 'what some editors add; there is no other way')
-    .addOption(new Option('--clientProcessId <id>', 'the process of the editor').hideHelp())
+    .option('--stdio', 'accepted because some editors pass it; this is the only transport')
+    .addOption(new Option('--clientProcessId <id>', "the editor's process ID").hideHelp())
     .addHelpText(
       'after',
       `
-An editor starts it, for Lua, JavaScript and TypeScript: docs/editors.md says how.`,
+Examples:
+  # Set this as the language server command in your editor
+  npx tidelock lsp --stdio`,
     )
     .action(() => serveLanguage()); // Loaded when it is called.
 }

@@ -7,24 +7,33 @@ import { isFolder, type PlayOptions, play } from './play.ts';
 export function addPlay(program: Command): void {
   program
     .command('play')
-    .description('Write, run and step through scripts in the browser.')
+    .summary('Edit, run and debug scripts in your browser')
+    .description(
+      'Start the playground, where you can edit, run and step through Lua scripts. Open the URL that tidelock prints in a browser on this machine. Scripts run inside the page, so you need no Redis server and nothing is uploaded.',
+    )
     .argument(
-      '[what...]',
-      'a folder with Lua scripts, a script with keys , arguments, a link of the page, or a command such as npm test',
+      '[target...]',
+      'a directory of Lua files, a script followed by "keys , arguments", a playground link, or a command such as npm test',
     )
     .addOption(dataOption())
     .addOption(beforeOption())
-    .option('-l, --last', 'open once more what the last command has called')
-    .option('-p, --port <port>', 'port on 127.0.0.1; 0 takes a free one', port, 0)
-    .passThroughOptions() // Options behind a command belong to it.
+    .option('-l, --last', 'reopen the script call that was captured the last time you passed a command')
+    .option('-p, --port <port>', 'port to listen on at 127.0.0.1; 0 picks a free one', port, 0)
+    .passThroughOptions() // Options that follow a command belong to that command.
     .addHelpText(
       'after',
       `
-It prints an address to open in a browser on this machine. The scripts run in the page itself: no server is needed, and nothing is sent.
-  tidelock play lua                      the scripts of a folder: they are saved to their files, and changes there are seen
-  tidelock play --data dump.rdb lua/take.lua bucket , 1
-                                         one script, with data, a key and an argument
-  tidelock play npm test                 the last call of a script that failed in the tests, with its data`,
+Examples:
+  npx tidelock play
+
+  # Edit and save the scripts in lua/
+  npx tidelock play lua
+
+  # Open one script with a key, an argument and data from a snapshot
+  npx tidelock play --data dump.rdb lua/take.lua bucket , 1
+
+  # Open the last script call that failed in your tests, with its data
+  npx tidelock play npm test`,
     )
     .action((words: readonly string[], _options, command: Command) =>
       play(withoutOptions(words, command), command.opts<PlayOptions>()),

@@ -19,30 +19,40 @@ function readTargets(list: string): readonly Target[] {
 export function addPortable(program: Command): void {
   const command = program
     .command('portable')
-    .description('Run a command, and show on which servers and services its Lua scripts would fail.')
-    .argument('[command...]', 'what to run, such as npm test')
+    .summary('Check whether scripts work on a cluster or hosted service')
+    .description(
+      "Run a command, record what its Lua scripts do, and report which of them would fail on a Redis Cluster, a hosted service or another server. Exits with code 1 if any would.\n\nThis records scripts that run on tidelock in any of the command's processes. With --url, it also records scripts on a real server, so the application can be in any language. Without a command, it records until you press Ctrl-C.",
+    )
+    .argument('[command...]', 'the command to run, such as npm test')
     .addOption(
-      new Option('-t, --target <names>', `where scripts shall run: ${TARGET_NAMES.join(', ')}`)
+      new Option(
+        '-t, --target <names>',
+        `comma-separated servers or services to check: ${TARGET_NAMES.join(', ')}`,
+      )
         .argParser(readTargets)
         .default(readTargets('cluster'), 'cluster'),
     )
-    .addOption(new Option('-f, --format <format>', 'how to print findings').choices(FORMATS).default('text'))
-    .option('-o, --output <file>', 'write the report to a file')
-    .option('--root <folder>', 'the folder of the project', '.')
+    .addOption(new Option('-f, --format <format>', 'output format').choices(FORMATS).default('text'))
+    .option('-o, --output <file>', 'write the report to this file instead of standard output')
+    .option('--root <directory>', 'project directory to search for scripts', '.')
     .option(
       '-u, --url <url>',
-      'also watch this server with MONITOR: redis://[[user:]password@]host[:port], rediss://… for TLS, or unix:///path',
+      'also record scripts on this server, using MONITOR: redis://[[user:]password@]host[:port], rediss://… for TLS, or unix:///path',
     );
   addTlsOptions(command)
     .passThroughOptions()
     .addHelpText(
       'after',
       `
-Every engine of tidelock in every process of the command is watched. Ends with code 1 if a script would fail on a target.
-  tidelock portable npm test
-  tidelock portable --target cluster,elasticache-serverless,dragonfly npm test
-With --url, the command can be in any language. Without a command, all is watched until Ctrl-C.
-  tidelock portable --url redis://localhost:6379 pytest`,
+Examples:
+  # Check the scripts in your tests against Redis Cluster
+  npx tidelock portable npm test
+
+  # Check several targets
+  npx tidelock portable --target elasticache-serverless,dragonfly npm test
+
+  # Check a Python test suite that uses a real server
+  npx tidelock portable --url redis://127.0.0.1:6379 pytest`,
     )
     .action((words, options) => portable(words, options));
 }

@@ -6,31 +6,41 @@ import { profile } from './profile.ts';
 
 function positive(text: string): number {
   const value = Number(text);
-  if (!(value > 0 && value <= 86_400)) throw new InvalidArgumentError('A number above 0 is needed.');
+  if (!(value > 0 && value <= 86_400))
+    throw new InvalidArgumentError('Expected a number above 0, up to 86400.');
   return value;
 }
 
 export function addProfile(program: Command): void {
   program
     .command('profile')
-    .description('Show in which lines Lua scripts spend their time: one script, or those of a command.')
-    .argument(
-      '<what...>',
-      'a script with keys , arguments: a Lua file, or src/limit.ts:TAKE; or a command such as npm test',
+    .summary('Find the slow lines in a script')
+    .description(
+      'Show which lines of a Lua script take the most time, and how much of that goes to Redis commands. Give it a script to run repeatedly, or a command such as npm test to profile every script that the command runs on tidelock.',
     )
-    .option('-s, --seconds <n>', 'a script: how long it is repeated', positive, 2)
+    .argument(
+      '<target...>',
+      'a script (a Lua file, or src/limit.ts:TAKE) followed by "keys , arguments", or a command to run',
+    )
+    .option('-s, --seconds <n>', 'with a script: how long to keep running it', positive, 2)
     .addOption(dataOption())
     .addOption(beforeOption())
     .addOption(compatOption())
-    .option('-t, --top <n>', 'how many lines are shown', positive, 20)
-    .option('-o, --output <file>', 'write a .cpuprofile for VS Code or Chrome, too')
+    .option('-t, --top <n>', 'number of lines to show', positive, 20)
+    .option('-o, --output <file>', 'also write a .cpuprofile file for VS Code or Chrome DevTools')
     .passThroughOptions()
     .addHelpText(
       'after',
       `
-  tidelock profile --before 'SET stock 5' buy.lua stock , 2
-  tidelock profile library.lua my_function key1 , arg1
-  tidelock profile -o lua.cpuprofile npm test`,
+Examples:
+  # Profile buy.lua with the key "stock" and the argument 2
+  npx tidelock profile --before "SET stock 5" buy.lua stock , 2
+
+  # Profile a function in a library
+  npx tidelock profile library.lua my_function key1 , arg1
+
+  # Profile every script that your tests run
+  npx tidelock profile --output lua.cpuprofile npm test`,
     )
     .action((words, options) => profile(words, options));
 }

@@ -3,40 +3,57 @@ import { type Command, InvalidArgumentError } from 'commander';
 import { FAULTS, type Fault } from '../../race/schedule/move.ts';
 import { race } from './race.ts';
 
+/** The faults with hyphens for spaces, so that they need no quotes in a shell. */
+const FAULT_NAMES = FAULTS.map((fault) => fault.replace(' ', '-')).join(', ');
+
 function readFaults(words: string): readonly Fault[] {
   return words.split(',').map((word) => {
     const found = FAULTS.find((fault) => fault === word.trim().replace('-', ' '));
-    if (found === undefined) throw new InvalidArgumentError(`the faults are ${FAULTS.join(', ')}.`);
+    if (found === undefined) throw new InvalidArgumentError(`Expected one or more of ${FAULT_NAMES}.`);
     return found;
   });
 }
 
 function readPositive(word: string): number {
-  if (!(Number(word) > 0)) throw new InvalidArgumentError('a number above 0 is needed.');
+  if (!(Number(word) > 0)) throw new InvalidArgumentError('Expected a number above 0.');
   return Number(word);
 }
 
 export function addRace(program: Command): void {
   program
     .command('race')
-    .description('Find race conditions by running concurrent callers in every interleaving.')
-    .argument('<file>', 'a module that exports `clients`: functions that are given a Redis client')
-    .option('-s, --seconds <n>', 'the time limit of the search (default: 4)', readPositive)
-    .option('-n, --schedules <n>', 'the most schedules to try, instead of a time limit', readPositive)
-    .option('-f, --faults <kinds>', `the faults to inject: ${FAULTS.join(', ')}`, readFaults)
+    .summary('Find race conditions in code that uses Redis')
+    .description(
+      "Find race conditions by running concurrent callers in every interleaving of their Redis commands. You don't need a Redis server or assertions. Exits with code 1 if it finds a race, or 2 if it can't run the check.\n\nThe file can also export these options of explore(): setup, finally, always, refused, steps, background, client, sharesClient and faults.",
+    )
+    .argument('<file>', 'a module that exports `clients`, an array of functions that each get a Redis client')
+    .option('-s, --seconds <n>', 'time limit for the search (default: 4)', readPositive)
+    .option(
+      '-n, --schedules <n>',
+      'maximum number of schedules to try, instead of a time limit',
+      readPositive,
+    )
+    .option('-f, --faults <kinds>', `comma-separated faults to inject: ${FAULT_NAMES}`, readFaults)
     .option('-o, --order <letters>', 'run only the schedule with this replay code, such as abba')
-    .option('--svg <file>', 'write a picture of the race')
+    .option('--svg <file>', 'write a diagram of the race as an SVG file')
     .exitOverride(({ exitCode }) => process.exit(exitCode === 0 ? 0 : 2))
     .addHelpText(
       'after',
       `
-The module may also export these options of explore: setup, finally, always, refused, steps,
-background, client, sharesClient, faults.
-  // seats.race.ts
-  import { reserve } from './seats.ts';
-  export const clients = [(redis) => reserve(redis, 'alice'), (redis) => reserve(redis, 'bob')];
+For the examples, save this as seats.race.mjs and install ioredis:
+  async function reserve(redis, name) {
+    if (await redis.get('seat')) return false;
+    await redis.set('seat', name);
+    return true;
+  }
+  export const clients = [(r) => reserve(r, 'alice'), (r) => reserve(r, 'bob')];
 
-  tidelock race seats.race.ts`,
+Examples:
+  # Find the interleaving in which both callers get the seat
+  npx tidelock race seats.race.mjs
+
+  # Also let callers crash between two commands
+  npx tidelock race seats.race.mjs --faults crash`,
     )
     .action(race);
 }

@@ -19,28 +19,38 @@ interface SentinelOptions {
 export function addSentinel(program: Command): void {
   program
     .command('sentinel')
-    .description('Run a master with replicas, and sentinels that fail over between them, in one process.')
-    .option('-n, --name <name>', 'name by which clients ask for the master', 'mymaster')
-    .option('-r, --replicas <count>', 'replicas of the master', count, 2)
-    .option('-s, --sentinels <count>', 'sentinels', count, 3)
+    .summary('Start a master with replicas and sentinels')
+    .description(
+      'Start a Redis master with replicas and sentinels, so that you can test how your application handles a failover. All of them run in one process and keep their data in memory.',
+    )
+    .option('-n, --name <name>', 'master name that clients ask the sentinels for', 'mymaster')
+    .option('-r, --replicas <count>', 'number of replicas', count, 2)
+    .option('-s, --sentinels <count>', 'number of sentinels', count, 3)
     .option(
       '-p, --port <port>',
-      'port of the first sentinel, the others follow; 0 takes free ones',
+      'port of the first sentinel; the others use the next ports, and 0 picks free ones',
       count,
       26379,
     )
-    .option('--server-port <port>', 'port of the master, the replicas follow; 0 takes free ones', count, 6379)
-    .option('-h, --host <address>', 'address that all listen on', '127.0.0.1')
-    .option('-a, --requirepass <password>', 'password of the servers (none: anyone may)')
+    .option(
+      '--server-port <port>',
+      'port of the master; the replicas use the next ports, and 0 picks free ones',
+      count,
+      6379,
+    )
+    .option('-h, --host <address>', 'address to listen on', '127.0.0.1')
+    .option('-a, --requirepass <password>', 'password of the master and replicas (default: none)')
     .addOption(compatOption())
     .helpOption('--help', 'show this help')
     .addHelpText(
       'after',
       `
-To see what a program does when the master fails:
-  tidelock sentinel &
-  redis-cli -p 26379 sentinel failover mymaster
-  redis-cli -p 6379 shutdown nosave`,
+Examples:
+  # Start a master on port 6379, two replicas, and three sentinels from port 26379
+  npx tidelock sentinel
+
+  # In another terminal, cause a failover
+  redis-cli -p 26379 sentinel failover mymaster`,
     )
     .action(run);
 }
@@ -67,6 +77,6 @@ async function run({ port, serverPort, requirepass, ...options }: SentinelOption
 function count(text: string): number {
   const value = Number(text);
   if (!Number.isInteger(value) || value < 0 || value > 65_535)
-    throw new InvalidArgumentError('a whole number from 0 to 65535 is wanted');
+    throw new InvalidArgumentError('Expected an integer from 0 to 65535.');
   return value;
 }

@@ -23,38 +23,47 @@ interface ServeOptions {
 export function addServe(program: Command): void {
   program
     .command('serve')
-    .description('Run a server that any Redis client can connect to.')
-    .usage('[redis.conf] [options] [--any-setting-of-redis.conf value ...]')
-    .option('-p, --port <port>', 'TCP port; 0 takes a free one (default: 6379)', port)
+    .summary('Start a Redis server')
+    .description(
+      'Start a server that any Redis client can connect to. Its data is kept in memory unless you pass --dir. The "Ready" log line shows the address, and SIGINT or SIGTERM shuts the server down cleanly.\n\nEvery redis.conf setting is also an option, which overrides the configuration file. tidelock logs settings that have no effect, and refuses to start if an unsupported one affects access or data.',
+    )
+    .usage('[redis.conf] [options] [--<setting> <value>...]')
+    .option('-p, --port <port>', 'TCP port; 0 picks a free one (default: 6379)', port)
     .option('-h, --host <address>', 'address to listen on (default: 127.0.0.1)')
-    .option('-s, --unixsocket <path>', 'listen on a unix socket; on TCP, too, only where --port is given')
-    .option('-a, --requirepass <password>', 'password that clients must give with AUTH (none: anyone may)')
-    .option('--http-port <port>', "also serve Upstash's REST protocol on this port; 0 takes a free one", port)
-    .option('--http-token <token>', 'token that HTTP clients must send (required unless the host is local)')
+    .option('-s, --unixsocket <path>', 'listen on this Unix socket instead of TCP; add --port to use both')
+    .option('-a, --requirepass <password>', 'password that clients must send (default: none)')
+    .option('--http-port <port>', "also serve Upstash's REST protocol on this port; 0 picks a free one", port)
+    .option(
+      '--http-token <token>',
+      'token that HTTP clients must send; required with a password, or a host other than localhost',
+    )
     .option('--databases <count>', 'number of databases (default: 16)', positive)
     .addOption(compatOption())
-    .option('--skip-modules', 'leave out the data of modules (RediSearch …) that are in the files')
-    .option('--quiet', 'print nothing but errors')
+    .option('--skip-modules', 'skip module data, such as RediSearch indexes, when loading an RDB file or AOF')
+    .option('--quiet', 'print errors only')
     .helpOption('--help', 'show this help')
     .allowUnknownOption()
     .allowExcessArguments()
     .addHelpText(
       'after',
       `
-Every redis.conf setting is also an option, and overrides the configuration file. Settings that tidelock doesn't
-implement are rejected. The most common ones:
+Common redis.conf settings:
   --dir <directory>          persist the data there (default: only in memory)
   --save <seconds> <writes>  when to write a snapshot
   --appendonly yes           also write an append-only file (AOF)
   --replicaof <host> <port>  run as a replica of that server
   --tls-port <port>          accept TLS, with --tls-cert-file and --tls-key-file
-  --maxmemory <bytes>        limit the memory, with --maxmemory-policy
-
-SIGINT and SIGTERM shut the server down cleanly. The line that says "Ready" has its address, also with --port 0.
+  --maxmemory <bytes>        limit memory use, with --maxmemory-policy
 
 Examples:
-  tidelock serve redis.conf --port 7000 &
-  redis-cli -p 7000 set greeting hello`,
+  # Listen on 127.0.0.1:6379, with data in memory
+  npx tidelock serve
+
+  # Persist every write in the directory "data"
+  npx tidelock serve --dir data --appendonly yes
+
+  # Use a configuration file, but override its port
+  npx tidelock serve redis.conf --port 7000`,
     )
     .action((options: ServeOptions, command: Command) => serve(requestOf(command, options)));
 }
@@ -73,7 +82,7 @@ function requestOf(command: Command, options: ServeOptions): ServeRequest {
   } = options;
   const { httpPort, httpToken } = options;
   if (httpPort === undefined && httpToken !== undefined)
-    command.error('error: --http-token needs --http-port');
+    command.error('error: --http-token requires --http-port');
   const http = httpPort === undefined ? undefined : { port: httpPort, token: httpToken };
   const own = command.options.flatMap(({ long }) => long?.slice(2) ?? []);
   const [first] = command.args;
@@ -96,6 +105,6 @@ function requestOf(command: Command, options: ServeOptions): ServeRequest {
 function positive(text: string): number {
   const count = Number(text);
   if (!Number.isInteger(count) || count < 1 || count > 10_000)
-    throw new InvalidArgumentError('expected a whole number from 1 to 10000');
+    throw new InvalidArgumentError('Expected an integer from 1 to 10000.');
   return count;
 }

@@ -4,13 +4,13 @@ import { Option } from 'commander';
 export function dataOption(): Option {
   return new Option(
     '-d, --data <path>',
-    'begin with a copy of these data: an RDB file, a log, a data folder, or redis://… of a server',
+    'start with a copy of the data in an RDB file, an AOF, a data directory or a running server (redis://…)',
   );
 }
 
 export function beforeOption(): Option {
   return new Option(
     '-b, --before <command>',
-    'run a command before the script, such as "SET stock 5"; repeatable',
+    'run a Redis command first, such as "SET stock 5"; can be repeated',
   ).argParser((command: string, before: readonly string[] = []): readonly string[] => [...before, command]);
 }

@@ -7,6 +7,6 @@ const MAX_PORT = 65535;
 export function port(text: string): number {
   const value = Number(text);
   if (!Number.isInteger(value) || value < 0 || value > MAX_PORT)
-    throw new InvalidArgumentError(`a port is a whole number from 0 to ${MAX_PORT}`);
+    throw new InvalidArgumentError(`Expected a port number from 0 to ${MAX_PORT}.`);
   return value;
 }

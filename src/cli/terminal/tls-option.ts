@@ -3,10 +3,11 @@ import type { Command } from 'commander';
 
 export function addTlsOptions(command: Command): Command {
   return command
-    .option('--cacert <file>', 'TLS: trust this certificate, and those that it has signed')
-    .option('--cert <file>', 'TLS: client certificate')
-    .option('--key <file>', 'TLS: private key of the client certificate')
-    .option('--sni <host>', 'TLS: host name in the certificate of the server (default: the host of the URL)')
-    .option('--insecure', 'TLS: trust any certificate')
-    .option('--no-auth-warning', 'do not warn that a password is visible in the process list');
+    .option('--no-auth-warning', "don't warn that a password in the URL is visible in the process list")
+    .optionsGroup('TLS options (for rediss:// URLs):')
+    .option('--cacert <file>', 'CA certificate to verify the server with')
+    .option('--cert <file>', 'client certificate')
+    .option('--key <file>', 'private key of the client certificate')
+    .option('--sni <host>', "host name to expect in the server's certificate (default: the URL's host)")
+    .option('--insecure', "don't verify the server's certificate");
 }

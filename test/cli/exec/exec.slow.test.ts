@@ -76,7 +76,7 @@ it.each(['SIGINT', 'SIGTERM', 'SIGHUP'] as const)('passes on %s, and serves the 
 
 it.each([
   ['--port 1,1 -- true', 'Two servers would use port 1'],
-  ['--port 1, -- true', 'a port is a whole number'],
+  ['--port 1, -- true', 'Expected a port number'],
   ['--port 1 --servers 2 -- true', 'Use either --port or --servers'],
   ['--replicas 1 -- true', '--replicas requires --cluster or --sentinel'],
   ['--cluster --databases 2 -- true', '--databases only applies to independent servers'],

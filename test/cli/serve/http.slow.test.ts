@@ -27,7 +27,7 @@ it('serves the Upstash SDK, stops on SIGTERM, and never prints the token', async
 });
 
 it.each([
-  [['--http-token', TOKEN], '--http-token needs --http-port'],
+  [['--http-token', TOKEN], '--http-token requires --http-port'],
   [['--http-port', '0', `--http-tokens=${TOKEN}`], 'http-tokens'],
   [['--http-port', '0', '--requirepass', 'password'], 'needs a token'],
 ])('rejects %j', async (words, message) => {

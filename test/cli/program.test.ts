@@ -1,0 +1,68 @@
+import type { Command } from 'commander';
+import { describe, expect, it, vi } from 'vitest';
+import { splitQuotedWords } from '../../src/base/quoted-words.ts';
+import { createProgram } from '../../src/cli/program.ts';
+
+function commandsBelow(parent: Command): readonly Command[] {
+  return parent.commands.flatMap((command) => [command, ...commandsBelow(command)]);
+}
+
+function fullName({ parent }: Command, name: string): string {
+  return parent === null ? name : `${fullName(parent, parent.name())} ${name}`;
+}
+
+function helpOf(command: Command): string {
+  let help = '';
+  command.configureOutput({ writeOut: (text) => (help += text), getOutHelpWidth: () => 80 }).outputHelp();
+  return help;
+}
+
+/** The `tidelock …` command lines under "Examples:". */
+function examplesOf(command: Command): readonly string[] {
+  const [, section = ''] = helpOf(command).split('\nExamples:\n');
+  return section.match(/(?<=^ {2}(?:[^#].*\| )?npx )tidelock .*/gm) ?? [];
+}
+
+const COMMANDS = commandsBelow(createProgram()).map((each) => [fullName(each, each.name()), each] as const);
+
+describe.each(COMMANDS)('%s --help', (name, command) => {
+  it('has a group, a one-line summary and a description', () => {
+    expect(command.helpGroup()).toMatch(/^[A-Z].*:$/);
+    expect(command.summary()).toMatch(/^[A-Z].{9,63}[^.]$/);
+    expect(command.description().length).toBeGreaterThan(command.summary().length);
+  });
+
+  it('describes every argument and option', () => {
+    const all = [...command.registeredArguments, ...command.options];
+    expect(all.filter(({ description }) => description === '').map((each) => each.name())).toEqual([]);
+  });
+
+  it('has examples that the command accepts', async () => {
+    const examples = examplesOf(command);
+    expect(examples).not.toEqual([]);
+    for (const example of examples) {
+      expect(`${example} `).toContain(`${name} `);
+      const program = createProgram();
+      const action = vi.fn();
+      for (const each of commandsBelow(program)) if (each.commands.length === 0) each.action(action);
+      for (const each of [program, ...commandsBelow(program)]) each.exitOverride();
+      await program.parseAsync(splitQuotedWords(example)?.slice(1), { from: 'user' });
+      expect(action, example).toHaveBeenCalledOnce();
+    }
+  });
+});
+
+describe('tidelock --help', () => {
+  it('fits in 80 columns and 50 lines', () => {
+    const lines = helpOf(createProgram()).trimEnd().split('\n');
+    expect(lines.filter((line) => line.length > 80)).toEqual([]);
+    expect(lines.length).toBeLessThanOrEqual(50);
+  });
+});
+
+describe('createProgram', () => {
+  it('adds only the subcommand that is called', () => {
+    for (const name of createProgram().commands.map((each) => each.name()))
+      expect(createProgram(name).commands.map((each) => each.name())).toEqual([name]);
+  });
+});
