@@ -1,4 +1,4 @@
-/** DatabaseHost: what a database needs of the engine around it, and what it gives to others or takes from them. */
+/** DatabaseHost: the interface through which a database uses its engine, plus the types for moving keys in bulk. */
 import type { ByteString } from '../base/bytes.ts';
 import type { ExpiryHeap } from '../structs/expiry-heap.ts';
 import type { KeyTable } from '../structs/key-table.ts';
@@ -6,50 +6,50 @@ import type { KeyUse, UseClock } from './usage/key-use.ts';
 import type { Value } from './value/value.ts';
 
 /**
- * What becomes of keys whose time has passed:
- * - `removed`: as soon as they are found.
- * - `hidden`: nobody can read them; they are removed when the master says so.
- * - `replaceable`: the same, but clients may write to this replica: what they write to is removed first.
- * - `kept`: as if they had not expired, while commands are repeated that were run when they were there.
+ * How keys whose TTL has passed are treated:
+ * - `removed`: deleted as soon as they are found.
+ * - `hidden`: invisible to clients, but only deleted when the master says so.
+ * - `replaceable`: hidden on a writable replica, but deleted first if a client writes to them.
+ * - `kept`: treated as live, while replaying commands that originally ran before the keys expired.
  */
 export type ExpiredKeys = 'removed' | 'hidden' | 'replaceable' | 'kept';
 
 export interface DatabaseHost<Database> extends UseClock {
-  /**
-   * The time by which keys expire, ms since the epoch. It does not change within one command, script or transaction.
-   */
+  /** Returns the Unix time in ms used to expire keys. It is frozen during each command, script or transaction. */
   nowMs(): number;
-  /** What becomes of expired keys. Many parts have a say in it, so it is only asked when a key has expired. */
+  /**
+   * How to treat expired keys. This depends on several parts of the engine, so it is only read once a key has expired.
+   */
   readonly expiredKeys: ExpiredKeys;
-  /** A key was found expired and has just been removed. */
+  /** Called after an expired key was deleted. */
   keyExpired(db: Database, key: ByteString): void;
-  /** A key has got a time at which it expires. */
+  /** Called when a key's expire time is set. */
   keyTimed(db: Database, key: ByteString, atMs: number): void;
-  /** A key now holds a value: clients that block on it may be served. */
+  /** Called when a key is created, so that clients blocked on it can be served. */
   keyReady(db: Database, key: ByteString): void;
-  /** A stream is gone, or its key holds something else: clients that block on one of its groups must be told. */
+  /** Called when a stream is deleted or overwritten, so that clients blocked on its consumer groups can be notified. */
   streamLost(db: Database, key: ByteString): void;
-  /** Whether any client blocks on a key, in any database. */
+  /** Whether any client is blocked on a key, in any database. */
   readonly isAwaited: boolean;
-  /** All keys of a database have been removed at once. */
+  /** Called after a database was flushed. */
   allLost(db: Database): void;
-  /** Counters of INFO's keyspace_hits and keyspace_misses. */
+  /** The keyspace_hits and keyspace_misses counters of INFO. */
   readonly hits: { found: number; missed: number };
-  /** A key was not found by a command that reads: the miss is counted and `keymiss` published. */
+  /** Called when a read misses a key. Counts the miss and publishes the `keymiss` event. */
   keyMissed(db: Database, key: ByteString): void;
 }
 
-/** Keys with all that belongs to them, by position in these arrays. */
+/** A batch of keys to add, as parallel arrays. */
 export interface NewKeys {
   readonly keys: readonly ByteString[];
   readonly values: readonly Value[];
-  /** Ms since the epoch; undefined where a key has no expiry. */
+  /** Expire times as Unix time in ms, or undefined for keys without a TTL. */
   readonly expiriesMs: readonly (number | undefined)[];
-  /** When or how often a key was used (usage/key-use.ts); undefined: it is used now. */
+  /** The LRU/LFU marks (see usage/key-use.ts). Undefined means that the key counts as just accessed. */
   readonly marks: readonly (number | undefined)[];
 }
 
-/** The contents of a database: arrays in which one slot number finds all that belongs to a key. */
+/** The contents of a database, as parallel structures indexed by each key's slot number. */
 export interface Contents {
   readonly table: KeyTable;
   readonly values: Value[];

@@ -1,10 +1,10 @@
 /**
- * Database: one numbered keyspace. Keys, values, expiry and idle times are in arrays of their own, and one slot number
- * finds all that belongs to a key. An expired key does not exist for any reader; the host is told of it, so that the
- * deletion reaches replicas and the AOF.
+ * Database: one numbered keyspace. Keys, values, expire times and access times are stored in parallel arrays, indexed
+ * by a slot number (unrelated to cluster hash slots). Readers never see an expired key. The host is notified when one
+ * is deleted, so that the deletion reaches replicas and the AOF.
  *
- * It is long because all of these arrays must move together: what adds, removes or exchanges keys needs each of them.
- * Whoever only reads them by slot gets `expiries` and `use`, and a walk over all keys is an object of its own.
+ * It is long because the arrays must stay in step: every method that adds, removes or swaps keys touches all of them.
+ * Read-only access by slot goes through `expiries` and `use`, and snapshot iteration is in KeyWalk.
  */
 import type { ByteString } from '../base/bytes.ts';
 import { OUT_OF_MEMORY } from '../base/error-reply.ts';
@@ -19,7 +19,7 @@ import { KeyUse } from './usage/key-use.ts';
 import type { Memory } from './usage/memory.ts';
 import { cloneValue, elementsOf, isStream, sizeOf, type Value } from './value/value.ts';
 
-/** How often RANDOMKEY looks for another key where it finds a hidden one. */
+/** How many times RANDOMKEY retries when it picks an expired key that it isn't allowed to delete. */
 const HIDDEN_ATTEMPTS = 100;
 
 export class Database {
@@ -29,12 +29,12 @@ export class Database {
   #values: Value[] = [];
   #expiry = new ExpiryHeap();
   #use = new KeyUse();
-  /** The key that was last looked up, and its slot. Reset when any slot moves. */
+  /** A one-entry cache of the last key lookup. Cleared whenever a slot moves. */
   #lastKey: ByteString | undefined;
   #lastSlot = -1;
-  /** A walk over the keys that is under way (a snapshot): it must be told before a key changes. */
+  /** The snapshot walk in progress, if any. It must be notified before a key changes. */
   #walk: KeyWalk | undefined;
-  /** The size of each key, while `maxmemory` is set. */
+  /** The size of each key. Only tracked while `maxmemory` is set. */
   #sizes: KeySizes | undefined;
 
   constructor(index: number, host: DatabaseHost<Database>, table = new KeyTable()) {
@@ -47,27 +47,27 @@ export class Database {
     return this.#table.size;
   }
 
-  /** How many keys have an expiry. */
+  /** The number of keys that have a TTL. */
   get volatileSize(): number {
     return this.#expiry.size;
   }
 
-  /** The times at which keys expire, by slot: only to be read. */
+  /** A read-only view of the expire times, by slot. */
   get expiries(): Pick<ExpiryHeap, 'has' | 'slotAt' | 'peekSlot' | 'averageMs'> {
     return this.#expiry;
   }
 
-  /** When or how often keys were used, by slot: only to be read. */
+  /** A read-only view of the LRU/LFU data, by slot. */
   get use(): Pick<KeyUse, 'markOf' | 'ageOf'> {
     return this.#use;
   }
 
-  /** Finds keys that will be looked up next, in this order, and their values. */
+  /** Prefetches keys and their values. The keys must then be looked up in the same order. */
   findAhead(keys: readonly ByteString[]): PrefetchedSlots {
     return this.#table.findAhead(keys).read(this.#values);
   }
 
-  /** Looks a key up for reading: counts a hit or a miss and refreshes its idle time. */
+  /** Looks up a key for reading (lookupKeyRead in Redis). Counts a hit or miss, and updates the key's access time. */
   read(key: ByteString): Value | undefined {
     const slot = this.#live(this.#table.find(key));
     if (slot < 0) {
@@ -79,7 +79,7 @@ export class Database {
     return this.#values[slot];
   }
 
-  /** Looks a key up for reading without refreshing its idle time (TTL, TYPE, EXISTS): counts a hit or a miss. */
+  /** Like `read`, but doesn't update the access time. Used by TTL, TYPE and EXISTS. */
   look(key: ByteString): Value | undefined {
     const slot = this.#liveSlot(key);
     if (slot < 0) {
@@ -90,7 +90,7 @@ export class Database {
     return this.#values[slot];
   }
 
-  /** As `look`, for when the key expires; null if it never does. */
+  /** Like `look`, but returns the key's expire time: null if it has no TTL, and undefined if it doesn't exist. */
   lookAtExpiry(key: ByteString): number | null | undefined {
     const slot = this.#liveSlot(key);
     if (slot < 0) return void this.#host.keyMissed(this, key);
@@ -98,7 +98,7 @@ export class Database {
     return this.#expiry.get(slot) ?? null;
   }
 
-  /** Looks a key up for writing: refreshes its idle time, counts nothing. */
+  /** Looks up a key for writing (lookupKeyWrite in Redis). Updates its access time, but doesn't count a hit or miss. */
   write(key: ByteString): Value | undefined {
     const slot = this.#slotToWrite(key);
     if (slot < 0) return undefined;
@@ -107,14 +107,16 @@ export class Database {
     return this.#values[slot];
   }
 
-  /** To be called before changing a value that was looked up for reading. */
+  /**
+   * Call this before modifying a value that was looked up with `read`, so that a running snapshot can save it first.
+   */
   willChange(key: ByteString): void {
     if (this.#walk === undefined) return;
     const slot = this.#slotOf(key);
     if (slot >= 0) this.#walk.slots.before(slot);
   }
 
-  /** Looks a key up without any side effect (OBJECT, DEBUG, SCAN's TYPE). */
+  /** Looks up a key without counting a hit or updating its access time. Used by OBJECT, DEBUG and SCAN TYPE. */
   peek(key: ByteString): Value | undefined {
     const slot = this.#liveSlot(key);
     return slot < 0 ? undefined : this.#values[slot];
@@ -124,13 +126,13 @@ export class Database {
     return this.#liveSlot(key) >= 0;
   }
 
-  /** To be called before so many keys are added to an empty database. */
+  /** Preallocates space before `count` keys are added to an empty database. */
   reserve(count: number): void {
     if (this.size === 0) this.#use.reserve(count);
     this.#table.reserve(count);
   }
 
-  /** Adds new keys. Where one of them is there already, it ends before that one; returns how many it added. */
+  /** Adds new keys in bulk, stopping at the first one that already exists. Returns the number added. */
   addMany({ keys, values, expiriesMs, marks }: NewKeys): number {
     const first = this.size;
     const count = this.#table.addMany(keys);
@@ -145,7 +147,7 @@ export class Database {
     return count;
   }
 
-  /** Stores a value; an expiry that the key has stays. */
+  /** Stores a value, keeping the key's TTL. */
   put(key: ByteString, value: Value): void {
     const slot = this.#slotToWrite(key);
     if (slot < 0) this.#insert(key, value);
@@ -155,7 +157,7 @@ export class Database {
     }
   }
 
-  /** Stores a value and drops an expiry that the key had, as SET does. */
+  /** Stores a value and clears the key's TTL, as SET does. */
   replace(key: ByteString, value: Value): void {
     const slot = this.#slotToWrite(key);
     if (slot < 0) this.#insert(key, value);
@@ -166,7 +168,7 @@ export class Database {
     }
   }
 
-  /** Removes a key; false when it was not there, or had expired here. */
+  /** Deletes a key. Returns false if it didn't exist or had already expired. */
   delete(key: ByteString): boolean {
     const slot = this.#slotOf(key);
     if (slot < 0 || (this.#live(slot) < 0 && this.#host.expiredKeys !== 'replaceable')) return false;
@@ -174,14 +176,14 @@ export class Database {
     return true;
   }
 
-  /** When the key expires, ms since the epoch; undefined when it has no expiry or is not there. */
+  /** Returns a key's expire time as Unix time in ms, or undefined if it has no TTL or doesn't exist. */
   expiryOf(key: ByteString): number | undefined {
     if (this.#expiry.size === 0) return undefined;
     const slot = this.#liveSlot(key);
     return slot < 0 ? undefined : this.#expiry.get(slot);
   }
 
-  /** Sets the expiry of a key that exists. */
+  /** Sets the expire time of an existing key. */
   setExpiry(key: ByteString, atMs: number): void {
     const slot = this.#slotOf(key);
     if (slot < 0) return;
@@ -190,7 +192,7 @@ export class Database {
     this.#host.keyTimed(this, key, atMs);
   }
 
-  /** Drops the expiry of a key; false when it had none. */
+  /** Removes a key's TTL. Returns false if it had none. */
   clearExpiry(key: ByteString): boolean {
     if (this.#expiry.size === 0) return false;
     const slot = this.#slotOf(key);
@@ -199,36 +201,36 @@ export class Database {
     return this.#expiry.remove(slot);
   }
 
-  /** When or how often a key was used: its mark (usage/key-use.ts); undefined when it is not there. */
+  /** Returns a key's LRU/LFU mark (see usage/key-use.ts), or undefined if the key doesn't exist. */
   useOf(key: ByteString): number | undefined {
     const slot = this.#slotOf(key);
     return slot < 0 ? undefined : this.#use.markOf(slot);
   }
 
-  /** Sets the mark of a key that exists. */
+  /** Sets the LRU/LFU mark of an existing key. */
   setUse(key: ByteString, mark: number): void {
     const slot = this.#slotOf(key);
     if (slot >= 0) this.#use.setMark(slot, mark);
   }
 
-  /** Marks have another meaning from now on. */
+  /** Resets all marks, after the eviction policy switched between LRU and LFU. */
   restartUse(): void {
     this.#use.restart(this.#host);
   }
 
-  /** Keeps the sizes of the keys from now on, and adds them to those of other databases; ends it without `all`. */
+  /** Starts tracking key sizes and adding them to the engine-wide total `all`. Pass undefined to stop. */
   measure(all: DataSize | undefined): void {
     this.#sizes = all && new KeySizes(all);
     this.#sizes?.measureAll(this);
   }
 
-  /** To be called after a key was changed by a command with these words, if the sizes are kept. */
+  /** Updates a key's tracked size after the command `argv` modified it. */
   measureAgain(key: ByteString, argv: readonly ByteString[]): void {
     const slot = this.#slotOf(key);
     if (slot >= 0) this.#sizes?.changed(slot, this.keyInSlot(slot), argv);
   }
 
-  /** Removes the key in a slot and returns it; undefined when it had expired. */
+  /** Deletes the key in a slot and returns its name, or undefined if it had already expired. */
   removeSlot(slot: number): ByteString | undefined {
     if (this.#live(slot) < 0) return undefined;
     const key = this.#table.keyAt(slot);
@@ -236,7 +238,10 @@ export class Database {
     return key;
   }
 
-  /** A random key, each equally likely; an expired one only where many are hidden; undefined when there is none. */
+  /**
+   * Returns a uniformly random key, or undefined if the database is empty. May return an expired key if many are
+   * hidden.
+   */
   randomKey(random: () => number): ByteString | undefined {
     for (let attempt = 1; this.size > 0; attempt++) {
       const slot = Math.floor(random() * this.size);
@@ -248,9 +253,9 @@ export class Database {
   }
 
   /**
-   * Visits about `count` keys, from slot `cursor` downward (0: from the top), and returns the next cursor, 0 at the
-   * end. A key that is there throughout is never missed: a removal moves only the last key, into the slot that became
-   * free. `visit` must not write.
+   * Visits about `count` keys, going downward from slot `cursor` (0 starts at the top), and returns the next cursor, or
+   * 0 at the end. A key that exists for the whole scan is never missed, because a deletion only moves the last key into
+   * the freed slot. `visit` must not modify the database.
    */
   scan(cursor: number, count: number, visit: (key: ByteString, value: Value) => void): number {
     let slot = cursor === 0 ? this.size : Math.min(cursor, this.size);
@@ -262,7 +267,7 @@ export class Database {
     return Math.min(stop, this.size);
   }
 
-  /** The keys that `accepts` returns true for, in no order. Expired keys are left out, but not removed. */
+  /** Returns the keys that satisfy `accepts`, in no particular order. Expired keys are skipped, but not deleted. */
   keys(accepts: (key: ByteString) => boolean): ByteString[] {
     const found: ByteString[] = [];
     for (let slot = 0; slot < this.size; slot++) {
@@ -272,7 +277,9 @@ export class Database {
     return found;
   }
 
-  /** All keys that have not expired, with their values, in no order. The caller must not write meanwhile. */
+  /**
+   * Iterates over all live keys and their values, in no particular order. Don't modify the database while iterating.
+   */
   *entries(): IterableIterator<[ByteString, Value]> {
     for (let slot = this.size - 1; slot >= 0; slot--) {
       if (this.#isPast(slot)) continue;
@@ -290,7 +297,7 @@ export class Database {
     return removed;
   }
 
-  /** The earliest expiry, ms since the epoch, or undefined. */
+  /** Returns the earliest expire time as Unix time in ms, or undefined if no key has a TTL. */
   nextExpiryMs(): number | undefined {
     return this.#expiry.size === 0 ? undefined : this.#expiry.peekAtMs();
   }
@@ -307,7 +314,7 @@ export class Database {
     this.#host.allLost(this);
   }
 
-  /** A copy that shares nothing mutable. @throws ErrorReply OOM where there is no room for it */
+  /** Returns a deep copy of the contents. @throws ErrorReply OOM if there isn't enough memory */
   copyContents(memory: Pick<Memory, 'admitsCopy'>): Contents {
     if (!memory.admitsCopy(this.size)) throw OUT_OF_MEMORY;
     return {
@@ -321,7 +328,7 @@ export class Database {
     };
   }
 
-  /** Replaces the contents by these, which nobody else may use. */
+  /** Replaces the contents, taking ownership of the given structures. */
   takeOver({ table, values, expiry, use }: Contents): void {
     if (this.#walk !== undefined) this.#setAside();
     this.#table = table;
@@ -349,8 +356,8 @@ export class Database {
   }
 
   /**
-   * Begins to visit every key as it is now, a few at a time while commands go on. One walk at a time; end it when
-   * done.
+   * Starts an incremental walk that visits every key as it is now, while commands keep running. Only one walk can be
+   * active at a time, so end it when you are done.
    */
   startWalk(visit: KeyVisitor): KeyWalk {
     if (this.#walk !== undefined) throw new Error('a walk over this database is not over');
@@ -361,7 +368,7 @@ export class Database {
     if (this.#walk === walk) this.#walk = undefined;
   }
 
-  /** The key in a slot, for a walk. */
+  /** Returns the key in a slot, with its value, expire time and mark. */
   keyInSlot(slot: number): WalkedKey {
     return {
       key: this.#table.keyAt(slot),
@@ -371,14 +378,14 @@ export class Database {
     };
   }
 
-  /** Before all keys are dropped: gives the contents to a walk that still needs them. */
+  /** Hands the contents over to a temporary database before they are dropped, because a walk still needs them. */
   #setAside(): void {
     this.swapWith(new Database(this.index, this.#host, this.#table.emptied()));
   }
 
   /**
-   * The slot of a key, or -1. A command looks the same key up two or three times (to read, to store, to expire): it is
-   * hashed only the first time, as long as it is the same string object.
+   * Returns a key's slot, or -1. A command often looks up the same key two or three times (to read, store and set a
+   * TTL), so the last lookup is cached to avoid hashing the key again.
    */
   #slotOf(key: ByteString): number {
     const slot = this.#table.slotAhead(key);
@@ -393,19 +400,19 @@ export class Database {
     return this.#live(this.#slotOf(key));
   }
 
-  /** The same for a command that writes. */
+  /** Like `#liveSlot`, for write commands. */
   #slotToWrite(key: ByteString): number {
     const slot = this.#slotOf(key);
     return slot < 0 || this.#expiry.size === 0 || !this.#isPast(slot) ? slot : this.#makeWay(slot);
   }
 
-  /** A command writes to a key that has expired: that is removed first, if it may be. */
+  /** Deletes an expired key that a command is about to write to, unless expired keys must stay hidden. */
   #makeWay(slot: number): -1 {
     if (this.#host.expiredKeys !== 'hidden') this.#expire(slot);
     return -1;
   }
 
-  /** The same slot, or -1 when its key has expired. */
+  /** Returns `slot`, or -1 if its key has expired. An expired key is deleted if the host allows that. */
   #live(slot: number): number {
     if (slot < 0 || this.#expiry.size === 0 || !this.#isPast(slot)) return slot;
     if (this.#host.expiredKeys === 'removed') this.#expire(slot);
@@ -427,7 +434,7 @@ export class Database {
     this.#fill(key, this.#table.add(key), value);
   }
 
-  /** Sets the value, expiry and idle time of a new key, whose slot is the last one. */
+  /** Initialises the value and access time of a new key, which must be in the last slot. */
   #fill(key: ByteString, slot: number, value: Value): void {
     this.#lastKey = key;
     this.#lastSlot = slot;
@@ -437,7 +444,10 @@ export class Database {
     this.#host.keyReady(this, key);
   }
 
-  /** The old value is read only while a client blocks: reading it costs a cache miss (0.1 of the 1.6 µs of a SET). */
+  /**
+   * Replaces a value. The old one is only read if a client is blocked, since that costs a cache miss (0.1 of a SET's
+   * 1.6 µs).
+   */
   #overwrite(slot: number, value: Value): void {
     if (this.#host.isAwaited && isStream(this.#values[slot]))
       this.#host.streamLost(this, this.#table.keyAt(slot));

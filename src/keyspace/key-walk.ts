@@ -1,20 +1,20 @@
 /**
- * KeyWalk: visits every key of a database once, with the value and expiry that it had when the walk began, while
- * commands go on: this is how a snapshot is taken. The database tells the walk before anything changes. After SWAPDB
- * or FLUSHALL the walk stays with the contents, wherever they are.
+ * KeyWalk: takes a snapshot without forking. It visits every key of a database once, with the value and expire time
+ * that the key had when the walk began, while commands keep running. The database notifies the walk before each change.
+ * After SWAPDB or FLUSHALL, the walk follows the original contents.
  */
 import type { ByteString } from '../base/bytes.ts';
 import { type GradualWalk, SlotWalk } from '../structs/hash-table/walk.ts';
 import type { Value } from './value/value.ts';
 
-/** A key as the walk finds it. */
+/** A key visited by a walk. */
 export interface WalkedKey {
   readonly key: ByteString;
-  /** To be read at once: a command may change it later. */
+  /** Read this immediately, because a later command may mutate it. */
   readonly value: Value;
-  /** Ms since the epoch. */
+  /** The expire time as Unix time in ms, if the key has a TTL. */
   readonly expiresAtMs: number | undefined;
-  /** When or how often it was used (usage/key-use.ts). */
+  /** The key's LRU/LFU mark (see usage/key-use.ts). */
   readonly mark: number;
 }
 
@@ -29,7 +29,7 @@ export type KeyVisitor = (found: WalkedKey) => void;
 
 export class KeyWalk implements GradualWalk {
   readonly slots: SlotWalk;
-  /** Where the contents are now. */
+  /** The database that currently holds the contents being walked. */
   home: WalkedDatabase;
 
   constructor(home: WalkedDatabase, visit: KeyVisitor) {
@@ -45,7 +45,7 @@ export class KeyWalk implements GradualWalk {
     return this.slots.step(isFull);
   }
 
-  /** Ends the walk: changes are no longer told. */
+  /** Ends the walk, so that the database stops notifying it of changes. */
   end(): void {
     this.home.endWalk(this);
   }

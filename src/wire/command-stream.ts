@@ -1,15 +1,15 @@
 /**
- * CommandStream: encodes units of commands for an append-only file or for replicas. Adds SELECT before a command for
- * another database, and MULTI and EXEC around several commands that belong together.
+ * CommandStream: encodes commands for the AOF or the replication stream. It inserts SELECT when the database changes,
+ * and wraps the commands of one execution unit in MULTI and EXEC.
  */
 import { type ByteString, bytes } from '../base/bytes.ts';
 import { RequestWriter } from './request-writer.ts';
 
 export interface StreamCommand {
-  /** Its database; `ANY_DATABASE` for a command that touches no data. */
+  /** The command's database, or `ANY_DATABASE` if it doesn't access keys. */
   readonly db: number;
   readonly argv: readonly ByteString[];
-  /** The only destination that it has. */
+  /** If set, the command is sent only to this destination. */
   readonly only?: Destination | undefined;
 }
 
@@ -30,24 +30,25 @@ export class CommandStream {
     this.writer = new RequestWriter(reservedBytes);
   }
 
-  /** The database that a reader has selected now. */
+  /** The database that is currently selected in the stream. */
   get database(): number {
     return this.#database;
   }
 
-  /** How many commands of a unit are for this destination. */
+  /** Counts the commands in a unit that are meant for this destination. */
   count(unit: readonly StreamCommand[]): number {
     let count = 0;
     for (const { only } of unit) if (only === undefined || only === this.#destination) count++;
     return count;
   }
 
-  /** Adds the commands of a unit that are for this destination; `count` is their number. */
+  /** Encodes the commands in a unit that are meant for this destination. `count` is the number of those commands. */
   add(unit: readonly StreamCommand[], count = this.count(unit)): void {
     const { writer } = this;
     const isOwn = ({ only }: StreamCommand): boolean => only === undefined || only === this.#destination;
     if (count > 1) {
-      // As redis-server 7.0: who reads its stream may not expect a SELECT as the first command of a transaction.
+      // Like Redis 7.0, send SELECT before MULTI, since consumers of the stream may not expect it inside the
+      // transaction.
       if (this.#destination === 'replicas') this.#select(unit.find(isOwn)?.db);
       writer.command(MULTI);
     }
@@ -65,7 +66,7 @@ export class CommandStream {
     this.#database = db;
   }
 
-  /** To be called when a new reader follows, which has not selected a database yet. */
+  /** Forces a SELECT before the next command. Call this when a new reader joins, since it has no database selected. */
   forgetDatabase(): void {
     this.#database = ANY_DATABASE;
   }

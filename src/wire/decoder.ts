@@ -1,8 +1,8 @@
 /**
- * RequestDecoder: decodes the requests of a client, one by one. A request that is complete in the caller's chunk is
- * read from there (the hot path). One that is cut off by the end of a chunk is continued with the next: the incomplete
- * line or argument is copied to a buffer, and no byte is decoded twice. It behaves as processInputBuffer in the
- * server's networking.c does, even for NUL bytes in length lines.
+ * RequestDecoder: decodes a client's requests one at a time. On the hot path, a request that is complete within the
+ * caller's chunk is read in place. A request that is split across chunks is resumed with the next chunk: the partial
+ * line or argument is buffered, so no byte is decoded twice. It behaves like processInputBuffer in Redis's
+ * networking.c, even for NUL bytes in length lines.
  */
 import { type ByteString, EMPTY, MAX_STRING_BYTES } from '../base/bytes.ts';
 import { textAt } from '../base/memory/latin1.ts';
@@ -32,13 +32,16 @@ const SHORTEST_REQUEST = 10;
 /** Longer arguments take the general path, which checks the limits. */
 const SHORT_ARGUMENT = 9_999;
 
-/** Up to this length, a word is compared with that of the request before: a script's SHA1 has as many characters. */
+/**
+ * Arguments up to this length, enough for a script's SHA1, are compared with the previous request's so that they can be
+ * reused.
+ */
 const REPEATED_LENGTH = 40;
 
-/** Memory for an argument of an incomplete request, besides its bytes. */
+/** Memory overhead for each argument of a partial request. */
 const ARGUMENT_OVERHEAD = 32;
 
-/** So many requests are decoded ahead: the processor waits for about as many places in memory at once. */
+/** The maximum number of requests decoded ahead, which is roughly how many cache misses the CPU can overlap. */
 const MOST_AHEAD = 16;
 const NONE: readonly never[] = [];
 
@@ -47,30 +50,33 @@ const NOTHING: Buffer = Buffer.alloc(0);
 export class RequestDecoder<C> {
   /** Longest allowed argument (`proto-max-bulk-len`), at least 1 MiB. Default 512 MiB. */
   maxBulkBytes = BULK_LIMIT;
-  /** True before the client has authenticated: then lower limits apply. Default false. */
+  /** True until the client has authenticated, during which time lower limits apply. */
   restricted = false;
 
   readonly #names: NameTable<C>;
   #chunk = NOTHING;
   #at = 0;
   #end = 0;
-  /** The unread input is in `#backlog`, not in the caller's chunk, which it may overwrite. */
+  /** Whether the unread input is in `#backlog`, rather than in the caller's chunk, which the caller may overwrite. */
   #isOwned = true;
   readonly #backlog = new GrowingBuffer();
-  /** The beginning of a line or of an argument that goes on in the next chunk. */
+  /** The start of a line or argument that continues in the next chunk. */
   readonly #tail = new GrowingBuffer();
-  /** Up to here the tail was searched for the end of the line; 0 for a new tail. */
+  /** How much of `#tail` has already been searched for a line ending. 0 for a new tail. */
   #scanned = 0;
-  /** Arguments still to come of the request begun, and the length of the next, -1 before it is known. */
+  /**
+   * The number of arguments still missing from the current request. `#bulkLength` is the next one's length, or -1 if
+   * unknown.
+   */
   #left = 0;
   #bulkLength = -1;
   #begun: ByteString[] = [];
   #begunBytes = 0;
   #isDead = false;
-  /** The requests that were decoded last; those from `#taken` on are still to be taken. */
+  /** The latest batch of decoded requests. Those from index `#taken` on haven't been returned by `next` yet. */
   #requests: readonly ByteString[][] = [[]];
   #taken = 1;
-  /** The command of each, and where it ends in the chunk. */
+  /** For each request in the batch, its command and its end offset in the chunk. */
   readonly #commands: (C | undefined)[] = [undefined];
   readonly #ends: number[] = [0];
 
@@ -78,17 +84,17 @@ export class RequestDecoder<C> {
     this.#names = names;
   }
 
-  /** The words of the request. Never empty after `next` has returned true. */
+  /** The current request's command name and arguments. Never empty after `next` has returned true. */
   get argv(): ByteString[] {
     return this.#requests[this.#taken - 1] as ByteString[];
   }
 
-  /** The command of `argv[0]`; undefined when the table has no such name. */
+  /** The command named by `argv[0]`, or undefined if it is unknown. */
   get command(): C | undefined {
     return this.#commands[this.#taken - 1];
   }
 
-  /** Adds `chunk[start, end)` to the input. The chunk must not change until `retain` was called. */
+  /** Adds `chunk[start, end)` to the input. Don't modify the chunk until you have called `retain`. */
   feed(chunk: Buffer, start: number, end: number): void {
     if (this.#isDead) return;
     this.#forgetAhead();
@@ -114,17 +120,19 @@ export class RequestDecoder<C> {
     this.#readBacklog();
   }
 
-  /** Bytes of input that no request has been made of yet. */
+  /** Bytes of input that aren't part of a complete request yet. */
   get pendingBytes(): number {
     return this.unreadBytes + this.#begunBytes;
   }
 
-  /** Those that are in no word of a request yet. */
+  /** Bytes of input that haven't been parsed into an argument yet. */
   get unreadBytes(): number {
     return this.#end - this.#at + this.#tail.length;
   }
 
-  /** The request that is not complete: its words so far, their bytes, and how long the next one will be. */
+  /**
+   * Describes the partial request: its argument count and size so far, and the declared length of the next argument.
+   */
   get begun(): { readonly count: number; readonly bytes: number; readonly nextBytes: number } {
     const count = this.#begun.length;
     const bytes = this.#begunBytes - count * ARGUMENT_OVERHEAD;
@@ -132,8 +140,8 @@ export class RequestDecoder<C> {
   }
 
   /**
-   * Goes on to the next request; false when more bytes are needed.
-   * @throws ProtocolError once; afterwards the decoder ignores all input
+   * Advances to the next request. Returns false if more input is needed.
+   * @throws ProtocolError for malformed input, after which the decoder ignores all further input
    */
   next(): boolean {
     if (this.restricted) this.#forgetAhead();
@@ -149,20 +157,20 @@ export class RequestDecoder<C> {
     }
   }
 
-  /** Whether requests have been decoded that are still to be taken with `next`. */
+  /** Whether any requests were decoded ahead and haven't been returned by `next` yet. */
   get hasAhead(): boolean {
     return this.#taken < this.#requests.length;
   }
 
   /**
-   * Decodes the next requests before their turn, as far as they are complete and have nothing unusual, and returns
-   * them; none where `hasAhead` is true. They are still to be taken with `next`.
+   * Decodes upcoming requests early and returns them, stopping at the first that is incomplete or needs the slow path.
+   * Returns nothing if `hasAhead` is already true. You must still consume the requests with `next`.
    */
   lookAhead(): readonly (readonly ByteString[])[] {
     return !this.restricted && !this.hasAhead && this.#decodeAhead() ? this.#requests : NONE;
   }
 
-  /** False where the next request is not complete, or unusual. */
+  /** Decodes a batch on the fast path. Returns false if the next request is incomplete or needs the slow path. */
   #decodeAhead(): boolean {
     if (this.#end - this.#at < SHORTEST_REQUEST || this.#left > 0 || this.#tail.length > 0) return false;
     const requests: ByteString[][] = [];
@@ -181,7 +189,10 @@ export class RequestDecoder<C> {
     return true;
   }
 
-  /** Requests of the past are not kept in memory either, but for the last one, whose words may come again. */
+  /**
+   * Drops the decoded batch to free memory. Only the current request is kept, since the next one may reuse its
+   * arguments.
+   */
   #forgetAhead(): void {
     if (this.#requests.length === 1 && this.#taken === 1) return;
     this.#requests = [this.#taken === 0 ? [] : this.argv];
@@ -190,9 +201,9 @@ export class RequestDecoder<C> {
   }
 
   /**
-   * Reads a request that begins at `start`, is complete in the chunk and has nothing unusual; otherwise returns undefined.
-   * It is the `index`th that is decoded now, and comes after the request `before`. One loop without calls, except for
-   * making the strings: 16 requests of two arguments take about 2 µs.
+   * Fast path: decodes the request at `start`, or returns undefined if it is incomplete or unusual in any way. `index`
+   * is its position in the batch, and `before` is the previous request. The loop avoids function calls except to create
+   * strings, so 16 two-argument requests take about 2 µs.
    */
   #wholeAt(start: number, index: number, before: readonly ByteString[]): ByteString[] | undefined {
     const chunk = this.#chunk;
@@ -289,7 +300,7 @@ export class RequestDecoder<C> {
     return this.#accept(argv);
   }
 
-  /** Reads `$n`. A JS string has at most 2^29 - 24 characters, so the limit is 24 bytes below the server's 512 MiB. */
+  /** Reads `$n`. A JS string holds at most 2^29 - 24 characters, so our limit is 24 bytes below Redis's 512 MiB. */
   #readBulkLength(): boolean {
     const line = this.#readLine(CR, 'too big bulk count string');
     if (line === undefined) return false;
@@ -310,7 +321,7 @@ export class RequestDecoder<C> {
     return true;
   }
 
-  /** Reads an argument, and skips the two bytes after it without a check, as the server does. */
+  /** Reads an argument. Like Redis, skips the two bytes after it without checking that they are CRLF. */
   #readBulk(length: number): ByteString | undefined {
     const tail = this.#tail;
     const size = length + 2;
@@ -326,7 +337,7 @@ export class RequestDecoder<C> {
     return text;
   }
 
-  /** Reads a line without its end, which is CR and any byte, or LF. */
+  /** Reads a line, excluding its terminator: either CR followed by any byte, or LF. */
   #readLine(terminator: number, tooLong: Violation): string | undefined {
     const tail = this.#tail;
     const width = terminator === CR ? 2 : 1;
@@ -376,9 +387,9 @@ export class RequestDecoder<C> {
 }
 
 /**
- * The position of the end of the line; if there is none, the bitwise complement of the position up to which was
- * searched. The server searches with strchr, which stops at a NUL: a line with a NUL never ends, until it exceeds its
- * limit.
+ * Returns the position of the line terminator, or if there is none, the bitwise complement of where the search stopped.
+ * Redis searches with strchr, which stops at a NUL, so a line containing a NUL never ends and eventually exceeds the
+ * length limit.
  */
 function lineEnd(buffer: Buffer, start: number, end: number, terminator: number): number {
   for (let i = start; i < end; i++) {
@@ -390,9 +401,9 @@ function lineEnd(buffer: Buffer, start: number, end: number, terminator: number)
 }
 
 /**
- * Whether this word is in the chunk. Many requests repeat words of the one before at the same place: the key, names of
- * fields, options, a script's SHA1. The same string object then saves memory, and the time to make and to hash it.
- * Numbered words differ at their end, so the comparison begins there.
+ * Whether the chunk contains `word` at this position. Requests often repeat arguments of the previous request: the key,
+ * field names, options or a script's SHA1. Reusing the same string saves memory, and the time to create and hash it.
+ * The comparison runs backwards, because numbered keys differ at the end.
  */
 function isAt(word: ByteString, chunk: Buffer, at: number, length: number): boolean {
   if (word.length !== length || length > REPEATED_LENGTH) return false;
@@ -402,13 +413,16 @@ function isAt(word: ByteString, chunk: Buffer, at: number, length: number): bool
 
 const WHOLE_NUMBER = /^(0|-?[1-9][0-9]{0,14})$/;
 
-/** The number after the type byte; undefined when the server's string2ll refuses it, or it is beyond every limit. */
+/**
+ * Parses the number after the type byte. Returns undefined if Redis's string2ll would reject it, or if it exceeds all
+ * limits.
+ */
 function wholeNumber(line: string): number | undefined {
   const digits = line.slice(1);
   return WHOLE_NUMBER.test(digits) ? Number(digits) : undefined;
 }
 
-/** An array with room for exactly `count` elements: `push` would reserve room for 17. */
+/** Allocates argv with exactly `count` elements for short requests, because `push` would allocate space for 17. */
 function withRoom(name: ByteString, count: number): ByteString[] {
   switch (count) {
     case 1:

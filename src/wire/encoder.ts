@@ -1,7 +1,7 @@
 /**
- * ReplyWriter: encodes replies in RESP2 or RESP3, into one growing buffer that is sent once a turn of the event loop.
- * This is a hot path: bytes are stored one by one, because joining strings or making small Buffers costs several times
- * as much (a short bulk string takes about 25 ns, with a string in between 150).
+ * ReplyWriter: encodes replies in RESP2 or RESP3 into one growable buffer, which is sent once per event loop turn. This
+ * is a hot path, so bytes are stored one at a time. Concatenating strings or creating small Buffers is several times
+ * slower: a short bulk string takes about 25 ns this way, and 150 ns through an intermediate string.
  */
 import { type ByteString, bytes } from '../base/bytes.ts';
 import { formatG } from '../base/number/number.ts';
@@ -24,20 +24,22 @@ import {
 
 const FIRST_CAPACITY = 1024;
 
-/** A larger buffer is kept only while replies fill a quarter of it, and never one above RETAINED_CAPACITY. */
+/**
+ * A buffer larger than this is only kept while replies fill a quarter of it. One above RETAINED_CAPACITY is never kept.
+ */
 const IDLE_CAPACITY = 64 * 1024;
 const RETAINED_CAPACITY = 1024 * 1024;
 
 /** Up to this length, a loop over the characters is faster than the native copy (measured: equal at 24–28). */
 const LOOP_LIMIT = 24;
 
-/** The same for copying bytes between buffers. */
+/** Like LOOP_LIMIT, for copying between buffers. */
 const COPY_LOOP_LIMIT = 64;
 
 /** The longest header: type, sign, 19 digits, CRLF. */
 const HEADER_BYTES = 24;
 
-/** The largest buffer: Node's methods for writing strings take offsets of 31 bits. */
+/** The maximum buffer size, because Node's string writing methods take 31-bit offsets. */
 const MAX_CAPACITY = 2 ** 31 - 1;
 
 const NOTHING: Buffer = Buffer.alloc(0);
@@ -72,10 +74,10 @@ export class ReplyWriter {
   #length = 0;
   /** The current depth of nested arrays, up to MAX_RECURSION. */
   #depth = 0;
-  /** The arrays nested deeper, outermost first, each with the index of its next element. */
+  /** An explicit stack for arrays nested deeper than MAX_RECURSION, each with the index of its next element. */
   readonly #open: { readonly items: readonly Reply[]; next: number }[] = [];
 
-  /** @param shortens whether doubles have as few digits as they need, or 17 */
+  /** @param shortens whether to write doubles in their shortest form instead of with 17 digits */
   constructor({ shortens = false }: { readonly shortens?: boolean } = {}) {
     this.#shortens = shortens;
   }
@@ -85,7 +87,7 @@ export class ReplyWriter {
     return this.#length;
   }
 
-  /** The bytes written so far; they may change with the next reset and write. */
+  /** Returns the bytes written so far, without copying. They may be overwritten after the next `reset`. */
   view(): Buffer {
     return this.#buffer.subarray(0, this.#length);
   }
@@ -100,7 +102,7 @@ export class ReplyWriter {
     return copy;
   }
 
-  /** Empties the buffer: what `view` returned will be overwritten. */
+  /** Empties the buffer for reuse. Later writes overwrite anything that `view` returned. */
   reset(): void {
     const capacity = this.#buffer.length;
     const isIdle = capacity > IDLE_CAPACITY && this.#length < capacity / 4;
@@ -110,20 +112,20 @@ export class ReplyWriter {
     if (this.#open.length > 0) this.#open.length = 0;
   }
 
-  /** Continues in a new buffer: what `view` returned stays as it is. */
+  /** Switches to a new buffer, so that anything `view` returned stays valid. */
   release(): void {
     this.#buffer = NOTHING;
     this.#length = 0;
   }
 
-  /** Returns the bytes written so far, which stay as they are, and continues in a new buffer. */
+  /** Returns the bytes written so far and switches to a new buffer, so that the result stays valid. */
   take(): Buffer {
     const taken = this.view();
     this.release();
     return taken;
   }
 
-  /** Drops everything after the first `length` bytes: the part of a reply that could not be completed. */
+  /** Discards everything after the first `length` bytes. Used to undo a reply that failed partway. */
   truncate(length: number): void {
     this.#buffer = Buffer.from(this.#buffer.subarray(0, length));
     this.#length = length;
@@ -181,7 +183,10 @@ export class ReplyWriter {
     this.#each(items, resp);
   }
 
-  /** Writes the elements of an array. Below MAX_RECURSION without recursion, so that the JS stack does not overflow. */
+  /**
+   * Writes an array's elements. Beyond MAX_RECURSION levels it uses an explicit stack, so that the JS stack can't
+   * overflow.
+   */
   #each(items: readonly Reply[], resp: 2 | 3): void {
     if (this.#depth < MAX_RECURSION) {
       this.#depth++;
@@ -213,7 +218,7 @@ export class ReplyWriter {
     else this.#line(INTEGER, value ? '1' : '0');
   }
 
-  /** addReplyDouble: `%.17g`, a bulk in RESP2. */
+  /** Writes a double like addReplyDouble in Redis. RESP2 has no double type, so it gets a bulk string. */
   #double(text: ByteString, resp: 2 | 3): void {
     if (resp === 3) this.#line(DOUBLE, text);
     else this.#bulk(text);
@@ -242,7 +247,7 @@ export class ReplyWriter {
     this.write(reply, resp);
   }
 
-  /** A type byte, a whole number from 0 to 2^31 - 1, CRLF. */
+  /** Writes a type byte, an integer from 0 to 2^31 - 1, and CRLF. */
   #header(type: number, value: number): void {
     this.#reserve(HEADER_BYTES);
     const buffer = this.#buffer;
@@ -262,7 +267,7 @@ export class ReplyWriter {
     this.#length = at + 2;
   }
 
-  /** A type byte, text, CRLF. Line breaks in the text become spaces, as in the server. */
+  /** Writes a type byte, the text and CRLF. As in Redis, line breaks in the text become spaces. */
   #line(type: number, text: string): void {
     const length = text.length;
     this.#reserve(length + 3);
@@ -297,7 +302,10 @@ type Rare = Exclude<Reply, null | number | string | Status | ErrorReply | readon
 const EXACT_LIMIT = 1e8;
 const EXACT_FRACTION = 128;
 
-/** Numbers such as 3 and 1.5, whose shortest form is exact, take a tenth of the time. */
+/**
+ * Formats a double. Numbers such as 3 and 1.5, whose shortest form is exact, take a fast path that is ten times
+ * quicker.
+ */
 function doubleText(value: number, shortens: boolean): ByteString {
   const isExact = Math.abs(value) < EXACT_LIMIT && Number.isInteger(value * EXACT_FRACTION);
   if (isExact && !Object.is(value, -0)) return bytes(String(value));

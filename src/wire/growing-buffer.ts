@@ -1,6 +1,6 @@
 /**
- * GrowingBuffer: collects bytes that arrive piece by piece, in one buffer that doubles when it is full. No memory is
- * reserved for bytes that a client has only announced, and a large buffer is freed when it is emptied.
+ * GrowingBuffer: accumulates incoming chunks in one buffer that doubles when full. It never allocates for bytes that a
+ * client has announced but not sent, and it frees a large buffer when cleared.
  */
 
 const NOTHING: Buffer = Buffer.alloc(0);
@@ -10,7 +10,7 @@ const FIRST_CAPACITY = 64;
 const RETAINED_CAPACITY = 4 * 1024;
 
 export class GrowingBuffer {
-  /** The first `length` bytes are the content, the rest is unused. Replaced when it grows. */
+  /** The backing buffer, of which the first `length` bytes are content. It is replaced when it grows. */
   bytes: Buffer = NOTHING;
   length = 0;
 

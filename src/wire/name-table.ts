@@ -1,23 +1,23 @@
 /**
- * NameTable: finds commands by the bytes of their names, without making a string. A name is entered when it was first
- * found by its text, in lower case or in upper case as it was written then, in a slot computed from its length and three
- * of its bytes.
+ * NameTable: looks up a command directly from the bytes of its name, without creating a string. An all-lowercase or
+ * all-uppercase spelling is added the first time that `find` sees it. The hash uses the name's length and three of its
+ * bytes.
  */
 import { type ByteString, toUpper } from '../base/bytes.ts';
 
-/** A name in one spelling, and its command. */
+/** One spelling of a command name, and its command. */
 export interface NameEntry<C> {
   readonly text: ByteString;
   readonly value: C;
   readonly codes: Uint8Array;
-  /** The next entry of the same slot. */
+  /** The next entry in the same hash bucket. */
   readonly next: NameEntry<C> | undefined;
 }
 
-/** There are at most about 500 spellings, so that few slots have more than one. */
+/** The number of buckets. There are at most about 500 spellings, so collisions are rare. */
 const SLOTS = 4096;
 
-/** Where the commands are, by lower-case name; such as a Map. */
+/** The source of commands, keyed by lowercase name. A Map satisfies this interface. */
 export interface NamedValues<C> {
   get(name: string): C | undefined;
 }
@@ -31,7 +31,10 @@ export class NameTable<C> {
     this.#values = values;
   }
 
-  /** The entry whose name was found before and is `buffer[at, at + length)`; `length` at least 1. */
+  /**
+   * Returns the entry for the name in `buffer[at, at + length)`, if `find` has seen it before. `length` must be at
+   * least 1.
+   */
   at(buffer: Buffer, at: number, length: number): NameEntry<C> | undefined {
     const first = buffer[at] as number;
     const middle = buffer[at + (length >> 1)] as number;
@@ -41,7 +44,7 @@ export class NameTable<C> {
     return entry;
   }
 
-  /** The command of a name in whatever case. */
+  /** Looks up a command by name, ignoring case. */
   find(text: ByteString): C | undefined {
     const known = this.#entered.get(text);
     if (known !== undefined) return known;

@@ -1,22 +1,24 @@
 /**
- * Protocol errors: the server's messages and limits. The server replies `-ERR ` with the message and closes the
- * connection.
+ * Protocol errors and limits, matching Redis. On an error, the server replies with `-ERR ` and the message, then closes
+ * the connection.
  */
 
-/** An inline request, or a length line, may hold this many bytes without ending (PROTO_INLINE_MAX_SIZE). */
+/** The maximum length of an unterminated inline request or length line (PROTO_INLINE_MAX_SIZE). */
 export const INLINE_LIMIT = 64 * 1024;
 
-/** Arguments in one request (INT_MAX, as in the server). Connections limit the bytes of all of them together. */
+/**
+ * The maximum number of arguments in a request (INT_MAX, as in Redis). Connections limit their total size separately.
+ */
 export const MULTIBULK_LIMIT = 2 ** 31 - 1;
 
 /** Default of `proto-max-bulk-len`. */
 export const BULK_LIMIT = 512 * 1024 * 1024;
 
-/** Arguments of one request, and bytes in one of them, before a client has authenticated. */
+/** Limits on the argument count and on each argument's size, for clients that haven't authenticated. */
 export const RESTRICTED_MULTIBULK_LIMIT = 10;
 export const RESTRICTED_BULK_LIMIT = 16 * 1024;
 
-/** The server's messages. */
+/** Redis's protocol error messages. */
 export type Violation =
   | 'invalid multibulk length'
   | 'invalid bulk length'
@@ -28,7 +30,7 @@ export type Violation =
   | 'unbalanced quotes in request'
   | `expected '$', got '${string}'`;
 
-/** Thrown by a decoder that cannot go on; `message` begins with `Protocol error: `. */
+/** Thrown when a request can't be decoded. `message` starts with `Protocol error: `. */
 export class ProtocolError extends Error {
   override readonly name = 'ProtocolError';
 

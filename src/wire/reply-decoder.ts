@@ -1,7 +1,7 @@
 /**
- * ReplyDecoder: decodes RESP2 and RESP3 replies, for clients. Input may end anywhere: incomplete arrays and maps are
- * kept on a stack, so that only an incomplete line is read twice. Attributes (`|`) are skipped. Streamed strings and
- * aggregates, which no server sends, are refused.
+ * ReplyDecoder: decodes RESP2 and RESP3 replies on the client side. Input can be split at any byte. Incomplete arrays
+ * and maps are kept on a stack, so only a partial line is ever read twice. Attributes (`|`) are skipped. Streamed
+ * strings and aggregates, which no server sends, are rejected.
  */
 import { type ByteString, bytes, MAX_STRING_BYTES } from '../base/bytes.ts';
 import { textAt } from '../base/memory/latin1.ts';
@@ -19,18 +19,20 @@ import {
 } from '../base/reply.ts';
 import { GrowingBuffer } from './growing-buffer.ts';
 
-/** Deepest nesting of arrays, maps and sets; servers stay far below. */
+/** The maximum nesting depth of arrays, maps and sets. Real replies stay far below this. */
 const DEPTH_LIMIT = 1024;
 
-/** Longest line (status, error, number) in bytes; servers send no longer ones. */
+/** The maximum length in bytes of a status, error or number line. Servers don't send longer ones. */
 const LINE_LIMIT = 1024 * 1024;
 
-/** Thrown for bytes that are not a reply; `message` says what was found. The connection cannot be used any more. */
+/**
+ * Thrown for input that isn't valid RESP; `message` describes what was found. The connection is unusable afterwards.
+ */
 export class ReplyFormatError extends Error {
   override readonly name = 'ReplyFormatError';
 }
 
-/** An array, map or set of which `left` elements are still missing. */
+/** A partially decoded array, map or set that still needs `left` elements. */
 interface Frame {
   readonly type: string;
   readonly items: Reply[];
@@ -56,8 +58,9 @@ export class ReplyDecoder {
   }
 
   /**
-   * The next whole reply, or undefined when more bytes are needed. A safe integer is a number, any other a bigint.
-   * @throws ReplyFormatError at bytes that are no reply
+   * Returns the next complete reply, or undefined if more input is needed. Integers beyond the safe range become
+   * bigints.
+   * @throws ReplyFormatError if the input isn't valid RESP
    */
   next(): Reply | undefined {
     for (;;) {

@@ -1,6 +1,6 @@
 /**
- * Formats replies as redis-cli does: with types and quotes on a terminal, plain when piped. Works with bytes
- * throughout, because the data of a script need not be text.
+ * Formats replies like redis-cli: with types and quotes for a terminal, or raw for a pipe. It works on bytes
+ * throughout, because a script may return binary data.
  */
 import { type ByteString, bytes } from '../base/bytes.ts';
 import { quoteWord } from '../base/quoted-words.ts';
@@ -21,11 +21,13 @@ import { ReplyWriter } from './encoder.ts';
 import { ReplyDecoder } from './reply-decoder.ts';
 
 export interface ReplyTextOptions {
-  /** No types, no quotes, one element a line. */
+  /** Prints one element per line, without types or quotes. */
   readonly raw: boolean;
 }
 
-/** The reply as a client gets it in RESP2: so a script of an engine here prints the same as one of a server. */
+/**
+ * Converts a reply to what a RESP2 client would receive, so that a script prints the same on an engine as on a server.
+ */
 export function asReceived(reply: Reply): Reply {
   const writer = new ReplyWriter();
   writer.write(reply, 2);
@@ -34,7 +36,7 @@ export function asReceived(reply: Reply): Reply {
   return decoder.next() ?? null;
 }
 
-/** The formatted reply, with a newline at its end. */
+/** Formats a reply, with a trailing newline. */
 export function formatReply(reply: Reply, { raw }: ReplyTextOptions): ByteString {
   return bytes(raw ? `${rawText(reply)}\n` : pretty(reply, ''));
 }

@@ -4,7 +4,7 @@ import type { ByteString } from '../base/bytes.ts';
 const FIRST_CAPACITY = 4096;
 /** An emptied buffer above this size is freed. */
 const RETAINED_CAPACITY = 1024 * 1024;
-/** The longest header of an array or a string, together with the CRLF before it. */
+/** The maximum size of an array or bulk string header, including the preceding CRLF. */
 const HEAD_BYTES = 16;
 /** Up to this length, a loop over the characters is faster than the native copy. */
 const SHORT_WORD = 24;
@@ -18,18 +18,21 @@ const DOLLAR = 36;
 const ZERO = 48;
 
 export class RequestWriter {
-  /** Bytes so far, including those reserved. */
+  /** The number of bytes written so far, including the reserved prefix. */
   length: number;
   readonly #reserved: number;
   #buffer = NOTHING;
 
-  /** @param reserved bytes at the beginning that the caller fills in */
+  /** @param reserved the size of a prefix that the caller fills in later */
   constructor(reserved = 0) {
     this.#reserved = reserved;
     this.length = reserved;
   }
 
-  /** A hot path of a log and of a master: one loop without calls, except for long words; a short SET takes 0.1 µs. */
+  /**
+   * Encodes one command. This is a hot path for the AOF and replication, so short arguments are copied inline; a small
+   * SET takes 0.1 µs.
+   */
   command(argv: readonly ByteString[]): void {
     const count = argv.length;
     let wanted = HEAD_BYTES;
@@ -50,13 +53,13 @@ export class RequestWriter {
     this.length = at;
   }
 
-  /** Adds text as it is. */
+  /** Appends a string verbatim. */
   text(text: string): void {
     this.#reserve(text.length);
     this.length += this.#buffer.latin1Write(text, this.length);
   }
 
-  /** Adds bytes that are encoded already. */
+  /** Appends bytes that are already encoded. */
   raw(bytes: Uint8Array): void {
     this.#reserve(bytes.length);
     this.#buffer.set(bytes, this.length);

@@ -1,6 +1,6 @@
 /**
- * Encodes requests: an array of bulk strings, as in the protocol of clients, the append-only file and replication.
- * `ReplyWriter.write(argv, 2)` writes the same bytes into a buffer.
+ * Encodes a request as an array of bulk strings, the format used by clients, the AOF and replication.
+ * `ReplyWriter.write(argv, 2)` writes the same bytes to a buffer.
  */
 import { type ByteString, bytes } from '../base/bytes.ts';
 

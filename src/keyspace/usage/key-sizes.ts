@@ -1,10 +1,11 @@
 /**
- * KeySizes: how many bytes each key of a database takes, with its value. It exists while `maxmemory` is set, and is told
+ * KeySizes: tracks the memory used by each key and its value. It only exists while `maxmemory` is set, and is notified
  * of every change.
  *
- * A small collection is measured after each change. That would take too long for a large one: there, an element that was
- * added has the size of the command's words, and one that was removed counts as an average one, which corrects itself
- * as elements come and go. When a quarter of the elements may have been overwritten, some of them are measured.
+ * Small collections are measured again after each change. That would be too slow for large ones, so their size is
+ * adjusted instead: an added element is sized from the command's arguments, and a removed element counts as an average
+ * one. The errors cancel out over time. Once a quarter of the elements may have been overwritten, a sample is measured
+ * again.
  */
 import type { ByteString } from '../../base/bytes.ts';
 import type { StringPool } from '../../structs/string-pool.ts';
@@ -12,32 +13,32 @@ import type { SetValue } from '../value/set.ts';
 import { elementsOf, type Held, type Measuring, type Value } from '../value/value.ts';
 import { plainBytes, textBytes, valueBytes } from '../value/value-size.ts';
 
-/** What all databases of an engine add up to. */
+/** Totals across all databases of an engine. */
 export interface DataSize {
-  /** The size of all keys with their values; an integer, so that no error adds up. */
+  /** The size of all keys and values. Kept as an integer, so that rounding errors don't accumulate. */
   bytes: number;
-  /** The names of hash fields that are kept once for all hashes. */
+  /** The interned field names, which are shared by all hashes. */
   readonly names: StringPool;
 }
 
-/** What a key takes besides its text and its value: its places in the tables of the database. */
+/** The overhead of a key in the database's tables, excluding its name and value. */
 export const KEY_BYTES = 40;
-/** What an expiry takes. */
+/** The extra overhead of a key that has a TTL. */
 export const EXPIRY_BYTES = 24;
 
 /** Collections of up to this many elements are measured after each change. */
 const FEW = 24;
-/** Up to this many, all elements are measured when their number passes a power of two. */
+/** Up to this size, a collection is measured in full whenever its element count crosses a power of two. */
 const MANY = 1024;
-/** How many elements of a larger one are looked at when it is measured as a whole. */
+/** The number of elements sampled to measure a larger collection. */
 const SAMPLES = 256;
 const MIN_CAPACITY = 16;
 
-/** A key with all that belongs to it. */
+/** A key with its value and expire time. */
 export interface Entry {
   readonly key: ByteString;
   readonly value: Value;
-  /** Undefined when it does not expire. */
+  /** Undefined if the key has no TTL. */
   readonly expiresAtMs: number | undefined;
 }
 
@@ -50,28 +51,28 @@ function bytesBesideValue({ key, expiresAtMs }: Entry): number {
   return KEY_BYTES + textBytes(key) + (expiresAtMs === undefined ? 0 : EXPIRY_BYTES);
 }
 
-/** A large collection whose size is adjusted. */
+/** The state of a large collection, whose size is adjusted incrementally. */
 interface Large {
-  /** How many elements it had then. */
+  /** The element count at the last update. */
   count: number;
-  /** How many of them may have been overwritten since it was measured. */
+  /** The number of elements that may have been overwritten since the last measurement. */
   overwrites: number;
 }
 
 export class KeySizes {
   readonly #all: DataSize;
-  /** The size of this database. */
+  /** This database's share of the total. */
   #own = 0;
-  /** By slot: the bytes of a key with its value; 0 for a new one. */
+  /** The size of each key and its value, by slot. 0 for a key that hasn't been measured yet. */
   #bytes = new Float64Array(MIN_CAPACITY);
-  /** By slot: the large collections. Others are measured as a whole. */
+  /** The large collections, by slot. All other values are measured in full. */
   readonly #large = new Map<number, Large>();
 
   constructor(all: DataSize) {
     this.#all = all;
   }
 
-  /** The key in a slot was changed by a command with these words. */
+  /** Updates the size of the key in `slot` after the command `argv` modified it. */
   changed(slot: number, entry: Entry, argv: readonly ByteString[]): void {
     if (slot >= this.#bytes.length) this.#grow(slot);
     const fixed = bytesBesideValue(entry);
@@ -84,12 +85,12 @@ export class KeySizes {
     this.#set(slot, Math.round(fixed + this.#valueBytes(slot, value, { argv, before })));
   }
 
-  /** The value in a slot was replaced by another one. */
+  /** Call this when the value in `slot` is replaced. */
   replaced(slot: number): void {
     if (this.#large.size > 0) this.#large.delete(slot);
   }
 
-  /** The key in a slot was removed, and the last one was moved there. */
+  /** Call this after the key in `slot` was deleted and the key in `last` was moved into its place. */
   removed(slot: number, last: number): void {
     if (last >= this.#bytes.length) this.#grow(last);
     this.#set(slot, 0);
@@ -98,13 +99,13 @@ export class KeySizes {
     if (this.#large.size > 0) this.#moveLarge(last, slot);
   }
 
-  /** Forgets all sizes and measures the keys of a database. */
+  /** Discards all sizes and measures every key in the database again. */
   measureAll(db: { readonly size: number; keyInSlot(slot: number): Entry }): void {
     this.clear();
     for (let slot = 0; slot < db.size; slot++) this.changed(slot, db.keyInSlot(slot), []);
   }
 
-  /** All keys were removed. */
+  /** Call this after all keys were deleted. */
   clear(): void {
     this.#all.bytes -= this.#own;
     this.#own = 0;
@@ -126,7 +127,7 @@ export class KeySizes {
     else this.#large.set(to, moved);
   }
 
-  /** @param last the words of the command, and the size before it */
+  /** Returns a value's new size, given the command that changed it (`argv`) and its previous size (`before`). */
   #valueBytes(
     slot: number,
     value: Held,
@@ -163,16 +164,16 @@ export class KeySizes {
   }
 }
 
-/** Whether a change only adjusts the size: not where the value is small, or quickly measured as a whole. */
+/** Whether a value's size is adjusted incrementally. False for values that are small or cheap to measure in full. */
 function isAdjusted(value: Held): boolean {
   if (!(value.type in ELEMENT_BYTES)) return false;
   return elementsOf(value) > FEW && !(value.type === 'set' && (value as SetValue).isIntset);
 }
 
-/** What an element takes besides its text; values of other types are always measured as a whole. */
+/** The overhead per element, excluding its strings. Types not listed here are always measured in full. */
 const ELEMENT_BYTES: Readonly<Record<string, number>> = { list: 12, set: 32, hash: 40, zset: 72 };
 
-/** The average size of `count` added elements, which are the last words of the command. */
+/** Estimates the average size of `count` added elements, assuming that they are the command's last arguments. */
 function addedBytes({ type }: Held, argv: readonly ByteString[], count: number): number {
   const width = type === 'hash' || type === 'zset' ? 2 : 1;
   const from = Math.max(2, argv.length - count * width);

@@ -1,55 +1,55 @@
 /**
- * KeyUse: for each key of a database, when it was last used; under an LFU policy, how often it is used. It is one
- * number, the mark, for each slot. Eviction goes by it, and OBJECT shows it.
+ * KeyUse: the access data for each key in a database, stored as one number per slot, called the mark (the `lru` field
+ * in Redis). It holds the last access time, or the access frequency under an LFU policy. Eviction and OBJECT read it.
  */
 
-/** The clock of marks, and the rule for them where they are no times. */
+/** Determines how marks are updated: from the LRU clock, or by a UseRule. */
 export interface UseClock {
-  /** Seconds since the epoch, updated now and then: the mark of a key that is used. */
+  /** The LRU clock: Unix time in seconds, updated periodically. An accessed key gets this value as its mark. */
   readonly idleClock: number;
-  /** Says what the marks are instead. */
+  /** If set, computes the marks instead of the LRU clock. */
   readonly useRule: UseRule | undefined;
 }
 
-/** What marks are, if they are not the times of the last use. */
+/** Computes marks that aren't plain access times, such as LFU counters. */
 export interface UseRule {
-  /** The mark of a new key. */
+  /** Returns the mark for a new key. */
   first(): number;
-  /** The mark of a key that is used, which had this mark before. */
+  /** Returns a key's new mark after an access. */
   next(mark: number): number;
-  /** How much a key deserves to be evicted: the greater, the sooner. */
+  /** Returns a key's eviction score. Keys with higher scores are evicted first. */
   ageOf(mark: number): number;
 }
 
 const MIN_CAPACITY = 16;
 
-/** The owner tells it which slots come, move and go. */
+/** The owning database must report every slot that is added or moved. */
 export class KeyUse {
   #marks = new Uint32Array(MIN_CAPACITY);
 
-  /** Makes room for so many slots, if none is used yet. */
+  /** Preallocates `count` slots. Only call this while no slots are in use. */
   reserve(count: number): void {
     this.#marks = new Uint32Array(Math.max(MIN_CAPACITY, count));
   }
 
-  /** The key in this slot is used. */
+  /** Records an access to the key in `slot`. */
   touch(slot: number, clock: UseClock): void {
     const rule = clock.useRule;
     this.#marks[slot] = rule === undefined ? clock.idleClock : rule.next(this.#marks[slot] as number);
   }
 
-  /** The key in this slot is stored by a command that has looked it up, which is one use and not two. */
+  /** Records a write by a command that already looked up the key, so that LFU counts one access instead of two. */
   touchAgain(slot: number, clock: UseClock): void {
     if (clock.useRule === undefined) this.#marks[slot] = clock.idleClock;
   }
 
-  /** This slot has a new key. */
+  /** Initialises the mark for a new key in `slot`. */
   begin(slot: number, clock: UseClock): void {
     if (slot >= this.#marks.length) this.#grow();
     this.#marks[slot] = clock.useRule === undefined ? clock.idleClock : clock.useRule.first();
   }
 
-  /** The key in slot `from` is in slot `to` now. */
+  /** Call this when a key moves from slot `from` to slot `to`. */
   move(from: number, to: number): void {
     this.#marks[to] = this.#marks[from] as number;
   }
@@ -62,13 +62,13 @@ export class KeyUse {
     this.#marks[slot] = mark;
   }
 
-  /** How much the key in a slot deserves to be evicted. */
+  /** Returns the eviction score of the key in `slot`. Keys with higher scores are evicted first. */
   ageOf(slot: number, clock: UseClock): number {
     const mark = this.#marks[slot] as number;
     return clock.useRule === undefined ? clock.idleClock - mark : clock.useRule.ageOf(mark);
   }
 
-  /** Treats all keys as new, because marks have another meaning from now on. */
+  /** Resets every mark as if the key were new. Needed when switching between LRU and LFU. */
   restart(clock: UseClock): void {
     this.#marks.fill(clock.useRule === undefined ? clock.idleClock : clock.useRule.first());
   }

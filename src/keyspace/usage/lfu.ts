@@ -1,25 +1,25 @@
 /**
- * The two rules for marks that are no times (key-use.ts): under an LFU policy they count how often a key is used, and a
- * client that has sent CLIENT NO-TOUCH leaves them as they are.
+ * The two UseRule implementations (see key-use.ts): UseCount counts accesses for the LFU policies, and Untouched leaves
+ * marks unchanged for CLIENT NO-TOUCH.
  */
 import type { World } from '../../base/world.ts';
 import type { UseClock, UseRule } from './key-use.ts';
 
-/** The count of a new key, so that it is not the first one to go. */
+/** The initial counter (LFU_INIT_VAL in Redis), which keeps new keys from being evicted first. */
 const FIRST_COUNT = 5;
 const MAX_COUNT = 255;
 const COUNT_BITS = 8;
 const MINUTES_MASK = 0xffff;
 
-/** What decides when a count rises and falls. */
+/** The random source and settings that control how counters grow and decay. */
 interface CountTerms {
   readonly world: Pick<World, 'random'>;
   readonly config: { readonly 'lfu-decay-time': number; readonly 'lfu-log-factor': number };
 }
 
 /**
- * Counts uses as the server does (evict.c): the count is logarithmic, from 0 to 255, and falls with time. A mark is the
- * count in the low 8 bits, and above it the minute when it was last lowered.
+ * Counts accesses like Redis's evict.c, with a logarithmic counter from 0 to 255 that decays over time. A mark stores
+ * the counter in its low 8 bits, and the minute of the last update in the bits above.
  */
 export class UseCount implements UseRule {
   readonly #clock: Pick<UseClock, 'idleClock'>;
@@ -34,7 +34,7 @@ export class UseCount implements UseRule {
     return this.markFor(FIRST_COUNT);
   }
 
-  /** The mark of a key with this count. */
+  /** Returns the mark for the given counter, stamped with the current minute. */
   markFor(count: number): number {
     return (this.#minute() << COUNT_BITS) | count;
   }
@@ -44,7 +44,7 @@ export class UseCount implements UseRule {
     return this.markFor(this.#rises(count) ? count + 1 : count);
   }
 
-  /** The count, lowered by one for each `lfu-decay-time` minutes since the last use. */
+  /** Returns the counter, decremented once for every `lfu-decay-time` minutes since the last access. */
   countOf(mark: number): number {
     const count = mark & MAX_COUNT;
     const minutesForOne = this.#terms.config['lfu-decay-time'];
@@ -57,7 +57,7 @@ export class UseCount implements UseRule {
     return MAX_COUNT - this.countOf(mark);
   }
 
-  /** The greater the count, the less likely one more use raises it. */
+  /** Decides at random whether an access increments the counter. The higher the counter, the less likely that is. */
   #rises(count: number): boolean {
     if (count === MAX_COUNT) return false;
     const uses = Math.max(0, count - FIRST_COUNT) * this.#terms.config['lfu-log-factor'];
@@ -69,12 +69,12 @@ export class UseCount implements UseRule {
   }
 }
 
-/** While it is the rule, marks stay as they are; new keys get theirs by the rule that it replaces. */
+/** A rule that leaves existing marks unchanged. New keys get their marks from the rule that it temporarily replaces. */
 export class Untouched implements UseRule {
   readonly #clock: UseClock;
   readonly #replaced: UseRule | undefined;
 
-  /** @param clock with the rule that is replaced */
+  /** @param clock provides the rule being replaced */
   constructor(clock: UseClock) {
     this.#clock = clock;
     this.#replaced = clock.useRule;

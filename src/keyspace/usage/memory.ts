@@ -1,44 +1,44 @@
 /**
- * Memory: whether a request that makes the data grow may run. That depends on what V8's heap has left: when it is
- * full, the process crashes and all data is lost. It also depends on `maxmemory`, if that is set (eviction.ts).
+ * Memory: decides whether a command that adds data may run. This depends on the free space in V8's heap, because a full
+ * heap crashes the process and loses all data. It also depends on `maxmemory`, if that is set (see eviction.ts).
  */
 import type { ByteString } from '../../base/bytes.ts';
 import { processRoom, type Room } from '../../base/memory/free-memory.ts';
 
-/** Bytes that a word needs besides its text: the header of V8's string, and the entries in tables. */
+/** Overhead per stored argument: V8's string header and the table entries. */
 const WORD_BYTES = 64;
-/** Bytes for an element in the copy of a collection; its text is shared with the original. */
+/** Bytes per element when a collection is copied. The element's string is shared with the original. */
 const ELEMENT_BYTES = 48;
-/** The heap is looked at once for this many bytes, which is enough for a thousand short writes or more. */
+/** Memory is reserved in batches of this size, enough for a thousand or more small writes. */
 const PIECE_BYTES = 2 ** 18;
 
-/** What the process takes, in bytes, and what the machine has. */
+/** The process's memory usage and the machine's total memory, in bytes. */
 export interface ProcessMemory extends NodeJS.MemoryUsage {
   readonly machine: number;
-  /** When it was asked, on the monotonic clock. */
+  /** When these values were read, on the monotonic clock. */
   readonly askedAtMs: number;
 }
 
 export class Memory {
-  /** The greatest size of the engine that was seen (usage.ts). */
+  /** The highest memory usage measured for this engine (see core/memory/used-memory.ts). */
   peakBytes = 0;
-  /** What the process took when that was last asked (usage.ts). */
+  /** The cached process statistics (see core/memory/used-memory.ts). */
   ofProcess: ProcessMemory | undefined;
   #room: Pick<Room, 'take'> = processRoom;
-  /** How many of those bytes are left; negative when the heap has no room. Every write passes here: 3 ns. */
+  /** Bytes left in the current batch, or negative if the heap is full. This keeps the check on each write to 3 ns. */
   #leftBytes = 0;
   #isFull = false;
   #isLimited = false;
-  /** With `maxmemory`: the words that were stored last. */
+  /** The arguments of the latest write, used to estimate key sizes while `maxmemory` is set. */
   stored: readonly ByteString[] = [];
 
-  /** Tests replace the gauge of the process's heap. */
+  /** Lets tests replace the source of free memory. */
   set room(room: Pick<Room, 'take'>) {
     this.#room = room;
     this.#leftBytes = -1;
   }
 
-  /** Whether `maxmemory` is set. Then each request passes the slower way, where its words are noted. */
+  /** Whether `maxmemory` is set. If so, every request takes the slow path, which records its arguments in `stored`. */
   set isLimited(isLimited: boolean) {
     this.#isLimited = isLimited;
     this.#leftBytes = -1;
@@ -46,8 +46,8 @@ export class Memory {
   }
 
   /**
-   * The data are larger than `maxmemory`, and no key may be evicted. This is judged before each request and holds until
-   * it is over, so a script that could begin to write can also go on.
+   * Whether the data exceeds `maxmemory` and nothing can be evicted. This is only updated between requests, so a script
+   * that was allowed to start writing can continue.
    */
   set isFull(isFull: boolean) {
     this.#isFull = isFull;
@@ -57,7 +57,7 @@ export class Memory {
     return this.#isFull;
   }
 
-  /** Whether there is room for what a request may store: its words. Counts them as used. */
+  /** Whether there is enough memory to store a request's arguments. If so, that memory is reserved. */
   admits(argv: readonly ByteString[]): boolean {
     let size = 0;
     for (let i = 1; i < argv.length; i++) size += WORD_BYTES + (argv[i] as ByteString).length;
@@ -65,12 +65,12 @@ export class Memory {
     return this.#leftBytes >= 0 || this.#ask(argv, size);
   }
 
-  /** To be called when elements or keys were removed, or became shorter. */
+  /** Call this after elements or keys were deleted or shortened. */
   shrunk(changes: number): void {
     processRoom.give(ELEMENT_BYTES * changes);
   }
 
-  /** Whether there is room for a copy of this many elements. Counts them as used. */
+  /** Whether there is enough memory to copy this many elements. If so, that memory is reserved. */
   admitsCopy(elements: number): boolean {
     return this.#room.take(ELEMENT_BYTES * elements);
   }

@@ -1,28 +1,30 @@
-/** UseFacts: what is told outside of the engine about how a key is used: by OBJECT, by RESTORE and in RDB files. */
+/** Converts between internal LRU/LFU marks and the idle time or frequency used by OBJECT, RESTORE and RDB files. */
 import type { ByteString } from '../../base/bytes.ts';
 import type { UseCount } from './lfu.ts';
 
-/** The time since the last use, or under an LFU policy the frequency. */
+/** A key's idle time, or its access frequency under an LFU policy. */
 export interface UseFacts {
   readonly idleSeconds?: number | undefined;
-  /** From 0 to 255. */
+  /** The logarithmic LFU counter, from 0 to 255. */
   readonly frequency?: number | undefined;
 }
 
-/** How the marks of keys are to be read. */
+/** The state needed to interpret marks. */
 export interface MarkReader {
   readonly idleClock: number;
-  /** Undefined unless the policy is an LFU one. */
+  /** Undefined unless an LFU policy is active. */
   readonly useCount: UseCount | undefined;
 }
 
-/** What the mark of a key says (key-use.ts). */
+/** Decodes a key's mark (see key-use.ts). */
 export function useFactsOf({ idleClock, useCount }: MarkReader, mark: number): UseFacts {
   if (useCount !== undefined) return { frequency: useCount.countOf(mark) };
   return { idleSeconds: Math.max(0, idleClock - mark) };
 }
 
-/** The mark that says this; undefined where it says nothing that belongs to the policy. */
+/**
+ * Encodes an idle time or frequency as a mark. Returns undefined if the one that the current policy uses is missing.
+ */
 export function markFrom(
   { idleClock, useCount }: MarkReader,
   { idleSeconds, frequency }: UseFacts,
@@ -31,7 +33,7 @@ export function markFrom(
   return idleSeconds === undefined ? undefined : Math.max(0, idleClock - idleSeconds);
 }
 
-/** Changes the mark of a key that exists; what does not belong to the policy is ignored, as by the server. */
+/** Sets the mark of an existing key. As in Redis, a value that the current policy doesn't use is ignored. */
 export function setUseFacts(
   reader: MarkReader,
   { db, key }: { readonly db: { setUse(key: ByteString, mark: number): void }; readonly key: ByteString },

@@ -8,7 +8,7 @@ import { stringEncoding } from './string.ts';
 import { StringBuffer } from './string-buffer.ts';
 import type { Value } from './value.ts';
 
-/** The key of a value, on which the encoding of strings depends in Valkey. */
+/** The key that holds a value. In Valkey, the encoding of a string depends on its key. */
 export interface KeyOfValue {
   readonly key: ByteString;
   readonly expires: boolean;
@@ -29,13 +29,13 @@ export function encodingOf(
   )
     return 'listpack';
   const name = value.encoding(config);
-  // Valkey has no listpack whose fields expire.
+  // Valkey doesn't use a listpack for hashes with expiring fields.
   return name === 'listpackex' && compat.treatsFieldsAsValkey ? 'hashtable' : name;
 }
 
-/** How long a string may be to be in one object with its key, in Valkey 8 and from 9 on. */
+/** Bytes available for an `embstr` value and its key: `short` in Valkey 8, and `long` from Valkey 9. */
 const ROOM = { short: 41, long: 113 } as const;
-/** From this length on, a key has a larger header in Valkey 9. */
+/** In Valkey 9, keys of at least this length have a larger header. */
 const LONG_KEY = 32;
 
 function roomBeside({ key, expires }: KeyOfValue, isLong: boolean): number {
@@ -43,14 +43,14 @@ function roomBeside({ key, expires }: KeyOfValue, isLong: boolean): number {
   return isLong && key.length >= LONG_KEY ? room - 2 : room;
 }
 
-/** The bytes that `list-max-listpack-size` allows by its values from -1 to -5. */
+/** The byte limits that `list-max-listpack-size` values -1 to -5 stand for. */
 const LIMITS = [4096, 8192, 16384, 32768, 65536];
-/** What a listpack may have if only the number of its elements is limited. */
+/** The byte limit for a listpack when the setting limits its element count (SIZE_SAFETY_LIMIT in Redis). */
 const SAFE_BYTES = 8192;
-/** Its size, the number of its elements, and the mark of its end. */
+/** A listpack's fixed overhead: total size, element count and terminator. */
 const FRAME_BYTES = 7;
 
-/** @param limit `list-max-listpack-size`: how many elements at most, or, if negative, which size */
+/** @param limit `list-max-listpack-size`: a maximum element count, or if negative, a byte limit from LIMITS */
 function fitsListpack({ items, length }: ListValue, limit: number): boolean {
   const mostBytes = limit < 0 ? (LIMITS[Math.min(-limit, LIMITS.length) - 1] as number) : SAFE_BYTES;
   if (length > (limit < 0 ? mostBytes : limit)) return false;
@@ -59,7 +59,7 @@ function fitsListpack({ items, length }: ListValue, limit: number): boolean {
   return size <= mostBytes;
 }
 
-/** From which absolute value on integers need as many bytes. */
+/** The listpack entry size for integers, as [minimum absolute value, bytes]. */
 const INTEGER_BYTES = [
   [2 ** 31, 10],
   [2 ** 23, 6],
@@ -68,7 +68,7 @@ const INTEGER_BYTES = [
   [2 ** 7, 3],
 ] as const;
 
-/** What an element takes in a listpack. */
+/** Returns the size of an element in a listpack. */
 function packedBytes(element: ByteString): number {
   const integer = parseInt64(element);
   if (integer !== undefined)

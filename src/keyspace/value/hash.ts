@@ -1,7 +1,7 @@
 /**
- * HashValue: the fields of a hash. Up to FLAT_PAIRS pairs are kept in one flat array, more in a Dict. Independently of
- * that, it remembers whether the server would encode it as a listpack: a listpack keeps the order in which fields were
- * added, and once it has become a hashtable it stays one.
+ * HashValue: the fields of a hash. Up to FLAT_PAIRS pairs are stored in one flat array, and more in a Dict. Separately,
+ * it tracks whether Redis would encode the hash as a listpack, which preserves insertion order. Once a hash is
+ * converted to a hashtable, it never converts back.
  */
 import { type ByteString, EMPTY } from '../../base/bytes.ts';
 import { Dict } from '../../structs/dict.ts';
@@ -16,26 +16,26 @@ import { textsBytes } from './value-size.ts';
 /** Up to this many pairs, searching the array is as fast as a hash lookup (measured: up to 16–32). */
 const FLAT_PAIRS = 24;
 
-/** What a hash needs of the engine when it is written: the configured limits, and the pool of field names. */
+/** The engine state needed to write to a hash: the configured size limits, and the pool of interned field names. */
 export interface HashHome {
   readonly config: SizeLimits;
   readonly fieldNames: StringPool;
 }
 
-/** Shared by all empty hashes; the first pair makes a new array. */
+/** Shared by all empty hashes. Adding the first pair allocates a new array. */
 const NO_PAIRS: ByteString[] = [];
 
 export class HashValue implements Held {
   #body: ByteString[] | Dict<ByteString> = NO_PAIRS;
   #isListpack = true;
-  /** The fields that expire, with their times; undefined while there are none. */
+  /** The expire times of fields that have a TTL. Undefined if there are none. */
   #times: TimedKeys | undefined = undefined;
-  /** Fields have expired, or could have: its encoding stays the one for that. */
+  /** Whether any field has ever had a TTL. If so, a listpack keeps reporting the `listpackex` encoding. */
   #isTimed = false;
 
   /**
-   * Makes a hash of pairs (field, value, field, value …); the array must not be used afterwards. Undefined when a field
-   * comes twice. `isListpack`: how the server would encode it.
+   * Creates a hash from a flat array (field, value, field, value …), taking ownership of the array. Returns undefined
+   * if a field is duplicated. `isListpack` is whether Redis would encode it as a listpack.
    */
   static fromPairs(pairs: ByteString[], isListpack: boolean, home: HashHome): HashValue | undefined {
     const made = new HashValue();
@@ -58,7 +58,7 @@ export class HashValue implements Held {
     return 'hash';
   }
 
-  /** How many fields there are. */
+  /** The number of fields. */
   get size(): number {
     const body = this.#body;
     return Array.isArray(body) ? body.length >>> 1 : body.size;
@@ -81,7 +81,7 @@ export class HashValue implements Held {
     return Array.isArray(body) ? positionOf(body, field) >= 0 : body.has(field);
   }
 
-  /** Sets a field; true when it is new. */
+  /** Sets a field, and returns true if it is new. */
   set(field: ByteString, value: ByteString, home: HashHome): boolean {
     this.#checkLength(field, value, home.config);
     const body = this.#body;
@@ -93,12 +93,12 @@ export class HashValue implements Held {
       if (isNew) this.#append(body, field, value, home);
       else body[at + 1] = value;
     }
-    // Also if no field is new, because the limit may be another one since.
+    // Check even if the field isn't new, because the configured limit may have changed.
     this.#checkCount(home.config);
     return isNew;
   }
 
-  /** Sets the pairs of `words` from index `from` on. Returns how many fields are new. */
+  /** Sets the field-value pairs in `words`, starting at index `from`. Returns the number of new fields. */
   setPairs(words: readonly ByteString[], from: number, home: HashHome): number {
     const before = this.size;
     const body = this.#body;
@@ -107,36 +107,36 @@ export class HashValue implements Held {
     return this.size - before;
   }
 
-  /** Whether it has fields that expire. */
+  /** Whether any field has a TTL. */
   get expires(): boolean {
     return this.#times !== undefined;
   }
 
-  /** When the first of its fields expires, ms since the epoch; Infinity when none does. */
+  /** The earliest field expire time as Unix time in ms, or Infinity if no field has a TTL. */
   get firstExpiryMs(): number {
     return this.#times?.firstMs ?? Number.POSITIVE_INFINITY;
   }
 
-  /** When a field expires, ms since the epoch; undefined when it does not. */
+  /** Returns a field's expire time as Unix time in ms, or undefined if it has no TTL. */
   expiryOf(field: ByteString): number | undefined {
     return this.#times?.get(field);
   }
 
-  /** Sets when a field that exists expires. */
+  /** Sets the expire time of an existing field. */
   setExpiry(field: ByteString, atMs: number): void {
     this.#times ??= new TimedKeys();
     this.#isTimed = true;
     this.#times.set(field, atMs);
   }
 
-  /** Lets a field stay; false when it did not expire. */
+  /** Removes a field's TTL. Returns false if it had none. */
   clearExpiry(field: ByteString): boolean {
     if (this.#times === undefined || !this.#times.delete(field)) return false;
     if (this.#times.size === 0) this.#times = undefined;
     return true;
   }
 
-  /** Removes and returns the fields whose time has passed. */
+  /** Deletes the expired fields and returns their names. */
   takeExpired(nowMs: number): readonly ByteString[] {
     const expired: ByteString[] = [];
     while (this.firstExpiryMs < nowMs) {
@@ -147,7 +147,7 @@ export class HashValue implements Held {
     return expired;
   }
 
-  /** Removes a field; false when it was not there. */
+  /** Deletes a field. Returns false if it didn't exist. */
   delete(field: ByteString): boolean {
     if (this.#times !== undefined) this.clearExpiry(field);
     const body = this.#body;
@@ -164,7 +164,7 @@ export class HashValue implements Held {
     return true;
   }
 
-  /** The field at a position from 0 to size - 1; positions hold until the next delete. */
+  /** Returns the field at a position from 0 to size - 1. Positions are stable until the next delete. */
   fieldAt(position: number): ByteString {
     const body = this.#body;
     return Array.isArray(body) ? at(body, position * 2) : body.keyAt(position);
@@ -176,7 +176,7 @@ export class HashValue implements Held {
     return Array.isArray(body) ? at(body, position * 2 + 1) : body.valueAt(position);
   }
 
-  /** A new array of field, value, field, value … in the hash's own order. */
+  /** Returns a new flat array (field, value, field, value …) in storage order. */
   pairs(): ByteString[] {
     const body = this.#body;
     if (Array.isArray(body)) return body.slice();
@@ -198,8 +198,8 @@ export class HashValue implements Held {
   }
 
   /**
-   * Visits about `count` fields from a cursor on and returns the next cursor, 0 at the end. A hash that the server
-   * encodes as a listpack, or that is a flat array here, is visited completely.
+   * Visits about `count` fields starting at `cursor`, and returns the next cursor, or 0 at the end. A hash that Redis
+   * would encode as a listpack, or that we store as a flat array, is visited in a single call.
    */
   scan(cursor: number, count: number, visit: (field: ByteString, value: ByteString) => void): number {
     const body = this.#body;
@@ -209,8 +209,8 @@ export class HashValue implements Held {
   }
 
   /**
-   * Begins to visit every pair as it is now, a few at a time; undefined for a flat hash, which is small, and where fields
-   * expire, because their times are not kept as they were.
+   * Starts an incremental walk over the pairs as they are now. Returns undefined for a flat hash, which is small, and
+   * for a hash with field TTLs, because the walk doesn't preserve old expire times.
    */
   startWalk(visit: (field: ByteString, value: ByteString) => void): GradualWalk | undefined {
     return Array.isArray(this.#body) || this.expires ? undefined : this.#body.startWalk(visit);
@@ -225,7 +225,7 @@ export class HashValue implements Held {
     return this.#isTimed ? 'listpackex' : 'listpack';
   }
 
-  /** A name that the pool has is kept once for all small hashes. */
+  /** Interned field names are shared between small hashes, so they aren't counted. */
   heapBytes({ samples, names }: Measuring): number {
     const { size } = this;
     const times = this.#times === undefined ? 0 : 300 + 50 * this.#times.size;
@@ -272,7 +272,7 @@ export class HashValue implements Held {
     this.#body = grown;
   }
 
-  /** Sets several pairs: the array is copied only once, with room for every pair that may be new. */
+  /** Sets several pairs, copying the array at most once, with enough space for all of them to be new. */
   #setFlat(body: ByteString[], words: readonly ByteString[], from: number, home: HashHome): void {
     const room = body.length + words.length - from;
     if (room > FLAT_PAIRS * 2) {
@@ -309,7 +309,7 @@ function positionOf(pairs: readonly ByteString[], field: ByteString, length = pa
   return -1;
 }
 
-/** A longer copy of exactly `length`; `push` would reserve more memory than needed. */
+/** Copies an array into a longer one of exactly `length` elements. `push` would over-allocate. */
 function lengthened(pairs: readonly ByteString[], length: number): ByteString[] {
   const grown = new Array<ByteString>(length);
   for (let i = 0; i < pairs.length; i++) grown[i] = at(pairs, i);

@@ -1,13 +1,12 @@
 /**
- * ListValue: the elements of a list, in a ring buffer. OBJECT ENCODING calls it quicklist at any size, as in the
- * server.
+ * ListValue: the elements of a list, in a ring buffer. As in Redis 7.0, OBJECT ENCODING reports quicklist at any size.
  */
 import type { ByteString } from '../../base/bytes.ts';
 import { Ring } from '../../structs/ring.ts';
 import type { Held, Measuring } from './value.ts';
 import { textsBytes } from './value-size.ts';
 
-/** An end of a list: `left` is its head. */
+/** One end of a list. `left` is the head. */
 export type Side = 'left' | 'right';
 
 export class ListValue implements Held {
@@ -17,7 +16,7 @@ export class ListValue implements Held {
     this.items = items;
   }
 
-  /** A list of these elements, in order. */
+  /** Creates a list from the given elements. */
   static from(elements: readonly ByteString[]): ListValue {
     return new ListValue(Ring.from(elements));
   }
@@ -39,7 +38,7 @@ export class ListValue implements Held {
     return side === 'left' ? this.items.popFront() : this.items.popBack();
   }
 
-  /** Takes up to `count` elements, in the order in which one pop after another would give them. */
+  /** Pops up to `count` elements, and returns them in the order in which they were popped. */
   popMany(side: Side, count: number): ByteString[] {
     const { items } = this;
     const taken = Math.min(count, items.length);
@@ -54,7 +53,7 @@ export class ListValue implements Held {
     return popped;
   }
 
-  /** Puts an element before or after the first `pivot`; false when there is no such pivot. */
+  /** Inserts an element before or after the first occurrence of `pivot`. Returns false if `pivot` isn't found. */
   insert(where: 'before' | 'after', pivot: ByteString, element: ByteString): boolean {
     const at = this.items.indexOf(pivot);
     if (at < 0) return false;
@@ -63,8 +62,8 @@ export class ListValue implements Held {
   }
 
   /**
-   * Removes elements equal to `element` and returns how many: the first `count` from the head, for a
-   * negative count from the tail, for 0 all of them.
+   * Removes occurrences of `element`, like LREM, and returns how many. A positive `count` removes that many from the
+   * head, a negative one from the tail, and 0 removes all.
    */
   remove(element: ByteString, count: number): number {
     const { items } = this;
@@ -91,7 +90,7 @@ export class ListValue implements Held {
     return new ListValue(this.items.clone());
   }
 
-  /** The position of the `count`-th occurrence from the head, or of the last one when there are fewer. */
+  /** Returns the index of the `count`-th occurrence from the head, or of the last occurrence if there are fewer. */
   #reach(element: ByteString, count: number): number {
     let at = -1;
     for (let left = count; left > 0; left--) {
@@ -102,7 +101,7 @@ export class ListValue implements Held {
     return at;
   }
 
-  /** The same from the tail; the length of the list when there is none. */
+  /** Like `#reach`, but searches from the tail. Returns the list's length if there is no occurrence. */
   #reachBack(element: ByteString, count: number): number {
     let at = this.items.length;
     for (let left = count; left > 0; left--) {

@@ -1,8 +1,8 @@
 /**
- * SetValue: a set as the server encodes it: an intset, in numeric order, while all members are integers and there are
- * few; afterwards a hash table, for ever. Newer versions have a listpack in between, in which a few members stay in the
- * order in which they came. Members have places from 0 to size - 1, so that random picks and pops are O(1). A removal
- * from a hash table may move the last member to the place that became free.
+ * SetValue: a set, with the same encodings as in Redis. A small set of integers is a sorted intset; any other set
+ * becomes a hash table, and never converts back. Newer versions also have a listpack encoding for small sets, which
+ * preserves insertion order. Members are indexed from 0 to size - 1, so random picks and pops are O(1). Deleting from a
+ * hash table may move the last member into the freed index.
  */
 import { type ByteString, bytes, EMPTY } from '../../base/bytes.ts';
 import { parseInt64 } from '../../base/number/number.ts';
@@ -14,7 +14,7 @@ import type { SizeLimits } from './size-limits.ts';
 import { expectClass, type Held, type KeySource, type Measuring } from './value.ts';
 import { textsBytes } from './value-size.ts';
 
-/** The parameters that decide how sets are encoded. Without listpacks, `set-max-listpack-entries` is 0. */
+/** The settings that determine a set's encoding. `set-max-listpack-entries` is 0 for versions without listpack sets. */
 export type SetLimits = Pick<
   SizeLimits,
   'set-max-intset-entries' | 'set-max-listpack-entries' | 'set-max-listpack-value'
@@ -22,14 +22,14 @@ export type SetLimits = Pick<
 
 export class SetValue implements Held {
   readonly type = 'set';
-  /** One of these three holds the members: of a hash table, of an intset, or of a listpack. */
+  /** Exactly one of these three fields holds the members: hash table, intset or listpack. */
   #keys: KeySet | undefined = undefined;
   #ints: IntSet | undefined = new IntSet();
   #list: KeySet | undefined = undefined;
 
   /**
-   * Makes an empty set to which `count` members are added at once, of which `first` is one. Where there are listpacks,
-   * that decides with which encoding it begins.
+   * Creates an empty set that is about to receive `count` members, starting with `first`. In versions with listpack
+   * sets, these hints determine the initial encoding (setTypeCreate in Redis).
    */
   static sized(count: number, first: ByteString, limits: SetLimits): SetValue {
     const made = new SetValue();
@@ -42,7 +42,7 @@ export class SetValue implements Held {
     return made;
   }
 
-  /** Makes a set of integers, given in ascending order: an intset, or a hash table when there are too many. */
+  /** Creates a set from integers in ascending order: an intset, or a hash table if there are too many. */
   static fromIntegers(values: readonly WideInt[], limits: SetLimits): SetValue {
     const made = new SetValue();
     made.#ints = IntSet.fromSorted(values);
@@ -50,7 +50,7 @@ export class SetValue implements Held {
     return made;
   }
 
-  /** Makes a hash table of members, or a listpack; undefined when one comes twice. */
+  /** Creates a set with the hashtable or listpack encoding. Returns undefined if a member is duplicated. */
   static fromMembers(members: readonly ByteString[], encoding = 'hashtable'): SetValue | undefined {
     const made = new SetValue();
     const table = new KeySet();
@@ -65,12 +65,12 @@ export class SetValue implements Held {
     return (this.#keys ?? this.#ints ?? this.#listed()).size;
   }
 
-  /** True while members are integers in numeric order. */
+  /** Whether the set uses the intset encoding, in which members are integers in ascending order. */
   get isIntset(): boolean {
     return this.#ints !== undefined;
   }
 
-  /** The integers of an intset in ascending order. Read them at once: do not keep or change the array. */
+  /** The integers of an intset, in ascending order. This is the internal array, so don't keep or modify it. */
   get integers(): readonly WideInt[] {
     return this.#ints?.values ?? [];
   }
@@ -86,7 +86,7 @@ export class SetValue implements Held {
     return this.#keys?.findAhead(requests.map((argv) => argv[2] ?? EMPTY));
   }
 
-  /** Adds a member; false when it was there. */
+  /** Adds a member. Returns false if it already existed. */
   add(member: ByteString, limits: SetLimits): boolean {
     if (this.#keys !== undefined) return this.#keys.add(member);
     if (this.#ints === undefined) return this.#addToList(member, limits);
@@ -97,7 +97,7 @@ export class SetValue implements Held {
     return true;
   }
 
-  /** Removes a member; false when it was not there. */
+  /** Deletes a member. Returns false if it didn't exist. */
   delete(member: ByteString): boolean {
     if (this.#keys !== undefined) return this.#keys.delete(member);
     if (this.#ints === undefined) return this.#deleteFromList(member);
@@ -105,13 +105,13 @@ export class SetValue implements Held {
     return value !== undefined && this.#ints.delete(value);
   }
 
-  /** The member at a place from 0 to size - 1. */
+  /** Returns the member at an index from 0 to size - 1. */
   memberAt(place: number): ByteString {
     if (this.#ints === undefined) return (this.#keys ?? this.#listed()).keyAt(place);
     return textOf(this.#ints.at(place) as WideInt);
   }
 
-  /** Removes and returns the member at a place. */
+  /** Removes and returns the member at an index. */
   takeAt(place: number): ByteString {
     const member = this.memberAt(place);
     if (this.#keys !== undefined) this.#keys.removeAt(place);
@@ -119,19 +119,21 @@ export class SetValue implements Held {
     return member;
   }
 
-  /** All members by place. Read them at once: do not keep or change the array. */
+  /** Returns all members in index order. This may be the internal array, so don't keep or modify it. */
   members(): readonly ByteString[] {
     return this.#ints === undefined ? (this.#keys ?? this.#listed()).keys : this.#ints.values.map(textOf);
   }
 
-  /** Visits about `count` members and returns the next cursor; an intset or a listpack is visited completely. */
+  /** Visits about `count` members and returns the next cursor. An intset or listpack is visited in a single call. */
   scan(cursor: number, count: number, visit: (member: ByteString) => void): number {
     if (this.#keys !== undefined) return this.#keys.scan(cursor, count, visit);
     for (const member of this.members()) visit(member);
     return 0;
   }
 
-  /** Begins to visit every member that is there now, a few at a time; undefined for a few. */
+  /**
+   * Starts an incremental walk over the current members. Returns undefined for an intset or listpack, which is small.
+   */
   startWalk(visit: (member: ByteString) => void): GradualWalk | undefined {
     return this.#keys?.startWalk(visit);
   }
@@ -160,7 +162,7 @@ export class SetValue implements Held {
     return copy;
   }
 
-  /** The members of a listpack. */
+  /** Returns the members of a listpack-encoded set. */
   #listed(): KeySet {
     return this.#list as KeySet;
   }
@@ -171,7 +173,7 @@ export class SetValue implements Held {
     return (fits(list.size, member, limits) ? list : this.#becomeTable()).add(member);
   }
 
-  /** The first member that is no integer. */
+  /** Adds a non-integer member to an intset, converting it to a listpack or hash table. */
   #addBesideInts(member: ByteString, limits: SetLimits): boolean {
     const { size } = this;
     const table = this.#becomeTable();
@@ -182,7 +184,7 @@ export class SetValue implements Held {
     return table.add(member);
   }
 
-  /** The others stay in their order. */
+  /** Rebuilds the listpack without the member, to preserve the order of the others. */
   #deleteFromList(member: ByteString): boolean {
     const { keys } = this.#listed();
     if (!this.#listed().has(member)) return false;
@@ -201,17 +203,17 @@ export class SetValue implements Held {
   }
 }
 
-/** The set at a key for reading. @throws ErrorReply WRONGTYPE */
+/** Looks up a set for reading. @throws ErrorReply WRONGTYPE if the key holds another type */
 export function readSet(keys: KeySource, key: ByteString): SetValue | undefined {
   return expectClass(keys.db.read(key), SetValue);
 }
 
-/** The set at a key for writing. @throws ErrorReply WRONGTYPE */
+/** Looks up a set for writing. @throws ErrorReply WRONGTYPE if the key holds another type */
 export function writeSet(keys: KeySource, key: ByteString): SetValue | undefined {
   return expectClass(keys.db.write(key), SetValue);
 }
 
-/** Whether a member can be added to a listpack that has `size` others. */
+/** Whether a listpack with `size` members can take this member without exceeding the limits. */
 function fits(size: number, member: ByteString, limits: SetLimits): boolean {
   return size < limits['set-max-listpack-entries'] && member.length <= limits['set-max-listpack-value'];
 }

@@ -1,4 +1,4 @@
-/** The sizes up to which collections are packed: the fields of the configuration that values read. */
+/** The subset of the configuration that values read: the size limits for compact encodings. */
 export interface SizeLimits {
   readonly 'hash-max-listpack-entries': number;
   readonly 'hash-max-listpack-value': number;

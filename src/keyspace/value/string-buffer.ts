@@ -1,8 +1,8 @@
 /**
- * StringBuffer: a string value that has been changed in place (APPEND, SETRANGE, SETBIT); its encoding is `raw` from
- * then on, as in the server. A short one is kept as a JS string, which V8 appends to without copying; a long one is kept
- * in a buffer with room to grow. One whose single bytes are set is short up to 64 bytes: a text takes half of the memory
- * of so small a buffer, and is quicker to find and to make, though setting a byte takes 0.2 µs longer.
+ * StringBuffer: a string value that was modified in place (APPEND, SETRANGE, SETBIT). As in Redis, its encoding is then
+ * `raw`. A short value is stored as a JS string, which V8 can append to without copying, and a long one in a Buffer
+ * with spare capacity. When single bytes are set, the switch happens at 64 bytes. Below that, a string uses half the
+ * memory of a Buffer and is faster to access and create, although setting a byte takes 0.2 µs longer.
  */
 import { type ByteString, bytes, EMPTY, MAX_STRING_BYTES, toBuffer } from '../../base/bytes.ts';
 import { isRangeError } from '../../base/error.ts';
@@ -13,25 +13,24 @@ import { ErrorReply } from '../../base/reply.ts';
 import type { Held } from './value.ts';
 import { textBytes } from './value-size.ts';
 
-/** Up to this length it stays a JS string: copying so few bytes costs less than a buffer. */
+/** Up to this length, the value stays a JS string, because copying so few bytes is cheaper than using a Buffer. */
 export const TEXT_LIMIT = 1024;
-/** Up to this size the buffer doubles when it grows; above, it grows by this much, as the server's strings do. */
+/** The buffer doubles until it reaches this size, then grows by this amount (SDS_MAX_PREALLOC in Redis). */
 const MAX_PREALLOCATION = 1024 * 1024;
 const TOO_LONG = new ErrorReply(`ERR string exceeds maximum allowed size (${MAX_STRING_BYTES} bytes)`);
 const NO_BYTES = Buffer.alloc(0);
 
-/** How a string value is held. */
 export interface StringBufferOptions {
   /**
-   * True for a result of INCRBYFLOAT that was not changed in place: the server encodes a short one as `embstr`, even
-   * if it is an integer. Default false.
+   * True for an unmodified result of INCRBYFLOAT. Redis encodes a short result as `embstr`, even if it is an integer.
+   * Defaults to false.
    */
   readonly computed?: boolean;
 }
 
 export class StringBuffer implements Held {
   readonly type = 'string';
-  /** The content while it is kept as a JS string; not up to date while `#bytes` is used. */
+  /** The content while it is stored as a JS string. Not used once `#bytes` is allocated. */
   #text: ByteString;
   #bytes: Buffer = NO_BYTES;
   #length: number;
@@ -43,7 +42,7 @@ export class StringBuffer implements Held {
     this.#computed = options.computed ?? false;
   }
 
-  /** Makes a value of a buffer that has this many bytes of content, and must not be used elsewhere. */
+  /** Creates a value from the first `length` bytes of a buffer, taking ownership of the buffer. */
   static over(bytes: Buffer, length = bytes.length): StringBuffer {
     if (length <= TEXT_LIMIT) return new StringBuffer(textAt(bytes, 0, length));
     const taken = new StringBuffer(EMPTY);
@@ -56,24 +55,24 @@ export class StringBuffer implements Held {
     return this.#length;
   }
 
-  /** The content. Read it at once: the next write may change it. */
+  /** Returns the content as a Buffer. Read it immediately, because the next write may change it. */
   view(): Buffer {
     return this.#isText() ? toBuffer(this.#text) : this.#used();
   }
 
-  /** The whole content. */
+  /** Returns the content as a string. */
   text(): ByteString {
     return this.#isText() ? this.#text : bytes(this.#bytes.latin1Slice(0, this.#length));
   }
 
-  /** Part of the content, end excluded. */
+  /** Returns the bytes from `start` up to, but not including, `end`. */
   slice(start: number, end: number): ByteString {
     if (this.#isText()) return bytes(this.#text.slice(start, end));
     const stop = Math.min(end, this.#length);
     return start < stop ? bytes(this.#bytes.latin1Slice(start, stop)) : EMPTY;
   }
 
-  /** The content, for changing its bytes at once. Its length cannot be changed. */
+  /** Returns the content as a Buffer whose bytes can be modified in place. Use it immediately; its length is fixed. */
   open(): Buffer {
     this.#open(this.#length);
     return this.#used();
@@ -92,7 +91,7 @@ export class StringBuffer implements Held {
     } else this.write(this.#length, content);
   }
 
-  /** Writes at an offset; a gap before it is filled with zero bytes. */
+  /** Writes at an offset, padding with zero bytes if the offset is past the end. */
   write(offset: number, content: ByteString): void {
     const end = offset + content.length;
     if (this.#isText() && Math.max(end, this.#length) <= TEXT_LIMIT) {
@@ -106,12 +105,12 @@ export class StringBuffer implements Held {
     this.#bytes.latin1Write(content, offset, content.length);
   }
 
-  /** Makes it count as changed in place, which decides the encoding. */
+  /** Marks the value as modified in place, which changes its encoding to `raw`. */
   markWritten(): void {
     this.#computed = false;
   }
 
-  /** Sets one byte; a gap before it is filled with zero bytes. */
+  /** Sets one byte, padding with zero bytes if the position is past the end. */
   setByte(position: number, value: number): void {
     if (this.#isText() && Math.max(position + 1, this.#length) <= EDITED_LIMIT) {
       this.#computed = false;
@@ -135,7 +134,7 @@ export class StringBuffer implements Held {
     return new StringBuffer(this.text(), { computed: this.#computed });
   }
 
-  /** The part of the buffer that has content. */
+  /** Returns the part of the buffer that holds content. */
   #used(): Buffer {
     return this.#length === this.#bytes.length ? this.#bytes : this.#bytes.subarray(0, this.#length);
   }
@@ -145,8 +144,8 @@ export class StringBuffer implements Held {
   }
 
   /**
-   * Makes sure that the content is in the buffer, and that it has at least `length` bytes.
-   * @throws ErrorReply, before changing anything, for a value that would be too long to read or save
+   * Moves the content into the buffer if necessary, and extends it with zeros to at least `length` bytes.
+   * @throws ErrorReply, before changing anything, if the value would be too long to read or save
    */
   #open(length: number): void {
     if (length > MAX_STRING_BYTES) throw TOO_LONG;
@@ -171,7 +170,7 @@ function roomFor(length: number): number {
   return length + Math.min(length, MAX_PREALLOCATION);
 }
 
-/** @throws ErrorReply OOM where the process has no room for it */
+/** @throws ErrorReply OOM if the process doesn't have enough memory */
 function allocate(size: number): Buffer {
   if (!processRoom.take(size)) throw OUT_OF_MEMORY;
   try {

@@ -1,5 +1,6 @@
 /**
- * String values: a ByteString, a safe integer after INCR and the like, or a StringBuffer after a change in place.
+ * A string value is stored as a ByteString, as a safe integer after commands such as INCR, or as a StringBuffer after
+ * it was modified in place.
  */
 import { type ByteString, bytes, EMPTY, toBuffer } from '../../base/bytes.ts';
 import { WRONG_TYPE } from '../../base/error-reply.ts';
@@ -11,20 +12,20 @@ export type StringValue = ByteString | number | StringBuffer;
 
 /** Longest string that OBJECT ENCODING calls `embstr`. */
 const EMBEDDED_LIMIT = 44;
-/** Longest text of a 64-bit integer. */
+/** Maximum length of a 64-bit integer in decimal. */
 const INT_DIGITS = 20;
 
-/** The string at a key for reading. @throws ErrorReply WRONGTYPE */
+/** Looks up a string for reading. @throws ErrorReply WRONGTYPE if the key holds another type */
 export function readString(keys: KeySource, key: ByteString): StringValue | undefined {
   return expectString(keys.db.read(key));
 }
 
-/** The string at a key for writing. @throws ErrorReply WRONGTYPE */
+/** Looks up a string for writing. @throws ErrorReply WRONGTYPE if the key holds another type */
 export function writeString(keys: KeySource, key: ByteString): StringValue | undefined {
   return expectString(keys.db.write(key));
 }
 
-/** Checks that a value is a string, if there is one. @throws ErrorReply WRONGTYPE */
+/** Asserts that a value is a string or missing. @throws ErrorReply WRONGTYPE if it has another type */
 export function expectString(value: Value | undefined): StringValue | undefined {
   if (value === undefined || isString(value)) return value;
   throw WRONG_TYPE;
@@ -34,7 +35,7 @@ export function isString(value: Value): value is StringValue {
   return typeof value !== 'object' || value instanceof StringBuffer;
 }
 
-/** The content as bytes. */
+/** Returns the value as a ByteString. */
 export function textOf(value: StringValue): ByteString {
   if (typeof value === 'string') return value;
   return typeof value === 'number' ? bytes(String(value)) : value.text();
@@ -44,32 +45,32 @@ export function stringLength(value: StringValue): number {
   return typeof value === 'number' ? String(value).length : value.length;
 }
 
-/** Part of the content, end excluded. */
+/** Returns the bytes from `start` up to, but not including, `end`. */
 export function sliceOf(value: StringValue, start: number, end: number): ByteString {
   if (typeof value === 'object') return value.slice(start, end);
   return bytes(textOf(value).slice(start, end));
 }
 
-/** The content as bytes. Read them at once: the next write may change them. */
+/** Returns the value as a Buffer. Read it immediately, because the next write may change it. */
 export function viewOf(value: StringValue): Buffer {
   return typeof value === 'object' ? value.view() : toBuffer(textOf(value));
 }
 
-/** A byte of the content; 0 after its end. */
+/** Returns the byte at `position`, or 0 if that is past the end. */
 export function byteAt(value: StringValue, position: number): number {
   if (typeof value === 'object') return value.byteAt(position);
   const text = textOf(value);
   return position < text.length ? text.charCodeAt(position) : 0;
 }
 
-/** The content as a 64-bit integer, undefined when it is not one. */
+/** Parses the value as a 64-bit integer. Returns undefined if it isn't one. */
 export function integerOf(value: StringValue): number | bigint | undefined {
   return typeof value === 'number' ? value : parseInt64(textOf(value));
 }
 
 /**
- * A string value in a form that can be changed in place; an empty one for a missing key. Where it is a new object, the
- * caller must store it at the key after changing it.
+ * Converts a value to a StringBuffer so that it can be modified in place; a missing value becomes an empty one. If this
+ * returns a new object, the caller must store it at the key after modifying it.
  */
 export function bufferOf(value: StringValue | undefined): StringBuffer {
   return value instanceof StringBuffer
@@ -77,7 +78,7 @@ export function bufferOf(value: StringValue | undefined): StringBuffer {
     : new StringBuffer(value === undefined ? EMPTY : textOf(value));
 }
 
-/** The name that OBJECT ENCODING gives. */
+/** Returns the encoding name for OBJECT ENCODING. */
 export function stringEncoding(value: StringValue): string {
   if (typeof value === 'number') return 'int';
   if (typeof value !== 'string') return value.encoding();

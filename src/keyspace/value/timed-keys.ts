@@ -1,4 +1,4 @@
-/** TimedKeys: keys that each have a time, of which the earliest is found at once. */
+/** TimedKeys: a map from keys to times, with fast access to the key that has the earliest time. */
 import type { ByteString } from '../../base/bytes.ts';
 import { ExpiryHeap } from '../../structs/expiry-heap.ts';
 import { KeyTable } from '../../structs/key-table.ts';
@@ -13,7 +13,6 @@ export class TimedKeys {
   #table = new KeyTable();
   #times = new ExpiryHeap();
 
-  /** How many keys there are. */
   get size(): number {
     return this.#table.size;
   }
@@ -23,12 +22,12 @@ export class TimedKeys {
     return this.#times.peekAtMs();
   }
 
-  /** The key with that time. */
+  /** The key with the earliest time. */
   get firstKey(): ByteString | undefined {
     return this.size === 0 ? undefined : this.#table.keyAt(this.#times.peekSlot());
   }
 
-  /** The time of a key; undefined when it has none. */
+  /** Returns a key's time, or undefined if the key isn't present. */
   get(key: ByteString): number | undefined {
     const slot = this.#table.find(key);
     return slot < 0 ? undefined : this.#times.get(slot);
@@ -39,7 +38,7 @@ export class TimedKeys {
     this.#times.set(slot < 0 ? ~slot : slot, atMs);
   }
 
-  /** Removes a key; false when it was not there. */
+  /** Removes a key. Returns false if it wasn't present. */
   delete(key: ByteString): boolean {
     const slot = this.#table.find(key);
     if (slot < 0) return false;

@@ -1,6 +1,6 @@
 /**
- * Value: what a key holds. A string value is a ByteString, or a number after INCR and the like, or a StringBuffer
- * after a change in place; each collection has a class, with its name in `type`.
+ * Value: the value stored at a key. A string is a ByteString, a number after commands such as INCR, or a StringBuffer
+ * after it was modified in place. Each collection type is a class whose `type` property holds its Redis type name.
  */
 import type { ByteString } from '../../base/bytes.ts';
 import { WRONG_TYPE } from '../../base/error-reply.ts';
@@ -8,38 +8,38 @@ import type { PrefetchedSlots } from '../../structs/hash-table/prefetch.ts';
 import type { StringPool } from '../../structs/string-pool.ts';
 import type { SizeLimits } from './size-limits.ts';
 
-/** The types of the server itself. */
+/** Redis's built-in types, as opposed to module types. */
 export type TypeName = 'string' | 'list' | 'set' | 'zset' | 'hash' | 'stream';
 
-/** How to measure a value. */
+/** Options for measuring a value's size. */
 export interface Measuring {
-  /** Look at up to this many elements; 0 for all. */
+  /** The maximum number of elements to sample, or 0 to measure all of them. */
   readonly samples: number;
-  /** Names of hash fields that are kept once for all hashes. */
+  /** The interned hash field names, which aren't counted because all hashes share them. */
   readonly names: Pick<StringPool, 'has'>;
 }
 
-/** What every value has that is an object. */
+/** The interface implemented by every value that is stored as an object. */
 export interface Held {
-  /** A TypeName, or the name of the module that redis-server has for such values. */
+  /** A TypeName, or the name of the module type that Redis uses for this kind of value. */
   readonly type: string;
-  /** The name that OBJECT ENCODING gives. */
+  /** Returns the encoding name for OBJECT ENCODING. */
   encoding(config: SizeLimits): string;
   /** A deep copy that shares nothing mutable. */
   clone(): Held;
-  /** Finds the elements that the next requests will look up in a large collection (server/prefetch.ts). */
+  /** Prefetches the elements of a large collection that upcoming requests will look up (see server/prefetch.ts). */
   findAhead?(requests: readonly (readonly ByteString[])[]): PrefetchedSlots | undefined;
-  /** Its size in the heap, see value-size.ts. */
+  /** Returns the estimated heap size (see value-size.ts). */
   heapBytes(measuring: Measuring): number;
 }
 
-/** A value of a type that is none of the server itself. */
+/** A value of a module type, such as a vector set. */
 export interface ModuleValue extends Held {
-  /** What DEBUG DIGEST sees of each element. */
+  /** Returns the strings that DEBUG DIGEST hashes for each element. */
   digestTexts(): Iterable<readonly [string, string]>;
 }
 
-/** Whatever has a current database: reading a key needs no more of it. */
+/** Any object with a selected database, such as Context. The lookup helpers need nothing more. */
 export interface KeySource {
   readonly db: {
     read(key: ByteString): Value | undefined;
@@ -47,7 +47,7 @@ export interface KeySource {
   };
 }
 
-/** A text of this length counts as one element. */
+/** The rough size of one collection element, also used to express a string's length in elements. */
 const BYTES_PER_ELEMENT = 48;
 
 export type Value = ByteString | number | Held;
@@ -56,13 +56,13 @@ export function typeOf(value: Value): string {
   return typeof value === 'object' ? value.type : 'string';
 }
 
-/** How many elements a copy has; a text counts as one for every BYTES_PER_ELEMENT bytes. */
+/** Returns the number of elements in a value. A string counts as one element per BYTES_PER_ELEMENT bytes. */
 export function elementsOf(value: Held): number {
   const { size, length = 0 } = value as { readonly size?: number; readonly length?: number };
   return size ?? (value.type === 'string' ? length / BYTES_PER_ELEMENT : length);
 }
 
-/** About how many bytes become free when it is removed; the text of a collection's elements is not counted. */
+/** Roughly estimates the bytes freed by deleting a value, ignoring the string contents of a collection's elements. */
 export function sizeOf(value: Value): number {
   if (typeof value === 'object') return BYTES_PER_ELEMENT * (1 + elementsOf(value));
   return BYTES_PER_ELEMENT + (typeof value === 'string' ? value.length : 0);
@@ -73,8 +73,8 @@ export function cloneValue(value: Value): Value {
 }
 
 /**
- * Checks that a value is of a class, if there is one.
- * @throws ErrorReply WRONGTYPE when the key holds something else.
+ * Asserts that a value is missing or an instance of the given class.
+ * @throws ErrorReply WRONGTYPE if the key holds another type
  */
 export function expectClass<T extends Held>(
   value: Value | undefined,

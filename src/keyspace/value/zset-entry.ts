@@ -1,19 +1,19 @@
 /**
- * What the two encodings of a sorted set have in common. Entries are ordered by score, then by the bytes of the member.
- * Ranks count from 0 in that order; the end of a range of ranks is not included.
+ * Types shared by the two encodings of a sorted set. Entries are ordered by score, then bytewise by member. Ranks start
+ * at 0, and rank ranges exclude their end.
  */
 import type { ByteString } from '../../base/bytes.ts';
 
-/** What `upsert` did. */
+/** The possible results of `upsert`. */
 export const UNCHANGED = 0;
 export const ADDED = 1;
 export const UPDATED = 2;
 export type Upserted = typeof UNCHANGED | typeof ADDED | typeof UPDATED;
 
-/** Called for one entry after another. */
+/** A callback that receives each entry in turn. */
 export type EntryVisitor = (score: number, member: ByteString) => void;
 
-/** One end of a range of members: a member, or `-` (before all members) or `+` (after all). */
+/** One end of a lexicographical range: a member, `-` (before all members) or `+` (after all members). */
 export interface LexBound {
   readonly kind: 'member' | '-' | '+';
   /** Empty for `-` and `+`. */
@@ -28,15 +28,15 @@ export interface LexRange {
 }
 
 /**
- * From which end a range of members is read, and how many entries are skipped first. As in the server, the skipped
- * ones are not compared with the range, which makes a difference only where scores differ.
+ * The direction in which a lexicographical range is read, and the number of entries to skip. As in Redis, skipped
+ * entries aren't checked against the range, which only matters if the scores aren't all equal.
  */
 export interface Walk {
   readonly reverse: boolean;
   readonly offset: number;
 }
 
-/** Ranks from `start` up to, not including, `stop`; nothing when `start` is not below `stop`. */
+/** The ranks from `start` up to, but not including, `stop`. Empty if `start >= stop`. */
 export interface RankRange {
   readonly start: number;
   readonly stop: number;
@@ -44,26 +44,29 @@ export interface RankRange {
 
 export const NO_RANKS: RankRange = { start: 0, stop: 0 };
 
-/** One encoding of a sorted set. Nothing may be written while entries are visited. */
+/** The interface shared by both sorted set encodings. Don't modify the set while visiting its entries. */
 export interface Entries {
   readonly size: number;
   scoreOf(member: ByteString): number | undefined;
-  /** Adds a member or moves it to another score. */
+  /** Adds a member, or updates its score. */
   upsert(score: number, member: ByteString): Upserted;
   delete(member: ByteString): boolean;
-  /** The rank of a member, -1 when it is not there. */
+  /** Returns a member's rank, or -1 if it doesn't exist. */
   rankOf(member: ByteString): number;
-  /** How many scores are below `score`, or not above it when `inclusive`. */
+  /** Counts the entries whose score is less than `score`, or also equal to it if `inclusive` is set. */
   countLess(score: number, inclusive: boolean): number;
-  /** The ranks of a range of members, all of which have the same score; none when `start` is not below `stop`. */
+  /** Returns the ranks of a lexicographical range, assuming that all scores are equal. Empty if `start >= stop`. */
   lexRanks(range: LexRange, walk: Walk): RankRange;
   range(start: number, stop: number, visit: EntryVisitor): void;
   rangeReverse(start: number, stop: number, visit: EntryVisitor): void;
-  /** Removes ranks, after visiting each, and returns how many. */
+  /** Deletes a range of ranks, calling `visit` for each entry first. Returns the number deleted. */
   deleteRange(start: number, stop: number, visit?: EntryVisitor): number;
-  /** The member at a place from 0 to size - 1. Places have no order; this is for random picks, and O(1). */
+  /**
+   * Returns the member at an index from 0 to size - 1, in O(1). Indexes are unrelated to ranks; this is for random
+   * picks.
+   */
   memberAt(place: number): ByteString;
-  /** The score at a place. */
+  /** Returns the score of the member at an index (see `memberAt`). */
   scoreAt(place: number): number;
 }
 

@@ -1,6 +1,6 @@
 /**
- * ZSetList: a small sorted set, as two sorted arrays of scores and members (the server's listpack). Members are found
- * by linear search. A score of -0 becomes 0, as in a listpack.
+ * ZSetList: a small sorted set, stored as parallel sorted arrays of scores and members. It corresponds to Redis's
+ * listpack encoding. Members are found by linear search. A score of -0 becomes 0, as in a listpack.
  */
 import type { ByteString } from '../../base/bytes.ts';
 import {
@@ -22,7 +22,7 @@ export class ZSetList implements Entries {
   #scores: number[] = [];
   #members: ByteString[] = [];
 
-  /** Makes one of entries that are sorted, each once. The arrays must not be used afterwards. */
+  /** Creates a list from sorted, unique entries. Don't use the arrays afterwards. */
   static fromSorted(scores: readonly number[], members: readonly ByteString[]): ZSetList {
     return ZSetList.restored(
       scores.map((score) => score + 0),
@@ -30,7 +30,10 @@ export class ZSetList implements Entries {
     );
   }
 
-  /** The same for entries that were in a listpack before: a -0 among them came from an old file, and stays. */
+  /**
+   * Like `fromSorted`, for entries that come from a listpack. A score of -0, which old RDB files can contain, is
+   * preserved.
+   */
   static restored(scores: readonly number[], members: readonly ByteString[]): ZSetList {
     const list = new ZSetList();
     list.#scores = scores.slice();
@@ -42,12 +45,12 @@ export class ZSetList implements Entries {
     return this.#members.length;
   }
 
-  /** All scores in order. Read them at once: do not keep or change the array. */
+  /** All scores in order. This is the internal array, so don't keep or modify it. */
   get scores(): readonly number[] {
     return this.#scores;
   }
 
-  /** All members in order. Read them at once: do not keep or change the array. */
+  /** All members in order. This is the internal array, so don't keep or modify it. */
   get members(): readonly ByteString[] {
     return this.#members;
   }
@@ -112,8 +115,8 @@ export class ZSetList implements Entries {
   }
 
   /**
-   * Compares member by member, so that the result is the server's even where scores differ: the first member that
-   * satisfies one end must be in the range, the skipped ones need not.
+   * Scans linearly, so that the result matches Redis even if the scores aren't all equal: the first member that
+   * satisfies one bound must be within the range, but skipped members needn't be.
    */
   lexRanks({ min, max }: LexRange, { reverse, offset }: Walk): RankRange {
     const members = this.#members;

@@ -1,6 +1,6 @@
 /**
- * ZSetTree: a large sorted set: a ranked tree for the order, and a hash table from member to score (the server has a
- * skiplist and a hash table). Both always have the same entries.
+ * ZSetTree: a large sorted set, stored as a ranked tree for ordering plus a hash table from member to score. (Redis
+ * uses a skiplist and a hash table.) Both structures always contain the same entries.
  */
 import { type ByteString, EMPTY } from '../../base/bytes.ts';
 import { Dict } from '../../structs/dict.ts';
@@ -22,10 +22,10 @@ import { ZSetWalk } from './zset-walk.ts';
 export class ZSetTree implements Entries {
   #tree = new RankedTree();
   #scores = new Dict<number>();
-  /** A walk over the entries that is under way (a snapshot): it must be told before an entry is removed. */
+  /** The snapshot walk in progress, if any. It must be notified before an entry is removed. */
   #walk: ZSetWalk | undefined;
 
-  /** Makes one of entries that are sorted, each once. The arrays must not be used afterwards. */
+  /** Creates a tree from sorted, unique entries, taking ownership of the arrays. */
   static fromSorted(scores: readonly number[], members: readonly ByteString[]): ZSetTree {
     const made = new ZSetTree();
     made.#tree = RankedTree.fromSorted(scores, members);
@@ -38,14 +38,14 @@ export class ZSetTree implements Entries {
     return this.#tree.size;
   }
 
-  /** How many different members there are: fewer than `size` when `fromSorted` was given one twice. */
+  /** The number of distinct members, which is less than `size` if `fromSorted` was given duplicates. */
   get distinctCount(): number {
     return this.#scores.size;
   }
 
   /**
-   * Finds the members that the next requests are about. Nearly all name one at their end; those with a key alone take the
-   * first ones or the last.
+   * Prefetches the members that upcoming requests will use. Most commands have the member as their last argument.
+   * Commands with only a key (ZPOPMIN, ZPOPMAX) use the first or last members.
    */
   findAhead(requests: readonly (readonly ByteString[])[]): PrefetchedSlots {
     const [[name, , ...words] = []] = requests;
@@ -146,8 +146,8 @@ export class ZSetTree implements Entries {
   }
 
   /**
-   * Begins to visit every entry as it is now, the greatest first, a few at a time. One walk at a time; end it when
-   * done.
+   * Starts an incremental walk over the entries as they are now, from highest to lowest. Only one walk can be active at
+   * a time, so end it when you are done.
    */
   startWalk(visit: EntryVisitor): ZSetWalk {
     return (this.#walk = new ZSetWalk(this.#tree, visit));

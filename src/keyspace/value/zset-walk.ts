@@ -1,22 +1,22 @@
 /**
- * ZSetWalk: visits the entries of a large sorted set, from the greatest down, as they were when the walk began, while
- * the set may change. An entry that is about to change before its turn is visited at once, out of order.
+ * ZSetWalk: visits the entries of a large sorted set from highest to lowest, as they were when the walk began, even if
+ * the set changes meanwhile. An entry that is about to change before its turn is visited immediately, out of order.
  */
 import type { ByteString } from '../../base/bytes.ts';
 import type { GradualWalk } from '../../structs/hash-table/walk.ts';
 import type { RankedTree } from '../../structs/ranked-tree.ts';
 import type { EntryVisitor } from './zset-entry.ts';
 
-/** How many entries are visited before `isFull` is asked again. */
+/** The number of entries visited between calls to `isFull`. */
 const AT_ONCE = 64;
 
 export class ZSetWalk implements GradualWalk {
   readonly #tree: RankedTree;
   readonly #visit: EntryVisitor;
-  /** The last entry that was visited in order: the smaller ones are still to come. */
+  /** The last entry that was visited in order. All lower entries are still pending. */
   #score = Number.POSITIVE_INFINITY;
   #member: ByteString | undefined;
-  /** Smaller members that need no visit: they were added after the beginning, or have been visited out of order. */
+  /** Pending members to skip, because they were added after the walk began or were already visited out of order. */
   readonly #left = new Set<ByteString>();
   #isOver = false;
 
@@ -41,12 +41,12 @@ export class ZSetWalk implements GradualWalk {
     return !this.#isOver;
   }
 
-  /** To be called before an entry is removed. */
+  /** Call this before removing an entry. */
   beforeRemoval(score: number, member: ByteString): void {
     if (this.#isToCome(score, member) && !this.#left.delete(member)) this.#visit(score, member);
   }
 
-  /** To be called after an entry was added. */
+  /** Call this after adding an entry. */
   added(score: number, member: ByteString): void {
     if (this.#isToCome(score, member)) this.#left.add(member);
   }

@@ -1,6 +1,6 @@
 /**
- * ZSetValue: a sorted set as the server encodes it: a list while it is small, afterwards a tree, for ever. Scores are
- * never NaN; commands check that before they add one.
+ * ZSetValue: a sorted set, with two encodings like Redis's: a list while it is small, and then a tree, which never
+ * converts back. Scores are never NaN, because commands check for that before adding.
  */
 import type { ByteString } from '../../base/bytes.ts';
 import type { PrefetchedSlots } from '../../structs/hash-table/prefetch.ts';
@@ -23,7 +23,7 @@ import {
 import { ZSetList } from './zset-list.ts';
 import { ZSetTree } from './zset-tree.ts';
 
-/** A range of scores. Each end may be excluded. */
+/** A range of scores. Either bound can be exclusive. */
 export interface ScoreRange {
   readonly min: number;
   readonly max: number;
@@ -31,7 +31,7 @@ export interface ScoreRange {
   readonly maxExclusive: boolean;
 }
 
-/** Whether a new sorted set with these members is a list. */
+/** Whether a new sorted set with these members fits the listpack encoding. */
 export function fitsList(members: readonly ByteString[], config: SizeLimits): boolean {
   return (
     members.length <= config['zset-max-listpack-entries'] &&
@@ -44,7 +44,7 @@ export class ZSetValue implements Held {
   #list: ZSetList | undefined = new ZSetList();
   #tree: ZSetTree | undefined = undefined;
 
-  /** Makes a sorted set of entries that are sorted, each once. */
+  /** Creates a sorted set from sorted, unique entries. */
   static fromSorted(
     scores: readonly number[],
     members: readonly ByteString[],
@@ -55,8 +55,8 @@ export class ZSetValue implements Held {
   }
 
   /**
-   * Makes a sorted set of sorted entries from an untrusted source, in the wanted encoding; undefined when a member
-   * comes twice.
+   * Creates a sorted set in the given encoding from sorted but untrusted entries. Returns undefined if a member is
+   * duplicated.
    */
   static fromEntries(
     scores: readonly number[],
@@ -82,7 +82,7 @@ export class ZSetValue implements Held {
     return this.entries.size;
   }
 
-  /** The entries in their current encoding; do not keep it across an `add`. */
+  /** The entries in their current encoding. Don't hold on to this across a call to `add`, which may convert them. */
   get entries(): Entries {
     return (this.#list ?? this.#tree) as Entries;
   }
@@ -91,7 +91,7 @@ export class ZSetValue implements Held {
     return this.#tree?.findAhead(requests);
   }
 
-  /** Adds a member or moves it to another score. */
+  /** Adds a member, or updates its score. */
   add(score: number, member: ByteString, config: SizeLimits): Upserted {
     const list = this.#list;
     if (list === undefined) return this.#treeForm().upsert(score, member);
@@ -111,7 +111,7 @@ export class ZSetValue implements Held {
     this.#tree = ZSetTree.fromSorted(list.scores, list.members);
   }
 
-  /** The ranks of a range of scores. */
+  /** Converts a range of scores to a range of ranks. */
   scoreRanks({ min, max, minExclusive, maxExclusive }: ScoreRange): RankRange {
     const { entries } = this;
     const start = entries.countLess(min, minExclusive);
@@ -120,8 +120,8 @@ export class ZSetValue implements Held {
   }
 
   /**
-   * The ranks of a range of members, without the first `offset` of them; none for a negative offset. As in the server,
-   * the ends are compared first, which makes a difference where scores differ.
+   * Converts a lexicographical range to ranks, skipping the first `offset` entries. A negative offset gives an empty
+   * range. As in Redis, the first and last members are checked first, which matters if the scores aren't all equal.
    */
   lexRanks(range: LexRange, walk: Walk): RankRange {
     const { entries } = this;
@@ -142,7 +142,7 @@ export class ZSetValue implements Held {
     return reaches;
   }
 
-  /** Visits about `count` entries and returns the next cursor; a list is visited completely. */
+  /** Visits about `count` entries and returns the next cursor. A listpack is visited in a single call. */
   scan(cursor: number, count: number, visit: EntryVisitor): number {
     const list = this.#list;
     if (list === undefined) return this.#treeForm().scan(cursor, count, visit);
@@ -150,7 +150,10 @@ export class ZSetValue implements Held {
     return 0;
   }
 
-  /** Begins to visit every entry as it is now, the greatest first, a few at a time; undefined for a list. */
+  /**
+   * Starts an incremental walk over the entries as they are now, from highest to lowest. Returns undefined for a
+   * listpack.
+   */
   startWalk(visit: EntryVisitor): GradualWalk | undefined {
     return this.#tree?.startWalk(visit);
   }
@@ -183,12 +186,12 @@ export class ZSetValue implements Held {
   }
 }
 
-/** The sorted set at a key for reading. @throws ErrorReply WRONGTYPE */
+/** Looks up a sorted set for reading. @throws ErrorReply WRONGTYPE if the key holds another type */
 export function readZSet(keys: KeySource, key: ByteString): ZSetValue | undefined {
   return expectClass(keys.db.read(key), ZSetValue);
 }
 
-/** The sorted set at a key for writing. @throws ErrorReply WRONGTYPE */
+/** Looks up a sorted set for writing. @throws ErrorReply WRONGTYPE if the key holds another type */
 export function writeZSet(keys: KeySource, key: ByteString): ZSetValue | undefined {
   return expectClass(keys.db.write(key), ZSetValue);
 }

@@ -1,6 +1,7 @@
 /**
- * Consumer groups: how far a group has read, its consumers, and the entries that were delivered but not acknowledged.
- * Each such entry (a Nack) is in two lists, the group's and its consumer's; only this file changes them.
+ * Consumer groups: a group's read position, its consumers, and its pending entries list (PEL) of delivered but
+ * unacknowledged entries. Each pending entry (a Nack) is in two lists, the group's and its consumer's. Only this file
+ * modifies them.
  */
 import type { ByteString } from '../../../base/bytes.ts';
 import type { StreamId, Uint64 } from '../../../structs/stream-id.ts';
@@ -9,9 +10,9 @@ import { Consumer, Nack, PendingList } from './pending-list.ts';
 
 export class ConsumerGroup {
   readonly name: ByteString;
-  /** The last entry that was delivered to anyone. */
+  /** The ID of the last entry delivered to any consumer. */
   lastId: StreamId;
-  /** How many entries of the stream the group has read since the stream began; undefined when unknown. */
+  /** The number of entries that the group has read since the stream was created, or undefined if that is unknown. */
   entriesRead: Uint64 | undefined;
   readonly pending = new PendingList();
   readonly consumers = new NameList<Consumer>();
@@ -29,7 +30,7 @@ export class ConsumerGroup {
     return consumer;
   }
 
-  /** Removes a consumer with its pending entries and returns it; undefined when there is none of that name. */
+  /** Removes a consumer and its pending entries. Returns the consumer, or undefined if it doesn't exist. */
   removeConsumer(name: ByteString): Consumer | undefined {
     const consumer = this.consumers.remove(name);
     if (consumer === undefined) return undefined;
@@ -37,7 +38,10 @@ export class ConsumerGroup {
     return consumer;
   }
 
-  /** Records that an entry is delivered to a consumer as new, even if it was pending before (after XGROUP SETID). */
+  /**
+   * Records a first delivery of an entry to a consumer. If it was already pending (after XGROUP SETID), it is
+   * reassigned and reset.
+   */
   deliver(id: StreamId, consumer: Consumer, nowMs: number): Nack {
     consumer.activeAtMs = nowMs;
     const held = this.pending.get(id);
@@ -48,7 +52,7 @@ export class ConsumerGroup {
     return held;
   }
 
-  /** Makes an entry pending; it must not be pending already. */
+  /** Adds an entry to the pending lists. It must not already be pending. */
   enlist(id: StreamId, consumer: Consumer, deliveredAtMs: number, deliveryCount: Uint64 = 1): Nack {
     const nack = new Nack(id, consumer, deliveredAtMs, deliveryCount);
     this.pending.add(nack);
@@ -56,7 +60,7 @@ export class ConsumerGroup {
     return nack;
   }
 
-  /** Gives a pending entry to a consumer. */
+  /** Transfers a pending entry to another consumer. */
   assign(nack: Nack, consumer: Consumer): void {
     if (nack.consumer === consumer) return;
     nack.consumer.pending.remove(nack);
@@ -64,7 +68,7 @@ export class ConsumerGroup {
     nack.consumer = consumer;
   }
 
-  /** Removes an entry from the pending ones; false when it was not pending. */
+  /** Removes an entry from the pending lists. Returns false if it wasn't pending. */
   acknowledge(id: StreamId): boolean {
     const nack = this.pending.remove(id);
     nack?.consumer.pending.remove(nack);

@@ -1,24 +1,23 @@
 /**
- * Stream ids as text: `ms-seq` in decimal. Reading is as lenient as in the server (strtoull): leading zeros, white
- * space and a plus sign are accepted, and a minus sign before zeros or before a number too large for int64 wraps
- * around.
+ * Parses and formats stream IDs (`ms-seq` in decimal). Parsing is as lenient as Redis's strtoull: it accepts leading
+ * zeros, whitespace and a plus sign. A minus sign followed by zeros, or by a number too large for int64, wraps around.
  */
 import { type ByteString, bytes } from '../../../base/bytes.ts';
 import { canonicalUint64, type StreamId, type Uint64 } from '../../../structs/stream-id.ts';
 
-/** The server copies an id into a buffer of this size. */
+/** The longest ID that fits in the buffer that Redis parses it in. */
 const LONGEST_ID = 127;
 /** A number of up to this many digits is always a safe integer. */
 const SAFE_DIGITS = 15;
 const MIN_INT64 = -(2n ** 63n);
 const UINT64 = 2n ** 64n;
 
-/** `1526919030474-55` */
+/** Formats an ID such as `1526919030474-55`. */
 export function formatStreamId(id: StreamId): ByteString {
   return bytes(`${id.ms}-${id.seq}`);
 }
 
-/** Reads `ms-seq`, or `ms` alone with the sequence given; undefined when it is neither. */
+/** Parses `ms-seq`, or `ms` alone with `missingSeq` as the sequence number. Returns undefined for an invalid ID. */
 export function parseStreamId(given: ByteString, missingSeq: Uint64): StreamId | undefined {
   const text = asCString(given);
   if (text === undefined) return undefined;
@@ -28,7 +27,7 @@ export function parseStreamId(given: ByteString, missingSeq: Uint64): StreamId |
   return ms === undefined || seq === undefined ? undefined : { ms, seq };
 }
 
-/** Reads the time of `ms-*`; undefined when it is anything else. */
+/** Parses an ID of the form `ms-*` and returns `ms`. Returns undefined for any other form. */
 export function parseOpenStreamId(given: ByteString): Uint64 | undefined {
   const text = asCString(given);
   if (text === undefined || !text.endsWith('-*') || text.indexOf('-') !== text.length - 2) return undefined;

@@ -1,10 +1,10 @@
 /**
- * NameList: groups or consumers in the byte order of their names, which is the order in which the server lists them. A
- * sorted array, because there are few and they rarely change.
+ * NameList: consumer groups or consumers, sorted bytewise by name, as Redis lists them. A sorted array is enough,
+ * because there are few of them and they rarely change.
  */
 import type { ByteString } from '../../../base/bytes.ts';
 
-/** What can be in a NameList. */
+/** An item that can be stored in a NameList. */
 export interface Named {
   readonly name: ByteString;
 }
@@ -26,7 +26,7 @@ export class NameList<T extends Named> {
     this.#items.splice(this.#lowerBound(item.name), 0, item);
   }
 
-  /** Removes and returns an item; undefined when there is none of that name. */
+  /** Removes and returns the item with this name, or returns undefined if there is none. */
   remove(name: ByteString): T | undefined {
     const at = this.#lowerBound(name);
     return this.#items[at]?.name === name ? this.#items.splice(at, 1)[0] : undefined;

@@ -1,12 +1,13 @@
 /**
- * PendingList: entries that were delivered and not yet acknowledged, in order of their ids, in sorted arrays of
- * bounded length. Most entries are added at the end and removed near the front; anywhere else costs one search and a
- * short move. A group and each of its consumers have lists of their own, with the same Nack objects in them.
+ * PendingList: a pending entries list (PEL), holding delivered but unacknowledged entries in ID order. It is stored as
+ * a sequence of small sorted arrays. Most entries are added at the end and removed near the front; other positions cost
+ * a binary search and a short move. A group and each of its consumers have separate lists that share the same Nack
+ * objects.
  */
 import type { ByteString } from '../../../base/bytes.ts';
 import { compareStreamIds, type StreamId, type Uint64 } from '../../../structs/stream-id.ts';
 
-/** An entry that was delivered and not acknowledged yet; the name is the server's. */
+/** A delivered entry that hasn't been acknowledged yet (streamNACK in Redis). */
 export class Nack implements StreamId {
   readonly ms: Uint64;
   readonly seq: Uint64;
@@ -23,13 +24,13 @@ export class Nack implements StreamId {
   }
 }
 
-/** A longer array is split in two. */
+/** A leaf array that grows beyond this length is split in two. */
 const LEAF_LIMIT = 128;
-/** Neighbouring arrays that have no more than this together are joined. */
+/** Adjacent leaves are merged if their combined length is at most this. */
 const MERGE_LIMIT = LEAF_LIMIT / 2;
 
 export class PendingList {
-  /** The arrays, in order; none is ever empty. */
+  /** The sorted leaf arrays, in order. A leaf is never empty. */
   readonly #leaves: Nack[][] = [];
   #size = 0;
 
@@ -84,7 +85,7 @@ export class PendingList {
     if (leaf.length > LEAF_LIMIT) this.#leaves.splice(index + 1, 0, leaf.splice(leaf.length >>> 1));
   }
 
-  /** Removes and returns an entry; undefined when it is not in the list. */
+  /** Removes and returns the entry with this ID, or returns undefined if there is none. */
   remove(id: StreamId): Nack | undefined {
     const index = this.#leafOf(id);
     const leaf = this.#leaves[index];
@@ -99,7 +100,7 @@ export class PendingList {
     return nack;
   }
 
-  /** Every entry in order; nothing may be added or removed meanwhile. */
+  /** Iterates over the entries in order. Don't add or remove entries while iterating. */
   *[Symbol.iterator](): IterableIterator<Nack> {
     for (const leaf of this.#leaves) yield* leaf;
   }
@@ -117,7 +118,7 @@ export class PendingList {
     this.#leaves.splice(index + 1, 1);
   }
 
-  /** The index of the last array that begins at or before an id; 0 when all begin after it. */
+  /** Returns the index of the last leaf that starts at or before `id`, or 0 if every leaf starts after it. */
   #leafOf(id: StreamId): number {
     let low = 0;
     let high = this.#leaves.length;
@@ -142,12 +143,12 @@ function lowerBound(leaf: readonly Nack[], id: StreamId): number {
   return low;
 }
 
-/** One reader of a group. */
+/** A consumer in a consumer group. */
 export class Consumer {
   readonly name: ByteString;
-  /** When it was last named by a command, ms since the epoch. */
+  /** The Unix time in ms at which a command last used this consumer. */
   seenAtMs: number;
-  /** When it last got an entry that became pending. */
+  /** The Unix time in ms at which it last received an entry that became pending. */
   activeAtMs: number | undefined = undefined;
   readonly pending = new PendingList();
 

@@ -1,20 +1,19 @@
 /**
- * The number of nodes in the server's radix tree (rax.c), which XINFO STREAM shows; there is no such tree here. It
- * would have one 16-byte big-endian key for each chunk of the log. A run of bytes without a fork is one node, each
- * fork is one, and each key ends in a node of its own. The number does not depend on the order in which keys were
- * added.
+ * Computes how many nodes Redis's radix tree (rax.c) would have, for XINFO STREAM; we don't build that tree. It would
+ * contain one 16-byte big-endian key per chunk of the stream. Each run of bytes without a branch is one node, each
+ * branch point (fork) is one node, and each key ends in a leaf node. The count doesn't depend on insertion order.
  */
 import type { StreamId, Uint64 } from '../../../structs/stream-id.ts';
 
-/** Bytes of an id as a key. */
+/** The size of a stream ID as a radix tree key. */
 const KEY_BYTES = 16;
 
-/** The depth above the highest fork: the root, whose run begins at byte 0. */
+/** The depth assigned to the root, so that the first run starts at byte 0. */
 const ROOT = -1;
 
 /**
- * Counts the nodes for these ids, given in order and each once. `open` has the depths of the forks above the last key:
- * when a fork gets no more children, the run of bytes above it is known.
+ * Counts the nodes for the given IDs, which must be sorted and unique. `open` is a stack with the depths of the forks
+ * above the latest key. Once a fork can get no more children, the run of bytes above it can be counted.
  */
 export function radixNodeCount(ids: Iterable<StreamId>): number {
   const open: number[] = [ROOT];
@@ -27,7 +26,7 @@ export function radixNodeCount(ids: Iterable<StreamId>): number {
   return previous === undefined ? 1 : nodes + closeDownTo(ROOT, open);
 }
 
-/** Counts the last key and the forks deeper than `depth`, which get no more children. */
+/** Pops the forks deeper than `depth`, which can get no more children, and counts their nodes plus the latest key's. */
 function closeDownTo(depth: number, open: number[]): number {
   let nodes = 0;
   let below = KEY_BYTES;
@@ -40,7 +39,10 @@ function closeDownTo(depth: number, open: number[]): number {
   return nodes + withRun(below, depth);
 }
 
-/** A node at depth `below`, and the run between it and the fork above; the first byte belongs to the fork. */
+/**
+ * Counts the node at depth `below`, plus one node for any run of bytes between it and its parent fork. The first byte
+ * is stored in the fork.
+ */
 function withRun(below: number, fork: number): number {
   return below > fork + 1 ? 2 : 1;
 }
@@ -55,7 +57,10 @@ function sharedOfHalf(a: Uint64, b: Uint64): number {
   return high !== 0 ? Math.clz32(high) >>> 3 : 4 + (Math.clz32(lowWord(a) ^ lowWord(b)) >>> 3);
 }
 
-/** The upper 32 bits. Most halves of ids are plain numbers, and a BigInt would take ten times as long. */
+/**
+ * Returns the upper 32 bits. Most ID parts are plain numbers, and converting them to BigInt would take ten times as
+ * long.
+ */
 function highWord(value: Uint64): number {
   return typeof value === 'number' ? Math.floor(value / 2 ** 32) : Number(value >> 32n);
 }

@@ -1,6 +1,6 @@
 /**
- * Stream: the value of a stream key: the log of entries, counters that also cover deleted entries, and the consumer
- * groups. The rules for ids, deleted entries and lag are those of redis-server 7.0 (t_stream.c).
+ * Stream: the value of a stream key. It contains the entries, the consumer groups, and counters that also account for
+ * deleted entries. The rules for IDs, deleted entries and lag follow t_stream.c in Redis 7.0.
  */
 import type { ByteString } from '../../../base/bytes.ts';
 import type { Differences } from '../../../compat/difference.ts';
@@ -36,15 +36,15 @@ class ConfiguredLimits implements StreamLimits {
   }
 }
 
-/** How the server counts what a group has still to read. */
+/** The version differences that affect how a group's lag is computed. */
 type LagRule = Pick<Differences, 'countsReadFromLast' | 'knowsLagOfRest'>;
 
 export class Stream implements Held {
   readonly type = 'stream';
   readonly log: StreamLog;
-  /** The greatest id ever given; a new entry must be after it. */
+  /** The highest ID ever added. New entries must have a higher one. */
   lastId: StreamId = MIN_STREAM_ID;
-  /** The greatest id that XDEL has removed. */
+  /** The highest ID deleted by XDEL. */
   maxDeletedId: StreamId = MIN_STREAM_ID;
   /** How many entries were ever added. */
   entriesAdded: Uint64 = 0;
@@ -55,7 +55,9 @@ export class Stream implements Held {
     this.log = log;
   }
 
-  /** A stream that follows the configuration: empty, or with the chunks of a file or payload. */
+  /**
+   * Creates a stream that uses the configured chunk limits, optionally from the chunks of an RDB file or DUMP payload.
+   */
   static under(config: SizeLimits, chunks: readonly StreamChunk[] = []): Stream {
     return new Stream(StreamLog.fromChunks(chunks, new ConfiguredLimits(config)));
   }
@@ -68,7 +70,7 @@ export class Stream implements Held {
     return this.#groups?.size ?? 0;
   }
 
-  /** The groups in the byte order of their names. */
+  /** The consumer groups, sorted bytewise by name. */
   get groups(): Iterable<ConsumerGroup> {
     return this.#groups ?? [];
   }
@@ -94,7 +96,7 @@ export class Stream implements Held {
     this.entriesAdded = plus(this.entriesAdded, 1);
   }
 
-  /** Deletes an entry and remembers that there is a gap; false when there is no such entry. */
+  /** Deletes an entry and updates `maxDeletedId`. Returns false if the entry doesn't exist. */
   delete(id: StreamId): boolean {
     if (!this.log.delete(id)) return false;
     if (compareStreamIds(id, this.maxDeletedId) > 0) this.maxDeletedId = id;
@@ -106,7 +108,7 @@ export class Stream implements Held {
     return this.log.firstId() ?? MIN_STREAM_ID;
   }
 
-  /** Records that a group has read an entry, which must be after its last one. */
+  /** Advances a group past an entry that it has read. `id` must be greater than the group's last delivered ID. */
   advance(group: ConsumerGroup, id: StreamId, rule: LagRule): void {
     const isCounted = rule.countsReadFromLast
       ? compareStreamIds(group.lastId, this.firstId()) >= 0 && !this.#hasGapAfter(group.lastId)
@@ -116,7 +118,7 @@ export class Stream implements Held {
     group.lastId = id;
   }
 
-  /** How many entries a group has still to read; undefined when deleted entries make that unknown. */
+  /** Returns the number of entries that a group has yet to read, or undefined if deletions make that unknown. */
   lagOf(group: ConsumerGroup, rule: LagRule): Uint64 | undefined {
     const { lastId, entriesRead } = group;
     if (this.entriesAdded === 0) return 0;
@@ -126,13 +128,16 @@ export class Stream implements Held {
     return read === undefined ? undefined : minus(this.entriesAdded, read);
   }
 
-  /** All entries that are left come after an id, and after the last deleted one. */
+  /** Whether all remaining entries come after both `id` and the highest deleted ID. */
   #isBehindAll(id: StreamId): boolean {
     const first = this.firstId();
     return compareStreamIds(id, first) < 0 && compareStreamIds(this.maxDeletedId, first) < 0;
   }
 
-  /** As `positionOf`; newer servers do not know it of an id before a deleted entry, even if that was the first. */
+  /**
+   * Like `positionOf`, but newer versions return unknown for any ID below a deleted entry, even if that was the first
+   * entry.
+   */
   #positionBy({ countsReadFromLast }: LagRule, id: StreamId): Uint64 | undefined {
     const isBeforeGap = this.size > 0 && !isZero(id) && compareStreamIds(id, this.maxDeletedId) < 0;
     return countsReadFromLast && isBeforeGap ? undefined : this.positionOf(id);
@@ -162,14 +167,14 @@ export class Stream implements Held {
     return this.size > 0 && !isZero(this.maxDeletedId) && compareStreamIds(id, this.maxDeletedId) <= 0;
   }
 
-  /** True when an entry at or after an id, and after the first one left, may have been deleted. */
+  /** Whether an entry at or after `id` may have been deleted, ignoring deletions before the first remaining entry. */
   #hasGapFrom(id: StreamId): boolean {
     if (this.size === 0 || isZero(this.maxDeletedId)) return false;
     if (compareStreamIds(id, this.maxDeletedId) > 0) return false;
     return compareStreamIds(this.firstId(), this.maxDeletedId) <= 0;
   }
 
-  /** How many entries were added up to an id; undefined when deleted entries make that unknown. */
+  /** Returns the number of entries ever added up to `id`, or undefined if deletions make that unknown. */
   positionOf(id: StreamId): Uint64 | undefined {
     if (this.entriesAdded === 0) return 0;
     const toLast = compareStreamIds(id, this.lastId);
@@ -184,17 +189,17 @@ export class Stream implements Held {
   }
 }
 
-/** The stream at a key for reading. @throws ErrorReply WRONGTYPE */
+/** Looks up a stream for reading. @throws ErrorReply WRONGTYPE if the key holds another type */
 export function readStream(keys: KeySource, key: ByteString): Stream | undefined {
   return expectClass(keys.db.read(key), Stream);
 }
 
-/** The stream at a key for writing. @throws ErrorReply WRONGTYPE */
+/** Looks up a stream for writing. @throws ErrorReply WRONGTYPE if the key holds another type */
 export function writeStream(keys: KeySource, key: ByteString): Stream | undefined {
   return expectClass(keys.db.write(key), Stream);
 }
 
-/** The size of the fields of an entry: an array, and texts. */
+/** Returns the heap size of an entry's fields: the array plus its strings. */
 function fieldsBytes(fields: readonly ByteString[]): number {
   return 48 + 8 * fields.length + textsBytes(fields.length, (place) => fields[place] as ByteString, 0);
 }
