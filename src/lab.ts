@@ -1,6 +1,6 @@
 /**
- * tidelock/lab: a deterministic simulation with faults, in which any lock library runs unmodified and its promises are
- * checked.
+ * `tidelock/lab` tests lock libraries. It runs a library unmodified in a deterministic simulation, injects faults, and
+ * checks guarantees such as mutual exclusion. Start with {@link lockSafetySuite}; docs/lab.md is the guide.
  */
 export type {
   AcquireRequest,

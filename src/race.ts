@@ -1,6 +1,6 @@
 /**
- * tidelock/race: finds race conditions by running concurrent callers in every interleaving of their Redis commands and other
- * async calls. docs/architecture.md describes the parts.
+ * `tidelock/race` finds race conditions. It runs concurrent calls in every interleaving of their Redis commands and
+ * other async operations, and reports the simplest interleaving that fails. See docs/races.md for a guide.
  */
 
 export { type Exploration, explore } from './race/explore.ts';

@@ -22,36 +22,68 @@ import { tellStory } from './story/story.ts';
 import { writeTimeline } from './story/text-timeline.ts';
 import { REPLAY_VARIABLE, readEnvironment, replayByTests } from './suite/environment.ts';
 
-/** The functions that define tests: `describe` and `it` of vitest, jest or node:test. */
+/** The `describe` and `it` functions of Vitest, Jest or `node:test`. */
 export interface TestRunner {
+  /** Defines a group of tests. */
   readonly describe: (name: string, body: () => void) => unknown;
+  /** Defines a test, with a timeout in milliseconds. */
   readonly it: (name: string, body: () => Promise<void>, timeoutMs?: number) => unknown;
 }
 
-/** Options of the suite. */
+/** Options for {@link lockSafetySuite}. */
 export interface SuiteOptions {
-  /** Real time of the search, s. Default 10. */
+  /**
+   * How long to search, in real seconds. Shrinking takes extra time.
+   *
+   * @defaultValue `10`
+   */
   readonly seconds?: number;
-  /** The number of seeds; with both limits, the first one that is reached ends the search. */
+  /**
+   * The maximum number of seeds to run. The search stops at this limit or at `seconds`, whichever comes first.
+   *
+   * @defaultValue no limit
+   */
   readonly seeds?: number;
-  /** The first seed. Default 1, so that the tests are repeatable. */
+  /**
+   * The first seed. Each further run adds 1, so the tests are repeatable.
+   *
+   * @defaultValue `1`
+   */
   readonly seed?: number;
-  /** `socket` uses real clients over simulated sockets; `port` is faster. Default `port`. */
+  /**
+   * How the network is simulated. `'socket'` runs real Redis clients on simulated sockets, and `'port'` is faster.
+   *
+   * @defaultValue `'port'`
+   */
   readonly level?: Level;
   /**
-   * The faults of the runs, and the assumptions that they declare. Default as for `tidelock lab run`: no instance
-   * loses acknowledged writes, and no wall clock jumps.
+   * The faults to inject, and the assumptions that the library may rely on. For example, `{ instances: [1], assume: {
+   * dataLoss: 1 } }` tests with a single server that may lose its data.
+   *
+   * @defaultValue {@link SPACE}, except that no instance loses data and no wall clock jumps
    */
   readonly space?: SpaceChanges;
-  /** How many plans are tried to reduce one finding. Default 500. */
+  /**
+   * The maximum number of runs to spend shrinking each violation.
+   *
+   * @defaultValue `500`
+   */
   readonly shrinkRuns?: number;
-  /** The folder from which published packages are loaded. Default the working directory. */
+  /**
+   * The directory from which the adapter's `require` resolves packages and files.
+   *
+   * @defaultValue the working directory
+   */
   readonly folder?: string;
-  /** Default: the globals of vitest and jest. */
+  /**
+   * The test runner's `describe` and `it`. Pass them unless they are globals.
+   *
+   * @defaultValue the global `describe` and `it`
+   */
   readonly runner?: TestRunner;
   /**
-   * A file for the HTML report, which is written if a promise is broken: all findings with their pictures. Default
-   * none.
+   * The path for an HTML report with a picture of each violation. A search writes it only if a guarantee is violated.
+   * The environment variable `TIDELOCK_HTML` overrides this option.
    */
   readonly html?: string;
 }
@@ -74,10 +106,20 @@ const SHRINKING_MS = 120_000;
 const MS_PER_S = 1_000;
 
 /**
- * Defines a test for each promise of a lock library. A failure prints the command that repeats the run: the same
- * tests, with the run's token in the variable `TIDELOCK_REPLAY` and a file for its picture in `TIDELOCK_HTML`.
+ * Defines a test suite for a lock library, with one test per guarantee. All tests share one search.
  *
- * @throws TypeError if there is no `describe` and `it`, or for an unknown option
+ * A failing test shows the smallest run that violates the guarantee, and a command to reproduce it. That command reruns
+ * your test file with the replay token in `TIDELOCK_REPLAY`, and writes a picture to the file named in `TIDELOCK_HTML`.
+ *
+ * @throws TypeError for an unknown option, or if `describe` and `it` are neither global nor passed as `runner`
+ *
+ * @example
+ * ```ts
+ * import { lockSafetySuite } from 'tidelock/lab';
+ * import { describe, it } from 'vitest';
+ *
+ * lockSafetySuite(adapter, { runner: { describe, it }, seconds: 5 });
+ * ```
  */
 export function lockSafetySuite(adapter: LabAdapter, options: SuiteOptions = {}): void {
   checkOptions(options, Object.keys(OPTIONS), { what: 'lockSafetySuite' });
@@ -138,17 +180,22 @@ function defineReplay(suite: Suite, runner: TestRunner, replay: Replay): void {
   runner.it(`keeps its promises in the run of ${REPLAY_VARIABLE}`, body, SHRINKING_MS);
 }
 
-/** A lock library broke a promise although all declared assumptions held. */
+/**
+ * Fails a test of {@link lockSafetySuite} when the library violated a guarantee although all assumptions held. The
+ * message contains a timeline of the run and a command to reproduce it. For compatibility, the error's `name` is
+ * `'BrokenPromise'`.
+ */
 export class BrokenPromise extends Error {
   static {
     recogniseCopies(BrokenPromise, 'BrokenPromise');
   }
   override readonly name = 'BrokenPromise';
-  /** The token that repeats the run. */
+  /** The replay token of the failing run. */
   readonly token: string;
+  /** The name of the violated guarantee. */
   readonly promise: PromiseName;
 
-  /** @param command the command that repeats the run. Default: `tidelock lab replay TOKEN` */
+  /** @param command builds the command that reproduces the run; by default, `tidelock lab replay TOKEN` */
   constructor(finding: Pick<Finding, 'history' | 'judged' | 'token' | 'promise'>, command = replayCommand) {
     const { history, judged } = finding;
     const story = tellStory(history, judged).map(({ text }) => text);

@@ -21,44 +21,63 @@ import { omitsCallers, type Problem, type Run, Runner } from './search/runner.ts
 /** Vitest and Jest stop a test after 5 s, and would not show the result. */
 const DEFAULT_SECONDS = 4;
 
-/** The result of an exploration that has found no race. */
+/** The result of {@link explore} when it found no race condition. */
 export interface Exploration {
   /** The number of schedules that were run. */
   readonly tried: number;
-  /** The number of times that a caller was run. */
+  /** The number of caller runs, summed over all schedules. */
   readonly runs: number;
-  /** Whether every interleaving was covered, or the one in `order`. False if the callers used anything uncontrolled. */
+  /**
+   * Whether the search covered every interleaving (or, with the `schedule` option, that one schedule). It is `false` if
+   * the budget ran out, or if the callers used something that `explore` doesn't control, such as a database that is not
+   * in `steps`.
+   */
   readonly isComplete: boolean;
-  /** `all orders` for a complete search. Otherwise it says what is missing, and what would help. */
+  /**
+   * `'all orders'` after a complete search. After an incomplete one, explains what wasn't checked and how to fix that.
+   */
   readonly summary: string;
 }
 
 type Without<Name extends string> = { readonly [Key in Name]?: undefined };
 
 /**
- * Finds race conditions. Runs the callers again and again against an embedded Redis, in every interleaving of their commands and
- * of their calls to `steps`. Unless you give an invariant, the outcome must equal that of some serial execution.
+ * Finds race conditions. Runs your callers repeatedly against an embedded Redis, in every interleaving of their Redis
+ * commands and their calls to the objects in `steps`.
+ *
+ * By default, the outcome of each interleaving must be one that is also possible when the callers run one at a time. To
+ * check your own invariants instead, pass `finally` or `always`.
  *
  * @throws RaceFound with the simplest schedule that fails
  * @throws Error if nothing could be checked, or if the test is not deterministic
- * @throws TypeError for invalid options
+ * @throws TypeError or RangeError if an option is invalid
  *
  * @example
+ * ```ts
+ * import { explore } from 'tidelock/race';
+ *
  * it('sells each seat once', () =>
- *   explore({ clients: [(redis) => reserve(redis, 'alice'), (redis) => reserve(redis, 'bob')] }));
+ *   explore({
+ *     setup: (redis) => redis.set('seats', 1),
+ *     clients: [(redis) => reserve(redis, 'alice'), (redis) => reserve(redis, 'bob')],
+ *   }));
+ * ```
  */
 export function explore(
   options: ExploreOptions<Redis> & Without<'load'> & { readonly client?: 'ioredis' },
 ): Promise<Exploration>;
-/** Explores callers that are given a node-redis client. */
+/** Finds race conditions, and passes a node-redis client to each caller. */
 export function explore(
   options: ExploreOptions<RedisClientType> & Without<'load'> & { readonly client: 'redis' },
 ): Promise<Exploration>;
-/** Explores callers that are given a client from your own function. */
+/** Finds race conditions, and passes each caller a client that your `client` function creates. */
 export function explore<Client>(
   options: ExploreOptions<Awaited<Client>> & Without<'load'> & { readonly client: () => Client },
 ): Promise<Exploration>;
-/** Explores callers that are given the exports of the module in `load`, or that declare their own client type. */
+/**
+ * Finds race conditions with callers that receive the exports of the module in `load`, or that declare their own client
+ * type.
+ */
 export function explore(options: ExploreOptions): Promise<Exploration>;
 export async function explore(options: ExploreOptions): Promise<Exploration> {
   checkExploreOptions(options);

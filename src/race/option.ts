@@ -9,59 +9,125 @@ import type { StepTargets } from './step/instrument.ts';
 // biome-ignore lint/suspicious/noExplicitAny: results, loaded modules and custom clients have types that only the user knows.
 type Untyped = any;
 
-/** Synchronous access to the data in the middle of a schedule, for `always`. */
+/** Synchronous access to the Redis data in the middle of a schedule. The `always` invariant receives it. */
 export type RaceView = Pick<Engine, 'call' | 'callBuffer'>;
 
-/** The options of `explore`. `Client` is what the callers, `setup` and `finally` are given. */
+/**
+ * Options for {@link explore}. `Client` is the type of the Redis client that the callers, `setup` and `finally`
+ * receive.
+ */
 export interface ExploreOptions<Client = Untyped> {
   /**
-   * One function for each concurrent caller, such as a request. Each is given its own client of an embedded Redis, and may use
-   * your application's client instead.
+   * The concurrent callers: one function for each, such as two requests. Each receives its own client for the embedded
+   * Redis, but may use your application's client instead. There can be up to 26 callers, including those in
+   * `background`.
    */
   readonly clients: readonly ((redis: Client, second: Untyped) => unknown)[];
-  /** Callers that need not finish, such as a queue worker. They start first, and are stopped after each schedule. */
+  /**
+   * Callers that don't have to finish, such as queue workers. They start first, and are stopped after each schedule.
+   *
+   * @defaultValue `[]`
+   */
   readonly background?: readonly ((redis: Client, second: Untyped) => unknown)[];
   /**
-   * Other shared resources whose async calls are interleaved too: a `pg` pool, PGlite, Prisma, Drizzle, `fetch`, or any object
-   * with async methods. Pass a function if `setup` creates them.
+   * Other shared resources whose async calls should be interleaved too: a `pg` pool, PGlite, Prisma, Drizzle, `fetch`,
+   * or any object with async methods. If `setup` creates them, pass a function that returns them.
+   *
+   * @defaultValue `[]`
    *
    * @example
-   * explore({ steps: { db, mailer }, setup: resetDatabase, clients: [() => signUp('ada'), () => signUp('ada')] })
+   * ```ts
+   * await explore({
+   *   steps: { db, mailer },
+   *   setup: resetDatabase,
+   *   clients: [() => signUp('ada'), () => signUp('ada')],
+   * });
+   * ```
    */
   readonly steps?: StepTargets | (() => StepTargets);
   /** Runs before every schedule, when Redis is empty. Seed the data here, and reset your database and mocks. */
   readonly setup?: (redis: Client) => unknown;
   /**
-   * An invariant for the end of every schedule, which fails if it throws or returns false. `results` contains what the callers
-   * returned, or undefined for those that threw. Default: the outcome must equal that of some serial execution.
+   * An invariant that is checked at the end of every schedule. It fails if it throws or returns `false`. `results`
+   * contains each caller's return value, or `undefined` if the caller threw.
+   *
+   * Setting `finally` or `always` replaces the default check, which compares each outcome with those of serial
+   * executions.
+   *
+   * @example
+   * ```ts
+   * await explore({
+   *   clients: [(redis) => reserve(redis, 'alice'), (redis) => reserve(redis, 'bob')],
+   *   finally: (redis, results) => expect(results.filter(Boolean)).toHaveLength(1),
+   * });
+   * ```
    */
   readonly finally?: (redis: Client, results: readonly Untyped[]) => unknown;
-  /** A synchronous invariant that is checked after every step. It fails if it throws or returns false. */
+  /**
+   * A synchronous invariant that is checked after every step. It fails if it throws or returns `false`.
+   *
+   * @example
+   * ```ts
+   * await explore({ clients: [buy, buy], always: (view) => Number(view.call('GET', 'stock')) >= 0 });
+   * ```
+   */
   readonly always?: (view: RaceView) => unknown;
   /**
-   * Recognises results that mean "I did nothing, try again", for the default check. Errors, `null`, `false` and HTTP 409, 423
-   * and 429 always count as such refusals.
+   * Tells the default check which results mean "I did nothing, try again". Such a call is accepted if it changed no
+   * data. Errors, `null`, `false` and HTTP 409, 423 and 429 are recognised without this option.
    */
   readonly refused?: (result: Untyped) => unknown;
   /**
-   * A module that is loaded afresh for every call, as if each caller were a separate process. The callers are given its exports,
-   * and a client as their second argument. A path from the working directory, or a URL.
+   * A module to load again for every call, as if each caller were a separate process. Pass a path relative to the
+   * working directory, or a URL. The callers then receive the module's exports as their first argument, and a Redis
+   * client as their second.
    *
    * @example
-   * explore({ load: './src/seats.ts', clients: [({ reserve }) => reserve('alice'), ({ reserve }) => reserve('bob')] })
+   * ```ts
+   * await explore({
+   *   load: './src/seats.ts',
+   *   clients: [({ reserve }) => reserve('alice'), ({ reserve }) => reserve('bob')],
+   * });
+   * ```
    */
   readonly load?: string | URL;
-  /** The library of the clients that are handed out, or a function that creates one. Default: `ioredis` if it is installed. */
+  /**
+   * The Redis client that the callers receive: the name of a library, or a function that creates a client.
+   *
+   * @defaultValue `'ioredis'`, or `'redis'` if only node-redis is installed
+   */
   readonly client?: ClientChoice;
-  /** The clients that are handed out share one connection, as the requests of one web server do. Default false. */
+  /**
+   * Makes the clients that the callers receive share one connection, as the requests of one web server do. Use it to
+   * find misuse of `WATCH`.
+   *
+   * @defaultValue `false`
+   */
   readonly sharesClient?: boolean;
-  /** The faults to inject, at most one in each schedule. Default none. */
+  /**
+   * The faults to inject. Each schedule gets at most one, not counting `'split pipeline'`.
+   *
+   * @defaultValue `[]`
+   */
   readonly faults?: readonly Fault[];
-  /** Runs only the schedule with this replay code, such as `abba`. */
+  /**
+   * Runs only the schedule with this replay code, such as `'abba'`. Use it to keep a race that was found as a
+   * regression test.
+   *
+   * @defaultValue the environment variable `TIDELOCK_ORDER`; without that, all schedules are searched
+   */
   readonly order?: string;
-  /** The time limit of the search. Default 4, which fits the test timeout of Vitest and Jest, or none if `schedules` is set. */
+  /**
+   * The time limit for the search, in seconds. The default fits within the 5 s test timeout of Vitest and Jest.
+   *
+   * @defaultValue `4`, or no limit if `schedules` is set
+   */
   readonly seconds?: number;
-  /** The most schedules to try. Unlike `seconds`, this checks the same on every machine. Default: no limit. */
+  /**
+   * The maximum number of schedules to try. Unlike `seconds`, this limit gives the same coverage on every machine.
+   *
+   * @defaultValue no limit
+   */
   readonly schedules?: number;
 }
 

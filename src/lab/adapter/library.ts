@@ -1,4 +1,4 @@
-/** The libraries that the lab has adapters for: our own, and five published ones. */
+/** The libraries with built-in adapters: tidelock and five published ones. */
 import type { LabAdapter } from './adapter.ts';
 import { redlock4Adapter } from './redlock4.ts';
 import { redlock5Adapter, sesamecareAdapter } from './redlock5.ts';
@@ -6,18 +6,21 @@ import { semaphoreAdapter } from './semaphore.ts';
 import { tidelockAdapter } from './tidelock.ts';
 import { universalAdapter } from './universal.ts';
 
-/** A library by its name, with the package that must be installed for it; our own needs none. */
+/** A lock library with a built-in adapter. */
 export interface KnownLibrary {
+  /** The name for `tidelock lab run --library`, such as `redlock@5`. */
   readonly name: string;
+  /** The name under which the package must be installed. Undefined for tidelock itself. */
   readonly packageName: string | undefined;
-  /** The major version, if other versions have another API. */
+  /** The major version that the adapter supports, if other versions have a different API. */
   readonly major?: number;
-  /** The package to install, as an argument of `npm install`. */
+  /** The argument for `npm install` that installs the library. */
   readonly install: string;
+  /** Creates the adapter. */
   readonly open: () => LabAdapter;
 }
 
-/** All known libraries, our own first. */
+/** The libraries with built-in adapters, starting with tidelock. */
 export const LIBRARIES: readonly KnownLibrary[] = [
   { name: 'tidelock', packageName: undefined, install: 'tidelock', open: () => tidelockAdapter() },
   {
@@ -54,7 +57,16 @@ export const LIBRARIES: readonly KnownLibrary[] = [
   },
 ];
 
-/** The library with this name. @throws RangeError with all known names */
+/**
+ * Returns the entry of {@link LIBRARIES} with this name.
+ *
+ * @throws RangeError if the name is unknown; the message lists the known names
+ *
+ * @example
+ * ```ts
+ * lockSafetySuite(libraryOf('redlock@5').open());
+ * ```
+ */
 export function libraryOf(name: string): KnownLibrary {
   const found = LIBRARIES.find((library) => library.name === name);
   if (found !== undefined) return found;

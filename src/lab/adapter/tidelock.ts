@@ -7,17 +7,29 @@ import { QuorumLocks } from '../../redlock/quorum-locks.ts';
 import { LockLost, LockUnavailable } from '../../redlock/round/error.ts';
 import type { AcquireRequest, LockKeyReader, LockLibrary, PortAdapter, PortContext } from './adapter.ts';
 
-/** How our own locks are run in the lab. */
+/** Options for {@link tidelockAdapter}. */
 export interface TidelockOptions {
-  /** Options of the locks; they override those of the plan. */
+  /** Options for the `Redlock` under test. They override the values that the lab derives from the plan. */
   readonly locks?: RedlockOptions;
-  /** The kind of lock. Default: a mutex that is not fair. */
+  /**
+   * The kind of lock to test: set `permits` for a semaphore, or `fair` for a fair lock.
+   *
+   * @defaultValue a plain mutex
+   */
   readonly kind?: Pick<LockOptions, 'permits' | 'fair'>;
-  /** Whether some clients request locks as readers. Default false. */
+  /**
+   * Whether some clients request read locks.
+   *
+   * @defaultValue `false`
+   */
   readonly sharing?: boolean;
-  /** Safety measures that are switched off, for tests that the lab detects this. */
+  /** Safeguards to turn off, for mutation tests which check that the lab notices. */
   readonly without?: Partial<Safeguards>;
-  /** The library's name in the history. Default `tidelock`. */
+  /**
+   * The library's name in reports and replay tokens.
+   *
+   * @defaultValue `'tidelock'`
+   */
   readonly name?: string;
 }
 
@@ -31,7 +43,14 @@ const OVERLAP_TTLS = 1.5;
  */
 const LOOK_EVERY_US = 1_001_000;
 
-/** An adapter for our own locks. */
+/**
+ * Creates an adapter for tidelock's own locks.
+ *
+ * @example
+ * ```ts
+ * lockSafetySuite(tidelockAdapter({ kind: { permits: 2 } }));
+ * ```
+ */
 export function tidelockAdapter({
   locks,
   kind,

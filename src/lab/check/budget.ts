@@ -8,7 +8,7 @@ import type { RunFacts } from './facts/run-facts.ts';
 import { hiddenTimes } from './hidden-time.ts';
 import type { AssumptionName, Violation } from './promise/violation.ts';
 
-/** A fault that exceeds one assumption, with the time during which it had an effect. */
+/** A fault that broke a declared assumption, and the period during which it had an effect. */
 export interface Breach {
   readonly assumption: AssumptionName;
   readonly atUs: number;

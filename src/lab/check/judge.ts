@@ -1,6 +1,6 @@
 /**
- * Judges a run: checks every promise, and labels each violation as inside the declared assumptions (a bug) or outside
- * them, and then by which one. Only needs the history, so stored runs can be judged, too.
+ * Checks a run against every guarantee. Each violation is classified as inside the declared assumptions (a bug) or
+ * outside them. Only the history is needed, so stored runs can be checked too.
  */
 import type { History } from '../history/history.ts';
 import { type Breach, Budget } from './budget.ts';
@@ -38,34 +38,57 @@ export const CHECKERS: readonly Checker[] = [
   clean,
 ];
 
-/** A violation with its label: `broken` is empty exactly if it is a bug. */
+/** A violation of a guarantee, classified as a bug or as the result of a broken assumption. */
 export interface JudgedViolation extends Violation {
+  /** `'inside'` if all relevant assumptions held, so the violation is a bug. Otherwise `'outside'`. */
   readonly verdict: 'inside' | 'outside';
+  /** The faults that broke an assumption and may have caused the violation. Empty for a bug. */
   readonly broken: readonly Breach[];
 }
 
-/** The result for one promise. `undecided`: the search for a valid order reached its limit. */
+/** The result of checking one guarantee in one run. */
 export interface PromiseResult {
+  /** The name of the guarantee. */
   readonly promise: PromiseName;
-  /** The promise in one sentence. */
+  /** A one-sentence description of the guarantee. */
   readonly about: string;
+  /**
+   * One of:
+   *
+   * - `'kept'`: the guarantee held.
+   * - `'inside'`: it was violated although all assumptions held, which is a bug.
+   * - `'outside'`: it was violated, but only after an assumption was broken.
+   * - `'undecided'`: the linearizability check reached its size limit.
+   * - `'unpromised'`: the guarantee doesn't apply to this library or run.
+   */
   readonly outcome: 'kept' | 'inside' | 'outside' | 'undecided' | 'unpromised';
+  /** The first 100 violations of the guarantee. */
   readonly violations: readonly JudgedViolation[];
 }
 
-/** The result of a run. */
+/** The result of {@link checkHistory} for one run. */
 export interface Verdict {
-  /** `inside` if at least one violation is a bug. */
+  /**
+   * `'kept'` if nothing was violated, `'inside'` if at least one violation is a bug, and `'outside'` if broken
+   * assumptions explain all violations.
+   */
   readonly status: 'kept' | 'inside' | 'outside';
-  /** In order of time; at most {@link MAX_VIOLATIONS} for each promise. */
+  /** The violations in chronological order, at most 100 for each guarantee. */
   readonly violations: readonly JudgedViolation[];
+  /** The result for each guarantee. */
   readonly promises: readonly PromiseResult[];
 }
 
 /**
- * Judges a run by its history.
+ * Checks the history of a run against all guarantees.
  *
- * @throws IncoherentHistory if an event refers to something that does not exist
+ * @throws Error if an event refers to a call or lock that doesn't exist
+ *
+ * @example
+ * ```ts
+ * const history = await run({ seed: 1, plan: planOf(), adapter });
+ * for (const violation of checkHistory(history).violations) console.log(violation.sentence);
+ * ```
  */
 export function judge(history: History): Verdict {
   const facts = readFacts(history);

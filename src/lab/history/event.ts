@@ -5,51 +5,65 @@
  * `event-schema.ts`.
  */
 
-/** The first line: what was run, what it could rely on and what it promised. */
+/** The first line of a history: the library, the machines, and the declared assumptions and guarantees. */
 export interface RunHeader {
+  /** Distinguishes the header from events. */
   readonly kind: 'run';
+  /** The version of the history format. */
   readonly version: 1;
+  /** The seed of the run. */
   readonly seed: number;
-  /** The token that repeats the run; empty if there is none. */
+  /** The replay token of the run, or an empty string if it has none. */
   readonly replay: string;
+  /** The `name` of the library's adapter. */
   readonly library: string;
+  /** The names of the Redis instances: `i1`, `i2` and so on. */
   readonly instances: readonly string[];
+  /** The names of the clients: `c1`, `c2` and so on. */
   readonly clients: readonly string[];
+  /** The assumptions that the library could rely on. */
   readonly assumptions: Assumptions;
+  /** The limits for the library's guarantees. */
   readonly promises: Promises;
 }
 
-/** The declared budget of faults: a violation after a fault that exceeds it is excused, any other is a bug. */
+/**
+ * The faults that a library is expected to tolerate. A violation counts as a bug unless a fault beyond these limits
+ * could have caused it.
+ */
 export interface Assumptions {
-  /** The rate of every clock is within 1 ± this value. */
+  /** The maximum clock drift, as a fraction: 0.005 means that every clock runs within 0.5% of the correct speed. */
   readonly clockRateBound: number;
-  /** No clock jumps by more than this, forward or back. */
+  /** The largest jump of a wall clock, forward or back, in microseconds. */
   readonly clockStepUs: number;
-  /** How many instances may lose keys in a restart, a flush or a failover. */
+  /** How many instances may lose data in a restart, flush or failover. In options, you can call this `dataLoss`. */
   readonly amnesia: number;
-  /** How many keys may be evicted. */
+  /** How many lock keys may be evicted. */
   readonly evictions: number;
-  /** The longest pause or suspension of a client while it holds a lock. */
+  /** The longest pause or suspension of a client, in microseconds. */
   readonly pauseUs: number;
-  /** The longest time that a message may take. */
+  /** The longest delay of a message, in microseconds. */
   readonly delayUs: number;
 }
 
-/** What the library promises. A promise that is not defined is not checked. */
+/** The limits for the library's guarantees. A guarantee whose limit is undefined is not checked. */
 export interface Promises {
-  /** Every call has a result within this time, not counting the pauses of the client. */
+  /** Every call must resolve or reject within this many microseconds, not counting pauses of the client. */
   readonly settleUs: number;
-  /** After all faults have ended, a waiting caller gets a free lock within this time. */
+  /** After all faults have ended, a free lock must go to a waiting caller within this many microseconds. */
   readonly progressUs: number;
-  /** A key is gone this long after its TTL, counted from the last time its owner wanted it. */
+  /**
+   * A key may outlive its TTL by this many microseconds. The TTL is counted from when the key's owner last wanted the
+   * lock.
+   */
   readonly orphanUs: number;
-  /** The holder is notified at most this long after the deadline. */
+  /** The holder must be notified within this many microseconds after the lock's deadline. */
   readonly tellUs?: number;
-  /** A waiting caller is overtaken by at most this many that came later. */
+  /** A waiting caller may be overtaken by at most this many later callers. */
   readonly bypass?: number;
-  /** A lock survives that so many of its instances fail over, each without its last writes. */
+  /** A lock must survive failovers, with loss of the latest writes, on this many of its instances. */
   readonly failovers?: number;
-  /** Grants have tokens, which are unique for a resource and increase from holder to holder. */
+  /** Whether every grant has a fencing token, which must be unique per resource and increase from holder to holder. */
   readonly fenced: boolean;
 }
 
@@ -188,7 +202,7 @@ type Each<Event> = Event extends { readonly kind: infer Kind extends string }
     : never
   : never;
 
-/** All events except the header. */
+/** An event in a history, discriminated by `kind`. Its `at` is in microseconds since the start of the run. */
 export type LabEvent = Each<
   CallEvent | OutcomeEvent | HoldEvent | ProcessEvent | InstanceEvent | LinkEvent | FindingEvent | PhaseEvent
 >;

@@ -12,18 +12,21 @@ import { isRow, type Row } from './field-validator.ts';
 /** The most events of a history. */
 export const MAX_EVENTS = 1_000_000;
 
-/** A recorded run. */
+/** The record of one simulated run. Checks, reports and pictures are all derived from it. */
 export interface History {
+  /** Describes what was run. */
   readonly header: RunHeader;
+  /** The events, in chronological order. */
   readonly events: readonly LabEvent[];
 }
 
-/** An invalid line of a history; `line` counts from one. */
+/** Thrown by {@link readHistory} for an invalid line. */
 export class HistoryError extends Error {
   static {
     recogniseCopies(HistoryError, 'HistoryError');
   }
   override readonly name = 'HistoryError';
+  /** The number of the invalid line, starting at 1. */
   readonly line: number;
   constructor(line: number, message: string) {
     super(`line ${line}: ${message}`);
@@ -60,19 +63,35 @@ export class Recorder {
   }
 }
 
-/** The history as lines of JSON with sorted fields. */
+/**
+ * Serialises a history as JSON Lines. Fields are sorted, so equal histories give equal strings.
+ *
+ * @example
+ * ```ts
+ * writeFileSync('run.jsonl', writeHistory(history));
+ * ```
+ */
 export function writeHistory({ header, events }: History): string {
   return [header, ...events].map((row) => `${canonical(row)}\n`).join('');
 }
 
-/** The SHA-256 of the canonical text, in hex. */
+/** Returns the SHA-256 hash of the serialised history, in hex. Use it to check that two runs were identical. */
 export function hashHistory({ header, events }: History): string {
   const hash = createHash('sha256').update(`${canonical(header)}\n`);
   for (const event of events) hash.update(`${canonical(event)}\n`);
   return hash.digest('hex');
 }
 
-/** Parses a history. Throws a {@link HistoryError} for the first invalid line. */
+/**
+ * Parses a history that {@link writeHistory} has serialised.
+ *
+ * @throws HistoryError for the first invalid line
+ *
+ * @example
+ * ```ts
+ * const verdict = checkHistory(readHistory(readFileSync('run.jsonl', 'utf8')));
+ * ```
+ */
 export function readHistory(text: string): History {
   const lines = text.split('\n');
   if (lines.at(-1) === '') lines.pop();

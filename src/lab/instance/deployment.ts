@@ -6,8 +6,8 @@ import type { Core } from '../../core/core.ts';
 import type { Engine } from '../../engine/engine.ts';
 
 /**
- * What each instance consists of: a single server; a master with a replica, watched by sentinels; or a cluster of three
- * masters with a replica each.
+ * The servers that make up one Redis instance: a single server, a master with one replica and three sentinels, or a
+ * cluster of three masters with one replica each.
  */
 export type Topology = 'single' | 'sentinel' | 'cluster';
 

@@ -88,15 +88,25 @@ interface Lent {
   readonly world: LentWorld;
 }
 
-/** Keeps engines between runs. A pool can only be used by one run at a time. */
+/**
+ * Reuses embedded Redis engines between runs, so that they don't compile the same Lua scripts again. Only one run may
+ * use a pool at a time.
+ *
+ * @example
+ * ```ts
+ * const pool = new EnginePool();
+ * for (let seed = 1; seed <= 100; seed++) await run({ seed, plan, adapter, pool });
+ * ```
+ */
 export class EnginePool {
   readonly #free: Lent[] = [];
   readonly #lent = new Map<Engine, Lent>();
   #created = 0;
 
   /**
-   * An empty engine in that world. @param before must be another engine than this one, because a restart is
-   * recognised by the run id
+   * Returns an empty engine that uses `world`.
+   *
+   * @param before an engine that must not be returned, because clients detect a restart by a changed run ID
    */
   take(world: World, before?: Engine): Engine {
     const { engine } = this.#lend(world, before);
@@ -104,15 +114,15 @@ export class EnginePool {
     return engine;
   }
 
-  /** The engine lives in another world from now on. */
+  /** Switches an engine to another world. */
   move(engine: Engine, world: World): void {
     this.#lentOf(engine).world.lend(world);
     engine.core.cron.isAsleep = true;
   }
 
   /**
-   * An engine that follows another one as its replica, and applies nothing before it is promoted: so it can still
-   * be decided then which writes have not reached it.
+   * Returns a replica of `master` that applies no writes until it is promoted. This lets `promote` decide which writes
+   * were lost.
    */
   follow(master: Engine, world: World): Engine {
     const copy = this.#lend(world, master);
@@ -127,8 +137,10 @@ export class EnginePool {
   }
 
   /**
-   * Makes such a replica the master, without the writes of the last ms. Its master must have been stopped.
-   * @throws RangeError if the replica was disconnected, because it had too much to keep
+   * Promotes a replica from `follow` to master, dropping the writes of the last `loseLastMs`. The old master must be
+   * stopped first.
+   *
+   * @throws RangeError if the replica was disconnected because its backlog grew too large
    */
   promote(engine: Engine, loseLastMs: number): void {
     const replication = engine.core.replication.get();
@@ -140,7 +152,7 @@ export class EnginePool {
     engine.core.identity.startAnew();
   }
 
-  /** The engine's process ends: its connections are closed, and nothing happens in it any more. */
+  /** Simulates the exit of an engine's process: closes its connections and cancels its timers. */
   stop(engine: Engine): void {
     const { core } = engine;
     for (const session of [...core.clients.sessions.values()]) core.clients.close(session);
@@ -150,6 +162,7 @@ export class EnginePool {
     this.#lentOf(engine).world.stop();
   }
 
+  /** Resets an engine and returns it to the pool. Only its compiled scripts are kept. */
   giveBack(engine: Engine): void {
     const lent = this.#lent.get(engine);
     if (lent === undefined) return;

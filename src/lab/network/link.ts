@@ -12,16 +12,17 @@ import { removeItem } from '../world/remove-item.ts';
 /** To the instance, or from it. */
 export type Way = 'to' | 'from';
 
-/** The properties of a link without faults. */
+/** The behaviour of a network link when no fault affects it. */
 export interface LinkQuality {
-  /** The limits of the delay in one direction, µs. */
+  /** The minimum one-way delay, in microseconds. */
   readonly leastUs: number;
+  /** The maximum one-way delay, in microseconds. */
   readonly mostUs: number;
-  /** The share of messages that TCP must retransmit. */
+  /** The fraction of messages that are lost and retransmitted by TCP. */
   readonly lossShare: number;
   /**
-   * 1: the delay of each message is random within the limits. Less: the delay varies by this share of the range,
-   * around a delay that belongs to the link.
+   * How much delays vary, from 0 to 1. With 1, each message gets a random delay between the limits. With less, each
+   * link has its own typical delay, and messages vary around it by this fraction of the range.
    */
   readonly jitterShare: number;
 }

@@ -7,7 +7,15 @@ import type { LibraryTally, PromiseTally } from './tally.ts';
 
 const US_PER_S = 1e6;
 
-/** The XML for all libraries. Times are simulated, in seconds. */
+/**
+ * Formats search results as JUnit XML, with a test suite per library and a test case per guarantee. Only bugs count as
+ * failures. Durations are in simulated seconds.
+ *
+ * @example
+ * ```ts
+ * writeFileSync('junit.xml', reportJunit([result.tally]));
+ * ```
+ */
 export function reportJunit(tallies: readonly LibraryTally[]): string {
   return `<?xml version="1.0" encoding="UTF-8"?>\n<testsuites name="tidelock lab">\n${tallies.map(suite).join('')}</testsuites>\n`;
 }

@@ -23,7 +23,14 @@ details div{color:var(--fg);font-weight:400;font-size:13px;margin-top:6px;overfl
 code{display:block;margin-top:4px;color:var(--dim);font-size:12px;max-height:90px;overflow:auto;user-select:all}
 :focus-visible{outline:2px solid var(--c0);outline-offset:2px}`;
 
-/** The page. */
+/**
+ * Renders a self-contained HTML page with a table of guarantees by library.
+ *
+ * @example
+ * ```ts
+ * writeFileSync('matrix.html', matrixHtml(results.map((result) => result.tally)));
+ * ```
+ */
 export function matrixHtml(tallies: readonly LibraryTally[]): string {
   const heads = tallies.map(
     ({ library, runs, acquisitions }) =>

@@ -5,7 +5,9 @@
 import { failureSentence, matrixOf } from './matrix.ts';
 import type { LibraryTally } from './tally.ts';
 
-/** The table, its legend, and the broken promises. */
+/**
+ * Renders a Markdown table of guarantees by library, followed by the first violation of each and its replay command.
+ */
 export function matrixMarkdown(tallies: readonly LibraryTally[]): string {
   const rows = matrixOf(tallies);
   const heads = tallies.map(({ library }) => escapeCell(library));

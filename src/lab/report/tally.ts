@@ -6,43 +6,46 @@ import type { PromiseResult, Verdict } from '../check/judge.ts';
 import type { AssumptionName, PromiseName } from '../check/promise/violation.ts';
 import type { History } from '../history/history.ts';
 
-/**
- * The result for a promise: `inside` is a bug, `outside` a broken assumption; `unpromised` means that the library
- * does not promise it.
- */
+/** The result for a guarantee. See {@link GuaranteeResult.outcome}. */
 export type Outcome = PromiseResult['outcome'];
 
-/** The first run in which a promise was broken. */
+/** The first run that violated a guarantee. */
 export interface Failure {
   readonly seed: number;
-  /** The token that repeats the run; '' if there is none. */
+  /** The replay token of the run, or an empty string if it has none. */
   readonly replay: string;
   readonly verdict: 'inside' | 'outside';
   readonly broken: readonly AssumptionName[];
   readonly sentence: string;
 }
 
-/** One promise in all runs. */
+/** The results for one guarantee, summed over all runs. */
 export interface PromiseTally {
+  /** The name of the guarantee. */
   readonly promise: PromiseName;
-  /** The promise in one sentence. */
+  /** A one-sentence description of the guarantee. */
   readonly about: string;
-  /** The worst result of all runs. */
+  /** The worst outcome of any run. See {@link GuaranteeResult.outcome}. */
   readonly outcome: Outcome;
-  /** In how many runs it was broken; each run counts for its worse label. */
+  /** The number of runs that violated the guarantee while all assumptions held. */
   readonly inside: number;
+  /** The number of runs that violated the guarantee only after an assumption was broken. */
   readonly outside: number;
-  /** The first run with the worst result. */
+  /** The first run with the worst outcome, if the guarantee was violated. */
   readonly first?: Failure;
 }
 
-/** One library in all runs. */
+/** The results for one library, summed over all runs. */
 export interface LibraryTally {
+  /** The `name` of the library's adapter. */
   readonly library: string;
+  /** The number of runs. */
   readonly runs: number;
+  /** The number of attempts to acquire a lock. */
   readonly acquisitions: number;
-  /** Simulated time, µs. */
+  /** The total simulated time, in microseconds. */
   readonly simulatedUs: number;
+  /** The results for each guarantee. */
   readonly promises: readonly PromiseTally[];
 }
 
@@ -53,7 +56,16 @@ export function isWorse(one: Outcome, than: Outcome): boolean {
   return ORDER.indexOf(one) > ORDER.indexOf(than);
 }
 
-/** Adds up the results of runs. */
+/**
+ * Sums up the results of many runs of one library, for reports. {@link search} does this for you.
+ *
+ * @example
+ * ```ts
+ * const tally = new Tally(adapter.name);
+ * tally.add(history, checkHistory(history));
+ * console.log(matrixMarkdown([tally.sum]));
+ * ```
+ */
 export class Tally {
   readonly #library: string;
   readonly #promises = new Map<PromiseName, PromiseTally>();
@@ -65,6 +77,7 @@ export class Tally {
     this.#library = library;
   }
 
+  /** Adds one run and its verdict. */
   add(history: History, verdict: Verdict): void {
     this.#runs++;
     for (const { kind } of history.events) if (kind === 'acquire') this.#acquisitions++;
@@ -117,7 +130,7 @@ export class Tally {
 /** The version of the format; increased by changes that programs would not understand. */
 export const REPORT_VERSION = 1;
 
-/** The results of a search as JSON: an object `{ version, libraries }`, formatted over several lines. */
+/** Formats search results as indented JSON, in the form `{ version, libraries }`. */
 export function reportJson(tallies: readonly LibraryTally[]): string {
   return `${JSON.stringify({ version: REPORT_VERSION, libraries: tallies }, undefined, 2)}\n`;
 }

@@ -24,47 +24,53 @@ interface OnLink {
   readonly instance: NodeName;
 }
 
-/** The kinds of faults. */
+/**
+ * A fault to inject. It starts at `atMs` and, if it has a duration, ends `forMs` later. `node`, `client` and `instance`
+ * name machines: clients are `c1`, `c2` and so on, and Redis instances are `i1`, `i2` and so on.
+ */
 export type Fault =
-  /** The process is stopped, its clocks continue: a garbage collection, or a slow script. */
+  /** Pauses the process while its clocks keep running, like a long garbage collection or a slow script. */
   | (Lasting & OnNode & { readonly kind: 'pause' })
-  /** The machine is suspended, like a closed laptop: the monotonic clock stops, too. */
+  /** Suspends the machine, like closing a laptop. Unlike a pause, this also stops the monotonic clock. */
   | (Lasting & OnNode & { readonly kind: 'suspend' })
-  /** The client's process dies while holding its locks; after this time, a new process starts. */
+  /** Kills the client's process without releasing its locks. A new process starts after `forMs`. */
   | (Lasting & OnNode & { readonly kind: 'kill' })
   | (Timed & OnNode & { readonly kind: 'clock-step'; readonly byMs: number })
   | (Timed & OnNode & { readonly kind: 'clock-rate'; readonly driftPpm: number })
   | (Lasting & OnNode & { readonly kind: 'crash'; readonly losesMs: number | 'all' })
-  /** A replica without the writes of the last ms becomes the master. */
+  /** Promotes a replica that is missing the writes of the last `lagMs`. */
   | (Timed & OnNode & { readonly kind: 'failover'; readonly lagMs: number })
-  /** What the master writes reaches its replicas later. */
+  /** Delays replication by `byMs`. */
   | (Lasting & OnNode & { readonly kind: 'lag'; readonly byMs: number })
-  /** The master is cut off from its replicas and sentinels, while clients still reach it. */
+  /** Cuts the master off from its replicas and sentinels, while clients can still reach it. */
   | (Lasting & OnNode & { readonly kind: 'isolate' })
   | (Timed & OnNode & { readonly kind: 'flush' | 'evict' })
-  /** The instance crashes and restarts with an older snapshot, which lacks a share of its keys. */
+  /**
+   * Crashes the instance and restarts it from a snapshot taken `agoMs` earlier, minus the fraction `losesShare` of its
+   * keys.
+   */
   | (Lasting & OnNode & { readonly kind: 'snapshot'; readonly agoMs: number; readonly losesShare: number })
   | (Lasting & OnLink & { readonly kind: 'partition'; readonly way: 'to' | 'from' | 'both' })
   | (Lasting & OnLink & { readonly kind: 'slow'; readonly byMs: number })
   | (Lasting & OnLink & { readonly kind: 'loss'; readonly share: number })
   | (Timed & OnLink & { readonly kind: 'reset' })
-  /** The instance ends the client's subscriptions and refuses new ones for this time; connections stay open. */
+  /** Drops the client's subscriptions and refuses new ones for `forMs`. Its connections stay open. */
   | (Lasting & OnLink & { readonly kind: 'unsubscribe' });
 
-/** The name of a kind of fault. */
+/** The `kind` of a {@link Fault}, such as `'pause'` or `'partition'`. */
 export type FaultKind = Fault['kind'];
 
-/** What a client does in some of its rounds. */
+/** A behaviour that a simulated client shows in some of its rounds. */
 export type Habit =
   | 'extends'
-  /** Works longer than the lock lasts. */
+  /** Keeps working after the lock's TTL has passed. */
   | 'overruns'
   | 'releasesTwice'
   /** Never releases the lock, as after a crash. */
   | 'abandons'
-  /** Cancels a call with a signal. */
+  /** Cancels an acquisition with an AbortSignal. */
   | 'aborts'
-  /** Uses `using`, if the library has it: the library runs a routine and extends the lock. */
+  /** Calls `using`, if the library has it, so that the library renews the lock. */
   | 'uses'
   /** Requests two resources together, if the library supports it. */
   | 'joins'
@@ -87,57 +93,89 @@ export const HABITS: readonly Habit[] = [
 type LaterHabit = 'joins' | 'nests';
 
 /**
- * What the clients do. Each repeats: wait, acquire, work, release. For each habit, the share of rounds, from 0 to 1.
+ * The behaviour of the simulated clients. In each round, a client sleeps, acquires a lock, works, and releases the
+ * lock.
+ *
+ * `extends`, `overruns`, `releasesTwice`, `abandons`, `aborts`, `uses`, `joins` and `nests` each give the fraction of
+ * rounds, from 0 to 1, that have that habit.
  */
 export interface Workload
   extends Readonly<Record<Exclude<Habit, LaterHabit>, number>>,
     Partial<Readonly<Record<LaterHabit, number>>> {
+  /** The number of distinct resources that the clients lock. */
   readonly resources: number;
   /**
-   * How many callers each process has, each with this many rounds; only one if the library does not identify holders.
-   * Default 1.
+   * The number of concurrent callers in each client process. Ignored unless the adapter implements
+   * {@link LockLibrary.holder}.
+   *
+   * @defaultValue `1`
    */
   readonly callers?: number;
-  /** How many rounds each client makes. */
+  /** The number of rounds for each caller. */
   readonly rounds: number;
+  /** The TTL of each lock, in milliseconds. */
   readonly ttlMs: number;
+  /** How long a caller waits for a lock, in milliseconds. */
   readonly waitMs: number;
-  /** The longest pause and the longest work, ms; uniformly distributed from 0. */
+  /** The longest sleep before a round, in milliseconds. Each sleep is drawn uniformly from 0 to this value. */
   readonly thinkMs: number;
+  /** The longest time that a caller normally works while holding a lock, in milliseconds. */
   readonly workMs: number;
 }
 
-/** An additional delay for the n-th message of a run, counted from 1 over all links and both directions. */
+/** An extra delay for one message of a run. */
 export interface Late {
+  /** The number of the message, counted from 1 across all links and both directions. */
   readonly nth: number;
+  /** The extra delay, in milliseconds. */
   readonly byMs: number;
 }
 
-/** Everything that a run depends on, besides the seed. */
+/**
+ * A complete description of a simulated run: machines, workload, network and faults. A plan and a seed always give the
+ * same run. Create one with {@link planOf}.
+ */
 export interface Plan {
+  /** The number of independent Redis instances, from 1 to 9. */
   readonly instances: number;
-  /** Default `single`. */
+  /**
+   * The servers that make up each Redis instance.
+   *
+   * @defaultValue `'single'`
+   */
   readonly topology?: Topology;
+  /** The number of client processes, from 1 to 64. */
   readonly clients: number;
+  /** The behaviour of the clients. */
   readonly workload: Workload;
+  /** The delay and packet loss of every link. */
   readonly network: LinkQuality;
-  /** Clock rates are within this many ppm of true time, and clocks begin within this many ms of it. */
+  /**
+   * The maximum drift of each machine's clock, in parts per million, and its maximum initial offset, in milliseconds.
+   */
   readonly clocks: { readonly driftPpm: number; readonly offsetMs: number };
+  /** The faults to inject. */
   readonly faults: readonly Fault[];
-  /** Messages with an additional delay. */
+  /** Individual messages to delay. */
   readonly late: readonly Late[];
-  /** When all faults end, while clients continue; 0 if that happens when the clients are done. */
+  /**
+   * When all faults end while the clients keep running, in milliseconds. With 0, faults end only when the clients are
+   * done.
+   */
   readonly healMs: number;
+  /** The assumptions that the library may rely on. */
   readonly assumptions: Assumptions;
+  /** The limits for the library's guarantees. */
   readonly promises: Pick<Promises, 'settleUs' | 'progressUs' | 'orphanUs' | 'bypass' | 'failovers'>;
 }
 
-/** A plan in which everything is named. */
+/** A {@link Plan} whose workload has all its optional fields filled in. */
 export interface CompletePlan extends Plan {
+  /** The behaviour of the clients, with all defaults filled in. */
   readonly workload: Required<Workload>;
 }
 
-/** Parts of a plan to change. */
+/** Overrides for the default plan. See {@link planOf}. */
 export interface PlanChanges extends Partial<Omit<Plan, 'workload' | 'assumptions' | 'promises'>> {
   readonly workload?: Partial<Workload>;
   readonly assumptions?: Partial<Assumptions>;
@@ -189,7 +227,17 @@ const PARTS: readonly (keyof Plan)[] = [
   'promises',
 ];
 
-/** A plan without faults, with changes. @throws TypeError for an unknown part, with the most similar known one */
+/**
+ * Creates a plan from the defaults and your overrides. The default plan has three instances, three clients with 20
+ * rounds each, a TTL of one second, and no faults.
+ *
+ * @throws TypeError for an unknown property; the message suggests the closest known name
+ *
+ * @example
+ * ```ts
+ * const plan = planOf({ clients: 2, faults: [{ kind: 'pause', node: 'c1', atMs: 100, forMs: 2_000 }] });
+ * ```
+ */
 export function planOf(changes: PlanChanges = {}): CompletePlan {
   const { workload, assumptions, promises, topology = 'single', ...rest } = changes;
   checkOptions(changes, PARTS, { what: 'a plan' });

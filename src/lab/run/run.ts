@@ -29,39 +29,62 @@ import { FencedStore } from './fenced-store.ts';
 import { type CompletePlan, checkPlan, completePlan, type FaultKind, type Plan } from './plan.ts';
 import { startLibrary } from './start-library.ts';
 
-/** What to run. */
+/** Options for {@link run}. */
 export interface RunRequest {
-  /** An integer. The history depends only on the seed and the plan. */
+  /** An integer that seeds all random choices in the run. */
   readonly seed: number;
+  /** The machines, workload and faults of the run. */
   readonly plan: Plan;
+  /** The library to run. */
   readonly adapter: LabAdapter;
-  /** The token that repeats the run. Default none. */
+  /**
+   * The replay token to record in the history's header.
+   *
+   * @defaultValue `''`
+   */
   readonly replay?: string;
-  /** Engines to use again; the runs of one pool must not overlap. Default: new ones. */
+  /**
+   * A pool of engines to reuse. Runs that share a pool must not overlap.
+   *
+   * @defaultValue a new pool
+   */
   readonly pool?: EnginePool;
-  /** Whether messages are recorded, too. Default false. */
+  /**
+   * Whether to record every network message in the history.
+   *
+   * @defaultValue `false`
+   */
   readonly messages?: boolean;
   /**
-   * Uses real clients over simulated sockets. Default: none; messages are then calls of the Instance interface, which
-   * is faster.
+   * Runs at the `socket` level, with real Redis clients on simulated sockets. Without this option, the run uses the
+   * faster `port` level.
    */
   readonly sockets?: SocketLevel;
-  /** Where packages come from, at the `port` level. */
+  /** Where to load the library from at the `port` level. */
   readonly packages?: Packages;
-  /** The longest real time for one turn of external code, ms; after that its process is ended. Default 15,000. */
+  /**
+   * How long the library may block the event loop, in real milliseconds, before the lab kills its simulated process.
+   *
+   * @defaultValue `15_000`
+   */
   readonly limitMs?: number;
 }
 
-/** Packages that run in simulated processes. */
+/** Controls how simulated processes load packages. */
 export interface Packages {
-  /** Compiled files of earlier runs. Default none. */
+  /** A cache of compiled files. Pass the same `Map` to several runs to compile each file only once. */
   readonly compiled?: CompiledFiles;
-  /** The folder from which packages are loaded. Default the working directory. */
+  /**
+   * The directory from which packages and files are resolved.
+   *
+   * @defaultValue the working directory
+   */
   readonly folder?: string;
 }
 
-/** Options of the `socket` level. */
+/** Options for a run at the `socket` level. */
 export interface SocketLevel extends Packages {
+  /** The package from which the real clients are created. */
   readonly client: ClientName;
 }
 
@@ -91,8 +114,17 @@ const LIMIT_MS = 15_000;
 const READERS = 0.6;
 
 /**
- * Runs a plan. The same request gives the same history, byte by byte.
- * @throws TypeError for an unknown option, or an Error if the library cannot be started in any process
+ * Simulates one run and returns its history. The same request always gives the same history, byte for byte.
+ *
+ * @throws TypeError for an unknown option
+ * @throws RangeError if the plan is invalid
+ * @throws Error if the library can't be started in any process
+ *
+ * @example
+ * ```ts
+ * const history = await run({ seed: 1, plan: planOf({ clients: 2 }), adapter: tidelockAdapter() });
+ * console.log(checkHistory(history).status); // 'kept'
+ * ```
  */
 export async function run(request: RunRequest): Promise<History> {
   checkOptions(request, OPTIONS, { what: 'run' });

@@ -16,54 +16,78 @@ import { type Packages, run } from '../run/run.ts';
 import { requestOf } from './search.ts';
 import type { Replay } from './token.ts';
 
-/** Options of the exploration. */
+/** Options for {@link explore}. */
 export interface ExploreOptions {
+  /** The library to test. */
   readonly adapter: LabAdapter;
-  /** How many messages of a run may be late. Default 2. */
+  /**
+   * The maximum number of delayed messages in one run.
+   *
+   * @defaultValue `2`
+   */
   readonly late?: number;
   /**
-   * The possible delays, ms. Default: one and a half times the delay of a link, three fifths of the TTL, and a little
-   * more than the TTL.
+   * The delays to try for each message, in milliseconds.
+   *
+   * @defaultValue 1.5 times the link's delay, 0.6 times the TTL, and 1.2 times the TTL
    */
   readonly delaysMs?: readonly number[];
   /**
-   * Changes to the plan, which has two clients, three instances, one round for each client and a TTL of 100 ms. With
-   * another topology than `single`, the first instance fails over while a lock is held.
+   * Overrides for the plan, which has two clients with one round each, three instances, and a TTL of 100 ms. With a
+   * topology other than `'single'`, the first instance fails over while a lock is held.
    */
   readonly plan?: PlanChanges;
-  /** The folder from which published packages are loaded. Default the working directory. */
+  /**
+   * The directory from which packages and files are resolved.
+   *
+   * @defaultValue the working directory
+   */
   readonly folder?: string;
-  /** Real time, s. Default: no limit. */
+  /**
+   * The time limit, in real seconds.
+   *
+   * @defaultValue no limit
+   */
   readonly seconds?: number;
-  /** Called after each run. */
+  /** Called after each run, with the number of runs so far. */
   readonly onRun?: (runs: number) => void;
+  /** Stops the exploration early. The result contains the findings so far. */
   readonly signal?: AbortSignal;
 }
 
-/** A broken promise, with as few late messages as possible. */
+/** A violation that {@link explore} found, with as few delayed messages as possible. */
 export interface ExploreFinding {
+  /** The name of the violated guarantee. */
   readonly promise: PromiseName;
+  /** `'inside'` if all assumptions held, so the violation is a bug. Otherwise `'outside'`. */
   readonly verdict: 'inside' | 'outside';
+  /** The delayed messages that trigger the violation. */
   readonly late: readonly Late[];
-  /** Runs and real seconds until it was found. */
+  /** The number of runs it took to find the violation. */
   readonly runsUntil: number;
+  /** The real time it took to find the violation, in seconds. */
   readonly secondsUntil: number;
+  /** The replay token of the run. */
   readonly token: string;
-  /** Includes the messages. */
+  /** The history of the run, including its network messages. */
   readonly history: History;
+  /** The result of checking `history`. */
   readonly judged: Verdict;
 }
 
-/** The result of an exploration. */
+/** The result of {@link explore}. */
 export interface Exploration {
+  /** The number of runs. */
   readonly runs: number;
+  /** The real time spent, in seconds. */
   readonly seconds: number;
-  /** Whether all runs within the limit were made. */
+  /** Whether every combination was tried. It is `false` if `seconds` or `signal` stopped the exploration. */
   readonly isComplete: boolean;
-  /** How many messages a run without late ones has, and the delays that were tried for each. */
+  /** The number of messages in the run without any delays. */
   readonly messages: number;
+  /** The delays that were tried for each message, in milliseconds. */
   readonly delaysMs: readonly number[];
-  /** The first violation for each promise and label, the smallest first. */
+  /** The first violation for each combination of guarantee and verdict, starting with the fewest delayed messages. */
   readonly findings: readonly ExploreFinding[];
 }
 
@@ -90,7 +114,18 @@ const OPTIONS = optionNames<ExploreOptions>({
   signal: true,
 });
 
-/** Makes the runs; resolves when all are done, or the time is over. @throws TypeError for an unknown option */
+/**
+ * Tests a library systematically instead of randomly: runs a small scenario with every combination of up to `late`
+ * delayed messages.
+ *
+ * @throws TypeError for an unknown option
+ *
+ * @example
+ * ```ts
+ * const { findings, isComplete } = await explore({ adapter, late: 2 });
+ * for (const { history, judged } of findings) console.log(writeTimeline(history, judged));
+ * ```
+ */
 export async function explore(options: ExploreOptions): Promise<Exploration> {
   checkOptions(options, OPTIONS, { what: 'explore' });
   return new Exploring(options).run();

@@ -18,7 +18,10 @@ import {
 import { firstGenerator } from './random-generator.ts';
 import { hasGroups, NEEDS, type SearchSpace, type SpaceChanges, spaceOf } from './space.ts';
 
-/** What the lab needs of fast-check 4 or 5. It is an optional peer dependency, so callers pass it as an argument. */
+/**
+ * The parts of fast-check 4 or 5 that the lab uses. fast-check is an optional peer dependency, so you pass it as an
+ * argument.
+ */
 export type Fast = Pick<
   typeof FastCheck,
   'Random' | 'array' | 'boolean' | 'constant' | 'constantFrom' | 'integer' | 'nat' | 'record' | 'subarray'
@@ -75,7 +78,21 @@ interface FaultScope {
   readonly forgetful: number;
 }
 
-/** Generates the plans of a search space. @param fc fast-check */
+/**
+ * Returns a fast-check arbitrary that generates plans, for use in your own property tests.
+ *
+ * @param fc the fast-check module
+ * @param changes overrides for the default search space, {@link SPACE}
+ *
+ * @example
+ * ```ts
+ * await fc.assert(
+ *   fc.asyncProperty(fc.nat(), planArbitrary(fc), async (seed, plan) => {
+ *     return checkHistory(await run({ seed, plan, adapter })).status !== 'inside';
+ *   }),
+ * );
+ * ```
+ */
 export function planArbitrary(fc: Fast, changes: SpaceChanges = {}): FastCheck.Arbitrary<CompletePlan> {
   const space = spaceOf(changes);
   const kinds = space.faults.filter((kind) => hasRoom(space, kind));
@@ -211,8 +228,17 @@ function planOfDraft(draft: DraftPlan, space: Required<SearchSpace>): CompletePl
 }
 
 /**
- * Returns a plan for each seed: always the same for the same seed, search space and version of fast-check. It is the first that
- * `fc.sample` gives for the seed, which returns a promise in version 5.
+ * Returns a function that generates a plan from a seed, for the `planOf` option of {@link search}. The same seed,
+ * search space and fast-check version always give the same plan: the first value that `fc.sample` produces for that
+ * seed. Unlike `fc.sample` in fast-check 5, the function is synchronous.
+ *
+ * @param fc the fast-check module
+ * @param changes overrides for the default search space, {@link SPACE}
+ *
+ * @example
+ * ```ts
+ * await search({ adapter, planOf: planner(fc, { faults: ['partition'] }), seeds: 100 });
+ * ```
  */
 export function planner(fc: Fast, changes: SpaceChanges = {}): (seed: number) => CompletePlan {
   const arbitrary = planArbitrary(fc, changes);

@@ -16,64 +16,114 @@ import { SetUpCheck } from './set-up-check.ts';
 import { shrink } from './shrink.ts';
 import { type CompleteReplay, type Replay, writeToken } from './token.ts';
 
-/** What to run and for how long. With both limits, the first one that is reached ends the search. */
+/** Options for {@link search}. Set `seeds`, `seconds` or both: the search stops at the first limit that it reaches. */
 export interface SearchOptions {
+  /** The library to test. */
   readonly adapter: LabAdapter;
-  /** Returns the plan for a seed; `planner` creates such a function. */
+  /** Returns the plan for a seed. Create this function with {@link planner}. */
   readonly planOf: (seed: number) => Plan;
+  /**
+   * How the network is simulated.
+   *
+   * @defaultValue `'port'`
+   */
   readonly level?: Level;
-  /** The folder from which published packages are loaded. Default the working directory. */
+  /**
+   * The directory from which packages and files are resolved.
+   *
+   * @defaultValue the working directory
+   */
   readonly folder?: string;
-  /** The first seed; the others follow. Default 1. */
+  /**
+   * The first seed. Each further run adds 1.
+   *
+   * @defaultValue `1`
+   */
   readonly seed?: number;
-  /** How many seeds to run. Default: no limit. */
+  /**
+   * The maximum number of seeds to run.
+   *
+   * @defaultValue no limit
+   */
   readonly seeds?: number;
-  /** Real time for the runs, s, not counting the reduction of findings. Default: no limit. */
+  /**
+   * The time limit, in real seconds, not counting the time spent shrinking.
+   *
+   * @defaultValue no limit
+   */
   readonly seconds?: number;
-  /** How many plans are tried to reduce one finding; 0 leaves it as it was found. Default 500. */
+  /**
+   * The maximum number of runs to spend shrinking each violation. With 0, nothing is shrunk.
+   *
+   * @defaultValue `500`
+   */
   readonly shrinkRuns?: number;
-  /** Ends the search at the first finding that `wanted` accepts. Default false. */
+  /**
+   * Stops the search at the first violation that `wanted` accepts.
+   *
+   * @defaultValue `false`
+   */
   readonly stopsAtFirst?: boolean;
-  /** Which violations are reduced and returned. Default: bugs. */
+  /**
+   * Selects the violations to shrink and return.
+   *
+   * @defaultValue only bugs, whose verdict is `'inside'`
+   */
   readonly wanted?: (violation: JudgedViolation) => boolean;
-  /** Called after each run. */
+  /** Called after each run, for example to show progress. */
   readonly onRun?: (progress: Progress) => void;
+  /** Stops the search early. The result contains the findings so far. */
   readonly signal?: AbortSignal;
 }
 
-/** The progress of a search. */
+/** The progress of a search, as passed to `onRun`. */
 export interface Progress {
+  /** The number of seeds that have run. */
   readonly seeds: number;
+  /** The number of attempts to acquire a lock. */
   readonly acquisitions: number;
-  /** Runs with at least one wanted violation. */
+  /** The number of runs with at least one violation that `wanted` accepts. */
   readonly broken: number;
-  /** Real time since the search began, s. */
+  /** The real time spent so far, in seconds, not counting shrinking. */
   readonly seconds: number;
 }
 
-/** A broken promise, with the smallest run that was found. */
+/** A violation that {@link search} found, with the smallest run that still shows it. */
 export interface Finding {
+  /** The name of the violated guarantee. */
   readonly promise: PromiseName;
+  /** `'inside'` if all assumptions held, so the violation is a bug. Otherwise `'outside'`. */
   readonly verdict: 'inside' | 'outside';
-  /** The seed that showed it, how many seeds were run until then, and real seconds until then. */
+  /** The seed of the failing run. */
   readonly seed: number;
+  /** The number of seeds it took to find the violation. */
   readonly seedsUntil: number;
+  /** The real time it took to find the violation, in seconds. */
   readonly secondsUntil: number;
+  /** The number of runs spent shrinking. */
   readonly shrinkRuns: number;
+  /** The shrunk run, which you can pass to {@link repeat}. */
   readonly replay: CompleteReplay;
+  /** The replay token of the shrunk run. */
   readonly token: string;
-  /** The smallest run, including its messages. */
+  /** The history of the shrunk run, including its network messages. */
   readonly history: History;
+  /** The result of checking `history`. */
   readonly judged: Verdict;
 }
 
-/** The result of a search. */
+/** The result of {@link search}. */
 export interface SearchResult {
+  /** The results of all runs, for reports. */
   readonly tally: LibraryTally;
-  /** The first violation for each promise and label, in the order in which they were found. */
+  /** The first violation for each combination of guarantee and verdict, in the order they were found. */
   readonly findings: readonly Finding[];
+  /** The real time spent, in seconds, not counting shrinking. */
   readonly seconds: number;
-  /** Why the library was not really tested, for instance because it never got a lock, and what to do. */
+  /**
+   * Set if the library wasn't really tested, for example because it never acquired a lock. Explains the problem and how
+   * to fix it.
+   */
   readonly complaint?: string;
 }
 
@@ -94,14 +144,36 @@ const OPTIONS = optionNames<SearchOptions>({
 
 const MS_PER_S = 1_000;
 
-/** Searches; resolves when the time or the seeds are used up. @throws TypeError for an unknown option */
+/**
+ * Searches for violations by running a library with one random plan after another. The first violation of each
+ * guarantee is shrunk to a small run, and gets a replay token.
+ *
+ * @throws TypeError for an unknown option
+ *
+ * @example
+ * ```ts
+ * import fc from 'fast-check';
+ *
+ * const { findings } = await search({ adapter, planOf: planner(fc), seconds: 10 });
+ * for (const { history, judged } of findings) console.log(writeTimeline(history, judged));
+ * ```
+ */
 export async function search(options: SearchOptions): Promise<SearchResult> {
   checkOptions(options, OPTIONS, { what: 'search' });
   const searching = new Searching(options);
   return searching.run();
 }
 
-/** Repeats a run and records its messages. @param packages where published packages are loaded from */
+/**
+ * Replays a run and returns its history, including the network messages.
+ *
+ * @param packages where to load the library from
+ *
+ * @example
+ * ```ts
+ * const history = await repeat(adapter, readToken(replayToken));
+ * ```
+ */
 export function repeat(adapter: LabAdapter, replay: Replay, packages: Packages = {}): Promise<History> {
   return run({ ...requestOf(adapter, replay, packages), messages: true });
 }

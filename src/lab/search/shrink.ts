@@ -13,21 +13,28 @@ import {
   type Workload,
 } from '../run/plan.ts';
 
-/** Whether a plan still has the violation. */
+/** Runs a plan, and resolves to whether it still shows the violation. */
 export type StillFails = (plan: CompletePlan) => Promise<boolean>;
 
+/** Options for {@link shrink}. */
 export interface ShrinkOptions {
-  /** How many plans are tried. Default 500. */
+  /**
+   * The maximum number of plans to try.
+   *
+   * @defaultValue `500`
+   */
   readonly mostRuns?: number;
-  /** Ends the search early, with the smallest plan so far. */
+  /** Stops shrinking early. The result is the smallest plan found so far. */
   readonly signal?: AbortSignal;
 }
 
-/** The result. */
+/** The result of {@link shrink}. */
 export interface Shrunk {
+  /** The smallest plan that still fails. */
   readonly plan: CompletePlan;
+  /** The number of plans that were tried. */
   readonly runs: number;
-  /** True if no smaller plan was found, false if the number of runs was used up. */
+  /** `true` if no smaller candidate fails, and `false` if `mostRuns` or `signal` stopped the shrinking first. */
   readonly isSmallest: boolean;
 }
 
@@ -50,7 +57,17 @@ const MOVES: readonly Move[] = [
   shorter,
 ];
 
-/** Searches for the smallest plan; calls `stillFails` for each plan that is smaller than the last one that failed. */
+/**
+ * Shrinks a failing plan: removes faults, clients and rounds, and shortens durations, as long as `stillFails` resolves
+ * to `true`. {@link search} does this for you.
+ *
+ * @example
+ * ```ts
+ * const smallest = await shrink(plan, async (candidate) => {
+ *   return checkHistory(await run({ seed, plan: candidate, adapter })).status === 'inside';
+ * });
+ * ```
+ */
 export async function shrink(
   plan: Plan,
   stillFails: StillFails,

@@ -8,32 +8,78 @@ import type { Assumptions } from '../history/event.ts';
 import type { Topology } from '../instance/deployment.ts';
 import type { FaultKind, Habit, Plan } from '../run/plan.ts';
 
-/** The values that plans are made of. */
+/**
+ * The values from which random plans are generated. {@link SPACE} has the defaults. Where a property is an array of
+ * numbers or topologies, each run picks one element.
+ */
 export interface SearchSpace {
+  /**
+   * The number of independent Redis instances.
+   *
+   * @defaultValue `[3, 3, 5]`
+   */
   readonly instances: readonly number[];
+  /**
+   * The number of client processes.
+   *
+   * @defaultValue `[1, 2, 3, 4]`
+   */
   readonly clients: readonly number[];
-  /** What an instance consists of. Default `single`. */
+  /**
+   * The servers that make up each Redis instance.
+   *
+   * @defaultValue `['single']`
+   */
   readonly topologies?: readonly Topology[];
-  /** How many callers each client has. Default 1. */
+  /**
+   * The number of concurrent callers in each client process.
+   *
+   * @defaultValue `[1]`
+   */
   readonly callers?: readonly number[];
+  /**
+   * The TTL of the locks, in milliseconds.
+   *
+   * @defaultValue `[50, 200, 1_000]`
+   */
   readonly ttlMs: readonly number[];
-  /** The most rounds of a client. */
+  /**
+   * The maximum number of times that each caller acquires a lock.
+   *
+   * @defaultValue `20`
+   */
   readonly rounds: number;
-  /** The possible kinds of faults; each run has a few of them. Groups of servers have two more by default. */
+  /**
+   * The kinds of faults to inject. Each run uses a random subset.
+   *
+   * @defaultValue all except `'snapshot'` and `'unsubscribe'`; `'lag'` and `'isolate'` only with Sentinel or a cluster
+   */
   readonly faults: readonly FaultKind[];
-  /** The possible habits of clients; each run has some of them. */
+  /**
+   * The behaviours that clients may show. Each run uses a random subset.
+   *
+   * @defaultValue all except `'joins'` and `'nests'`
+   */
   readonly habits: readonly Habit[];
-  /** The most faults of a run. */
+  /**
+   * The maximum number of faults in one run.
+   *
+   * @defaultValue `12`
+   */
   readonly mostFaults: number;
-  /** The assumptions that each run declares. Faults that would exceed them are not generated. */
+  /** The assumptions that the library may rely on. Faults stay within them, unless `beyond` says otherwise. */
   readonly assume: Assumptions;
-  /** Changes to the default limits of the promises. */
+  /** Overrides for the limits of the guarantees. */
   readonly promises: Partial<Plan['promises']>;
-  /** Assumptions that runs exceed on purpose. */
+  /**
+   * The assumptions to break on purpose.
+   *
+   * @defaultValue `[]`
+   */
   readonly beyond: readonly AssumptionName[];
 }
 
-/** Changes to a search space and its assumptions. */
+/** Overrides for the default search space, {@link SPACE}. */
 export interface SpaceChanges extends Partial<Omit<SearchSpace, 'assume'>> {
   readonly assume?: Partial<Assumptions>;
 }
@@ -55,8 +101,9 @@ export const NEEDS: { readonly [Kind in FaultKind]?: AssumptionName } = {
 };
 
 /**
- * The default search space, with the assumptions of our own Redlock: the clocks of clients may jump, and one instance
- * may restart without data. Newer options must be requested by name, so that a seed always gives the same run.
+ * The default search space of {@link planner} and {@link planArbitrary}. It has the assumptions of tidelock's own
+ * locks: clients' wall clocks may jump by 2 s, and one instance may lose its data. Features added after version 0.1 are
+ * off by default, so that a seed keeps giving the same run.
  */
 export const SPACE: Required<SearchSpace> = {
   instances: [3, 3, 5],

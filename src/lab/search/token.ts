@@ -11,21 +11,25 @@ import { isRow } from '../history/field-validator.ts';
 import type { CompletePlan, Plan } from '../run/plan.ts';
 import { changesOf, PlanError, readPlan } from './plan-text.ts';
 
-/** The content of a token. */
+/** The contents of a replay token: everything needed to repeat a run. */
 export interface Replay {
-  /** The name of the library in its adapter. */
+  /** The `name` of the library's adapter. */
   readonly library: string;
+  /** How the network is simulated. */
   readonly level: Level;
+  /** The seed of the run. */
   readonly seed: number;
+  /** The machines, workload and faults of the run. */
   readonly plan: Plan;
 }
 
-/** The content of a token, with all parts of the plan. */
+/** A {@link Replay} whose plan has all its optional fields filled in. */
 export interface CompleteReplay extends Replay {
+  /** The plan, with all defaults filled in. */
   readonly plan: CompletePlan;
 }
 
-/** The text is not a valid token. */
+/** Thrown by {@link readToken} if a string is not a valid replay token. */
 export class TokenError extends Error {
   static {
     recogniseCopies(TokenError, 'TokenError');
@@ -41,14 +45,25 @@ export const MAX_TOKEN = 64 * 1024;
 const MAX_BYTES = 1024 * 1024;
 const MAX_NAME = 200;
 
-/** Creates a token, with letters, digits, - and _ only. */
+/**
+ * Encodes a run as a replay token. The token starts with `tl1-` and contains only letters, digits, `-` and `_`.
+ *
+ * @example
+ * ```ts
+ * const replayToken = writeToken({ library: adapter.name, level: 'port', seed: 1, plan });
+ * ```
+ */
 export function writeToken({ library, level, seed, plan }: Replay): string {
   const json = JSON.stringify([library, level, seed, changesOf(plan)]);
   const packed = deflateRawSync(Buffer.from(json, 'utf8'), { level: 9 });
   return MARK + Buffer.concat([checkOf(packed), packed]).toString('base64url');
 }
 
-/** Reads a token. @throws TokenError that says what is wrong */
+/**
+ * Decodes a replay token. Pass the result to {@link repeat}.
+ *
+ * @throws TokenError if the token is incomplete, corrupted or invalid
+ */
 export function readToken(token: string): CompleteReplay {
   const text = token.trim();
   if (!text.startsWith(MARK)) throw new TokenError(`a replay token begins with ${MARK}`);

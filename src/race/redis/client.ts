@@ -2,7 +2,10 @@
 import type { World } from '../../base/world.ts';
 import { clientClassOf, installed } from '../../testing/installed-client.ts';
 
-/** `ioredis`, `redis`, or a function that returns a client or a promise of one. */
+/**
+ * The Redis client for the callers: `'ioredis'`, `'redis'` (node-redis), or a function that returns a client or a
+ * promise of one.
+ */
 export type ClientChoice = 'ioredis' | 'redis' | (() => unknown);
 
 interface AnyClient {

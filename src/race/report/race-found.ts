@@ -18,15 +18,28 @@ interface RaceFacts {
 }
 
 /**
- * The error with which `explore` rejects when a schedule fails. Its message shows every step with its file and line. If an
- * invariant has thrown, that error is the `cause`.
+ * The error that {@link explore} rejects with when a schedule fails. Its message lists every step with its file and
+ * line. If one of your invariants threw an error, that error is the `cause`.
+ *
+ * @example
+ * ```ts
+ * try {
+ *   await explore({ clients: [reserve, reserve] });
+ * } catch (error) {
+ *   if (error instanceof RaceFound) writeFileSync('race.svg', error.svg);
+ *   throw error;
+ * }
+ * ```
  */
 export class RaceFound extends Error {
   static {
     recogniseCopies(RaceFound, 'RaceFound');
   }
   override readonly name = 'RaceFound';
-  /** The replay code of the schedule, such as `abba`. Pass it as the `order` option to run only this schedule. */
+  /**
+   * The replay code of the failing schedule, such as `'abba'`. Pass it as the `schedule` option to run only that
+   * schedule.
+   */
   readonly order: string;
   /** The number of schedules that were run. */
   readonly tried: number;

@@ -3,8 +3,13 @@ import type { KeyPlace } from '../redis/server.ts';
 import type { OperationFault } from '../runtime/actor.ts';
 
 /**
- * What may go wrong besides the interleaving: a caller crashes between two steps, a key expires early, a connection breaks
- * before the reply arrives, a lagging replica answers a read, or another caller runs in the middle of a pipeline.
+ * A fault that {@link explore} can inject:
+ *
+ * - `'crash'`: a caller dies between two steps.
+ * - `'expiry'`: a key with a TTL expires early.
+ * - `'lost reply'`: a command runs, but the connection breaks before its reply arrives.
+ * - `'lag'`: a replica that is missing the last write answers a read.
+ * - `'split pipeline'`: another caller runs between commands that were sent together.
  */
 export type Fault = 'crash' | 'expiry' | 'lost reply' | 'lag' | 'split pipeline';
 

@@ -13,7 +13,9 @@ import { isPlainObject, isThenable } from '../runtime/value-text.ts';
 import { describeCall } from './call-text.ts';
 import { type CallTerms, HeldCall } from './held-call.ts';
 
-/** Objects whose async methods become steps: an array, or an object whose keys name them in reports. */
+/**
+ * The objects whose async method calls are interleaved. Pass an array, or an object whose keys name them in reports.
+ */
 export type StepTargets = readonly object[] | Readonly<Record<string, object>>;
 
 /** How deep mocks such as `{ users: { find } }` are searched. */

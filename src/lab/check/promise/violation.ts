@@ -2,7 +2,7 @@
 import type { Assumptions } from '../../history/event.ts';
 import type { RunFacts } from '../facts/run-facts.ts';
 
-/** The promises that are checked; `tidelock lab list` describes each of them. */
+/** The name of a guarantee that the lab checks. `tidelock lab list` describes each one. */
 export type PromiseName =
   | 'exclusion'
   | 'readers-writers'
@@ -19,22 +19,26 @@ export type PromiseName =
   | 'clean'
   | 'linearizable';
 
-/** The assumptions that a promise may rely on. */
+/** The name of an assumption that a guarantee may rely on. See {@link Assumptions}. */
 export type AssumptionName = keyof Assumptions;
 
-/** One violation of a promise. */
+/** One violation of a guarantee. Times are in microseconds since the start of the run. */
 export interface Violation {
+  /** The name of the violated guarantee. */
   readonly promise: PromiseName;
-  /** The earliest instant at which a fault could have caused it. */
+  /** The earliest time at which a fault could have caused the violation. */
   readonly sinceUs: number;
-  /** The first instant at which the promise does not hold, and the end of that period. */
+  /** When the violation began. */
   readonly atUs: number;
+  /** When the violation ended. */
   readonly untilUs: number;
-  /** The locks that are involved, as `client/op`, and the resource if there is one. */
+  /** The locks involved. Each is named `client/op`, after the call that acquired it. */
   readonly locks: readonly string[];
+  /** The resource involved, if there is one. */
   readonly resource?: string;
+  /** A description of the violation, for people. */
   readonly sentence: string;
-  /** The assumptions that the promise could rely on in this case. */
+  /** The assumptions that the guarantee relies on here. Only breaking one of these can excuse the violation. */
   readonly reliesOn: readonly AssumptionName[];
 }
 
