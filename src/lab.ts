@@ -19,8 +19,16 @@ export type {
 } from './lab/adapter/adapter.ts';
 export { type KnownLibrary, LIBRARIES, libraryOf } from './lab/adapter/library.ts';
 export { type TidelockOptions, tidelockAdapter } from './lab/adapter/tidelock.ts';
-export { type JudgedViolation, judge, type PromiseResult, type Verdict } from './lab/check/judge.ts';
-export type { AssumptionName, PromiseName } from './lab/check/promise/violation.ts';
+export {
+  type CheckedViolation,
+  checkHistory,
+  type GuaranteeResult,
+  type JudgedViolation,
+  judge,
+  type PromiseResult,
+  type Verdict,
+} from './lab/check/judge.ts';
+export type { AssumptionName, GuaranteeName, PromiseName } from './lab/check/promise/violation.ts';
 export type { Assumptions, LabEvent, RunHeader } from './lab/history/event.ts';
 export { type History, HistoryError, hashHistory, readHistory, writeHistory } from './lab/history/history.ts';
 export { EnginePool } from './lab/instance/engine-pool.ts';
@@ -29,7 +37,13 @@ export type { JudgedRun, ReportOptions } from './lab/picture/run-section.ts';
 export { reportJunit } from './lab/report/junit.ts';
 export { matrixHtml } from './lab/report/matrix-html.ts';
 export { matrixMarkdown } from './lab/report/matrix-markdown.ts';
-export { type LibraryTally, type PromiseTally, reportJson, Tally } from './lab/report/tally.ts';
+export {
+  type GuaranteeTally,
+  type LibraryTally,
+  type PromiseTally,
+  reportJson,
+  Tally,
+} from './lab/report/tally.ts';
 export {
   type CompletePlan,
   type Fault,
@@ -60,4 +74,10 @@ export { type SearchSpace, SPACE, type SpaceChanges } from './lab/search/space.t
 export { type CompleteReplay, type Replay, readToken, TokenError, writeToken } from './lab/search/token.ts';
 export { type StoryLine, tellStory } from './lab/story/story.ts';
 export { writeTimeline } from './lab/story/text-timeline.ts';
-export { BrokenPromise, lockSafetySuite, type SuiteOptions, type TestRunner } from './lab/suite.ts';
+export {
+  BrokenPromise,
+  GuaranteeViolation,
+  lockSafetySuite,
+  type SuiteOptions,
+  type TestRunner,
+} from './lab/suite.ts';

@@ -7,11 +7,12 @@ import { writeFileSync } from 'node:fs';
 import { recogniseCopies } from '../base/error.ts';
 import { checkOptions } from '../base/option-name.ts';
 import type { LabAdapter, Level } from './adapter/adapter.ts';
-import { CHECKERS, judge } from './check/judge.ts';
+import { CHECKERS, checkHistory } from './check/judge.ts';
 import { LINEARIZABLE } from './check/linear/linearizable.ts';
-import type { PromiseName } from './check/promise/violation.ts';
+import type { GuaranteeName } from './check/promise/violation.ts';
 import { renderReport } from './picture/page.ts';
 import type { JudgedRun } from './picture/run-section.ts';
+import { directoryOf } from './run/run.ts';
 import { loadFastCheck } from './search/fast-check.ts';
 import { planner } from './search/plan-arbitrary.ts';
 import { type Finding, repeat, type SearchResult, search } from './search/search.ts';
@@ -74,6 +75,12 @@ export interface SuiteOptions {
    *
    * @defaultValue the working directory
    */
+  readonly directory?: string;
+  /**
+   * The former name of `directory`.
+   *
+   * @deprecated Use `directory`.
+   */
   readonly folder?: string;
   /**
    * The test runner's `describe` and `it`. Pass them unless they are globals.
@@ -95,6 +102,7 @@ const OPTIONS: Readonly<Record<keyof SuiteOptions, true>> = {
   level: true,
   space: true,
   shrinkRuns: true,
+  directory: true,
   folder: true,
   runner: true,
   html: true,
@@ -155,7 +163,7 @@ function defineSearch(suite: Suite, runner: TestRunner): void {
         searching ??= searchFor(suite);
         const { findings } = await searching;
         const broken = findings.find((finding) => finding.promise === promise);
-        if (broken !== undefined) throw new BrokenPromise(broken, suite.replayCommand);
+        if (broken !== undefined) throw new GuaranteeViolation(broken, suite.replayCommand);
       },
       seconds * MS_PER_S + SHRINKING_MS,
     );
@@ -168,14 +176,16 @@ function defineReplay(suite: Suite, runner: TestRunner, replay: Replay): void {
     runner.it(`is left out: ${REPLAY_VARIABLE} is a run of ${replay.library}`, async () => {});
     return;
   }
-  const { folder } = options;
   const body = async () => {
-    const history = await repeat(adapter, replay, { ...(folder !== undefined && { folder }) });
-    const judged = judge(history);
+    const history = await repeat(adapter, replay, { directory: directoryOf(options) });
+    const judged = checkHistory(history);
     writeReport(suite, [{ history, judged }]);
     const bug = judged.violations.find(({ verdict }) => verdict === 'inside');
     if (bug === undefined) return;
-    throw new BrokenPromise({ history, judged, token: writeToken(replay), promise: bug.promise }, command);
+    throw new GuaranteeViolation(
+      { history, judged, token: writeToken(replay), promise: bug.promise },
+      command,
+    );
   };
   runner.it(`keeps its promises in the run of ${REPLAY_VARIABLE}`, body, SHRINKING_MS);
 }
@@ -185,15 +195,15 @@ function defineReplay(suite: Suite, runner: TestRunner, replay: Replay): void {
  * message contains a timeline of the run and a command to reproduce it. For compatibility, the error's `name` is
  * `'BrokenPromise'`.
  */
-export class BrokenPromise extends Error {
+export class GuaranteeViolation extends Error {
   static {
-    recogniseCopies(BrokenPromise, 'BrokenPromise');
+    recogniseCopies(GuaranteeViolation, 'BrokenPromise');
   }
   override readonly name = 'BrokenPromise';
   /** The replay token of the failing run. */
   readonly token: string;
   /** The name of the violated guarantee. */
-  readonly promise: PromiseName;
+  readonly promise: GuaranteeName;
 
   /** @param command builds the command that reproduces the run; by default, `tidelock lab replay TOKEN` */
   constructor(finding: Pick<Finding, 'history' | 'judged' | 'token' | 'promise'>, command = replayCommand) {
@@ -205,14 +215,27 @@ export class BrokenPromise extends Error {
   }
 }
 
-function promises(): readonly (readonly [PromiseName, string])[] {
+/**
+ * The former name of {@link GuaranteeViolation}.
+ *
+ * @deprecated Use {@link GuaranteeViolation}.
+ */
+export const BrokenPromise = GuaranteeViolation;
+/**
+ * The former name of {@link GuaranteeViolation}.
+ *
+ * @deprecated Use {@link GuaranteeViolation}.
+ */
+export type BrokenPromise = GuaranteeViolation;
+
+function promises(): readonly (readonly [GuaranteeName, string])[] {
   const all = CHECKERS.map(({ promise, about }) => [promise, about] as const);
   return [...all, ['linearizable', LINEARIZABLE]];
 }
 
 async function searchFor(suite: Suite): Promise<SearchResult> {
   const { adapter, options } = suite;
-  const { seconds = SECONDS, seeds, seed, level, space, folder, shrinkRuns } = options;
+  const { seconds = SECONDS, seeds, seed, level, space, shrinkRuns } = options;
   const result = await search({
     adapter,
     planOf: planner(await loadFastCheck(), { ...space, assume: { ...DECLARED, ...space?.assume } }),
@@ -220,7 +243,7 @@ async function searchFor(suite: Suite): Promise<SearchResult> {
     ...(seeds !== undefined && { seeds }),
     ...(seed !== undefined && { seed }),
     ...(level !== undefined && { level }),
-    ...(folder !== undefined && { folder }),
+    directory: directoryOf(options),
     ...(shrinkRuns !== undefined && { shrinkRuns }),
   });
   if (result.findings.length > 0) writeReport(suite, result.findings);

@@ -9,11 +9,9 @@ export function readOrderVariable(): string | undefined {
 }
 
 /** The variable is meant for one test, but applies to all that run. */
-export function explainMisfit(order: string, error: unknown): unknown {
-  if (!(error instanceof RangeError)) return error;
-  const reason = error.message.replace(/^order: /, '');
+export function explainMisfit(code: string, error: { readonly reason: string }): RangeError {
   return new RangeError(
-    `${VARIABLE}=${order} does not fit this test: ${reason}. If it is meant for another test, select that one with -t 'its name'`,
+    `${VARIABLE}=${code} does not fit this test: ${error.reason}. If it is meant for another test, select that one with -t 'its name'`,
     { cause: error },
   );
 }

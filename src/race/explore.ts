@@ -16,6 +16,7 @@ import { formatCode, parseCode } from './schedule/replay-code.ts';
 import { Sandbox } from './schedule/sandbox.ts';
 import { Budget } from './search/budget.ts';
 import { Explorer } from './search/explorer.ts';
+import { ScheduleMismatch } from './search/replay.ts';
 import { omitsCallers, type Problem, type Run, Runner } from './search/runner.ts';
 
 /** Vitest and Jest stop a test after 5 s, and would not show the result. */
@@ -100,11 +101,12 @@ function oneAtATime<Result>(work: () => Promise<Result>): Promise<Result> {
 async function exploreInSandbox(options: ExploreOptions, stack: string): Promise<Exploration> {
   const { load, faults = [], sharesClient = false, schedules = Number.POSITIVE_INFINITY } = options;
   const { seconds = options.schedules === undefined ? DEFAULT_SECONDS : Number.POSITIVE_INFINITY } = options;
-  const order = options.order ?? readOrderVariable();
-  const code = order === undefined ? undefined : parseCode(order);
+  const given = options.schedule ?? options.order;
+  const schedule = given ?? readOrderVariable();
+  const code = schedule === undefined ? undefined : parseCode(schedule);
   const loader = load === undefined ? undefined : new ModuleLoader(load, environment());
   const mapper: SourceMapper = (frame) => loader?.mapToSource(frame);
-  const hasReplica = faults.includes('lag') || order?.includes('~') === true;
+  const hasReplica = faults.includes('lag') || schedule?.includes('~') === true;
   const sandbox = await Sandbox.open({ hasReplica, sharesClient, environment: environment() });
   try {
     // Under Jest this loads modules, whose clients must not connect to a real server.
@@ -117,13 +119,15 @@ async function exploreInSandbox(options: ExploreOptions, stack: string): Promise
     const explorer = new Explorer(runner);
     const result = await (code === undefined ? explorer.search() : explorer.replay(code)).catch(
       (error: unknown) => {
-        throw order === options.order ? error : explainMisfit(order as string, error);
+        const isFromVariable = given === undefined && error instanceof ScheduleMismatch;
+        throw isFromVariable ? explainMisfit(schedule as string, error) : error;
       },
     );
     const tried = code === undefined ? runner.budget.used : 1;
     const counts = { tried, runs: runner.callerRuns };
     if ('moves' in result) {
-      if (result.problem === undefined) return { ...counts, isComplete: true, summary: `the order ${order}` };
+      if (result.problem === undefined)
+        return { ...counts, isComplete: true, summary: `the order ${schedule}` };
       throw createRaceFound(result, { options, runner, stack, mapper, tried });
     }
     const gaps = findGaps(runner, result, explorer.skippedWork);
@@ -151,16 +155,16 @@ interface ReportContext {
 function createRaceFound(run: Run, { options, runner, stack, mapper, tried }: ReportContext): RaceFound {
   const problem = run.problem as Problem;
   const names = [...options.clients, ...(options.background ?? [])].map(({ name }) => name);
-  const order = formatCode(run.moves, {
+  const schedule = formatCode(run.moves, {
     omitsOthers: omitsCallers(run.scope, runner.everyone),
     isEndless: run.moves.length >= MAX_MOVES,
   });
   const title = describeRun(run);
   const table = buildTable(run, names, mapper);
   const count = `${tried} ${tried === 1 ? 'schedule' : 'schedules'} tried.`;
-  const message = `${title}\n\n${printTable(table)}\n\n${count} To reproduce: ${replayCommand(order, stack)}`;
+  const message = `${title}\n\n${printTable(table)}\n\n${count} To reproduce: ${replayCommand(schedule, stack)}`;
   const cause = problem.kind === 'invariant' ? problem.error : undefined;
-  const found = new RaceFound(message, { order, tried, cause, draw: () => drawSchedule(title, table) });
+  const found = new RaceFound(message, { schedule, tried, cause, draw: () => drawSchedule(title, table) });
   // Test runners then point at the test, and not at this file.
   found.stack = stack.replace(/^.*/, () => `${found.name}: ${found.message}`);
   return found;

@@ -116,6 +116,12 @@ export interface ExploreOptions<Client = Untyped> {
    *
    * @defaultValue the environment variable `TIDELOCK_ORDER`; without that, all schedules are searched
    */
+  readonly schedule?: string;
+  /**
+   * The former name of `schedule`.
+   *
+   * @deprecated Use `schedule`.
+   */
   readonly order?: string;
   /**
    * The time limit for the search, in seconds. The default fits within the 5 s test timeout of Vitest and Jest.
@@ -143,6 +149,7 @@ const NAMES = optionNames<ExploreOptions>({
   client: true,
   sharesClient: true,
   faults: true,
+  schedule: true,
   order: true,
   seconds: true,
   schedules: true,
@@ -169,15 +176,7 @@ const isFunction = (value: unknown): boolean => typeof value === 'function';
 /** @throws TypeError or RangeError that names the wrong option */
 export function checkExploreOptions(options: ExploreOptions): void {
   checkOptions(options, NAMES, { what: 'explore', aliases: ALIASES });
-  const {
-    clients,
-    background = [],
-    client = 'ioredis',
-    faults = [],
-    order,
-    load,
-    steps = [],
-  } = options ?? {};
+  const { clients, background = [], client = 'ioredis', faults = [], load, steps = [] } = options ?? {};
   if (!Array.isArray(background) || !background.every(isFunction))
     throw new TypeError('background must be an array of functions');
   if (!Array.isArray(clients) || clients.length + background.length === 0 || !clients.every(isFunction))
@@ -195,8 +194,11 @@ export function checkExploreOptions(options: ExploreOptions): void {
     throw new TypeError('load must be the path or URL of a module');
   if (!Array.isArray(faults) || faults.some((each) => !FAULTS.includes(each)))
     throw new TypeError(`faults must be an array of ${FAULTS.map((each) => `'${each}'`).join(', ')}`);
-  if (order !== undefined && typeof order !== 'string')
-    throw new TypeError("order must be a replay code, such as 'abba'");
+  for (const name of ['schedule', 'order'] as const)
+    if (options[name] !== undefined && typeof options[name] !== 'string')
+      throw new TypeError(
+        `${name} must be a replay code, such as 'abba'. To limit the number of schedules, use \`schedules\``,
+      );
   if (!isFunction(steps) || steps === (globalThis.fetch as unknown)) checkStepTargets(steps);
   const { seconds = 1, schedules = 1 } = options;
   if (!(seconds > 0)) throw new RangeError(`seconds must be a number above 0, not ${seconds}`);

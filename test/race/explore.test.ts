@@ -37,8 +37,27 @@ it('says of an order from the environment that it may be for another test', asyn
   vi.stubEnv('TIDELOCK_ORDER', 'abbbaa');
   const once = (redis: Redis) => redis.incr('seats');
   await expect(explore({ clients: [once, once] })).rejects.toThrow(
-    /^TIDELOCK_ORDER=abbbaa does not fit this test: caller b has finished .+ select that one with -t 'its name'$/,
+    /^TIDELOCK_ORDER=abbbaa does not fit this test: caller b has already finished .+ select that one with -t 'its name'$/,
   );
+});
+
+it("doesn't blame the schedule in the environment for a RangeError from `setup`", async () => {
+  vi.stubEnv('TIDELOCK_ORDER', 'ab');
+  const setup = () => new Array(-1);
+  await expect(explore({ setup, clients: [() => {}] })).rejects.toThrow(/^Invalid array length$/);
+});
+
+it.each(['schedule', 'order'])('replays one schedule with the option `%s`', async (name) => {
+  const options = {
+    setup: (redis: Redis) => redis.set('seats', 1),
+    clients: [reserve('a'), reserve('b')],
+  };
+  expect(await explore({ ...options, [name]: 'aaab' })).toMatchObject({ tried: 1, isComplete: true });
+  await expect(explore({ ...options, [name]: 'abbbaa' })).rejects.toMatchObject({
+    schedule: 'abbbaa',
+    order: 'abbbaa',
+    tried: 1,
+  });
 });
 
 describe('bad input', () => {
@@ -49,6 +68,7 @@ describe('bad input', () => {
     [{ clients: [() => {}], client: 'valkey' }, /^client must be 'ioredis', 'redis', or a function/],
     [{ clients: [() => {}], seconds: 0 }, /^seconds must be a number above 0, not 0/],
     [{ clients: [() => {}], setup: 'SET a 1' }, /^setup must be a function/],
+    [{ clients: [() => {}], schedule: 100 }, /^schedule must be a replay code.+ use `schedules`$/],
     [{ clients: [() => {}], schedules: 1.5 }, /^schedules must be an integer above 0/],
     [{ clients: [() => {}], steps: { db: undefined } }, /^steps: db is undefined. If `setup` creates it/],
     [{ clients: [() => {}], steps: new Map() }, /^steps must list the shared objects/],

@@ -19,7 +19,7 @@ import { readersWriters } from './promise/read-write.ts';
 import { settles } from './promise/settle.ts';
 import { tokens } from './promise/token.ts';
 import { told } from './promise/told.ts';
-import { type Checker, MAX_VIOLATIONS, type PromiseName, type Violation } from './promise/violation.ts';
+import { type Checker, type GuaranteeName, MAX_VIOLATIONS, type Violation } from './promise/violation.ts';
 
 /** All checkers except that for linearizability, which can also be undecided. */
 export const CHECKERS: readonly Checker[] = [
@@ -39,7 +39,7 @@ export const CHECKERS: readonly Checker[] = [
 ];
 
 /** A violation of a guarantee, classified as a bug or as the result of a broken assumption. */
-export interface JudgedViolation extends Violation {
+export interface CheckedViolation extends Violation {
   /** `'inside'` if all relevant assumptions held, so the violation is a bug. Otherwise `'outside'`. */
   readonly verdict: 'inside' | 'outside';
   /** The faults that broke an assumption and may have caused the violation. Empty for a bug. */
@@ -47,9 +47,9 @@ export interface JudgedViolation extends Violation {
 }
 
 /** The result of checking one guarantee in one run. */
-export interface PromiseResult {
+export interface GuaranteeResult {
   /** The name of the guarantee. */
-  readonly promise: PromiseName;
+  readonly promise: GuaranteeName;
   /** A one-sentence description of the guarantee. */
   readonly about: string;
   /**
@@ -63,7 +63,7 @@ export interface PromiseResult {
    */
   readonly outcome: 'kept' | 'inside' | 'outside' | 'undecided' | 'unpromised';
   /** The first 100 violations of the guarantee. */
-  readonly violations: readonly JudgedViolation[];
+  readonly violations: readonly CheckedViolation[];
 }
 
 /** The result of {@link checkHistory} for one run. */
@@ -74,9 +74,9 @@ export interface Verdict {
    */
   readonly status: 'kept' | 'inside' | 'outside';
   /** The violations in chronological order, at most 100 for each guarantee. */
-  readonly violations: readonly JudgedViolation[];
+  readonly violations: readonly CheckedViolation[];
   /** The result for each guarantee. */
-  readonly promises: readonly PromiseResult[];
+  readonly promises: readonly GuaranteeResult[];
 }
 
 /**
@@ -90,7 +90,7 @@ export interface Verdict {
  * for (const violation of checkHistory(history).violations) console.log(violation.sentence);
  * ```
  */
-export function judge(history: History): Verdict {
+export function checkHistory(history: History): Verdict {
   const facts = readFacts(history);
   const budget = new Budget(facts);
   const promises = [...CHECKERS.map((checker) => check(checker, facts, budget)), checkOrder(facts, budget)];
@@ -98,14 +98,35 @@ export function judge(history: History): Verdict {
   return { status: worstOf(violations), violations, promises };
 }
 
-function check(checker: Checker, facts: RunFacts, budget: Budget): PromiseResult {
+/**
+ * The former name of {@link checkHistory}.
+ *
+ * @deprecated Use {@link checkHistory}.
+ */
+export const judge = checkHistory;
+
+/**
+ * The former name of {@link CheckedViolation}.
+ *
+ * @deprecated Use {@link CheckedViolation}.
+ */
+export type JudgedViolation = CheckedViolation;
+
+/**
+ * The former name of {@link GuaranteeResult}.
+ *
+ * @deprecated Use {@link GuaranteeResult}.
+ */
+export type PromiseResult = GuaranteeResult;
+
+function check(checker: Checker, facts: RunFacts, budget: Budget): GuaranteeResult {
   const { promise, about } = checker;
   if (!checker.isMade(facts)) return { promise, about, outcome: 'unpromised', violations: [] };
   const violations = label(firstOf(checker.find(facts)), budget);
   return { promise, about, outcome: worstOf(violations), violations };
 }
 
-function checkOrder(facts: RunFacts, budget: Budget): PromiseResult {
+function checkOrder(facts: RunFacts, budget: Budget): GuaranteeResult {
   const found = checkLinear(facts);
   const violations = label(found.violations.slice(0, MAX_VIOLATIONS), budget);
   const isUndecided = violations.length === 0 && found.undecided.length > 0;
@@ -122,14 +143,14 @@ function firstOf(violations: Iterable<Violation>): readonly Violation[] {
   return first;
 }
 
-function label(violations: readonly Violation[], budget: Budget): readonly JudgedViolation[] {
+function label(violations: readonly Violation[], budget: Budget): readonly CheckedViolation[] {
   return violations.map((violation) => {
     const broken = budget.brokenBefore(violation);
     return { ...violation, verdict: broken.length === 0 ? 'inside' : 'outside', broken };
   });
 }
 
-function worstOf(violations: readonly JudgedViolation[]): 'kept' | 'inside' | 'outside' {
+function worstOf(violations: readonly CheckedViolation[]): 'kept' | 'inside' | 'outside' {
   if (violations.length === 0) return 'kept';
   return violations.some(({ verdict }) => verdict === 'inside') ? 'inside' : 'outside';
 }

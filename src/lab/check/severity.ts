@@ -1,9 +1,9 @@
 /** Orders violations by severity: bugs before broken assumptions, then lost data before lost time. */
-import type { JudgedViolation } from './judge.ts';
-import type { PromiseName } from './promise/violation.ts';
+import type { CheckedViolation } from './judge.ts';
+import type { GuaranteeName } from './promise/violation.ts';
 
 /** The most severe first. */
-const ORDER: Readonly<Record<PromiseName, number>> = {
+const ORDER: Readonly<Record<GuaranteeName, number>> = {
   exclusion: 0,
   'readers-writers': 1,
   permits: 2,
@@ -20,7 +20,7 @@ const ORDER: Readonly<Record<PromiseName, number>> = {
   clean: 13,
 };
 
-type Broken = Pick<JudgedViolation, 'promise' | 'verdict'>;
+type Broken = Pick<CheckedViolation, 'promise' | 'verdict'>;
 
 /** A comparison for sorting: the more severe violation comes first. */
 export function bySeverity(one: Broken, other: Broken): number {

@@ -46,6 +46,18 @@ export interface Assumptions {
   readonly delayUs: number;
 }
 
+/** Overrides for some of the {@link Assumptions}. */
+export interface AssumptionChanges extends Partial<Assumptions> {
+  /** How many instances may lose data in a restart, flush or failover. Plans and histories store it as `amnesia`. */
+  readonly dataLoss?: number;
+  /**
+   * The former name of `dataLoss`.
+   *
+   * @deprecated Use `dataLoss`.
+   */
+  readonly amnesia?: number;
+}
+
 /** The limits for the library's guarantees. A guarantee whose limit is undefined is not checked. */
 export interface Promises {
   /** Every call must resolve or reject within this many microseconds, not counting pauses of the client. */

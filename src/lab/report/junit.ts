@@ -3,7 +3,7 @@
  * fails its case.
  */
 import { escapeMarkup } from '../picture/escape.ts';
-import type { LibraryTally, PromiseTally } from './tally.ts';
+import type { GuaranteeTally, LibraryTally } from './tally.ts';
 
 const US_PER_S = 1e6;
 
@@ -27,13 +27,13 @@ function suite({ library, promises, simulatedUs }: LibraryTally): string {
   return `  <testsuite ${head}>\n${promises.map((promise) => testcase(library, promise)).join('')}  </testsuite>\n`;
 }
 
-function testcase(library: string, tally: PromiseTally): string {
+function testcase(library: string, tally: GuaranteeTally): string {
   const head = `    <testcase classname="${escapeMarkup(library)}" name="${tally.promise}: ${escapeMarkup(tally.about)}"`;
   const inner = inside(tally);
   return inner === '' ? `${head}/>\n` : `${head}>\n      ${inner}\n    </testcase>\n`;
 }
 
-function inside({ outcome, first, promise }: PromiseTally): string {
+function inside({ outcome, first, promise }: GuaranteeTally): string {
   if (outcome === 'unpromised') return '<skipped message="the library does not promise it"/>';
   if (first === undefined) return '';
   const replay = first.replay === '' ? `seed ${first.seed}` : `tidelock lab replay ${first.replay}`;

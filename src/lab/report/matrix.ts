@@ -1,5 +1,5 @@
 /** The table of promises and libraries, before it is formatted as Markdown or HTML. */
-import type { PromiseName } from '../check/promise/violation.ts';
+import type { GuaranteeName } from '../check/promise/violation.ts';
 import type { Failure, LibraryTally, Outcome } from './tally.ts';
 
 /** One promise of one library. */
@@ -12,7 +12,7 @@ export interface Cell {
 
 /** A promise with the result of each library. */
 export interface MatrixRow {
-  readonly promise: PromiseName;
+  readonly promise: GuaranteeName;
   readonly about: string;
   readonly cells: readonly Cell[];
 }
@@ -29,7 +29,7 @@ export function matrixOf(tallies: readonly LibraryTally[]): readonly MatrixRow[]
   }));
 }
 
-function cellOf({ promises, runs }: LibraryTally, promise: PromiseName): Cell {
+function cellOf({ promises, runs }: LibraryTally, promise: GuaranteeName): Cell {
   const found = promises.find((one) => one.promise === promise);
   if (found === undefined) return { outcome: 'unpromised', text: '–' };
   const { outcome, inside, outside, first } = found;

@@ -2,12 +2,12 @@
  * Tally: the combined results of many runs of one library, by promise. Reports are written from tallies, so that a
  * million runs need no more memory than one.
  */
-import type { PromiseResult, Verdict } from '../check/judge.ts';
-import type { AssumptionName, PromiseName } from '../check/promise/violation.ts';
+import type { GuaranteeResult, Verdict } from '../check/judge.ts';
+import type { AssumptionName, GuaranteeName } from '../check/promise/violation.ts';
 import type { History } from '../history/history.ts';
 
 /** The result for a guarantee. See {@link GuaranteeResult.outcome}. */
-export type Outcome = PromiseResult['outcome'];
+export type Outcome = GuaranteeResult['outcome'];
 
 /** The first run that violated a guarantee. */
 export interface Failure {
@@ -20,9 +20,9 @@ export interface Failure {
 }
 
 /** The results for one guarantee, summed over all runs. */
-export interface PromiseTally {
+export interface GuaranteeTally {
   /** The name of the guarantee. */
-  readonly promise: PromiseName;
+  readonly promise: GuaranteeName;
   /** A one-sentence description of the guarantee. */
   readonly about: string;
   /** The worst outcome of any run. See {@link GuaranteeResult.outcome}. */
@@ -35,6 +35,13 @@ export interface PromiseTally {
   readonly first?: Failure;
 }
 
+/**
+ * The former name of {@link GuaranteeTally}.
+ *
+ * @deprecated Use {@link GuaranteeTally}.
+ */
+export type PromiseTally = GuaranteeTally;
+
 /** The results for one library, summed over all runs. */
 export interface LibraryTally {
   /** The `name` of the library's adapter. */
@@ -46,7 +53,7 @@ export interface LibraryTally {
   /** The total simulated time, in microseconds. */
   readonly simulatedUs: number;
   /** The results for each guarantee. */
-  readonly promises: readonly PromiseTally[];
+  readonly promises: readonly GuaranteeTally[];
 }
 
 /** From best to worst. */
@@ -68,7 +75,7 @@ export function isWorse(one: Outcome, than: Outcome): boolean {
  */
 export class Tally {
   readonly #library: string;
-  readonly #promises = new Map<PromiseName, PromiseTally>();
+  readonly #promises = new Map<GuaranteeName, GuaranteeTally>();
   #runs = 0;
   #acquisitions = 0;
   #simulatedUs = 0;
@@ -96,7 +103,7 @@ export class Tally {
     };
   }
 
-  #addPromise({ header }: History, { promise, about, outcome, violations }: PromiseResult): void {
+  #addPromise({ header }: History, { promise, about, outcome, violations }: GuaranteeResult): void {
     const before = this.#promises.get(promise) ?? {
       promise,
       about,

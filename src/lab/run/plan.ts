@@ -3,7 +3,7 @@
  * reduced, and written as one line. Each fault has a target, a beginning and a duration.
  */
 import { checkOptions } from '../../base/option-name.ts';
-import type { Assumptions, Promises } from '../history/event.ts';
+import type { AssumptionChanges, Assumptions, Promises } from '../history/event.ts';
 import { TOPOLOGIES, type Topology } from '../instance/deployment.ts';
 import type { LinkQuality } from '../network/link.ts';
 
@@ -177,8 +177,17 @@ export interface CompletePlan extends Plan {
 
 /** Overrides for the default plan. See {@link planOf}. */
 export interface PlanChanges extends Partial<Omit<Plan, 'workload' | 'assumptions' | 'promises'>> {
+  /** Overrides for the behaviour of the clients. */
   readonly workload?: Partial<Workload>;
-  readonly assumptions?: Partial<Assumptions>;
+  /** Overrides for the assumptions that the library may rely on. */
+  readonly assumptions?: AssumptionChanges;
+  /** Overrides for the limits of the guarantees. Plans store them as `promises`. */
+  readonly guarantees?: Partial<Plan['promises']>;
+  /**
+   * The former name of `guarantees`.
+   *
+   * @deprecated Use `guarantees`.
+   */
   readonly promises?: Partial<Plan['promises']>;
 }
 
@@ -213,7 +222,7 @@ const ASSUMPTIONS: Assumptions = {
 /** The promises of every library: calls have results, waiting clients make progress, and no keys are left behind. */
 const PROMISES: Plan['promises'] = { settleUs: 30_000_000, progressUs: 30_000_000, orphanUs: 2_000_000 };
 
-const PARTS: readonly (keyof Plan)[] = [
+const PARTS: readonly (keyof PlanChanges)[] = [
   'instances',
   'topology',
   'clients',
@@ -224,6 +233,7 @@ const PARTS: readonly (keyof Plan)[] = [
   'late',
   'healMs',
   'assumptions',
+  'guarantees',
   'promises',
 ];
 
@@ -239,11 +249,12 @@ const PARTS: readonly (keyof Plan)[] = [
  * ```
  */
 export function planOf(changes: PlanChanges = {}): CompletePlan {
-  const { workload, assumptions, promises, topology = 'single', ...rest } = changes;
+  const { workload, assumptions, guarantees, promises, topology = 'single', ...rest } = changes;
   checkOptions(changes, PARTS, { what: 'a plan' });
   checkOptions(workload, Object.keys(CALM_WORKLOAD), { what: 'workload' });
-  checkOptions(assumptions, Object.keys(ASSUMPTIONS), { what: 'assumptions' });
-  checkOptions(promises, [...Object.keys(PROMISES), 'bypass', 'failovers'], { what: 'promises' });
+  const limits = [...Object.keys(PROMISES), 'bypass', 'failovers'];
+  checkOptions(guarantees, limits, { what: 'guarantees' });
+  checkOptions(promises, limits, { what: 'promises' });
   return {
     instances: 3,
     clients: 3,
@@ -255,9 +266,23 @@ export function planOf(changes: PlanChanges = {}): CompletePlan {
     ...rest,
     topology,
     workload: { ...CALM_WORKLOAD, ...workload },
-    assumptions: { ...ASSUMPTIONS, ...assumptions },
-    promises: { ...PROMISES, ...(topology !== 'single' && { failovers: 1 }), ...promises },
+    assumptions: overrideAssumptions(ASSUMPTIONS, assumptions, 'assumptions'),
+    promises: { ...PROMISES, ...(topology !== 'single' && { failovers: 1 }), ...promises, ...guarantees },
   };
+}
+
+/**
+ * Applies the user's overrides. `dataLoss` is stored as `amnesia`, its name in replay tokens and histories.
+ * @param option the name of the option, for error messages
+ */
+export function overrideAssumptions(
+  defaults: Assumptions,
+  changes: AssumptionChanges | undefined,
+  option: string,
+): Assumptions {
+  checkOptions(changes, ['dataLoss', ...Object.keys(defaults)], { what: option });
+  const { dataLoss, ...rest } = changes ?? {};
+  return { ...defaults, ...rest, ...(dataLoss !== undefined && { amnesia: dataLoss }) };
 }
 
 /** Adds what a plan does not name. */

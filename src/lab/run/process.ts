@@ -25,8 +25,8 @@ export interface ProcessTools {
   /** On whose behalf the process is acting now. */
   readonly sender: () => Sender;
   readonly compiled: CompiledFiles;
-  /** The folder from which packages are loaded. */
-  readonly folder: string;
+  /** The directory from which packages are loaded. */
+  readonly directory: string;
 }
 
 /** The modules of one process; `require` works as in a file of the project. */
@@ -57,8 +57,8 @@ export function openSockets({ graph }: Modules, client: ClientName, tools: Proce
   return openClients(client, graph, { hosts, topology, from: fileIn(tools) });
 }
 
-function fileIn({ folder }: ProcessTools): string {
-  return join(folder, 'process.js');
+function fileIn({ directory }: ProcessTools): string {
+  return join(directory, 'process.js');
 }
 
 /** The Instances for our own locks, over real clients. */

@@ -79,7 +79,18 @@ export interface Packages {
    *
    * @defaultValue the working directory
    */
+  readonly directory?: string;
+  /**
+   * The former name of `directory`.
+   *
+   * @deprecated Use `directory`.
+   */
   readonly folder?: string;
+}
+
+/** Reads the `directory` option under either of its names. */
+export function directoryOf({ directory, folder }: Packages): string {
+  return directory ?? folder ?? process.cwd();
 }
 
 /** Options for a run at the `socket` level. */
@@ -303,9 +314,11 @@ class RunningWorld {
       const link = this.#links.get(`${machine.name}-${server.name}`) as Link;
       return { link, server };
     });
-    const { compiled = new Map(), folder = process.cwd() } = sockets ?? packages ?? {};
+    const source = sockets ?? packages ?? {};
+    const { compiled = new Map() } = source;
+    const directory = directoryOf(source);
     const shared = { timeline: this.#timeline, recorder: this.#recorder };
-    const tools = { ...shared, compiled, folder, routes, sender, topology: this.#topology };
+    const tools = { ...shared, compiled, directory, routes, sender, topology: this.#topology };
     try {
       const library = startLibrary(machine, { adapter, terms, sockets: sockets?.client, tools });
       this.#hasStarted = true;

@@ -7,12 +7,12 @@
 import { checkOptions, optionNames } from '../../base/option-name.ts';
 import { RealWorld } from '../../base/world.ts';
 import type { LabAdapter } from '../adapter/adapter.ts';
-import { judge, type Verdict } from '../check/judge.ts';
-import type { PromiseName } from '../check/promise/violation.ts';
+import { checkHistory, type Verdict } from '../check/judge.ts';
+import type { GuaranteeName } from '../check/promise/violation.ts';
 import type { History } from '../history/history.ts';
 import { EnginePool } from '../instance/engine-pool.ts';
 import { type Late, type Plan, type PlanChanges, planOf } from '../run/plan.ts';
-import { type Packages, run } from '../run/run.ts';
+import { directoryOf, type Packages, run } from '../run/run.ts';
 import { requestOf } from './search.ts';
 import type { Replay } from './token.ts';
 
@@ -42,6 +42,12 @@ export interface ExploreOptions {
    *
    * @defaultValue the working directory
    */
+  readonly directory?: string;
+  /**
+   * The former name of `directory`.
+   *
+   * @deprecated Use `directory`.
+   */
   readonly folder?: string;
   /**
    * The time limit, in real seconds.
@@ -58,7 +64,7 @@ export interface ExploreOptions {
 /** A violation that {@link explore} found, with as few delayed messages as possible. */
 export interface ExploreFinding {
   /** The name of the violated guarantee. */
-  readonly promise: PromiseName;
+  readonly promise: GuaranteeName;
   /** `'inside'` if all assumptions held, so the violation is a bug. Otherwise `'outside'`. */
   readonly verdict: 'inside' | 'outside';
   /** The delayed messages that trigger the violation. */
@@ -108,6 +114,7 @@ const OPTIONS = optionNames<ExploreOptions>({
   late: true,
   delaysMs: true,
   plan: true,
+  directory: true,
   folder: true,
   seconds: true,
   onRun: true,
@@ -146,7 +153,7 @@ class Exploring {
     this.#options = options;
     this.#plan = smallPlan(options.plan);
     this.#delaysMs = options.delaysMs ?? delaysOf(this.#plan);
-    this.#packages = { compiled: new Map(), ...(options.folder !== undefined && { folder: options.folder }) };
+    this.#packages = { compiled: new Map(), directory: directoryOf(options) };
   }
 
   async run(): Promise<Exploration> {
@@ -191,7 +198,7 @@ class Exploring {
   }
 
   #look(history: History, late: readonly Late[]): void {
-    const judged = judge(history);
+    const judged = checkHistory(history);
     for (const { promise, verdict } of judged.violations) {
       const kind = `${promise} ${verdict}`;
       if (this.#findings.has(kind)) continue;

@@ -5,13 +5,13 @@
 import { checkOptions, optionNames } from '../../base/option-name.ts';
 import { RealWorld } from '../../base/world.ts';
 import type { LabAdapter, Level } from '../adapter/adapter.ts';
-import { type JudgedViolation, judge, type Verdict } from '../check/judge.ts';
-import type { PromiseName } from '../check/promise/violation.ts';
+import { type CheckedViolation, checkHistory, type Verdict } from '../check/judge.ts';
+import type { GuaranteeName } from '../check/promise/violation.ts';
 import type { History } from '../history/history.ts';
 import { EnginePool } from '../instance/engine-pool.ts';
 import { type LibraryTally, Tally } from '../report/tally.ts';
 import type { Plan } from '../run/plan.ts';
-import { type Packages, type RunRequest, run } from '../run/run.ts';
+import { directoryOf, type Packages, type RunRequest, run } from '../run/run.ts';
 import { SetUpCheck } from './set-up-check.ts';
 import { shrink } from './shrink.ts';
 import { type CompleteReplay, type Replay, writeToken } from './token.ts';
@@ -32,6 +32,12 @@ export interface SearchOptions {
    * The directory from which packages and files are resolved.
    *
    * @defaultValue the working directory
+   */
+  readonly directory?: string;
+  /**
+   * The former name of `directory`.
+   *
+   * @deprecated Use `directory`.
    */
   readonly folder?: string;
   /**
@@ -69,7 +75,7 @@ export interface SearchOptions {
    *
    * @defaultValue only bugs, whose verdict is `'inside'`
    */
-  readonly wanted?: (violation: JudgedViolation) => boolean;
+  readonly wanted?: (violation: CheckedViolation) => boolean;
   /** Called after each run, for example to show progress. */
   readonly onRun?: (progress: Progress) => void;
   /** Stops the search early. The result contains the findings so far. */
@@ -91,7 +97,7 @@ export interface Progress {
 /** A violation that {@link search} found, with the smallest run that still shows it. */
 export interface Finding {
   /** The name of the violated guarantee. */
-  readonly promise: PromiseName;
+  readonly promise: GuaranteeName;
   /** `'inside'` if all assumptions held, so the violation is a bug. Otherwise `'outside'`. */
   readonly verdict: 'inside' | 'outside';
   /** The seed of the failing run. */
@@ -131,6 +137,7 @@ const OPTIONS = optionNames<SearchOptions>({
   adapter: true,
   planOf: true,
   level: true,
+  directory: true,
   folder: true,
   seed: true,
   seeds: true,
@@ -205,8 +212,7 @@ class Searching {
     this.#tally = new Tally(options.adapter.name);
     this.#setUp = new SetUpCheck(options.adapter.name);
     this.#level = options.level ?? 'port';
-    const { folder } = options;
-    this.#packages = { compiled: new Map(), ...(folder !== undefined && { folder }) };
+    this.#packages = { compiled: new Map(), directory: directoryOf(options) };
   }
 
   async run(): Promise<SearchResult> {
@@ -257,11 +263,11 @@ class Searching {
     }
   }
 
-  async #shrunk(found: Replay, violation: JudgedViolation, secondsUntil: number): Promise<Finding> {
+  async #shrunk(found: Replay, violation: CheckedViolation, secondsUntil: number): Promise<Finding> {
     const { shrinkRuns, signal } = this.#options;
     const { promise, verdict: label } = violation;
     const { seed } = found;
-    const isSame = (other: JudgedViolation) => other.promise === promise && other.verdict === label;
+    const isSame = (other: CheckedViolation) => other.promise === promise && other.verdict === label;
     const stillFails = async (plan: Plan) => {
       const [, { violations }] = await this.#judged(this.#replayOf(seed, plan));
       return violations.some(isSame);
@@ -289,7 +295,7 @@ class Searching {
   async #judged(replay: Replay, messages = false): Promise<readonly [History, Verdict]> {
     const request = requestOf(this.#options.adapter, replay, this.#packages);
     const history = await run({ ...request, pool: this.#pool, messages });
-    return [history, judge(history)];
+    return [history, checkHistory(history)];
   }
 
   #replayOf<P extends Plan>(seed: number, plan: P): Replay & { readonly plan: P } {
@@ -297,6 +303,6 @@ class Searching {
   }
 }
 
-function isBug({ verdict }: JudgedViolation): boolean {
+function isBug({ verdict }: CheckedViolation): boolean {
   return verdict === 'inside';
 }

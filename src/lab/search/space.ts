@@ -4,9 +4,9 @@
  */
 import { checkOptions } from '../../base/option-name.ts';
 import type { AssumptionName } from '../check/promise/violation.ts';
-import type { Assumptions } from '../history/event.ts';
+import type { AssumptionChanges, Assumptions } from '../history/event.ts';
 import type { Topology } from '../instance/deployment.ts';
-import type { FaultKind, Habit, Plan } from '../run/plan.ts';
+import { type FaultKind, type Habit, overrideAssumptions, type Plan } from '../run/plan.ts';
 
 /**
  * The values from which random plans are generated. {@link SPACE} has the defaults. Where a property is an array of
@@ -80,8 +80,23 @@ export interface SearchSpace {
 }
 
 /** Overrides for the default search space, {@link SPACE}. */
-export interface SpaceChanges extends Partial<Omit<SearchSpace, 'assume'>> {
-  readonly assume?: Partial<Assumptions>;
+export interface SpaceChanges extends Partial<Omit<SearchSpace, 'assume' | 'beyond'>> {
+  /** Overrides for the assumptions that the library may rely on. Faults stay within them, unless `beyond` says otherwise. */
+  readonly assume?: AssumptionChanges;
+  /**
+   * The assumptions to break on purpose, such as `'dataLoss'` or `'clockStepUs'`.
+   *
+   * @defaultValue `[]`
+   */
+  readonly beyond?: readonly (keyof AssumptionChanges)[];
+  /** Overrides for the limits of the guarantees. For example, `{ bypass: 20 }` turns on the fairness check. */
+  readonly guarantees?: SearchSpace['promises'];
+  /**
+   * The former name of `guarantees`.
+   *
+   * @deprecated Use `guarantees`.
+   */
+  readonly promises?: SearchSpace['promises'];
 }
 
 /** Faults that are only possible with a certain assumption; all others always are. */
@@ -151,11 +166,18 @@ export const DECLARED: Assumptions = { ...SPACE.assume, amnesia: 0, clockStepUs:
  * A complete search space with these changes. @throws TypeError for an unknown part, with the most similar known one
  */
 export function spaceOf(changes: SpaceChanges = {}): Required<SearchSpace> {
-  checkOptions(changes, Object.keys(SPACE), { what: 'a search space' });
-  checkOptions(changes.assume, Object.keys(SPACE.assume), { what: 'assume' });
+  checkOptions(changes, ['guarantees', ...Object.keys(SPACE)], { what: 'a search space' });
+  const { assume, beyond = SPACE.beyond, guarantees, promises, ...rest } = changes;
   const ofGroups: readonly FaultKind[] = hasGroups(changes) ? ['lag', 'isolate'] : [];
   const faults = [...SPACE.faults, ...ofGroups];
-  return { ...SPACE, faults, ...changes, assume: { ...SPACE.assume, ...changes.assume } };
+  return {
+    ...SPACE,
+    faults,
+    ...rest,
+    assume: overrideAssumptions(SPACE.assume, assume, 'assume'),
+    promises: { ...promises, ...guarantees },
+    beyond: beyond.map((name) => (name === 'dataLoss' ? 'amnesia' : name)),
+  };
 }
 
 /** Whether instances may be groups of servers, which fail over. */

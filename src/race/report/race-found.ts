@@ -11,7 +11,7 @@ import { excerpt } from './excerpt.ts';
 const MAX_LISTED = 4;
 
 interface RaceFacts {
-  readonly order: string;
+  readonly schedule: string;
   readonly tried: number;
   readonly cause: unknown;
   readonly draw: () => string;
@@ -40,14 +40,21 @@ export class RaceFound extends Error {
    * The replay code of the failing schedule, such as `'abba'`. Pass it as the `schedule` option to run only that
    * schedule.
    */
+  readonly schedule: string;
+  /**
+   * The former name of `schedule`.
+   *
+   * @deprecated Use `schedule`.
+   */
   readonly order: string;
   /** The number of schedules that were run. */
   readonly tried: number;
   readonly #draw: () => string;
 
-  constructor(message: string, { order, tried, cause, draw }: RaceFacts) {
+  constructor(message: string, { schedule, tried, cause, draw }: RaceFacts) {
     super(message, cause === undefined ? {} : { cause });
-    this.order = order;
+    this.schedule = schedule;
+    this.order = schedule;
     this.tried = tried;
     this.#draw = draw;
   }

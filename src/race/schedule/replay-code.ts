@@ -57,7 +57,7 @@ export function parseCode(code: string): ReplayCode {
     const groups = TOKEN.exec(code)?.groups;
     if (groups === undefined)
       throw new TypeError(
-        `order must have one letter for each step of a caller, as in 'abba', but contains ${JSON.stringify(code.slice(at))}`,
+        `A replay code must have one letter for each step of a caller, as in 'abba', but this one contains ${JSON.stringify(code.slice(at))}`,
       );
     omitsOthers = groups.stop !== undefined;
     const token = parseToken(groups);

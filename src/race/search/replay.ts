@@ -6,7 +6,17 @@ import { defaultMove, type Move } from '../schedule/move.ts';
 import type { ReplayCode, Token } from '../schedule/replay-code.ts';
 import { lastRunner, type Run, type Runner, type Strategy } from './runner.ts';
 
-/** @throws RangeError if the code doesn't fit the callers */
+/** Thrown when a replay code asks for a step that the callers don't make. */
+export class ScheduleMismatch extends RangeError {
+  readonly reason: string;
+
+  constructor(reason: string) {
+    super(`The schedule does not fit this test: ${reason}`);
+    this.reason = reason;
+  }
+}
+
+/** @throws ScheduleMismatch if the code doesn't fit the callers */
 export async function replay(runner: Runner, { tokens, omitsOthers }: ReplayCode): Promise<Run> {
   const isMentioned = (caller: number) =>
     tokens.some((token) => 'caller' in token && token.caller === caller);
@@ -15,7 +25,7 @@ export async function replay(runner: Runner, { tokens, omitsOthers }: ReplayCode
     const strategy = new Replay(runner, plan);
     const run = await runner.run({ callers, othersFollow: false }, strategy, 'report');
     if (strategy.misfit === undefined) return run;
-    if (strategy.lateSleeper === undefined) throw new RangeError(`order: ${strategy.misfit}`);
+    if (strategy.lateSleeper === undefined) throw new ScheduleMismatch(strategy.misfit);
     // In the codes of tidelock 0.1, a caller that begins by sleeping does so from the start, without a letter.
     plan = [{ kind: 'start', caller: strategy.lateSleeper }, ...plan];
   }
@@ -63,11 +73,11 @@ class Replay implements Strategy {
     if (actor === undefined) return `there is no ${name}`;
     if (token.kind === 'start') return actor.hasStarted ? `${name} has already started` : token;
     if (token.kind === 'crash' || token.choice < actor.ready.length) return token;
-    if (actor.isFinished) return `${name} has finished after ${events.length} steps, and has no further one`;
+    if (actor.isFinished) return `${name} has already finished after step ${events.length}`;
     const isStartedHere = moves.at(-1)?.kind === 'start' && this.#tokens[this.#at - 2]?.kind !== 'start';
     if (isStartedHere && moves.some(({ kind }) => kind === 'wait')) this.lateSleeper = token.caller;
     const sleepsMs = stage.clock.wakesAtMs(actor) - nowMs;
     const advice = Number.isFinite(sleepsMs) ? `, because it is asleep: let time pass with +${sleepsMs}` : '';
-    return `${name} has no step to make after ${events.length} steps${advice}`;
+    return `${name} has nothing to run after step ${events.length}${advice}`;
   }
 }

@@ -35,10 +35,13 @@ it('runs each caller to completion where the code ends', async () => {
 });
 
 it.each([
-  ['abc', /^order: there is no caller c$/],
-  ['aaaa', /^order: caller a has finished after 3 steps, and has no further one$/],
-  ['a,b', /^order must have one letter for each step of a caller, as in 'abba', but contains ",b"$/],
-  ['a-passengers', /^order: no key passengers can expire at this point$/],
+  ['abc', /^The schedule does not fit this test: there is no caller c$/],
+  ['aaaa', /^The schedule does not fit this test: caller a has already finished after step 3$/],
+  [
+    'a,b',
+    /^A replay code must have one letter for each step of a caller, as in 'abba', but this one contains ",b"$/,
+  ],
+  ['a-passengers', /^The schedule does not fit this test: no key passengers can expire at this point$/],
 ])('%s is refused with the reason', async (order, message) => {
   await expect(explore({ setup, clients, order })).rejects.toThrow(message);
 });
@@ -57,7 +60,9 @@ it('replays any schedule to a result that the search has seen', async () => {
         order,
         finally: (_, results) => ends.has(String(results)),
       });
-      expect(await messageOf(run)).toMatch(/^(no race|order: caller . has finished)/);
+      expect(await messageOf(run)).toMatch(
+        /^(no race|The schedule does not fit this test: caller . has already finished)/,
+      );
     }),
     { numRuns: 30 },
   );

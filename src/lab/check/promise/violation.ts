@@ -3,7 +3,7 @@ import type { Assumptions } from '../../history/event.ts';
 import type { RunFacts } from '../facts/run-facts.ts';
 
 /** The name of a guarantee that the lab checks. `tidelock lab list` describes each one. */
-export type PromiseName =
+export type GuaranteeName =
   | 'exclusion'
   | 'readers-writers'
   | 'permits'
@@ -19,13 +19,20 @@ export type PromiseName =
   | 'clean'
   | 'linearizable';
 
+/**
+ * The former name of {@link GuaranteeName}.
+ *
+ * @deprecated Use {@link GuaranteeName}.
+ */
+export type PromiseName = GuaranteeName;
+
 /** The name of an assumption that a guarantee may rely on. See {@link Assumptions}. */
 export type AssumptionName = keyof Assumptions;
 
 /** One violation of a guarantee. Times are in microseconds since the start of the run. */
 export interface Violation {
   /** The name of the violated guarantee. */
-  readonly promise: PromiseName;
+  readonly promise: GuaranteeName;
   /** The earliest time at which a fault could have caused the violation. */
   readonly sinceUs: number;
   /** When the violation began. */
@@ -44,7 +51,7 @@ export interface Violation {
 
 /** Checks one promise. */
 export interface Checker {
-  readonly promise: PromiseName;
+  readonly promise: GuaranteeName;
   /** The promise in one sentence. */
   readonly about: string;
   /** Whether the library has made this promise. */
