@@ -1,7 +1,6 @@
 /**
- * The lock-safety suite: one test for each promise, for any test runner. All tests use the result of one search,
- * which takes a number of seconds. A broken promise fails its test, with a description of the smallest run that shows
- * it and the command to repeat it.
+ * The lock-safety suite, which defines one test per guarantee for any test runner. All tests share one time-limited
+ * search. A violation fails its test with the smallest run that shows it and a command to reproduce it.
  */
 import { writeFileSync } from 'node:fs';
 import { recogniseCopies } from '../base/error.ts';
@@ -109,7 +108,7 @@ const OPTIONS: Readonly<Record<keyof SuiteOptions, true>> = {
 };
 
 const SECONDS = 10;
-/** Additional time for each test, ms, because findings are reduced. */
+/** Added to each test's timeout, to leave time for shrinking. */
 const SHRINKING_MS = 120_000;
 const MS_PER_S = 1_000;
 
@@ -169,7 +168,9 @@ function defineSearch(suite: Suite, runner: TestRunner): void {
     );
 }
 
-/** Defines one test, which repeats the run; for a run of another library, the test only says so. */
+/**
+ * Defines a single test that replays the run. If the token is for another library, the test only says so in its title.
+ */
 function defineReplay(suite: Suite, runner: TestRunner, replay: Replay): void {
   const { adapter, options, replayCommand: command } = suite;
   if (replay.library !== adapter.name) {

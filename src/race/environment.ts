@@ -8,7 +8,10 @@ export function readOrderVariable(): string | undefined {
   return process.env[VARIABLE] || undefined;
 }
 
-/** The variable is meant for one test, but applies to all that run. */
+/**
+ * Explains a replay code that doesn't fit. The variable is usually meant for one test, but applies to all tests that
+ * run.
+ */
 export function explainMisfit(code: string, error: { readonly reason: string }): RangeError {
   return new RangeError(
     `${VARIABLE}=${code} does not fit this test: ${error.reason}. If it is meant for another test, select that one with -t 'its name'`,

@@ -19,7 +19,7 @@ import { Explorer } from './search/explorer.ts';
 import { ScheduleMismatch } from './search/replay.ts';
 import { omitsCallers, type Problem, type Run, Runner } from './search/runner.ts';
 
-/** Vitest and Jest stop a test after 5 s, and would not show the result. */
+/** The default time limit. Vitest and Jest time out after 5 s, which would hide the result of a longer search. */
 const DEFAULT_SECONDS = 4;
 
 /** The result of {@link explore} when it found no race condition. */
@@ -91,7 +91,7 @@ export async function explore(options: ExploreOptions): Promise<Exploration> {
 const QUEUE = Symbol.for('tidelock.race');
 const home = globalThis as { [QUEUE]?: Promise<unknown> };
 
-/** An exploration takes over the clock of the process, so others must wait for it. */
+/** Queues explorations, because each one takes over the clock of the whole process. */
 function oneAtATime<Result>(work: () => Promise<Result>): Promise<Result> {
   const own = (home[QUEUE] ?? Promise.resolve()).then(work, work);
   home[QUEUE] = own;
@@ -133,7 +133,7 @@ async function exploreInSandbox(options: ExploreOptions, stack: string): Promise
     const gaps = findGaps(runner, result, explorer.skippedWork);
     if (gaps.length === 0) return { ...counts, isComplete: true, summary: 'all orders' };
     const summary = gaps.join('. Also, ');
-    // Test runners print this under the name of the test. They would not show a passing test's return value.
+    // Test runners show a warning under the test's name, whereas nobody would see a passing test's return value.
     console.warn(
       `explore() at ${findCallSite({ error: { stack }, previous: undefined }, mapper).user ?? 'this test'} found no race, but the search is incomplete: ${summary}.`,
     );
@@ -165,7 +165,7 @@ function createRaceFound(run: Run, { options, runner, stack, mapper, tried }: Re
   const message = `${title}\n\n${printTable(table)}\n\n${count} To reproduce: ${replayCommand(schedule, stack)}`;
   const cause = problem.kind === 'invariant' ? problem.error : undefined;
   const found = new RaceFound(message, { schedule, tried, cause, draw: () => drawSchedule(title, table) });
-  // Test runners then point at the test, and not at this file.
+  // Use the stack of the `explore` call, so that test runners point at the test instead of this file.
   found.stack = stack.replace(/^.*/, () => `${found.name}: ${found.message}`);
   return found;
 }

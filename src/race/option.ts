@@ -168,7 +168,7 @@ const ALIASES = {
   numRuns: 'schedules',
 };
 
-/** Each caller is named by a letter. */
+/** Callers are named a to z. */
 const MAX_CALLERS = 26;
 
 const isFunction = (value: unknown): boolean => typeof value === 'function';
@@ -206,7 +206,7 @@ export function checkExploreOptions(options: ExploreOptions): void {
     throw new RangeError(`schedules must be an integer above 0, not ${schedules}`);
 }
 
-/** @throws TypeError unless it is an array or a plain object that contains objects */
+/** @throws TypeError unless `steps` is an array or plain object whose values are objects */
 export function checkStepTargets(steps: unknown): asserts steps is StepTargets {
   if (!(Array.isArray(steps) || isPlainObject(steps)))
     throw new TypeError(

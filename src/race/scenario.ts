@@ -29,7 +29,7 @@ export function createScenario(
               (await loader.load(sandbox.world, sandbox.host.network)).exports,
               code.length > 1 ? await source.forCaller(code) : undefined,
             ];
-      // Some clients reject commands until they are ready.
+      // Wait for the client to connect, because some clients reject commands until they are ready.
       await sandbox.quiescence.untilQuiet();
       const value = await code(args[0], args[1]);
       return CallResult.read(role === 'client' ? value : undefined);
@@ -40,7 +40,7 @@ export function createScenario(
     checkStepTargets(targets);
     sandbox.steps.instrument(targets);
   };
-  // Before `setup`, so that the timers of a connection pool are real there, too.
+  // Instrument before `setup` runs, so that a connection pool used in `setup` also gets real timers.
   if (typeof steps !== 'function') instrument();
   sandbox.hookClients();
   return {
@@ -78,7 +78,7 @@ class ClientSource {
     this.#sandbox = sandbox;
     const callers = [...clients, ...background].filter((code) => load === undefined || code.length > 1);
     const users = [...callers, setup, atEnd].filter((code) => code !== undefined);
-    // A function in `client` may have side effects that the callers rely on.
+    // Always call a custom `client` function, because it may have side effects that the callers rely on.
     this.#clientless = new Set(
       typeof client === 'function' ? [] : users.filter((code) => TAKES_NO_CLIENT.test(String(code))),
     );

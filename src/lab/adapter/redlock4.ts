@@ -1,9 +1,9 @@
-/** redlock 4 (node-redlock), with its default options except for the number of retries. */
+/** The adapter for redlock 4 (node-redlock). It uses the library's defaults, except for the retry settings. */
 import type { World } from '../../base/world.ts';
 import type { ClientAdapter, LockLibrary } from './adapter.ts';
 import { plainLock, retriesWithin } from './retry-interval.ts';
 
-/** The part of its API that is used here. */
+/** The part of redlock 4's API that the adapter uses. */
 interface Redlock4 {
   lock(resource: string, ttlMs: number): PromiseLike<Lock4>;
   on(event: string, listener: () => void): unknown;
@@ -15,7 +15,7 @@ interface Lock4 {
 }
 type Constructor = new (clients: readonly unknown[], options: object) => Redlock4;
 
-/** @param packageName the name under which it is installed */
+/** @param packageName the name or npm alias under which redlock 4 is installed */
 export function redlock4Adapter(packageName = 'redlock4'): ClientAdapter {
   return {
     name: 'redlock@4',

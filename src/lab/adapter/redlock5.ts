@@ -1,12 +1,12 @@
 /**
- * redlock 5 beta and the fork by sesamecare, which have the same API; with their default options except for the
- * number of retries.
+ * The adapters for redlock 5 beta and its fork by sesamecare, which share an API. They use the library's defaults,
+ * except for the retry settings.
  */
 import type { World } from '../../base/world.ts';
 import type { ClientAdapter, LockLibrary } from './adapter.ts';
 import { plainLock, retriesWithin } from './retry-interval.ts';
 
-/** The part of their API that is used here. */
+/** The part of redlock 5's API that the adapters use. */
 interface Redlock5 {
   acquire(resources: readonly string[], ttlMs: number): Promise<Lock5>;
   using(
@@ -24,7 +24,10 @@ interface Lock5 {
 }
 type Constructor = new (clients: readonly unknown[], options: object) => Redlock5;
 
-/** How long before the end they extend a lock, ms, and by how much the TTL must exceed this. */
+/**
+ * By default, `using` extends a lock this long before it expires. It throws unless the TTL is at least LEAST_OVER_MS
+ * longer than this threshold.
+ */
 const SHIPPED_THRESHOLD_MS = 500;
 const LEAST_OVER_MS = 100;
 

@@ -1,12 +1,12 @@
 /**
- * How published libraries wait for a lock: they try again at intervals. The number of retries is chosen to fit the
- * time that the caller would wait.
+ * Helpers for the adapters of published libraries. These libraries wait for a lock by polling, so the caller's wait
+ * time is converted into a retry count and delay.
  */
 import type { LockKeyReader } from './adapter.ts';
 
-/** The default interval of most libraries, ms; used if the time is long enough. */
+/** The default retry delay of most libraries. Short waits use a shorter delay. */
 const SHIPPED_MS = 200;
-/** At least this many retries are made if the wait is short. */
+/** For short waits, the delay is reduced so that about this many retries still fit. */
 const LEAST_TRIES = 8;
 const LEAST_MS = 5;
 
@@ -16,13 +16,16 @@ export interface RetryPlan {
   readonly tries: number;
 }
 
-/** @param waitMs how long the caller would wait */
+/** Chooses a retry delay and count that add up to `waitMs`. */
 export function retriesWithin(waitMs: number): RetryPlan {
   const delayMs = Math.max(LEAST_MS, Math.min(SHIPPED_MS, Math.floor(waitMs / LEAST_TRIES)));
   return { delayMs, tries: Math.ceil(waitMs / delayMs) };
 }
 
-/** Reads the locks of most libraries: the key is a prefix and the resource, the value is the name of the holder. */
+/**
+ * Creates a `readLock` for the usual layout: the key is `prefix` plus the resource, and the value identifies the
+ * holder.
+ */
 export function plainLock(prefix = ''): LockKeyReader {
   return (key, holder) =>
     key.startsWith(prefix) ? { resource: key.slice(prefix.length), holder } : undefined;

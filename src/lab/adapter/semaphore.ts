@@ -1,11 +1,11 @@
 /**
- * redis-semaphore, with its default options except for the number of retries. It refreshes its locks automatically
- * and reports a failure by a callback; until then its locks have no deadline.
+ * The adapter for redis-semaphore. It uses the library's defaults, except for the retry settings. The library renews
+ * locks automatically and reports a loss through a callback, so its locks have no deadline.
  */
 import type { ClientAdapter, LockLibrary } from './adapter.ts';
 import { plainLock, retriesWithin } from './retry-interval.ts';
 
-/** The part of its API that is used here. */
+/** The part of redis-semaphore's API that the adapter uses. */
 interface Semaphore {
   readonly TimeoutError: new () => Error;
   readonly Mutex: new (client: unknown, key: string, options: object) => Mutex;
@@ -28,10 +28,10 @@ interface Held {
   readonly lost: AbortController;
 }
 
-/** Its kinds of locks: on all instances, or only on the first one. */
+/** The library's lock classes. The `Redlock…` classes use all instances, and the other two use only the first. */
 export type SemaphoreKind = 'RedlockMutex' | 'RedlockSemaphore' | 'Mutex' | 'Semaphore';
 
-/** @param permits how many permits a semaphore has. Default 1 */
+/** @param permits the number of permits, if `kind` is a semaphore */
 export function semaphoreAdapter(kind: SemaphoreKind = 'RedlockMutex', permits = 1): ClientAdapter {
   return {
     name: kind === 'RedlockMutex' ? 'redis-semaphore' : `redis-semaphore ${kind}`,

@@ -1,4 +1,4 @@
-/** Our own Redlock, with the Instance interface. */
+/** The adapter for tidelock's own Redlock, which connects through the Instance interface. */
 
 import type { Lock } from '../../redlock/lock.ts';
 import type { LockOptions, RedlockOptions } from '../../redlock/quorum/option.ts';
@@ -33,13 +33,13 @@ export interface TidelockOptions {
   readonly name?: string;
 }
 
-/** The longest TTL as a multiple of the plan's TTL: an instance that has lost data does not vote for this time. */
+/** `maxTtlMs` as a multiple of the plan's TTL. An instance that has lost data is quarantined for that long. */
 const LIVES = 2;
-/** The additional grace period after a promotion, scaled down with the TTL: 15 s for the default TTL of 10 s. */
+/** The extra grace period after a failover, in TTLs. This matches the real defaults of 15 s and a 10 s TTL. */
 const OVERLAP_TTLS = 1.5;
 /**
- * How soon a holder notices the end of its lock: the interval at which it checks its clocks, and the precision of a
- * timer.
+ * The longest that a holder takes to notice expiry after a clock jump: the one-second interval at which it checks its
+ * clocks, plus 1 ms of timer precision.
  */
 const LOOK_EVERY_US = 1_001_000;
 
@@ -60,7 +60,7 @@ export function tidelockAdapter({
 }: TidelockOptions = {}): PortAdapter {
   return {
     name,
-    // Each permit has its own tokens, so there are none for the semaphore as a whole.
+    // Each permit has its own sequence of fencing tokens, so a semaphore as a whole is not fenced.
     fenced: kind?.permits === undefined,
     ...(kind?.permits !== undefined && { permits: kind.permits }),
     takesSeveral: kind === undefined && !sharing,
@@ -105,17 +105,17 @@ function library(locks: QuorumLocks, kind: TidelockOptions['kind']): LockLibrary
   };
 }
 
-/** A lock has the key `lock:{resource}` and the value `holder|token`; a permit has `lock:permit:n:{resource}`. */
+/** A lock's key is `lock:{resource}` and its value is `holder|token`. A permit's key is `lock:permit:n:{resource}`. */
 const readLock: LockKeyReader = (key, value) => {
-  // Counters and tombstones, which are as many as locks, have keys with other endings. Two slices are faster than a
-  // regular expression.
+  // Fencing counters and tombstones are written as often as locks, and their keys don't end in `}`. This is a hot path,
+  // so it uses slices instead of a regular expression where it can.
   if (!key.endsWith('}')) return undefined;
   const resource = key.startsWith('lock:{') ? key.slice(6, -1) : /^lock:permit:\d+:\{(.+)\}$/.exec(key)?.[1];
   const end = value.lastIndexOf('|');
   return resource === undefined || end <= 0 ? undefined : { resource, holder: value.slice(0, end) };
 };
 
-/** Readers are members of the lock's own key; the member `!` marks a waiting writer, which holds nothing. */
+/** Readers are members of a sorted set at the lock's key. The member `!` only marks a waiting writer. */
 const readReader: LockKeyReader = (key, reader) => {
   const resource = /^lock:\{(.+)\}$/.exec(key)?.[1];
   return resource === undefined || reader === '!' ? undefined : { resource, holder: reader };

@@ -1,9 +1,12 @@
-/** redlock-universal: one lock object for each resource, with default options except for the number of retries. */
+/**
+ * The adapter for redlock-universal, which needs a lock object per resource. It uses the library's defaults, except for
+ * the retry settings.
+ */
 import type { World } from '../../base/world.ts';
 import type { ClientAdapter, LockLibrary } from './adapter.ts';
 import { plainLock, retriesWithin } from './retry-interval.ts';
 
-/** The part of its API that is used here. */
+/** The part of redlock-universal's API that the adapter uses. */
 interface Universal {
   readonly IoredisAdapter: new (client: unknown) => unknown;
   createRedlock(config: object): UniversalLock;
@@ -21,7 +24,7 @@ interface Handle {
 interface Held {
   readonly lock: UniversalLock;
   readonly handle: Handle;
-  /** By the clock of the process, ms. */
+  /** When the lock expires, by the process's wall clock. */
   endsMs: number;
 }
 

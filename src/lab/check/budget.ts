@@ -1,6 +1,6 @@
 /**
- * The budget of faults: where a run exceeded its declared assumptions. A violation is only excused if such a breach
- * could have caused it, and if the promise may rely on that assumption. Otherwise it is a bug.
+ * Finds the faults in a run that exceed its declared assumptions, called breaches. A violation is excused only if a
+ * breach could have caused it and the guarantee relies on that assumption. Otherwise it is a bug.
  */
 import type { Assumptions, EventKind, EventOf, LabEvent } from '../history/event.ts';
 import { formatInstant, formatLength } from '../history/instant.ts';
@@ -16,12 +16,12 @@ export interface Breach {
   readonly sentence: string;
 }
 
-/** A fault that is counted, for assumptions that allow a number of such faults. */
+/** A fault of a kind that is allowed a limited number of times, such as data loss or eviction. */
 interface Counted {
   readonly atUs: number;
-  /** Default: it has an effect at once. */
+  /** When the fault's effect ends. Undefined for an instantaneous fault. */
   readonly untilUs?: number;
-  /** Faults with the same value count only once. */
+  /** Identifies what the fault affected. Faults with the same identity are counted once. */
   readonly what: string;
   readonly sentence: string;
 }
@@ -29,7 +29,7 @@ interface Counted {
 /** The faults of a run, grouped by the assumptions that they concern. */
 export class Budget {
   readonly #allowed: Assumptions;
-  /** Faults each of which exceeds its assumption. */
+  /** Faults that break an assumption on their own, however few there are. */
   readonly #single: Breach[] = [];
   readonly #counted: Readonly<Record<'amnesia' | 'evictions', Counted[]>> = { amnesia: [], evictions: [] };
 
@@ -43,7 +43,7 @@ export class Budget {
     for (const { fromUs, ...hidden } of hiddenTimes(facts)) this.#single.push({ ...hidden, atUs: fromUs });
   }
 
-  /** The breaches that may have caused a violation, in order of time. */
+  /** Returns the breaches that may have caused a violation, in chronological order. */
   brokenBefore({ sinceUs, atUs, reliesOn }: Violation): readonly Breach[] {
     const single = this.#single.filter((breach) => breach.atUs <= atUs && breach.untilUs >= sinceUs);
     const counted = (['amnesia', 'evictions'] as const).flatMap((name) =>
@@ -68,7 +68,7 @@ export class Budget {
     take?.(event, { allowed: this.#allowed, single: this.#single, counted: this.#counted, endAt });
   }
 
-  /** The rate of a clock has an effect until it changes again. */
+  /** Finds clocks that drift too fast. Each rate applies until the clock's next rate change. */
   #readRates({ events, endAt }: RunFacts): void {
     const last = new Map<string, EventOf<'clock-rate'>>();
     const close = (event: EventOf<'clock-rate'> | undefined, untilUs: number) => {
@@ -86,7 +86,7 @@ export class Budget {
     for (const event of last.values()) close(event, endAt);
   }
 
-  /** A link that is cut or slowed down has an effect until it is restored. */
+  /** Finds partitions and slow links that exceed the delay limit. Each lasts until the link heals. */
   #readDelays({ events, endAt }: RunFacts): void {
     const open = new Map<string, EventOf<'partition' | 'delay'>>();
     const close = (link: string, untilUs: number) => {
@@ -107,7 +107,7 @@ export class Budget {
     for (const link of [...open.keys()]) close(link, endAt);
   }
 
-  /** A master that is cut off from its replicas goes on, and its writes are lost as soon as it has rejoined them. */
+  /** Counts an isolated master as data loss: it keeps accepting writes, which are discarded when it rejoins. */
   #readIsolation({ events, endAt }: RunFacts): void {
     const open = new Map<string, number>();
     const close = (instance: string, untilUs: number) => {
@@ -144,7 +144,7 @@ interface Account {
 
 type EventCheck<Kind extends EventKind> = (event: EventOf<Kind>, account: Account) => void;
 
-/** Checks single events. */
+/** Checks for the assumptions that a single event can break. */
 const EVENT_CHECKS: { readonly [Kind in EventKind]?: EventCheck<Kind> } = {
   'clock-step': ({ at, node, byUs }, { allowed, single }) => {
     if (Math.abs(byUs) <= allowed.clockStepUs) return;

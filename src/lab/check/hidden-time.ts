@@ -1,7 +1,7 @@
 /**
- * Time that no clock of a client shows: its wall clock is set back, which the monotonic clock does not show, and its
- * machine is suspended, which the monotonic clock does not count. Each alone is visible in the other clock. If both
- * happen during one lease, nothing on that machine shows it, so no library can be expected to notice.
+ * Finds elapsed time that neither of a client's clocks shows. Setting the wall clock back hides time from that clock,
+ * and suspending the machine hides time from the monotonic clock. Either alone is still visible on the other clock. If
+ * both happen during one lease, no library can notice, so the lab treats this as a broken assumption.
  */
 import type { EventOf } from '../history/event.ts';
 import { formatInstant } from '../history/instant.ts';
@@ -14,7 +14,10 @@ interface HiddenTime extends Span {
   readonly sentence: string;
 }
 
-/** Each step back combined with each suspension of the same client: from the later beginning to the earlier end. */
+/**
+ * Pairs each backward clock jump with each suspension of the same client. The span runs from the later start to the
+ * earlier end, so that only a violation whose period overlaps both faults is excused.
+ */
 export function hiddenTimes({ events, endAt }: RunFacts): readonly HiddenTime[] {
   const steps: EventOf<'clock-step'>[] = [];
   const spans: (Span & { readonly client: string })[] = [];

@@ -21,7 +21,7 @@ import { tokens } from './promise/token.ts';
 import { told } from './promise/told.ts';
 import { type Checker, type GuaranteeName, MAX_VIOLATIONS, type Violation } from './promise/violation.ts';
 
-/** All checkers except that for linearizability, which can also be undecided. */
+/** All checkers except linearizability, which is separate because its result can be undecided. */
 export const CHECKERS: readonly Checker[] = [
   exclusion,
   readersWriters,

@@ -1,8 +1,8 @@
-/** Orders violations by severity: bugs before broken assumptions, then lost data before lost time. */
+/** Sorts violations by severity: bugs before excused violations, then safety before liveness. */
 import type { CheckedViolation } from './judge.ts';
 import type { GuaranteeName } from './promise/violation.ts';
 
-/** The most severe first. */
+/** The rank of each guarantee; 0 is the most severe. */
 const ORDER: Readonly<Record<GuaranteeName, number>> = {
   exclusion: 0,
   'readers-writers': 1,

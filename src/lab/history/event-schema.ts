@@ -1,6 +1,5 @@
 /**
- * The schema of a history: the validators for the fields of each kind of event. The types ensure that no field is
- * missing here.
+ * The schema of a history: a validator for each field of each event kind. The types ensure that no field is forgotten.
  */
 import type { Assumptions, EventKind, LabEvent, Promises, RunHeader } from './event.ts';
 import {
@@ -119,7 +118,7 @@ const PROMISES: { readonly [Field in keyof Promises]-?: Validator } = {
   fenced: claim,
 };
 
-/** What is wrong with a row as an event; undefined if nothing is. */
+/** Validates a parsed event. Returns an error message, or undefined if it is valid. */
 export function checkEvent(row: Row): string | undefined {
   const { kind, at, ...rest } = row;
   if (typeof kind !== 'string' || !Object.hasOwn(SHAPES, kind))
@@ -128,7 +127,7 @@ export function checkEvent(row: Row): string | undefined {
   return checkFields(rest, SHAPES[kind as EventKind]);
 }
 
-/** What is wrong with a row as the header; undefined if nothing is. */
+/** Validates a parsed header. Returns an error message, or undefined if it is valid. */
 export function checkHeader(row: Row): string | undefined {
   const { kind, version, assumptions, promises, ...rest } = row;
   if (kind !== 'run' || version !== 1) return 'a history begins with a run of version 1';

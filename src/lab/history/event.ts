@@ -1,8 +1,9 @@
 /**
- * The events of a run, as plain data: each event is one line of JSON. `at` is true time in microseconds since the
- * beginning of the run, an integer, and so are all other instants. Events contain no stack traces and no names of
- * this machine, so that the same seed gives the same bytes. The fields of each kind are also listed as validators in
- * `event-schema.ts`.
+ * The events of a run, as plain data that is stored as one line of JSON each.
+ *
+ * `at` and all other timestamps are integer microseconds of simulated time since the start of the run. Events contain
+ * no stack traces or host-specific names, so that a seed gives the same bytes everywhere. `event-schema.ts` has a
+ * validator for every field.
  */
 
 /** The first line of a history: the library, the machines, and the declared assumptions and guarantees. */
@@ -97,8 +98,8 @@ interface OfInstance extends At {
   readonly instance: string;
 }
 /**
- * The key of a lock: `key` is the locked resource, `owner` is the `acquire` call that first sent its value, as
- * `client/op`.
+ * An event about a lock's key. `key` is the locked resource. `owner` is the `acquire` call that first sent the key's
+ * value, written as `client/op`.
  */
 interface OfKey extends OfInstance {
   readonly key: string;
@@ -126,24 +127,26 @@ export type CallEvent =
   | (OfCall & { readonly kind: 'abort' });
 
 /**
- * The result of a call. `granted` is for an acquire or an extend, `refused` for a lock that is taken, `failed` for
- * any other rejection, `settled` for a release. `untilUs` is the instant at which the client's clock, at its current
- * rate, will reach the promised deadline; undefined if the library does not name one.
+ * The result of a call: `granted` for a successful acquire or extend, `settled` for a successful release, `refused` if
+ * the lock was taken, and `failed` for any other rejection.
+ *
+ * `untilUs` is when the client's clock, at its current rate, will reach the lock's deadline. It is undefined if the
+ * library reports no deadline.
  */
 export type OutcomeEvent =
   | (OfCall & { readonly kind: 'granted'; readonly untilUs?: number; readonly token?: number })
   | (OfCall & { readonly kind: 'refused' | 'failed'; readonly error: string })
   | (OfCall & { readonly kind: 'settled' });
 
-/** What the client learns about its lock, and what it does while holding it. */
+/** Events of a client while it holds a lock. */
 export type HoldEvent =
-  /** The library reports that the lock has ended. */
+  /** The library reports that the lock has expired or been lost. */
   | (OfLock & { readonly kind: 'told'; readonly cause: 'deadline' | 'lost' | 'failed' })
-  /** The library was asked whether the lock is still held, and may have said until when. */
+  /** The client asks the library whether the lock is still held. `untilUs` is the deadline, if the library gave one. */
   | (OfLock & { readonly kind: 'asked'; readonly held: boolean; readonly untilUs?: number })
-  /** The critical section begins and ends. */
+  /** The client enters or leaves its critical section. */
   | (OfLock & { readonly kind: 'enter' | 'leave' })
-  /** A write to the protected resource, based on the value `read` before; `value` is unique in the run. */
+  /** The client writes `value`, which is unique in the run, to the protected resource, after reading `read` from it. */
   | (OfLock & {
       readonly kind: 'write';
       readonly resource: string;
@@ -161,19 +164,22 @@ export type ProcessEvent =
   | (At & { readonly kind: 'clock-rate'; readonly node: string; readonly rate: number });
 
 /**
- * Events of an instance and its keys. A key exists from its grant until another event ends it: `key-expired` is
- * recorded at the instant of its expiry, even if the instance removes it later. `untilUs` is that instant, as far as
- * is known now. After a restart or a failover, `memory` says which data are left: all, those of an earlier time, or
- * none. `lost` has the resources whose keys were lost.
+ * Events of a Redis instance and its lock keys.
+ *
+ * A key exists from its grant until another event ends it. `untilUs` is its expected expiry time, and `key-expired` is
+ * recorded at exactly that time, even if the instance deletes the key later.
+ *
+ * After a restart (`back`), flush or failover, `memory` says whether the instance kept all its data, an older state, or
+ * nothing. `lost` lists the resources whose keys were lost.
  */
 export type InstanceEvent =
   | (OfKey & { readonly kind: 'key-granted' | 'key-extended'; readonly untilUs?: number })
   | (OfKey & { readonly kind: 'key-released' | 'key-expired' | 'key-evicted' })
   | (OfInstance & { readonly kind: 'crash' })
   | (OfInstance & { readonly kind: 'slow'; readonly forUs: number })
-  /** What the master writes reaches its replicas this much later; 0 ends that. */
+  /** Replication is delayed by `byUs` from now on; 0 ends the delay. */
   | (OfInstance & { readonly kind: 'lag'; readonly byUs: number })
-  /** The master is cut off from its replicas and sentinels, until it has rejoined them. */
+  /** The master is cut off from its replicas and sentinels, or reconnects to them. */
   | (OfInstance & { readonly kind: 'isolated' | 'rejoined' })
   | (OfInstance & {
       readonly kind: 'back' | 'flush' | 'failover';
@@ -188,26 +194,29 @@ export type LinkEvent =
   | (OfLink & { readonly kind: 'partition'; readonly way: 'to' | 'from' | 'both' })
   | (OfLink & { readonly kind: 'heal' | 'reset' })
   | (OfLink & { readonly kind: 'delay'; readonly byUs: number })
-  /** The instance ends the client's subscriptions, and refuses new ones for this time. */
+  /** The instance drops the client's subscriptions, and refuses new ones for `forUs`. */
   | (OfLink & { readonly kind: 'unsubscribe'; readonly forUs: number })
   | (OfLink & {
       readonly kind: 'sent' | 'delivered' | 'lost';
-      /** Unique in the run. */
+      /** The message's number, which is unique in the run. */
       readonly message: number;
       readonly way: 'to' | 'from';
       readonly text: string;
     });
 
-/** What the simulation has observed about the library. */
+/** Misbehaviour of the library that the simulation detected. */
 export type FindingEvent = OfClient & {
   readonly kind: 'leaked-timer' | 'unhandled-rejection' | 'real-time' | 'busy-loop' | 'threw' | 'lost-error';
   readonly text: string;
 };
 
-/** `healed`: all faults end here, and progress is required from now on. `end`: the end of the recording. */
+/**
+ * Marks a phase of the run. At `healed`, all faults end and the progress guarantee starts to apply. `end` is the last
+ * event.
+ */
 export type PhaseEvent = At & { readonly kind: 'healed' | 'end' };
 
-/** Splits union types, so that each kind has its own event type. */
+/** Expands an event type with several possible `kind`s into one type per kind, so that `Extract` can select them. */
 type Each<Event> = Event extends { readonly kind: infer Kind extends string }
   ? Kind extends string
     ? Omit<Event, 'kind'> & { readonly kind: Kind }
@@ -219,7 +228,7 @@ export type LabEvent = Each<
   CallEvent | OutcomeEvent | HoldEvent | ProcessEvent | InstanceEvent | LinkEvent | FindingEvent | PhaseEvent
 >;
 
-/** The names of the kinds. */
+/** The `kind` of an event. */
 export type EventKind = LabEvent['kind'];
 
 /** The event of one kind. */

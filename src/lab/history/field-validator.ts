@@ -1,13 +1,13 @@
-/** Validators for the fields of external data, each with a description. Histories and plans are read with them. */
+/** Field validators for untrusted data, used to read histories and plans. */
 
-/** The longest text in a field, in characters. */
+/** The maximum length of a string field. */
 const MAX_TEXT = 4096;
-/** The longest list of names. */
+/** The maximum length of an array field. */
 const MAX_LIST = 10_000;
 
 /** A validator for one field. */
 export interface Validator {
-  /** What the field must be, to complete the sentence "… is". */
+  /** Describes a valid value, to complete the error message "FIELD must be …". */
   readonly is: string;
   readonly optional: boolean;
   accepts(value: unknown): boolean;
@@ -24,7 +24,7 @@ export const amount: Validator = validator(
 export const claim: Validator = validator('true or false', (value) => typeof value === 'boolean');
 export const list: Validator = validator('a list of texts', isList);
 
-/** @param is what the field must be, to complete the sentence "… is" */
+/** @param is describes a valid value, to complete the error message "FIELD must be …" */
 export function validator(is: string, accepts: (value: unknown) => boolean): Validator {
   return { is, optional: false, accepts };
 }
@@ -50,7 +50,7 @@ function isList(value: unknown): boolean {
   return Array.isArray(value) && value.length <= MAX_LIST && value.every(isText);
 }
 
-/** A parsed line. */
+/** A parsed JSON object. */
 export type Row = Readonly<Record<string, unknown>>;
 
 /** Whether a parsed value is an object and not an array. */
@@ -58,7 +58,10 @@ export function isRow(value: unknown): value is Row {
   return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
-/** What is wrong with a row; undefined if nothing is. Fields with an undefined validator are checked elsewhere. */
+/**
+ * Validates an object's fields. Returns an error message, or undefined if all are valid. Fields whose validator is
+ * undefined are skipped.
+ */
 export function checkFields(
   row: Row,
   fields: Readonly<Record<string, Validator | undefined>>,
@@ -72,7 +75,7 @@ export function checkFields(
   return undefined;
 }
 
-/** A value as text for a message. */
+/** Formats a value as shortened JSON for an error message. */
 export function quote(value: unknown): string {
   return JSON.stringify(value)?.slice(0, 60) ?? 'undefined';
 }

@@ -1,6 +1,6 @@
 /**
- * History: the header and the events of a run in order of time, and their canonical text, so that equal histories
- * have equal bytes. The reader validates every line.
+ * A history is the header and the events of one run. This file serialises histories canonically, so that equal
+ * histories have equal bytes, and parses and validates them.
  */
 
 import { createHash } from 'node:crypto';
@@ -9,7 +9,7 @@ import type { LabEvent, RunHeader } from './event.ts';
 import { checkEvent, checkHeader } from './event-schema.ts';
 import { isRow, type Row } from './field-validator.ts';
 
-/** The most events of a history. */
+/** The maximum number of events in a history. */
 export const MAX_EVENTS = 1_000_000;
 
 /** The record of one simulated run. Checks, reports and pictures are all derived from it. */
@@ -57,7 +57,7 @@ export class Recorder {
     this.#events.push(event);
   }
 
-  /** The history so far; later events are not added to it. */
+  /** Returns a copy of the history so far. */
   history(): History {
     return { header: this.#header, events: this.#events.slice() };
   }

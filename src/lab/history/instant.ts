@@ -3,13 +3,13 @@
 const US_PER_MS = 1_000;
 const US_PER_S = 1_000_000;
 
-/** An instant in seconds, such as `15.600 s`; with microseconds if milliseconds are not enough. */
+/** Formats a timestamp in seconds, such as `15.600 s`, with six decimals if three would lose precision. */
 export function formatInstant(us: number): string {
   if (!Number.isFinite(us)) return 'never';
   return `${(us / US_PER_S).toFixed(us % US_PER_MS === 0 ? 3 : 6)} s`;
 }
 
-/** A duration with three digits: `2.45 s`, `513 ms`, `12 µs`. */
+/** Formats a duration with three significant digits: `2.45 s`, `513 ms`, `12 µs`. */
 export function formatLength(us: number): string {
   if (!Number.isFinite(us)) return 'for ever';
   const size = Math.abs(us);

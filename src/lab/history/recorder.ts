@@ -1,6 +1,6 @@
 /**
- * Recorder: writes the history of a run while it happens, with the true time of each event. Values in lock keys are
- * random, so the recorder also replaces them by the name of the operation that created them.
+ * Records the events of a run as they happen, each with the current simulated time. Lock values are random, so the
+ * recorder replaces each with the name of the call that created it, such as `c1/3`.
  */
 
 import type { Timeline } from '../world/timeline.ts';
@@ -18,30 +18,30 @@ export type NewClientEvent = WithoutClient<NewEvent>;
 export interface Sender {
   readonly client: string;
   /**
-   * Undefined if several callers of one process could be meant; it becomes known when one of them is granted the
-   * lock.
+   * The number of the call. Undefined if the process has several concurrent callers: the call is then only identified
+   * once it is granted the lock.
    */
   readonly op: number | undefined;
 }
 
-/** The parts of an event that may contain a value. */
+/** The fields of an event that may contain an owner's name. */
 interface Renamed {
   owner?: string;
   text?: string;
 }
 
-/** The most events of one run; with more, a run has probably no end. */
+/** The maximum number of events in a run. A run with more is probably stuck in a loop. */
 const MAX_EVENTS = 1_000_000;
 
 export class Recorder {
   readonly #timeline: Timeline;
   readonly #events: LabEvent[] = [];
   readonly #owners = new Map<string, string>();
-  /** Values that clients have written to keys, and nobody has created at random: they need not be unique. */
+  /** Lock values that weren't randomly generated, such as `1`. Several clients may use the same one. */
   readonly #plainValues = new Set<string>();
-  /** Replaces names that were given before the operation was known. */
+  /** Maps provisional owner names, given before the call was identified, to the final ones. */
   readonly #realNames = new Map<string, string>();
-  /** Whether messages are recorded, too. They are most of the data, and no checker needs them. */
+  /** Whether to record network messages. They make up most of a history, and no checker needs them. */
   readonly writesMessages: boolean;
   #messages = 0;
 
@@ -62,7 +62,7 @@ export class Recorder {
     return this.#events.length;
   }
 
-  /** Uses the given object as the event, because copying each took a tenth of the time of a run. */
+  /** Records an event. The object is mutated instead of copied, because copying took a tenth of a run's time. */
   write(newEvent: NewEvent): void {
     if (this.#events.length >= MAX_EVENTS) throw new RangeError(`a run of more than ${MAX_EVENTS} events`);
     const event = newEvent as { at?: number };
@@ -80,7 +80,7 @@ export class Recorder {
     return ++this.#messages;
   }
 
-  /** The name for a value: the operation that first used it. */
+  /** Returns the owner of a lock value: the call that first used it. */
   ownerOf(value: string, sender: Sender): string {
     let owner = this.#owners.get(value);
     if (owner === undefined) {
@@ -91,12 +91,12 @@ export class Recorder {
   }
 
   /**
-   * The name for a value that a client writes to a lock key, which had the owner `before`. Where all clients write the same
-   * value, such as 1, it belongs to the one that wrote it last.
+   * Returns the owner of a value that is being written to a lock key, whose previous owner was `before`. If all clients
+   * write the same value, such as `1`, the latest writer owns it.
    */
   setterOf(value: string, sender: Sender, before: string | undefined): string {
     const isPlain = !this.#owners.has(value) || this.#plainValues.has(value);
-    // Without an operation, it is the instance that restores the key, or one of several callers.
+    // `op` is missing if the instance itself restores the key, or if the process has several callers.
     if (!isPlain || !sender.op) return this.ownerOf(value, sender);
     if (before?.startsWith(`${sender.client}/`)) return before;
     const owner = `${sender.client}/${sender.op}`;
@@ -105,7 +105,7 @@ export class Recorder {
     return owner;
   }
 
-  /** Sets the operation of a value; earlier events are corrected. */
+  /** Sets the owner of a value once the call is known. `historyOf` corrects the earlier events. */
   nameOwner(value: string, owner: string): void {
     const before = this.#owners.get(value);
     if (before === owner) return;

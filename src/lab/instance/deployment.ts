@@ -1,6 +1,6 @@
 /**
- * The servers behind one simulated instance: a single one, a master with replicas and sentinels, or a cluster. All of
- * them lose data in the same way: a replica that lacks the last writes is promoted.
+ * The interface to the servers behind one simulated instance: a single server, a Sentinel group or a cluster. All three
+ * model partial data loss the same way, by promoting a replica that is missing the latest writes.
  */
 import type { Core } from '../../core/core.ts';
 import type { Engine } from '../../engine/engine.ts';
@@ -11,21 +11,26 @@ import type { Engine } from '../../engine/engine.ts';
  */
 export type Topology = 'single' | 'sentinel' | 'cluster';
 
-/** All topologies. */
 export const TOPOLOGIES: readonly Topology[] = ['single', 'sentinel', 'cluster'];
 
-/** An earlier state of an instance, as its snapshot file has it. */
+/** An earlier state of an instance, as saved in a snapshot file. */
 export interface Snapshot {
-  /** True time at which it was taken. */
+  /** When the snapshot was taken, in simulated time. */
   readonly takenUs: number;
-  /** Which share of its keys is missing. */
+  /** The fraction of keys that are missing from the snapshot. */
   readonly losesShare: number;
 }
 
-/** How much data an instance loses: none, all, the writes of the last µs, or whatever is not in a snapshot. */
+/**
+ * How much data an instance loses: nothing, everything, the writes of the last `lastUs`, or everything not in a
+ * snapshot.
+ */
 export type Loss = 'nothing' | 'all' | { readonly lastUs: number } | Snapshot;
 
-/** Other engines are the masters now. `memory`: whether they have all data, those of an earlier time, or none. */
+/**
+ * Reports that a restart or failover has replaced a master. `memory` says whether the new master has all the data, an
+ * older state, or nothing.
+ */
 export interface Change {
   readonly kind: 'back' | 'failover';
   readonly memory: 'kept' | 'stale' | 'empty';
@@ -34,25 +39,25 @@ export interface Change {
 export interface Deployment {
   /** The engines that clients can write to; none while the instance is down. */
   readonly masters: readonly Engine[];
-  /** Clients use one address, and all their connections end with the master. */
+  /** Whether clients use a single address, so that all their connections close when the master goes down. */
   readonly hasOneAddress: boolean;
-  /** The ports that may be open. */
+  /** The ports on which the servers may listen. */
   readonly ports: readonly number[];
-  /** Starts what does not run from the beginning. */
+  /** Starts any servers that the constructor hasn't already started. */
   start(): Promise<void>;
-  /** What listens on a port; undefined if nothing does. */
+  /** Returns the server that listens on a port, if any. */
   coreAt(port: number): Core | undefined;
-  /** The master's process ends. */
+  /** Kills the master's process. */
   crash(): void;
-  /** It starts again. */
+  /** Restarts the crashed master. */
   restart(loss: Loss): void;
-  /** A replica becomes the master, without the writes of the last µs. */
+  /** Promotes a replica that is missing the writes of the last `lagUs`. */
   failover(lagUs: number): void;
-  /** What the master writes reaches its replicas this much later, µs. */
+  /** Delays replication by `byUs`. */
   lag(byUs: number): void;
-  /** The master is cut off from its replicas and sentinels, but not from clients. */
+  /** Cuts the master off from its replicas and sentinels, but not from clients. */
   isolate(): void;
-  /** Ends that. */
+  /** Undoes `isolate`. */
   rejoin(): void;
   close(): void;
 }

@@ -1,7 +1,6 @@
 /**
- * EnginePool: engines that are used again. A new engine has to compile the scripts of the locks, about 70 ms for all
- * of them, which is longer than most runs. So an engine is returned to the pool with its compiled scripts, and
- * everything else is removed from it: a client that calls a script by its digest gets NOSCRIPT.
+ * Pools engines between runs. A new engine needs about 70 ms to compile the lock scripts, which is longer than most
+ * runs take. So a pooled engine keeps its compiled scripts, but is otherwise reset: EVALSHA still fails with NOSCRIPT.
  */
 import type { Timer, TimerOptions, World } from '../../base/world.ts';
 import { Config } from '../../core/parameter/config.ts';
@@ -10,15 +9,17 @@ import { Engine } from '../../engine/engine.ts';
 const NO_TIMER: Timer = { cancel: () => {} };
 
 /**
- * The world of an engine in the pool, which delegates to the world of the current run. Timers of earlier runs have no
- * effect.
+ * The World of a pooled engine. It delegates to the World of the current run, and cancels the timers of earlier runs.
  */
 class LentWorld implements World {
   readonly #timers = new Set<Timer>();
   readonly #name: string;
   #world: World;
   #names = 0;
-  /** The engine's process does not run: it has clocks, but no timers, and takes no random numbers from the run. */
+  /**
+   * Whether the engine's process is stopped. It can then read clocks, but sets no timers and consumes none of the run's
+   * random numbers.
+   */
   isStopped = false;
 
   constructor(world: World, name: string) {
@@ -127,7 +128,7 @@ export class EnginePool {
   follow(master: Engine, world: World): Engine {
     const copy = this.#lend(world, master);
     copy.world.stop();
-    // The id of the replication stream must not take random numbers from the run either.
+    // Stop the master's world too, so that generating a replication ID doesn't consume the run's random numbers.
     const of = this.#lentOf(master);
     const wasStopped = of.world.isStopped;
     of.world.isStopped = true;
@@ -156,8 +157,8 @@ export class EnginePool {
   stop(engine: Engine): void {
     const { core } = engine;
     for (const session of [...core.clients.sessions.values()]) core.clients.close(session);
-    // Each timer takes a random number for its place among simultaneous events, and replay tokens of version 0.1 expect
-    // this one.
+    // Waking the cron sets a timer, which consumes a random number for tie-breaking. Replay tokens from version 0.1
+    // depend on that number being drawn here.
     if (core.cron.isAsleep) core.cron.wake();
     this.#lentOf(engine).world.stop();
   }
@@ -199,7 +200,10 @@ export class EnginePool {
     return lent;
   }
 
-  /** A new engine must not take random numbers from the world of the run, because a used engine would not either. */
+  /**
+   * Creates the engine outside the run's world. Otherwise a new engine would consume random numbers that a reused one
+   * doesn't.
+   */
   #create(): Lent {
     const world = new LentWorld(NOWHERE, `engine-${++this.#created}`);
     return { world, engine: new Engine({ world, databases: 1 }) };

@@ -1,7 +1,8 @@
 /**
- * KeyWatch: observes the lock keys of one instance. It reads what the engine writes, and records who holds which key,
- * until what true time, and when that ends by the instance's own clock. A shared lock is a sorted set of readers with
- * their deadlines; each reader counts as a separate key.
+ * Watches the lock keys of one instance. It reads the engine's writes and records in the history who holds each key and
+ * when the key expires, converting from the instance's clock to simulated time.
+ *
+ * A read lock is a sorted set of readers scored by deadline. Each reader is tracked as a separate key.
  */
 import type { Effect } from '../../core/command/effect.ts';
 import type { LockKeyReader } from '../adapter/adapter.ts';
@@ -11,7 +12,7 @@ import type { Machine } from '../world/machine.ts';
 import type { Owner, Timeline } from '../world/timeline.ts';
 
 interface Kept {
-  /** The key itself, or for a reader the key of the sorted set. */
+  /** The Redis key. For a reader, this is the key of the sorted set. */
   readonly key: string;
   readonly isReader: boolean;
   readonly resource: string;
@@ -27,7 +28,7 @@ export interface KeyWatchTools {
   readonly readReader?: LockKeyReader | undefined;
 }
 
-/** A resource with its holder; `name` contains both. */
+/** A locked resource. `name` identifies the combination of resource and holder. */
 export interface HeldKey {
   readonly resource: string;
   readonly name: string;
@@ -37,9 +38,9 @@ export interface HeldKey {
 export const NOBODY: Sender = { client: 'nobody', op: 0 };
 
 const US_PER_MS = 1000;
-/** How long a lock key without a TTL lasts in a history: longer than any run. */
+/** The expiry time recorded for a lock key without a TTL. It is later than the end of any run. */
 const WITHOUT_END_US = 2 ** 50;
-/** The most frequent commands, in the usual spellings, because converting a name to upper case is slow. */
+/** Maps the usual spellings of frequent commands to upper case, because calling `toUpperCase` on each is slow. */
 const REDIS_7_0 = new Map(
   ['SET', 'PEXPIREAT', 'DEL', 'ZADD', 'ZREM'].flatMap((name) => [
     [name, name],
@@ -48,14 +49,14 @@ const REDIS_7_0 = new Map(
 );
 /** The position of the options in a SET effect: SET key value [PXAT ms | KEEPTTL]. */
 const SET_OPTION = 3;
-/** The positions in a ZADD effect of a shared lock: ZADD key score member. */
+/** The argument positions in a read lock's effect: ZADD key score member. */
 const ZADD_SCORE = 2;
 const ZADD_MEMBER = 3;
 
 export class KeyWatch {
   readonly #machine: Machine;
   readonly #tools: KeyWatchTools;
-  /** By key, or by key and reader. */
+  /** The tracked lock keys, indexed by Redis key, or by key and reader for read locks. */
   readonly #keys = new Map<string, Kept>();
 
   constructor(machine: Machine, tools: KeyWatchTools) {
@@ -64,7 +65,7 @@ export class KeyWatch {
     machine.onClockChange = () => this.#planAnew();
   }
 
-  /** The resources whose keys are at this instance. */
+  /** The resources that are currently locked on this instance. */
   get resources(): readonly string[] {
     return [...this.#keys.values()].map(({ resource }) => resource);
   }
@@ -77,7 +78,7 @@ export class KeyWatch {
     }));
   }
 
-  /** The resource and holder that a write of a lock key would create. */
+  /** Returns the resource and holder that a SET or ZADD would create, or undefined if it doesn't write a lock. */
   heldKeyOf(argv: readonly string[]): HeldKey | undefined {
     const [name, key = ''] = argv;
     const { readLock, readReader, recorder } = this.#tools;
@@ -92,7 +93,7 @@ export class KeyWatch {
     return [...this.#keys.values()].map(({ key }) => key);
   }
 
-  /** Reads the writes of a unit; `goneKind` is the reason if keys were deleted. */
+  /** Processes the writes of one command, script or transaction. Deletions are recorded as `goneKind`. */
   read(group: readonly Effect[], sender: Sender, goneKind: 'key-released' | 'key-evicted'): void {
     for (const { argv } of group) {
       const [name = '', key = ''] = argv as readonly string[];
@@ -120,7 +121,7 @@ export class KeyWatch {
     }
   }
 
-  /** All keys are gone, for a reason that is already in the history. */
+  /** Stops tracking all keys without recording events, because the history already has the flush or data loss. */
   forget(): void {
     for (const kept of this.#keys.values()) this.#unplan(kept);
     this.#keys.clear();
@@ -183,8 +184,8 @@ export class KeyWatch {
   }
 
   /**
-   * An owner may have several keys of one resource: slots of a semaphore, or a reader's values from two rounds. In
-   * the history they are one key, which ends with the last of them.
+   * Whether the owner still has another key for this resource, such as another semaphore slot or a reader entry from
+   * another round. The history treats them as one key, which ends when the last is deleted.
    */
   #isStillThere({ resource, owner }: Kept): boolean {
     for (const kept of this.#keys.values())
@@ -197,8 +198,8 @@ export class KeyWatch {
   }
 
   /**
-   * When the key ends, in true time. Redis keeps a key during the millisecond in which it expires, but a reader's
-   * entry ends at its beginning.
+   * Schedules the key's expiry event and returns its simulated time. Redis keeps a key throughout the millisecond in
+   * which it expires, whereas a reader's entry expires at the start of that millisecond.
    */
   #plan(name: string, kept: Kept): number {
     if (Number.isNaN(kept.untilMs)) return WITHOUT_END_US;
@@ -226,14 +227,14 @@ export class KeyWatch {
   }
 }
 
-/** A name for a key and a reader; no key has the same name, because keys of locks do not contain line ends. */
+/** Joins a key and a reader into a map key. It can't collide with a lock key, since those never contain a newline. */
 function nameOf(key: string, reader: string): string {
   return `${key}\n${reader}`;
 }
 
-/** When a key with these SET options expires, by the wall clock of its instance; NaN if it does not. */
+/** Returns when a key written by this SET expires, by the instance's wall clock, or NaN if it has no TTL. */
 function endOf(argv: readonly string[], before: Kept | undefined): number {
-  // The usual form, which the engine writes; clients may use others.
+  // Fast path for the form that the engine propagates. Commands from clients may be spelled differently.
   if (argv[SET_OPTION] === 'PXAT') return Number(argv[SET_OPTION + 1]);
   const words = argv.slice(SET_OPTION).map((word) => word.toUpperCase());
   if (words.includes('KEEPTTL')) return before?.untilMs ?? Number.NaN;

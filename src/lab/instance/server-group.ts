@@ -1,6 +1,6 @@
 /**
- * ServerGroup: a master with replicas and sentinels, or a cluster, as one simulated instance. Elections, promotions and
- * redirections are those of ReplicaSet and Cluster, which run here on the clocks of one machine.
+ * Runs a Sentinel group or a cluster as one simulated instance. ReplicaSet and Cluster do the actual elections,
+ * promotions and redirections. All their servers use the clocks of one machine.
  */
 
 import type { Core } from '../../core/core.ts';
@@ -12,11 +12,11 @@ import type { Change, Deployment, Loss } from './deployment.ts';
 import type { EnginePool } from './engine-pool.ts';
 import { SimulatedHost } from './simulated-host.ts';
 
-/** How many servers a group has: a master with its replica, or three of each. */
+/** The size of a group. Each master has one replica. */
 const REPLICAS = 1;
 const CLUSTER_MASTERS = 3;
 const SENTINELS = 3;
-/** Where they listen: the first server, and the first sentinel. The others follow. */
+/** The ports of the first server and the first sentinel. The others use consecutive ports. */
 const FIRST_PORT = 6379;
 const FIRST_SENTINEL_PORT = 26_379;
 const US_PER_MS = 1000;
@@ -26,7 +26,7 @@ export const CLUSTER_PORTS: readonly number[] = range(FIRST_PORT, CLUSTER_MASTER
 /** The name by which clients ask the sentinels for the master. */
 export const MASTER_NAME = 'mymaster';
 
-/** A server of either kind of group. */
+/** A server in a Sentinel group or a cluster. */
 interface GroupNode {
   readonly engine: Engine;
   readonly role: 'master' | 'replica';
@@ -36,7 +36,7 @@ interface GroupNode {
   restart(options: { readonly memory: 'kept' | 'lost' }): Promise<void>;
 }
 
-/** What the faults do to a group. */
+/** The operations that faults need, common to Sentinel groups and clusters. */
 interface Group {
   readonly nodes: readonly GroupNode[];
   /** Cuts a server off from all others, and from the sentinels. */
@@ -51,10 +51,13 @@ export interface ServerGroupTools {
   readonly topology: 'sentinel' | 'cluster';
   /** The address of all servers, which listen on different ports. */
   readonly address: string;
-  /** Clients are real ones, and find the master by themselves. */
+  /** Whether real clients connect over sockets, and so find the master themselves. */
   readonly hasSockets: boolean;
   readonly onChange: (change: Change) => void;
-  /** A key of the master that faults concern, if there is one: in a cluster, not all masters have keys. */
+  /**
+   * Returns a current lock key, if there is one. Faults target the master that stores it, because other cluster masters
+   * may hold no locks.
+   */
   readonly keyAtStake: () => string | undefined;
 }
 
@@ -102,7 +105,7 @@ export class ServerGroup implements Deployment {
     const before = node.engine;
     void node.restart({ memory: loss === 'all' ? 'lost' : 'kept' }).then(() => {
       if (!this.#masters.includes(before)) return;
-      // Nobody has taken its place meanwhile.
+      // No replica was promoted during the downtime, so the restarted server is still the master.
       this.#replace(before, node.engine);
       this.#tools.onChange({ kind: 'back', memory: loss === 'all' ? 'empty' : 'kept' });
     });
@@ -131,7 +134,7 @@ export class ServerGroup implements Deployment {
     this.#host.end();
   }
 
-  /** The master with the key at stake, or the first one. */
+  /** The master that faults target: the one that stores a lock key, or else the first. */
   get #master(): GroupNode | undefined {
     const key = this.#tools.keyAtStake();
     const masters = (this.#group?.nodes ?? []).filter(({ engine }) => this.masters.includes(engine));
@@ -181,7 +184,7 @@ async function startReplicaSet(place: Place, runsOn: SimulatedHost): Promise<Gro
       try {
         group.failover({ loseLastMs });
       } catch {
-        // The replica is down or cut off: nobody can take over.
+        // The replica is down or cut off, so there is nothing to promote.
       }
     },
     close: () => group.close(),
@@ -205,7 +208,7 @@ async function startCluster(place: Place, runsOn: SimulatedHost): Promise<Group>
     heal: () => cluster.heal(),
     failover: (node, loseLastMs) => {
       const master = find(node);
-      // Rejects if the replica is down: nobody can take over.
+      // This rejects if the replica is down, in which case there is nothing to promote.
       if (master !== undefined) cluster.failover(master, { loseLastMs }).catch(() => {});
     },
     close: () => cluster.close(),

@@ -1,6 +1,6 @@
 /**
- * One simulated instance, as its clients and the history see it: it can crash and restart with all, some or none of
- * its data, be flushed, and lose its last writes when a replica takes over. What it consists of is its deployment.
+ * One simulated Redis instance, as the clients and the history see it. It can crash and restart with all, some or none
+ * of its data, be flushed, and lose its latest writes in a failover. A Deployment provides the actual servers.
  */
 
 import type { EffectGroup } from '../../core/command/effect.ts';
@@ -18,13 +18,13 @@ import { keysOf, SingleServer } from './single-server.ts';
 export interface ServerTools extends KeyWatchTools {
   readonly timeline: Timeline;
   readonly pool: EnginePool;
-  /** The address of the instance, for groups of servers. Default none. */
+  /** The instance's IP address. Only Sentinel groups and clusters need it. */
   readonly address?: string;
-  /** Default: a single server. */
+  /** Defaults to a single server. */
   readonly topology?: Topology;
-  /** Whether clients are real ones, with sockets. Default false. */
+  /** Whether real clients connect over sockets. Defaults to false. */
   readonly hasSockets?: boolean;
-  /** How often a single server will need earlier data at most. Until then, a replica follows it. */
+  /** How many restarts and failovers the plan has for this instance. See `SingleServerTools.recoveries`. */
   readonly recoveries: number;
 }
 
@@ -52,7 +52,7 @@ export class Server {
     this.#listen();
   }
 
-  /** To be called before the run, because the servers of a group have to find each other. */
+  /** Must be called before the run starts, so that the servers of a group can discover each other. */
   async start(): Promise<void> {
     await this.#deployment.start();
     this.#listen();
@@ -62,7 +62,7 @@ export class Server {
     return this.machine.name;
   }
 
-  /** Undefined while the instance is down. */
+  /** The first master's engine, or undefined while the instance is down. */
   get engine(): Engine | undefined {
     return this.#deployment.masters[0];
   }
@@ -71,12 +71,12 @@ export class Server {
     return this.#deployment.ports;
   }
 
-  /** What real clients reach on a port. */
+  /** Returns the server that a real client reaches on this port, if any. */
   coreAt(port: number): Core | undefined {
     return this.#deployment.coreAt(port);
   }
 
-  /** Adds a link to this instance: a crash resets its connections. */
+  /** Registers a link to this instance, so that a crash drops the link's connections. */
   attach(link: { drop(): void }): void {
     this.#links.push(link);
   }
@@ -88,7 +88,7 @@ export class Server {
     return this.actFor(sender, () => work(engine));
   }
 
-  /** The same for a client that has chosen its server. */
+  /** Like `serve`, for a socket-level client that is already connected to a particular server. */
   actFor<Result>(sender: Sender, work: () => Result): Result {
     this.#sender = sender;
     try {
@@ -98,7 +98,7 @@ export class Server {
     }
   }
 
-  /** The process ends; `back` starts it again. */
+  /** Kills the master's process. `back` restarts it. */
   crash(): void {
     if (this.engine === undefined) return;
     this.#recorder.write({ kind: 'crash', instance: this.name });
@@ -111,18 +111,18 @@ export class Server {
     this.#deployment.restart(loss);
   }
 
-  /** A replica that lags behind takes over at once. */
+  /** Immediately promotes a replica that is `lagUs` behind. */
   failover(lagUs: number): void {
     if (this.engine !== undefined) this.#deployment.failover(lagUs);
   }
 
-  /** What is written reaches the replicas later, until this is called with 0. */
+  /** Delays replication by `byUs`, until this is called again with 0. */
   lag(byUs: number): void {
     this.#recorder.write({ kind: 'lag', instance: this.name, byUs });
     this.#deployment.lag(byUs);
   }
 
-  /** The master is cut off from its replicas and sentinels, until `rejoin`. */
+  /** Cuts the master off from its replicas and sentinels until `rejoin` is called. */
   isolate(): void {
     this.#recorder.write({ kind: 'isolated', instance: this.name });
     this.#deployment.isolate();
@@ -140,7 +140,7 @@ export class Server {
     for (const master of this.#deployment.masters) master.call('FLUSHALL');
   }
 
-  /** Memory is short, and the oldest lock key is evicted. */
+  /** Evicts the oldest lock key, as if the server were short of memory. */
   evict(): void {
     const [key] = this.#watch.keys;
     if (key === undefined) return;
@@ -155,7 +155,7 @@ export class Server {
     this.#dropLinks();
   }
 
-  /** Reads what the current masters write from now on. */
+  /** Subscribes to the writes of the current masters, replacing any earlier subscriptions. */
   #listen(): void {
     for (const unlisten of this.#unlisten) unlisten();
     const take = (group: EffectGroup): void => this.#watch.read(group, this.#sender, this.#goneKind);
@@ -166,7 +166,7 @@ export class Server {
     if (this.#deployment.hasOneAddress) for (const link of this.#links) link.drop();
   }
 
-  /** Records which lock keys were lost, and those that are left as granted again. */
+  /** Records a restart or failover: which lock keys were lost, and a new grant for each key that survived. */
   #change({ kind, memory }: Change): void {
     if (kind === 'failover') this.#dropLinks();
     const found = memory === 'kept' ? [] : this.#findKeys();
@@ -177,14 +177,14 @@ export class Server {
     this.#listen();
   }
 
-  /** Writes that would create the keys that are there now. */
+  /** Returns commands that would recreate the masters' current keys. */
   #findKeys(): readonly (readonly string[])[] {
     return this.#deployment.masters.flatMap((master) =>
       keysOf(master).flatMap((key) => writesOf(master, key)),
     );
   }
 
-  /** Forgets all keys, and returns the resources of those that are not among the found ones. */
+  /** Clears the tracked keys, and returns the resources whose keys are not in `found`. */
   #lostKeys(found: readonly (readonly string[])[]): readonly string[] {
     const before = this.#watch.heldKeys;
     this.#watch.forget();
@@ -194,7 +194,7 @@ export class Server {
   }
 }
 
-/** The writes that would create the current lock key. */
+/** Returns commands that would recreate a key, if it is a string or a sorted set. */
 function writesOf(engine: Engine, key: string): readonly (readonly string[])[] {
   const type = engine.call('TYPE', key);
   if (type === 'zset') {

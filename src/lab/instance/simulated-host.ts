@@ -16,7 +16,7 @@ export class SimulatedHost implements Host {
   readonly #engines = new Map<Core, Engine>();
   readonly #listening = new Map<number, Core>();
 
-  /** @param onPromoted called when an engine has become a master in place of another one */
+  /** @param onPromoted called when an engine replaces another as master */
   constructor(
     machine: Machine,
     pool: EnginePool,
@@ -46,7 +46,7 @@ export class SimulatedHost implements Host {
     return { port, close: async () => this.#stopListening(core) };
   }
 
-  /** The engine keeps its data, in case it starts again with them. */
+  /** Stops a server. Its engine keeps its data, in case the server is restarted with it. */
   async close(engine: Engine): Promise<void> {
     this.#stopListening(engine.core);
     for (const { peer } of [...engine.core.clients.sessions.values()]) peer.close({ flush: false });

@@ -1,6 +1,6 @@
 /**
- * SingleServer: one server at one address. Where it loses only a part of its data, a replica follows it from the start:
- * for a failover, the replica takes over its address; for a restart, it has what the server's own files have.
+ * Runs one server at one address. To simulate partial data loss, a hidden replica follows the server from the start.
+ * After a failover, that replica takes over the address. After a restart, it plays the role of the data on disk.
  */
 import type { Core } from '../../core/core.ts';
 import type { Engine } from '../../engine/engine.ts';
@@ -12,15 +12,15 @@ import type { EnginePool } from './engine-pool.ts';
 export interface SingleServerTools {
   readonly timeline: Timeline;
   readonly pool: EnginePool;
-  /** How often the server will need earlier data at most. Until then, a replica follows it. */
+  /** How many restarts and failovers the plan has for this server. A hidden replica is kept only while some remain. */
   readonly recoveries: number;
   readonly onChange: (change: Change) => void;
 }
 
-/** Its port. */
+/** The port on which the server listens. */
 export const PORT = 6379;
 const US_PER_MS = 1000;
-/** Half a microsecond: a write that is exactly as old as the limit must not be lost by rounding. */
+/** A margin against rounding, so that a write exactly as old as the cutoff is kept. */
 const HALF_US_IN_MS = 0.0005;
 
 export class SingleServer implements Deployment {
@@ -72,7 +72,7 @@ export class SingleServer implements Deployment {
     this.#lagUs = byUs;
   }
 
-  /** There are no sentinels that could replace it. */
+  /** Does nothing, because a single server has no sentinels or peers to be cut off from. */
   isolate(): void {}
 
   rejoin(): void {}
@@ -99,7 +99,7 @@ export class SingleServer implements Deployment {
     this.#recoveriesLeft--;
     this.#follow();
     onChange(change);
-    // Only now, because its keys are deleted, and until the change its writes count.
+    // Returning the old engine flushes it. That must wait until after `onChange`, or the flush would be recorded.
     pool.giveBack(before);
   }
 
@@ -108,7 +108,7 @@ export class SingleServer implements Deployment {
       this.#recoveriesLeft > 0 ? this.#tools.pool.follow(this.#engine, this.#machine) : undefined;
   }
 
-  /** How old a write must be to be there again, by the monotonic clock of the machine. */
+  /** Returns the minimum age of the writes that survive, by the machine's monotonic clock. */
   #ageMs(loss: Exclude<Loss, 'all'>): number {
     if (loss === 'nothing') return 0;
     const { nowUs } = this.#tools.timeline;
@@ -124,7 +124,7 @@ export class SingleServer implements Deployment {
   }
 }
 
-/** All keys, in a fixed order. */
+/** Returns all keys, sorted so that runs are deterministic. */
 export function keysOf(engine: Engine): readonly string[] {
   return (engine.call('KEYS', '*') as string[]).sort();
 }

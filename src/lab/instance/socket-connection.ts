@@ -1,24 +1,21 @@
-/**
- * Connects an instance to a client on the simulated network: uses the engine's own connection class, with any
- * transport for the bytes.
- */
+/** Connects a client on the simulated network to an instance, using the engine's real Connection class. */
 import type { Command } from '../../core/command/command.ts';
 import type { Core } from '../../core/core.ts';
 import { Connection } from '../../server/connection.ts';
 import { NameTable } from '../../wire/name-table.ts';
 
-/** Receives the bytes of the instance. */
+/** The client's end of a connection, which receives the instance's output. */
 export interface ConnectionEnd {
   /** Address and port of the client, as CLIENT LIST shows them. */
   readonly addr: string;
   readonly laddr: string;
-  /** The receiver owns the bytes. */
+  /** Delivers bytes to the client. The buffer is a copy, which the receiver may keep. */
   send(bytes: Buffer): void;
-  /** The instance will send nothing more. */
+  /** Signals that the instance will send nothing more. */
   end(): void;
 }
 
-/** Command names by their bytes; one table for each engine, because engines are used again. */
+/** Command name lookup tables, cached per engine because engines are reused. */
 const NAMES = new WeakMap<Core, NameTable<Command>>();
 
 function namesOf(core: Core): NameTable<Command> {

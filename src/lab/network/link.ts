@@ -1,15 +1,19 @@
 /**
- * Link: the network between one client and one instance, with the behaviour of TCP. The bytes of a connection arrive
- * in order or not at all, and lost packets only delay them. A partition holds everything back. After a reset,
- * messages on their way to the client are lost, but those on their way to the instance still arrive, although nobody
- * waits for an answer. A link transports any kind of message, and knows neither scripts nor sockets.
+ * Simulates the network between one client and one instance, with TCP semantics:
+ *
+ * - A connection's messages arrive in order or not at all. Packet loss only delays them.
+ * - A partition holds messages back until it heals.
+ * - After a reset, messages in flight to the client are lost. Those in flight to the instance still arrive, although
+ *   nobody waits for the reply.
+ *
+ * A link carries opaque messages, and knows nothing about scripts or sockets.
  */
 import type { Recorder } from '../history/recorder.ts';
 import type { Chance } from '../world/chance.ts';
 import type { Machine } from '../world/machine.ts';
 import { removeItem } from '../world/remove-item.ts';
 
-/** To the instance, or from it. */
+/** The direction of a message: `to` the instance, or `from` it. */
 export type Way = 'to' | 'from';
 
 /** The behaviour of a network link when no fault affects it. */
@@ -29,7 +33,7 @@ export interface LinkQuality {
 
 /** How long TCP waits before it retransmits. */
 const RETRANSMIT_US = 200_000;
-/** How often one message can be lost at most. */
+/** The maximum number of times that one message is lost and retransmitted. */
 const MAX_LOSSES = 4;
 /** How many one-way delays a handshake takes. */
 const HANDSHAKE = 2;
@@ -38,7 +42,7 @@ const NEVER_LATE = () => 0;
 
 export interface Message {
   readonly way: Way;
-  /** Its description in the history. */
+  /** Describes the message for the history. */
   readonly text: () => string;
   readonly deliver: () => void;
 }
@@ -64,7 +68,7 @@ export class Link {
   #slowerUs = 0;
   #lossShare: number;
 
-  /** @param tools `lateUs` is called for each message, and returns an additional delay for it */
+  /** @param tools `lateUs` is called once per message, and returns an extra delay for that message */
   constructor(
     ends: LinkEnds,
     quality: LinkQuality,
@@ -83,7 +87,7 @@ export class Link {
     return this.#ends;
   }
 
-  /** Connects the link to a new process of the client; the connections of the old one are cut. */
+  /** Attaches the link to the client's restarted process, and cuts the old process's connections. */
   rebind(client: Machine): void {
     this.cut();
     this.#ends = { ...this.#ends, client };
@@ -91,7 +95,7 @@ export class Link {
 
   /**
    * Opens a connection.
-   * @param onClose called once when the other side or the link closes it, in the turn of the fault
+   * @param onClose called once, synchronously, when the instance or a fault closes the connection
    * @param handshake how many one-way delays pass before the first message is sent; 0 if the caller simulates the
    * handshake
    */
@@ -112,7 +116,7 @@ export class Link {
     this.#write({ kind: 'partition', way });
   }
 
-  /** Ends every fault of the link; messages that were held back are sent again. */
+  /** Ends all faults on the link, and resends the messages that were held back. */
   heal(): void {
     const wasSlow = this.#slowerUs > 0;
     const isFaulty = this.#blocked.to || this.#blocked.from || wasSlow;
@@ -134,26 +138,27 @@ export class Link {
     this.cut();
   }
 
-  /** As `reset`, without an event in the history. */
+  /** Like `reset`, but records no event in the history. */
   cut(): void {
     for (const connection of [...this.#connections]) connection.cut();
   }
 
-  /** The instance is down: closes all connections, and drops all messages on their way. */
+  /** Closes all connections and discards the messages in flight, because the instance has gone down. */
   drop(): void {
     for (const connection of [...this.#connections]) connection.end();
   }
 
   /**
-   * @param forget ends the subscription at the instance, without notifying the client
-   * @returns a function that removes the subscription from the list
+   * Registers a subscription, so that the `unsubscribe` fault can drop it.
+   * @param forget cancels the subscription on the instance, without notifying the client
+   * @returns a function that unregisters the subscription
    */
   addSubscription(forget: () => void): () => void {
     this.#subscriptions.add(forget);
     return () => void this.#subscriptions.delete(forget);
   }
 
-  /** The instance ends all subscriptions of the client, whose connections stay open. */
+  /** Drops all the client's subscriptions and starts refusing new ones. The connections stay open. */
   unsubscribe(): void {
     this.refusesSubscriptions = true;
     for (const forget of this.#subscriptions) forget();
@@ -169,7 +174,7 @@ export class Link {
     this.#lossShare = share;
   }
 
-  /** Draws the delay of a message. */
+  /** Returns a random delay for one message, including any retransmissions. */
   drawUs(): number {
     const [leastUs, mostUs] = this.#range;
     let underWayUs = this.#chance.whole(leastUs, mostUs) + this.#slowerUs;
@@ -178,7 +183,7 @@ export class Link {
     return underWayUs;
   }
 
-  /** The additional delay of the message that is being sent; it is recorded as a slow link. */
+  /** Returns the plan's extra delay for the message being sent. The history records it as a briefly slow link. */
   lateUs(): number {
     const byUs = this.#lateUs();
     if (byUs > 0) {
@@ -202,13 +207,13 @@ export class Link {
   }
 }
 
-/** One connection: messages arrive in order in each direction, until it ends. */
+/** One connection on a link. Messages arrive in order in each direction. */
 export class Connection {
   readonly #link: Link;
   readonly #onClose: () => void;
   readonly #lastAtUs: Record<Way, number>;
   readonly #heldBack: Message[] = [];
-  /** In the order in which they were sent. */
+  /** The messages in flight, in the order they were sent. */
   #underWay: Message[] = [];
   #afterArrival: (() => void) | undefined;
   #isOpen = true;
@@ -245,7 +250,7 @@ export class Connection {
     for (const message of this.#heldBack.splice(0)) this.#pass(message, RETRANSMIT_US);
   }
 
-  /** Called when a slow link becomes fast again: messages on their way arrive as if they were sent now. */
+  /** Reschedules the messages in flight as if they were sent now. Called when a slow link recovers. */
   hurry(): void {
     if (!this.#isOpen) return;
     const messages = this.#underWay.splice(0);
@@ -255,7 +260,7 @@ export class Connection {
     for (const message of messages) this.#plan({ ...message }, this.#link.drawUs());
   }
 
-  /** Closes the connection from this side: messages on their way are lost, and `onClose` is not called. */
+  /** Closes the connection locally. Messages in flight are lost, and `onClose` is not called. */
   close(): void {
     this.#isOpen = false;
     this.#heldBack.length = 0;
@@ -266,14 +271,14 @@ export class Connection {
     action?.();
   }
 
-  /** Closes the connection from outside. */
+  /** Closes the connection from the instance's side, and calls `onClose`. */
   end(): void {
     const wasOpen = this.#isOpen;
     this.close();
     if (wasOpen) this.#onClose();
   }
 
-  /** Closes the connection for the client; messages that it has sent still arrive. */
+  /** Resets the connection for the client. Messages that the client has already sent still arrive. */
   cut(): void {
     if (!this.#isOpen) return;
     this.#isOpen = false;
@@ -283,7 +288,7 @@ export class Connection {
     this.#onClose();
   }
 
-  /** Runs an action after all messages to the instance that were sent before a cut have arrived, or were lost. */
+  /** Runs `action` once all messages that were in flight to the instance at a cut have arrived or been lost. */
   afterArrival(action: () => void): void {
     if (this.#underWay.length === 0) action();
     else this.#afterArrival = action;
@@ -302,7 +307,7 @@ export class Connection {
   #plan(message: Message, afterUs: number): void {
     const { way } = message;
     const nowUs = this.#link.recorder.nowUs;
-    // At least one microsecond later: events at the same time happen in random order.
+    // Deliver at least 1 µs after the previous message, because simultaneous events run in random order.
     const atUs = Math.max(nowUs + afterUs, this.#lastAtUs[way] + 1);
     this.#lastAtUs[way] = atUs;
     const { client, instance } = this.#link.ends;
@@ -330,7 +335,9 @@ export class Connection {
   }
 }
 
-/** For a steady link, the range is narrow, so that near instances stay near. */
+/**
+ * Returns a link's delay range. With low jitter the range is narrow, so that a nearby instance is consistently fast.
+ */
 function rangeOf({ leastUs, mostUs, jitterShare }: LinkQuality, chance: Chance): readonly [number, number] {
   if (jitterShare === 1) return [leastUs, mostUs];
   const ownUs = chance.whole(leastUs, mostUs);

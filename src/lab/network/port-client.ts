@@ -1,7 +1,6 @@
 /**
- * The client for published libraries at the `port` level: an object with the methods of a Redis client that lock
- * libraries call. Arguments have any form that ioredis accepts, and the answer comes by a promise or a callback. Each
- * call is one message to the instance and one back.
+ * A minimal stand-in for an ioredis client, which published libraries get at the `port` level. It has the methods that
+ * lock libraries call, accepts arrays and callbacks as ioredis does, and sends one message per call.
  */
 import type { Sender } from '../history/recorder.ts';
 import type { PortConnection } from './port-connection.ts';
@@ -9,7 +8,7 @@ import type { PortConnection } from './port-connection.ts';
 type Callback = (error: unknown, reply?: unknown) => void;
 type Word = string | number | Uint8Array;
 
-/** Methods of a client that are not commands. */
+/** Client methods that aren't Redis commands, and do nothing here. */
 const QUIET = ['on', 'once', 'off', 'removeListener', 'setMaxListeners', 'disconnect'] as const;
 
 /** The commands that lock libraries send. */
@@ -32,10 +31,13 @@ const COMMANDS = [
   ...['incr', 'zadd', 'zrem', 'zcard', 'zrank', 'zrange', 'zremrangebyscore', 'publish'],
 ];
 
-/** The longest text of a call in a history, in characters. */
+/** The maximum length of a call's description in the history. */
 const LONGEST = 200;
 
-/** Creates a client. @param sender on whose behalf the process is acting now */
+/**
+ * Creates a client.
+ * @param sender returns the client and call that the process is currently acting for
+ */
 export function portClient(connection: PortConnection, sender: () => Sender): object {
   const send = (name: string, given: readonly unknown[]): unknown => {
     const callback = given.at(-1);
@@ -44,7 +46,7 @@ export function portClient(connection: PortConnection, sender: () => Sender): ob
     addWords(words, hasCallback ? given.slice(0, -1) : given);
     const promise = ask(connection, sender(), name, words);
     if (!hasCallback) return promise;
-    // The return value of the callback is ignored: a promise that it returns must not become part of ours.
+    // Discard the callback's return value, so that a promise it returns isn't chained to ours.
     promise.then(
       (reply) => void (callback as Callback)(null, reply),
       (error: unknown) => void (callback as Callback)(error),
@@ -65,7 +67,7 @@ export function portClient(connection: PortConnection, sender: () => Sender): ob
   return client;
 }
 
-/** As ioredis defines it. */
+/** The second argument of ioredis's `defineCommand`. */
 interface ScriptDefinition {
   readonly lua: string;
   readonly numberOfKeys?: number;
@@ -85,7 +87,7 @@ function ask(
   });
 }
 
-/** Flattens lists among the arguments. Array.flat took a sixteenth of the time of a run. */
+/** Flattens nested arrays of arguments. `Array.flat` is avoided because it took a sixteenth of a run's time. */
 function addWords(words: Word[], given: readonly unknown[]): void {
   for (const word of given) {
     if (Array.isArray(word)) addWords(words, word);

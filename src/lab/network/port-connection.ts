@@ -1,6 +1,6 @@
 /**
- * A client's connection to one instance at the `port` level: each call is one message to the instance and one back.
- * If the connection is lost, its calls fail, and the next call connects again, as with real clients.
+ * A client's connection to one instance at the `port` level, where each call is one request and one reply. If the
+ * connection is lost, pending calls fail and the next call reconnects, as with real clients.
  */
 import type { Server } from '../instance/server.ts';
 import { removeItem } from '../world/remove-item.ts';
@@ -9,15 +9,15 @@ import type { Connection, Link } from './link.ts';
 /** The part of a server that a connection needs. */
 export type PortServer = Pick<Server, 'name' | 'serve'>;
 
-/** A call, and the descriptions of both messages for the history. */
+/** A call to an instance. `text` and `answered` describe the request and the reply for the history. */
 export interface PortCall {
   readonly text: () => string;
-  /** Runs at the instance. */
+  /** Executes the call on the instance. */
   readonly work: () => unknown;
-  /** Whether `work` creates no promise. */
+  /** Whether `work` is fully synchronous, so that the microtask queue needn't be drained afterwards. */
   readonly isPlain: boolean;
   readonly answered: (result: unknown) => string;
-  /** Runs at the client, just before it gets a result that is not an error. */
+  /** Called on the client just before a successful reply is delivered. */
   readonly onAnswer?: () => void;
 }
 
@@ -28,20 +28,20 @@ export class PortConnection {
   readonly #waiting: ((reason: Error) => void)[] = [];
   #connection: Connection | undefined;
 
-  /** @param onLost called when the connection is lost, before its process is notified */
+  /** @param onLost called when the connection is lost, before the pending calls are rejected */
   constructor(link: Link, server: PortServer, onLost: () => void = () => {}) {
     this.link = link;
     this.server = server;
     this.#onLost = onLost;
   }
 
-  /** The current connection, or a new one. */
+  /** Returns the open connection, connecting first if necessary. */
   connect(): Connection {
     this.#connection ??= this.link.open(() => this.#lose());
     return this.#connection;
   }
 
-  /** Rejects with the error of the instance, or if the connection is lost. */
+  /** Sends a call. Rejects if the instance replies with an error, or if the connection is lost. */
   ask({ text, work, isPlain, answered, onAnswer }: PortCall): Promise<unknown> {
     const connection = this.connect();
     return new Promise((resolve, reject) => {
@@ -77,7 +77,10 @@ export class PortConnection {
     });
   }
 
-  /** Rejects the calls in a turn of the client, because that is when a process learns of a lost connection. */
+  /**
+   * Rejects the pending calls in a turn of the client's machine, so that a paused process only finds out when it
+   * resumes.
+   */
   #lose(): void {
     this.#connection = undefined;
     const lost = this.#waiting.splice(0);

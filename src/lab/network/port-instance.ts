@@ -1,4 +1,4 @@
-/** The Instance interface over a simulated link, for our own locks at the `port` level. */
+/** Implements the Instance interface over a simulated link, for tidelock's own locks at the `port` level. */
 import { engineInstance } from '../../client/engine.ts';
 import type { Instance, Script, Unsubscribe } from '../../client/instance.ts';
 import { nameOwners, recordOwners } from '../history/lock-value.ts';
@@ -6,7 +6,7 @@ import type { Sender } from '../history/recorder.ts';
 import type { Link } from './link.ts';
 import { PortConnection, type PortServer } from './port-connection.ts';
 
-/** The error of a server for a user without permission to subscribe. */
+/** The error that Redis returns to a user who isn't allowed to subscribe. */
 const NO_SUBSCRIPTION = 'NOPERM No permissions to access a channel';
 /** How long a client waits before it connects or subscribes again. */
 const RECONNECT_US = 20_000;
@@ -25,12 +25,12 @@ export class PortInstance implements Instance {
   readonly #sender: () => Sender;
   readonly #subscriptions = new Set<Subscription>();
   readonly #reconnectListeners: (() => void)[] = [];
-  /** The connection was lost, and the server has not answered since. */
+  /** Whether the connection was lost and the server hasn't replied since. */
   #isLost = false;
   #isPinging = false;
   #isClosed = false;
 
-  /** @param sender on whose behalf the client is acting now */
+  /** @param sender returns the client and call that the process is currently acting for */
   constructor(link: Link, server: PortServer, sender: () => Sender) {
     this.name = server.name;
     this.#connection = new PortConnection(link, server, () => this.#lose());
@@ -119,7 +119,7 @@ export class PortInstance implements Instance {
     for (const listener of this.#reconnectListeners) listener();
   };
 
-  /** Real clients reconnect by themselves, even if they have nothing to send. */
+  /** Pings after a lost connection, because real clients reconnect on their own even when they have nothing to send. */
   #pingUntilAnswered(): void {
     if (this.#isPinging || !this.#isLost || this.#isClosed || this.#reconnectListeners.length === 0) return;
     this.#isPinging = true;

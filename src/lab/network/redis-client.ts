@@ -1,6 +1,6 @@
 /**
- * Creates the real clients: loads their packages in a simulated process, with no options except the addresses. They
- * connect as in production: to a server, to sentinels that tell them the master, or to a cluster.
+ * Creates real ioredis or node-redis clients inside a simulated process, with default options apart from the addresses.
+ * As in production, they connect to a single server, through sentinels, or to a cluster.
  */
 
 import type { Topology } from '../instance/deployment.ts';
@@ -8,7 +8,7 @@ import { CLUSTER_PORTS, MASTER_NAME, SENTINEL_PORTS } from '../instance/server-g
 import { PORT } from '../instance/single-server.ts';
 import type { ModuleGraph } from '../process/module-graph.ts';
 
-/** The name of the package, or its alias. */
+/** The name or npm alias of a Redis client package. */
 export type ClientName = 'ioredis' | 'ioredis6' | 'redis';
 
 /** The clients of one process, one for each instance. */
@@ -63,7 +63,7 @@ type Open = (module: unknown, topology: Topology, host: string) => Opened;
 
 const openIoredis: Open = (module, topology, host) => {
   const client = IOREDIS[topology](module as IoredisModule, host);
-  // Without a listener, ioredis prints its errors; the callers get them anyway.
+  // Without a listener, ioredis logs connection errors. They reach the callers as rejections anyway.
   client.on('error', () => {});
   return { client, close: () => client.disconnect() };
 };
@@ -71,7 +71,7 @@ const openIoredis: Open = (module, topology, host) => {
 const openNodeRedis: Open = (module, topology, host) => {
   const client = NODE_REDIS[topology](module as NodeRedisModule, host);
   client.on('error', () => {});
-  // It reconnects automatically, and calls wait for that.
+  // node-redis reconnects automatically, and queues commands in the meantime.
   client.connect().catch(() => {});
   return { client, close: () => client.destroy() };
 };
@@ -82,7 +82,10 @@ const OPEN: { readonly [Name in ClientName]: Open } = {
   redis: openNodeRedis,
 };
 
-/** @param from a file from which the client's package can be loaded */
+/**
+ * Creates a client for each host.
+ * @param from the file from which the client's package is resolved
+ */
 export function openClients(
   name: ClientName,
   graph: ModuleGraph,

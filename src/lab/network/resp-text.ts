@@ -1,20 +1,20 @@
 /**
- * Describes the bytes of a connection for the history: requests by their words, replies by their value if it is
- * short. Long replies, such as that of INFO, are only named, because they may contain facts from before this run.
+ * Summarises RESP traffic for the history. Requests show their arguments, and replies show short values. Long values,
+ * such as INFO's, become a placeholder, because they may depend on earlier runs of a pooled engine.
  */
 
-/** The longest text for one word, and for one message. */
+/** The maximum lengths shown for one argument and for one message. */
 const LONGEST_WORD = 40;
 const LONGEST_TEXT = 240;
 
-/** The words of the requests in these bytes. */
+/** Formats the requests in a chunk of bytes. */
 export function readableRequest(bytes: Buffer): string {
   const words = itemsOf(bytes, (word) => cut(word, LONGEST_WORD));
   // A request may also be in the inline format.
   return cut(words.length > 0 ? words.join(' ') : bytes.toString('latin1').trim(), LONGEST_TEXT);
 }
 
-/** The values of the replies in these bytes. */
+/** Formats the replies in a chunk of bytes. */
 export function readableReply(bytes: Buffer): string {
   if (bytes[0] === 0x25) return '(map)';
   const values = itemsOf(bytes, (value) =>
@@ -23,7 +23,7 @@ export function readableReply(bytes: Buffer): string {
   return cut(values.join(' '), LONGEST_TEXT) || '(empty)';
 }
 
-/** All values in RESP, without the lengths; `show` formats the bulk strings. */
+/** Extracts the values from RESP data, dropping the length prefixes. `show` formats bulk strings. */
 function itemsOf(bytes: Buffer, show: (bulk: string) => string): readonly string[] {
   const lines = bytes.toString('latin1').split('\r\n');
   const items: string[] = [];

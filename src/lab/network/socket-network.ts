@@ -1,7 +1,6 @@
 /**
- * The network of a process at the `socket` level: connections to the instances with the behaviour of TCP. A partition
- * delays the handshake, a connection to a closed port is refused, the end of a connection arrives after the delay of
- * the link, and a reset arrives as soon as the way back is free.
+ * The network of a process at the `socket` level, with TCP semantics. A partition delays the handshake, a closed port
+ * refuses connections, a FIN arrives after the link's delay, and a reset arrives once the return path is unblocked.
  */
 
 import type { Core } from '../../core/core.ts';
@@ -23,7 +22,7 @@ export interface Route {
 const FIRST_LOCAL_PORT = 40_000;
 const LOCAL_ADDRESS = '10.0.1.1';
 
-/** The address of an instance by its index, from 0. */
+/** Returns the IP address of the instance with this zero-based index. */
 export function addressOf(place: number): string {
   return `10.0.0.${place + 1}`;
 }
@@ -37,8 +36,8 @@ export class SocketNetwork implements Network {
   #lastPort = FIRST_LOCAL_PORT;
 
   /**
-   * @param routes the instances, whose names can be looked up
-   * @param sender on whose behalf the process is acting now
+   * @param routes the instances, whose names also work as host names
+   * @param sender returns the client and call that the process is currently acting for
    */
   constructor(machine: Machine, routes: readonly Route[], sender: () => Sender) {
     this.#machine = machine;
@@ -61,7 +60,7 @@ export class SocketNetwork implements Network {
   }
 }
 
-/** Refuses a connection to an address without a server, without a message over the network. */
+/** Refuses a connection to an address where no server exists. No message crosses the network. */
 function refuse(
   machine: Machine,
   { localPort, events }: { localPort: number; events: SocketEvents },
@@ -91,9 +90,9 @@ class SimulatedConnection implements ClientConnection {
   readonly #connection: Connection;
   #server: ServerConnection | undefined;
   #isAccepted = false;
-  /** The instance has closed its side. */
+  /** Whether the instance has closed its side. */
   #isEnded = false;
-  /** The process has closed the connection. */
+  /** Whether the process has closed the connection. */
   #isClosed = false;
 
   constructor(machine: Machine, route: Route, terms: ConnectionTerms) {
@@ -181,7 +180,7 @@ class SimulatedConnection implements ClientConnection {
     if (server !== undefined) this.#route.server.actFor(sender, () => work(server));
   }
 
-  /** The link or the instance has closed the connection. */
+  /** Handles a connection that a fault or the instance has closed. */
   #lose(): void {
     this.#connection.afterArrival(() => {
       this.#server?.lost();
@@ -190,7 +189,9 @@ class SimulatedConnection implements ClientConnection {
     this.#sendReset();
   }
 
-  /** Sends the reset as a message: a partition delays it, and it is sent again if another reset loses it. */
+  /**
+   * Sends a TCP reset to the client as a message, so a partition delays it. It is resent if another reset discards it.
+   */
   #sendReset(): void {
     if (this.#isClosed || this.#machine.state === 'dead') return;
     const bearer = this.#route.link.open(() => this.#sendReset(), 0);

@@ -1,6 +1,6 @@
 /**
- * The built-in modules and globals of a simulated process: Node's own where they involve no time, no randomness and
- * no access to the outside, otherwise simulated ones. Calls of anything else throw an error with its name.
+ * The built-in modules and globals of a simulated process. Those that involve no time, randomness or I/O are Node's
+ * own, and the common others are simulated. The rest throw an error that names the unsupported function.
  */
 import assert from 'node:assert';
 import asyncHooks from 'node:async_hooks';
@@ -31,7 +31,7 @@ import { virtualDns, virtualNet, virtualTls } from './virtual-net.ts';
 import { virtualCrypto, virtualMath } from './virtual-random.ts';
 import { virtualTimers } from './virtual-timer.ts';
 
-/** Node's own class, which also reports that contexts are in use. */
+/** An AsyncLocalStorage that turns promise hooks back on when it is created, because it depends on them. */
 class Contexts<Store> extends asyncHooks.AsyncLocalStorage<Store> {
   constructor() {
     super();
@@ -40,8 +40,8 @@ class Contexts<Store> extends asyncHooks.AsyncLocalStorage<Store> {
 }
 
 /**
- * Modules without time, randomness or access to the outside. If one works on threads, as `zlib` may, this is detected
- * at run time.
+ * Modules that are passed through unchanged, because they use no time, randomness or I/O. If one uses the thread pool,
+ * as `zlib` can, that is reported at run time.
  */
 const HARMLESS: Readonly<Record<string, unknown>> = {
   assert,
@@ -71,18 +71,18 @@ const HARMLESS: Readonly<Record<string, unknown>> = {
 
 const NS_PER_MS = 1e6;
 const MS_PER_S = 1000;
-/** Every simulated process has this id, because the real one would differ between runs. */
+/** The process ID of every simulated process. The real one would differ between runs. */
 const PID = 1;
 
-/** What a process can access. */
+/** The globals and built-in modules that a simulated process sees. */
 export interface Surroundings {
-  /** Names that replace the real globals. */
+  /** Replacements for Node's globals, by name. */
   readonly globals: Readonly<Record<string, unknown>>;
   /** Node's modules by name, without the prefix `node:`. */
   readonly builtins: Readonly<Record<string, unknown>>;
 }
 
-/** What a process is connected to. */
+/** The parts of the simulation that a process interacts with. */
 interface Outside {
   readonly network: Network;
   readonly monitor: ProcessMonitor;
@@ -128,15 +128,15 @@ export function surroundingsOf(
     tls: virtualTls(),
     tty: refusedModule('tty', { isatty: () => false }),
   };
-  // Created on request, because few processes need them.
+  // These are created lazily, because few processes need them.
   for (const name of REFUSED)
     Object.defineProperty(builtins, name, { enumerable: true, get: () => refusedModule(name) });
-  // From Node 22 on, this is an alternative to `require`.
+  // From Node 22 on, code can load built-in modules with this function instead of `require`.
   Object.assign(process, { getBuiltinModule: (name: string) => builtins[name.replace(/^node:/, '')] });
   return { globals, builtins };
 }
 
-/** Marks are ignored, because nothing reads them here. */
+/** Creates `performance` on the simulated clock. Marks and measures are not stored, because nothing here reads them. */
 function performanceOf(world: World): object {
   const now = () => world.monotonicMs();
   const entry = (name: string) => ({ name, entryType: 'mark', startTime: now(), duration: 0, detail: null });

@@ -1,6 +1,6 @@
 /** Copies one of Node's own objects and replaces some members. Unlike a spread, this keeps getters. */
 
-/** The members of `original`, replaced by those in `own`. */
+/** Returns a copy of `original` in which the members of `own` override the originals. */
 export function clone<Original extends object>(
   original: Original,
   own: Readonly<Record<string, unknown>>,
@@ -16,7 +16,7 @@ export function clone<Original extends object>(
   return copy;
 }
 
-/** Getters are called on the original, because the copy does not have its private state. */
+/** Binds a getter to the original object, because the copy lacks the original's private state. */
 function bound(descriptor: PropertyDescriptor, original: object): PropertyDescriptor {
   const { get } = descriptor;
   return get === undefined ? descriptor : { ...descriptor, get: () => get.call(original) };

@@ -1,7 +1,7 @@
 /**
- * ModuleGraph: the modules of one simulated process. Files are compiled here with the globals of the process, so that
- * unmodified code uses the simulated clock by the usual names. ES modules and TypeScript are first translated
- * (es-module/). The globals of the real process are not changed.
+ * The module loader of one simulated process. Each file is wrapped in a function that shadows globals such as `Date`
+ * and `setTimeout`, so unmodified code uses the simulation and the real globals stay untouched. ES modules and
+ * TypeScript are first translated to CommonJS (see es-module/).
  */
 import { readFileSync } from 'node:fs';
 import { builtinModules, isBuiltin } from 'node:module';
@@ -15,7 +15,7 @@ import { IMPORT_META, kindOf, namespaceOf, translate } from './es-module/transla
 import { type Network, NO_NETWORK } from './network.ts';
 import { NO_MONITOR, type ProcessMonitor } from './process-monitor.ts';
 
-/** The most modules of one process. */
+/** The maximum number of modules that one process may load. */
 const MAX_MODULES = 5_000;
 
 /** Compiled files, which have no state and can be shared by processes. */
@@ -26,10 +26,10 @@ interface CompiledFile {
   readonly isEsModule: boolean;
 }
 
-/** Resolved names by the folder of the importing file; shared by processes that share compiled files. */
+/** Caches module resolution by importing directory. Processes that share compiled files also share this cache. */
 const RESOLVED = new WeakMap<CompiledFiles, Map<string, string>>();
 
-/** Gets the globals of a process, and returns the function of the module. */
+/** A compiled file's outer wrapper. It takes a process's globals and returns the module function. */
 type Outer = (...globals: unknown[]) => (...module: unknown[]) => unknown;
 
 interface Module {
@@ -44,7 +44,7 @@ interface Module {
 const COMMON_JS = 'exports, require, module, __filename, __dirname';
 const ES_MODULE = `exports, require, module, ${IMPORT_META}`;
 
-/** The process tried to load a module that it may not have. */
+/** Thrown when a process imports a built-in module that the lab neither simulates nor stubs. */
 export class ForbiddenModule extends Error {
   override readonly name = 'ForbiddenModule';
   readonly module: string;
@@ -55,26 +55,25 @@ export class ForbiddenModule extends Error {
 }
 
 export interface GraphOptions {
-  /** Compiled files of other processes. Default none. */
+  /** A cache of compiled files to share with other processes. */
   readonly compiled?: CompiledFiles;
-  /** Default: a network without servers. */
+  /** Defaults to a network without servers. */
   readonly network?: Network;
-  /** Default none. */
+  /** Observes the process while it runs. */
   readonly monitor?: ProcessMonitor;
-  /** The environment variables of the process. Default none. */
+  /** The environment variables of the process. Defaults to none. */
   readonly env?: NodeJS.ProcessEnv;
   /**
-   * Modules that the process has already, by their file, or by the name of one of Node's own; undefined for all that it loads
-   * itself. Default none.
+   * Supplies ready-made exports for a file path or built-in module name. Returns undefined to load the module normally.
    */
   readonly given?: (name: string) => unknown;
-  /** Finds the file for a name. Default: as Node does. */
+  /** Resolves a specifier to a file. Defaults to Node's algorithm. */
   readonly resolve?: typeof resolveModule;
-  /** Translates a file to CommonJS. Default: with esbuild. */
+  /** Translates a file to CommonJS. Defaults to esbuild. */
   readonly translate?: typeof translate;
-  /** Whether a translated file uses top-level await, so that it must be loaded with `evaluate`. Default none. */
+  /** Whether a translated file uses top-level await, and so must be loaded with `evaluate`. */
   readonly isAsync?: (file: string) => boolean;
-  /** The name of a file in stack traces. Default: its path. */
+  /** Returns the name to show for a file in stack traces. Defaults to its path. */
   readonly scriptName?: (file: string) => string;
 }
 
@@ -129,7 +128,9 @@ export class ModuleGraph {
     return module;
   }
 
-  /** What an ES module gets for an import: another ES module as it is, CommonJS as Node presents it. */
+  /**
+   * Loads a module for an `import`. ES modules are returned as they are, and CommonJS is wrapped as Node would wrap it.
+   */
   #import(name: string, from: string): unknown {
     const builtin = this.#builtin(name);
     if (builtin !== undefined) return namespaceOf(builtin);
@@ -144,7 +145,7 @@ export class ModuleGraph {
     return Object.hasOwn(this.#builtins, builtin) ? this.#builtins[builtin] : undefined;
   }
 
-  /** Whether a file belongs to a package with a loaded module. */
+  /** Whether a file belongs to a package from which the process has loaded a module. */
   #isOwnFile(path: string): boolean {
     const file = resolve(path);
     const homes = new Set([...this.#modules.keys()].map(packageFolderOf));
@@ -190,7 +191,9 @@ export class ModuleGraph {
     inner.call(module.exports, module.exports, require, module, file, dirname(file));
   }
 
-  /** Two nested functions, because a file may declare variables with the names of globals. */
+  /**
+   * Wraps a file in two nested functions, so that it can declare its own variables with the same names as the globals.
+   */
   #compile(file: string): CompiledFile {
     let compiled = this.#compiled.get(file);
     if (compiled === undefined) {

@@ -1,28 +1,27 @@
 /** The interface between a simulated process and its network. All events arrive in turns of the process. */
 
-/** The address of a server, which is not a host name. */
+/** The IP address and port of a server. */
 export interface Peer {
   readonly address: string;
   readonly port: number;
 }
 
-/** Why a connection failed, as a code of the operating system. */
+/** The operating system's error code for a failed connection. */
 export type SocketFault = 'ECONNREFUSED' | 'ECONNRESET';
 
-/** Events of a connection for its process. Nothing follows after `failed` or `ended`. */
+/** The events that a connection delivers to its process. No event follows `failed` or `ended`. */
 export interface SocketEvents {
   opened(): void;
   received(bytes: Buffer): void;
-  /** The other side sends nothing more. */
+  /** The peer has finished sending. */
   ended(): void;
   failed(fault: SocketFault): void;
 }
 
-/** A connection as its process uses it; it exists from the first attempt to connect. */
+/** A process's handle on a connection. It exists from the moment the process starts connecting. */
 export interface ClientConnection {
-  /** The local port. */
   readonly localPort: number;
-  /** The connection owns the bytes from now on. */
+  /** Sends bytes. The caller must not modify the buffer afterwards. */
   write(bytes: Buffer): void;
   /** Closes this side for sending. */
   end(): void;
@@ -33,7 +32,7 @@ export interface ClientConnection {
 export interface Network {
   /** The address of this process. */
   readonly localAddress: string;
-  /** The address for a host name; undefined if it is unknown. */
+  /** Resolves a host name to an IP address, or to undefined if the name is unknown. */
   resolve(name: string): string | undefined;
   connect(peer: Peer, events: SocketEvents): ClientConnection;
 }

@@ -2,15 +2,15 @@
 import type { Timer, World } from '../../base/world.ts';
 
 export interface ProcessMonitor {
-  /** The process has read a clock or scheduled a tick. May throw, to end a loop that waits for time to pass. */
+  /** Called when the process reads a clock or calls `nextTick`. May throw to break out of a busy loop. */
   asked(): void;
-  /** The process has created a random text, in hex or as a UUID; it may be the name of a lock holder. */
+  /** Called when the process generates random bytes (given as hex) or a UUID, which may become a lock's value. */
   drew(text: string): void;
-  /** Runs something for the lab in the middle of a turn; it is not attributed to the process. */
+  /** Runs the lab's own work in the middle of a turn, without attributing it to the process. */
   aside<Result>(act: () => Result): Result;
 }
 
-/** Observes nothing. */
+/** A monitor that does nothing. */
 export const NO_MONITOR: ProcessMonitor = { asked: () => {}, drew: () => {}, aside: (act) => act() };
 
 /** A World that notifies a monitor whenever one of its clocks is read. */

@@ -1,4 +1,4 @@
-/** Errors of the operating system as Node creates them, with the text and the fields that clients read. */
+/** Creates system errors with the same messages and fields as Node's, because clients inspect them. */
 import type { Peer, SocketFault } from './network.ts';
 
 /** The error numbers of Linux, as in Node. */
@@ -13,13 +13,13 @@ function systemError<Fields extends SystemFields>(text: string, fields: Fields):
   return Object.assign(new Error(text), { errno: NUMBERS[fields.code], ...fields });
 }
 
-/** @param peer the address, for a failed attempt to connect */
+/** @param peer the address to include in the error, if connecting failed */
 export function socketError(code: SocketFault, syscall: 'connect' | 'read', peer?: Peer): Error {
   if (peer === undefined) return systemError(`${syscall} ${code}`, { code, syscall });
   return systemError(`${syscall} ${code} ${peer.address}:${peer.port}`, { code, syscall, ...peer });
 }
 
-/** For an unknown host name. */
+/** Creates the error for an unknown host name. */
 export function lookupError(hostname: string): Error {
   return systemError(`getaddrinfo ENOTFOUND ${hostname}`, {
     code: 'ENOTFOUND',
@@ -28,7 +28,7 @@ export function lookupError(hostname: string): Error {
   });
 }
 
-/** For a file that the process may not read. */
+/** Creates the error for a file that the process isn't allowed to read. */
 export function fileError(path: string): Error {
   return systemError(`ENOENT: no such file or directory, open '${path}'`, {
     code: 'ENOENT',

@@ -1,7 +1,9 @@
-/** `Date` of a simulated process: Node's own, except that the current time is that of the process's wall clock. */
+/** `Date` for a simulated process. It behaves like the real one, but reads the process's simulated wall clock. */
 import type { World } from '../../base/world.ts';
 
-/** A Date constructor for a World; its instances are real dates. It may replace the global one. */
+/**
+ * Creates a Date constructor that reads `world`'s clock. Its instances are real Dates, so it can replace the global.
+ */
 export function virtualDate(world: World): DateConstructor {
   const RealDate = Date;
   function VirtualDate(this: unknown, ...parts: unknown[]): unknown {

@@ -11,10 +11,10 @@ import { fileError } from './system-error.ts';
 type Answer = (error: unknown, result?: unknown) => void;
 type Read = (path: string, ...rest: readonly unknown[]) => unknown;
 
-/** The package.json of an installed package. */
+/** Matches the package.json of any installed package. */
 const DESCRIPTION = /[\\/]node_modules[\\/].*[\\/]package\.json$/;
 
-/** The functions for reading, by the names of Node's synchronous functions. */
+/** The supported read functions, in their synchronous form. The callback and promise forms are derived from these. */
 const READERS: Readonly<Record<string, Read>> = {
   readFileSync: fs.readFileSync as Read,
   readdirSync: fs.readdirSync as Read,

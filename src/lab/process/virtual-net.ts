@@ -1,5 +1,5 @@
 /**
- * `net`, `tls` and `dns` of a simulated process: sockets and host names of the simulated network, without servers.
+ * `net`, `tls` and `dns` for a simulated process. It can connect to the simulated network, but can't listen or use TLS.
  */
 import { isIP, isIPv4, isIPv6 } from 'node:net';
 import { promisify } from 'node:util';
@@ -9,14 +9,14 @@ import { type ConnectOptions, type SocketSite, VirtualSocket } from './virtual-s
 type Listener = () => void;
 type ConnectArguments = readonly (ConnectOptions | number | string | Listener | undefined)[];
 
-/** A function that the lab does not simulate. */
+/** Creates a function that throws, for a feature that the lab doesn't simulate. */
 function refused(what: string): () => never {
   return () => {
     throw new Error(`the lab does not simulate ${what}`);
   };
 }
 
-/** `node:net`. */
+/** Creates `node:net`. */
 export function virtualNet(site: SocketSite): Readonly<Record<string, unknown>> {
   class Socket extends VirtualSocket {
     constructor(options?: ConnectOptions) {
@@ -46,8 +46,8 @@ export function virtualNet(site: SocketSite): Readonly<Record<string, unknown>> 
 }
 
 /**
- * The arguments of Node's `connect`: an object, or a port with an optional host, or a path; then an optional
- * listener.
+ * Parses the overloads of `net.connect`: an options object, a port and optional host, or a path, each optionally
+ * followed by a listener.
  */
 function readArguments(given: ConnectArguments): { options: ConnectOptions; listener?: Listener } {
   const [first, second] = given;
@@ -59,7 +59,7 @@ function readArguments(given: ConnectArguments): { options: ConnectOptions; list
   return { options: typeof second === 'string' ? { port, host: second } : { port }, ...found };
 }
 
-/** `node:tls`: can be loaded, but not used. */
+/** Creates a `node:tls` that can be imported, but throws when used. */
 export function virtualTls(): Readonly<Record<string, unknown>> {
   const tls = refused('TLS');
   return { connect: tls, createSecureContext: tls, createServer: tls, TLSSocket: tls };

@@ -13,7 +13,7 @@ import { NO_MONITOR, type ProcessMonitor } from './process-monitor.ts';
 
 type Done = (error: null, value: unknown) => void;
 const BYTE = 256;
-/** The most bytes of a random name. */
+/** Random buffers up to this many bytes are reported to the monitor, because they may become lock values. */
 const LONGEST_NAME = 64;
 
 /** `Math` with the random numbers of the process. */

@@ -1,7 +1,7 @@
 /**
- * VirtualSocket: the socket of a simulated process, a Duplex with the behaviour of Node's own, over the simulated
- * network. The order of events is that of Node: 'connect' before 'ready', 'end' before 'close', 'error' before
- * 'close', and 'close' in a separate turn, with a flag for an error.
+ * The `net.Socket` of a simulated process: a Duplex stream over the simulated network. It emits events in the same
+ * order as Node: 'connect' before 'ready', and 'end' or 'error' before 'close'. 'close' comes in a separate turn, with
+ * a `hadError` flag.
  */
 import { isIP } from 'node:net';
 import { Duplex } from 'node:stream';
@@ -20,7 +20,7 @@ export interface ConnectOptions {
   readonly host?: string;
   readonly port?: number | string;
   readonly path?: string;
-  /** Idle time, ms, after which 'timeout' is emitted. */
+  /** The idle time in milliseconds after which 'timeout' is emitted. */
   readonly timeout?: number;
   readonly allowHalfOpen?: boolean;
   readonly signal?: AbortSignal;
@@ -41,7 +41,7 @@ export class VirtualSocket extends Duplex implements SocketEvents {
   readonly #site: SocketSite;
   #peer: Peer = { address: '', port: 0 };
   #connection: ClientConnection | undefined;
-  /** The operation that waits for the connection; a stream has only one at a time. */
+  /** The write or end that is waiting for the socket to connect. A stream has at most one in progress. */
   #held: (() => void) | undefined;
   #idle: Timer | undefined;
   #activeAtMs = 0;
@@ -181,7 +181,7 @@ export class VirtualSocket extends Duplex implements SocketEvents {
     this.#site.world.defer(() => this.emit('close', error !== null));
   }
 
-  /** Emits 'timeout' after this many ms without data; 0 for never. */
+  /** Emits 'timeout' after `ms` without traffic. 0 disables the timeout. */
   setTimeout(ms: number, onTimeout?: () => void): this {
     this.timeout = ms;
     this.#idle?.cancel();
@@ -199,7 +199,7 @@ export class VirtualSocket extends Duplex implements SocketEvents {
     if (this.timeout > 0) this.#activeAtMs = this.#site.world.monotonicMs();
   }
 
-  /** Uses only one timer: each transfer stores its time, which is checked when the timer fires. */
+  /** Checks the time of the last transfer when the timer fires, which avoids resetting the timer on every transfer. */
   #watchIdle(afterMs: number): void {
     const { world } = this.#site;
     this.#idle = world.setTimer(() => {

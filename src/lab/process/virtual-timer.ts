@@ -1,19 +1,19 @@
 /**
- * The timers of a simulated process: Node's timer functions with the process's own clock, and everything else in Node
- * that waits.
+ * The timers of a simulated process: the global timer functions, `timers/promises` and `AbortSignal.timeout`, all on
+ * the process's simulated clock.
  */
 import { promisify } from 'node:util';
 import type { Timer, World } from '../../base/world.ts';
 
 type Callback = (...args: unknown[]) => void;
-/** Some worlds distinguish timers that keep the process running. */
+/** A World's timer. Only some Worlds support `ref` and `unref`. */
 type WorldTimer = Timer & { ref?(): void; unref?(): void };
 
-/** Node replaces a longer delay by the shortest one, with a warning. */
+/** Node treats a longer delay as 1 ms, and prints a warning. */
 const LONGEST_DELAY_MS = 2 ** 31 - 1;
 const SHORTEST_DELAY_MS = 1;
 
-/** What `setTimeout` returns. */
+/** The equivalent of Node's `Timeout`, which `setTimeout` and `setInterval` return. */
 class VirtualTimeout {
   readonly #world: World;
   readonly #fire: () => void;
@@ -77,7 +77,7 @@ class VirtualTimeout {
 interface TimeoutTerms {
   readonly delayMs: number;
   readonly repeats: boolean;
-  /** Gives the timer a number by which it can be cleared. */
+  /** Assigns the timer a numeric ID, which `clearTimeout` also accepts. */
   readonly nameByNumber: (timer: VirtualTimeout) => number;
 }
 
@@ -161,7 +161,7 @@ export function virtualTimers(world: World, warn: Warn = () => {}): VirtualTimer
   };
 }
 
-/** Emits a warning of Node. */
+/** Emits a process warning. */
 export type Warn = (text: string, name: string) => void;
 
 function boundedDelay(delayMs: number, warn: Warn): number {
@@ -183,7 +183,7 @@ interface Wait extends WaitOptions {
   readonly value: unknown;
 }
 
-/** The error of Node, which many libraries recognise by its name or code. */
+/** Creates the same AbortError as Node, since many libraries check its name or code. */
 function abortError(signal: AbortSignal | undefined): Error {
   const error = new Error('The operation was aborted', { cause: signal?.reason });
   return Object.assign(error, { name: 'AbortError', code: 'ABORT_ERR' });

@@ -1,7 +1,4 @@
-/**
- * The results of a search as JUnit XML for CI: a suite for each library, a test case for each promise. Only a bug
- * fails its case.
- */
+/** Writes the results of a search as JUnit XML for CI. */
 import { escapeMarkup } from '../picture/escape.ts';
 import type { GuaranteeTally, LibraryTally } from './tally.ts';
 

@@ -1,6 +1,6 @@
 /**
- * The table of promises and libraries as one HTML page that loads nothing else; a broken promise can be opened for
- * details.
+ * Renders the table of guarantees and libraries as a self-contained HTML page. Cells with a violation expand to show
+ * it.
  */
 import { escapeMarkup } from '../picture/escape.ts';
 import { THEME } from '../picture/style.ts';

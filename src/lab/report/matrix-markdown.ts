@@ -1,7 +1,4 @@
-/**
- * The table of promises and libraries in Markdown, followed by a line for each broken promise with the command to
- * repeat it.
- */
+/** Renders the table of guarantees and libraries as Markdown. */
 import { failureSentence, matrixOf } from './matrix.ts';
 import type { LibraryTally } from './tally.ts';
 
@@ -38,7 +35,7 @@ function line(cells: readonly string[]): string {
   return `| ${cells.join(' | ')} |`;
 }
 
-/** Names and errors of a library may contain any characters. */
+/** Escapes Markdown, because a library's name and error messages may contain any characters. */
 function escapeCell(text: string): string {
   return text.replace(/[\\`*_{}[\]<>|#]/g, '\\$&').replace(/\s+/g, ' ');
 }

@@ -1,8 +1,8 @@
-/** The table of promises and libraries, before it is formatted as Markdown or HTML. */
+/** Builds the table of guarantees and libraries, which the Markdown and HTML reports then format. */
 import type { GuaranteeName } from '../check/promise/violation.ts';
 import type { Failure, LibraryTally, Outcome } from './tally.ts';
 
-/** One promise of one library. */
+/** The result of one library for one guarantee. */
 export interface Cell {
   readonly outcome: Outcome;
   /** The result in a few words. */
@@ -10,7 +10,7 @@ export interface Cell {
   readonly first?: Failure;
 }
 
-/** A promise with the result of each library. */
+/** One guarantee, with a cell for each library. */
 export interface MatrixRow {
   readonly promise: GuaranteeName;
   readonly about: string;

@@ -1,6 +1,6 @@
 /**
- * Tally: the combined results of many runs of one library, by promise. Reports are written from tallies, so that a
- * million runs need no more memory than one.
+ * Sums up the results of many runs of one library, per guarantee. Reports are written from these totals, so a million
+ * runs need no more memory than one.
  */
 import type { GuaranteeResult, Verdict } from '../check/judge.ts';
 import type { AssumptionName, GuaranteeName } from '../check/promise/violation.ts';
@@ -56,7 +56,7 @@ export interface LibraryTally {
   readonly promises: readonly GuaranteeTally[];
 }
 
-/** From best to worst. */
+/** The outcomes, from best to worst. */
 const ORDER: readonly Outcome[] = ['unpromised', 'kept', 'undecided', 'outside', 'inside'];
 
 export function isWorse(one: Outcome, than: Outcome): boolean {
@@ -134,7 +134,7 @@ export class Tally {
   }
 }
 
-/** The version of the format; increased by changes that programs would not understand. */
+/** The version of the JSON report. Increment it for changes that would break programs that read the report. */
 export const REPORT_VERSION = 1;
 
 /** Formats search results as indented JSON, in the form `{ version, libraries }`. */

@@ -1,6 +1,6 @@
 /**
- * Client: a simulated process that repeatedly waits, acquires a lock, works and releases it, as its plan says. It
- * records its calls, their results and what it does.
+ * A simulated client process. Following the plan, it repeatedly sleeps, acquires a lock, works and releases the lock,
+ * and records each call and result in the history.
  */
 import { isError } from '../../base/error.ts';
 import type { AcquireRequest, LockLibrary, UsingScope } from '../adapter/adapter.ts';
@@ -17,7 +17,7 @@ export interface ClientTools {
   readonly workload: CompletePlan['workload'];
   /** How many clients may hold a resource at once. */
   readonly permits: number;
-  /** The share of locks that are requested as a reader. */
+  /** The fraction of requests that ask for a read lock. */
   readonly readers: number;
   /** Whether the library supports one lock for several resources. */
   readonly joins: boolean;
@@ -27,26 +27,26 @@ export interface ClientTools {
   readonly start: (machine: Machine, sender: () => Sender) => LockLibrary;
 }
 
-/** A call that acquires a lock and has no result yet. */
+/** An `acquire` call that hasn't settled yet. */
 interface PendingAcquire {
   readonly op: number;
   readonly request: AcquireRequest;
   /** Whether the client has cancelled the call. */
   readonly isAborted: () => boolean;
-  /** The call has a result and can no longer be cancelled. */
+  /** Marks the call as settled, so that it is no longer aborted. */
   readonly settle: () => void;
 }
 
 const US_PER_MS = 1000;
 /** Work that overruns its lock takes at most this many TTLs. */
 const OVERRUN_TTLS = 2;
-/** The share of routines in `using` that may do so, because the library extends their locks. */
+/** The fraction of `using` callbacks that may run longer than the TTL, to exercise automatic renewal. */
 const LONG_ROUTINES = 0.5;
-/** How often a routine checks, during each TTL, until when its lock has been extended. */
+/** How many times per TTL a `using` callback checks the lock's current deadline. */
 const CHECKS_PER_TTL = 4;
-/** How many nested causes are searched for the routine's own error. */
+/** How many levels of nested causes are searched for the callback's own error. */
 const DEEPEST_CAUSE = 5;
-/** The longest error text in a history, in characters. */
+/** The maximum length of an error message in the history. */
 const LONGEST_ERROR = 300;
 
 export class Client {
@@ -55,7 +55,7 @@ export class Client {
   readonly #chance: Chance;
   #machine: Machine;
   #library: LockLibrary | undefined;
-  /** For each caller. */
+  /** The number of remaining rounds for each caller. */
   readonly #roundsLeft: number[];
   #op = 0;
   #isGone = false;
@@ -91,14 +91,17 @@ export class Client {
     });
   }
 
-  /** Kills the process. @param forGood it will not be restarted */
+  /**
+   * Kills the process.
+   * @param forGood true if it won't be restarted
+   */
   kill(forGood = false): void {
     this.#machine.kill();
     this.#library = undefined;
     this.#isGone = forGood;
   }
 
-  /** A new process continues with the remaining rounds. */
+  /** Starts a new process, which continues with the remaining rounds. */
   restart(machine: Machine): void {
     this.#machine = machine;
     this.start();
@@ -126,8 +129,9 @@ export class Client {
   }
 
   /**
-   * @param below for a lock that is acquired while holding another: its resource must have a smaller number, so that
-   * clients cannot deadlock
+   * Runs one round with `acquire` and `release`.
+   * @param below set for a nested lock, whose resource number must be lower than this. The fixed order prevents
+   * deadlocks.
    */
   async #acquireAndRelease(machine: Machine, library: LockLibrary, below?: number): Promise<void> {
     const { workload } = this.#tools;
@@ -165,7 +169,7 @@ export class Client {
     if (twice) await this.#release(library, holding, held);
   }
 
-  /** Runs one round with `using`. The library extends the lock, so half of the routines take longer than the TTL. */
+  /** Runs one round with `using`. The library renews the lock, so the work may take longer than the TTL. */
   async #runUsing(machine: Machine, library: LockLibrary, hold: Using): Promise<void> {
     const pending = this.#beginAcquire(machine);
     const workMs = this.#workMs(LONG_ROUTINES);
@@ -205,8 +209,8 @@ export class Client {
   }
 
   /**
-   * Works for this time, or until notified that the lock has ended. Checks regularly, and at the end of the lock,
-   * whether it has been extended.
+   * Works for `ms`, or until the lock is lost. Checks periodically, and at the lock's deadline, whether the library has
+   * renewed the lock.
    */
   async #workFor(machine: Machine, scope: UsingScope, { holding, ms }: WorkSpan): Promise<void> {
     const checkEveryMs = this.#tools.workload.ttlMs / CHECKS_PER_TTL;
@@ -230,7 +234,10 @@ export class Client {
     );
   }
 
-  /** @param overruns the share of work that takes longer than the lock */
+  /**
+   * Returns a random duration for the work.
+   * @param overruns the probability that the duration may exceed the TTL
+   */
   #workMs(overruns: number): number {
     const { ttlMs, workMs } = this.#tools.workload;
     return this.#chance.unit() * (this.#chance.happens(overruns) ? OVERRUN_TTLS * ttlMs : workMs);
@@ -262,7 +269,7 @@ export class Client {
     };
   }
 
-  /** This resource and the next one, if the client wants both. */
+  /** Randomly decides whether to lock this resource together with the next, and if so returns both names. */
   #joined(number: number, below: number): readonly string[] | undefined {
     const { workload, joins } = this.#tools;
     if (!joins || workload.joins === 0 || number + 1 >= below) return undefined;
@@ -333,8 +340,8 @@ export class Client {
   }
 
   /**
-   * The true time at which the first of both clocks shows that this much time has passed; undefined if there is no
-   * deadline.
+   * Converts a lock's remaining time into a deadline in simulated time, using whichever of the machine's two clocks
+   * gets there first. Returns undefined if the lock has no deadline.
    */
   #untilUs(remainingMs = Number.POSITIVE_INFINITY): number | undefined {
     if (remainingMs === Number.POSITIVE_INFINITY) return undefined;
@@ -352,7 +359,7 @@ export class Client {
     return new Promise((resolve) => void machine.setTimer(resolve, ms));
   }
 
-  /** Ends early when the signal aborts. */
+  /** Sleeps for `ms`, or until the signal aborts. */
   #sleepUntilAborted(machine: Machine, ms: number, signal: AbortSignal): Promise<void> {
     if (signal.aborted) return Promise.resolve();
     return new Promise((resolve) => {
@@ -371,7 +378,7 @@ export class Client {
   }
 }
 
-/** A grant as it is built: properties that the library does not provide are missing. */
+/** A `granted` event under construction. Fields that the library doesn't provide are left out. */
 interface Granted {
   readonly kind: 'granted';
   readonly op: number;
@@ -379,7 +386,7 @@ interface Granted {
   token?: number;
 }
 
-/** Work under a lock. */
+/** A period of work while holding a lock. */
 interface WorkSpan {
   readonly holding: Holding;
   readonly ms: number;
@@ -387,10 +394,10 @@ interface WorkSpan {
 
 type Using = NonNullable<LockLibrary['using']>;
 
-/** Whether an error is the other one, or contains it as a cause. */
+/** Whether `error` is `own`, or wraps it as a cause, a suppressed error or part of an AggregateError. */
 function containsError(error: unknown, own: Error, depth = DEEPEST_CAUSE): boolean {
   if (error === own) return true;
-  // An error from another realm is not an instance of our Error.
+  // `instanceof Error` would be false for an error from another realm.
   if (typeof error !== 'object' || error === null || depth === 0) return false;
   const within = error as { cause?: unknown; error?: unknown; suppressed?: unknown; errors?: unknown };
   const { cause, error: later, suppressed, errors } = within;
@@ -399,7 +406,7 @@ function containsError(error: unknown, own: Error, depth = DEEPEST_CAUSE): boole
   );
 }
 
-/** Resources are numbered. */
+/** Returns the name of a numbered resource, such as `r1`. */
 function nameOf(resource: number): string {
   return `r${resource}`;
 }
@@ -408,7 +415,7 @@ function numberOf({ resource }: AcquireRequest): number {
   return Number(resource.slice(1));
 }
 
-/** Only the first line, without the stack trace, which differs between runs. */
+/** Formats an error's first line. The rest may contain a stack trace, which differs between machines. */
 function firstLine(error: unknown): string {
   const text = isError(error) ? `${error.name}: ${error.message}` : String(error);
   return (text.split('\n')[0] ?? '').slice(0, LONGEST_ERROR);

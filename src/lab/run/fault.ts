@@ -1,7 +1,4 @@
-/**
- * Faults: how each kind is applied to the simulation, how it ends, and what is recorded. A table with one row for
- * each kind.
- */
+/** Injects faults. A table defines, for each kind of fault, how it starts, how it ends, and what is recorded. */
 
 import type { Recorder } from '../history/recorder.ts';
 import type { Server } from '../instance/server.ts';
@@ -124,7 +121,7 @@ const STARTERS: { readonly [Kind in FaultKind]: FaultStarter<Kind> } = {
 /** The faults of a run. */
 export interface PlannedFaults {
   readonly areHealed: boolean;
-  /** Ends all current faults; no new ones begin. */
+  /** Ends all active faults, and cancels those that haven't started. */
   heal(): void;
 }
 

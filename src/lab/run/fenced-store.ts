@@ -1,13 +1,13 @@
 /**
- * FencedStore: the resources that the locks protect, with one value each. It stores the largest token that it has
- * seen for each resource, and rejects writes with smaller ones. Writes without a token are always accepted.
+ * The resources that the locks protect, with one value each. The store remembers the largest fencing token it has seen
+ * for each resource, and rejects writes with a smaller one. Writes without a token are always accepted.
  */
 export class FencedStore {
   readonly #largest = new Map<string, number>();
   readonly #values = new Map<string, number>();
   #written = 0;
 
-  /** Shows the token, which must be done before the first read, and returns the value. */
+  /** Reads a resource. This also registers the fencing token, so that earlier holders can no longer write. */
   enter(resource: string, token: number | undefined): number {
     this.#admits(resource, token);
     return this.#values.get(resource) ?? 0;

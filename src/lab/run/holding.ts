@@ -1,21 +1,21 @@
 /**
- * Holding: a lock that a client holds. Records what the client learns about the lock and does while holding it. When
- * the library reports that the lock has ended, the client stops its work.
+ * A lock that a client currently holds. Records the client's work and what the library reports about the lock. The
+ * client stops working when the library reports that the lock has expired or been lost.
  */
 import type { HoldEvent } from '../history/event.ts';
 import type { FencedStore } from './fenced-store.ts';
 
-/** What is known when the lock is acquired. */
+/** The properties of a newly acquired lock. */
 export interface HoldingFacts {
-  /** The call that acquired it. */
+  /** The number of the call that acquired the lock. */
   readonly lock: number;
   readonly resources: readonly string[];
   readonly token: number | undefined;
-  /** The lock may be shared, so the client only reads. */
+  /** Whether this is a read lock, under which the client never writes. */
   readonly isReader: boolean;
 }
 
-/** Where events are recorded, and the protected resources. */
+/** The event recorder and the protected resources. */
 export interface HoldingTools {
   readonly write: (event: OwnEvent) => void;
   readonly store: FencedStore;
@@ -35,7 +35,7 @@ export class Holding {
   #isInside = true;
   #wasTold = false;
 
-  /** The critical section begins. */
+  /** Enters the critical section. */
   constructor(facts: HoldingFacts, tools: HoldingTools) {
     this.lock = facts.lock;
     this.#facts = facts;
@@ -46,17 +46,17 @@ export class Holding {
       : facts.resources.map((resource) => tools.store.enter(resource, facts.token));
   }
 
-  /** The lock was released, or the library has reported that it is lost. */
+  /** Whether the lock was released, or reported as lost. */
   get isOver(): boolean {
     return this.#isOver;
   }
 
-  /** The library reported the end of the lock before it was released. */
+  /** Whether the library reported the lock as lost before it was released. */
   get wasTold(): boolean {
     return this.#wasTold;
   }
 
-  /** Listens to the library's signal. */
+  /** Stops the work when the library's signal aborts. */
   obey(signal: AbortSignal | undefined, causeOf: (reason: unknown) => 'deadline' | 'lost' | 'failed'): void {
     if (signal === undefined) return;
     const tell = () => {
@@ -70,7 +70,10 @@ export class Holding {
     else signal.addEventListener('abort', tell, { once: true });
   }
 
-  /** Records the library's answer to whether the lock is still held. @param untilUs until when, if known */
+  /**
+   * Records the library's answer to whether the lock is still held.
+   * @param untilUs the lock's deadline, if known
+   */
   ask(held: boolean, untilUs?: number): boolean {
     const { lock } = this;
     const isKnown = held && untilUs !== undefined;
@@ -98,7 +101,7 @@ export class Holding {
     this.#tools.write({ kind: 'leave', lock: this.lock });
   }
 
-  /** From here on, notifications of the library are not expected. */
+  /** Marks the lock as released. Later notifications from the library are ignored. */
   end(): void {
     this.#isOver = true;
   }

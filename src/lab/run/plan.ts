@@ -1,6 +1,6 @@
 /**
- * Plan: together with the seed, everything that a run depends on. It is plain data, so that it can be generated,
- * reduced, and written as one line. Each fault has a target, a beginning and a duration.
+ * Plans. A plan and a seed fully determine a run. Plans are plain data, so that they can be generated, shrunk and
+ * encoded in replay tokens.
  */
 import { checkOptions } from '../../base/option-name.ts';
 import type { AssumptionChanges, Assumptions, Promises } from '../history/event.ts';
@@ -77,7 +77,6 @@ export type Habit =
   /** Acquires a second lock while holding one. */
   | 'nests';
 
-/** All habits. */
 export const HABITS: readonly Habit[] = [
   'extends',
   'overruns',
@@ -89,7 +88,7 @@ export const HABITS: readonly Habit[] = [
   'nests',
 ];
 
-/** Habits that plans of version 0.1 do not name, and no client then has. */
+/** Habits added after version 0.1. Older plans omit them, which means that no client has them. */
 type LaterHabit = 'joins' | 'nests';
 
 /**
@@ -209,7 +208,7 @@ const CALM_WORKLOAD: CompletePlan['workload'] = {
   nests: 0,
 };
 
-/** What the Redlock algorithm assumes, and no more. */
+/** The default assumptions of a plan: only those of the original Redlock algorithm. */
 const ASSUMPTIONS: Assumptions = {
   clockRateBound: 0.005,
   clockStepUs: 0,
@@ -219,7 +218,7 @@ const ASSUMPTIONS: Assumptions = {
   delayUs: 1_000_000,
 };
 
-/** The promises of every library: calls have results, waiting clients make progress, and no keys are left behind. */
+/** The default limits for the guarantees that apply to every library: `settles`, `progress` and `orphans`. */
 const PROMISES: Plan['promises'] = { settleUs: 30_000_000, progressUs: 30_000_000, orphanUs: 2_000_000 };
 
 const PARTS: readonly (keyof PlanChanges)[] = [
@@ -285,12 +284,12 @@ export function overrideAssumptions(
   return { ...defaults, ...rest, ...(dataLoss !== undefined && { amnesia: dataLoss }) };
 }
 
-/** Adds what a plan does not name. */
+/** Fills in the optional fields of a plan's workload. */
 export function completePlan(plan: Plan): CompletePlan {
   return { ...plan, workload: { ...CALM_WORKLOAD, ...plan.workload } };
 }
 
-/** Limits for plans, which also apply to external ones. */
+/** Upper limits for the values in a plan, including plans read from replay tokens. */
 export const MOST = {
   instances: 9,
   clients: 64,
@@ -327,7 +326,7 @@ export function checkPlan(plan: CompletePlan): void {
   }
 }
 
-/** Whether an instance has a part of its data after a restart. */
+/** Whether the fault restarts an instance with only part of its data. */
 function losesSome(fault: Fault): boolean {
   if (fault.kind === 'crash') return fault.losesMs !== 'all' && fault.losesMs > 0;
   return fault.kind === 'snapshot';

@@ -1,6 +1,6 @@
 /**
- * Creates a process for code of others: its own modules on the simulated network, with a monitor. At the `socket`
- * level, it has one real client for each instance.
+ * Sets up a simulated process for third-party code, with its own modules, a simulated network and a monitor. At the
+ * `socket` level, the process also gets a real client for each instance.
  */
 import { join } from 'node:path';
 import type { Instance } from '../../client/instance.ts';
@@ -16,20 +16,20 @@ import type { Machine } from '../world/machine.ts';
 import type { Timeline } from '../world/timeline.ts';
 import type {} from './plan.ts';
 
-/** What a process needs. */
+/** The parts of the run that a simulated process needs. */
 export interface ProcessTools {
   readonly timeline: Timeline;
   readonly recorder: Recorder;
   readonly routes: readonly Route[];
   readonly topology: Topology;
-  /** On whose behalf the process is acting now. */
+  /** Returns the client and call that the process is currently acting for. */
   readonly sender: () => Sender;
   readonly compiled: CompiledFiles;
-  /** The directory from which packages are loaded. */
+  /** The directory from which packages are resolved. */
   readonly directory: string;
 }
 
-/** The modules of one process; `require` works as in a file of the project. */
+/** The modules of one process. `require` resolves specifiers as a file in the project's directory would. */
 export interface Modules {
   readonly graph: ModuleGraph;
   readonly require: (name: string) => unknown;
@@ -41,7 +41,7 @@ export function openModules(machine: Machine, tools: ProcessTools): Modules {
   const bound = new BusyLoopGuard(timeline, (error) => timeline.blame(error));
   const monitor = {
     asked: () => bound.count(),
-    // The name of a lock holder is created when the lock is requested, and may be sent much later.
+    // A lock's random value is generated during the `acquire` call but may be sent much later, so record its owner now.
     drew: (text: string) => void recorder.ownerOf(text, sender()),
     aside: <Result>(act: () => Result) => timeline.aside(act),
   };
@@ -61,7 +61,7 @@ function fileIn({ directory }: ProcessTools): string {
   return join(directory, 'process.js');
 }
 
-/** The Instances for our own locks, over real clients. */
+/** Wraps real clients in the Instance interface, for tidelock's own locks. */
 export function instancesOf({ clients }: OpenClients, tools: ProcessTools): readonly Instance[] {
   return clients.map((client, place) => {
     const name = tools.routes[place]?.server.name ?? '';

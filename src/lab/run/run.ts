@@ -1,6 +1,6 @@
 /**
- * Runs a simulation: creates the machines from a seed and a plan, lets clients work while faults occur, then ends all
- * faults and lets the clients finish. The result is the history.
+ * Runs one simulation and returns its history. It creates the machines from a seed and a plan, lets the clients work
+ * while faults occur, then ends all faults and lets the clients finish.
  */
 import { isError } from '../../base/error.ts';
 import { checkOptions, optionNames } from '../../base/option-name.ts';
@@ -112,16 +112,18 @@ const OPTIONS = optionNames<RunRequest>({
 });
 
 const US_PER_MS = 1000;
-/** The time of all wall clocks at the beginning, ms since the epoch. */
+/** The Unix time at which runs start. Each machine's wall clock adds its own offset. */
 const EPOCH_MS = 1_700_000_000_000;
 const UPTIME_US = 3_600_000_000;
-/** Added to the time of each round, so that all rounds end before the faults do. */
+/**
+ * Slack per round when estimating how long the clients need, so that the fault phase doesn't end before they finish.
+ */
 const SPARE_MS = 1_000;
-/** Time for open operations to end after closing. */
+/** How long pending operations get to finish after the libraries are closed. */
 const CLOSING_US = 1_000_000;
-/** A turn that takes longer is assumed to be endless, even on a busy machine. */
+/** A turn that takes longer than this in real time is assumed to be an infinite loop, even on a busy machine. */
 const LIMIT_MS = 15_000;
-/** The share of readers among those who request a lock that can be shared. */
+/** The fraction of requests that ask for a read lock, if the library has read locks. */
 const READERS = 0.6;
 
 /**
@@ -148,7 +150,7 @@ export async function run(request: RunRequest): Promise<History> {
   return world.run();
 }
 
-/** Faults after which an instance has earlier data. */
+/** Faults after which an instance may need an earlier state of its data. */
 const RECOVERIES: ReadonlySet<FaultKind> = new Set(['crash', 'failover', 'snapshot']);
 
 /** How long a phase lasts, and the condition for ending it earlier. */
@@ -257,12 +259,12 @@ class RunningWorld {
   }
 
   #drive(phase: Phase): Promise<void> {
-    // External code may print stack traces, our own does not.
+    // Third-party code needs a time limit and may read stack traces. tidelock's own needs neither, so skip their cost.
     const terms = this.#runsGuests ? { limitMs: this.#request.limitMs ?? LIMIT_MS } : { frames: 0 };
     return drive(this.#timeline, { ...phase, ...terms });
   }
 
-  /** Whether external code runs, which has processes of its own and is monitored. */
+  /** Whether the run includes third-party code, which needs isolated modules and monitoring. */
   get #runsGuests(): boolean {
     const { adapter, sockets } = this.#request;
     return sockets !== undefined || 'startOn' in adapter;
@@ -340,14 +342,14 @@ class RunningWorld {
     };
   }
 
-  /** Handles an error that a process did not catch, and ends a process with an endless turn. */
+  /** Records an error that a process didn't catch. A process that is stuck in a busy loop is also killed. */
   #blame(name: string, error: unknown, kind: ThrownKind): void {
     if (!(error instanceof BusyLoop || isTimeLimit(error))) {
       this.#find(name, kind, String(error).split('\n')[0] ?? '');
       return;
     }
     const client = this.#clients.find((each) => each.name === name);
-    // The rest of a turn may throw again after its process was ended.
+    // The rest of the turn may throw again after the process has been killed.
     if (client?.machine.state === 'dead') return;
     this.#find(name, 'busy-loop', error instanceof BusyLoop ? error.message : 'a turn did not end by itself');
     this.#recorder.write({ kind: 'kill', client: name });
@@ -359,7 +361,7 @@ class RunningWorld {
   }
 }
 
-/** A library that no process could start has broken no promise: it, or its adapter, is not set up. */
+/** Creates the error for a library that failed to start in every process. That is a setup problem, not a violation. */
 function notStarted({ name }: LabAdapter, cause: unknown): Error {
   return new Error(`${name} does not start: ${isError(cause) ? cause.message : cause}`, { cause });
 }
@@ -381,7 +383,7 @@ function isBetween(label: string, client: string, instance: string | undefined):
   return instance === undefined ? label.startsWith(`${client}-`) : label === `${client}-${instance}`;
 }
 
-/** How long the phase with faults lasts: long enough for all rounds. */
+/** Returns the maximum duration of the phase with faults, which is long enough for all rounds. */
 function safetyMs({ workload, faults, healMs }: Plan): number {
   const { rounds, thinkMs, waitMs, workMs, ttlMs } = workload;
   const ends = faults.map((fault) => fault.atMs + ('forMs' in fault ? fault.forMs : 0));

@@ -1,6 +1,6 @@
 /**
- * Starts a library in a process. At the `port` level, our own uses the Instance interface, and others get clients
- * whose calls are messages of that interface. At the `socket` level, both use real clients.
+ * Starts a library in a simulated process. At the `port` level, tidelock gets simulated Instances and other libraries
+ * get stand-in clients. At the `socket` level, all libraries use real clients.
  */
 import type { LabAdapter, LibraryTerms, LockLibrary } from '../adapter/adapter.ts';
 import { portClient } from '../network/port-client.ts';

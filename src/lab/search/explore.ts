@@ -1,8 +1,8 @@
 /**
- * Explores every order in which the messages of a small run can arrive, up to a limit. All links have the same delay,
- * and a limited number of messages is late by one of a few values: a little more than the next message needs, or
- * about the TTL of a lock. The search is depth-first, with the fewest late messages first, so that the first
- * violation is also one of the smallest.
+ * Systematically explores message delays in a small run (delay bounding). All links have the same latency, and up to a
+ * given number of messages are delayed, either just enough to be overtaken or by about one TTL.
+ *
+ * The search uses iterative deepening on the number of delayed messages, so the first violation found is a minimal one.
  */
 import { checkOptions, optionNames } from '../../base/option-name.ts';
 import { RealWorld } from '../../base/world.ts';
@@ -103,7 +103,7 @@ const TTL_MS = 100;
 const SEED = 1;
 const MS_PER_S = 1_000;
 const US_PER_MS = 1_000;
-/** Groups of servers fail over during the work of the first holder, which takes longer than usual. */
+/** The scenario for Sentinel and cluster: the first holder works for longer, and a failover happens in the meantime. */
 const FAILOVER: PlanChanges = {
   faults: [{ kind: 'failover', node: 'i1', atMs: 30, lagMs: 30 }],
   workload: { workMs: 4 * TTL_MS },
@@ -170,20 +170,20 @@ class Exploring {
     };
   }
 
-  /** Makes each message after the last late one late, and then up to `more - 1` of those after it. */
+  /** Tries delaying each message after the last one in `late`, and recursively up to `more - 1` further messages. */
   async #descend(late: readonly Late[], messages: number, more: number): Promise<void> {
     const first = (late.at(-1)?.nth ?? 0) + 1;
     for (let nth = first; nth <= messages; nth++)
       for (const byMs of this.#delaysMs) {
         if (!this.#mayGoOn) return;
         const next = [...late, { nth, byMs }];
-        // The messages after a late one may differ from those of the run before.
+        // Delaying a message can change how many messages follow it, so count them again.
         const count = await this.#visit(next, more - 1);
         if (more > 1) await this.#descend(next, count, more - 1);
       }
   }
 
-  /** Makes one run. @returns how many messages were sent */
+  /** Runs the plan with these delayed messages, and returns the number of messages sent. */
   async #visit(late: readonly Late[], more: number): Promise<number> {
     const plan = { ...this.#plan, late };
     const { adapter } = this.#options;
@@ -192,7 +192,7 @@ class Exploring {
     const history = await run({ ...request, pool: this.#pool, messages: true });
     this.#runs++;
     this.#options.onRun?.(this.#runs);
-    // Other runs were already judged when their late messages were the most that were allowed.
+    // Runs with fewer delayed messages were already checked at an earlier depth.
     if (more === 0) this.#look(history, late);
     return history.events.filter(({ kind }) => kind === 'sent').length;
   }

@@ -6,7 +6,7 @@ import type { Fast } from './plan-arbitrary.ts';
 
 type Versioned = Fast & { readonly __version: string };
 
-/** @throws Error that says how to install it, or why it cannot be loaded */
+/** @throws Error if fast-check is missing, too old or fails to load, with advice on what to install */
 export async function loadFastCheck(): Promise<Fast> {
   const fast = await loadAnyVersion();
   checkPeerVersion(fast.__version, { feature: 'The lab', name: 'fast-check', minimum: '4' });
@@ -16,14 +16,14 @@ export async function loadFastCheck(): Promise<Fast> {
 async function loadAnyVersion(): Promise<Versioned> {
   try {
     const module: Versioned & { readonly default?: Versioned } = await importFastCheck();
-    // Version 5 has no default export, and a test runner may have made one of all others.
+    // fast-check 5 has no default export, but a test runner's module interop may put all the exports under `default`.
     return module.default ?? module;
   } catch (cause) {
     throw new Error(`the lab draws its plans with fast-check: ${reasonOf(cause)}`, { cause });
   }
 }
 
-/** Falls back to the project's copy, because a tidelock that is installed globally or run by npx has none beside it. */
+/** Falls back to the copy in the working directory, because a global or npx install of tidelock can't resolve it. */
 async function importFastCheck(): Promise<Versioned> {
   try {
     return await import('fast-check');
@@ -36,7 +36,7 @@ async function importFastCheck(): Promise<Versioned> {
 function reasonOf(cause: unknown): unknown {
   const { code, name, message = cause } = cause as NodeJS.ErrnoException;
   if (code?.endsWith('MODULE_NOT_FOUND')) return 'npm install --save-dev fast-check';
-  // Version 5 is for Node 22.12.
+  // fast-check 5 requires Node 22.12, and throws a ReferenceError on older versions.
   return name === 'ReferenceError'
     ? `${message} in this version of Node, which fast-check@4 supports`
     : message;

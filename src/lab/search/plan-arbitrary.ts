@@ -1,7 +1,7 @@
 /**
- * Generates plans with fast-check. As in swarm testing, each run has only a few of the kinds of faults and habits.
- * Durations are often close to the TTL. Faults stay within the declared assumptions, unless the search space says
- * which ones to exceed.
+ * Generates random plans with fast-check. As in swarm testing (Groce et al., 2012), each run enables only a subset of
+ * the faults and habits. Durations are biased towards the TTL. Faults stay within the declared assumptions, except for
+ * those that the search space lists in `beyond`.
  */
 import type * as FastCheck from 'fast-check';
 import type { AssumptionName } from '../check/promise/violation.ts';
@@ -27,26 +27,26 @@ export type Fast = Pick<
   'Random' | 'array' | 'boolean' | 'constant' | 'constantFrom' | 'integer' | 'nat' | 'record' | 'subarray'
 >;
 
-/** The largest value of numbers that are scaled later, when the length of the run is known. */
+/** The upper bound of raw random numbers, which are scaled to their real range once the run's length is known. */
 const FULL = 65_535;
-/** If faults occur from the beginning, they are within this time. */
+/** In runs that inject faults during startup, all faults begin within this time. */
 const OPENING_MS = 400;
-/** A quorum has started by then. */
+/** In other runs, faults begin after this time, when the clients have connected to a quorum. */
 const BEGUN_MS = 200;
 const US_PER_MS = 1_000;
 const PPM = 1e6;
-/** A duration near the TTL differs from it by at most this, ms. */
+/** A duration that is "about the TTL" differs from the TTL by at most this much. */
 const EDGE_MS = 30;
-/** Long durations may exceed two TTLs by this many. */
+/** The longest faults last two TTLs plus up to this many more. */
 const LONG_TTLS = 20;
-/** The longest time that an instance is down when it loses data, ms. */
+/** The longest downtime of an instance that loses data. */
 const AWAY_MS = 500;
-/** The longest time of a restart that is hardly noticed, ms. */
+/** The longest downtime of a quick restart, which clients barely notice. */
 const SOON_MS = 30;
-/** When an assumption is exceeded: by up to this factor, and by at least this many ms. */
+/** How far a fault exceeds an assumption on purpose: by up to this factor, and by at least LEAST_BEYOND_MS. */
 const TIMES_BEYOND = 10;
 const LEAST_BEYOND_MS = 100;
-/** How often the first of several values is a special one, such as the least: fast-check's factor for it. */
+/** The bias factor that fast-check uses for its first sample. It controls how often edge values are generated. */
 const FIRST_BIAS = 2;
 const WAYS = ['to', 'from', 'both'] as const;
 
@@ -60,21 +60,21 @@ interface FaultDraft {
   readonly instance: number;
   readonly amount: number;
   readonly sign: number;
-  /** Whether the fault concerns an instance rather than a client, if both are possible. */
+  /** Whether the fault targets an instance rather than a client, if it could target either. */
   readonly isServer: boolean;
 }
 
-/** The run that a fault is generated for. */
+/** The properties of the run that a fault is generated for. */
 interface FaultScope {
   readonly space: Required<SearchSpace>;
   readonly clients: number;
   readonly instances: number;
   readonly topology: Topology;
   readonly ttlMs: number;
-  /** The first time of a fault, and the length of the period with faults, ms. */
+  /** Faults begin between `fromMs` and `fromMs + spanMs`. */
   readonly fromMs: number;
   readonly spanMs: number;
-  /** The only instance that may lose data within the declared assumptions. */
+  /** The number of the one instance that may lose data within the declared assumptions. */
   readonly forgetful: number;
 }
 
@@ -116,7 +116,7 @@ export function planArbitrary(fc: Fast, changes: SpaceChanges = {}): FastCheck.A
       heals: fc.boolean(),
       healing: scaled,
       faults: fc.array(faultArbitrary(fc, kinds), { maxLength: space.mostFaults, size: 'max' }),
-      // Newer options are drawn last, so that a seed still gives the same plan if they are not used.
+      // Newer options are generated last, so that existing seeds give the same plans when those options aren't used.
       crowd: fc.record({
         callers: fc.constantFrom(...space.callers),
         joins: fc.constantFrom(0, space.habits.includes('joins') ? SHARES.joins : 0),
@@ -138,9 +138,9 @@ interface DraftPlan {
   readonly network: Plan['network'];
   readonly swarm: readonly FaultKind[];
   readonly forgetful: number;
-  /** Whether the faults occur while the quorum starts. */
+  /** Whether faults are injected while the clients are still connecting. */
   readonly duringStart: boolean;
-  /** Whether clients continue after the faults, and when those end. */
+  /** Whether faults end while the clients are still working. `healing` determines when. */
   readonly heals: boolean;
   readonly healing: number;
   readonly faults: readonly FaultDraft[];
@@ -148,7 +148,7 @@ interface DraftPlan {
   readonly topology: Topology;
 }
 
-/** The share of rounds with each habit, for clients that have it. */
+/** The fraction of rounds that show each habit, in runs where the habit is enabled. */
 const SHARES: Readonly<Record<Habit, number>> = {
   extends: 0.3,
   overruns: 0.05,
@@ -198,7 +198,7 @@ function planOfDraft(draft: DraftPlan, space: Required<SearchSpace>): CompletePl
   const { instances, clients, work, network, forgetful, topology } = draft;
   const { ttlMs, rounds } = work;
   const workMs = 1 + scale(draft.workShare, Math.min(ttlMs, 40) - 1);
-  // On average, half of the routines take one TTL.
+  // Half of the `using` callbacks are long, and those take one TTL on average.
   const spanMs = Math.ceil(rounds * (workMs + 10 + (work.uses * ttlMs) / 2));
   const scope: FaultScope = {
     space,
@@ -245,22 +245,22 @@ export function planner(fc: Fast, changes: SpaceChanges = {}): (seed: number) =>
   return (seed) => arbitrary.generate(new fc.Random(firstGenerator(seed)), FIRST_BIAS).value;
 }
 
-/** Faults of groups of servers: their promise about failovers is about one instance that has them. */
+/** Faults that need replicas. They target a single instance, because the `failover` guarantee only covers one. */
 const OF_GROUPS: ReadonlySet<FaultKind> = new Set(['failover', 'lag', 'isolate']);
 
-/** Whether the declared assumptions, or those to be exceeded, allow a kind of fault. */
+/** Whether the search space allows a kind of fault, either within its assumptions or by listing one in `beyond`. */
 function hasRoom(space: Required<SearchSpace>, kind: FaultKind): boolean {
   const { assume, beyond } = space;
   const needed = NEEDS[kind];
   if (needed === undefined || beyond.includes(needed)) return true;
   if (hasGroups(space) && OF_GROUPS.has(kind)) return true;
-  // A single server has no replicas that could take over, unless that is requested.
+  // On single servers, replication faults are only injected if `beyond` asks for data loss.
   return !OF_GROUPS.has(kind) && assume[needed] > 0;
 }
 
 /**
- * A duration that is likely to cause problems: part of the TTL, about the TTL, up to two TTLs, or longer than anybody
- * waits.
+ * Picks a duration that is likely to expose bugs: very short, a fraction of the TTL, about the TTL, up to two TTLs, or
+ * longer than any caller waits.
  */
 function nearTtl({ edge, length }: FaultDraft, ttlMs: number): number {
   if (edge === 0) return 1 + scale(length, 49);
@@ -274,7 +274,7 @@ function scale(share: number, most: number): number {
   return Math.floor((share / (FULL + 1)) * (most + 1));
 }
 
-/** Converts the random numbers to a fault; none if the declared assumptions do not allow it. */
+/** Converts a draft into a fault. Returns an empty array if the assumptions or the topology rule the fault out. */
 function faultOf(draft: FaultDraft, scope: FaultScope): readonly Fault[] {
   const { kind } = draft;
   const { ttlMs, space } = scope;
@@ -338,7 +338,8 @@ interface FaultPlace {
 }
 
 /**
- * Within the assumptions, only wall clocks of clients jump: if the clock of a server does, its locks expire early.
+ * Creates a clock jump. Within the assumptions only clients' clocks jump, because a jump on a server expires locks
+ * early.
  */
 function stepOf(
   draft: FaultDraft,
@@ -366,9 +367,7 @@ function rateOf(
   return [{ kind: 'clock-rate', node: draft.isServer ? instance : client, atMs, driftPpm: draft.sign * ppm }];
 }
 
-/**
- * No data are lost, except at the one instance that may lose them, or if the assumption about amnesia is exceeded.
- */
+/** Creates a crash. It loses data only on the one instance where that is allowed, or if `beyond` asks for data loss. */
 function crashOf(
   draft: FaultDraft,
   { space, forgetful, topology }: FaultScope,
@@ -390,8 +389,8 @@ function crashOf(
 }
 
 /**
- * A snapshot from any time since the run began, with all of its keys or half of them. Most restarts take less time
- * than a lock lasts.
+ * Creates a restart from a snapshot, taken at any earlier time in the run, with all or half of its keys. Most of these
+ * restarts are shorter than a lock's TTL.
  */
 function snapshotOf(
   draft: FaultDraft,

@@ -1,6 +1,6 @@
 /**
- * Reads and writes plans as plain data. Only the differences from the default plan are written, and every field is
- * validated when it is read, so that any token gives a valid plan or a clear error.
+ * Converts plans to and from the JSON in replay tokens. Only differences from the default plan are stored. Every field
+ * is validated on reading, so any token gives either a valid plan or a clear error.
  */
 
 import { ASSUMPTIONS } from '../history/event-schema.ts';
@@ -29,7 +29,7 @@ import {
   planOf,
 } from '../run/plan.ts';
 
-/** The data are not a valid plan. */
+/** Thrown for data that is not a valid plan. */
 export class PlanError extends Error {
   override readonly name = 'PlanError';
 }
@@ -69,7 +69,6 @@ const FAULTS: {
   unsubscribe: { ...onLink, forMs: count },
 };
 
-/** All kinds of faults. */
 export const FAULT_KINDS = Object.keys(FAULTS) as readonly FaultKind[];
 
 const topologies = oneOf(...TOPOLOGIES);
@@ -102,7 +101,7 @@ const PARTS: Readonly<Record<string, Readonly<Record<string, Validator>>>> = {
   promises: { settleUs: count, progressUs: count, orphanUs: count, bypass: count, failovers: count },
 };
 
-/** The differences from the default plan: `planOf` with them returns the same plan. */
+/** Returns the differences from the default plan. Passing them to `planOf` recreates the plan. */
 export function changesOf(plan: Plan): PlanChanges {
   const calm = planOf() as unknown as Row;
   const changes: Record<string, unknown> = {};
@@ -116,7 +115,10 @@ export function changesOf(plan: Plan): PlanChanges {
   return changes as PlanChanges;
 }
 
-/** Creates a plan from external data. @throws PlanError that says what is wrong */
+/**
+ * Validates untrusted data and creates a plan from it.
+ * @throws PlanError that names the invalid field
+ */
 export function readPlan(changes: unknown): CompletePlan {
   if (!isRow(changes)) throw new PlanError('a plan is an object');
   const { faults = [], late = [], instances, clients, healMs, topology = 'single', ...parts } = changes;

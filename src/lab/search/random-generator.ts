@@ -1,12 +1,12 @@
 /**
- * The random numbers that fast-check begins with for a seed: xorshift128+ after a jump. Its versions ask for the next one by
- * two names.
+ * Reimplements the generator that fast-check uses for a seed's first sample: xorshift128+ after one jump. This lets
+ * `planner` generate the same plans as `fc.sample`, synchronously and with any supported version.
  */
 
-/** The bits that a jump of 2^64 steps combines. */
+/** The jump polynomial of xorshift128+, which advances the state by 2^64 steps. */
 const JUMP = [0x635d2dff, 0x8a5cd789, 0x5c472f96, 0x121fd215] as const;
 
-/** Two numbers of 64 bits, each as its high and its low half. */
+/** Two 64-bit words, each stored as its high and low 32 bits. */
 type State = readonly [high0: number, low0: number, high1: number, low1: number];
 
 class Generator {
@@ -54,7 +54,7 @@ class Generator {
   }
 }
 
-/** The generator for the first value of a seed. */
+/** Returns the generator that fast-check would use for the first sample of a seed. */
 export function firstGenerator(seed: number): Generator {
   const generator = new Generator([-1, ~seed, seed | 0, 0]);
   generator.jump();

@@ -1,6 +1,6 @@
 /**
- * Searches for violations: runs a library with one seed after another, each with its own plan, and judges every run.
- * The first violation of each promise is reduced to the smallest run that still has it, and gets a replay token.
+ * The random search: runs a library with one seed after another, each with its own plan, and checks every run. The
+ * first violation of each guarantee is shrunk and gets a replay token.
  */
 import { checkOptions, optionNames } from '../../base/option-name.ts';
 import { RealWorld } from '../../base/world.ts';
@@ -185,7 +185,7 @@ export function repeat(adapter: LabAdapter, replay: Replay, packages: Packages =
   return run({ ...requestOf(adapter, replay, packages), messages: true });
 }
 
-/** The run that a token describes. */
+/** Converts the contents of a replay token into the options for `run`. */
 export function requestOf(adapter: LabAdapter, replay: Replay, packages: Packages): RunRequest {
   const { seed, plan, level } = replay;
   const client = 'client' in adapter ? adapter.client : 'ioredis';
@@ -232,7 +232,7 @@ class Searching {
     };
   }
 
-  /** Real time of the runs alone. */
+  /** The real time spent so far, not counting shrinking. */
   get #seconds(): number {
     return (this.#world.monotonicMs() - this.#beganMs - this.#shrinkingMs) / MS_PER_S;
   }

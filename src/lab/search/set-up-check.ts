@@ -1,6 +1,6 @@
 /**
- * Whether runs test a library at all. One that is not set up as the lab expects breaks few promises, because it gets no lock or
- * has no key that the lab could watch.
+ * Detects searches that didn't really test the library. With a misconfigured adapter, a library would pass almost
+ * everything, because it never acquires a lock or the lab can't see its keys.
  */
 import type { History } from '../history/history.ts';
 
@@ -9,11 +9,16 @@ export class SetUpCheck {
   #runs = 0;
   #grants = 0;
   #firstError: string | undefined;
-  /** A resource that `readLock` has named and no client has asked for, and whether it has named others. */
+  /** A resource name from `readLock` that no client requested. */
   #strange: string | undefined;
+  /** Whether `readLock` has returned any resource that a client did request. */
   #knowsKeys = false;
-  /** Runs in which the keys could have been at several instances, and whether they were. */
+  /**
+   * The number of runs with lock keys and several instances. `#usesSeveral` is true if any run had keys on more than
+   * one.
+   */
   #withSeveral = 0;
+  /** Whether any run had lock keys on more than one instance. */
   #usesSeveral = false;
 
   constructor(library: string) {
@@ -37,7 +42,7 @@ export class SetUpCheck {
     if (instances.size > 1) this.#usesSeveral = true;
   }
 
-  /** What is wrong, and what to do; undefined if the library is tested. */
+  /** Describes the setup problem and its fix, or is undefined if there is none. */
   get complaint(): string | undefined {
     const library = this.#library;
     if (this.#grants === 0) {

@@ -1,7 +1,6 @@
 /**
- * Reduces a plan that breaks a promise to a smaller one that still does: fewer faults, clients and rounds, only the
- * habits that are needed, and short and round times. A greedy search with a limit; the same input gives the same
- * result.
+ * Shrinks a failing plan to a smaller one that still fails: fewer faults, clients, rounds and habits, and shorter,
+ * rounder durations. The search is greedy, bounded and deterministic.
  */
 import {
   type CompletePlan,
@@ -38,11 +37,11 @@ export interface Shrunk {
   readonly isSmallest: boolean;
 }
 
-/** Returns smaller plans, those with the largest reduction first. */
+/** Yields smaller variants of a plan, most aggressive first. */
 type Move = (plan: CompletePlan) => Iterable<CompletePlan>;
 
 const MOST_RUNS = 500;
-/** With fewer instances, a violation says nothing about a quorum. */
+/** Plans aren't shrunk below this, because a violation with fewer instances says nothing about quorums. */
 const LEAST_INSTANCES = 3;
 
 const TIMES = ['thinkMs', 'workMs', 'waitMs'] as const;
@@ -99,7 +98,9 @@ export async function shrink(
   return { plan: smallest, runs, isSmallest: !hasMoved && mayGoOn() };
 }
 
-/** No faults; then without each half, each quarter, and each single one. */
+/**
+ * Removes chunks of faults, as in delta debugging: all of them, then each half, each quarter, and so on down to one.
+ */
 function* fewerFaults(plan: CompletePlan): Iterable<CompletePlan> {
   const { faults } = plan;
   for (let size = faults.length; size >= 1; size = Math.floor(size / 2))
@@ -117,7 +118,7 @@ function* fewerNodes(plan: CompletePlan): Iterable<CompletePlan> {
   for (const fewer of fewerThan(clients, 1)) yield withNodes(plan, { clients: fewer, instances });
   for (const fewer of fewerThan(instances, LEAST_INSTANCES))
     yield withNodes(plan, { clients, instances: fewer });
-  // The last client is removed, so each of the others is moved to the end once.
+  // Only the last client can be removed, so swap each of the others into that position in turn.
   for (let client = 1; client < clients; client++) {
     const faults = plan.faults.map((fault) => swapped(fault, `c${client}`, `c${clients}`));
     yield withNodes({ ...plan, faults }, { clients: clients - 1, instances });
@@ -152,7 +153,7 @@ function* fewerHabits(plan: CompletePlan): Iterable<CompletePlan> {
   for (const habit of HABITS) if (plan.workload[habit] > 0) yield withWork(plan, { [habit]: 0 });
 }
 
-/** Network and clocks without random variation. */
+/** Yields variants without early healing, network jitter, packet loss, clock drift or clock offsets. */
 function* calmer(plan: CompletePlan): Iterable<CompletePlan> {
   const { network, clocks } = plan;
   const { leastUs } = network;
@@ -163,7 +164,7 @@ function* calmer(plan: CompletePlan): Iterable<CompletePlan> {
   yield { ...plan, clocks: { ...clocks, offsetMs: 0 } };
 }
 
-/** Shorter times, beginning with faults. */
+/** Yields variants with shorter durations, first in the faults and then in the workload. */
 function* shorter(plan: CompletePlan): Iterable<CompletePlan> {
   const { faults, workload } = plan;
   for (const [index, fault] of faults.entries())
@@ -191,7 +192,7 @@ function* fewerThan(value: number, least: number): Iterable<number> {
   if (value - 1 > half) yield value - 1;
 }
 
-/** Zero, half of the value, and the rounder numbers below it. */
+/** Yields candidates closer to zero: zero, half the value, rounder numbers, and finally the value minus one. */
 function* nearerTo0(value: number): Iterable<number> {
   const size = Math.abs(value);
   const sign = Math.sign(value);

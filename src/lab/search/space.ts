@@ -1,6 +1,6 @@
 /**
- * The search space: which faults and habits runs may have, and what they declare. Plans stay within the declared
- * assumptions. To exceed an assumption, it must be named; the verdict then has to name it, too.
+ * The search space: the faults, habits and assumptions from which plans are generated. Faults stay within the
+ * assumptions unless one is listed in `beyond`, in which case verdicts name it as broken.
  */
 import { checkOptions } from '../../base/option-name.ts';
 import type { AssumptionName } from '../check/promise/violation.ts';
@@ -99,7 +99,7 @@ export interface SpaceChanges extends Partial<Omit<SearchSpace, 'assume' | 'beyo
   readonly promises?: SearchSpace['promises'];
 }
 
-/** Faults that are only possible with a certain assumption; all others always are. */
+/** The assumption that has to allow each kind of fault. Kinds that aren't listed are always allowed. */
 export const NEEDS: { readonly [Kind in FaultKind]?: AssumptionName } = {
   'clock-step': 'clockStepUs',
   'clock-rate': 'clockRateBound',
@@ -157,13 +157,14 @@ export const SPACE: Required<SearchSpace> = {
 };
 
 /**
- * The assumptions by which a library is judged by default: instances keep acknowledged writes, and wall clocks do not
+ * The default assumptions of the suite and the CLI: instances never lose acknowledged writes, and wall clocks don't
  * jump.
  */
 export const DECLARED: Assumptions = { ...SPACE.assume, amnesia: 0, clockStepUs: 0 };
 
 /**
- * A complete search space with these changes. @throws TypeError for an unknown part, with the most similar known one
+ * Applies overrides to the default search space.
+ * @throws TypeError for an unknown property; the message suggests the closest known name
  */
 export function spaceOf(changes: SpaceChanges = {}): Required<SearchSpace> {
   checkOptions(changes, ['guarantees', ...Object.keys(SPACE)], { what: 'a search space' });
@@ -180,7 +181,7 @@ export function spaceOf(changes: SpaceChanges = {}): Required<SearchSpace> {
   };
 }
 
-/** Whether instances may be groups of servers, which fail over. */
+/** Whether the search space includes Sentinel groups or clusters, which can fail over. */
 export function hasGroups({ topologies = SPACE.topologies }: Pick<SpaceChanges, 'topologies'>): boolean {
   return topologies.some((topology) => topology !== 'single');
 }

@@ -1,6 +1,6 @@
 /**
- * The replay token: one line that repeats a run anywhere. It contains the library, the level, the seed and the plan
- * itself, so that it does not depend on how plans are generated: JSON, compressed, with a checksum, in base64url.
+ * Encodes and decodes replay tokens. A token contains the library, level, seed and the plan itself, so it stays valid
+ * when plan generation changes. The format is deflated JSON behind a checksum, in base64url.
  */
 
 import { createHash } from 'node:crypto';
@@ -37,10 +37,10 @@ export class TokenError extends Error {
   override readonly name = 'TokenError';
 }
 
-/** Contains the version: tokens of other versions are refused. */
+/** The prefix of every token. It includes the format version, so tokens of other versions are rejected. */
 const MARK = 'tl1-';
 const CHECK_BYTES = 4;
-/** The longest token, in characters, and its longest content, in bytes. */
+/** The maximum length of a token. MAX_BYTES limits its decompressed size. */
 export const MAX_TOKEN = 64 * 1024;
 const MAX_BYTES = 1024 * 1024;
 const MAX_NAME = 200;

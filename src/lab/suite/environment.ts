@@ -1,34 +1,34 @@
 /**
- * The environment variables of a suite, and the command that repeats a run. The adapter of a user's library is an
- * object in a test file, so its runs can only be repeated by the same tests, with the token in a variable.
+ * Reads the suite's environment variables, and builds the command that reproduces a run. A user's adapter exists only
+ * in their test file, so the command reruns that file with the replay token in an environment variable.
  */
 import { relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { type Replay, readToken } from '../search/token.ts';
 import type { ReplayCommand } from '../story/replay-command.ts';
 
-/** The token of a run to repeat instead of a search. */
+/** Holds a replay token. If it is set, the suite replays that run instead of searching. */
 export const REPLAY_VARIABLE = 'TIDELOCK_REPLAY';
-/** The file for the report. */
+/** Holds the path for the HTML report. */
 export const HTML_VARIABLE = 'TIDELOCK_HTML';
-/** The name of the report in the printed command. */
+/** The report's file name in the printed command. */
 const PICTURE = 'replay.html';
 
-/** What the environment variables request; usually nothing. */
+/** The settings from environment variables. Usually none are set. */
 export interface Asked {
   readonly replay?: Replay;
   readonly html?: string;
 }
 
-/** @throws TokenError if the variable does not contain a token */
+/** @throws TokenError if TIDELOCK_REPLAY is not a valid replay token */
 export function readEnvironment(): Asked {
   const { [REPLAY_VARIABLE]: token = '', [HTML_VARIABLE]: html = '' } = process.env;
   return { ...(token !== '' && { replay: readToken(token) }), ...(html !== '' && { html }) };
 }
 
 /**
- * The command that repeats a run with the current tests. @param caller the function that defines the tests, to find
- * its file in the stack trace
+ * Builds the command that reruns the current test file with a replay token.
+ * @param caller the function that the test file called, used to find that file in the stack trace
  */
 export function replayByTests(caller: (...given: never[]) => unknown): ReplayCommand {
   const command = [runnerCommand(), testFile(caller)].filter((word) => word !== undefined).join(' ');
@@ -41,7 +41,7 @@ export function replayByTests(caller: (...given: never[]) => unknown): ReplayCom
   };
 }
 
-/** Detected by the environment variables of the test runners. */
+/** Returns the command for the current test runner, which is detected from its environment variables. */
 function runnerCommand(): string {
   const { VITEST, JEST_WORKER_ID } = process.env;
   if (VITEST !== undefined) return 'npx vitest run';
@@ -49,7 +49,7 @@ function runnerCommand(): string {
   return ['node', ...loaders(process.execArgv), '--test'].join(' ');
 }
 
-/** Only those options of Node that load something first, such as a compiler for TypeScript. */
+/** Picks out the Node options that preload code, such as a TypeScript loader. */
 function loaders(options: readonly string[]): readonly string[] {
   const isLoader = (option: string) => /^(--import|--require|-r|--loader)(=|$)/.test(option);
   const isValue = (place: number) => /^(--import|--require|-r|--loader)$/.test(options[place - 1] ?? '');
@@ -57,8 +57,8 @@ function loaders(options: readonly string[]): readonly string[] {
 }
 
 /**
- * The first file in the stack trace that is named like a test; undefined if there is none, so that the runner has to
- * find it.
+ * Returns the first file in the stack trace that is named like a test. If there is none, returns undefined, and the
+ * command runs all tests.
  */
 function testFile(caller: (...given: never[]) => unknown): string | undefined {
   const here: { stack?: string } = {};

@@ -4,10 +4,10 @@
  */
 import type { Timeline } from './timeline.ts';
 
-/** The most clock readings and ticks in one turn; a turn of a real client has some tens. */
+/** The maximum number of clock reads and `nextTick` calls in one turn. A real client makes a few dozen. */
 const MOST_ASKED = 100_000;
 
-/** A process did not end its turn. */
+/** Thrown into a process that is stuck in a busy loop. */
 export class BusyLoop extends Error {
   override readonly name = 'BusyLoop';
 }

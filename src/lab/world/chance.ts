@@ -1,7 +1,6 @@
 /**
- * A random number generator with a seed (sfc32). It only uses integers, so that a seed gives the same numbers on
- * every machine. Each part of a simulation has its own fork, so that additional numbers for one part do not change
- * another.
+ * A seeded random number generator (sfc32). It uses only integer arithmetic, so a seed gives the same numbers on every
+ * machine. Each part of a simulation has its own fork, so drawing more numbers in one part doesn't affect the others.
  */
 
 /** FNV-1a hash of the label, as the seed of a fork. */
@@ -57,7 +56,7 @@ export class Chance {
     return least + Math.floor(this.unit() * (most - least + 1));
   }
 
-  /** True with this probability. A probability of 0 also uses a random number. */
+  /** Returns true with the given probability. Always consumes one random number, even if the probability is 0. */
   happens(share: number): boolean {
     return this.unit() < share;
   }

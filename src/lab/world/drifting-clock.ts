@@ -1,11 +1,12 @@
 /**
- * DriftingClock: a clock of one simulated machine. Its time is a linear function of true time, which changes when the
- * clock gets another rate, jumps, or (a monotonic clock) is stopped while the machine is suspended. The caller passes
- * true time. Rates are integers in parts per million, so that the result is the same microsecond on every machine.
+ * A clock of one simulated machine. Its reading is a piecewise linear function of true time, the simulation's reference
+ * clock. A new segment starts when the clock changes rate, jumps, or stops because the machine is suspended.
+ *
+ * Rates are integers in parts per million, so results are identical to the microsecond on every machine.
  */
 
 const MILLION = 1_000_000;
-/** The largest difference of a rate from true time: half or one and a half times its speed. */
+/** The maximum drift: a clock runs at 0.5 to 1.5 times the correct speed. */
 export const MAX_DRIFT_PPM = 500_000;
 
 export class DriftingClock {
@@ -18,20 +19,22 @@ export class DriftingClock {
     this.#readingUs = startUs;
   }
 
-  /** What the clock shows at a true time after its last change, in whole microseconds. */
+  /** Returns the clock's reading at `trueUs`, which must not be before its last change. */
   readAt(trueUs: number): number {
     if (this.#stopped) return this.#readingUs;
     const passedUs = trueUs - this.#sinceUs;
     return this.#readingUs + passedUs + Math.floor((passedUs * this.#driftPpm) / MILLION);
   }
 
-  /** The first true time from now on at which the clock shows `readingUs`; undefined while it is stopped. */
+  /**
+   * Returns the earliest true time at which the clock reaches `readingUs`, or undefined if it is stopped before that.
+   */
   whenShows(readingUs: number, nowUs: number): number | undefined {
     if (this.readAt(nowUs) >= readingUs) return nowUs;
     if (this.#stopped) return undefined;
     const wantedUs = readingUs - this.#readingUs;
     let atUs = this.#sinceUs + Math.ceil((wantedUs * MILLION) / (MILLION + this.#driftPpm));
-    // Rounding may cause a difference of one microsecond.
+    // Correct for rounding, which can put the result off by one microsecond.
     if (this.readAt(atUs) < readingUs) atUs += 1;
     else if (this.readAt(atUs - 1) >= readingUs) atUs -= 1;
     return Math.max(atUs, nowUs);

@@ -1,10 +1,9 @@
 /**
- * EventQueue: the future events of a simulation, in order of time in whole microseconds. Events at the same time are
- * ordered by a random rank, then by the order in which they were planned. The queue knows neither clocks nor
- * processes. A cancelled event is removed at once.
+ * The priority queue of a simulation's future events, ordered by time in whole microseconds. Ties are broken by a
+ * random rank, then by insertion order. Cancelling an event removes it immediately.
  */
 
-/** A planned event, with which it can be cancelled. */
+/** A scheduled event. Pass it to `cancel` to remove it. */
 export interface PlannedEvent<Owner> {
   readonly atUs: number;
   readonly owner: Owner;
@@ -14,7 +13,7 @@ export interface PlannedEvent<Owner> {
 interface Entry<Owner> extends PlannedEvent<Owner> {
   readonly rank: number;
   readonly sequence: number;
-  /** Its index in the heap; -1 after it was removed. */
+  /** The entry's index in the heap, or -1 once it has been removed. */
   place: number;
 }
 
@@ -30,7 +29,7 @@ export class EventQueue<Owner> {
   readonly #drawRank: () => number;
   #planned = 0;
 
-  /** `drawRank` orders events at the same time; a constant keeps the order of planning. */
+  /** @param drawRank breaks ties between simultaneous events; a constant keeps them in insertion order */
   constructor(drawRank: () => number = () => 0) {
     this.#drawRank = drawRank;
   }
@@ -53,7 +52,7 @@ export class EventQueue<Owner> {
     return entry;
   }
 
-  /** False if the event has already happened or was cancelled. */
+  /** Cancels an event. Returns false if it has already run or been cancelled. */
   cancel(event: PlannedEvent<Owner>): boolean {
     const place = (event as Entry<Owner>).place;
     if (this.#heap[place] !== event) return false;

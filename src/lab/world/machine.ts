@@ -1,7 +1,7 @@
 /**
- * Machine: one simulated machine with two clocks, random numbers, timers, and a state: running, paused or dead. It is
- * the World of the code that runs on it. Timers use its monotonic clock, as in Node, so they depend on its drift and
- * on suspension.
+ * A simulated machine with a wall clock, a monotonic clock, random numbers and timers. It is the World of the code that
+ * runs on it, and can be running, paused or dead. As in Node, timers use the monotonic clock, so drift and suspension
+ * affect them.
  */
 import { drawName, type Timer, type World } from '../../base/world.ts';
 import type { Chance } from './chance.ts';
@@ -11,9 +11,9 @@ import { removeItem } from './remove-item.ts';
 import type { Owner, Timeline } from './timeline.ts';
 
 const US_PER_MS = 1000;
-/** Node uses one millisecond for shorter delays. */
+/** Node rounds shorter delays up to one millisecond. */
 const SHORTEST_DELAY_MS = 1;
-/** For longer delays, Node uses one millisecond, with a warning; no run takes this long. */
+/** Node treats longer delays as one millisecond. No run lasts this long. */
 const LONGEST_DELAY_MS = 2 ** 31 - 1;
 
 /** The initial time and the rate of a machine's clocks. */
@@ -41,7 +41,7 @@ export function clocksOf({ wallUs, monotonicUs, driftPpm }: ClockSetting): Clock
 
 /** A timer of a machine. */
 export interface MachineTimer extends Timer {
-  /** The process may end without this timer, so it is not counted as leaked. */
+  /** Marks the timer as not keeping the process alive, so it isn't reported as a leak. */
   unref(): void;
   ref(): void;
 }
@@ -64,12 +64,12 @@ export class Machine implements World, Owner {
   readonly #wall: DriftingClock;
   readonly #monotonic: DriftingClock;
   readonly #timers: Pending[] = [];
-  /** Timers have a separate owner, because after a pause they come before messages. */
+  /** Timers have their own Owner, so that after a pause they can run before the queued messages. */
   readonly #timerOwner: Owner;
   readonly #heldTimers: PlannedEvent<Owner>[] = [];
   readonly #held: PlannedEvent<Owner>[] = [];
   #state: State = 'running';
-  /** Called after a clock was changed, because events that depend on it must be planned again. */
+  /** Called after a clock jumps or changes rate, so that events that depend on it can be rescheduled. */
   onClockChange: (() => void) | undefined;
 
   constructor(timeline: Timeline, name: string, { chance, clocks }: { chance: Chance; clocks: Clocks }) {
@@ -81,7 +81,7 @@ export class Machine implements World, Owner {
     this.#timerOwner = { name, admits: (event) => this.#admit(event, this.#heldTimers) };
   }
 
-  /** A new process on the same machine, after this one has died. */
+  /** Creates the process that replaces this one after it has died. It keeps the same clocks. */
   successor(): Machine {
     const clocks = { wall: this.#wall, monotonic: this.#monotonic };
     this.#monotonic.resume(this.#timeline.nowUs);
@@ -92,7 +92,7 @@ export class Machine implements World, Owner {
     return this.#state;
   }
 
-  /** Timers that would keep the process running: those that are left at its end were leaked. */
+  /** The number of timers that would keep the process alive. Any that remain at the end of a run are leaks. */
   get timerCount(): number {
     let count = 0;
     for (const { isReferenced } of this.#timers) if (isReferenced) count++;
@@ -128,7 +128,7 @@ export class Machine implements World, Owner {
   }
 
   setTimer(callback: () => void, delayMs: number): MachineTimer {
-    // A process that is ended in the middle of a turn continues to the end of the turn.
+    // A process that is killed in the middle of a turn still runs to the end of that turn, and may set timers.
     if (this.#state === 'dead') return NO_TIMER;
     const delay = delayMs >= SHORTEST_DELAY_MS && delayMs <= LONGEST_DELAY_MS ? delayMs : SHORTEST_DELAY_MS;
     const dueUs = this.#monotonic.readAt(this.#timeline.nowUs) + Math.ceil(delay * US_PER_MS);
@@ -150,12 +150,14 @@ export class Machine implements World, Owner {
     this.after(1, callback);
   }
 
-  /** Plans an event from outside, such as a message, which does not depend on this machine's clocks. */
+  /** Schedules an external event, such as a message's arrival. The delay is independent of this machine's clocks. */
   after(delayUs: number, action: () => void): PlannedEvent<Owner> {
     return this.#timeline.planAt(this.#timeline.nowUs + delayUs, this, action);
   }
 
-  /** Declares that the current turn creates no promise and no tick, which saves a tenth of its time. */
+  /**
+   * Declares that the current turn queues no microtasks or ticks. Skipping the drain saves a tenth of the turn's time.
+   */
   skipDrain(): void {
     this.#timeline.skipDrain();
   }
@@ -177,7 +179,7 @@ export class Machine implements World, Owner {
     held.forEach(({ action }, index) => void this.after(index, action));
   }
 
-  /** Ends the process: its events never happen. */
+  /** Kills the process and discards its pending events. */
   kill(): void {
     this.#state = 'dead';
     this.#held.length = 0;
@@ -185,7 +187,7 @@ export class Machine implements World, Owner {
     for (const pending of [...this.#timers]) this.#drop(pending);
   }
 
-  /** Changes the wall clock. */
+  /** Makes the wall clock jump forward or back. */
   stepWall(byUs: number): void {
     this.#wall.stepBy(byUs, this.#timeline.nowUs);
     this.onClockChange?.();

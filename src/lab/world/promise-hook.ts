@@ -1,6 +1,7 @@
 /**
- * Switches Node's promise hooks off. If there is any async hook, Node calls JS three times for each promise, which
- * takes half of the time of a run with external code. They are not needed unless that code uses AsyncLocalStorage.
+ * Temporarily turns off Node's promise hooks. While any async hook is enabled, Node calls into JavaScript three times
+ * per promise, which takes half the time of a run with third-party code. The hooks are only needed if that code uses
+ * AsyncLocalStorage.
  */
 import { createHook } from 'node:async_hooks';
 import { promiseHooks } from 'node:v8';
@@ -11,12 +12,12 @@ const SWITCH = createHook({ init() {} });
 let areNeeded = false;
 
 /**
- * To be called while there is an async hook. Only switch them off while no callback of a promise is running, because
- * Node would miss its end.
+ * Must be called while an async hook is enabled. Don't turn the hooks off inside a promise callback, or Node would miss
+ * the end of that callback.
  */
 function switchPromiseHooks(isOn: boolean): void {
   const { createHook: putOn } = promiseHooks;
-  // Node uses this function to install them. In a version that does not, they stay on, which is slower but correct.
+  // Node installs the hooks through this function. If a future version doesn't, they stay on: slower, but correct.
   if (!isOn) promiseHooks.createHook = () => () => {};
   try {
     SWITCH.enable();
@@ -26,7 +27,9 @@ function switchPromiseHooks(isOn: boolean): void {
   }
 }
 
-/** Runs something without promise hooks, until they are needed. To be called from the event loop itself. */
+/**
+ * Runs `act` with promise hooks off, unless they are needed. Call it directly from the event loop, not from a promise.
+ */
 export function withoutPromiseHooks(act: () => void): void {
   if (areNeeded) {
     act();
@@ -40,14 +43,14 @@ export function withoutPromiseHooks(act: () => void): void {
   }
 }
 
-/** Switches the promise hooks on at once, until `forgetPromiseHooks`. */
+/** Turns promise hooks on immediately, and keeps them on until `forgetPromiseHooks`. */
 export function needPromiseHooks(): void {
   if (areNeeded) return;
   areNeeded = true;
   switchPromiseHooks(true);
 }
 
-/** The code that needed them has ended. */
+/** Allows promise hooks to be turned off again, once the code that needed them has finished. */
 export function forgetPromiseHooks(): void {
   areNeeded = false;
 }

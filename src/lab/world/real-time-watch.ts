@@ -6,13 +6,16 @@ import { AsyncLocalStorage, AsyncResource, createHook, executionAsyncResource } 
 import { forgetPromiseHooks, needPromiseHooks, withoutPromiseHooks } from './promise-hook.ts';
 import type { Timeline } from './timeline.ts';
 
-/** Resources that only exist within a turn. */
+/** Async resource types that never outlive a turn. */
 const HARMLESS: ReadonlySet<string> = new Set(['PROMISE', 'TickObject']);
 
 /** Marks the scope in which the package's loader starts its timers (package-loader/code-cache.cjs). */
 const OWN_WORK = Symbol.for('tidelock.ownWork');
 
-/** Called once for each process and kind. @param kind Node's own name, such as `Timeout` or `TCPWRAP` */
+/**
+ * Called once for each combination of process and resource type.
+ * @param kind Node's name for the resource type, such as `Timeout` or `TCPWRAP`
+ */
 export type RealTimeListener = (process: string, kind: string) => void;
 
 interface Watch {
@@ -22,9 +25,8 @@ interface Watch {
 }
 
 /**
- * Node has one list of hooks for the whole process. If a turn is ended by the time limit while a hook is running,
- * Node no longer changes this list, and a hook that is created later would never be called. So there is only one, for
- * all timelines.
+ * All timelines share one async hook. If the time limit interrupts a turn inside a hook, Node stops updating its
+ * process-wide list of hooks, so a hook created later would never be called.
  */
 const watches = new Set<Watch>();
 const hook = createHook({
@@ -46,8 +48,8 @@ function look({ timeline, onFound, found }: Watch, kind: string): void {
 }
 
 /**
- * For the same reason, AsyncLocalStorage would no longer work for host code that first uses it after that, because it
- * has a hook of its own. Entering one here adds that hook to the list permanently.
+ * AsyncLocalStorage adds its own async hook on first use. If Node's hook list were frozen by then (see above), it would
+ * stop working for the host application. Entering a store here registers that hook permanently.
  */
 let hostStorage: AsyncLocalStorage<undefined> | undefined;
 
@@ -71,13 +73,13 @@ export function watchForRealTime(timeline: Timeline, onFound: RealTimeListener):
   };
 }
 
-/** Runs turns as fast as the active watches allow. To be called from the event loop itself. */
+/** Runs `turns`, without promise hooks if a watch has enabled them needlessly. Call it directly from the event loop. */
 export function underWatch(turns: () => void): void {
   if (watches.size === 0) turns();
   else withoutPromiseHooks(turns);
 }
 
-/** External code uses contexts with promises, so promise hooks are needed as long as there is a watch. */
+/** Keeps promise hooks on until the last watch ends. Called when third-party code creates an AsyncLocalStorage. */
 export function followPromises(): void {
   if (watches.size > 0) needPromiseHooks();
 }

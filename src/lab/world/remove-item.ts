@@ -1,9 +1,9 @@
 /**
- * Removes an item from a short list. A Set would move to a smaller table whenever it becomes empty, which took more
- * time than the rest of a message.
+ * Removes items from short arrays that are used as sets. A real Set reallocates its table whenever it becomes empty,
+ * which cost more than all the rest of delivering a message.
  */
 
-/** Removes an item from a list; false if it is not there. The oldest item is found at once. */
+/** Removes an item, and returns whether it was present. Removing the oldest item is fastest. */
 export function removeItem<Item>(items: Item[], item: Item): boolean {
   const place = items.indexOf(item);
   if (place === 0) items.shift();

@@ -1,6 +1,6 @@
 /**
- * Checks the JavaScript runtime: the lab needs Node's own queue of ticks and promises, which Deno has, too, but Bun
- * does not.
+ * Checks the JavaScript runtime. The lab drains Node's tick and microtask queues by hand, which also works in Deno, but
+ * not in Bun.
  */
 
 /** @throws Error on a runtime where runs would end early without finding anything */

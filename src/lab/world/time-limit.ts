@@ -1,6 +1,6 @@
 /**
- * Runs code with a limit of real time, and can end it anywhere: in a loop, in a tick or in a microtask. Node has a
- * thread that monitors a script. One call costs 0.3 ms, so it should include many turns.
+ * Runs code under a real-time limit, using the watchdog thread of `node:vm`. This can interrupt anything, including
+ * loops, ticks and microtasks. Each call costs 0.3 ms, so it should cover many turns.
  */
 
 import { Script } from 'node:vm';
@@ -8,13 +8,13 @@ import { isError } from '../../base/error.ts';
 
 const PLACE = Symbol.for('tidelock.lab.limited');
 const CALL = new Script(`globalThis[Symbol.for('${Symbol.keyFor(PLACE)}')]()`, { filename: 'time-limit' });
-/** Node runs scripts in its main realm, which differs from ours in Jest. */
+/** Evaluates to the global object of Node's main realm, where scripts run. Under Jest, that isn't our `globalThis`. */
 const GLOBAL = new Script('globalThis');
 const CODE = 'ERR_SCRIPT_EXECUTION_TIMEOUT';
 
-/** @throws the errors of `act`, or an error that `isTimeLimit` recognises */
+/** @throws whatever `act` throws, or a timeout error that `isTimeLimit` recognises */
 export function withinTime(limitMs: number, act: () => void): void {
-  // The only way to pass a function to a script of this context.
+  // A global is the only way to pass a function to a script that runs in this context.
   const place = GLOBAL.runInThisContext() as Record<symbol, () => void>;
   place[PLACE] = act;
   try {
@@ -24,7 +24,7 @@ export function withinTime(limitMs: number, act: () => void): void {
   }
 }
 
-/** Whether an error means that the time was over. */
+/** Whether an error is the timeout thrown by `withinTime`. */
 export function isTimeLimit(error: unknown): boolean {
   return isError(error) && 'code' in error && error.code === CODE;
 }

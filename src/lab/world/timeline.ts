@@ -1,7 +1,8 @@
 /**
- * Timeline: true time, and the events of a simulation. Each event is a turn: first its action runs, then all
- * microtasks and ticks that it has created, then the next event follows. The owner of an event decides whether it may
- * happen now. The timeline does not know clocks.
+ * The discrete-event scheduler of a simulation. It keeps true time, the reference from which machines' clocks drift.
+ *
+ * Each event runs as one turn: its action, followed by all the microtasks and ticks that the action queued. An event's
+ * owner decides whether it may run now.
  */
 import type { Chance } from './chance.ts';
 import { EventQueue, type PlannedEvent } from './event-queue.ts';
@@ -9,7 +10,7 @@ import { EventQueue, type PlannedEvent } from './event-queue.ts';
 /** The owner of an event. */
 export interface Owner {
   readonly name: string;
-  /** False if the event must not happen now: a paused owner keeps it for later, a dead one drops it. */
+  /** Returns whether the event may run now. If not, a paused owner keeps it for later and a dead one drops it. */
   admits(event: PlannedEvent<Owner>): boolean;
 }
 
@@ -30,24 +31,24 @@ export class Timeline {
   #skipsDrain = false;
   #failure: { readonly error: unknown } | undefined;
   /**
-   * An error was thrown to Node, which then handles the rest of the turn itself; the driver continues with the next
-   * turn.
+   * Whether an uncaught error has escaped to Node. Node then finishes the turn itself, and the driver resumes with the
+   * next.
    */
   isInterrupted = false;
   /** Called for uncaught errors; without it, an uncaught error ends the run. */
   onThrown: ThrownListener | undefined;
 
-  /** @param chance orders events at the same time */
+  /** @param chance breaks ties between simultaneous events */
   constructor(chance: Chance) {
     this.#queue = new EventQueue(() => chance.bits());
   }
 
-  /** True time since the run began. */
+  /** The simulated time since the start of the run. */
   get nowUs(): number {
     return this.#nowUs;
   }
 
-  /** How many events have happened. */
+  /** The number of events that have run. */
   get turns(): number {
     return this.#turns;
   }
@@ -61,7 +62,7 @@ export class Timeline {
     return this.#queue.plan(Math.max(atUs, this.#nowUs), owner, action);
   }
 
-  /** Plans an event from outside the machines. */
+  /** Schedules an event that belongs to no machine, such as a fault. */
   planExternal(atUs: number, action: () => void): PlannedEvent<Owner> {
     return this.planAt(atUs, EXTERNAL, action);
   }
@@ -70,7 +71,9 @@ export class Timeline {
     return this.#queue.cancel(event);
   }
 
-  /** Runs the next event up to `untilUs`. Returns false if there is none; the time is then `untilUs`. */
+  /**
+   * Runs the next event that is due by `untilUs`. If there is none, advances the time to `untilUs` and returns false.
+   */
   step(untilUs: number): boolean {
     const nextAtUs = this.#queue.nextAtUs;
     if (nextAtUs === undefined || nextAtUs > untilUs) {
@@ -94,7 +97,7 @@ export class Timeline {
     return this.#current !== undefined;
   }
 
-  /** Runs something for the driver in the middle of a turn, without attributing it to the owner. */
+  /** Runs the lab's own work in the middle of a turn, without attributing it to the turn's owner. */
   aside<Result>(act: () => Result): Result {
     const current = this.#current;
     this.#current = undefined;
@@ -105,7 +108,7 @@ export class Timeline {
     }
   }
 
-  /** Declares that the turn has created no promise and no tick, so that the next one can follow at once. */
+  /** Declares that this turn has queued no microtasks or ticks, so the next turn can start without draining them. */
   skipDrain(): void {
     this.#skipsDrain = true;
   }
@@ -126,7 +129,7 @@ export class Timeline {
     else this.#failure ??= { error };
   }
 
-  /** An error without an owner or a listener, which makes the run invalid. */
+  /** An uncaught error that had no owner or no listener. It makes the run invalid. */
   get failure(): { readonly error: unknown } | undefined {
     return this.#failure;
   }

@@ -1,6 +1,6 @@
 /**
- * Runs a timeline on the real event loop. Between two events, all microtasks and ticks must have run. Node has an
- * internal function for this; without it, each event takes one round of the event loop.
+ * Drives a timeline on the real event loop. All microtasks and ticks must run between two events. Node's internal
+ * `process._tickCallback` does that synchronously; without it, each event takes one event loop iteration (a round).
  */
 import { RealWorld } from '../../base/world.ts';
 import { underWatch } from './real-time-watch.ts';
@@ -8,13 +8,15 @@ import { isTimeLimit, withinTime } from './time-limit.ts';
 import type { Timeline } from './timeline.ts';
 
 const REAL = new RealWorld();
-/** How many turns one round of the real event loop has, so that the process stays responsive. */
+/** The number of turns to run before yielding to the real event loop, so that the process stays responsive. */
 const TURNS_PER_ROUND = 512;
-/** The same with a time limit, which costs as much as 50 turns for each round. */
+/**
+ * The number of turns per round under a time limit. It is higher because arming the limit costs as much as 50 turns.
+ */
 const LIMITED_TURNS_PER_ROUND = 16_384;
-/** Reading the real clock takes a tenth of the time of a turn, so it is only read after this many. */
+/** The real clock is read only once per this many turns, because a read costs a tenth of a turn. */
 const TURNS_PER_LOOK = 16;
-/** Frames in a stack trace: enough to find where an error was thrown. */
+/** The default depth of stack traces: enough to show where an error was thrown. */
 const FRAMES = 1;
 /** The share of the time limit that a round may use, so that only a single long turn can exceed the limit. */
 const ROUND_SHARE = 0.02;
@@ -29,26 +31,24 @@ export interface DriveOptions {
   readonly untilUs: number;
   /** Called after each turn; true ends the run early. */
   readonly isOver?: () => boolean;
-  /**
-   * Uses one round of the real event loop for each turn, as if Node's internal function did not exist. Default false.
-   */
+  /** Runs each turn in its own event loop iteration, as if `process._tickCallback` didn't exist. */
   readonly onLoop?: boolean;
   /**
-   * Ends a turn after this much real time, ms, with an error for its owner. Needs Node's internal function. Default
-   * none.
+   * Interrupts a turn after this much real time, and reports an error to its owner. Requires `process._tickCallback`.
    */
   readonly limitMs?: number;
   /**
-   * How many frames the stack trace of an error has. Default 1. Errors are frequent here, and no stack trace gets
-   * into a history. All frames would take a tenth of the time of a run; even one takes a twentieth with our own
-   * locks, which create an error for each lock that ends.
+   * The depth of stack traces during the run; 1 by default. Errors are frequent, and histories don't store their
+   * stacks. Full stacks would take a tenth of a run's time. Even one frame takes a twentieth with tidelock's locks,
+   * which create an error whenever a lock ends.
    */
   readonly frames?: number;
 }
 
 /**
- * Runs the timeline until a time, or until `isOver` returns true. Rejects with an error that has no listener. Only
- * one call at a time: while it runs, uncaught errors are attributed to the simulation, not to the process.
+ * Runs the timeline until `untilUs`, or until `isOver` returns true. Rejects with any uncaught error that has no
+ * listener. Calls must not overlap, because all uncaught errors in the process are attributed to the running
+ * simulation.
  */
 export async function drive(timeline: Timeline, options: DriveOptions): Promise<void> {
   const stopCapture = captureErrors(timeline);
@@ -66,7 +66,7 @@ function captureErrors(timeline: Timeline): () => void {
   const mayCapture = !process.hasUncaughtExceptionCaptureCallback();
   const blame = (error: unknown) => {
     timeline.isInterrupted = true;
-    // If the time is over between two turns, no owner is responsible.
+    // If the time limit fires between two turns, no owner is to blame.
     if (timeline.isInTurn || !isTimeLimit(error)) timeline.blame(error);
   };
   if (mayCapture) process.setUncaughtExceptionCaptureCallback(blame);
@@ -85,8 +85,8 @@ function rounds(timeline: Timeline, options: DriveOptions): Promise<void> {
   const { limitMs } = options;
   return new Promise<void>((resolve) => {
     const round = () => {
-      // Scheduled first, because an error in a tick ends this round. Node must catch that error itself, because it
-      // has its own stack of what is running.
+      // Schedule the next round first, because an error in a tick aborts this one. That error must reach Node uncaught,
+      // so that Node can unwind its own async context stack.
       const next = timeline.aside(() => setImmediate(round));
       let goesOn = true;
       const turns = () => {
@@ -103,7 +103,7 @@ function rounds(timeline: Timeline, options: DriveOptions): Promise<void> {
   });
 }
 
-/** Runs the turns of one round, with all their microtasks and ticks; false if this was the last round. */
+/** Runs one round of turns, draining microtasks and ticks after each. Returns false when the run is over. */
 function turnsOf(timeline: Timeline, options: DriveOptions, drain: () => void): boolean {
   // An earlier turn may have thrown an error before all its microtasks had run.
   timeline.isInterrupted = false;

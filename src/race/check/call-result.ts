@@ -3,7 +3,7 @@ import { isError } from '../../base/error.ts';
 import type { Ending } from '../runtime/actor.ts';
 import { isPlainObject, OpaqueValue, showValue, showValueExactly } from '../runtime/value-text.ts';
 
-/** Conflict, Locked and Too Many Requests. */
+/** The HTTP statuses that count as refusals: Conflict, Locked and Too Many Requests. */
 const REFUSAL_STATUSES: ReadonlySet<unknown> = new Set([409, 423, 429]);
 /** How deep arrays and objects are searched for HTTP responses. */
 const MAX_DEPTH = 3;
@@ -11,7 +11,7 @@ const MAX_DEPTH = 3;
 export class CallResult {
   readonly value: unknown;
   readonly text: string;
-  /** Describes the part that can't be compared, if there is one. */
+  /** Describes the part of the value that can't be compared, such as a stream, if there is one. */
   readonly opaquePart: string | undefined;
 
   private constructor(value: unknown, comparable: unknown) {
@@ -25,12 +25,14 @@ export class CallResult {
     }
   }
 
-  /** Reads the bodies of responses, from clones, so that `finally` can read them again. */
+  /**
+   * Reads the bodies of any HTTP responses in the value. It reads from clones, so that `finally` can read them again.
+   */
   static async read(value: unknown): Promise<CallResult> {
     return new CallResult(value, await replaceResponses(value, MAX_DEPTH));
   }
 
-  /** Whether it looks like "not now": `null`, `false`, or HTTP 409, 423 or 429. */
+  /** Whether the result looks like a refusal: `null`, `false`, or HTTP 409, 423 or 429. */
   get looksRefused(): boolean {
     const { status, statusCode } = Object(this.value) as AnyResponse;
     return (
@@ -91,7 +93,7 @@ async function readBody(response: AnyResponse): Promise<string | undefined> {
   return 'body' in response ? showValue(body) : undefined;
 }
 
-/** `returns true`, or `throws Error: no seats left`. */
+/** Describes how a call ended, such as `returns true` or `throws Error: no seats left`. */
 export function describeEnding(ending: Ending): string {
   if (ending.kind === 'returned') return `returns ${(ending.value as CallResult).text}`;
   return `throws ${describeThrown(ending.error)}`;

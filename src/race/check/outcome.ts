@@ -14,7 +14,7 @@ export interface Outcome {
   /** The calls in `steps` that changed something, sorted. */
   readonly writes: readonly string[];
   readonly hasCrash: boolean;
-  /** Everything that the callers have sent, to find out who made up a random name. */
+  /** Returns everything that the callers sent, which shows which caller generated a random ID. */
   readonly sent: () => readonly (readonly [caller: number, text: string])[];
 }
 

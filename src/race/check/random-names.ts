@@ -1,20 +1,27 @@
 /**
- * Makes outcomes comparable although they contain random names. Random numbers are seeded during an exploration, but a library
- * may have saved the real generator earlier, as `uuid` does. Each such name is replaced by a label that says who first used it.
+ * Makes outcomes comparable even if they contain random IDs. Random numbers are seeded during an exploration, but a
+ * library may have saved the real generator earlier, as `uuid` does. Each such ID is replaced by a label for the caller
+ * that first used it.
  */
 import { callerLetter } from '../runtime/actor.ts';
 import type { Outcome } from './outcome.ts';
 
-/** Shorter words are not random: a counter that keeps growing is state that `setup` should reset. */
+/**
+ * Matches candidates for random IDs. Shorter words are ignored, so that a counter that `setup` forgot to reset is still
+ * reported.
+ */
 const NAME = /[\w-]{8,}/g;
 const LOOKS_RANDOM = /\d|.{16}/;
 
 export class RandomNames {
   readonly #lengths = new Set<number>();
-  /** Names that two runs had in common. */
+  /** Words that appeared in both runs of a schedule, and so aren't random. */
   readonly #stable = new Set<string>();
 
-  /** Learns from what two runs of one schedule have sent and returned. Returns whether anything was new. */
+  /**
+   * Compares what two runs of one schedule sent and returned, to learn the lengths of random IDs. Returns whether it
+   * found a new length.
+   */
   learn(first: string, second: string): boolean {
     const { size } = this.#lengths;
     const others = new Set(second.match(NAME));
@@ -34,7 +41,7 @@ export class RandomNames {
         counts[caller] = (counts[caller] ?? 0) + 1;
         labels.set(name, `<random ${callerLetter(caller)}${counts[caller]}>`);
       }
-    // A name that no caller has sent comes from `setup`.
+    // An ID that no caller sent must have come from `setup`.
     const mask = (text: string) =>
       text.replace(NAME, (name) => labels.get(name) ?? (this.#isRandom(name) ? '<random>' : name));
     return {

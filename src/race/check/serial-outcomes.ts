@@ -17,7 +17,7 @@ export class SerialOutcomes {
   readonly #outcomes: Outcome[] = [];
   readonly #groups: readonly (readonly number[])[];
 
-  /** @param groups the callers; those in one group are interchangeable */
+  /** @param groups caller indexes, grouped so that callers in one group are interchangeable */
   constructor(groups: readonly (readonly number[])[]) {
     this.#groups = groups;
   }
@@ -26,7 +26,7 @@ export class SerialOutcomes {
     this.#outcomes.push(outcome);
   }
 
-  /** The distinct results of the serial executions in which most callers ran. */
+  /** The distinct results of the serial executions with the largest number of callers. */
   get results(): readonly (readonly string[])[] {
     const all = this.#outcomes.map(({ results }) => results.filter((each) => each !== undefined));
     const most = Math.max(...all.map(({ length }) => length));
@@ -47,7 +47,10 @@ export class SerialOutcomes {
     );
   }
 
-  /** Among the serial outcomes with the same results, the one in which most callers ran and whose data differ least. */
+  /**
+   * Returns the closest serial outcome with the same results: the one with the most callers, then the fewest
+   * differences in data.
+   */
   nearest(actual: Outcome): Outcome | undefined {
     const distance = (serial: Outcome) => compareEffects(actual, serial).length;
     return this.#outcomes
@@ -69,7 +72,10 @@ export class SerialOutcomes {
     });
   }
 
-  /** A call that gives the same result when it runs alone was not refused: its `false` may well mean "go ahead". */
+  /**
+   * Whether a caller's result is a refusal. It isn't if the call returns the same when it runs alone, where `false` may
+   * simply mean "go ahead".
+   */
   #isRefusal({ results, refusals }: Outcome, caller: number, group: readonly number[]): boolean {
     if (refusals[caller] !== true) return false;
     const first = group[0] as number;
@@ -84,7 +90,10 @@ function countCalls({ results }: Outcome): number {
   return results.filter((each) => each !== undefined).length;
 }
 
-/** A key with a TTL may be missing, and a crashed caller may leave one behind. */
+/**
+ * Lists the differences in data and writes. Keys with a TTL are tolerated if they are missing, or were left behind by a
+ * crash.
+ */
 export function compareEffects(own: Outcome, serial: Outcome): readonly Difference[] {
   const differences: Difference[] = [];
   for (const name of new Set([...own.data.keys(), ...serial.data.keys()])) {

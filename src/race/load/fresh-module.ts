@@ -1,6 +1,6 @@
 /**
- * Loads the application's modules afresh for every run of a caller, so that each has its own clients, caches and counters.
- * CommonJS packages, Node's own modules and the test's mocks are shared.
+ * Reloads the application's modules for every run of a caller, so that each has its own clients, caches and counters.
+ * CommonJS packages, Node's built-in modules and the test's mocks are shared.
  */
 import { existsSync, readFileSync, realpathSync } from 'node:fs';
 import { createRequire, isBuiltin } from 'node:module';
@@ -17,7 +17,7 @@ import { findMock } from './module-mocks.ts';
 import { Translator } from './translator.ts';
 
 const PACKAGE = /[\\/]node_modules[\\/]/;
-/** A dependency in CommonJS, which is what all files are translated to. */
+/** Matches a `require` call. This finds all imports, because every file is translated to CommonJS first. */
 const REQUIRE = /\brequire\(\s*(['"])([^'"]+)\1\s*\)/g;
 
 export class ModuleLoader {
@@ -28,7 +28,7 @@ export class ModuleLoader {
   readonly #compiled: CompiledFiles = new Map();
   readonly #visited = new Set<string>();
   readonly #mocks = new Map<string, unknown>();
-  /** The modules with top-level await, each after those that it imports. */
+  /** The modules with top-level await, dependencies first. */
   readonly #asyncModules: string[] = [];
 
   /** @throws Error if the file doesn't exist */
@@ -51,7 +51,9 @@ export class ModuleLoader {
     await this.#visit(this.#entry);
   }
 
-  /** Returns the module in a wrapper, because its exports may include a `then`. */
+  /**
+   * Loads a fresh copy of the module. The exports are wrapped in an object, because `await` would call a `then` export.
+   */
   async load(world: World, network: Network = NO_NETWORK): Promise<{ readonly exports: unknown }> {
     const graph = new ModuleGraph(world, {
       network,
@@ -61,7 +63,7 @@ export class ModuleLoader {
       resolve: (name, from, way) => this.#resolve(name, from, way),
       translate: (source, loader, file) => this.#translator.translate(source, loader, file),
       isAsync: (file) => this.#translator.isAsync(file),
-      // Jest would apply the source map of its own translation of the file.
+      // Under Jest, change the name so that Jest doesn't apply the source map from its own transform of the file.
       scriptName: (file) => (this.#env.JEST_WORKER_ID === undefined ? file : `${file}?load`),
     });
     for (const file of this.#asyncModules) await graph.evaluate(file);

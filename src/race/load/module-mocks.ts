@@ -30,7 +30,10 @@ export async function findMock(file: string): Promise<{ readonly exports: unknow
   );
 }
 
-/** Jest can't be asked. But its `require` returns the mock if there is one, and only real modules appear in its cache. */
+/**
+ * Jest has no API to list mocks. But its `require` returns the mock if there is one, and only real modules appear in
+ * its cache.
+ */
 function findJestMock(file: string): { readonly exports: unknown } | undefined {
   const require = createRequire(import.meta.url);
   if (file.startsWith('node:')) return undefined;
@@ -38,7 +41,7 @@ function findJestMock(file: string): { readonly exports: unknown } | undefined {
     const exports: unknown = require(file);
     return require.cache[file]?.exports === exports ? undefined : { exports };
   } catch {
-    // A mock would have loaded. The real module needs the translation that `load` gives it.
+    // Requiring a mock wouldn't have thrown, so this is a real module that needs translating first.
     return undefined;
   }
 }

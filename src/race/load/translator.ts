@@ -3,7 +3,10 @@ import { createRequire, SourceMap } from 'node:module';
 import { type Translation, transform } from '../../lab/process/es-module/translate.ts';
 import type { Frame } from '../runtime/source-line.ts';
 
-/** esbuild refuses top-level await in CommonJS. These operators stand in for it: they have its precedence and its length. */
+/**
+ * esbuild rejects top-level await in CommonJS, so `await` is temporarily replaced by these operators, which have the
+ * same precedence and length.
+ */
 const AWAIT_STAND_IN = '~+~+~';
 const DECORATOR = /(^|[\s(,])@[A-Za-z_$]/;
 
@@ -67,7 +70,9 @@ export class Translator {
   }
 }
 
-/** Only TypeScript itself emits the parameter types that dependency injection reads. */
+/**
+ * Compiles decorators with TypeScript, because esbuild doesn't emit the type metadata that dependency injection needs.
+ */
 function compileDecorators(source: string, file: string): string | undefined {
   let typescript: TypeScript;
   try {

@@ -8,7 +8,7 @@ import { showReply } from './reply-text.ts';
 import { commandName } from './request-text.ts';
 import { type RedisServer, type Request, resourceName } from './server.ts';
 
-/** The resource for the state of WATCH, which callers share if they share a connection. */
+/** The resource name for a connection's WATCH state, which callers share if they share the connection. */
 export const WATCH_STATE = 'WATCH state';
 
 type Receiver = (reply: Reply) => void;
@@ -17,7 +17,7 @@ export class Channel implements Peer {
   readonly session: Session;
   /** When the blocking command in progress times out; Infinity if it doesn't. */
   timesOutAtMs = Number.POSITIVE_INFINITY;
-  /** Whether several callers use it. */
+  /** Whether several callers use this channel. */
   isShared = false;
   readonly #server: RedisServer;
   readonly #stage: Stage;
@@ -55,7 +55,7 @@ export class Channel implements Peer {
     receive(reply);
   }
 
-  /** EXEC depends on the watched keys. */
+  /** Adds the watched keys to the step's footprint, because the result of EXEC depends on them. */
   #noteWatches(name: string, { footprint }: Step): void {
     if (!/^(watch|unwatch|exec|discard)$/.test(name)) return;
     const { watched } = this.session;
@@ -96,7 +96,7 @@ export class Channel implements Peer {
     this.#server.timeOut(this.session);
   }
 
-  /** Clears what an unfinished schedule may have left on a connection that outlives it. */
+  /** Ends any blocking command or WATCH that an unfinished schedule left on a long-lived connection. */
   reset(): void {
     this.timeOut();
     if (this.session.watched.size === 0) return;

@@ -74,11 +74,12 @@ export class ClientHooks {
           const isHeld = clients.intercept(controlIoredis(this), {
             name: command.name,
             words: () => [command.name, ...command.args],
-            // Without the pipeline's stream, which would hold back each command until the last.
+            // Don't pass the pipeline's stream, which would buffer each command until the last one is sent.
             send: () => sendCommand.call(this, command),
           });
           if (!isHeld) return sendCommand.call(this, command, stream);
-          // While one automatic pipeline is held, ioredis would send no other caller's commands.
+          // Turn off auto-pipelining: while one automatic pipeline is held, ioredis would send no other caller's
+          // commands.
           if (this.options.enableAutoPipelining) {
             patches.assign(this.options, { enableAutoPipelining: false });
             clients.host.stage.hasLearned = true;
@@ -92,7 +93,8 @@ export class ClientHooks {
     const isOpen = socketPrototype && Object.getOwnPropertyDescriptor(socketPrototype, 'isOpen')?.get;
     if (socketPrototype === undefined || queuePrototype === undefined || isOpen === undefined) return;
     const [clients, patches] = [this.#clients, this.#patches];
-    // The client's socket and queue are private fields. It checks `isOpen` on the one just before it adds to the other.
+    // The client's socket and queue are private fields. The client reads `socket.isOpen` just before it queues a
+    // command, so that getter tells us which socket the command is for.
     let socket: RedisSocket | undefined;
     patches.define(socketPrototype, 'isOpen', {
       get(this: RedisSocket) {
@@ -112,7 +114,8 @@ export class ClientHooks {
           const own = socket;
           const send = () => {
             resolve(add());
-            // The client writes its queue on `drain`. The next turn comes after the rest of a transaction.
+            // `drain` makes the client flush its queue. Waiting one turn lets the rest of a transaction be queued
+            // first.
             nextTurn(() => own.emit('drain'));
           };
           const isHeld = clients.intercept(controlNodeRedis(socket), {
@@ -134,7 +137,7 @@ export class ClientHooks {
     );
   }
 
-  /** node-redis 2.6 to 3.1, which bee-queue, rsmq and older session stores use. */
+  /** Hooks node-redis 2.6 to 3.1, which bee-queue, rsmq and older session stores use. */
   #hookLegacy(prototype: object | undefined): void {
     if (prototype === undefined || !('internal_send_command' in prototype)) return;
     const clients = this.#clients;
@@ -208,7 +211,7 @@ function controlIoredis(client: Ioredis): ClientControl {
     redial: () => {
       if (client.reconnectTimeout) clearTimeout(client.reconnectTimeout);
       client.reconnectTimeout = null;
-      // As after a lost connection, ioredis then restores the database and the subscriptions.
+      // This makes ioredis restore the selected database and subscriptions, as it does after a lost connection.
       if (client.status === 'ready') client.prevCondition ??= client.condition;
       discard(client.stream);
       client.status = 'reconnecting';
@@ -231,7 +234,7 @@ interface RedisSocket extends EventEmitter {
   readonly isOpen: boolean;
   readonly isReady: boolean;
   connect(): Promise<void>;
-  /** Since version 5. */
+  /** Only exists in node-redis 5 and later. */
   destroy?(): void;
   disconnect(): unknown;
 }

@@ -37,14 +37,14 @@ export interface ConnectionHost {
 interface Queued {
   readonly request: Request;
   readonly context: Context;
-  /** Missing for a request that runs as soon as those before it have. */
+  /** Undefined for an unscheduled request, which runs as soon as the requests before it have run. */
   readonly operation?: Operation;
 }
 
 export class Connection implements ClientConnection {
   readonly localPort = 1;
   readonly opener: Actor;
-  /** A later schedule has used it, so it belongs to a client that the application keeps. */
+  /** Whether a later schedule has reused this connection, which means that the application keeps its client. */
   isLongLived = false;
   /** With `sharesClient`: the channel on which the commands of all callers run. */
   pooled: Channel | undefined;
@@ -116,7 +116,10 @@ export class Connection implements ClientConnection {
     actor.hold(operation);
   }
 
-  /** Replies come in the order of requests, so these wait behind any that are held. */
+  /**
+   * Runs the unscheduled requests at the head of the queue. Replies must stay in order, so they can't overtake a held
+   * request.
+   */
   #runUnscheduled(): void {
     while (
       this.#queue[0] !== undefined &&
@@ -140,7 +143,10 @@ export class Connection implements ClientConnection {
     if (isLost && channel.session.transaction === undefined) this.#break(context);
   }
 
-  /** Clients expect a reply only after `write` has returned, and the engine may be in the middle of a command. */
+  /**
+   * Delivers a reply in the next tick. Clients don't expect one before `write` returns, and the engine may be in the
+   * middle of a command.
+   */
   #send(reply: Reply, { session }: Channel, context: Context): void {
     this.#writer.write(reply, session.resp);
     const data = Buffer.from(this.#writer.view());
@@ -154,7 +160,7 @@ export class Connection implements ClientConnection {
   }
 
   #break(context: Context): void {
-    // The other commands of this step still run.
+    // Deferred, so that the other commands of this step still run.
     nextTick(() => {
       this.pooled?.reset();
       this.close();

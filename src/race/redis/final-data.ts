@@ -7,7 +7,7 @@ import { MapReply, type Reply, SetReply, type Status } from '../../base/reply.ts
 import { showInFull } from './reply-text.ts';
 import { type KeyPlace, type RedisServer, resourceName } from './server.ts';
 
-/** A key's value as a string, which is undefined if the key doesn't exist. */
+/** A key's value, formatted as a string. `text` is undefined if the key doesn't exist. */
 export interface Value {
   readonly text: string | undefined;
   readonly canExpire: boolean;
@@ -25,7 +25,10 @@ const READERS: Readonly<Record<string, (key: ByteString) => readonly string[]>> 
 /** Values by the resource names of their keys. */
 export type FinalData = ReadonlyMap<string, Value>;
 
-/** The bookkeeping of tidelock's own locks, which depends on who came first. */
+/**
+ * Matches the internal keys of tidelock's locks. They are ignored, because their values depend on which caller came
+ * first.
+ */
 const LOCK_BOOKKEEPING = /^lock:(permit:\d+:)?(record(:|$)|gone:|token:\{)/;
 
 export function readFinalData(server: RedisServer): FinalData {

@@ -33,14 +33,14 @@ export class RedisHost {
   readonly text = new RequestText();
   readonly connections = new Set<Connection>();
   readonly network: Network;
-  /** Callers have queued commands on one connection of a client that the explorer can't reorder. */
+  /** Whether several callers have queued commands on one connection, where the explorer can't reorder them. */
   hasFixedOrder = false;
   /** Called before a client connects. Its library may have been loaded only just now. */
   onConnect = (): void => {};
   readonly #sharesClient: boolean;
-  /** Its clock never moves, so sockets never time out. */
+  /** The environment of the virtual sockets. Its clock never advances, so they never time out. */
   readonly #site: SocketSite;
-  /** With `sharesClient`, the first connection of each caller uses the pool. */
+  /** With `sharesClient`, the callers whose first connection has already been attached to the shared channel. */
   readonly #pooledActors = new WeakSet<Actor>();
   #pool: Channel | undefined;
   /** Commands that a shared client is about to send for a step. */
@@ -130,7 +130,7 @@ export class RedisHost {
     this.hasFixedOrder = true;
   }
 
-  /** Announces a command that has waited inside its client, so that it doesn't wait again at the socket. */
+  /** Marks a command as already scheduled inside its client, so that it isn't held again at the socket. */
   release(name: string, step: Step): void {
     this.#released.push({ name, step });
   }
@@ -175,7 +175,7 @@ export class RedisHost {
   }
 }
 
-/** Redis clients get `replacement`, and all other code gets the original function. */
+/** Creates a wrapper that calls `replacement` for Redis clients, and the original function for all other code. */
 function divertTo(replacement: Method): (original: Method) => Method {
   return (original) =>
     (...args) =>

@@ -16,7 +16,7 @@ import {
   Verbatim,
 } from '../../base/reply.ts';
 
-/** `nil`, `3`, `[a, b]`, `{name: alice}`. */
+/** Formats a reply on one line, such as `nil`, `3`, `[a, b]` or `{name: alice}`. */
 export function showReply(reply: Reply): string {
   const text = showInFull(reply);
   return text.includes('\n') ? `${text.slice(0, text.search(/\r?\n/))}…` : text;

@@ -4,7 +4,7 @@ import { showWord } from './reply-text.ts';
 import type { Argv } from './server.ts';
 
 const EVAL = /^eval(sha)?(_ro)?$/;
-/** A first comment that is short enough to be a name, such as `-- reserve-stock.lua`. */
+/** Matches a script's first comment if it is short enough to be a name, such as `-- reserve-stock.lua`. */
 const NAME_COMMENT = /^\s*--+ *([\w.:/-]{1,40})(?::| *\r?\n)/;
 const SHA_PREFIX_LENGTH = 7;
 
@@ -22,7 +22,10 @@ export class RequestText {
     this.#names.set(sha, name);
   }
 
-  /** Names are learned over time, so a text that is compared between schedules must do without them. */
+  /**
+   * Formats a command. Script names are learned over time, so pass `useNames: false` if the result is compared between
+   * schedules.
+   */
   show(argv: Argv, useNames: boolean): string {
     const [name = '', first = '', ...rest] = argv;
     const upper = name.toUpperCase();

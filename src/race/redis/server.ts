@@ -16,10 +16,13 @@ import type { NameTable } from '../../wire/name-table.ts';
 import { Footprint } from '../runtime/actor.ts';
 import type { Stage } from '../runtime/stage.ts';
 
-/** Where clients believe their server to be, whatever address they were given. */
+/** The address that clients appear to be connected to, whatever address they were given. */
 export const SERVER_ADDRESS = { host: '127.0.0.1', port: 6379 };
 
-/** Resources that stand for shared state other than a key. Key names start with their database number. */
+/**
+ * Resource names for shared state other than a single key. They can't collide with keys, whose names start with a
+ * database number.
+ */
 export const ALL_KEYS = 'all keys';
 const CHANNELS = 'pub/sub channels';
 const REPLICATION = 'replication';
@@ -123,13 +126,13 @@ export class RedisServer {
     this.#unreplicated = undefined;
   }
 
-  /** Ends the wait of a blocking command, as its timeout does. */
+  /** Times out a blocked command. */
   timeOut(session: Session): void {
     const { waiter } = session;
     if (waiter !== undefined) this.engine.core.executor.endWait(session, waiter.block.timeoutReply);
   }
 
-  /** Runs a command of the explorer itself. */
+  /** Runs a command on the explorer's own session, outside any schedule. */
   ask(db: number, ...words: readonly string[]): Reply {
     const argv = words.map(bytes);
     this.select(this.#inspector, db);
@@ -147,7 +150,10 @@ export class RedisServer {
     return this.keys.filter(({ db, key }) => (this.ask(db, 'PTTL', key) as number) >= 0);
   }
 
-  /** Scripts stay cached, because clients that outlive a schedule remember having loaded them. */
+  /**
+   * Deletes all data and functions. Scripts stay cached, because clients that outlive a schedule remember having loaded
+   * them.
+   */
   reset(): void {
     this.ask(0, 'FLUSHALL');
     this.ask(0, 'FUNCTION', 'FLUSH');

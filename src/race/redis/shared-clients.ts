@@ -12,15 +12,15 @@ import { isHandshake } from './connection.ts';
 import type { RedisHost } from './host.ts';
 import { commandName } from './request-text.ts';
 
-/** The same view of a client, whichever library it is from. */
+/** A common interface to the clients of all supported libraries. */
 export interface ClientControl {
   readonly client: object;
   isReady(): boolean;
-  /** It was closed on purpose, and rejects all commands. */
+  /** Whether the client was closed on purpose, and so rejects all commands. */
   isClosed(): boolean;
-  /** Replaces its connection with a new one, without reporting an error. */
+  /** Replaces the client's connection with a new one, without emitting an error. */
   redial(): void;
-  /** Disconnects it until its next command, if the library can do that. */
+  /** Disconnects the client until its next command, if the library supports that. */
   rest?(): void;
 }
 
@@ -35,7 +35,7 @@ export interface OutgoingCommand {
 interface Usage {
   /** The actor that connected the client, if one did. */
   readonly owner: Actor | undefined;
-  /** Identifies the schedule in which it connected. */
+  /** The clock of the schedule in which the client connected, which identifies that schedule. */
   readonly clock: VirtualClock;
 }
 
@@ -58,7 +58,10 @@ export class SharedClients {
     if (!this.#usages.has(client)) this.#usages.set(client, { owner, clock });
   }
 
-  /** Makes sure that a client is connected to the embedded server. Returns whether the running actor shares it. */
+  /**
+   * Makes sure that a client is connected to the embedded server. Returns true unless the running actor created the
+   * client.
+   */
   adopt(control: ClientControl): boolean {
     const { stage } = this.host;
     const { client } = control;
@@ -102,7 +105,10 @@ export class SharedClients {
     return true;
   }
 
-  /** Reconnects borrowed clients to their own server, and returns them. One that had no server would retry for ever. */
+  /**
+   * Reconnects the application's clients to their own server, and returns them. Clients that never had a server are
+   * left disconnected, because they would retry forever.
+   */
   giveBack(): readonly ClientControl[] {
     const reconnecting: ClientControl[] = [];
     for (const { control, hadServer } of this.#borrowed.values()) {

@@ -1,4 +1,4 @@
-/** Says what a search without a finding has checked, and refuses to call it a success if that is nothing. */
+/** Explains the gaps in a search that found no race, and throws if the search checked nothing at all. */
 import { callerLetter } from '../runtime/actor.ts';
 import type { Coverage } from '../search/explorer.ts';
 import type { Runner } from '../search/runner.ts';

@@ -25,7 +25,7 @@ text{fill:var(--fg)}.dim{fill:var(--dim)}.mark{fill:var(--dim);text-anchor:end}
 .ends{fill:var(--c);fill-opacity:.3;stroke:var(--c)}.time{stroke:var(--dim);stroke-dasharray:3 3}`;
 
 interface Layout {
-  /** The left edge of each caller's column, and last that of the source locations. */
+  /** The left edge of each caller's column, followed by that of the column of source locations. */
   readonly lefts: readonly number[];
   readonly width: number;
 }

@@ -7,7 +7,7 @@ import { isFault, runner } from '../schedule/move.ts';
 import type { Problem, Run } from '../search/runner.ts';
 import { excerpt } from './excerpt.ts';
 
-/** The most alternatives or differences that a headline lists. */
+/** The maximum number of alternatives or differences that a headline lists. */
 const MAX_LISTED = 4;
 
 interface RaceFacts {
@@ -117,7 +117,7 @@ function describeMismatch(actual: Outcome, serial: SerialOutcomes): string {
   return `caller ${callerLetter(refused)} ${verb} as if it had done nothing, but ${found}. Without that call, ${expected}`;
 }
 
-/** Returns what happened, and what a serial execution gives. */
+/** Returns two phrases: what happened in this schedule, and what happens in a serial execution. */
 function describeDifference(
   difference: Difference,
   _at: number,

@@ -21,7 +21,7 @@ export interface Row {
 }
 
 export interface Table {
-  /** The callers that took part, with how each has ended. */
+  /** The callers that took part, and how each one ended. */
   readonly callers: readonly { readonly letter: string; readonly title: string; readonly ending: string }[];
   readonly rows: readonly Row[];
 }
@@ -76,7 +76,7 @@ export function buildTable(
   };
 }
 
-/** `SET seats 0`, or `MULTI INCR visits; EXPIRE visits 10 EXEC`. */
+/** Formats a step's commands, such as `SET seats 0` or `MULTI INCR visits; EXPIRE visits 10 EXEC`. */
 function describeRequest({ operations }: Step): string {
   const texts = operations.map((operation) => operation.describe());
   return texts[0] === 'MULTI' && texts.at(-1) === 'EXEC'
@@ -84,7 +84,10 @@ function describeRequest({ operations }: Step): string {
     : texts.join('; ');
 }
 
-/** A package's line is added where the user's line alone doesn't tell the steps apart. */
+/**
+ * Finds each step's source location. Adds the line inside a package if the user's line alone doesn't tell the steps
+ * apart.
+ */
 function locate(steps: readonly Step[], mapper: SourceMapper): ReadonlyMap<TraceEvent | undefined, string> {
   const sites = steps.map(({ operations }) => findCallSite(operations[0]?.stack, mapper));
   const describe = ({ user, library, isIndirect }: CallSite): string => {
@@ -95,7 +98,9 @@ function locate(steps: readonly Step[], mapper: SourceMapper): ReadonlyMap<Trace
   return new Map(steps.map((step, at) => [step, describe(sites[at] as CallSite)]));
 }
 
-/** Shows the first round of a polling loop, and counts the others. Sleeps match whatever their length, because of jitter. */
+/**
+ * Collapses a polling loop to its first iteration and a count. Sleeps of any length count as equal, because of jitter.
+ */
 function foldLoops(rows: readonly Row[], events: readonly TraceEvent[]): readonly Row[] {
   const keys = rows.map(({ column, text }, at) =>
     events[at]?.kind === 'wait' ? 'wait' : `${column} ${text.replace(/\d{13}/g, '')}`,

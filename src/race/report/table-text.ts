@@ -3,7 +3,7 @@ import type { Table } from './row.ts';
 
 const MAX_WIDTH = 130;
 const GAP = '   ';
-/** In the list, locations are aligned only behind steps up to this long. */
+/** In list form, longer steps are ignored when aligning the source locations. */
 const MAX_ALIGNED_WIDTH = 80;
 
 export function printTable(table: Table): string {

@@ -6,7 +6,10 @@ export type Ending =
   | { readonly kind: 'returned'; readonly value: unknown }
   | { readonly kind: 'threw'; readonly error: unknown };
 
-/** A call stack, linked to those of the promises that the actor created before it. V8 formats `stack` only when it is read. */
+/**
+ * A call stack, linked to the stacks at which the actor created its earlier promises. V8 formats `stack` only when it
+ * is read.
+ */
 export interface CallStack {
   readonly error: { readonly stack?: string };
   readonly previous: CallStack | undefined;
@@ -22,11 +25,11 @@ export interface Operation {
   readonly batch?: number;
   /** The call stack, which is recorded only when a failure is confirmed. */
   readonly stack: CallStack | undefined;
-  /** False while its connection is blocked or reconnecting. */
+  /** Returns false while the operation's connection is blocked or reconnecting. */
   isReady(): boolean;
-  /** Whether a fault can affect it. */
+  /** Whether this fault can be injected into the operation. */
   allows(fault: OperationFault): boolean;
-  /** The operation with its arguments. */
+  /** Formats the operation with its arguments. */
   describe(): string;
   run(step: Step): void;
 }
@@ -37,9 +40,11 @@ export type OperationFault = 'lost reply' | 'lag';
 export class Footprint {
   readonly reads = new Set<string>();
   readonly writes = new Set<string>();
-  /** Resources that it would have written in another state, such as the key of a failed `SET NX`. */
+  /** Resources that the step might have written in another state, such as the key of a failed `SET NX`. */
   readonly intents = new Set<string>();
-  /** It may affect any other step: it woke another caller, moved the clock or used all keys. */
+  /**
+   * Whether the step may affect any other step, because it woke another caller, advanced the clock or used all keys.
+   */
   isGlobal = false;
 
   /** Whether the two steps give the same result in either order. */
@@ -59,7 +64,7 @@ export class Step {
   readonly kind = 'step';
   readonly footprint = new Footprint();
   readonly actor: Actor;
-  /** The index of its lane among the actor's lanes that were ready. */
+  /** The index of the step's lane among the actor's lanes that were ready. */
   readonly choice: number;
   readonly fault: OperationFault | undefined;
   operations: readonly Operation[] = [];
@@ -67,7 +72,10 @@ export class Step {
   reply: (() => string) | undefined;
   /** The step was blocked, so other steps ran before its reply. */
   wasBlocked = false;
-  /** The actor's next command completes this step: it is inside MULTI, or resends a script after NOSCRIPT. */
+  /**
+   * Set if the actor's next command belongs to this step, because the actor is inside MULTI or resends a script after
+   * NOSCRIPT.
+   */
   continuation: 'transaction' | 'script' | undefined;
 
   constructor(actor: Actor, choice: number, fault?: OperationFault) {
@@ -83,7 +91,7 @@ export class Actor {
   /** The position among the callers; -1 for a hook. */
   readonly index: number;
   readonly role: Role;
-  /** Each caller has its own seed: with a common one, two locks would get the same token. */
+  /** Each caller has its own seed. With a shared seed, two locks would get the same random value. */
   readonly random: ManualWorld;
   pending: Operation[] = [];
   /** Blocking Redis commands that wait for a key. */
@@ -95,16 +103,16 @@ export class Actor {
   /** Releases what a server would release if the process died: its connections and transactions. */
   readonly onCrash: (() => unknown)[] = [];
   ending: Ending | undefined;
-  /** The stack of the latest promise that it has created, while a failure is confirmed. */
+  /** The stack at which the actor last created a promise. Only recorded while a failure is being confirmed. */
   lastStack: CallStack | undefined;
   hasStarted = false;
   hasCrashed = false;
   isSubscribed = false;
-  /** Whether its operations wait for the scheduler. They don't in hooks, or once the schedule is over. */
+  /** Whether the actor's operations wait for the scheduler. They don't in hooks, or once the schedule is over. */
   isScheduled: boolean;
-  /** Its run is over. Sockets and servers that it opened may outlive it and serve later actors. */
+  /** Whether the actor's run is over. Sockets and servers that it opened may outlive it and serve later actors. */
   isRetired = false;
-  /** Counts everything observable that it does. */
+  /** A counter that increases with every observable action of the actor. */
   activity = 0;
 
   constructor(index: number, role: Role) {
@@ -131,7 +139,7 @@ export class Actor {
     );
   }
 
-  /** It has crashed, or it has returned and everything that it issued has run. */
+  /** Whether the actor has crashed, or has returned and has no operations left to run. */
   get isFinished(): boolean {
     return this.hasCrashed || (this.ending !== undefined && this.ready.length === 0);
   }

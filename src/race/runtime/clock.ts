@@ -4,16 +4,19 @@ import type { Actor } from './actor.ts';
 
 /** The wall clock at the start of every schedule. */
 const START_MS = 1_700_000_000_000;
-/** Node fires no timer earlier. */
+/** Node rounds shorter delays up to one millisecond. */
 const MIN_DELAY_MS = 1;
 
 export class VirtualTimer implements Timer {
   readonly owner: Actor;
   readonly atMs: number;
   readonly callback: () => void;
-  /** Time never passes for the sake of an unreferenced timer. */
+  /** The scheduler never advances time just to fire an unreferenced timer. */
   isReferenced = true;
-  /** The timer of an `AbortSignal.timeout`: unreferenced, but it can end a wait for Redis. */
+  /**
+   * Whether the timer belongs to an `AbortSignal.timeout`. Such a timer is unreferenced, but can still end a wait for
+   * Redis.
+   */
   isDeadline = false;
   readonly #timers: Set<VirtualTimer>;
 

@@ -14,7 +14,7 @@ import type { Stage } from './stage.ts';
 const NS_PER_MS = 1_000_000;
 const NS_PER_S = 1_000_000_000n;
 
-/** The time and the random numbers of whichever actor is running. */
+/** Creates a World with the schedule's virtual clock and the random numbers of whichever actor is running. */
 export function createWorld(stage: Stage): World {
   const world: World = {
     nowMs: () => stage.clock.nowMs,
@@ -28,7 +28,7 @@ export function createWorld(stage: Stage): World {
     defer: (callback) => void nextTurn(callback),
     setTimer: (callback, delayMs) => {
       const { actor, isInsideCall } = stage.context;
-      // A database driver's timeouts measure real I/O.
+      // Code inside a `steps` call, such as a database driver, gets real timers, because its timeouts measure real I/O.
       if (isInsideCall === true) return realTimer(callback, delayMs);
       stage.stir();
       const scope = new AsyncResource('VirtualTimer');
@@ -48,7 +48,7 @@ export function patchTime(stage: Stage, world: World, patches: Patches): void {
   const Signal = abortSignalOf({
     setTimer: (callback, delayMs) => Object.assign(world.setTimer(callback, delayMs), { isDeadline: true }),
   });
-  // A timer may be older than the exploration.
+  // Clear real timers too, because a timer may have been set before the exploration began.
   const clear = (name: 'clearTimeout' | 'clearInterval') => {
     const [clearReal, clearVirtual] = [globalThis[name], globals[name] as (timer: unknown) => void];
     return (timer: unknown): void => {
@@ -61,7 +61,7 @@ export function patchTime(stage: Stage, world: World, patches: Patches): void {
     setInterval: globals.setInterval,
     clearTimeout: clear('clearTimeout'),
     clearInterval: clear('clearInterval'),
-    // The test may have installed fake ones, which would stall the clients.
+    // Use the real `setImmediate`. The test may have installed fake timers, which would stall the Redis clients.
     setImmediate: nextTurn,
     clearImmediate: (immediate?: NodeJS.Immediate) => immediate?.[Symbol.dispose]?.(),
   };
@@ -78,7 +78,10 @@ export function patchTime(stage: Stage, world: World, patches: Patches): void {
   patches.assign(AbortSignal, { timeout: Signal.timeout });
 }
 
-/** tidelock's locks bypass the global timers. One that was created before the exploration must use virtual time all the same. */
+/**
+ * Patches RealWorld, through which tidelock's locks bypass the global timers, so that locks created before the
+ * exploration also use virtual time.
+ */
 export function patchRealWorld(stage: Stage, world: World, patches: Patches): void {
   const startMs = new RealWorld().monotonicMs();
   const virtual: World = { ...world, monotonicMs: () => startMs + world.monotonicMs() };
@@ -108,6 +111,6 @@ export function patchRandom(world: World, patches: Patches): void {
     randomInt,
     randomUUID,
   });
-  // `getRandomValues` of node:crypto calls this one.
+  // `getRandomValues` in node:crypto delegates to the global `crypto`, so this covers both.
   patches.assign(globalThis.crypto, { getRandomValues: own.webcrypto.getRandomValues, randomUUID });
 }

@@ -8,7 +8,7 @@ export class Patches {
 
   define(owner: object, name: PropertyKey, descriptor: PropertyDescriptor): void {
     const before = Object.getOwnPropertyDescriptor(owner, name);
-    // A proxy such as Prisma's client describes its properties without their values.
+    // A proxy such as Prisma's client returns property descriptors without the real value, so read the value directly.
     if (before !== undefined && 'value' in before) before.value = Reflect.get(owner, name);
     Object.defineProperty(owner, name, {
       configurable: true,

@@ -1,11 +1,12 @@
 /**
- * Decides when the callers have come to rest, so that the scheduler can make its next move.
+ * Detects quiescence: the point at which no caller can proceed, so that the scheduler can make its next move.
  *
- * That is certain when each caller has finished, or waits for an operation or a timer. A caller that waits for anything else
- * may be slow, or blocked by another caller on a row lock or a mutex. Serial schedules run first and nobody can be blocked in
- * them, so they show how long slow things take. A wait that is much longer counts as blocked.
+ * Quiescence is certain when each caller has finished, or is waiting for an operation or a timer. A caller that waits
+ * for anything else is "silent": it may be slow, or blocked by another caller on a row lock or mutex. Serial schedules
+ * run first, and no caller can be blocked in them, so they show how long slow operations take. A much longer wait
+ * counts as blocked.
  *
- * Real time is counted in naps of a millisecond rather than read from a clock, because a debugger may stop the process.
+ * Real time is measured by counting 1 ms sleeps instead of reading a clock, because a debugger may pause the process.
  */
 import type { Actor } from './actor.ts';
 import type { RealIo } from './real-io.ts';
@@ -25,13 +26,13 @@ export const MAX_BATCHING_MS = 100;
 const MAX_SPINS = 20;
 
 export class Quiescence {
-  /** Multiplies all waits. It is raised when a schedule did not repeat itself. */
+  /** A multiplier for all waits. It is raised when two runs of the same schedule differ. */
   patience = 1;
-  /** Whether a caller was ever taken to be blocked on no better evidence than time. */
+  /** Whether a caller was ever assumed to be blocked only because it had waited for a long time. */
   hasGuessed = false;
   readonly #stage: Stage;
   readonly #io: RealIo;
-  /** The activity count at which each actor was taken to be blocked. */
+  /** Each actor's activity count at the moment when it was assumed to be blocked. */
   readonly #blocked = new WeakMap<Actor, number>();
   #slowestMs = 0;
   #onQuiet: (() => void)[] = [];
@@ -47,7 +48,7 @@ export class Quiescence {
   }
 
   /**
-   * Returns when every actor has come to rest or seems blocked.
+   * Resolves when every actor has finished, is waiting for the scheduler, or seems blocked.
    * @param mayUnblock false if the last move can't have released a lock in another process
    */
   async settle(actors: readonly Actor[], mayUnblock = true): Promise<void> {
@@ -99,11 +100,12 @@ export class Quiescence {
     );
   }
 
-  /** Whether another caller may be holding what the silent ones wait for. */
+  /** Whether another caller may hold a lock or other resource that the silent actors are waiting for. */
   canBeBlocked(silent: readonly Actor[], actors: readonly Actor[]): boolean {
     const isUnderWay = (actor: Actor) =>
       actor.hasStarted && (actor.role === 'background' || !actor.isFinished);
-    // A call can wait for its own caller: a stepped `fetch` to a server in this process does.
+    // A call can be waiting for its own caller's operations, as when a `fetch` in `steps` calls a server in this
+    // process.
     const waitsForItself = (actor: Actor) => actor.pending.length > 0;
     // A module may batch work behind a timer that an earlier caller has set.
     const { nextAtMs, elapsedMs } = this.#stage.clock;
@@ -122,7 +124,10 @@ export class Quiescence {
     return Math.min(MAX_WAIT_MS, (leastMs + 2 * this.#slowestMs) * this.patience);
   }
 
-  /** How long to wait for sockets outside `steps`. A timeout around one may fire only once it has really passed. */
+  /**
+   * Returns how long to wait for sockets outside `steps`. A virtual timeout on such a socket may only fire after that
+   * much real time.
+   */
   #socketWaitMs(): number {
     if (!this.#io.hasSockets) return 0;
     const { clock } = this.#stage;

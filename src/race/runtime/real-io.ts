@@ -9,7 +9,7 @@ import type { Actor } from './actor.ts';
 import type { Method, Patches } from './patches.ts';
 import type { Context, Stage } from './stage.ts';
 
-/** Work that the event loop finishes by itself, as `getActiveResourcesInfo` names it. */
+/** Matches the names in `getActiveResourcesInfo` of work that the event loop will soon finish by itself. */
 const SHORT_WORK = /^(Immediate|FSReq|CloseReq|GetAddrInfo)/;
 
 export class RealIo {
@@ -69,7 +69,8 @@ export class RealIo {
 
   #sent(socket: Socket): void {
     if ('_isStdio' in socket) return;
-    // A child process's input, written by code that no caller started: esbuild, for example, answers a ping every second.
+    // Ignore writes to a child process's stdin by code that no caller started. esbuild, for example, answers a ping
+    // every second.
     if (!socket.readable && !socket.destroyed && this.#stage.origin?.isRetired !== false) return;
     this.hasSockets = true;
     this.#unanswered.set(socket, this.#stage.context);

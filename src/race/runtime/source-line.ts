@@ -5,7 +5,9 @@ import type { CallStack } from './actor.ts';
 
 const FRAME = /^\s*at (?:async )?(?:.*? \()?((?:file:\/\/|[A-Za-z]:)?[\\/].*?)(?:\?[^:]*)?:(\d+):(\d+)\)?$/;
 const PACKAGE = /^.*[\\/]node_modules[\\/]/;
-/** Drivers and clients: their lines say nothing about the application. */
+/**
+ * Matches database drivers, Redis clients and mocking libraries, whose stack frames say nothing about the application.
+ */
 const DRIVER =
   /^(ioredis\w*|iovalkey|redis\d*|@redis|@node-redis|@upstash|pg|pg-pool|postgres|drizzle-orm|@prisma|\.prisma|tinyspy|@vitest|jest-mock)[\\/]/;
 /** The directory with tidelock's own code. */
@@ -47,7 +49,7 @@ export interface CallSite {
   readonly user: string | undefined;
   /** The line of a package that has issued the operation on the user's behalf. */
   readonly library: string | undefined;
-  /** The user's line was not on the stack: it is the last one that ran before. */
+  /** Whether the user's code wasn't on the stack, so that `user` is the last line of it that ran earlier. */
   readonly isIndirect: boolean;
 }
 
@@ -63,7 +65,10 @@ export function findCallSite(stack: CallStack | undefined, mapper: SourceMapper)
   return { user: user && `${relative(process.cwd(), user.file)}:${user.line}`, library, isIndirect: at < 0 };
 }
 
-/** V8 appends the async functions that await this one. Beyond the explorer's own, they lead to the test rather than the caller. */
+/**
+ * Returns the frames that belong to the caller. V8 appends the awaiting async functions, and those after the explorer's
+ * own frames belong to the test.
+ */
 function callerFrames(stack: CallStack | undefined): readonly Frame[] {
   const lines = stack?.error.stack?.split('\n') ?? [];
   const end = lines.findIndex(

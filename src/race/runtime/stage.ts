@@ -1,5 +1,5 @@
 /**
- * The stage knows whose code is running. All callers share one process, and often one copy of the application, so
+ * Tracks which caller's code is running. All callers share one process, and often one copy of the application, so
  * AsyncLocalStorage tells them apart.
  */
 import { AsyncLocalStorage } from 'node:async_hooks';
@@ -13,7 +13,7 @@ const MAX_TRACED_PROMISES = 10_000;
 
 export interface Context {
   readonly actor: Actor;
-  /** The code is the implementation of a method in `steps`, which runs unscheduled and with real timers. */
+  /** Whether the code is inside a method in `steps`, where it runs unscheduled and with real timers. */
   readonly isInsideCall?: boolean;
   readonly step?: Step | undefined;
 }
@@ -26,7 +26,9 @@ export class Stage {
   openCalls = 0;
   /** Whether the run records what a report needs: call stacks, replies and the names of scripts. */
   isTracing = false;
-  /** An operation escaped the scheduler in this run, but won't in the next, so the run must be repeated. */
+  /**
+   * Set when an operation escaped the scheduler in this run but will be caught next time, so the run must be repeated.
+   */
   hasLearned = false;
   hasDrawnRandom = false;
   /** Counts turns of the event loop. Commands that are issued in one turn form a batch. */
@@ -51,7 +53,7 @@ export class Stage {
     return actor.isScheduled && isInsideCall !== true ? actor : undefined;
   }
 
-  /** The actor that started the running code, without guessing. */
+  /** The actor that started the running code. Unlike `context`, this never falls back to the active actor. */
   get origin(): Actor | undefined {
     return this.#storage.getStore()?.actor;
   }
@@ -93,7 +95,7 @@ export class Stage {
     this.#tracedPromises = 0;
   }
 
-  /** Notes that something has happened, and ends a `nap`. */
+  /** Records that something has happened, and wakes a pending `nap`. */
   stir(): void {
     this.activity++;
     this.#wake?.();

@@ -7,7 +7,7 @@ import { STEPS_RESOURCE } from '../step/held-call.ts';
 import { type Fault, isFault, type Move } from './move.ts';
 import type { Sandbox } from './sandbox.ts';
 
-/** A schedule with more moves than this is taken to be endless. */
+/** A schedule with more moves than this is assumed to be infinite. */
 export const MAX_MOVES = 3_000;
 /**
  * After this many polls with no write in between, virtual time stops advancing and another caller must run. Otherwise a retry
@@ -16,7 +16,7 @@ export const MAX_MOVES = 3_000;
 const MAX_IDLE_POLLS = 10;
 /** How long background callers may keep working, in virtual time, while no other caller is running. */
 const BACKGROUND_GRACE_MS = 1_000;
-/** How long callers that block each other get to resolve that. PostgreSQL detects a deadlock after 1 s. */
+/** How long to wait for deadlocked callers to recover. PostgreSQL detects a deadlock after 1 s. */
 const DEADLOCK_WAIT_MS = 1_500;
 /** Limits for letting unfinished callers run to their end after the schedule. */
 const MAX_CLEANUP_ROUNDS = 20;
@@ -48,7 +48,7 @@ export class Execution {
   readonly #sandbox: Sandbox;
   readonly #options: ExecutionOptions;
   #hasFault = false;
-  /** The number of sleeps in a row between which callers have sent commands but changed nothing. */
+  /** The number of consecutive sleeps between which the callers sent commands but changed nothing. */
   #idlePolls = 0;
   #writesAtLastWait: number;
   #hasSteppedSinceWait = false;
@@ -84,7 +84,7 @@ export class Execution {
     );
   }
 
-  /** The caller that must go on: it has just started, or is in the middle of a pipeline. */
+  /** The caller that must run next, because it has just started or is in the middle of a pipeline. */
   get pinned(): { readonly caller: number; readonly choice: number | undefined } | undefined {
     const move = this.moves.at(-1);
     if (move?.kind === 'start')
@@ -98,7 +98,7 @@ export class Execution {
     return batch === undefined || choice < 0 ? undefined : { caller: step.actor.index, choice };
   }
 
-  /** The possible moves, except for starting callers outside `startable`. */
+  /** Returns the possible moves. Only callers that `startable` accepts may be started. */
   possibleMoves(startable: (caller: number) => boolean): readonly Move[] {
     const { pinned } = this;
     if (pinned !== undefined) {
@@ -110,7 +110,7 @@ export class Execution {
       .map(({ index }): Move => ({ kind: 'start', caller: index }));
     const steps = this.actors.flatMap((actor) => (actor === this.#spinning ? [] : this.#stepsOf(actor)));
     const wait = steps.length > 0 ? undefined : this.#nextWait(starts.length > 0);
-    // It makes no difference at which round of a polling loop another caller starts.
+    // Starting another caller has the same effect in every iteration of a polling loop, so it isn't offered again.
     const isPolling = this.#idlePolls > 0 && this.#writesAtLastWait === this.#writes;
     const moves = wait === undefined ? [...steps, ...starts] : [wait, ...(isPolling ? [] : starts)];
     if (moves.length === 0 && this.#spinning !== undefined) moves.push(...this.#stepsOf(this.#spinning));
@@ -127,7 +127,7 @@ export class Execution {
     ]);
   }
 
-  /** A schedule has at most one fault. */
+  /** Whether this fault can still be injected. A schedule has at most one. */
   #allows(fault: Fault): boolean {
     return !this.#hasFault && this.#options.faults.includes(fault);
   }
@@ -141,7 +141,7 @@ export class Execution {
     ];
   }
 
-  /** Time passes only when no running caller can do anything else, and only while that may help. */
+  /** Returns the move that advances time to the next timer or timeout, unless waiting can't lead to progress. */
   #nextWait(canStart: boolean): Move | undefined {
     const { stage, host } = this.#sandbox;
     const sleepers = this.actors.filter(
@@ -159,7 +159,7 @@ export class Execution {
     return Number.isFinite(atMs) ? { kind: 'wait', ms: atMs - this.nowMs } : undefined;
   }
 
-  /** Makes a move, waits until the callers have come to rest, and returns what the move has touched. */
+  /** Makes a move, waits for quiescence, and returns the resources that the move touched. */
   async make(move: Move): Promise<Footprint> {
     const before = this.actors.map(({ activity }) => activity);
     const writes = this.#writes;
@@ -226,7 +226,7 @@ export class Execution {
 
   /** The operations at the head of a lane that run as one step. */
   #atomicGroup(queue: readonly Operation[]): readonly Operation[] {
-    // A client that all callers share sends whatever one of them has queued in one piece.
+    // A client that all callers share writes each caller's queued commands to the socket together.
     if (this.#sandbox.host.isPooled(queue[0]?.lane)) return queue;
     const size =
       queue[0]?.name === 'multi'
@@ -259,7 +259,7 @@ export class Execution {
     const releases = actor.onCrash
       .splice(0)
       .map((release) => stage.run({ actor, isInsideCall: true }, async () => release()));
-    // A rollback that is queued behind a blocked query happens only when that query goes on.
+    // Don't wait if a query is blocked: its rollback is queued behind it, and only runs once the query is unblocked.
     let isDone = releases.length === 0 || actor.calls.size > 0;
     void Promise.allSettled(releases).then(() => (isDone = true));
     for (let waitedMs = 0; !isDone && waitedMs < MAX_CLEANUP_WAIT_MS; waitedMs++) await stage.nap();
@@ -297,8 +297,8 @@ export class Execution {
   }
 
   /**
-   * Lets unfinished callers run on unscheduled, so that they release what the next schedule needs: pool connections, row locks
-   * and mutexes. Background callers are only stopped.
+   * Lets unfinished callers run to completion without scheduling, so that they release what the next schedule needs:
+   * pool connections, row locks and mutexes. Background callers are just stopped.
    */
   async cleanUp(): Promise<void> {
     const { host, io } = this.#sandbox;
@@ -315,7 +315,10 @@ export class Execution {
     host.endSchedule();
   }
 
-  /** A module that believes its batching timer to be set would never set it again. Longer timers are dropped. */
+  /**
+   * Fires short timers. If they were dropped, a module that batches work would think that its timer is still pending,
+   * and never set another. Longer timers are dropped.
+   */
   async #flushTimers(): Promise<void> {
     const untilMs = this.nowMs + MAX_BATCHING_MS;
     if (!this.#sandbox.stage.clock.hasTimerBy(untilMs)) return;
@@ -329,7 +332,7 @@ export class Execution {
     await this.#releaseResources(actor);
   }
 
-  /** Returns whether another round may help. */
+  /** Runs the actors' pending operations and timers once. Returns whether they may have more to do. */
   async #runOn(actors: readonly Actor[]): Promise<boolean> {
     const { stage, quiescence, io } = this.#sandbox;
     if (actors.every(({ isFinished }) => isFinished)) return false;

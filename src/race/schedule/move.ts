@@ -29,7 +29,7 @@ export type Move =
   | { readonly kind: 'crash'; readonly caller: number }
   | ({ readonly kind: 'expiry' } & KeyPlace);
 
-/** A string that is equal for equal moves. */
+/** Returns a string key that identifies a move. */
 export function moveId(move: Move): string {
   if (move.kind === 'step') return `${move.caller}.${move.choice}${move.fault ?? ''}`;
   if (move.kind === 'expiry') return `expiry ${move.db} ${move.key}`;
@@ -42,12 +42,15 @@ export function isFault(move: Move): boolean {
   );
 }
 
-/** The caller that the move lets run. */
+/** Returns the caller that a move starts or advances, if any. */
 export function runner(move: Move | undefined): number | undefined {
   return move?.kind === 'start' || move?.kind === 'step' ? move.caller : undefined;
 }
 
-/** Avoids a context switch for as long as possible: `last` goes on, then other running callers, then time, then a new caller. */
+/**
+ * Picks the move that avoids a context switch. It prefers continuing `last`, then another running caller, then
+ * advancing time, then starting a new caller.
+ */
 export function defaultMove(moves: readonly Move[], last: number | undefined): Move | undefined {
   const steps = moves.filter((move) => move.kind === 'step' && move.fault === undefined);
   return (

@@ -13,19 +13,19 @@ export type Token = Exclude<Move, { kind: 'expiry' }> | { readonly kind: 'expiry
 
 export interface ReplayCode {
   readonly tokens: readonly Token[];
-  /** Callers without a letter don't run. */
+  /** Whether callers that don't appear in the code are left out. */
   readonly omitsOthers: boolean;
 }
 
 const MARKS = { 'lost reply': '?', lag: '~' } as const;
-/** A tail that is repeated at least ten times. */
+/** Matches a suffix that consists of at least ten repetitions of one pattern. */
 const REPETITION = /(.{1,40}?)\1{9,}$/;
 const TOKEN =
   /(?<letter>[a-z])(?<line>\d*)(?<mark>[!?~]?)|\+(?<ms>\d+(?:\.\d+)?)|-(?:"(?<quoted>[^"]*)"|(?<key>\S+))|(?<stop>\.$)|\s+/y;
 
 export function formatCode(moves: readonly Move[], { omitsOthers = false, isEndless = false } = {}): string {
   const code = moves.map((move, at) => formatMove(move, moves[at + 1])).join('');
-  // A schedule continues by itself after its last letter, so an endless polling loop needs only one round.
+  // Callers keep running after the code's last letter, so one iteration is enough to reproduce an endless polling loop.
   return `${isEndless ? code.replace(REPETITION, '$1') : code}${omitsOthers ? '.' : ''}`.trim();
 }
 

@@ -16,7 +16,7 @@ import { StepInstruments } from '../step/instrument.ts';
 
 /** How long clients get to reconnect to their own server at the end. */
 const MAX_RECONNECT_MS = 1_000;
-/** A hook that sleeps this often will never finish. */
+/** A `setup` or `finally` hook that sleeps this many times is assumed never to finish. */
 const MAX_HOOK_SLEEPS = 100_000;
 
 interface SandboxOptions extends HostOptions {
@@ -34,9 +34,10 @@ export class Sandbox {
   readonly #clients: SharedClients;
   readonly #hooks: ClientHooks;
 
-  /** `close` must be called to give the process back. */
+  /** Patches the process's globals. Call `close` to restore them. */
   static async open(options: SandboxOptions): Promise<Sandbox> {
-    // A client that was created just now opens its socket in the next turn, and must not be caught halfway.
+    // A client that was just created opens its socket in the next turn. Wait for that, so that it isn't patched halfway
+    // through.
     await new Promise<void>((resolve) => nextTurn(() => resolve()));
     return new Sandbox(options);
   }

@@ -17,7 +17,7 @@ export class Budget {
     this.#startedAt = hrtime();
   }
 
-  /** Whether this share of the budget is gone. */
+  /** Whether the given fraction of the budget has been used. */
   isSpent(share = 1): boolean {
     const [seconds, nanos] = hrtime(this.#startedAt);
     return this.used >= this.#schedules * share || seconds + nanos / 1e9 >= this.#seconds * share;

@@ -5,7 +5,7 @@ import type { Footprint } from '../runtime/actor.ts';
 interface Users {
   readonly all: Set<number>;
   readonly writers: Set<number>;
-  /** Callers whose commands can write it, even if they haven't. */
+  /** Callers that sent a command that can write the resource, even if it didn't. */
   readonly intending: Set<number>;
 }
 

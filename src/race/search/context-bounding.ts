@@ -26,7 +26,7 @@ interface State {
   readonly isPinned: boolean;
   readonly edges: Map<string, Edge>;
   readonly incoming: Edge[];
-  /** The contexts in which its moves have been queued: the cost of a move depends on who ran last. */
+  /** The contexts in which this state's moves have been queued. A move's cost depends on which caller ran last. */
   readonly expanded: Set<string>;
 }
 
@@ -47,7 +47,7 @@ interface Branch {
   /** The caller that has run last, including this move. */
   readonly last: number | undefined;
   readonly preemptions: number;
-  /** It has started identical callers out of order. */
+  /** Whether the branch starts identical callers out of order, and so mirrors another branch. */
   readonly isMirror: boolean;
 }
 
@@ -100,7 +100,9 @@ export class ContextBoundedSearch {
     );
   }
 
-  /** All schedules with up to this many preemptions are covered: -1 if not even the serial ones, Infinity if all. */
+  /**
+   * The preemption bound reached so far: -1 if the serial schedules aren't finished, and Infinity if all schedules are.
+   */
   get bound(): number {
     if (this.#states.size === 0) return -1;
     const next = this.#queues.findIndex((queue) => queue?.length > 0);
@@ -166,7 +168,7 @@ export class ContextBoundedSearch {
   /** Whether the branch preempts a caller whose next step is private, or that has made only private steps so far. */
   #isRedundant({ from, move, parent, last }: Branch): boolean {
     const preempted = parent?.last;
-    // `always` may look at keys that no caller shares.
+    // Nothing is redundant with `always`, because it may read keys that only one caller uses.
     if (!this.#options.reduces || this.#runner.scenario.always !== undefined) return false;
     if (preempted === undefined || preempted === last || isFault(move)) return false;
     const isPrivate = (state: State, step: Move) => {
@@ -206,7 +208,7 @@ export class ContextBoundedSearch {
         !swapped.footprint.commutesWith(closing.footprint)
       )
         continue;
-      // The two orders differ in who is in the middle of a pipeline.
+      // The two orders would end with different callers in the middle of a pipeline, so their states aren't equal.
       if (closing.to.isPinned) continue;
       this.skipped++;
       return connect({ ...swapped, from, to: closing.to });
@@ -214,7 +216,7 @@ export class ContextBoundedSearch {
     return undefined;
   }
 
-  /** Runs the callers along a branch and on to their end, and adds all that they do to the graph. */
+  /** Runs a branch, continues until all callers finish, and adds the states and edges that it visits to the graph. */
   async #run(branch: Branch | undefined): Promise<Run> {
     const prefix: Branch[] = [];
     for (let at = branch; at !== undefined; at = at.parent) prefix.push(at);
@@ -272,7 +274,7 @@ export class ContextBoundedSearch {
       expanded: new Set<string>(),
     };
     this.#states.set(name, state);
-    // Between two calls, the outcome is that of the callers that have run so far.
+    // Between two calls of a serial schedule, record the outcome for the subset of callers that have run so far.
     if (isSerial && running.length === 0 && moves.length > 0 && this.#runner.usesDefaultCheck)
       this.serial.add(this.#runner.captureOutcome(execution));
     return state;
@@ -285,12 +287,15 @@ function connect(edge: Edge): Edge {
   return edge;
 }
 
-/** A switch away from a caller that could go on, or is merely asleep, is a preemption. */
+/**
+ * Returns the preemptions that a move costs: one for switching away from a caller that could continue or is only
+ * sleeping, and one for a fault.
+ */
 function cost({ moves, running }: State, move: Move, last: number | undefined): number {
   const couldGoOn =
     last !== undefined &&
     moves.some((each) => runner(each) === last || (each.kind === 'wait' && running.includes(last)));
-  // A key may expire between two calls in a serial execution, too.
+  // Expiry between two calls is free, because it can also happen in a serial execution.
   const interrupts = isFault(move) && !(move.kind === 'expiry' && running.length === 0);
   return Number(couldGoOn && (runner(move) ?? last) !== last) + Number(interrupts);
 }

@@ -52,7 +52,9 @@ export function leakError(cause: unknown): Error {
   );
 }
 
-/** Describes the Redis commands that only the very first run has sent, as when it has filled a cache in memory. */
+/**
+ * Reports a Redis command that only the very first run sent, for example because that run filled an in-memory cache.
+ */
 export function findSkippedWork(first: Run, later: Run): string | undefined {
   const usesData = ({ footprint }: Step) => footprint.reads.size + footprint.writes.size > 0;
   const commands = ({ events }: Run) =>

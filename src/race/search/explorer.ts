@@ -24,18 +24,21 @@ const MAX_PAIR_PREEMPTIONS = 2;
 /** The shares of the budget at which the pairs and the systematic search stop. Random schedules get the rest. */
 const PAIR_SHARE = 0.5;
 const SEARCH_SHARE = 0.7;
-/** Invariants may look at memory, which the reductions know nothing about, so a few random schedules double-check them. */
+/**
+ * Invariants may read process memory, which the reductions can't see, so a few random schedules double-check a complete
+ * search.
+ */
 const MAX_EXTRA_SCHEDULES = 10;
 const MAX_RESTARTS = 100;
 const MAX_PATIENCE = 16;
 const MAX_SHRINK_SECONDS = 0.5;
 const UNLIMITED = Number.POSITIVE_INFINITY;
 
-/** How far a search that found nothing has come. */
+/** How much was covered by a search that found no race. */
 export interface Coverage {
   /** All schedules with up to this many preemptions have passed. */
   readonly bound: number;
-  /** The same for every pair of callers, if pairs were explored. */
+  /** The preemption bound reached for every pair of callers, if pairs were explored. */
   readonly pairBound: number | undefined;
   readonly randomSchedules: number;
   /** The number of schedules that were checked and are not serial. */
@@ -61,7 +64,10 @@ export class Explorer {
     });
   }
 
-  /** The serial executions run only afterwards, so that a debugger stops in this schedule first. */
+  /**
+   * Replays one schedule. The serial executions for the default check run afterwards, so that a debugger stops in this
+   * schedule first.
+   */
   replay(code: ReplayCode): Promise<Run> {
     return this.#withRestarts(async () => {
       const run = await replay(this.#runner, code);
@@ -84,7 +90,7 @@ export class Explorer {
     throw nondeterminismError('the callers kept using new clients or new methods');
   }
 
-  /** Runs the first serial schedule twice, to find out early whether the test repeats itself. */
+  /** Runs the first serial schedule twice, to find out early whether the test is deterministic. */
   async #calibrate(): Promise<Run | undefined> {
     const runner = this.#runner;
     const run = await runner.run(runner.everyone, follow([]), 'log');
@@ -107,7 +113,7 @@ export class Explorer {
     const { sandbox, randomNames } = this.#runner;
     const difference = findDifference(first, second, 'names');
     if (difference !== undefined) {
-      // A caller that seemed to be at rest may only have been slow.
+      // A caller that seemed to be blocked may only have been slow, so retry with longer waits.
       if (sandbox.quiescence.patience >= MAX_PATIENCE) throw nondeterminismError(difference);
       sandbox.quiescence.patience *= 4;
       throw new Restart();
@@ -168,7 +174,10 @@ export class Explorer {
     };
   }
 
-  /** One pair for each combination of functions. An invariant may rely on all callers, so the others run afterwards. */
+  /**
+   * Returns one pair of callers for each combination of functions. An invariant may need all callers, so with one, the
+   * others run after the pair.
+   */
   #pairs(): readonly Scope[] {
     const { everyone, scenario, usesDefaultCheck } = this.#runner;
     const { callers } = everyone;
@@ -182,7 +191,7 @@ export class Explorer {
     return [...pairs.values()];
   }
 
-  /** A caller that always fails is more likely a broken test than correct code. */
+  /** Throws if a caller always fails, which more likely means a broken test than correct code. */
   #rejectConstantErrors(serial: SerialOutcomes): void {
     const { first, contention } = this.#runner;
     for (const [caller, ending] of first?.endings.entries() ?? []) {
@@ -230,7 +239,7 @@ export class Explorer {
   readonly #attempt = async (scope: Scope, plan: readonly Move[]): Promise<Run> =>
     this.#check(await this.#runner.run(scope, follow(plan)));
 
-  /** Shrinks a failure and runs it again with call stacks. A failure that doesn't repeat itself is no finding. */
+  /** Shrinks a failure and reruns it with call stacks. A failure that can't be reproduced is not reported as a race. */
   async #confirm(failure: Run): Promise<Run> {
     const runner = this.#runner;
     const { problem } = failure;

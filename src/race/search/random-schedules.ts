@@ -9,7 +9,7 @@ import type { Strategy } from './runner.ts';
 /** The chance of a fault at each move, until one has happened. */
 const FAULT_PROBABILITY = 0.05;
 
-/** The seed is fixed, so a test tries the same schedules every time. */
+/** Creates a strategy that picks random moves. The seed is fixed, so a test tries the same schedules every time. */
 export function randomStrategy(): Strategy {
   const chance = new ManualWorld();
   return {

@@ -26,15 +26,15 @@ export async function replay(runner: Runner, { tokens, omitsOthers }: ReplayCode
     const run = await runner.run({ callers, othersFollow: false }, strategy, 'report');
     if (strategy.misfit === undefined) return run;
     if (strategy.lateSleeper === undefined) throw new ScheduleMismatch(strategy.misfit);
-    // In the codes of tidelock 0.1, a caller that begins by sleeping does so from the start, without a letter.
+    // In replay codes from tidelock 0.1, a caller that begins by sleeping is started implicitly at time 0.
     plan = [{ kind: 'start', caller: strategy.lateSleeper }, ...plan];
   }
 }
 
 class Replay implements Strategy {
-  /** Why a token could not be followed. */
+  /** Why the replay code doesn't fit the callers, if it doesn't. */
   misfit: string | undefined;
-  /** A caller that was started after time had passed, and then had no step. */
+  /** A caller that was started after time had passed, and then had nothing to run because it was sleeping. */
   lateSleeper: number | undefined;
   readonly #runner: Runner;
   readonly #tokens: readonly Token[];
@@ -58,7 +58,7 @@ class Replay implements Strategy {
     return this.choose(moves, execution);
   }
 
-  /** Returns the reason if the token doesn't fit. */
+  /** Converts a token to a move, or returns a string that explains why it doesn't fit. */
   #toMove(token: Token, { actors, events, moves, nowMs }: Execution): Move | string {
     const { host, stage } = this.#runner.sandbox;
     if (token.kind === 'wait') return token;

@@ -13,7 +13,7 @@ import { describeActor } from './state-key.ts';
 
 /** The user's test, as the runner needs it. */
 export interface Scenario extends ExecutionOptions {
-  /** For each caller, the first caller that is the same function. */
+  /** For each caller, the index of the first caller with the same function. */
   readonly twins: readonly number[];
   /** Runs `setup` and instruments `steps`. */
   prepare(): Promise<void>;
@@ -25,7 +25,7 @@ export interface Scenario extends ExecutionOptions {
 /** Which callers take part. Background callers always do. */
 export interface Scope {
   readonly callers: readonly number[];
-  /** The other callers run too, one at a time, once these can't go on. */
+  /** Whether the remaining callers then run one at a time, once these callers can't continue. */
   readonly othersFollow: boolean;
 }
 
@@ -39,11 +39,11 @@ export interface Run {
   readonly scope: Scope;
   readonly moves: readonly Move[];
   readonly events: readonly TraceEvent[];
-  /** Undefined for callers that have not finished, or have crashed. */
+  /** How each caller ended. Undefined for callers that didn't finish, or crashed. */
   readonly endings: readonly (Ending | undefined)[];
-  /** If asked for: what the callers were about to do after each move. */
+  /** What each caller was about to do after each of its moves. Empty if `detail` is `none`. */
   readonly log: readonly LogEntry[];
-  /** For the default check. */
+  /** The outcome to compare with serial executions. Only set if the default check applies. */
   readonly outcome: Outcome | undefined;
   readonly problem: Problem | undefined;
 }
@@ -128,7 +128,7 @@ export class Runner {
     while (problem === undefined) {
       const possible = moves.length < MAX_MOVES ? possibleMoves(execution, scope) : [];
       const move = strategy.choose(possible, execution);
-      // Nobody can observe the middle of a pipeline, unless a replayed schedule splits it.
+      // Skip `always` in the middle of a pipeline, which no other client can observe unless the schedule splits it.
       const isInsidePipeline = move !== undefined && execution.pinned?.caller === (runner(move) ?? -1);
       if (!isInsidePipeline) problem = this.#checkAlways();
       if (move === undefined || problem !== undefined) break;
@@ -165,7 +165,7 @@ export class Runner {
           cause: ending.error,
         });
     const stuck = execution.running.filter(({ role }) => role === 'client').map(({ index }) => index);
-    // They may be waiting for a caller that was left out.
+    // If some callers were left out, the stuck ones may just be waiting for them.
     if (stuck.length > 0)
       return omitsCallers(scope, this.everyone) ? {} : { problem: { kind: 'stuck', callers: stuck } };
     if (this.usesDefaultCheck) return { outcome: this.captureOutcome(execution) };
@@ -189,7 +189,7 @@ export function omitsCallers(scope: Scope, everyone: Scope): boolean {
   return !scope.othersFollow && scope.callers.length < everyone.callers.length;
 }
 
-/** Cleaning up may still complete a step that was blocked at the end of the schedule. */
+/** Copies a step that is still blocked, because cleanup may complete it and change the report. */
 function freeze(event: TraceEvent): TraceEvent {
   return event.kind === 'step' && event.reply === undefined ? { ...event } : event;
 }

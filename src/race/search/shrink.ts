@@ -2,7 +2,7 @@
 import { isFault, type Move, runner } from '../schedule/move.ts';
 import type { Run, Scope } from './runner.ts';
 
-/** The most schedules that shrinking may run. */
+/** The maximum number of schedules to run while shrinking. */
 const MAX_ATTEMPTS = 300;
 
 /** Runs a plan as far as it is possible, and checks the result. */
@@ -29,7 +29,7 @@ export async function dropCallers(failure: Run, everyone: Scope, attempt: Attemp
   return best;
 }
 
-/** Moves the steps of each caller together. */
+/** Removes faults and context switches from a failing schedule, by moving each caller's steps together. */
 export async function removeSwitches(failure: Run, attempt: Attempt, isLate: () => boolean): Promise<Run> {
   let best = failure;
   for (let attempts = 0, at = 0; attempts < MAX_ATTEMPTS && at < best.moves.length && !isLate(); at++)
@@ -45,7 +45,10 @@ export async function removeSwitches(failure: Run, attempt: Attempt, isLate: () 
   return best;
 }
 
-/** Plans without the fault at `at`, or in which the block of steps that begins there is joined with the caller's later ones. */
+/**
+ * Returns simpler plans: without the fault at `at`, or with the run of steps that starts there joined to the same
+ * caller's later steps.
+ */
 function simplerPlans(moves: readonly Move[], at: number): readonly (readonly Move[])[] {
   const move = moves[at] as Move;
   if (isFault(move)) return [moves.toSpliced(at, 1)];

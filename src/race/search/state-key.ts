@@ -19,7 +19,7 @@ export class HistoryTable {
   }
 }
 
-/** What a caller is about to do, with or without the arguments. */
+/** Describes a caller's pending operations and result, with or without their values. */
 export function describeActor({ pending, ending, role }: Actor, withValues: boolean): string {
   const parts = pending.map((each) => (withValues ? each.describe() : each.name));
   if (ending !== undefined && role === 'client')
@@ -33,7 +33,7 @@ export class StateKey {
   readonly #usesValues: boolean;
   readonly #histories: number[];
   readonly #lastWrites = new Map<string, number>();
-  /** The last step that everything after it depends on. */
+  /** The history number of the last global move, on which all later steps depend. */
   #barrier = 0;
 
   constructor(table: HistoryTable, execution: Execution, usesValues: boolean) {

@@ -16,9 +16,9 @@ export interface CallText {
   readonly text: string;
   /** The statement, if the call runs SQL. */
   readonly sql: string | undefined;
-  /** It certainly changes nothing and locks nothing, so it commutes with other such calls. */
+  /** Whether the call certainly changes and locks nothing, so that it commutes with other pure reads. */
   readonly isPureRead: boolean;
-  /** It probably changes something. */
+  /** Whether the call probably changes something. */
   readonly isWrite: boolean;
 }
 
@@ -28,7 +28,7 @@ interface SqlQuery {
   readonly values?: unknown;
 }
 
-/** @param name such as `db.query` */
+/** @param name the object and method, such as `db.query` */
 export function describeCall(name: string, allArgs: readonly unknown[]): CallText {
   const args = allArgs.filter((each) => typeof each !== 'function');
   if (name === 'fetch') return describeFetch(args[0], args[1] as RequestInit | undefined);

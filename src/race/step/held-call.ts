@@ -19,10 +19,10 @@ export interface CallTerms {
   readonly name: string;
   readonly lane: object;
   readonly text: CallText;
-  /** The call is on a connection that a pool has handed out. */
+  /** Whether the call is on a dedicated connection that a pool or transaction handed out. */
   readonly isOwnConnection: boolean;
   readonly args: readonly unknown[];
-  /** The call stack, if the call was built earlier. */
+  /** The call stack at which a lazy query was built, if that was before it was awaited. */
   readonly stack?: CallStack | undefined;
   /** Makes the real call. */
   invoke(args: readonly unknown[]): unknown;
@@ -86,7 +86,7 @@ export class HeldCall {
     const step = this.#step;
     if (step === undefined) return;
     this.#step = undefined;
-    // The caller may modify the result before the report is written.
+    // Format the reply now, because the caller may modify the result before the report is written.
     const text = this.#stage.isTracing ? reply() : '';
     step.reply = () => text;
     this.#actor.calls.delete(step);
@@ -121,7 +121,7 @@ export class HeldCall {
       this.#end(() => describeError(error));
       throw error;
     } finally {
-      // A crashed caller must not go on. Its operations run only when the schedule is over.
+      // A crashed caller must not continue, so hold its result until the schedule is over.
       if (this.#actor.hasCrashed && this.#actor.isScheduled)
         await new Promise<void>((resolve) => this.#hold('resume', '', () => resolve(this.#end(() => ''))));
     }

@@ -46,7 +46,7 @@ export class StepInstruments {
   readonly #patches: Patches;
   readonly #wrappers = new WeakSet<object>();
   readonly #asyncMethods = new Set<string>();
-  /** For each connection with an open SQL transaction: undoes the transaction. */
+  /** For each connection with an open SQL transaction, a function that forgets the transaction's recorded writes. */
   readonly #rollbacks = new WeakMap<object, () => unknown>();
 
   constructor(stage: Stage, patches: Patches) {
@@ -69,7 +69,7 @@ export class StepInstruments {
     }
   }
 
-  /** Returns the number of methods found. */
+  /** Wraps an object's methods, and returns how many it found. */
   #instrumentObject(object: object, target: Target, depth: number): number {
     if (isPrisma(object)) return this.#instrumentPrisma(object, target);
     let count = 0;
@@ -105,7 +105,10 @@ export class StepInstruments {
     return 1;
   }
 
-  /** Uses a proxy, so that assertions on a mock function still work. */
+  /**
+   * Replaces a method with a proxy, so that assertions on a mock function still work. Returns false if it can't be
+   * replaced.
+   */
   #replace(
     owner: object,
     key: string,
@@ -178,7 +181,7 @@ export class StepInstruments {
     return result;
   }
 
-  /** A query builder, as in Knex or postgres.js, does nothing until it is awaited. */
+  /** Intercepts `then` on a query builder, as in Knex or postgres.js, which does nothing until it is awaited. */
   #holdThen(query: PromiseLike<unknown>, target: Target, call: Omit<Call, 'invoke'>): void {
     const { then } = query;
     const stack = this.#stage.captureStack();
@@ -193,7 +196,10 @@ export class StepInstruments {
     Object.defineProperty(query, 'then', { value, configurable: true, writable: true });
   }
 
-  /** A rolled-back transaction has written nothing, and the database rolls back that of a crashed caller. */
+  /**
+   * Tracks BEGIN, COMMIT and ROLLBACK. A rollback discards the transaction's recorded writes, and a crash triggers a
+   * rollback.
+   */
   #trackTransaction(actor: Actor, connection: object, { name, args, invoke }: Call): void {
     const { sql = '' } = describeCall(name, args);
     if (/^(begin|start transaction)\b/i.test(sql)) {
@@ -215,7 +221,7 @@ export class StepInstruments {
 
 type Call = Pick<CallTerms, 'name' | 'args' | 'invoke'>;
 
-/** A promise with its own `then` may start its work only when that is called. */
+/** Whether the value is a native promise. One with a custom `then` may not start its work until `then` is called. */
 function isEagerPromise(value: PromiseLike<unknown>): boolean {
   return (
     Object.prototype.toString.call(value) === '[object Promise]' && /\[native code\]/.test(String(value.then))
@@ -227,7 +233,7 @@ function unwrapOrm(value: object): object {
   return '$client' in value ? (value.$client as object) : value;
 }
 
-/** Asks with `in`, because a module that Vitest has mocked throws when a missing export is read. */
+/** Uses `in`, because a module mocked by Vitest throws when a missing export is read. */
 function isPrisma(value: object): boolean {
   return '_request' in value && '$transaction' in value;
 }
@@ -239,7 +245,10 @@ function defaultName(value: object): string {
   return name.toLowerCase();
 }
 
-/** The public properties of an object and its classes. Getters count only on plain objects, which may be modules. */
+/**
+ * Returns the public property names of an object and its prototypes. Getters are included only for plain objects, which
+ * may be modules.
+ */
 function propertyNames(object: object): ReadonlySet<string> {
   const names = new Set<string>();
   const isBuiltIn = (each: object) =>

@@ -1,15 +1,16 @@
 /**
- * When a lock is claimed: from the grant or a late extension until the first of these: the promised deadline, the
- * report that it has ended, the call that releases it, or the death of the client. During this time, the library says
- * that the client holds the lock.
+ * Works out each lock's claims. A claim is a period during which the library tells the client that it holds the lock.
+ *
+ * A claim starts at the grant, or at an extension that arrives after the previous claim has expired. It ends at the
+ * deadline, or earlier if the library reports a loss, the client releases the lock, or the client dies.
  */
 import type { EventOf } from '../../history/event.ts';
 import type { Span } from './span.ts';
 
-/** How a claim ended; `open` if the history ended before. */
+/** How a claim ended, or `open` if it lasted until the end of the history. */
 export type ClaimEnd = 'deadline' | 'told' | 'released' | 'killed' | 'denied' | 'open';
 
-/** A period during which the library says that the client holds the lock, and when the client had asked for it. */
+/** A period during which the library says that the client holds the lock. `askedUs` is when the client requested it. */
 export interface Claim extends Span {
   readonly askedUs: number;
 }
@@ -20,14 +21,16 @@ export interface Hold {
   readonly asked: EventOf<'acquire'>;
   readonly granted: EventOf<'granted'>;
   /**
-   * In order of time, without overlaps. A lock that is granted after its own deadline has a claim of one microsecond.
+   * The lock's claims, in chronological order and without overlaps. A lock that had already expired when it was granted
+   * has a claim of one microsecond.
    */
   readonly claims: readonly Claim[];
-  /** The last promised deadline; Infinity if the library does not name one. */
+  /** The latest deadline that the library reported, or Infinity if it reports none. */
   readonly deadlineUs: number;
   readonly end: ClaimEnd;
-  /** When the client was first notified, if ever, and when it first released the lock or died. */
+  /** The first notification that the lock was lost, if any. */
   readonly told: EventOf<'told'> | undefined;
+  /** When the client first released the lock or died. */
   readonly leftAt: number | undefined;
 }
 
@@ -40,7 +43,7 @@ interface OpenHold extends Hold {
   isOver: boolean;
 }
 
-/** The length of an instant. */
+/** The shortest possible claim. */
 const INSTANT_US = 1;
 
 export class ClaimTracker {
@@ -77,7 +80,7 @@ export class ClaimTracker {
     this.end(name, event.at, 'told');
   }
 
-  /** If the library answers that the lock is held, that is a claim, even after the deadline. */
+  /** Handles the library's answer to "is the lock still held?". A yes counts as a claim, even after the deadline. */
   ask(name: string, { at, held, untilUs }: EventOf<'asked'>): void {
     const hold = this.#holds.get(name);
     const last = hold?.claims.at(-1);
@@ -118,7 +121,7 @@ export class ClaimTracker {
   }
 }
 
-/** Splits a lock of several resources into one for each. */
+/** Splits a multi-resource lock into one lock per resource. */
 function eachResource(hold: Hold): readonly Hold[] {
   const { resources } = hold.asked;
   if (resources === undefined) return [hold];
@@ -134,7 +137,7 @@ function renew(hold: OpenHold, { askedUs, fromUs, untilUs }: Claim): void {
   else hold.claims.push(claimFrom(askedUs, fromUs, untilUs));
 }
 
-/** A deadline may be after the end of the history; a claim without a deadline ends with the history. */
+/** Ends a claim without a deadline at the end of the history. Other claims keep their deadline, even if it is later. */
 function finishClaim({ claims }: OpenHold, endAt: number): void {
   const last = claims.at(-1);
   if (last?.untilUs === Number.POSITIVE_INFINITY) last.untilUs = Math.max(last.fromUs, endAt) + INSTANT_US;

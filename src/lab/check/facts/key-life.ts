@@ -1,4 +1,4 @@
-/** How long the keys of each owner existed at each instance, and when a majority of them existed at the same time. */
+/** Tracks how long each lock key existed on each instance, and when a majority of a lock's keys existed at once. */
 import type { EventOf } from '../../history/event.ts';
 import type { Hold } from './claim.ts';
 import type { Span } from './span.ts';
@@ -8,7 +8,7 @@ export interface KeyLife extends Span {
   readonly instance: string;
   readonly key: string;
   readonly owner: string;
-  /** Why it ended. */
+  /** Why the key disappeared, or `open` if it never did. */
   readonly end: 'key-released' | 'key-expired' | 'key-evicted' | 'back' | 'flush' | 'failover' | 'open';
 }
 
@@ -22,8 +22,8 @@ export class KeyTracker {
   readonly #open = new Map<string, Set<OpenLife>>();
 
   /**
-   * A key that is granted again to its owner continues to exist. An extension that restores an expired key counts as
-   * a grant.
+   * Starts a key's lifetime, unless the owner already has that key. So an extension that recreates an expired key
+   * counts as a new grant.
    */
   grant({ at, instance, key, owner }: EventOf<'key-granted' | 'key-extended'>): void {
     if (this.#find(instance, key, owner) !== undefined) return;
@@ -69,7 +69,7 @@ export class KeyTracker {
   }
 }
 
-/** The keys of a lock; for a lock of several resources, those of its own resource. */
+/** Returns the lifetimes of a lock's keys. For a multi-resource lock, returns only those for this hold's resource. */
 export function livesOf(
   keys: ReadonlyMap<string, readonly KeyLife[]>,
   { name, asked }: Hold,
@@ -78,7 +78,7 @@ export function livesOf(
   return asked.resources === undefined ? lives : lives.filter(({ key }) => key === asked.resource);
 }
 
-/** When at least `count` of the keys existed at the same time, in order and without overlaps. */
+/** Returns the periods during which at least `count` of the keys existed, in order and without overlaps. */
 export function standingTogether(lives: readonly KeyLife[], count: number): readonly Span[] {
   const turns = lives
     .flatMap(({ fromUs, untilUs }) => [
@@ -100,7 +100,7 @@ export function standingTogether(lives: readonly KeyLife[], count: number): read
   return spans;
 }
 
-/** The first instant of a span that none of `standing` covers; undefined if there is none. */
+/** Returns the first time in a span that `standing` doesn't cover, or undefined if the whole span is covered. */
 export function firstGap({ fromUs, untilUs }: Span, standing: readonly Span[]): number | undefined {
   let at = fromUs;
   for (const span of standing) {

@@ -1,7 +1,4 @@
-/**
- * Goes through the claims of a resource in order of time, and returns with each new claim those that exist at that
- * time.
- */
+/** Finds overlapping claims with a sweep line over each resource's claims. */
 import type { Hold } from './claim.ts';
 import type { Span } from './span.ts';
 
@@ -10,7 +7,7 @@ export interface Claimed extends Span {
   readonly hold: Hold;
 }
 
-/** The claims that exist at an instant. */
+/** The claims that are active at one point in time. */
 export interface Claimants {
   readonly exclusive: ReadonlySet<Claimed>;
   readonly shared: ReadonlySet<Claimed>;
@@ -22,7 +19,7 @@ interface Turn {
   readonly begins: boolean;
 }
 
-/** Every claim at its beginning, with the other claims that exist at that time. */
+/** Yields each claim as it starts, together with the other claims that are active on the same resource. */
 export function* claimsInOrder(
   holds: readonly Hold[],
 ): Iterable<{ readonly entering: Claimed; readonly present: Claimants }> {
@@ -39,7 +36,7 @@ export function* claimsInOrder(
   }
 }
 
-/** Locks by resource, in the order in which they were granted. */
+/** Groups locks by resource, keeping the order in which they were granted. */
 export function byResource(holds: readonly Hold[]): ReadonlyMap<string, readonly Hold[]> {
   const groups = new Map<string, Hold[]>();
   for (const hold of holds) {
@@ -50,7 +47,7 @@ export function byResource(holds: readonly Hold[]): ReadonlyMap<string, readonly
   return groups;
 }
 
-/** A claim that ends at an instant is over before another one begins at the same instant. */
+/** Returns the starts and ends of all claims in order. Ends sort first on a tie, so adjacent claims don't overlap. */
 function turnsOf(holds: readonly Hold[]): readonly Turn[] {
   return holds
     .flatMap((hold) => hold.claims.map((claim) => ({ ...claim, hold })))

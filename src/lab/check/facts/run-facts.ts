@@ -1,6 +1,6 @@
 /**
- * The facts of a run, collected from its history: the calls and their results, when each lock was claimed, how long
- * each key existed, and when clients were paused. The checkers draw conclusions from these facts.
+ * Extracts from a history the facts that the checkers need: calls and their results, when each lock was claimed, how
+ * long each key existed, and when clients were paused.
  */
 import type { EventKind, EventOf, LabEvent, RunHeader } from '../../history/event.ts';
 import type { History } from '../../history/history.ts';
@@ -12,9 +12,9 @@ import type { Span } from './span.ts';
 export interface Call {
   readonly asked: EventOf<'acquire' | 'extend' | 'release'>;
   readonly resource: string;
-  /** Undefined if there was no result. */
+  /** Undefined if the call never settled. */
   outcome?: EventOf<'granted' | 'refused' | 'failed' | 'settled'>;
-  /** When the client died during the call, or gave up. */
+  /** When the client was killed, if that happened during the call. */
   killedAt?: number;
   abortedAt?: number;
 }
@@ -23,20 +23,20 @@ export interface Call {
 export interface RunFacts {
   readonly header: RunHeader;
   readonly events: readonly LabEvent[];
-  /** In the order of the calls. */
+  /** All calls, in the order they were made. */
   readonly calls: readonly Readonly<Call>[];
-  /** In the order of the grants. */
+  /** All locks, in the order they were granted. */
   readonly holds: readonly Hold[];
-  /** Keys by owner, in the order of the grants. */
+  /** The lifetimes of the keys, grouped by owner, in the order they were created. */
   readonly keys: ReadonlyMap<string, readonly KeyLife[]>;
   /** When each client was paused, in order. */
   readonly pauses: ReadonlyMap<string, readonly Span[]>;
   readonly healedAt: number | undefined;
-  /** The last instant of the history. */
+  /** The time of the last event. */
   readonly endAt: number;
 }
 
-/** An event that refers to something that does not exist: a bug in the simulation that recorded it. */
+/** Thrown for an event that refers to a nonexistent call or lock, which means that the simulation has a bug. */
 export class IncoherentHistory extends Error {
   override readonly name = 'IncoherentHistory';
   readonly event: LabEvent;
@@ -51,7 +51,7 @@ export function nameOf(client: string, op: number): string {
   return `${client}/${op}`;
 }
 
-/** @throws IncoherentHistory if an event refers to something that does not exist */
+/** @throws IncoherentHistory if an event refers to a call or lock that doesn't exist */
 export function readFacts({ header, events }: History): RunFacts {
   const reader = new FactsReader();
   for (const event of events) reader.take(event);

@@ -1,14 +1,14 @@
-/** Spans of true time. */
+/** Intervals of simulated time. */
 
-/** From an instant up to, but not including, another one. */
+/** A half-open interval: it includes `fromUs` and excludes `untilUs`. */
 export interface Span {
   readonly fromUs: number;
   readonly untilUs: number;
 }
 
 /**
- * The instant at which a process has run for `forUs`, if it is stopped during `pauses`, which are in order and do not
- * overlap.
+ * Returns the time at which a process will have run for `forUs` since `fromUs`, not counting its `pauses`. The pauses
+ * must be sorted and must not overlap.
  */
 export function afterOwnTime(fromUs: number, forUs: number, pauses: readonly Span[]): number {
   let dueUs = fromUs + forUs;

@@ -1,6 +1,6 @@
 /**
- * Linearizability: what the clients saw of a mutex is possible with one order of grants and releases, with increasing
- * tokens.
+ * Checks linearizability: what the clients observed of a mutex must match some sequential order of grants and releases
+ * with increasing fencing tokens.
  */
 import { formatInstant } from '../../history/instant.ts';
 import type { Hold } from '../facts/claim.ts';
@@ -11,17 +11,19 @@ import type { Violation } from '../promise/violation.ts';
 import { stepsOf } from './mutex.ts';
 import { type Linearity, linearize } from './search.ts';
 
-/** The promise in one sentence. */
+/** The guarantee's description in reports. */
 export const LINEARIZABLE =
   'What clients see of a mutex fits one order of grants and releases, tokens rising.';
 
-/** The result; `undecided` has the resources whose search reached its limit. */
+/** The result of the check. `undecided` lists the resources for which the search reached its size limit. */
 export interface LinearFinding {
   readonly violations: readonly Violation[];
   readonly undecided: readonly string[];
 }
 
-/** Checks each mutex separately, because they are independent. There is no model for semaphores and readers. */
+/**
+ * Checks each mutex separately, since they are independent. Semaphores and read locks have no model and are skipped.
+ */
 export function checkLinear({ holds }: RunFacts): LinearFinding {
   const violations: Violation[] = [];
   const undecided: string[] = [];
@@ -48,7 +50,7 @@ function explain(resource: string, { step, open }: Linearity & { kind: 'illegal'
     others.length === 0 ? '' : `, nor beside what ${others.map(({ name }) => name).join(', ')} asked`;
   return {
     promise: 'linearizable',
-    // A counter that is lost once may cause errors at any later time.
+    // Losing the fencing counter can cause a violation at any later time, so any earlier fault may be the cause.
     sinceUs: token === undefined ? hold.asked.at : 0,
     atUs: fromUs,
     untilUs: fromUs,

@@ -1,19 +1,23 @@
 /**
- * The model: a mutex with fencing tokens that knows its owner. For a grant, it must be free and the token larger than
- * all earlier ones. To continue a claim, the same lock must hold it. It may become free when the current claim is
- * over. A call may take effect at any instant between its start and its end.
+ * The sequential model for the linearizability check: a mutex with an owner and fencing tokens.
+ *
+ * - A grant requires that the mutex is free and that the fencing token is larger than all earlier ones.
+ * - A renewed claim requires that the same lock still owns the mutex.
+ * - The mutex may become free once the current claim has ended.
+ *
+ * An operation may take effect at any point between its call and its return.
  */
 import type { Claim, Hold } from '../facts/claim.ts';
 
-/** A grant, or a claim that is continued: it took effect once, between its call and its return. */
+/** An operation on the model: a grant or a renewed claim. It takes effect once, between its call and its return. */
 export interface Step extends Claim {
-  /** Its number in the history of the mutex. */
+  /** The step's index in the mutex's history. */
   readonly number: number;
   readonly hold: Hold;
   readonly isGrant: boolean;
 }
 
-/** The state of the model; `governing` is undefined while it is free. */
+/** The state of the model. `governing` is the step that owns the mutex, or undefined while the mutex is free. */
 export interface MutexState {
   readonly governing: Step | undefined;
   readonly token: number;
@@ -22,7 +26,7 @@ export interface MutexState {
 /** The state before the first step. */
 export const FREE: MutexState = { governing: undefined, token: -1 };
 
-/** What the clients saw of one mutex, in the order of the returns. */
+/** Converts the locks of one mutex into steps, sorted by when they returned. */
 export function stepsOf(holds: readonly Hold[]): readonly Step[] {
   return holds
     .flatMap((hold) => hold.claims.map((claim, index) => ({ ...claim, hold, isGrant: index === 0 })))
@@ -30,7 +34,7 @@ export function stepsOf(holds: readonly Hold[]): readonly Step[] {
     .map((step, number) => ({ ...step, number }));
 }
 
-/** The state after a step; undefined if the model does not allow it. */
+/** Applies a step and returns the new state, or undefined if the model doesn't allow the step. */
 export function take({ governing, token: last }: MutexState, step: Step): MutexState | undefined {
   if (!step.isGrant) return governing?.hold === step.hold ? { governing: step, token: last } : undefined;
   const token = step.hold.granted.token ?? last;
@@ -38,7 +42,7 @@ export function take({ governing, token: last }: MutexState, step: Step): MutexS
   return governing === undefined && rises ? { governing: step, token } : undefined;
 }
 
-/** The state after the current claim has ended; undefined while it still holds at `nowUs`. */
+/** Returns the state with the mutex freed, or undefined if it is already free or still claimed at `nowUs`. */
 export function vacate({ governing, token }: MutexState, nowUs: number): MutexState | undefined {
   return governing !== undefined && governing.untilUs <= nowUs ? { governing: undefined, token } : undefined;
 }

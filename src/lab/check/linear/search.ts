@@ -1,20 +1,22 @@
 /**
- * Searches for a valid order of the steps of one mutex, as porcupine does, but in order of time: at each return, it
- * keeps every state that is possible with the calls so far. Only open calls are stored, so the cost for a history
- * with few concurrent calls does not depend on its length. The result can be legal, illegal, or unknown if the limit
- * was reached.
+ * Searches for a linearization of one mutex's steps. It solves the same problem as the Porcupine checker, but works
+ * through the history chronologically: at each return, it keeps every state that the calls so far allow. Only pending
+ * calls are stored, so with few concurrent calls the cost per step doesn't grow with the history.
  */
 import { FREE, type MutexState, type Step, take, vacate } from './mutex.ts';
 
-/** The most states for one return; with more, the result is unknown. */
+/** The maximum number of states to explore for one return. Beyond that, the result is `unknown`. */
 export const MAX_STATES = 20_000;
 
-/** The result; `step` is the return at which no valid order was left, `open` has the calls that were open then. */
+/**
+ * The result of the search. If it is illegal, `step` is the return that no order explains, and `open` contains the
+ * calls that were pending at that point.
+ */
 export type Linearity =
   | { readonly kind: 'legal' | 'unknown' }
   | { readonly kind: 'illegal'; readonly step: Step; readonly open: readonly Step[] };
 
-/** A state, with the numbers of the open steps that have taken effect in it. */
+/** A state of the model, plus the numbers of the pending steps that have already taken effect in it. */
 interface Config {
   readonly state: MutexState;
   readonly done: readonly number[];
@@ -27,7 +29,7 @@ interface Moment {
   readonly maxStates: number;
 }
 
-/** Searches for an order that the model allows; `steps` are in the order of their returns. */
+/** Searches for an order that the model allows. `steps` must be sorted by when they returned. */
 export function linearize(steps: readonly Step[], maxStates = MAX_STATES): Linearity {
   const calls = [...steps].sort((a, b) => a.askedUs - b.askedUs);
   let open: Step[] = [];

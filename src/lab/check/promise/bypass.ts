@@ -1,4 +1,6 @@
-/** Bypass: a waiting client is overtaken by a limited number of clients that came later. */
+/**
+ * The `bypass` guarantee (bounded overtaking): only a limited number of later callers may overtake a waiting caller.
+ */
 import type { EventOf } from '../../history/event.ts';
 import { formatInstant } from '../../history/instant.ts';
 import { type Call, nameOf, type RunFacts } from '../facts/run-facts.ts';
@@ -18,8 +20,7 @@ export const bypass: Checker = {
       for (const resource of resources) {
         let queue = waiting.get(resource);
         if (queue === undefined) waiting.set(resource, (queue = new Map()));
-        // A caller that wants several resources waits for all of them, so it may be overtaken at one of them for a
-        // good reason.
+        // A multi-resource caller needs all its resources at once, so others may legitimately overtake it on one.
         if (begins && resources.length === 1) queue.set(call, 0);
         if (begins) continue;
         queue.delete(call);
@@ -36,7 +37,8 @@ interface Turn {
 }
 
 /**
- * The calls of `acquire` with their ends. A caller that gave up, died or got no result stops waiting without a grant.
+ * Returns when each `acquire` call started and stopped waiting, in order. A call also stops waiting if it is aborted,
+ * its client dies, or the run ends.
  */
 function turnsOf({ calls, endAt }: RunFacts): readonly Turn[] {
   return calls
@@ -52,7 +54,10 @@ function turnsOf({ calls, endAt }: RunFacts): readonly Turn[] {
     .sort((a, b) => a.atUs - b.atUs || Number(b.begins) - Number(a.begins));
 }
 
-/** Counts a grant for every caller that came earlier and is still waiting. */
+/**
+ * Charges a grant to every earlier caller that is still waiting, and yields a violation for each that exceeds the
+ * bound.
+ */
 function* passed(granted: Call, queue: Map<Call, number>, bound: number): Iterable<Violation> {
   if (granted.outcome?.kind !== 'granted') return;
   for (const [waiter, count] of queue) {

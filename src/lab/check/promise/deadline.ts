@@ -1,6 +1,6 @@
 /**
- * The deadline: a lock is granted before its deadline, and while it is claimed, its keys exist at a majority of the
- * instances.
+ * The `deadline` guarantee: a lock must not have expired by the time it is granted, and while it is claimed, its key
+ * must exist on a majority of the instances.
  */
 import { formatInstant, formatLength } from '../../history/instant.ts';
 import type { Hold } from '../facts/claim.ts';
@@ -29,7 +29,7 @@ export const deadline: Checker = {
   },
 };
 
-/** The library itself says that the time was over when it granted the lock. */
+/** Whether the lock had already expired, by the library's own deadline, when it was granted. */
 function isDead({ granted }: Hold): boolean {
   return granted.untilUs !== undefined && granted.untilUs <= granted.at;
 }
@@ -43,19 +43,19 @@ function dead({ asked: { client, resource, at }, granted, name }: Hold): Violati
     locks: [name],
     resource,
     sentence: `${client} is granted ${resource} at ${formatInstant(granted.at)}, when its time is over already.`,
-    // To avoid this, a library only has to check its own clocks again.
+    // No fault excuses this, because the library only has to check its clock again before returning.
     reliesOn: [],
   };
 }
 
-/** How many instances are a majority. */
+/** Returns the number of instances that form a majority. */
 export function quorumOf({ header }: RunFacts): number {
   return Math.floor(header.instances.length / 2) + 1;
 }
 
 /**
- * Keys that an instance has lost within the budget count as existing. The library knew that this can happen and had
- * to allow for it, by a larger quorum or by keeping the instance from voting.
+ * Treats keys as still existing if they were lost to data loss that the assumptions allow. The library is expected to
+ * tolerate such a loss, with a larger quorum or by quarantining the instance.
  */
 function forgive(lives: readonly KeyLife[], amnesia: number): readonly KeyLife[] {
   if (amnesia === 0) return lives;
@@ -71,7 +71,7 @@ function isForgotten({ end }: KeyLife): boolean {
   return end === 'back' || end === 'flush' || end === 'failover';
 }
 
-/** Resources whose keys were recorded; for others, nothing is known about their keys. */
+/** Returns the resources for which any key was recorded. The keys of other resources can't be checked. */
 function watchedResources({ keys }: RunFacts): ReadonlySet<string> {
   const names = new Set<string>();
   for (const lives of keys.values()) for (const { key } of lives) names.add(key);
@@ -86,7 +86,7 @@ function firstUncovered(hold: Hold, standing: readonly Span[]): Span | undefined
   return undefined;
 }
 
-/** Without a promised deadline, the library only guarantees the lock at the instant of its answer. */
+/** Returns the part of a claim during which the keys must exist. Without a deadline, that is only its first instant. */
 function promised({ fromUs, untilUs }: Span, { deadlineUs }: Hold): Span {
   return { fromUs, untilUs: Number.isFinite(deadlineUs) ? untilUs : Math.min(untilUs, fromUs + 1) };
 }

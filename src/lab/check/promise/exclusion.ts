@@ -1,4 +1,6 @@
-/** Exclusion: no two exclusive locks of a resource are claimed at the same time. */
+/**
+ * The `exclusion` guarantee (mutual exclusion): two exclusive locks on a resource are never claimed at the same time.
+ */
 import { formatInstant, formatLength } from '../../history/instant.ts';
 import type { Hold } from '../facts/claim.ts';
 import { type Claimed, claimsInOrder } from '../facts/overlap.ts';
@@ -16,7 +18,7 @@ export const exclusion: Checker = {
   },
 };
 
-/** Two claims that overlap although they must not. */
+/** Builds the violation for two conflicting claims that overlap. */
 export function overlap(promise: Violation['promise'], first: Claimed, second: Claimed): Violation {
   const untilUs = Math.min(first.untilUs, second.untilUs);
   const { resource } = second.hold.asked;
@@ -56,7 +58,10 @@ const END_WORDS: Readonly<Record<Hold['end'], string>> = {
   open: 'claims it to the end of the run,',
 };
 
-/** A lock without a deadline also relies on its holder not being paused, because nothing else ends its claim. */
+/**
+ * Returns the assumptions that these locks rely on. A lock without a deadline also needs a holder that isn't paused,
+ * because only a notification can end its claim.
+ */
 export function leaseOf(holds: readonly Hold[]): readonly AssumptionName[] {
   return holds.some(({ deadlineUs }) => deadlineUs === Number.POSITIVE_INFINITY)
     ? [...LEASE, 'pauseUs']

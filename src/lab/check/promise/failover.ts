@@ -1,6 +1,6 @@
 /**
- * Failover: a lock survives that a replica without the last writes becomes the master of an instance. It is lost if
- * another client gets it while the first one has it, or if none of its keys is left.
+ * The `failover` guarantee: a lock survives the promotion of a replica that is missing the latest writes. A lock counts
+ * as lost if, while it is claimed, another client acquires it or none of its keys is left.
  */
 import type { EventOf } from '../../history/event.ts';
 import { formatInstant } from '../../history/instant.ts';
@@ -40,13 +40,13 @@ function isMutex({ asked }: Hold): boolean {
   return asked.mode === 'exclusive' && asked.limit === 1;
 }
 
-/** The promise is about a number of instances that lose data during the life of a lock. */
+/** Whether the guarantee applies: only a limited number of instances may lose data during the lock's lifetime. */
 function isPromised(lost: Violation, losses: readonly Loss[], { header }: RunFacts): boolean {
   const felt = losses.filter(({ at }) => lost.sinceUs <= at && at <= lost.atUs);
   return new Set(felt.map(({ instance }) => instance)).size <= (header.promises.failovers ?? 0);
 }
 
-/** How a lock was lost for the first time; undefined if it was not. */
+/** Returns the violation for the first time that a failover lost this lock, or undefined if none did. */
 function firstLost(hold: Hold, others: readonly Hold[], facts: RunFacts): Violation | undefined {
   const lives = livesOf(facts.keys, hold);
   const promoted = lives.filter(({ end }) => end === 'failover');
@@ -71,7 +71,9 @@ function isWithin({ fromUs, untilUs }: Span, atUs: number): boolean {
   return fromUs <= atUs && atUs < untilUs;
 }
 
-/** Whether a majority would have the key if there had been no failover. */
+/**
+ * Whether the key is on fewer than a majority of instances at `atUs`, but would be on a majority without the failovers.
+ */
 function isLostAt(lives: readonly KeyLife[], atUs: number, quorum: number): boolean {
   const left = lives.filter((life) => isWithin(life, atUs)).length;
   const lost = lives.filter(({ end, untilUs }) => end === 'failover' && untilUs <= atUs).length;

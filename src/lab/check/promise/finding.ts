@@ -1,9 +1,12 @@
-/** Cleanliness: no leaked timer, no unhandled rejection, no use of real time, no uncaught error, no lost error. */
+/**
+ * The `clean` guarantee: no leaked timers, unhandled rejections, uncaught or swallowed errors, busy loops or use of
+ * real time.
+ */
 import type { EventKind, FindingEvent, LabEvent } from '../../history/event.ts';
 import { formatInstant } from '../../history/instant.ts';
 import { always, type Checker, type Violation } from './violation.ts';
 
-/** Each finding in words, for a sentence. */
+/** The phrase that describes each kind of misbehaviour in a report. */
 const WORDS: Readonly<Record<FindingEvent['kind'], string>> = {
   'leaked-timer': 'leaves a timer behind',
   'unhandled-rejection': 'leaves a rejection unhandled',
@@ -22,12 +25,12 @@ export const clean: Checker = {
   },
 };
 
-/** Whether an event is an observation of the simulation about the library. */
+/** Whether an event reports misbehaviour of the library, such as a leaked timer. */
 export function isFinding(event: LabEvent): event is FindingEvent {
   return Object.hasOwn(WORDS, event.kind satisfies EventKind);
 }
 
-/** A finding as a sentence. */
+/** Describes the library's misbehaviour in a sentence. */
 export function findingSentence({ kind, client, text }: FindingEvent): string {
   return `The library of ${client} ${WORDS[kind]}: ${text}`;
 }

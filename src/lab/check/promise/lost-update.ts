@@ -1,4 +1,4 @@
-/** No lost update: every accepted write is based on the value of the accepted write before it. */
+/** The `lost-update` guarantee: every write that a fenced resource accepts is based on the previous accepted value. */
 import type { EventOf } from '../../history/event.ts';
 import { formatInstant } from '../../history/instant.ts';
 import { nameOf } from '../facts/run-facts.ts';

@@ -1,4 +1,7 @@
-/** Orphans: a key exists no longer than its TTL, counted from its grant or from the last time its owner wanted it. */
+/**
+ * The `orphans` guarantee: a key disappears within its TTL, counted from when it was created or its owner last wanted
+ * it.
+ */
 import { formatInstant, formatLength } from '../../history/instant.ts';
 import type { KeyLife } from '../facts/key-life.ts';
 import { type Call, nameOf, type RunFacts } from '../facts/run-facts.ts';
@@ -27,7 +30,7 @@ export const orphans: Checker = {
   },
 };
 
-/** Until when each lock was claimed, or was to be extended. */
+/** Returns, for each lock, the last time that it was claimed or that an extension was in progress. */
 function lastWanted({ holds, calls }: RunFacts): ReadonlyMap<string, number> {
   const wanted = new Map(holds.map((hold) => [hold.name, hold.claims.at(-1)?.untilUs ?? 0]));
   for (const call of calls) {
@@ -43,7 +46,7 @@ function gaveUpAt({ outcome, killedAt }: Call): number {
   return outcome?.at ?? killedAt ?? Number.POSITIVE_INFINITY;
 }
 
-/** The longest TTL that was requested for each lock, measured by the slowest clock. */
+/** Returns the longest TTL requested for each lock, stretched to allow for the slowest permitted clock. */
 function longestLives({ calls, header }: RunFacts): ReadonlyMap<string, number> {
   const slowest = 1 - Math.min(header.assumptions.clockRateBound, 0.5);
   const lives = new Map<string, number>();

@@ -1,4 +1,4 @@
-/** Permits: a semaphore of k permits is claimed by at most k at the same time. */
+/** The `permits` guarantee: a semaphore never has more holders than permits. */
 import { formatInstant } from '../../history/instant.ts';
 import { type Claimed, claimsInOrder } from '../facts/overlap.ts';
 import { leaseOf } from './exclusion.ts';

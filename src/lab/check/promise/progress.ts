@@ -1,4 +1,4 @@
-/** Progress: after all faults have ended, nobody waits for long while the lock is free. */
+/** The `progress` guarantee: once all faults have ended, callers don't wait long for a free lock. */
 import { formatInstant, formatLength } from '../../history/instant.ts';
 import { byResource } from '../facts/overlap.ts';
 import type { Call, RunFacts } from '../facts/run-facts.ts';
@@ -18,7 +18,7 @@ export const progress: Checker = {
   },
 };
 
-/** A change in the number of waiting callers and holders; a grant restarts the count. */
+/** A change in the number of waiters or holders of a resource. A grant resets the measured waiting time. */
 interface Step {
   readonly atUs: number;
   readonly waiting: number;
@@ -44,7 +44,7 @@ function stepsByResource(facts: RunFacts, healedAt: number): ReadonlyMap<string,
     const isGrant = call.outcome?.kind === 'granted';
     const { resources } = call.asked;
     if (resources !== undefined) {
-      // A caller that wants several resources waits for all of them, so one free resource is not enough.
+      // A multi-resource caller doesn't count as waiting, because one free resource is not enough for it.
       for (const each of isGrant ? resources : [])
         add(each, { atUs: endOf(call, facts), waiting: 0, holding: 0, isGrant });
       continue;

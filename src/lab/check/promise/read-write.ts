@@ -1,4 +1,4 @@
-/** Readers and writers: no shared lock of a resource is claimed while an exclusive one is. */
+/** The `readers-writers` guarantee: a read lock and a write lock on a resource are never claimed at the same time. */
 import { claimsInOrder } from '../facts/overlap.ts';
 import { overlap } from './exclusion.ts';
 import type { Checker } from './violation.ts';

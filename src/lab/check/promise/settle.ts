@@ -1,4 +1,4 @@
-/** Settling: every call has a result within the limit, not counting the pauses of its client. */
+/** The `settles` guarantee: every call resolves or rejects within the limit, not counting pauses of its client. */
 import { formatInstant, formatLength } from '../../history/instant.ts';
 import { type Call, nameOf } from '../facts/run-facts.ts';
 import { afterOwnTime } from '../facts/span.ts';

@@ -1,4 +1,6 @@
-/** Tokens: unique for each resource, and larger for a client that asked after another one was granted the lock. */
+/**
+ * The `tokens` guarantee: fencing tokens are unique per resource, and a request made after a grant gets a larger one.
+ */
 import { formatInstant } from '../../history/instant.ts';
 import type { Hold } from '../facts/claim.ts';
 import { byResource } from '../facts/overlap.ts';
@@ -35,8 +37,8 @@ function* repeated(holds: readonly Hold[]): Iterable<Violation> {
 }
 
 /**
- * A client that asks after a grant must get a larger token. Readers may share a token with each other, and with the
- * writer before them.
+ * Finds fencing tokens that are smaller than one granted before the request was made. Readers may share a token with
+ * each other and with the preceding writer.
  */
 function* falling(holds: readonly Hold[]): Iterable<Violation> {
   const asking = [...holds].sort((a, b) => a.asked.at - b.asked.at);
@@ -83,7 +85,7 @@ function broken(holds: readonly Hold[], what: string): Violation {
   const { client, resource } = last.asked;
   return {
     promise: 'tokens',
-    // A counter that is lost once may cause errors at any later time.
+    // Losing the fencing counter can cause a violation at any later time, so any earlier fault may be the cause.
     sinceUs: 0,
     atUs: last.granted.at,
     untilUs: last.granted.at,

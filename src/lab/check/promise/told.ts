@@ -1,7 +1,4 @@
-/**
- * Notification: the holder of a lock that expires is notified by the deadline, unless it has released the lock
- * before.
- */
+/** The `told` guarantee: a holder that hasn't released its lock is notified promptly when the lock expires. */
 import { formatInstant, formatLength } from '../../history/instant.ts';
 import type { Hold } from '../facts/claim.ts';
 import { livesOf, standingTogether } from '../facts/key-life.ts';
@@ -24,7 +21,7 @@ export const told: Checker = {
   },
 };
 
-/** The promised deadline; if there is none, the instant at which the lock lost its majority of keys. */
+/** Returns the deadline that the library reported or, without one, the time at which the key lost its majority. */
 function realDeadline(hold: Hold, facts: RunFacts): number | undefined {
   if (Number.isFinite(hold.deadlineUs)) return Math.max(hold.deadlineUs, hold.granted.at);
   const standing = standingTogether(livesOf(facts.keys, hold), quorumOf(facts));
@@ -32,13 +29,14 @@ function realDeadline(hold: Hold, facts: RunFacts): number | undefined {
   return untilUs !== undefined && Number.isFinite(untilUs) ? Math.max(untilUs, hold.granted.at) : undefined;
 }
 
-/** When the holder knew that the lock was over, because it was notified or had released it. */
+/** Returns when the holder stopped relying on the lock, because it was notified, released the lock or died. */
 function knewUs({ told, leftAt }: Hold): number {
   return Math.min(told?.at ?? Number.POSITIVE_INFINITY, leftAt ?? Number.POSITIVE_INFINITY);
 }
 
 /**
- * The rate of a clock may have changed within its limits since the promise, and a paused client cannot be notified.
+ * Returns the latest acceptable time for the notification. This allows for clock drift since the grant, and for pauses,
+ * during which the client can't be notified.
  */
 function dueOf({ asked, granted }: Hold, deadlineUs: number, { header, pauses }: RunFacts): number {
   const driftUs = 2 * header.assumptions.clockRateBound * (deadlineUs - granted.at);

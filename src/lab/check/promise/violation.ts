@@ -1,4 +1,4 @@
-/** The interface of a checker, and its results. */
+/** The types that all checkers share: guarantees, violations, and the assumptions that can excuse them. */
 import type { Assumptions } from '../../history/event.ts';
 import type { RunFacts } from '../facts/run-facts.ts';
 
@@ -49,18 +49,18 @@ export interface Violation {
   readonly reliesOn: readonly AssumptionName[];
 }
 
-/** Checks one promise. */
+/** Checks one guarantee. */
 export interface Checker {
   readonly promise: GuaranteeName;
-  /** The promise in one sentence. */
+  /** The guarantee's description in reports. */
   readonly about: string;
-  /** Whether the library has made this promise. */
+  /** Whether the guarantee applies to this library and run. */
   isMade(facts: RunFacts): boolean;
-  /** The violations in order of time; only the first {@link MAX_VIOLATIONS} are used. */
+  /** Yields the violations in chronological order. Only the first {@link MAX_VIOLATIONS} are used. */
   find(facts: RunFacts): Iterable<Violation>;
 }
 
-/** The most violations of one promise that are reported. */
+/** The maximum number of violations to report for each guarantee. */
 export const MAX_VIOLATIONS = 100;
 
 /** Assumptions about clocks. */
@@ -70,5 +70,5 @@ export const MEMORY: readonly AssumptionName[] = ['amnesia', 'evictions'];
 /** The assumptions that a lease relies on. */
 export const LEASE: readonly AssumptionName[] = [...CLOCKS, ...MEMORY];
 
-/** For promises that every library must keep. */
+/** The `isMade` of a guarantee that applies to every library. */
 export const always = (): boolean => true;

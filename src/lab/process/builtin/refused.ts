@@ -1,24 +1,24 @@
 /**
- * Modules of Node that the lab does not simulate. Many packages load them without using them, so loading works; a
- * call throws an error with the name. Constants are those of Node.
+ * Stubs for the Node modules that the lab doesn't simulate. Many packages import these without using them, so importing
+ * works and constants are real. Calling a function throws an error that names it.
  */
 import { createRequire } from 'node:module';
 
 /**
- * Node's own modules can be loaded from any file, and the location of this code is unknown in a bundle. So the path
- * of Node itself is used.
+ * Loads Node's real built-in modules. Any base path works for those, and this file's own path is unknown in a bundle,
+ * so the path of the Node executable is used.
  */
 const requireReal = createRequire(process.execPath);
 
-/** Properties that code reads before it uses such a module. */
+/** Properties that packages commonly read at import time, with the values for a plain single process. */
 const ANSWERS: Readonly<Record<string, object>> = {
   worker_threads: { isMainThread: true, parentPort: null, workerData: null, threadId: 0 },
   cluster: { isPrimary: true, isMaster: true, isWorker: false, workers: {} },
 };
 
 /**
- * Modules that leave the process, or use real time. Modules that change the whole process when they are loaded, such
- * as `domain` and `repl`, are not listed: they cannot be loaded at all.
+ * Modules that reach outside the process or use real time. Modules that patch the whole process on import, such as
+ * `domain` and `repl`, aren't listed, so importing them fails.
  */
 export const REFUSED = [
   'child_process',
@@ -33,14 +33,17 @@ export const REFUSED = [
   'worker_threads',
 ] as const;
 
-/** A function or class that can be passed around and extended, but not called. */
+/** Creates a stub that can be passed around or subclassed, but throws when it is called. */
 export function refusal(name: string): () => never {
   return function refused() {
     throw new Error(`the lab does not simulate ${name}`);
   };
 }
 
-/** The module as a process gets it. @param own properties that the lab provides */
+/**
+ * Creates a stub of a Node module in which every function throws.
+ * @param own working replacements for some of its exports
+ */
 export function refusedModule(name: string, own: object = ANSWERS[name] ?? {}): object {
   const real = requireReal(`node:${name}`) as Readonly<Record<string, unknown>>;
   const module: Record<string, unknown> = {};

@@ -1,6 +1,6 @@
 /**
- * `crypto.subtle` of a simulated process: digests and HMACs, which lock libraries use to name their holders. The real
- * one works on threads, in real time; its other functions throw an error with their name.
+ * `crypto.subtle` for a simulated process. The real one uses the thread pool and so isn't deterministic. Only digests
+ * and HMACs are supported, because lock libraries use them to generate holder IDs; other functions throw.
  */
 import { createHash, createHmac, webcrypto } from 'node:crypto';
 import type { World } from '../../../base/world.ts';
@@ -31,7 +31,7 @@ class HmacKey {
   }
 }
 
-/** Results are delivered by promises, in a turn of the process. */
+/** Creates `crypto.subtle`. Its promises settle in a later turn of the simulated process. */
 export function virtualSubtle(world: World): object {
   const later = <Result>(work: () => Result): Promise<Result> =>
     new Promise((resolve, reject) =>

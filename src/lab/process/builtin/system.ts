@@ -5,7 +5,7 @@ import { refusedModule } from './refused.ts';
 const MEMORY = 2 ** 33;
 const MS_PER_S = 1_000;
 
-/** `node:os`. */
+/** Creates `node:os`. */
 export function virtualSystem(world: World): object {
   const times = { user: 0, nice: 0, sys: 0, idle: 0, irq: 0 };
   return refusedModule('os', {

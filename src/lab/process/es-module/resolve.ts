@@ -1,6 +1,6 @@
 /**
- * Resolves the names of modules as Node does for `require` and `import`; Node itself offers only the former as a
- * function. As in TypeScript, `./lock.js` or `./lock` may also mean lock.ts.
+ * Resolves module specifiers as Node does for `require` and `import`. Node only exposes the `require` algorithm as a
+ * function. As in TypeScript, `./lock.js` and `./lock` may also refer to lock.ts.
  */
 import { existsSync, readFileSync, realpathSync } from 'node:fs';
 import { createRequire } from 'node:module';
@@ -16,10 +16,10 @@ interface PackageFile {
   readonly exports?: unknown;
 }
 
-/** By which keyword a module is loaded; the result may differ. */
+/** Whether a module is loaded with `require` or `import`. A package may export a different file for each. */
 export type Way = 'require' | 'import';
 
-/** Extensions of JavaScript files, with those of the TypeScript files that they are compiled from. */
+/** Maps each JavaScript extension to the TypeScript extensions to try instead. */
 const SOURCES: readonly (readonly [RegExp, readonly string[]])[] = [
   [/\.js$/, ['.ts', '.tsx']],
   [/\.mjs$/, ['.mts']],
@@ -27,7 +27,10 @@ const SOURCES: readonly (readonly [RegExp, readonly string[]])[] = [
   [/$/, ['.ts', '.tsx', '.mts', '/index.ts']],
 ];
 
-/** The file for a name, or the name of a built-in module. @throws Node's own error if there is none */
+/**
+ * Resolves a specifier to a file path, or to the name of a built-in module.
+ * @throws Node's own error if the module isn't found
+ */
 export function resolveModule(name: string, from: string, way: Way): string {
   if (name.startsWith('file:')) return fileURLToPath(name);
   const isPath = /^\.{0,2}\//.test(name);
@@ -49,7 +52,7 @@ function sourceFile(path: string): string | undefined {
     .find((source) => existsSync(source));
 }
 
-/** The file that a package exports to `import`; undefined if it does not define one. */
+/** Returns the file that a package's `exports` field provides for `import`, or undefined if there is none. */
 function exportedFile(name: string, from: string): string | undefined {
   const found = packageNamed(/^(?:@[^/]+\/)?[^/]+/.exec(name)?.[0] ?? name, from);
   if (found?.about.exports === undefined) return undefined;
@@ -57,7 +60,7 @@ function exportedFile(name: string, from: string): string | undefined {
   return place === undefined ? undefined : realpathSync(join(found.home, place));
 }
 
-/** Finds an installed package by its name, as a file would. */
+/** Finds an installed package in the node_modules directories visible from the file `from`. */
 export function packageNamed(
   name: string,
   from: string,
@@ -70,14 +73,16 @@ export function packageNamed(
   return undefined;
 }
 
-/** The folder of the package that a file belongs to; without a package, the folder of the file. */
+/**
+ * Returns the root directory of the package that contains a file, or the file's own directory if there is no package.
+ */
 export function packageFolderOf(file: string): string {
   for (let folder = dirname(file); folder !== dirname(folder); folder = dirname(folder))
     if (existsSync(join(folder, 'package.json'))) return folder;
   return dirname(file);
 }
 
-/** The package that a file belongs to. */
+/** Returns the nearest package.json above a file. */
 export function packageAround(file: string): PackageFile | undefined {
   for (let folder = dirname(file); ; folder = dirname(folder)) {
     const about = readPackage(folder);

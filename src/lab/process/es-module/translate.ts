@@ -1,13 +1,13 @@
 /**
- * Translates ES modules and TypeScript to CommonJS with esbuild, an optional peer dependency. Only code within a
- * function can get the globals of a simulated process; Node would run ES modules with its own.
+ * Translates ES modules and TypeScript to CommonJS with esbuild, an optional peer dependency. The simulated globals are
+ * passed as arguments of a wrapper function, which works only for CommonJS.
  */
 import { createRequire } from 'node:module';
 import { extname } from 'node:path';
 import { checkPeerVersion } from '../../../base/peer-version.ts';
 import { packageAround } from './resolve.ts';
 
-/** The type of a file. CommonJS in TypeScript is also translated, and remains CommonJS. */
+/** A file's module format, and the esbuild loader for it if it needs translating. */
 export interface FileKind {
   readonly isEsModule: boolean;
   readonly loader: 'js' | 'jsx' | 'ts' | 'tsx' | undefined;
@@ -17,7 +17,7 @@ export interface FileKind {
 export const IMPORT_META = '__tidelock_import_meta';
 
 const COMMON_JS: FileKind = { isEsModule: false, loader: undefined };
-/** By extension, as in Node. TypeScript is treated as ES modules, whatever its package says. */
+/** File kinds by extension. Unlike Node, this treats `.ts` as an ES module whatever its package.json says. */
 const KINDS: Readonly<Record<string, FileKind>> = {
   '.mjs': { isEsModule: true, loader: 'js' },
   '.jsx': { isEsModule: true, loader: 'jsx' },
@@ -45,14 +45,14 @@ interface Esbuild {
 }
 
 /**
- * @throws Error that says how to install esbuild, or the error of esbuild, for instance for an `await` at the top
- * level
+ * Translates a file to CommonJS.
+ * @throws Error if esbuild isn't installed or rejects the file, for example because of top-level `await`
  */
 export function translate(source: string, loader: NonNullable<FileKind['loader']>, file: string): string {
   return transform(source, file, { loader }).code;
 }
 
-/** The same with further options for esbuild. */
+/** Like `translate`, but takes extra esbuild options and also returns the source map. */
 export function transform(source: string, file: string, options: object): Translation {
   return loadEsbuild(file).transformSync(source, {
     format: 'cjs',
@@ -84,7 +84,10 @@ function loadEsbuild(file: string): Esbuild {
   return esbuild;
 }
 
-/** A CommonJS module as Node presents it to ES modules: the whole as the default export, and its members by name. */
+/**
+ * Wraps a CommonJS module for an ES import, as Node does: `module.exports` is the default export, and its properties
+ * are named exports.
+ */
 export function namespaceOf(exports: unknown): object {
   const namespace = { __esModule: true, default: exports };
   if ((typeof exports !== 'object' && typeof exports !== 'function') || exports === null) return namespace;
