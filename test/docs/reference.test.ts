@@ -22,7 +22,7 @@ it('has a page for every entry point in the exports of package.json', () => {
 const USES = [
   /\b(?:env|environment)(?:\(\))?\.([A-Z][A-Z\d_]+)\b/g,
   /\b(?:env|environment)\[['"](\w+)['"]\]/g,
-  /\b((?:TIDELOCK|REDIS|UPSTASH|KV_REST|NODE|FORCE)_[A-Z_]+)(?=[:',])/g,
+  /\b((?:TIDELOCK|REDIS|UPSTASH|KV_REST)_[A-Z_]+|FORCE_COLOR)(?=[:',])/g,
 ];
 const DESTRUCTURING = /\{([^{}]*)\}(?: = process\.env|: Environment)\b/g;
 
