@@ -1,4 +1,17 @@
-/** The Lua 5.1 VM: what src/script imports. */
+/**
+ * The Lua 5.1 VM's interface for src/script. The VM knows nothing about Redis. Its directories, in pipeline order:
+ * - `code/`: the lexer, and the bytecode format (`Proto`).
+ * - `fengari/`: fengari's parser and code generator, patched for Lua 5.1.
+ * - `interpret/`: the bytecode interpreter, which runs cold code.
+ * - `compile/`: the bytecode-to-JS compiler, for hot code.
+ * - `runtime/`: the slow paths that both share (metamethods, calls, coroutines), and the VM's state.
+ * - `value/`: values and tables. Tables reproduce ltable.c, so `pairs` and `#` behave as in C Lua.
+ * - `stdlib/` and `libm/`: the standard library, and math functions that match glibc's.
+ * - `error/`, `trace/` and `dump/`: errors and stack levels, the debugger's line hook, and `string.dump`.
+ *
+ * Work is metered in "fuel": calls, loop iterations and builtins decrement a counter, and `LuaVm.onFuel` runs when it
+ * is used up.
+ */
 export { badArgument, badType, LuaError, type LuaPosition, raise, Unwind } from './error/error.ts';
 export type { LuaRun } from './run.ts';
 export { READONLY } from './runtime/access.ts';

@@ -1,6 +1,6 @@
 /**
- * LuaRun: a call of a Lua function that runs in slices, so that the event loop can do other work between them. All its
- * functions run in their generator form. Until it is over, the VM must not be used for anything else.
+ * A call of a Lua function that runs in time slices, so that the event loop can do other work in between. Every
+ * function runs in its generator form. The VM must not be used for anything else until the run finishes.
  */
 import { enterRecorder, Unwind } from './error/error.ts';
 import type { State } from './runtime/state.ts';
@@ -29,8 +29,8 @@ export class LuaRun {
   }
 
   /**
-   * Runs until `onFuel` of the VM returns 0. Returns the results when the run is over, otherwise undefined.
-   * @throws LuaError with its position; an Unwind if the run was ended
+   * Runs until the VM's `onFuel` returns 0. Returns the results if the run has finished, otherwise undefined.
+   * @throws LuaError if the function fails, or Unwind if the run was terminated
    */
   step(): readonly LuaValue[] | undefined {
     const outer = enterRecorder(this.#state.recorder);

@@ -1,6 +1,7 @@
 /**
- * LuaVm: a Lua 5.1 VM. It knows nothing of Redis. Users of it register the libraries, and decide what happens when the
- * fuel is used up: the VM counts its work in units of fuel, so that a script can be stopped or paused.
+ * A Lua 5.1 VM that knows nothing about Redis. The embedder registers the libraries and decides what happens when the
+ * fuel runs out. The VM meters its work in units of fuel, so that a script can be stopped or paused. index.ts has a map
+ * of the directories.
  */
 import { isRangeError } from '../base/error.ts';
 import { checkHeapRoom } from '../base/memory/heap.ts';
@@ -24,8 +25,8 @@ import { protectedLibrary } from './stdlib/protected.ts';
 import type { LuaFunction, LuaResult, LuaTable, LuaValue } from './value/value.ts';
 
 /**
- * The names of the basic functions in lbaselib.c's order. Redis removes some of them, but all names must be set in the
- * table of globals, because they decide the order of `pairs(_G)`.
+ * The base library's names, in lbaselib.c's order. Redis removes some of them, but every name must still be inserted
+ * into the globals table, because that determines the order of `pairs(_G)`.
  */
 const BASICS = (
   'assert collectgarbage dofile error gcinfo getfenv getmetatable loadfile load loadstring next pcall print ' +
@@ -33,13 +34,13 @@ const BASICS = (
 ).split(' ');
 const BASICS_AFTER_VERSION = ['ipairs', 'pairs', 'newproxy'];
 
-/** Memory for parsing, for each byte of the source: at the end 110 bytes are in use, the rest is garbage. */
+/** Memory that parsing allocates per byte of source. About 110 bytes stay live, and the rest is garbage. */
 const PARSED_BYTES = 320;
 
-/** For compiling outside of a run: it uses no fuel, but the heap must have room. */
+/** Options for compiling outside a run: no fuel is charged, but the heap must have room. */
 const FROM_OUTSIDE: ParseOptions = { depth: 0, pay: (bytes) => checkHeapRoom(bytes * PARSED_BYTES) };
 
-/** Converts the RangeError of a full heap to Lua's error. @throws LuaError */
+/** Runs `compile`, and converts the RangeError from a full heap to Lua's "not enough memory". */
 function withinMemory<Result>(compile: () => Result): Result {
   try {
     return compile();
@@ -52,16 +53,19 @@ export class LuaVm {
   readonly #state = new State();
   #environment: CodeEnvironment;
   readonly #threads: Threads;
-  /** What builtins can use of the VM. */
+  /** The VM's interface for builtins. */
   readonly host: Host;
   readonly #patience: number | undefined;
   readonly #loaded = new RecentChunks();
-  /** Makes the main function of a chunk that a hook watches (trace/hook.ts); undefined for any other chunk. */
+  /**
+   * Set by trace/hook.ts. Returns the main function for a chunk that the hook watches, or undefined for any other
+   * chunk.
+   */
   watch: ((main: Proto) => LuaFunction | undefined) | undefined;
 
   /**
-   * Makes a VM with the basic functions and `coroutine`. Other libraries must be registered.
-   * @param patience for tests: how many instructions of a chunk are interpreted before it is compiled
+   * Creates a VM with the base library and `coroutine`. Add other libraries with `register`.
+   * @param patience for tests: how many instructions of a chunk to interpret before compiling it
    */
   constructor(patience?: number) {
     this.#patience = patience;
@@ -86,9 +90,9 @@ export class LuaVm {
   }
 
   /**
-   * Compiles a chunk, with one character a byte, and returns its main function.
+   * Compiles a chunk, given as a byte string, straight to JS, and returns its main function.
    * @param chunkName `@name`, `=name`, or the source itself
-   * @throws LuaError with the compile message
+   * @throws LuaError if the chunk doesn't compile
    */
   compile(source: string, chunkName: string): LuaFunction {
     return withinMemory(() => {
@@ -98,8 +102,8 @@ export class LuaVm {
   }
 
   /**
-   * The same for a chunk that may run only once: it is interpreted until it has run for some time. Also returns all
-   * constant strings, which include the names of the globals that it uses.
+   * Like `compile`, for a chunk that may only run once: it is interpreted until it becomes hot. Also returns all its
+   * string constants, which include the names of the globals that it uses.
    */
   read(source: string, chunkName: string): { body: LuaFunction; strings: ReadonlySet<string> } {
     return withinMemory(() => {
@@ -108,7 +112,10 @@ export class LuaVm {
     });
   }
 
-  /** Parses a text without preparing it to run. @throws LuaError for a syntax error */
+  /**
+   * Checks a chunk's syntax without preparing it to run.
+   * @throws LuaError if the chunk doesn't compile
+   */
   check(source: string, chunkName: string): void {
     withinMemory(() => parse(source, chunkName, FROM_OUTSIDE));
   }
@@ -124,7 +131,7 @@ export class LuaVm {
     return new InterpretedChunk(proto, this.host.runtime, this.#environment, this.#patience);
   }
 
-  /** `loadstring`, in a run: it uses fuel. */
+  /** Compiles a chunk for `loadstring`. This happens during a run, so it is charged fuel. */
   #load(source: string, name: string): LuaFunction {
     const compile = (): Proto =>
       parse(source, name, { depth: this.#state.depth, pay: this.host.chargeCompiling() });
@@ -133,8 +140,8 @@ export class LuaVm {
   }
 
   /**
-   * Calls a Lua value from outside.
-   * @throws LuaError with its position; anything that is no Lua error, such as an Unwind, as it is
+   * Calls a Lua value from outside the VM.
+   * @throws LuaError with its position filled in. Other exceptions, such as an `Unwind`, pass through unchanged.
    */
   call(callee: LuaValue, ...args: LuaValue[]): LuaResult {
     return this.callWith(callee, args);
@@ -162,19 +169,19 @@ export class LuaVm {
     }
   }
 
-  /** Begins a call that runs in slices. Until it is over, the VM must not be used for anything else. */
+  /** Starts a call that runs in time slices. The VM must not be used for anything else until it finishes. */
   begin(body: LuaFunction, ...args: LuaValue[]): LuaRun {
     return new LuaRun(this.#state, this.#threads, body, args);
   }
 
-  /** Makes the table of a library, and sets it as a global. */
+  /** Builds a library's table and assigns it to a global. */
   register(name: string, members: Library): LuaTable {
     const table = this.host.library(members);
     this.globals.set(name, table);
     return table;
   }
 
-  /** Sets the basic functions in the same order as C, which decides the order of `pairs(_G)`. */
+  /** Registers the base library in C Lua's order, which determines the order of `pairs(_G)`. */
   #registerBasics(members: Library): void {
     for (const name of BASICS) this.globals.set(name, this.host.member(members[name]));
     this.globals.set('_VERSION', 'Lua 5.1');
@@ -186,10 +193,7 @@ export class LuaVm {
     for (const name of Object.keys(members)) this.globals.set(name, this.host.member(members[name]));
   }
 
-  /**
-   * Makes a global whose value is a table, and returns a fast function to replace it. No globals may be added
-   * afterwards.
-   */
+  /** Declares a global that holds a table, and returns a fast setter for it. No globals may be added afterwards. */
   globalSetter(name: string): (table: LuaTable) => void {
     const { globals, fixedGlobals } = this.#state;
     const place = fixedGlobals.add(name);
@@ -199,14 +203,17 @@ export class LuaVm {
   }
 
   /**
-   * To be called when the globals will not change any more, except by the functions of `globalSetter`. They must be
-   * read-only, and `withGlobals` must not be called. Code that is compiled afterwards is faster.
+   * Promises that the globals will no longer change, except through `globalSetter`, which makes code compiled
+   * afterwards faster. The globals must be read-only, and `withGlobals` must not be called.
    */
   fixGlobals(): void {
     this.#state.fixedGlobals.fix();
   }
 
-  /** Runs an action while the globals have the contents of another table, also for existing functions. */
+  /**
+   * Runs `action` with the globals temporarily replaced by the contents of `others`. This affects existing functions
+   * too.
+   */
   withGlobals<Result>(others: LuaTable, action: () => Result): Result {
     this.globals.exchange(others);
     try {
@@ -216,18 +223,18 @@ export class LuaVm {
     }
   }
 
-  /** The position where Lua code has called the running builtin; undefined if no Lua code did. */
+  /** The position of the Lua code that called the running builtin, or undefined if Lua code didn't call it. */
   get position(): LuaPosition | undefined {
     return this.#state.at?.position;
   }
 
-  /** Adds this to all functions that are compiled from now on. */
+  /** Instruments all functions that are compiled from now on. */
   addProbe(probe: Probe): void {
     const { probe: other } = this.#environment;
     this.#environment = { ...this.#environment, probe: other === undefined ? probe : bothOf(other, probe) };
   }
 
-  /** How much fuel is left. It decreases with each call and each turn of a loop. */
+  /** The remaining fuel. Every call and loop iteration decrements it. */
   get fuel(): number {
     return this.#state.fuel;
   }
@@ -237,42 +244,42 @@ export class LuaVm {
   }
 
   /**
-   * Called when the fuel is used up. Returns more fuel; for a LuaRun, 0 ends the slice. To stop the run, it throws an
-   * Unwind, which Lua code cannot catch, and which gets the position. Default: always returns 2^30.
+   * Called when the fuel runs out, and returns more. In a `LuaRun`, returning 0 ends the slice. To stop the run, throw
+   * an `Unwind`: Lua code can't catch it, and the VM fills in its position. The default always returns 2^30.
    */
   set onFuel(hook: (() => number) | undefined) {
     this.#state.onFuel = hook ?? (() => FUEL);
   }
 
   /**
-   * Called when the JS stack is full, which happens much earlier than in C. Returns an Unwind to end the run, or
-   * undefined for Lua's error "stack overflow", which is the default.
+   * Called when the JS stack overflows, which happens at a much lower depth than in C Lua. Returns an `Unwind` to end
+   * the run, or undefined (the default) to raise Lua's "stack overflow".
    */
   set onOverflow(hook: () => Unwind | undefined) {
     this.#state.onOverflow = hook;
   }
 
-  /** The values of the variables that a Lua function has captured; not for builtins. */
+  /** The values of a Lua closure's upvalues. `fn` must not be a builtin. */
   capturesOf(fn: LuaFunction): readonly LuaValue[] {
     return this.#state.insidesOf(fn).upvalues.map(({ v }) => v);
   }
 
-  /** Whether a Lua function, or one inside it, assigns to a captured variable; not for builtins. */
+  /** Whether a Lua function, or one nested in it, assigns to an upvalue. `fn` must not be a builtin. */
   assignsCaptures(fn: LuaFunction): boolean {
     return assignsCaptures(this.#state.insidesOf(fn).unit.proto);
   }
 
-  /** Whether there is a LuaRun that is not over. */
+  /** Whether a `LuaRun` is in progress. */
   get isSuspended(): boolean {
     return this.#state.isResumable;
   }
 
-  /** Makes the results of pcall from an error value. Default: false and the value. */
+  /** Converts an error value to the results of a failed `pcall`. The default returns `false` and the value. */
   set pcallFailure(hook: (value: LuaValue) => readonly LuaValue[]) {
     this.#state.pcallFailure = hook;
   }
 
-  /** Compiles a small script, so that the first real one need not wait for the compiler to be loaded. */
+  /** Compiles a small script, so that the first real one doesn't have to wait for the compiler to load. */
   warm(): void {
     this.compile(
       'local t={} for i=1,2 do t[i]=function(...) return i..select("#",...) end end return #t',

@@ -1,8 +1,9 @@
 /**
- * The name of a chunk in messages (lobject.c luaO_chunkid), made from `@file`, `=literal`, or the source itself.
+ * Formats a chunk name for error messages, like luaO_chunkid in lobject.c. The name is `@file`, `=literal`, or the
+ * source itself.
  */
 
-/** The maximum length: LUA_IDSIZE in errors at run time, llex.c's MAXSRC in compile errors. */
+/** Buffer sizes for the name: LUA_IDSIZE for runtime errors, and llex.c's MAXSRC for compile errors. */
 export const RUN_ROOM = 60;
 export const COMPILE_ROOM = 80;
 

@@ -1,6 +1,4 @@
-/**
- * Operators on constant numbers, which are computed when a chunk is compiled.
- */
+/** Constant folding: the arithmetic that the compiler performs when both operands are numeric literals. */
 import { power } from '../libm/power.ts';
 
 export type Fold = (a: number, b: number) => number;

@@ -1,12 +1,12 @@
 /**
- * Lua 5.1's lexer (llex.c), for strings with one character a byte. As in the server it is without LUA_COMPAT_LSTR:
- * `[[` inside `[[` has no meaning. `goto`, `//`, `::` and the bit operators of 5.3 do not exist.
+ * The Lua 5.1 lexer (llex.c), operating on byte strings. As in redis-server, LUA_COMPAT_LSTR is off, so `[[` inside a
+ * long string isn't special. `goto`, `//`, `::` and Lua 5.3's bitwise operators aren't recognised.
  */
 import { untilNul } from '../../base/error-reply.ts';
 import { stringToNumber } from '../value/number.ts';
 import { ESCAPES, FOREIGN, RESERVED, TOKEN, tokenText } from './token.ts';
 
-/** Thrown for a syntax error. `near` is the token that the message shows. */
+/** Thrown for a syntax error. `near` is the token to quote in the message. */
 export class SyntaxFault {
   readonly message: string;
   readonly line: number;
@@ -16,10 +16,10 @@ export class SyntaxFault {
   }
 }
 
-/** Called for each piece of a text before it is read, to use fuel for it. It may throw, which ends the reading. */
+/** Charges fuel for each block of source before it is scanned. It may throw to abort compilation. */
 export type Payment = (bytes: number) => void;
 
-/** Size of a piece. A long text is paid for piece by piece, because it may have an error near the beginning. */
+/** Size of a block. Long sources are charged block by block, because a syntax error may end compilation early. */
 const PIECE_BYTES = 2 ** 16;
 
 const EOZ = -1;
@@ -35,7 +35,10 @@ const isDigit = (c: number): boolean => c >= 48 && c <= 57;
 const isWord = (c: number): boolean =>
   (c >= 97 && c <= 122) || (c >= 65 && c <= 90) || (c >= 48 && c <= 57) || c === 95;
 
-/** Runs of characters. A regular expression skips them much faster than a loop that V8 has not optimised yet. */
+/**
+ * Patterns for runs of characters. A regular expression skips a run much faster than a loop that V8 hasn't optimised
+ * yet.
+ */
 const BLANKS = /[ \t\v\f]*/y;
 const WORD = /\w*/y;
 const REST_OF_LINE = /[^\r\n]*/y;
@@ -45,18 +48,18 @@ const IN_APOSTROPHES = /[^'\\\r\n]*/y;
 
 export class Lexer {
   line = 1;
-  /** The value of the last token, if it is a number or a string. */
+  /** The value of the last token: `number` for a number, and `text` for a name or string. */
   number = 0;
   text = '';
-  /** Where the last token begins. */
+  /** Offset where the last token starts. */
   start = 0;
   readonly #source: string;
   readonly #pay: Payment;
   #at = 0;
-  /** Up to where fuel was used for the text. */
+  /** Offset up to which the source has been charged for. */
   #paid = 0;
   #current: number;
-  /** The content of the buffer that C's lexer has, which some messages show. */
+  /** Mirrors the C lexer's token buffer, which some error messages quote. */
   #buffer = '';
 
   constructor(source: string, pay: Payment) {
@@ -65,12 +68,12 @@ export class Lexer {
     this.#current = source.length === 0 ? EOZ : source.charCodeAt(0);
   }
 
-  /** Where the last token ends. */
+  /** Offset where the last token ends. */
   get end(): number {
     return this.#at;
   }
 
-  /** Reads the next token and returns its number. */
+  /** Reads the next token and returns its type (see token.ts). */
   read(): number {
     if (this.#at >= this.#paid) this.#payPieces();
     this.#buffer = '';
@@ -88,7 +91,7 @@ export class Lexer {
     }
   }
 
-  /** Uses fuel for all pieces up to the current position. A long token may have several. */
+  /** Charges fuel for all blocks up to the current position. A long token may span several. */
   #payPieces(): void {
     const { length } = this.#source;
     while (this.#paid <= this.#at && this.#paid < length) {
@@ -98,7 +101,7 @@ export class Lexer {
     }
   }
 
-  /** The token as messages show it. */
+  /** The token's text for the "near" part of an error message. */
   near(token: number): string {
     const isQuoted = token === TOKEN.NAME || token === TOKEN.STRING || token === TOKEN.NUMBER;
     return isQuoted ? this.#buffer : tokenText(token);
@@ -133,7 +136,7 @@ export class Lexer {
     this.#next();
   }
 
-  /** Skips the current character if it is one of these. */
+  /** Consumes the current character if it is one of `characters`. */
   #take(characters: string): boolean {
     if (this.#current === EOZ || !characters.includes(String.fromCharCode(this.#current))) return false;
     this.#next();
@@ -220,10 +223,11 @@ export class Lexer {
     return RESERVED.get(word) ?? TOKEN.NAME;
   }
 
-  /** Reads the rest of a number that begins at `start`. */
+  /** Reads the rest of a number that starts at offset `start`. */
   #numeral(start: number): number {
     while (isDigit(this.#current) || this.#current === DOT) this.#next();
-    // C searches with strchr, which also finds the NUL at the end of the set. So a NUL is accepted as an exponent and as a sign.
+    // llex.c uses strchr, which also matches the terminating NUL. So a NUL byte is accepted as an exponent marker and
+    // as a sign.
     if (this.#take('eE\0')) this.#take('+-\0');
     this.#skip(WORD);
     this.#buffer = this.#source.slice(start, this.#at);
@@ -244,8 +248,8 @@ export class Lexer {
   }
 
   /**
-   * Reads `[==[` or `]==]` up to its second bracket. Returns the number of `=`, or a negative number if it is
-   * something else.
+   * Reads `[==[` or `]==]` up to the second bracket (skip_sep in llex.c). Returns the number of `=`, or a negative
+   * number if the second bracket is missing.
    */
   #separator(): number {
     const bracket = this.#current;

@@ -1,28 +1,31 @@
 /**
- * Probe: what a tool adds to compiled functions, to count or time what they do. Without one, they are as always; with one,
- * functions are compiled before their first call, and not interpreted.
+ * Instrumentation for coverage and profiling. A probe inserts statements into the generated JS. When a VM has a probe,
+ * functions skip the interpreter and are compiled before their first call.
  */
 
 import type { Proto } from './proto.ts';
 
-/** An instruction before which a statement may stand. */
+/** An instruction that a probe may insert a statement before. */
 export interface Point {
   readonly proto: Proto;
   readonly pc: number;
-  /** A block or a line begins here. Until the next such point, all instructions are executed, or one fails. */
+  /**
+   * Whether a basic block or a line starts here. Barring errors, every instruction up to the next such point then
+   * executes.
+   */
   readonly isBeginning: boolean;
-  /** The name of an object in the code. */
+  /** Makes an object available to the generated code, and returns its variable name there. */
   readonly name: (value: object) => string;
 }
 
 export interface Probe {
-  /** A JS statement to be executed before an instruction; '' for none. */
+  /** Returns a JS statement to execute before the instruction, or '' for none. */
   before(point: Point): string;
-  /** The condition of a test, changed so that it also tells the result. */
+  /** Wraps the JS condition of a test instruction so that it also records its outcome. */
   test?(condition: string, point: Point): string;
 }
 
-/** Whether a line begins, in a block that begins at `start`. */
+/** Whether `pc` is the first instruction of a line, or of the basic block that starts at `start`. */
 export function isBeginning({ lines }: Proto, pc: number, start: number): boolean {
   return pc === start || lines[pc] !== lines[pc - 1];
 }

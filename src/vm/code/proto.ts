@@ -1,16 +1,17 @@
 /**
- * Proto: a parsed function as plain data. The compiler makes JS of it, and error messages get names and lines from it.
- * The instructions are those of Lua 5.3 (lopcodes.h), packed in 32 bits.
+ * Function prototypes (Lua's `Proto`) as plain data, and helpers for decoding instructions. The interpreter executes a
+ * prototype, the compiler translates it to JS, and error messages take names and lines from it. Instructions use Lua
+ * 5.3's 32-bit encoding (lopcodes.h), because fengari generates them.
  */
 
-/** Lua 5.3's instruction numbers, without those that are never used for 5.1 source. */
+/** Lua 5.3's opcodes, except those that Lua 5.1 source never compiles to. */
 export const OP = {
   MOVE: 0,
   LOADK: 1,
   LOADBOOL: 3,
   LOADNIL: 4,
   GETUPVAL: 5,
-  /** GETTABUP and SETTABUP only ever index the table of globals. */
+  /** GETTABUP and SETTABUP only ever index the globals table. */
   GETTABUP: 6,
   GETTABLE: 7,
   SETTABUP: 8,
@@ -51,26 +52,26 @@ export type Constant = undefined | boolean | number | string;
 
 export interface LocalName {
   readonly name: string;
-  /** The first instruction where it exists, and the first where it no longer does. */
+  /** The first instruction where the variable is in scope, and the first where it no longer is. */
   readonly start: number;
   readonly end: number;
 }
 
 export interface UpvalueName {
-  /** `ENVIRONMENT` is the table of globals, which is not a real upvalue here. */
+  /** The name `ENVIRONMENT` stands for the globals table, which isn't a real upvalue in this VM. */
   readonly name: string;
-  /** True: a register of the enclosing function; false: one of its upvalues. */
+  /** Whether `index` refers to a register of the enclosing function, rather than to one of its upvalues. */
   readonly inStack: boolean;
   readonly index: number;
 }
 
-/** The parser's name for the table of globals, which cannot be the name of a variable. */
+/** The parser's replacement for `_ENV`. It isn't a valid identifier, so scripts can't refer to it. */
 export const ENVIRONMENT = '(environment)';
 
 /** The source of a chunk. */
 export interface Chunk {
   readonly text: string;
-  /** As it was given: `@name`, `=literal`, or the source. */
+  /** The unformatted chunk name: `@name`, `=literal`, or the source itself. */
   readonly name: string;
 }
 
@@ -81,7 +82,7 @@ export interface Proto {
   readonly children: readonly Proto[];
   readonly locals: readonly LocalName[];
   readonly upvalues: readonly UpvalueName[];
-  /** Named parameters, without the implicit `arg`. */
+  /** Number of named parameters, not counting the implicit `arg`. */
   readonly params: number;
   readonly isVararg: boolean;
   /** Lua 5.1's implicit local `arg`: a table of the extra arguments, or nil if the function uses `...`. */
@@ -89,9 +90,9 @@ export interface Proto {
   readonly registers: number;
   readonly lineDefined: number;
   readonly chunk: Chunk;
-  /** Its index among the functions of the chunk, in the order in which they begin. */
+  /** The function's index within its chunk, in source order. */
   readonly place: number;
-  /** The chunk's name as messages show it. */
+  /** The chunk name, formatted for error messages. */
   readonly source: string;
 }
 
@@ -103,7 +104,9 @@ export const argBx = (code: number): number => code >>> 14;
 export const argAx = (code: number): number => code >>> 6;
 export const argSBx = (code: number): number => (code >>> 14) - 0x1ffff;
 
-/** Operands B and C of many instructions are a register, or with this bit a constant. */
+/**
+ * If this bit is set in operand B or C, the operand is a constant index rather than a register (BITRK in lopcodes.h).
+ */
 export const CONSTANT_BIT = 0x100;
 
 /** luaO_int2fb: packs a table's size as a "floating byte", rounding up. */
@@ -114,7 +117,7 @@ export function packSize(size: number): number {
   return mantissa < 8 ? mantissa : ((exponent + 1) << 3) | (mantissa - 8);
 }
 
-/** luaO_fb2int: a table's size packed as a "floating byte". */
+/** luaO_fb2int: unpacks a table size from a "floating byte". */
 export function unpackSize(packed: number): number {
   const exponent = packed >> 3;
   return exponent === 0 ? packed : ((packed & 7) + 8) * 2 ** (exponent - 1);

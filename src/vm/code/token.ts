@@ -1,10 +1,7 @@
-/**
- * The tokens of Lua 5.1. fengari's parser gets these numbers in place of its own.
- */
+/** Lua 5.1's token types. fengari's parser uses these numbers instead of its own. */
 const FIRST_RESERVED = 257;
 /**
- * Added to the token numbers of characters that are operators in 5.3 but not in 5.1, so that the parser does not know
- * them.
+ * Added to the token type of characters that are operators in Lua 5.3 but not in 5.1, so that the parser rejects them.
  */
 export const FOREIGN = 1000;
 
@@ -47,7 +44,7 @@ export const TOKEN = {
   STRING: FIRST_RESERVED + 36,
 } as const;
 
-/** Tokens with one character; its code is the token number. */
+/** Single-character tokens, whose type is their character code. */
 export const SYMBOL = {
   LENGTH: 35,
   PERCENT: 37,
@@ -84,11 +81,11 @@ const SYMBOLS = new Map<number, string>([
   [TOKEN.STRING, '<string>'],
 ]);
 
-/** Token numbers of the keywords. */
+/** Maps keywords to token types. */
 export const RESERVED = new Map(WORDS.map((word, i) => [word, FIRST_RESERVED + i]));
 RESERVED.delete('goto');
 
-/** The text of a token for messages, without quotes. */
+/** A token type's text for error messages, without quotes. */
 export function tokenText(token: number): string {
   if (token >= FOREIGN) return String.fromCharCode(token - FOREIGN);
   if (token >= FIRST_RESERVED) return SYMBOLS.get(token) ?? (WORDS[token - FIRST_RESERVED] as string);
@@ -98,7 +95,7 @@ export function tokenText(token: number): string {
 /** Tokens that end a block. */
 export const BLOCK_END = new Set<number>([TOKEN.ELSE, TOKEN.ELSEIF, TOKEN.END, TOKEN.EOS, TOKEN.UNTIL]);
 
-/** What a letter after a backslash stands for, by its code. */
+/** Maps the character code after a backslash to the character that the escape stands for. */
 export const ESCAPES = new Map(
   [...'abfnrtv'].map((letter, i) => [letter.charCodeAt(0), '\x07\b\f\n\r\t\v'[i] as string]),
 );

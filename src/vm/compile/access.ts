@@ -1,6 +1,7 @@
 /**
- * Generates JS for table access. The fast cases are generated in place: a constant key at its main position, or where
- * this site found it last, and the array part. All others call the runtime.
+ * Generates JS for table reads and writes. Three fast paths are inlined: a constant key at its main position in the
+ * hash part, a constant key where this site last found it (an inline cache), and an index in the array part. Everything
+ * else calls the runtime.
  */
 import { argA, argB, argC, CONSTANT_BIT } from '../code/proto.ts';
 import { hashString } from '../value/hash.ts';
@@ -9,18 +10,18 @@ import { writeField } from './constructor.ts';
 import { fixedField, fixedMethod, globalName } from './flow/register-flow.ts';
 import { Writer } from './writer.ts';
 
-/** The value that is indexed: a JS variable, and whether it is known to be a table. */
+/** The value being indexed: its JS variable, and whether it is statically known to be a table. */
 interface Holder {
   readonly table: string;
   readonly isTable: boolean;
 }
 
-/** The condition that it is a table, or nothing if that is known. */
+/** A JS guard that checks for a table, or '' if the value is known to be one. */
 function guardOf({ table, isTable }: Holder): string {
   return isTable ? '' : `${table} instanceof T&&`;
 }
 
-/** A value that was copied to the variable `x`; its type is not known. */
+/** A value of unknown type that has been copied to the temporary `x`. */
 const IN_X: Holder = { table: 'x', isTable: false };
 
 function holderOf(writer: Writer, register: number): Holder {
@@ -29,8 +30,8 @@ function holderOf(writer: Writer, register: number): Holder {
 }
 
 /**
- * In plain code, the most frequent mistake, indexing nil, is returned as a result, as `error` does it: a JS exception
- * takes longer than the whole pcall of the server.
+ * In plain mode, the most common error, indexing nil, is returned rather than thrown, as `error` does. Throwing a JS
+ * exception takes longer than a whole failing `pcall` in redis-server.
  */
 function failIfNil(writer: Writer, { table, isTable }: Holder, site: string): string {
   if (isTable || writer.isLong || writer.shared.mode !== 'plain') return '';
@@ -48,15 +49,15 @@ function readField(writer: Writer, holder: Holder, key: string): string {
 }
 
 /**
- * A condition: the key is at its main position, or where the site found it last. Sets `n` to the nodes and `i` to the
- * position.
+ * A JS condition that checks whether the key is at its main position or at the site's cached position. It leaves the
+ * node array in `n` and the position in `i`.
  */
 function isAtPlace(writer: Writer, table: string, key: string, site: string): string {
   const name = writer.fixed(key);
   return `((n=${table}.nodes)[i=${Writer.position(table, key)}]===${name}||n[i=${site}.place]===${name})`;
 }
 
-/** The value of a constant operand, if it can be an index of an array part. */
+/** The operand's value if it is a constant positive integer, which could index the array part. */
 function constantPlace(writer: Writer, operand: number): number | undefined {
   const constant = (operand & CONSTANT_BIT) === 0 ? undefined : writer.constant(operand & ~CONSTANT_BIT);
   return typeof constant === 'number' && constant > 0 && (constant | 0) === constant ? constant : undefined;
@@ -65,9 +66,9 @@ function constantPlace(writer: Writer, operand: number): number | undefined {
 /** JS for `table[key]` where the key is not a constant string. */
 interface Element {
   readonly key: string;
-  /** A condition: the key is in the array part. Sets `n` to the array. */
+  /** A JS condition that checks whether the key is in the array part. It leaves the array in `n`. */
   readonly isInArray: string;
-  /** The array element. */
+  /** The JS expression for the array element. */
   readonly place: string;
 }
 
@@ -99,7 +100,7 @@ function read(writer: Writer, holder: Holder, operand: number): string {
   return key === undefined ? readElement(writer, holder, operand) : readField(writer, holder, key);
 }
 
-/** GETTABLE. */
+/** GETTABLE: reads a table entry. */
 export function writeGetTable(writer: Writer, word: number): void {
   const fixed = fixedField(writer, writer.facts, word);
   if (fixed !== undefined) {
@@ -119,7 +120,7 @@ function readGlobal(writer: Writer, name: string): string {
   return `(n=G.nodes)[i=${site}.place]===${writer.fixed(name)}&&(v=n[i+1])!==undefined?v:${slow}`;
 }
 
-/** GETTABUP: reads a global. In a function with over 256 constants, its name may be in a register. */
+/** GETTABUP: reads a global. In a function with more than 256 constants, the name may be in a register. */
 export function writeGetGlobal(writer: Writer, word: number): void {
   const global = globalName(writer.proto, word);
   if (global !== undefined) {
@@ -158,20 +159,20 @@ function store(writer: Writer, holder: Holder, word: number): void {
   else storeField(writer, holder, key, value);
 }
 
-/** SETTABLE. */
+/** SETTABLE: writes a table entry. */
 export function writeSetTable(writer: Writer, word: number): void {
   const field = writer.fields.get(writer.pc);
   if (field !== undefined) writeField(writer, word, field);
   else store(writer, holderOf(writer, argA(word)), word);
 }
 
-/** SETTABUP. */
+/** SETTABUP: writes a global. */
 export function writeSetGlobal(writer: Writer, word: number): void {
   writer.emit('x=G;');
   store(writer, IN_X, word);
 }
 
-/** SELF: the method, and the object as its first argument. */
+/** SELF: loads a method, and the object as its first argument. */
 export function writeSelf(writer: Writer, word: number): void {
   const method = fixedMethod(writer, word);
   const isString = writer.isString(argB(word));

@@ -1,15 +1,16 @@
 /**
- * Generates JS for the arguments of calls and the values of returns and lists. The last operand may stand for any
- * number of values: the extra arguments (`va`), or all results of the previous call (`m`). This is called open.
+ * Generates JS for the value lists of calls, returns and table constructors. A list is "open" if its last expression
+ * expands to any number of values (LUA_MULTRET): either the varargs, in `va`, or all results of the previous call, in
+ * `m`.
  */
 import { argA, OP, opOf } from '../code/proto.ts';
 import type { Writer } from './writer.ts';
 
 /** The arguments of an instruction, as JS. */
 export interface Arguments {
-  /** All arguments; open results are spread. */
+  /** All arguments, with open results spread. */
   readonly all: string;
-  /** The same for the case that `m` is a single value and not an array, if that is known only when the code runs. */
+  /** The arguments to use if `m` is a single value rather than an array. Undefined if no runtime check is needed. */
   readonly bare: string | undefined;
 }
 
@@ -36,12 +37,12 @@ export function argumentsOf(writer: Writer, start: number, packedCount: number):
   return writer.isOpenBare ? { all: bare, bare: undefined } : { all: [...fixed, '...m'].join(','), bare };
 }
 
-/** The arguments for an array literal. */
+/** The arguments in a form that is valid inside an array literal, whether or not `m` is an array. */
 export function spreadable({ all, bare }: Arguments): string {
   return bare === undefined ? all : all.replace(/\.\.\.m$/, '...(Array.isArray(m)?m:[m])');
 }
 
-/** A call of a value that is known to be a function. */
+/** The JS for calling a value that is known to be a function. */
 export function directCall(callee: string, { all, bare }: Arguments): string {
   return bare === undefined ? `${callee}(${all})` : `(Array.isArray(m)?${callee}(${all}):${callee}(${bare}))`;
 }

@@ -1,6 +1,6 @@
 /**
- * Generates JS for calls of builtins that cannot be replaced and always return one value: neither the callee nor the
- * result need a check, and V8 can inline the call. Simple operations on numbers are generated in place.
+ * Generates JS for calls to builtins that scripts can't replace and that always return one value. Neither the callee
+ * nor the result needs a check, so V8 can inline the call. Simple math functions are inlined here.
  */
 import { argA, argB } from '../code/proto.ts';
 import type { LuaFunction } from '../value/value.ts';
@@ -9,7 +9,7 @@ import { textBefore } from './flow/register-flow.ts';
 import { numberGuard } from './operation.ts';
 import type { Writer } from './writer.ts';
 
-/** For each LuaFunction.operation: makes the JS expression from its operands, which are numbers. */
+/** For each `LuaFunction.operation`, builds the equivalent JS expression from numeric operands. */
 const OPERATIONS = new Map<string | undefined, (...numbers: string[]) => string>([
   ['abs', (x) => `Math.abs(${x})`],
   ['ceil', (x) => `Math.ceil(${x})`],
@@ -19,14 +19,17 @@ const OPERATIONS = new Map<string | undefined, (...numbers: string[]) => string>
   ['min', (a, b) => `(${b}<${a}?${b}:${a})`],
 ]);
 
-/** The builtin that an instruction calls, if it is of this kind. In generators, not one that may call Lua functions. */
+/**
+ * Returns the callee of a call instruction if it is such a builtin. In generator form, builtins that may call back into
+ * Lua don't qualify.
+ */
 export function builtinOf(writer: Writer, word: number): LuaFunction | undefined {
   const callee = writer.facts.get(argA(word));
   if (typeof callee !== 'function' || callee.gives === undefined) return undefined;
   return writer.shared.mode === 'plain' || callee.generator === null ? callee : undefined;
 }
 
-/** Writes `into = f(…)`. */
+/** Emits `into = builtin(…)`. */
 export function writeBuiltinCall(writer: Writer, word: number, into: string, builtin: LuaFunction): void {
   const inPlace = operationOf(writer, word, builtin);
   if (inPlace?.guard === '') {
@@ -42,14 +45,14 @@ export function writeBuiltinCall(writer: Writer, word: number, into: string, bui
   else writer.emit(`${into}=${inPlace.guard}?${inPlace.text}:(S.at=${site},${call});`);
 }
 
-/** The builtin, or its special version for a constant first argument (LuaFunction.knowing). */
+/** Returns the builtin specialised for a constant first argument (`LuaFunction.knowing`), or the builtin itself. */
 function knowingArgument(writer: Writer, word: number, builtin: LuaFunction): LuaFunction {
   if (builtin.knowing === undefined || argB(word) === 1) return builtin;
   const text = textBefore(writer.proto, writer.pc, writer.blockStart, argA(word) + 1);
   return (text === undefined ? undefined : builtin.knowing(text)) ?? builtin;
 }
 
-/** The JS for the builtin's operation on numbers, and the condition that its arguments are numbers. */
+/** The inline JS for a math builtin, and the guard that checks that its arguments are numbers. */
 function operationOf(
   writer: Writer,
   word: number,

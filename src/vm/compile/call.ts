@@ -1,7 +1,8 @@
 /**
- * Generates JS for calls, returns, varargs and iteration, for plain code and generators. The call site is stored
- * before each call, for errors of builtins. The result of a call is a single value or an array; if the next
- * instruction uses all results, they are in `m`.
+ * Generates JS for calls, returns, varargs and generic `for` loops, in both plain and generator form.
+ *
+ * Each call first stores its site in `S.at`, so that builtins can report where an error occurred. A call returns either
+ * a single value or an array of values. If the next instruction consumes all results, they are left in `m`.
  */
 
 import { argA, argB, argC } from '../code/proto.ts';
@@ -20,14 +21,15 @@ import {
 import { builtinOf, writeBuiltinCall } from './builtin-call.ts';
 import type { Writer } from './writer.ts';
 
-/** `x = f(…)`; in a generator, the code that starts and runs the callee's generator. */
+/** Emits `into = f(…)`. In generator form, emits the code that starts and drives the callee's generator. */
 function writeInvocation(writer: Writer, word: number, into: string): void {
   const callee = writer.local(argA(word), 'x');
   const site = writer.site();
   const args = argumentsOf(writer, argA(word) + 1, argB(word));
   writer.emit(`S.at=${site};`);
   if (writer.shared.mode === 'generator') {
-    // As Threads.mayYield. Only with a generator of its own, a yield would take twice as long.
+    // Inlines `coroutine.yield`, with the same check as `Threads.mayYield`. A separate generator would make it twice as
+    // slow.
     writer.emit(`if(${callee}===YIELD&&S.current!==undefined&&S.current.depth===S.depth)`);
     writer.emit(`${into}=yield [${spreadable(args)}];`);
     writer.emit(`else{${into}=start(${callee},[${spreadable(args)}],${site});${drive(into)}}`);
@@ -37,17 +39,17 @@ function writeInvocation(writer: Writer, word: number, into: string): void {
   writer.emit(`${into}=typeof ${callee}==='function'?${directCall(callee, args)}:${slow};`);
 }
 
-/** Runs a generator that a call has returned until it has a result, and passes its yields on. */
+/** The JS that drives a callee's generator to completion, forwarding its yields. */
 function drive(name: string): string {
   const loop = `for(let g=${name},k=g.next();;k=g.next(yield k.value))if(k.done){${name}=k.value;break}`;
   const guarded = `if(++S.nesting>MAX_NESTING)${name}=yield new Handover(${name});else{${loop}}S.nesting--;`;
   return `for(;;)if(${name} instanceof Gen){${guarded}}else if(${name} instanceof TailCall)${name}=restart(${name});else break;`;
 }
 
-/** An error that was returned as a result (TailCall) is returned to the caller in the same way. */
+/** Propagates an error that the callee returned rather than threw (see `TailCall.error`). */
 const PASS_ON = (name: string): string => `if(${name}.error!==undefined)return ${name};`;
 
-/** CALL. */
+/** CALL: calls a function and stores its results. */
 export function writeCall(writer: Writer, word: number): void {
   const wanted = argC(word) - 1;
   if (wanted === 1 && isSelection(writer, word)) writeSelection(writer, word);
@@ -59,7 +61,7 @@ function isSelection(writer: Writer, word: number): boolean {
   return argB(word) === 0 && isOpenVararg(writer) && openStart(writer) === argA(word) + 2;
 }
 
-/** If the callee is `select`, reads one of the extra arguments, or their number, without making a list of them. */
+/** If the callee turns out to be `select`, reads one vararg or their count directly, without building a result list. */
 function writeSelection(writer: Writer, word: number): void {
   const a = argA(word);
   const which = writer.local(a + 1, 'y');
@@ -103,9 +105,9 @@ function writeSeveral(writer: Writer, start: number, wanted: number): void {
 }
 
 /**
- * TAILCALL: a TailCall is returned, and the caller makes the call, so that tail calls never fill the stack. In plain
- * code only one in TAIL_CALLS is made like this, the others are ordinary calls. As in C, a builtin is always called
- * normally.
+ * TAILCALL: returns a `TailCall` for the caller to execute (a trampoline), so that tail calls can't overflow the stack.
+ * In plain form only every `TAIL_CALLS`-th tail call does this, and the rest are ordinary calls. As in C Lua, builtins
+ * are always called directly.
  */
 export function writeTailCall(writer: Writer, word: number): void {
   const builtin = builtinOf(writer, word);
@@ -123,7 +125,7 @@ export function writeTailCall(writer: Writer, word: number): void {
   writer.emit('return x;');
 }
 
-/** RETURN. */
+/** RETURN: returns a single value as itself, and any other number of values as an array. */
 export function writeReturn(writer: Writer, word: number): void {
   writer.emit(`return ${returnedText(writer, argA(word), argB(word))};`);
 }
@@ -139,13 +141,15 @@ function returnedText(writer: Writer, a: number, packedCount: number): string {
   return `[${fixed},${spread}]`;
 }
 
-/** VARARG: copies some of the extra arguments, or all of them for the next instruction. */
+/**
+ * VARARG: copies a fixed number of varargs into registers. If all are wanted, the next instruction reads `va` directly.
+ */
 export function writeVararg(writer: Writer, word: number): void {
   const count = argB(word) - 1;
   for (let i = 0; i < count; i++) writer.write(argA(word) + i, `va[${i}]`);
 }
 
-/** SETLIST: stores up to fifty list items of a table constructor. */
+/** SETLIST: stores up to 50 array items of a table constructor. */
 export function writeSetList(writer: Writer, word: number, batch: number): void {
   const a = argA(word);
   const first = (batch - 1) * 50 + 1;
@@ -156,9 +160,9 @@ export function writeSetList(writer: Writer, word: number, batch: number): void 
 }
 
 /**
- * TFORCALL: the iterators of pairs and ipairs are recognised by identity, and their work is done in place. `c` is the
- * cursor of the last key; it is checked, because the table may have changed. At the greatest depth of calls the
- * iterator is really called, and fails as in C.
+ * TFORCALL: calls the iterator of a generic `for`. The iterators of `pairs` and `ipairs` are recognised by identity and
+ * inlined. `c` caches the position of the last key, and is revalidated because the table may have changed. At the
+ * maximum call depth the iterator is really called, so that it overflows the stack as in C Lua.
  */
 export function writeIteratorCall(writer: Writer, word: number): void {
   const a = argA(word);
@@ -178,7 +182,8 @@ export function writeIteratorCall(writer: Writer, word: number): void {
   );
   const pair = (keyText: string, valueText: string): string =>
     `{${key}=${keyText};${count > 1 ? `${value}=${valueText};` : ''}}`;
-  // Key and value of a node are found together; a long array part has other cursors.
+  // Fast path that reads a hash node's key and value together. Tables with a very long array part number their cursors
+  // differently.
   const isNode = `${cursor}>=(i=${state}.array.length)&&i<=${PART_SIZE}`;
   const ofNode = pair(`(n=${state}.nodes)[i=(${cursor}-i)*${STRIDE}]`, `n[i+${VALUE}]`);
   const ofOther = pair(`${state}.keyAt(${cursor})`, `${state}.valueAt(${cursor})`);

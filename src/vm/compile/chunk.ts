@@ -1,6 +1,9 @@
 /**
- * Compiles a parsed chunk to JS. All its functions are in one text, which gets the runtime's functions, the call sites
- * and other values as arguments. The generator form of a function is compiled separately, when it is first needed.
+ * The entry point of the Lua-to-JS compiler. All functions of a chunk are emitted into one JS source, which receives
+ * the runtime's helpers, the call sites and other values as arguments.
+ *
+ * Each function has a plain form (an ordinary JS function) and a generator form (a `function*` that can pause). The
+ * generator form is compiled separately, on first use.
  */
 
 import { evaluateHere, IS_MAIN_REALM } from '../../base/evaluate.ts';
@@ -15,18 +18,23 @@ import { Names } from './names.ts';
 import type { Shared } from './writer.ts';
 
 export type Factory<F> = (...upvalues: Box[]) => F;
-/** Makes closures of each function of a chunk, from the variables that they capture. */
+/** For each function of a chunk, a factory that creates a closure from its upvalues. */
 type Factories = Map<Proto, Factory<LuaFunction>>;
 type GeneratorForm = (...args: LuaValue[]) => LuaGenerator;
-/** Goes on where the interpreter has stopped, with its registers and the extra arguments. */
+/**
+ * Compiled code that takes over from the interpreter mid-function (on-stack replacement), given its registers and
+ * varargs.
+ */
 type Rest = (registers: readonly (LuaValue | Box)[], extra: readonly LuaValue[]) => LuaResult;
 
-/** Memory for the code of one instruction while it is generated (measured: up to 300 bytes). */
+/** Upper bound on the memory needed to generate code for one instruction. Up to 300 bytes were measured. */
 const INSTRUCTION_BYTES = 400;
-/** Memory that V8 needs for each character of the code (measured: four, with very small functions). */
+/**
+ * Upper bound on the memory that V8 needs per character of code. Four bytes were measured, with very small functions.
+ */
 const CODE_BYTES = 6;
 
-/** What the functions of a chunk share. */
+/** State shared by all functions of a chunk. */
 interface Compilation {
   readonly factories: Factories;
   readonly names: Names;
@@ -37,7 +45,7 @@ class CompiledUnit implements Unit {
   readonly #environment: CodeEnvironment;
   readonly #factories: Factories;
   #generator: Factory<GeneratorForm> | undefined = undefined;
-  /** Keeps the call sites in memory as long as the functions exist; the ChunkRegistry has only weak references. */
+  /** Keeps the call sites alive as long as the functions are, because `ChunkRegistry` only holds weak references. */
   readonly sites: (readonly Site[])[];
 
   constructor(proto: Proto, environment: CodeEnvironment, { factories, names }: Compilation) {
@@ -54,13 +62,15 @@ class CompiledUnit implements Unit {
     return this.#generator(...upvalues);
   }
 
-  /** The plain form from an instruction on. */
+  /** Compiles the plain form of this function with its entry point at instruction `start`. */
   makeRest(start: number, upvalues: readonly Box[]): Rest {
     const factory = this.#compileAlone('plain', (shared) => writeRest(this.proto, shared, start));
     return (factory as Factory<Rest>)(...upvalues);
   }
 
-  /** Compiles a text that `write` makes of this function, without those inside it. */
+  /**
+   * Compiles the source that `write` generates for this function alone, reusing the factories of its nested functions.
+   */
   #compileAlone(mode: Mode, write: (shared: Shared) => string): unknown {
     const { proto } = this;
     checkHeapRoom(proto.code.length * INSTRUCTION_BYTES);
@@ -82,9 +92,9 @@ class CompiledUnit implements Unit {
 interface Text {
   readonly mode: Mode;
   readonly names: Names;
-  /** The values of the parameter `extra` of the code. */
+  /** Passed to the generated code as its `extra` parameter. */
   readonly extra: readonly unknown[];
-  /** Its only line breaks are those before call sites. */
+  /** The JS source. It must have a line break before each call site, and no others. */
   readonly body: string;
 }
 
@@ -93,7 +103,8 @@ function evaluate(environment: CodeEnvironment, { mode, names, extra, body }: Te
   const head = `"use strict";const {${Object.keys(bindings).join(',')}}=bindings;`;
   checkHeapRoom(body.length * CODE_BYTES);
   const filename = environment.chunks.register(names.sites);
-  // Not with `new Function`: V8 caches its code by text, and compares a long text with all others of the same length.
+  // Avoid `new Function`: V8 caches its result by source, and compares a long source with all others of the same
+  // length.
   const parameters = ['bindings', 'extra', ...names.parameters()];
   const code = `${head}${body}`;
   const make = IS_MAIN_REALM
@@ -102,7 +113,7 @@ function evaluate(environment: CodeEnvironment, { mode, names, extra, body }: Te
   return make(bindings, extra, ...names.arguments());
 }
 
-/** The functions of a chunk as JS. */
+/** The compiled JS functions of a chunk. */
 export class CompiledChunk {
   readonly #units: ReadonlyMap<Proto, CompiledUnit>;
   readonly #factories: Factories;
@@ -112,23 +123,26 @@ export class CompiledChunk {
     this.#factories = factories;
   }
 
-  /** Makes closures of a function, from the variables that they capture. */
+  /** Returns the factory that creates a function's closures from their upvalues. */
   factoryOf(proto: Proto): Factory<LuaFunction> {
     return this.#factories.get(proto) as Factory<LuaFunction>;
   }
 
-  /** The generator form of a function; undefined if the function is apart. */
+  /** Returns a function's generator form, or undefined if the function is compiled separately from this chunk. */
   makeGenerator(proto: Proto, upvalues: readonly Box[]): GeneratorForm | undefined {
     return this.#units.get(proto)?.makeGenerator(upvalues);
   }
 
-  /** The rest of a function from an instruction on, at which a turn of a loop begins. */
+  /** Compiles a function for entry at instruction `start`, which is the start of a loop iteration. */
   goOn(proto: Proto, start: number, upvalues: readonly Box[]): Rest {
     return (this.#units.get(proto) as CompiledUnit).makeRest(start, upvalues);
   }
 }
 
-/** Returns a function and those inside it. The factories of functions that are apart are added to `factories`. */
+/**
+ * Lists a function and its nested functions, except those compiled separately, whose factories are added to
+ * `factories`.
+ */
 function collect(proto: Proto, factories: Factories, apart: Apart): Proto[] {
   const factory = apart(proto);
   if (factory === undefined)
@@ -137,7 +151,10 @@ function collect(proto: Proto, factories: Factories, apart: Apart): Proto[] {
   return [];
 }
 
-/** For a function that is not to be compiled with the others: its factory. The functions inside it are its own affair. */
+/**
+ * Returns a factory for a function that is compiled separately, along with its nested functions. Returns undefined
+ * otherwise.
+ */
 export type Apart = (proto: Proto) => Factory<LuaFunction> | undefined;
 
 export function compileChunk(

@@ -1,17 +1,19 @@
 /**
- * Generates JS for table constructors with constant field names, such as `{x = 1, y = f()}`. The position of each
- * field is known when the code is generated. So the table is created with all keys in place, and setting a field is a
- * simple assignment.
+ * Generates JS for table constructors with constant field names, such as `{x = 1, y = f()}`. Each field's hash slot is
+ * known at compile time, so the table is created with all keys in place, and setting a field is a plain assignment.
  */
 
 import { argA, argB, argC, OP, opOf, unpackSize } from '../code/proto.ts';
 import { layoutOf } from '../value/constructor-layout.ts';
 import type { Field, Writer } from './writer.ts';
 
-/** With more fields, the instruction has only a rounded number of them, and the exact one is unknown. */
+/** Above this, NEWTABLE stores only a rounded field count, so the exact count is unknown. */
 const MAX_FIELDS = 15;
 
-/** The instructions that set the `count` fields of a constructor, if all names are constant and different. */
+/**
+ * Maps the pc of each of a constructor's `count` SETTABLE instructions to its field name. Undefined unless all names
+ * are constant and distinct.
+ */
 function storesOf(writer: Writer, table: number, count: number): Map<number, string> | undefined {
   const stores = new Map<number, string>();
   const names = new Set<string>();
@@ -27,7 +29,7 @@ function storesOf(writer: Writer, table: number, count: number): Map<number, str
   return stores.size === count ? stores : undefined;
 }
 
-/** NEWTABLE. */
+/** NEWTABLE: creates a table, with a precomputed hash layout if possible. */
 export function writeNewTable(writer: Writer, word: number): void {
   const count = unpackSize(argC(word));
   const arraySize = unpackSize(argB(word));
@@ -45,7 +47,7 @@ export function writeNewTable(writer: Writer, word: number): void {
   writer.write(argA(word), `new T(${arraySize},0).withNodes([${texts}],${lastFree})`);
 }
 
-/** A SETTABLE that sets such a field. */
+/** Emits a SETTABLE that initialises a field of a table with a precomputed layout. */
 export function writeField(writer: Writer, word: number, { names, index, place, isApart }: Field): void {
   const table = writer.local(argA(word), 'x');
   const value = writer.operand(argC(word));

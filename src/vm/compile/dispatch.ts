@@ -1,17 +1,17 @@
 /**
- * Generates control flow as a switch in a loop, for functions with very many blocks, and loops with two entries.
- * Structured code (structure.ts) would be nested deeper than JS engines can parse, and take too long to generate. This
- * form is slower to run, but has no limit.
+ * Generates control flow as a `switch` inside a loop. This is the fallback for functions with very many basic blocks,
+ * and for irreducible loops. Structured code (structure.ts) would nest more deeply than JS engines can parse, and take
+ * too long to generate. This form runs more slowly, but has no size limit.
  */
 
 import type { Block } from './flow/block.ts';
 import { type StructureHooks, writeClose } from './structure.ts';
 import type { Writer } from './writer.ts';
 
-/** Functions with more blocks use this form. A script of 300 lines has 100 to 200. */
+/** Functions with more basic blocks use the `switch` form. A script of 300 lines has 100 to 200 blocks. */
 export const MAX_STRUCTURED_BLOCKS = 1000;
 
-/** Writes the whole function body. */
+/** Emits the whole function body. */
 export function writeDispatch(writer: Writer, blocks: readonly Block[], hooks: StructureHooks): void {
   writer.emit('let w=0;for(;;)switch(w){');
   for (const block of blocks) {

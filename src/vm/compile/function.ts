@@ -1,5 +1,5 @@
 /**
- * Generates the JS for one function: a factory that takes the captured variables and returns the function,
+ * Generates the JS for one Lua function: a factory that takes the upvalues and returns the closure,
  * `(u0,u1)=>function(r0,r1,...va){…}`.
  */
 import { argA, argAx, argB, argBx, argC, argSBx, ENVIRONMENT, OP, opOf, type Proto } from '../code/proto.ts';
@@ -97,8 +97,8 @@ function writeForPreparation(writer: Writer, word: number): void {
 }
 
 /**
- * The step of a numeric `for` if it is a constant: the instruction before FORPREP loads it, and no jump leads past
- * that one, as there would be for `x or 2`.
+ * The step of a numeric `for`, if it is a constant. That is the case if the instruction before FORPREP loads it and no
+ * jump skips that load, as one would for `x or 2`.
  */
 function constantStep(proto: Proto, pc: number): number | undefined {
   const a = argA(proto.code[pc] as number);
@@ -137,7 +137,7 @@ function writeTaken(writer: Writer, ending: Ending & { kind: 'test' | 'loop' }):
   }
 }
 
-/** Writes the code from the instruction `start` on. */
+/** Emits the function body, with its entry point at instruction `start`. */
 function writeBody(writer: Writer, start = 0): void {
   const { code } = writer.proto;
   const blocks = findBlocks(code, start);
@@ -149,7 +149,7 @@ function writeBody(writer: Writer, start = 0): void {
   writeStructure(writer, analyseFlow(blocks), hooksOf(writer, registers));
 }
 
-/** The functions that write blocks and their endings. Without `registers`, nothing is known of registers. */
+/** The callbacks that emit blocks and their terminators. Without `registers`, no types are inferred. */
 function hooksOf(writer: Writer, registers: RegisterFlow | undefined): StructureHooks {
   const { code } = writer.proto;
   const isProbed = writer.shared.probe !== undefined;
@@ -176,15 +176,15 @@ function hooksOf(writer: Writer, registers: RegisterFlow | undefined): Structure
   };
 }
 
-/** Temporary variables of the generated code, with a pattern that finds out whether the code uses one. */
+/** The temporaries of the generated code, each with a pattern that detects whether the code uses it. */
 const TEMPORARIES = new Map(
   ['n', 'i', 'v', 'x', 'y', 'z', 'm'].map((name) => [name, new RegExp(`\\b${name}=`)]),
 );
 
-/** Declares the temporary variables that the body uses, and the registers. */
+/** Declares the registers, and the temporaries that the body uses. */
 function declarations(writer: Writer, registers: readonly string[]): string {
   const body = writer.text();
-  // Each variable takes room on the stack, which matters in deep recursion: only those in use are declared.
+  // Declare only the temporaries in use, because each takes stack space, which matters in deep recursion.
   const variables = ['n', 'i', 'v', 'x', 'y', 'z', 'm'].filter((name) => TEMPORARIES.get(name)?.test(body));
   variables.push(...registers);
   writer.proto.code.forEach((word) => {
@@ -194,7 +194,7 @@ function declarations(writer: Writer, registers: readonly string[]): string {
   return variables.length === 0 ? '' : `let ${variables.join(',')};`;
 }
 
-/** The registers that are not parameters, and the boxes of captured ones. */
+/** Declarations for the registers that aren't parameters, and boxes for the captured ones. */
 function freshRegisters({ proto, captured }: Writer): string[] {
   const registers: string[] = [];
   for (let register = 0; register < proto.registers; register++) {
@@ -205,14 +205,14 @@ function freshRegisters({ proto, captured }: Writer): string[] {
   return registers;
 }
 
-/** The names of the variables that a function captures. */
+/** The JS names of a function's upvalues. */
 function capturedNames({ upvalues }: Proto): readonly string[] {
   return upvalues.flatMap(({ name }, i) => (name === ENVIRONMENT ? [] : [`u${i}`]));
 }
 
 /**
- * The JS of a factory for the rest of a function, from the instruction `start` on. It takes the registers and the extra
- * arguments.
+ * Generates a factory for entering a function at instruction `start` (on-stack replacement). The resulting function
+ * takes the interpreter's registers and varargs.
  */
 export function writeRest(proto: Proto, shared: Shared, start: number): string {
   const writer = new Writer(proto, shared);
@@ -227,7 +227,7 @@ export function writeRest(proto: Proto, shared: Shared, start: number): string {
   return `(function(${capturedNames(proto)}){return ${body}})`;
 }
 
-/** The JS of the factory. `unit` is the name of the object that can make the generator form. */
+/** Generates a function's factory. `unit` is the JS name of the `Unit` that can create its generator form. */
 export function writeFunction(proto: Proto, shared: Shared, unit: string): string {
   const writer = new Writer(proto, shared);
   const params: string[] = [];
@@ -242,13 +242,14 @@ export function writeFunction(proto: Proto, shared: Shared, unit: string): strin
   const body = `{${head.text()}${declarations(writer, freshRegisters(writer))}${start}${writer.text()}}`;
   if (shared.mode === 'generator') return generatorFactory(passed, params, body);
   const text = `function(${params})${body}`;
-  // V8 compiles a function in parentheses at once. Otherwise it would first skip it, and read it again later.
+  // Parentheses make V8 compile the main function eagerly. Otherwise it would preparse it now and parse it again later.
   return `(function(${passed}){return ${proto.lineDefined === 0 ? `(${text})` : text}})`;
 }
 
 /**
- * The JS of a factory for generator forms. All are calls of one `function*`, which gets the captured variables as
- * arguments: V8 takes 3 µs to prepare a new one for its first call, and each coroutine may have a closure of its own.
+ * Generates the factory for a generator form. All closures share one `function*` and pass their upvalues as arguments,
+ * because V8 takes 3 µs to prepare a new generator function for its first call, and every coroutine may have its own
+ * closure.
  */
 function generatorFactory(passed: readonly string[], params: readonly string[], body: string): string {
   const all = [...passed, ...params];

@@ -1,13 +1,13 @@
 /**
- * V8 does not optimise very long functions. So table access, which is otherwise generated in place, is done by the
- * runtime in long functions: such a call needs a third of the code.
+ * Estimates whether a function is too long for V8 to optimise. In such functions, table access calls the runtime
+ * instead of being inlined, which needs a third of the code.
  */
 import { OP, opOf, type Proto } from '../code/proto.ts';
 
 /** V8's max_optimized_bytecode_size. */
 const MAX_BYTES = 60 * 1024;
 
-/** The size of V8's bytecode for instructions that are generated in place (measured); others are shorter. */
+/** Measured size of V8's bytecode for the instructions that are inlined. All others are smaller. */
 const BYTES = new Map<number, number>([
   [OP.GETTABUP, 70],
   [OP.GETTABLE, 100],
@@ -20,7 +20,7 @@ const BYTES = new Map<number, number>([
 ]);
 const OTHER_BYTES = 30;
 
-/** Whether a function is too long to generate everything in place. */
+/** Whether a function is too long to inline its table accesses. */
 export function isLong({ code }: Proto): boolean {
   let bytes = 0;
   for (const word of code) bytes += BYTES.get(opOf(word)) ?? OTHER_BYTES;

@@ -1,6 +1,6 @@
 /**
- * Writes Lua constants as JS literals, one character a byte. Characters that could end the string or the line are
- * escaped, so that no text of a script can become code.
+ * Formats Lua constants as JS literals, with one character per byte. Characters that could end the string or the line
+ * are escaped, so a script's strings can never be injected as code.
  */
 import type { Constant } from '../code/proto.ts';
 

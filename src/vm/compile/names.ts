@@ -1,13 +1,18 @@
-/** The names of the values that generated code gets as arguments: its call sites, and constant Lua values. */
+/**
+ * Assigns JS variable names to the values that generated code receives as arguments: call sites and constant Lua
+ * values.
+ */
 import type { Constant, Proto } from '../code/proto.ts';
 import { Site } from '../runtime/state.ts';
 import type { LuaValue } from '../value/value.ts';
 import { literal } from './literal.ts';
 
-/** Longer strings are passed as values, because as literals they would be copied into the code and again by V8. */
+/** Longer strings are passed as arguments. As literals they would be copied into the source, and then again by V8. */
 const MAX_LITERAL = 256;
 
-/** JS functions have at most 65,535 parameters, and each takes room on the stack: further values are in arrays. */
+/**
+ * Further values are read from arrays, because JS functions have at most 65,535 parameters and each takes stack space.
+ */
 const MAX_NAMED = 4096;
 
 function isPlain(value: LuaValue): value is Constant {
@@ -15,18 +20,18 @@ function isPlain(value: LuaValue): value is Constant {
   return typeof value !== 'object' && typeof value !== 'function';
 }
 
-/** The JS expression for the call site or value of this index. */
+/** The JS expression for the call site (`s`) or constant (`k`) with this index. */
 function numbered(name: 's' | 'k', index: number): string {
   return index < MAX_NAMED ? `${name}${index}` : `${name}[${index}]`;
 }
 
 export class Names {
   readonly sites: Site[] = [];
-  /** For each function, the number of the call site of each instruction, from 1; 0 if it has none. */
+  /** For each function, maps a pc to its 1-based call site number, or to 0 if it has no site. */
   readonly #sites = new Map<Proto, Int32Array>();
   readonly #fixed = new Map<LuaValue, string>();
 
-  /** The name of the call site for an instruction. */
+  /** Returns the JS name of an instruction's call site, creating the site if necessary. */
   site(proto: Proto, pc: number): string {
     let numbers = this.#sites.get(proto);
     if (numbers === undefined) this.#sites.set(proto, (numbers = new Int32Array(proto.code.length)));
@@ -34,12 +39,12 @@ export class Names {
     return numbered('s', (numbers[pc] as number) - 1);
   }
 
-  /** Whether the site has been named before. */
+  /** Whether the instruction already has a call site. */
   hasSite(proto: Proto, pc: number): boolean {
     return (this.#sites.get(proto)?.[pc] ?? 0) > 0;
   }
 
-  /** A Lua value that cannot change: a literal, or a name. */
+  /** Returns the JS for a constant Lua value: a literal if possible, otherwise a variable name. */
   fixed(value: LuaValue): string {
     if (isPlain(value)) return literal(value);
     let name = this.#fixed.get(value);
@@ -47,14 +52,17 @@ export class Names {
     return name;
   }
 
-  /** The parameters of the code: arrays of all call sites and values, then the first of each separately. */
+  /**
+   * The generated code's parameter names: the arrays of all sites and constants, then the first `MAX_NAMED` of each by
+   * name.
+   */
   parameters(): string[] {
     const first = (name: 's' | 'k', all: number): string[] =>
       Array.from({ length: Math.min(all, MAX_NAMED) }, (_, i) => numbered(name, i));
     return ['s', 'k', ...first('s', this.sites.length), ...first('k', this.#fixed.size)];
   }
 
-  /** The arguments for these parameters. */
+  /** The values for `parameters()`. */
   arguments(): readonly unknown[] {
     const fixed = [...this.#fixed.keys()];
     return [this.sites, fixed, ...this.sites.slice(0, MAX_NAMED), ...fixed.slice(0, MAX_NAMED)];

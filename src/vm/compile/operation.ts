@@ -1,7 +1,6 @@
 /**
- * Generates JS for arithmetic, comparison and concatenation. Operations on numbers and strings are generated in place,
- * after a typeof if the types are not known. The runtime does the rest: strings that are converted to numbers, and
- * metamethods.
+ * Generates JS for arithmetic, comparison and concatenation. Operations on numbers and strings are inlined, behind a
+ * `typeof` guard if the types aren't known. The runtime handles the rest: string-to-number coercion and metamethods.
  */
 import { argA, argB, argC, CONSTANT_BIT, OP, opOf } from '../code/proto.ts';
 import type { Writer } from './writer.ts';
@@ -18,7 +17,7 @@ const OPERATORS = new Map<
   [OP.POW, { helper: 'pow', text: (a, b) => `power(${a},${b})` }],
 ]);
 
-/** The condition that all operands are numbers; '' if that is known. */
+/** A JS guard that checks that all operands are numbers, or '' if they are known to be. */
 export function numberGuard(writer: Writer, operands: readonly number[], texts: readonly string[]): string {
   return operands
     .map((operand, i) => (writer.isNumber(operand) ? '' : `typeof ${texts[i]}==='number'`))
@@ -26,12 +25,12 @@ export function numberGuard(writer: Writer, operands: readonly number[], texts: 
     .join('&&');
 }
 
-/** An operand as a variable or literal, which may be used more than once. */
+/** Returns an operand as a variable or literal, which is safe to use more than once. */
 function simple(writer: Writer, operand: number, name: string): string {
   return (operand & CONSTANT_BIT) !== 0 ? writer.operand(operand) : writer.local(operand, name);
 }
 
-/** ADD, SUB, MUL and DIV. */
+/** ADD, SUB, MUL, DIV, MOD and POW. */
 export function writeArithmetic(writer: Writer, word: number): void {
   const [left, right] = [argB(word), argC(word)];
   const a = simple(writer, left, 'x');
@@ -72,7 +71,7 @@ export function writeLength(writer: Writer, word: number): void {
   writer.write(argA(word), `${a} instanceof T?${a}.length():typeof ${a}==='string'?${a}.length:${slow}`);
 }
 
-/** CONCAT of a run of registers, from the right. */
+/** CONCAT: concatenates a range of registers, from right to left. */
 export function writeConcat(writer: Writer, word: number): void {
   const registers: number[] = [];
   for (let register = argB(word); register <= argC(word); register++) registers.push(register);
@@ -87,7 +86,7 @@ export function writeConcat(writer: Writer, word: number): void {
   writer.write(argA(word), texts.length > 3 ? slow : `${guard || 'true'}?${texts.join('+')}:${slow}`);
 }
 
-/** The condition of EQ, LT, LE, TEST or TESTSET: true if the following jump is taken. */
+/** The JS condition for EQ, LT, LE, TEST or TESTSET. It is true if the following jump is taken. */
 export function condition(writer: Writer, word: number): string {
   const op = opOf(word);
   if (op === OP.TEST) return truth(simple(writer, argA(word), 'x'), argC(word) !== 0);

@@ -8,18 +8,18 @@ import { type Block, closesFrom, type Ending, type Flow } from './flow/block.ts'
 import type { Writer } from './writer.ts';
 
 export interface StructureHooks {
-  /** Writes the instructions of a block, without its ending. */
+  /** Emits a block's instructions, without its terminator. */
   readonly body: (block: Block) => void;
-  /** Writes what a conditional ending does first, and returns its condition. */
+  /** Emits the setup for a conditional terminator, and returns its JS condition. */
   readonly condition: (ending: Ending & { kind: 'test' | 'loop' }) => string;
-  /** Writes what is done only if the condition is true. */
+  /** Emits the assignments that only happen if the condition is true. */
   readonly taken: (ending: Ending & { kind: 'test' | 'loop' }) => void;
 }
 
 interface Tree extends Flow {
   /**
-   * For each block, the merge blocks to place after it: those inside its loop, and those after the loop; outermost
-   * last.
+   * For each block, the merge blocks to emit after it, outermost last. For a loop header, `inner` lists those inside
+   * the loop and `outer` those after it.
    */
   readonly inner: readonly number[][];
   readonly outer: readonly number[][];
@@ -37,7 +37,7 @@ function plant(flow: Flow, loopMembers: (header: number) => ReadonlySet<number>)
   return { ...flow, inner, outer };
 }
 
-/** Writes the whole function body. */
+/** Emits the whole function body. */
 export function writeStructure(writer: Writer, flow: Flow, hooks: StructureHooks): void {
   const tree = plant(flow, (header) => flow.loops[header] ?? new Set());
   new Structure(writer, tree, hooks).tree(0);
@@ -54,7 +54,9 @@ class Structure {
     this.#hooks = hooks;
   }
 
-  /** Writes a block and all that it dominates. A loop instead of recursion for the last merge block. */
+  /**
+   * Emits a block and everything that it dominates. The last merge block is handled by iteration instead of recursion.
+   */
   tree(start: number): void {
     for (let index: number | undefined = start; index !== undefined; ) {
       const after: number[] = this.#tree.isHeader[index]
@@ -64,7 +66,10 @@ class Structure {
     }
   }
 
-  /** Writes a block inside the labelled blocks of `merges`. Returns the last merge block, which is not written yet. */
+  /**
+   * Emits a block nested in a labelled JS block for each of `merges`. Returns the last merge block, which the caller
+   * must emit.
+   */
   #within(index: number, merges: readonly number[]): number | undefined {
     for (let i = merges.length - 1; i >= 0; i--) this.#writer.emit(`b${merges[i]}:{`);
     if (this.#tree.isHeader[index]) this.#loop(index);
@@ -119,7 +124,10 @@ class Structure {
   }
 }
 
-/** Writes new boxes for the captured variables of a scope that a jump leaves. The closures keep the old ones. */
+/**
+ * Closes upvalues when a jump leaves a scope: the captured registers get new boxes, and existing closures keep the old
+ * ones.
+ */
 export function writeClose(writer: Writer, jump: number | undefined): void {
   const from = closesFrom(writer.proto.code, jump);
   if (from === undefined) return;

@@ -1,7 +1,11 @@
 /**
- * Writer: collects the generated JS of one function, and knows the names of registers, upvalues, constants and call
- * sites in it. Registers are JS variables `r0`, `r1`…; captured ones contain a Box. `u0`… are the boxes of upvalues,
- * `s0`… call sites.
+ * Accumulates the generated JS of one function. The generated code uses these names:
+ * - `r0`, `r1`…: registers. A register that a closure captures holds a `Box`.
+ * - `u0`…: upvalues, which are boxes too.
+ * - `s0`…: call sites. `k0`…: constants that aren't literals.
+ * - `va`: the varargs. `m`: all results of the previous call.
+ * - `S`: the VM's `State`. `G`: the globals. `T`: the `LuaTable` class.
+ * - `n`, `i`, `v`, `x`, `y`, `z`: temporaries.
  */
 
 import { isBeginning, type Point, type Probe } from '../code/probe.ts';
@@ -15,24 +19,24 @@ import type { Fact } from './flow/register-flow.ts';
 import { isLong } from './length.ts';
 import type { Names } from './names.ts';
 
-/** What the functions that are compiled together share. */
+/** State shared by all functions that are compiled together. */
 export interface Shared {
   readonly mode: Mode;
   readonly globals: FixedGlobals;
   readonly probe: Probe | undefined;
   readonly names: Names;
-  /** The name of the factory for closures of an inner function. */
+  /** Returns the JS name of a nested function's closure factory. */
   factory(child: Proto): string;
 }
 
-/** A field of a table constructor whose table is created with all keys in place (constructor.ts). */
+/** A field in a table constructor with a precomputed layout (see constructor.ts). */
 export interface Field {
-  /** All the names, in the order of the constructor. */
+  /** All field names of the constructor, in source order. */
   readonly names: readonly string[];
   readonly index: number;
-  /** The index of its value in the nodes. */
+  /** The index of this field's value in the node array. */
   readonly place: number;
-  /** No two names have the same main position. Then a field that is nil does not change the positions of others. */
+  /** Whether all names have different main positions. If so, a nil value doesn't affect where the other fields go. */
   readonly isApart: boolean;
 }
 
@@ -48,13 +52,13 @@ function findCaptured(proto: Proto): ReadonlySet<number> {
   return captured;
 }
 
-/** The JS expression that uses the fuel for this many instructions and returns what is left. */
+/** The JS expression that charges fuel for this many instructions and evaluates to the remaining fuel. */
 export function fuelLeft(instructions: number): string {
   const units = fuelFor(instructions);
   return units === 1 ? '--S.fuel' : `(S.fuel-=${units})`;
 }
 
-/** After this many parts, the code so far is joined. */
+/** The emitted fragments are joined whenever there are this many. */
 const MAX_PARTS = 1024;
 
 export class Writer {
@@ -62,19 +66,19 @@ export class Writer {
   readonly shared: Shared;
   readonly captured: ReadonlySet<number>;
   readonly globals: FixedGlobals;
-  /** The function is long: table access calls the runtime (length.ts). */
+  /** Whether the function is too long to inline table access (see length.ts). */
   readonly isLong: boolean;
   /** The index of the current instruction. */
   pc = 0;
   /** The first instruction of the current block. */
   blockStart = 0;
-  /** The fields of tables that were created with all keys in place, by the instruction that sets them. */
+  /** The constructor fields with a precomputed layout, by the pc of the instruction that sets them. */
   readonly fields = new Map<number, Field>();
-  /** What is known of registers at the current instruction. */
+  /** The inferred register types at the current instruction. */
   facts: Map<number, Fact> = new Map();
-  /** The results for the next instruction (`m`) are known to be a single value, not an array. */
+  /** Whether the open results in `m` are known to be a single value rather than an array. */
   isOpenBare = false;
-  /** The code so far, in parts. */
+  /** The code so far: `#pieces` holds joined fragments, and `#parts` the most recent ones. */
   readonly #pieces: string[] = [];
   #parts: string[] = [];
 
@@ -97,7 +101,7 @@ export class Writer {
     return text;
   }
 
-  /** Joins the parts: V8 keeps each as a tree of smaller strings, which needs many times the memory of its text. */
+  /** Flattens the recent fragments. V8 keeps each as a rope, which takes many times the memory of a flat string. */
   #join(): void {
     this.#pieces.push(this.#parts.join(''));
     this.#parts = [];
@@ -107,12 +111,14 @@ export class Writer {
     return this.captured.has(register) ? `r${register}.v` : `r${register}`;
   }
 
-  /** Writes an assignment to a register. */
+  /** Emits an assignment to a register. */
   write(register: number, value: string): void {
     this.emit(`${this.read(register)}=${value};`);
   }
 
-  /** The JS variable with the value of a register. If the register is captured, the value is first copied to `name`. */
+  /**
+   * Returns a JS variable that holds a register's value. A captured register is first copied to the temporary `name`.
+   */
   local(register: number, name: string): string {
     if (!this.captured.has(register)) return `r${register}`;
     this.emit(`${name}=r${register}.v;`);
@@ -123,7 +129,7 @@ export class Writer {
     return this.proto.constants[index];
   }
 
-  /** The JS for a Lua value that cannot change. */
+  /** The JS for a constant Lua value. */
   fixed(value: LuaValue): string {
     return this.shared.names.fixed(value);
   }
@@ -147,17 +153,20 @@ export class Writer {
     return typeof this.constant(operand & ~CONSTANT_BIT) === 'number';
   }
 
-  /** Whether a register is known to have a string. */
+  /** Whether a register is known to hold a string. */
   isString(register: number): boolean {
     return this.facts.get(register) === 'string';
   }
 
-  /** A call of the runtime that may call a metamethod. In a generator, it may return a generator, which must be run. */
+  /**
+   * Wraps a runtime call that may invoke a metamethod. In generator form the call may return a generator, which must be
+   * run.
+   */
   helper(call: string): string {
     return this.shared.mode === 'plain' ? call : `((z=${call})instanceof Gen?yield*z:z)`;
   }
 
-  /** Writes the use of fuel for this many instructions. A generator may pause here. */
+  /** Emits code that charges fuel for this many instructions. The generator form may pause here. */
   spendFuel(instructions: number): void {
     const site = this.site();
     const left = fuelLeft(instructions);
@@ -165,12 +174,12 @@ export class Writer {
     else this.emit(`if(${left}<0&&S.pause(${site})){yield;S.wake(${site});}`);
   }
 
-  /** Writes the probe's statement before an instruction of the current block. */
+  /** Emits the probe's statement for an instruction in the current block. */
   probe(pc: number): void {
     this.emit(this.shared.probe?.before(this.#pointAt(pc)) ?? '');
   }
 
-  /** The condition of the current test, as the probe wants it. */
+  /** Lets the probe wrap the current test's condition. */
   probedTest(condition: string): string {
     return this.shared.probe?.test?.(condition, this.#pointAt(this.pc)) ?? condition;
   }
@@ -182,7 +191,8 @@ export class Writer {
   }
 
   /**
-   * The name of the current call site. Each begins a new line, so that call-stack.ts can find it by the line number.
+   * Returns the JS name of the current call site. Each site starts a new line, so that error/call-stack.ts can identify
+   * it by line number.
    */
   site(): string {
     const { names } = this.shared;
@@ -190,7 +200,7 @@ export class Writer {
     return names.site(this.proto, this.pc);
   }
 
-  /** The JS for the main position of a string key in `table`. */
+  /** The JS for a string key's main position in `table`, as an index into its node array. */
   static position(table: string, key: string): string {
     return `(${hashString(key) & 0x3fffffff}&${table}.mask)<<2`;
   }

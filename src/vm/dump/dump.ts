@@ -1,5 +1,6 @@
 /**
- * Writes functions as bytecode, as string.dump of Lua 5.1 does (ldump.c) on a 64-bit little-endian machine.
+ * Implements `string.dump`: serialises a function as Lua 5.1 does (ldump.c) on a 64-bit little-endian machine. fengari
+ * emits Lua 5.3 instructions, so this directory recompiles the source to 5.1 bytecode. That bytecode is never executed.
  */
 
 import { Lexer, type Payment } from '../code/lexer.ts';
@@ -8,15 +9,14 @@ import type { FunctionCode } from './function-code.ts';
 import { compileFunctions } from './statement-reader.ts';
 
 /**
- * `\27Lua`, version 5.1, official format, little endian; the sizes of int, size_t, instruction and number (a double).
+ * `\27Lua`, version 5.1, official format, little-endian, then the sizes of int, size_t, Instruction and lua_Number (a
+ * double).
  */
 const HEADER = '\x1bLua\x51\0\x01\x04\x08\x04\x08\0';
 
 const [NIL, BOOLEAN, NUMBER, STRING] = ['\0', '\x01', '\x03', '\x04'] as const;
 
-/**
- * The bytecode of a function and those inside it. Their source is compiled again for it, because functions run as JS.
- */
+/** Returns the Lua 5.1 bytecode of a function and its nested functions, by recompiling its chunk's source. */
 export function dumpFunction({ chunk, place }: Proto, pay: Payment): string {
   const parts = [HEADER];
   writeFunction(compileFunctions(new Lexer(chunk.text, pay))[place] as FunctionCode, text(chunk.name), parts);
@@ -46,7 +46,7 @@ function counted(values: readonly number[]): string {
   return integers([values.length, ...values]);
 }
 
-/** A string, after its length in eight bytes and with a NUL at the end. */
+/** Serialises a string: an 8-byte length, the bytes, and a terminating NUL. */
 function text(value: string | undefined): string {
   return value === undefined ? integers([0, 0]) : `${integers([value.length + 1, 0])}${value}\0`;
 }

@@ -1,6 +1,4 @@
-/**
- * Reads expressions and compiles them to bytecode (one half of Lua 5.1's lparser.c).
- */
+/** Parses expressions and compiles them to Lua 5.1 bytecode for `string.dump` (the expression half of lparser.c). */
 import { packSize } from '../code/proto.ts';
 import { SYMBOL, TOKEN } from '../code/token.ts';
 import {
@@ -24,33 +22,33 @@ import type { TokenReader } from './token-reader.ts';
 const { PAREN_OPEN, PAREN_CLOSE, COMMA, DOT, COLON, SEMICOLON, EQUALS } = SYMBOL;
 const { BRACKET_OPEN, BRACKET_CLOSE, BRACE_OPEN, BRACE_CLOSE } = SYMBOL;
 
-/** How many list items of a table constructor one instruction stores. */
+/** Number of array items that one SETLIST stores (LFIELDS_PER_FLUSH). */
 const ITEMS_A_STORE = 50;
 /** The largest batch number of SETLIST that fits into the instruction. */
 const MAX_STORE = 511;
 
 const VARARGS = { HAS_ARG: 1, ARE_THERE: 2, NEED_ARG: 4 } as const;
 
-/** The state of a table constructor that is being read. */
+/** The state of a table constructor being parsed (ConsControl in lparser.c). */
 interface TableParts {
   readonly table: Expression;
-  /** The last item, if it has no register yet. */
+  /** The last array item, if it isn't in a register yet. */
   item: Expression | undefined;
   items: number;
   fields: number;
-  /** How many items are in registers and not stored yet. */
+  /** Number of array items waiting for the next SETLIST. */
   waiting: number;
 }
 
 export class ExpressionReader {
   readonly #tokens: TokenReader;
   readonly #readBody: () => void;
-  /** All functions, in the order in which they begin. */
+  /** All functions, in source order. */
   readonly functions: FunctionCode[] = [];
-  /** The scope of the function that is being read. */
+  /** The scope of the function being parsed. */
   scope: Scope;
 
-  /** `readBody` reads the statements of a function up to its `end`. */
+  /** @param readBody parses a function's statements up to its `end` */
   constructor(tokens: TokenReader, readBody: () => void) {
     this.#tokens = tokens;
     this.#readBody = readBody;
@@ -68,7 +66,7 @@ export class ExpressionReader {
     return scope;
   }
 
-  /** Ends the function that is being read. */
+  /** Finishes the current function (close_func). */
   end(): void {
     this.scope.close(0);
     this.code.code(OPCODE.RETURN, 0, 1, 0);
@@ -93,7 +91,7 @@ export class ExpressionReader {
     }
   }
 
-  /** Reads a list of expressions. All but the last are put into registers. */
+  /** Parses an expression list (explist1). All but the last expression are put in registers. */
   list(): { readonly last: Expression; readonly count: number } {
     let last = this.read();
     let count = 1;
@@ -137,12 +135,12 @@ export class ExpressionReader {
     return new Expression('varargs', this.code.code(OPCODE.VARARG, 0, 1, 0));
   }
 
-  /** A string, or a name that is used as one. */
+  /** A string constant, from a string literal or a field name. */
   #name(text: string): Expression {
     return new Expression('constant', this.code.constant(text));
   }
 
-  /** Reads a variable or an expression in parentheses, with the fields and calls after it. */
+  /** Parses a variable or parenthesised expression, with any indexing and calls after it (primaryexp). */
   suffixed(): Expression {
     const tokens = this.#tokens;
     const e = this.#prefix();
@@ -181,14 +179,14 @@ export class ExpressionReader {
     return e;
   }
 
-  /** `.name` */
+  /** Parses `.name`. */
   field(e: Expression): void {
     toAnyRegister(this.code, e);
     this.#tokens.next();
     index(this.code, e, this.#name(this.#tokens.takeName()));
   }
 
-  /** `[key]` */
+  /** Parses `[key]`. */
   #key(): Expression {
     this.#tokens.next();
     const key = this.read();
@@ -212,7 +210,7 @@ export class ExpressionReader {
     code.free = base + 1;
   }
 
-  /** Reads arguments. Returns the last one; the others are in registers. */
+  /** Parses call arguments. Returns the last one; the others are already in registers. */
   #arguments(): Expression | undefined {
     const tokens = this.#tokens;
     if (tokens.kind === TOKEN.STRING) return this.#name(tokens.takeString());
@@ -294,7 +292,7 @@ export class ExpressionReader {
     code.free = table.at + 1;
   }
 
-  /** Reads a function, from its parameters on. */
+  /** Parses a function's parameters and body. */
   function(kind: 'plain' | 'method', line: number): Expression {
     const tokens = this.#tokens;
     const outer = this.scope;
@@ -335,7 +333,7 @@ export class ExpressionReader {
     code.reserve(code.scope.length);
   }
 
-  /** Makes a closure. The instructions after CLOSURE say which variables it captures. */
+  /** Emits CLOSURE, followed by one pseudo-instruction for each upvalue that it captures. */
   #closure(child: FunctionCode): Expression {
     const { code } = this;
     const place = code.children.push(child) - 1;

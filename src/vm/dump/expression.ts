@@ -1,36 +1,33 @@
-/**
- * Expressions before they are in a register, and the instructions that put them there (the upper half of Lua 5.1's
- * lcode.c).
- */
+/** Expression descriptors (expdesc) and the code that discharges them into registers, as in Lua 5.1's lcode.c. */
 import { argA, CONSTANT_BIT, type Constant } from '../code/proto.ts';
 import { type FunctionCode, type Jumps, NO_JUMPS } from './function-code.ts';
 import { largeOperand, OPCODE } from './instruction.ts';
 
-/** The kinds of expressions, each with the meaning of `at`. */
+/** The kinds of expression (expkind). The meaning of `at` depends on the kind. */
 type Kind =
   | 'nothing'
   | 'nil'
   | 'true'
   | 'false'
-  /** A string: its index among the constants. */
+  /** `at` is an index into the constants. */
   | 'constant'
-  /** A number; it is in `value`. */
+  /** The number is in `value`. */
   | 'number'
-  /** Its register. */
+  /** `at` is the variable's register. */
   | 'local'
-  /** Its index among the upvalues. */
+  /** `at` is an index into the upvalues. */
   | 'upvalue'
-  /** The index of its name among the constants. */
+  /** `at` is the constant index of the global's name. */
   | 'global'
-  /** The table's register; `key` is its key, as an operand. */
+  /** `at` is the table's register, and `key` is the key as an RK operand. */
   | 'indexed'
-  /** The jump that is taken when it is true. */
+  /** `at` is the pc of the jump that is taken if the comparison is true. */
   | 'comparison'
-  /** The instruction that computes it. Its target register is not decided yet. */
+  /** `at` is the pc of the instruction that computes the value. Its target register isn't decided yet (VRELOCABLE). */
   | 'movable'
-  /** Its register. */
+  /** `at` is the register that holds the value (VNONRELOC). */
   | 'register'
-  /** The instruction that computes it, which may return several values. */
+  /** `at` is the pc of the CALL or VARARG instruction, which may produce several values. */
   | 'call'
   | 'varargs';
 
@@ -38,9 +35,9 @@ export class Expression {
   kind: Kind;
   at: number;
   key = 0;
-  /** The value of a number. (With the type `number`, V8 would allocate memory for it in each expression.) */
+  /** The value of a numeric literal. If this field only ever held numbers, V8 would box it in every expression. */
   value: Constant = undefined;
-  /** The jumps that leave the expression when it is true, and when it is false. */
+  /** The jump lists that exit the expression when it is true and when it is false. */
   whenTrue: Jumps = NO_JUMPS;
   whenFalse: Jumps = NO_JUMPS;
 
@@ -72,13 +69,13 @@ export class Expression {
     this.at = at;
   }
 
-  /** Copies everything from another expression. */
+  /** Copies all fields from another expression. */
   replace(other: Expression): void {
     Object.assign(this, other);
   }
 }
 
-/** The count that means all values. */
+/** The count that means "all values" (LUA_MULTRET). */
 export const ALL = -1;
 
 /** Sets how many values a call or `...` returns. */
@@ -100,7 +97,7 @@ export function takeOne(code: FunctionCode, e: Expression): void {
   }
 }
 
-/** Reads a variable, so that the expression is a value. */
+/** Emits the read of a variable, turning the expression into a value (luaK_dischargevars). */
 export function read(code: FunctionCode, e: Expression): void {
   switch (e.kind) {
     case 'local':
@@ -122,7 +119,7 @@ export function read(code: FunctionCode, e: Expression): void {
   }
 }
 
-/** Frees the register that it holds. */
+/** Frees the expression's register, if it is a temporary (freeexp). */
 export function release(code: FunctionCode, e: Expression): void {
   if (e.kind === 'register') code.release(e.at);
 }
@@ -155,14 +152,14 @@ function place(code: FunctionCode, e: Expression, register: number): void {
   e.become('register', register);
 }
 
-/** Puts it into any register, without regard to its jumps. */
+/** Puts the expression in some register, ignoring its jump lists (discharge2anyreg). */
 export function placeAnywhere(code: FunctionCode, e: Expression): void {
   if (e.kind === 'register') return;
   code.reserve(1);
   place(code, e, code.free - 1);
 }
 
-/** Puts it into this register. */
+/** Puts the expression in the given register (exp2reg). */
 function toRegister(code: FunctionCode, e: Expression, register: number): void {
   place(code, e, register);
   if (e.kind === 'comparison') e.whenTrue = code.join(e.whenTrue, e.at);
@@ -194,7 +191,7 @@ export function toNextRegister(code: FunctionCode, e: Expression): void {
   toRegister(code, e, code.free - 1);
 }
 
-/** Puts it into any register, unless it is in one, and returns the register. */
+/** Puts the expression in a register unless it is already in one, and returns the register (luaK_exp2anyreg). */
 export function toAnyRegister(code: FunctionCode, e: Expression): number {
   read(code, e);
   if (e.kind === 'register') {
@@ -208,13 +205,15 @@ export function toAnyRegister(code: FunctionCode, e: Expression): number {
   return e.at;
 }
 
-/** Makes it a value without jumps. */
+/** Turns the expression into a value with no pending jumps (luaK_exp2val). */
 export function toValue(code: FunctionCode, e: Expression): void {
   if (e.hasJumps) toAnyRegister(code, e);
   else read(code, e);
 }
 
-/** Makes it an operand: a register, or a constant if its index is small enough. */
+/**
+ * Turns the expression into an RK operand: a constant if its index is small enough, otherwise a register (luaK_exp2RK).
+ */
 export function toOperand(code: FunctionCode, e: Expression): number {
   toValue(code, e);
   if (e.kind === 'nil' || e.kind === 'true' || e.kind === 'false' || e.kind === 'number') {
@@ -229,7 +228,7 @@ function constantOf(e: Expression): Constant {
   return e.kind === 'nil' ? undefined : e.kind === 'true';
 }
 
-/** Gives a variable a value. */
+/** Emits an assignment to a variable (luaK_storevar). */
 export function store(code: FunctionCode, variable: Expression, value: Expression): void {
   switch (variable.kind) {
     case 'local':
@@ -248,13 +247,13 @@ export function store(code: FunctionCode, variable: Expression, value: Expressio
   release(code, value);
 }
 
-/** Makes `table` the expression `table[key]`. */
+/** Turns `table` into the expression `table[key]` (luaK_indexed). */
 export function index(code: FunctionCode, table: Expression, key: Expression): void {
   table.key = toOperand(code, key);
   table.kind = 'indexed';
 }
 
-/** Makes `object` the method of this name, with the object as its first argument. */
+/** Emits SELF and turns `object` into the method, with the object as its first argument (luaK_self). */
 export function method(code: FunctionCode, object: Expression, name: Expression): void {
   toAnyRegister(code, object);
   release(code, object);

@@ -1,6 +1,6 @@
 /**
- * The bytecode of one function that is being compiled: instructions with their lines, constants, registers, and jumps
- * whose target is not known yet (the lower half of Lua 5.1's lcode.c).
+ * The state of one function being compiled to Lua 5.1 bytecode (FuncState): instructions and their lines, constants,
+ * register allocation, and jump lists. Follows Lua 5.1's lcode.c.
  */
 import { argA, argB, argC, argSBx, type Constant, opOf } from '../code/proto.ts';
 import {
@@ -15,45 +15,45 @@ import {
 } from './instruction.ts';
 
 /**
- * Jumps with the same target: the position of one of them, whose offset leads to the next. An array for each expression
- * would take more time than all the rest, because memory is slow in a young process.
+ * A jump list as in lcode.c: the pc of the first jump, whose offset field links to the next. Allocating an array for
+ * each expression would cost more than the rest of the compiler, because allocation is slow in a new process.
  */
 export type Jumps = number;
 export const NO_JUMPS: Jumps = -1;
 
 export interface Local {
   readonly name: string;
-  /** The first instruction where it exists, and the first where it no longer does. */
+  /** The first instruction where the variable is in scope, and the first where it no longer is. */
   start: number;
   end: number;
 }
 
 export interface Upvalue {
   readonly name: string;
-  /** A register of the enclosing function, or one of its upvalues. */
+  /** Whether `index` refers to a register of the enclosing function or to one of its upvalues. */
   readonly from: 'register' | 'upvalue';
   readonly index: number;
 }
 
-/** The targets of jumps. */
+/** The two targets for patching a jump list (patchlistaux). */
 interface Landing {
-  /** For jumps whose test also stores a value. */
+  /** The target for jumps whose test also stores a value (TESTSET). `plain` is the target for all others. */
   readonly test: number;
   readonly plain: number;
   /** The register for that value, or NOWHERE. */
   readonly register: number;
 }
 
-/** Tells the line for new instructions. */
+/** Supplies the line number for new instructions. */
 export interface Reader {
-  /** The line of the token read last. */
+  /** The line of the last token consumed. */
   readonly lastLine: number;
 }
 
 /** No register. */
 export const NOWHERE = 255;
 
-/** The offset of the last of several jumps. A real jump never leads to itself. */
+/** The offset that ends a jump list (NO_JUMP). It would be a jump to itself, which never really occurs. */
 const LAST = -1;
 
 export class FunctionCode {
@@ -66,17 +66,17 @@ export class FunctionCode {
   readonly lineDefined: number;
   lastLineDefined = 0;
   parameters = 0;
-  /** VARARG_HASARG, VARARG_ISVARARG and VARARG_NEEDSARG. */
+  /** A bit mask of VARARG_HASARG, VARARG_ISVARARG and VARARG_NEEDSARG. */
   varargs = 0;
-  /** How many registers it needs; at least two, as in C. */
+  /** Number of registers needed (maxstacksize). It is at least 2, as in C Lua. */
   registers = 2;
-  /** The local variables in scope; the index of each is its register. */
+  /** The local variables in scope, indexed by register. */
   readonly scope: Local[] = [];
   /** The first free register. */
   free = 0;
-  /** Jumps to the next instruction. */
+  /** Jumps that target the next instruction to be emitted. */
   #pending: Jumps = NO_JUMPS;
-  /** The last instruction that is the target of a jump: it must not be merged with the one before it. */
+  /** The pc of the last jump target. That instruction must not be merged with the one before it. */
   #lastTarget = -1;
   readonly #places = new Map<Constant, number>();
   readonly #reader: Reader;
@@ -113,7 +113,7 @@ export class FunctionCode {
     this.lines.pop();
   }
 
-  /** Changes an operand of an instruction. */
+  /** `setA`, `setB` and `setC` patch one operand of the instruction at `at`. */
   setA(at: number, a: number): void {
     this.instructions[at] = withA(this.instructions[at] as number, a);
   }
@@ -136,7 +136,10 @@ export class FunctionCode {
     this.emit(largeOperand(OPCODE.LOADK, register, constant));
   }
 
-  /** Sets registers to nil. Not needed at the start of a function; neighbouring registers share one instruction. */
+  /**
+   * Sets registers to nil (luaK_nil). Emits nothing at the start of a function, and merges adjacent ranges into one
+   * LOADNIL.
+   */
   clear(from: number, count: number): void {
     if (this.next > this.#lastTarget) {
       if (this.next === 0) {
@@ -165,7 +168,7 @@ export class FunctionCode {
     return place;
   }
 
-  /** Makes sure that there are this many registers besides those in use. */
+  /** Ensures that the function has `count` registers beyond those in use (luaK_checkstack). */
   needRegisters(count: number): void {
     this.registers = Math.max(this.registers, this.free + count);
   }
@@ -180,14 +183,16 @@ export class FunctionCode {
     if (operand < 0x100 && operand >= this.scope.length) this.free--;
   }
 
-  /** Emits a jump. Jumps that would lead to it get its target instead. */
+  /**
+   * Emits a jump (luaK_jump). Pending jumps to this instruction are chained to it, so they go straight to its target.
+   */
   jump(): Jumps {
     const held = this.#pending;
     this.#pending = NO_JUMPS;
     return this.join(this.emit(withOffset(OPCODE.JMP, LAST)), held);
   }
 
-  /** The next of several jumps with the same target. */
+  /** The next jump in a jump list. */
   #after(jump: number): Jumps {
     const offset = argSBx(this.instructions[jump] as number);
     return offset === LAST ? NO_JUMPS : jump + 1 + offset;
@@ -197,7 +202,7 @@ export class FunctionCode {
     this.instructions[jump] = withOffset(this.instructions[jump] as number, target - (jump + 1));
   }
 
-  /** All jumps of both. */
+  /** Concatenates two jump lists (luaK_concat). */
   join(some: Jumps, others: Jumps): Jumps {
     if (some === NO_JUMPS) return others;
     if (others === NO_JUMPS) return some;
@@ -213,13 +218,13 @@ export class FunctionCode {
     return this.next;
   }
 
-  /** Makes jumps lead to the next instruction. */
+  /** Patches a jump list to target the next instruction (luaK_patchtohere). */
   land(jumps: Jumps): void {
     this.label();
     this.#pending = this.join(this.#pending, jumps);
   }
 
-  /** Makes jumps lead to an instruction. */
+  /** Patches a jump list to target the given instruction (luaK_patchlist). */
   send(jumps: Jumps, target: number): void {
     if (target === this.next) this.land(jumps);
     else this.#aim(jumps, target);
@@ -233,7 +238,9 @@ export class FunctionCode {
     }
   }
 
-  /** Sets the targets of jumps: one for those whose test stores a value in the register, one for the others. */
+  /**
+   * Patches a jump list with two targets: one for jumps whose test stores a value in `register`, and one for the rest.
+   */
   direct(jumps: Jumps, { test, plain, register }: Landing): void {
     for (let jump = jumps, next = jumps; jump !== NO_JUMPS; jump = next) {
       next = this.#after(jump);
@@ -241,24 +248,27 @@ export class FunctionCode {
     }
   }
 
-  /** The index of the test before a jump; of the jump itself if there is none. */
+  /** The pc of the test that controls a jump, or of the jump itself if it is unconditional (getjumpcontrol). */
   control(jump: number): number {
     return jump >= 1 && isTest(this.instructions[jump - 1] as number) ? jump - 1 : jump;
   }
 
-  /** Whether any of these jumps stores no value, so that one must be loaded. */
+  /** Whether any jump in the list doesn't store a value, so that a boolean must be loaded (need_value). */
   needsValue(jumps: Jumps): boolean {
     for (let jump = jumps; jump !== NO_JUMPS; jump = this.#after(jump))
       if (opOf(this.instructions[this.control(jump)] as number) !== OPCODE.TESTSET) return true;
     return false;
   }
 
-  /** Makes the tests before jumps store no value. */
+  /** Turns every TESTSET in a jump list into a TEST (removevalues). */
   forgetValues(jumps: Jumps): void {
     for (let jump = jumps; jump !== NO_JUMPS; jump = this.#after(jump)) this.setTestRegister(jump, NOWHERE);
   }
 
-  /** Makes the test before a jump store its value in this register, or not at all; false if it has none. */
+  /**
+   * Sets the target register of the TESTSET before a jump, or turns it into a TEST (patchtestreg). Returns false if
+   * there is no TESTSET.
+   */
   setTestRegister(jump: number, register: number): boolean {
     const at = this.control(jump);
     const test = this.instructions[at] as number;

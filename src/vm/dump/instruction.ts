@@ -1,6 +1,6 @@
 /**
- * Lua 5.1's instructions, for bytecode. Their fields are arranged as in 5.3, so that the functions of proto.ts can
- * read them.
+ * Lua 5.1's opcodes and instruction encoding, for `string.dump`. The operand fields are laid out as in Lua 5.3, so the
+ * decoders in code/proto.ts work for both.
  */
 import { opOf } from '../code/proto.ts';
 
@@ -48,12 +48,12 @@ export const OPCODE = {
 const [A, BX, C, B] = [6, 14, 14, 23] as const;
 const NO_OFFSET = 0x1ffff;
 
-/** An instruction with three operands. */
+/** Encodes an iABC instruction. */
 export function threeOperands(opcode: number, a: number, b: number, c: number): number {
   return opcode | (a << A) | (b << B) | (c << C);
 }
 
-/** An instruction with one small operand and a large one. */
+/** Encodes an iABx instruction. */
 export function largeOperand(opcode: number, a: number, bx: number): number {
   return opcode | (a << A) | (bx << BX);
 }
@@ -74,7 +74,7 @@ export function withC(instruction: number, c: number): number {
   return (instruction & ~(0x1ff << C)) | (c << C);
 }
 
-/** The instruction with this jump offset. */
+/** Returns the instruction with its jump offset (sBx) replaced. */
 export function withOffset(instruction: number, offset: number): number {
   return (instruction & ((1 << BX) - 1)) | ((offset + NO_OFFSET) << BX);
 }

@@ -1,5 +1,5 @@
 /**
- * Compiles operators to bytecode: `and` and `or` become jumps, and operations on constants are computed.
+ * Compiles operators to Lua 5.1 bytecode, as in lcode.c. `and` and `or` become jumps, and constant operands are folded.
  */
 
 import { FOLD, type Fold } from '../code/folding.ts';
@@ -19,7 +19,7 @@ import { type FunctionCode, type Jumps, NO_JUMPS, NOWHERE } from './function-cod
 import { OPCODE, threeOperands } from './instruction.ts';
 
 interface Binary {
-  /** Its priority toward the operand on the left, and on the right. */
+  /** Left and right binding priority. */
   readonly left: number;
   readonly right: number;
   readonly opcode: number;
@@ -34,7 +34,7 @@ interface Arithmetic extends Binary {
   readonly fold: Fold;
 }
 
-/** Divisions by zero are not computed by the compiler. */
+/** Division by zero isn't folded. */
 function unlessZero(fold: Fold): Fold {
   return (a, b) => (b === 0 ? Number.NaN : fold(a, b));
 }
@@ -72,7 +72,7 @@ const UNARY = new Set<number>([MINUS, LENGTH, TOKEN.NOT]);
 
 export const isUnary = (token: number): boolean => UNARY.has(token);
 
-/** The priorities of a binary operator; undefined when the token is not one. */
+/** The priorities of a binary operator, or undefined if the token isn't one. */
 export function prioritiesOf(token: number): { readonly left: number; readonly right: number } | undefined {
   return PRIORITIES.get(token);
 }
@@ -82,7 +82,7 @@ function jumpIf(code: FunctionCode, test: number): Jumps {
   return code.jump();
 }
 
-/** Jumps when the value is true, or when it is false. */
+/** Emits a jump that is taken if the value's truthiness equals `truth` (jumponcond). */
 function jumpOn(code: FunctionCode, e: Expression, truth: 0 | 1): Jumps {
   if (e.kind === 'movable') {
     const instruction = code.instructions[e.at] as number;
@@ -101,7 +101,7 @@ function invert(code: FunctionCode, comparison: Expression): void {
   code.setA(test, 1 - argA(code.instructions[test] as number));
 }
 
-/** Emits a jump that is taken when it is false. */
+/** Emits code that falls through if the expression is true, and jumps if it is false (luaK_goiftrue). */
 export function continueIfTrue(code: FunctionCode, e: Expression): void {
   read(code, e);
   if (e.kind === 'comparison') {
@@ -138,7 +138,7 @@ function not(code: FunctionCode, e: Expression): void {
   code.forgetValues(e.whenFalse);
 }
 
-/** Computes an operation on two constants. False if they are not constants, or if the result is NaN. */
+/** Folds an operation on two numeric literals into `a`. Returns false if they aren't literals or the result is NaN. */
 function isFolded(fold: Fold, a: Expression, b: Expression): boolean {
   if (!a.isNumeral || !b.isNumeral) return false;
   const value = fold(a.value as number, b.value as number);
@@ -173,7 +173,7 @@ function compare(code: FunctionCode, { opcode, wanted }: Comparison, a: Expressi
   a.become('comparison', jumpIf(code, test));
 }
 
-/** `a .. b .. c` is one instruction. */
+/** Merges `a .. b .. c` into a single CONCAT. */
 function concatenate(code: FunctionCode, a: Expression, b: Expression): void {
   toValue(code, b);
   if (b.kind === 'movable' && opOf(code.instructions[b.at] as number) === OPCODE.CONCAT) {
@@ -186,14 +186,14 @@ function concatenate(code: FunctionCode, a: Expression, b: Expression): void {
   }
 }
 
-/** Applies an operator to what follows it. */
+/** Applies a unary operator (luaK_prefix). */
 export function applyUnary(code: FunctionCode, token: number, e: Expression): void {
   if (token === TOKEN.NOT) not(code, e);
   else if (token === LENGTH) calculateOne(code, OPCODE.LEN, e);
   else if (!isFolded(FOLD.negate, e, Expression.number(0))) calculateOne(code, OPCODE.UNM, e);
 }
 
-/** Prepares the left operand, before the right one is read. */
+/** Prepares the left operand before the right one is parsed (luaK_infix). */
 export function prepareLeft(code: FunctionCode, token: number, e: Expression): void {
   if (token === TOKEN.AND) continueIfTrue(code, e);
   else if (token === TOKEN.OR) continueIfFalse(code, e);
@@ -201,7 +201,7 @@ export function prepareLeft(code: FunctionCode, token: number, e: Expression): v
   else if (!ARITHMETIC.has(token) || !e.isNumeral) toOperand(code, e);
 }
 
-/** Applies a binary operator. The left operand becomes the result. */
+/** Applies a binary operator, leaving the result in `left` (luaK_posfix). */
 export function applyBinary(code: FunctionCode, token: number, left: Expression, right: Expression): void {
   const operator = ARITHMETIC.get(token);
   const comparison = COMPARISON.get(token);

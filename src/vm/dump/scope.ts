@@ -1,6 +1,6 @@
 /**
- * The blocks and local variables of one function: finds the variable of a name, ends variables with their block, and
- * keeps the jumps of `break`.
+ * Tracks the blocks and local variables of one function: resolves names, ends variables with their block, and collects
+ * the jumps of `break` statements.
  */
 import { Expression } from './expression.ts';
 import { FunctionCode, type Jumps, type Local, NO_JUMPS, type Reader } from './function-code.ts';
@@ -12,7 +12,7 @@ interface Block {
   /** How many local variables were in scope before the block. */
   readonly outer: number;
   breaks: Jumps;
-  /** A closure has captured one of its local variables. */
+  /** Whether a closure has captured one of the block's local variables. */
   isCaptured: boolean;
 }
 
@@ -20,7 +20,7 @@ export class Scope {
   readonly code: FunctionCode;
   readonly parent: Scope | undefined;
   #block: Block | undefined;
-  /** How many of the function's local variables are or were visible. */
+  /** Number of declared locals that have come into scope so far. */
   #opened = 0;
 
   constructor(reader: Reader, lineDefined: number, parent?: Scope) {
@@ -28,12 +28,12 @@ export class Scope {
     this.code = new FunctionCode(reader, lineDefined);
   }
 
-  /** Declares a local variable. Its name is not visible before `open`. */
+  /** Declares a local variable. It isn't visible until `open` is called. */
   declare(name: string): void {
     this.code.locals.push({ name, start: 0, end: 0 });
   }
 
-  /** Makes the first of the declared variables visible. */
+  /** Brings the next `count` declared variables into scope (adjustlocalvars). */
   open(count: number): void {
     const { locals, next, scope } = this.code;
     for (let i = 0; i < count; i++) {
@@ -43,7 +43,7 @@ export class Scope {
     }
   }
 
-  /** Ends local variables until this many are left. */
+  /** Takes local variables out of scope until `count` remain (removevars). */
   close(count: number): void {
     const { next, scope } = this.code;
     while (scope.length > count) (scope.pop() as Local).end = next;
@@ -82,7 +82,7 @@ export class Scope {
     block.breaks = this.code.join(block.breaks, this.code.jump());
   }
 
-  /** The variable of this name: local, captured or global. */
+  /** Resolves a name to a local, an upvalue or a global. */
   variable(name: string): Expression {
     const register = this.#register(name);
     if (register >= 0) return new Expression('local', register);
@@ -92,7 +92,7 @@ export class Scope {
       : new Expression('global', this.code.constant(name));
   }
 
-  /** The register of a local variable; −1 if there is none. */
+  /** The register of a local variable, or −1 if there is none. */
   #register(name: string): number {
     const { scope } = this.code;
     let register = scope.length - 1;
@@ -100,7 +100,7 @@ export class Scope {
     return register;
   }
 
-  /** The index of a variable that is captured from an enclosing function; −1 if there is none. */
+  /** Captures a variable of an enclosing function and returns its upvalue index, or −1 if there is no such variable. */
   #captured(name: string): number {
     const { parent } = this;
     if (parent === undefined) return -1;

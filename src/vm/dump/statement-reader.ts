@@ -14,7 +14,7 @@ import { TokenReader } from './token-reader.ts';
 
 const { COMMA, COLON, DOT, SEMICOLON, EQUALS } = SYMBOL;
 
-/** Compiles all functions of a valid chunk: the main one first, and each before those inside it. */
+/** Compiles all functions of a valid chunk, and returns them in source order, starting with the main function. */
 export function compileFunctions(lexer: Lexer): readonly FunctionCode[] {
   return new StatementReader(new TokenReader(lexer)).readChunk();
 }
@@ -22,7 +22,7 @@ export function compileFunctions(lexer: Lexer): readonly FunctionCode[] {
 class StatementReader {
   readonly #tokens: TokenReader;
   readonly #expressions: ExpressionReader;
-  /** Reads a statement after its first word, for each keyword that begins one. */
+  /** Maps each statement keyword to the parser for the rest of that statement. */
   readonly #statementsByToken = new Map<number, (line: number) => void>([
     [TOKEN.IF, () => this.#if()],
     [TOKEN.WHILE, () => this.#while()],
@@ -80,7 +80,7 @@ class StatementReader {
     }
   }
 
-  /** Reads a condition. Returns the jumps that are taken when it is false. */
+  /** Parses a condition. Returns the jumps that are taken if it is false. */
   #condition(): Jumps {
     const e = this.#expressions.read();
     if (e.kind === 'nil') e.kind = 'false';
@@ -97,7 +97,7 @@ class StatementReader {
     const tokens = this.#tokens;
     let ends = NO_JUMPS;
     let otherwise = this.#thenBlock();
-    // The line of the jump is that of the token before, so it is emitted first.
+    // Emit the jump before consuming the keyword, because it must get the previous token's line.
     for (; tokens.kind === TOKEN.ELSEIF; otherwise = this.#thenBlock()) {
       ends = this.#code.join(ends, this.#code.jump());
       this.#code.land(otherwise);
@@ -114,7 +114,7 @@ class StatementReader {
     tokens.expect(TOKEN.END);
   }
 
-  /** Reads a condition, `then` and a block. Returns the jumps that are taken when it is false. */
+  /** Parses a condition, `then` and a block. Returns the jumps that are taken if the condition is false. */
   #thenBlock(): Jumps {
     const otherwise = this.#condition();
     this.#tokens.expect(TOKEN.THEN);
@@ -135,7 +135,7 @@ class StatementReader {
     code.land(exit);
   }
 
-  /** Reads `repeat`, whose condition can use the local variables of the block. */
+  /** Parses `repeat … until`, whose condition can see the block's local variables. */
   #repeat(): void {
     const code = this.#code;
     const scope = this.#scope;
@@ -207,7 +207,10 @@ class StatementReader {
     });
   }
 
-  /** `begin` emits a jump to the instructions that `repeat` emits, which jump back to the body. */
+  /**
+   * Parses a `for` body. `begin` emits the initial jump to the loop test, and `repeat` emits the test, which jumps back
+   * to the body.
+   */
   #forBody(variables: number, begin: () => Jumps, repeat: () => Jumps): void {
     const code = this.#code;
     const scope = this.#scope;
@@ -259,7 +262,7 @@ class StatementReader {
     this.#scope.open(count);
   }
 
-  /** Adjusts a list of values to the wanted length, each in a register. */
+  /** Adjusts a value list to `wanted` values in consecutive registers (adjust_assign). */
   #spread(wanted: number, { last, count }: { last: Expression | undefined; count: number }): void {
     const code = this.#code;
     const missing = wanted - count;
@@ -325,7 +328,7 @@ class StatementReader {
     for (const target of targets.reverse()) store(code, target, new Expression('register', code.free - 1));
   }
 
-  /** Copies a local variable that is assigned to, if earlier targets use it as their table or key. */
+  /** Copies a local that is being assigned, if an earlier target uses it as its table or key (check_conflict). */
   #keepFrom(register: number, targets: readonly Expression[]): void {
     const code = this.#code;
     const held = targets.filter(

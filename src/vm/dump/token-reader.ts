@@ -1,17 +1,15 @@
-/**
- * The tokens of a chunk, with one token of look-ahead.
- */
+/** A token stream with one token of lookahead. */
 import type { Lexer } from '../code/lexer.ts';
 import { TOKEN } from '../code/token.ts';
 import type { Reader } from './function-code.ts';
 
 export class TokenReader implements Reader {
   readonly #source: Lexer;
-  /** The current token. */
+  /** The current token's type and value. */
   kind = 0;
   text = '';
   number = 0;
-  /** The kind of the next token if it was read; otherwise 0. */
+  /** The type of the lookahead token, or 0 if it hasn't been read. */
   #ahead = 0;
   lastLine = 1;
 
@@ -20,12 +18,12 @@ export class TokenReader implements Reader {
     this.next();
   }
 
-  /** The line that was read last, which may be ahead of the current token. */
+  /** The lexer's line, which may be ahead of the current token. */
   get line(): number {
     return this.#source.line;
   }
 
-  /** The kind of the token after this one. */
+  /** Peeks at the type of the next token. */
   get following(): number {
     if (this.#ahead === 0) this.#ahead = this.#source.read();
     return this.#ahead;
@@ -40,27 +38,27 @@ export class TokenReader implements Reader {
     this.number = source.number;
   }
 
-  /** Skips a token if it is the current one. */
+  /** Consumes the current token if it has this type. */
   skip(kind: number): boolean {
     if (this.kind !== kind) return false;
     this.next();
     return true;
   }
 
-  /** Skips a token that must be the current one. */
+  /** Consumes the current token, which must have this type. */
   expect(kind: number): void {
     if (this.kind !== kind) throw new Error(`string.dump met an unexpected token on line ${this.line}`);
     this.next();
   }
 
-  /** Skips a name, and returns it. */
+  /** Consumes a name and returns it. */
   takeName(): string {
     const { text } = this;
     this.expect(TOKEN.NAME);
     return text;
   }
 
-  /** Skips a string, and returns it. */
+  /** Consumes a string and returns it. */
   takeString(): string {
     const { text } = this;
     this.expect(TOKEN.STRING);

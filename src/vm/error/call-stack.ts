@@ -1,49 +1,54 @@
 /**
- * The Lua call stack, for `error` with a level. Calls are not recorded, which would make all of them slower; the stack
- * is read from V8's when it is needed. Each call site begins a new line of the generated code (compile/writer.ts), so
- * the line number of a JS frame tells the call site; calls by builtins are recognised by the names of the JS methods
- * that make them. Of calls that are interpreted, V8's stack shows only that there is one; their sites are in a list.
+ * Reconstructs the Lua call stack, for `error` with a level. Recording every call would slow all of them down, so the
+ * stack is derived from V8's stack trace on demand:
+ * - In generated code, each call site starts a new line (compile/writer.ts), so a JS frame's line number identifies the
+ *   site.
+ * - Calls from builtins are recognised by the names of the JS methods that make them.
+ * - V8 only shows that an interpreted call exists. Their sites are kept in a linked list.
  *
- * In the handler of an xpcall, the calls that have failed are no longer on V8's stack; they were saved when the error
- * was raised. A level has no position if the JS engine does not show its stack, and beyond some calls: in plain code
- * tail calls that have returned to their caller, in generators calls on a stack of their own (Handover).
+ * An `xpcall` handler runs after the failed calls have left V8's stack, so those are captured when the error is raised.
+ * A level has no position if the JS engine exposes no stack trace, if it lies beyond a trampolined tail call in plain
+ * mode, or if it lies beyond a generator that runs on a separate stack (`Handover`).
  */
 import { OP, opOf, type Proto } from '../code/proto.ts';
 
-/** A call instruction: the function and its index there. */
+/** The location of a call instruction. */
 interface Place {
   readonly proto: Proto;
   readonly pc: number;
 }
 
-/** A level of the stack: a call site in Lua code; undefined for a builtin, or a function lost by a tail call. */
+/** A stack level: a call site in Lua code, or undefined for a builtin or a frame lost to a tail call. */
 type Level<Site> = Site | undefined;
 
-/** Methods with which builtins call Lua values. Each means that there is a builtin, which is a level. */
+/** The JS methods through which builtins call Lua values. Each such frame stands for a builtin's stack level. */
 const BUILTIN_CALLS = new Set(['fromBuiltin', 'pairFromBuiltin', 'generatorFromBuiltin', 'guarded']);
-/** Methods that call the handler of an xpcall. Below the handler are the calls that have failed. */
+/** The JS methods that call an `xpcall` handler. In Lua's view, the failed calls are still below the handler. */
 const HANDLER_CALLS = new Set(['asHandler', 'generatorAsHandler']);
-/** The JS function that makes the errors of Lua code itself. All others are raised by a builtin, which is a level. */
+/**
+ * The JS function that creates errors for Lua operations. Any other error comes from a builtin, which counts as a
+ * level.
+ */
 const LUA_RAISES = 'errorAt';
-/** Methods that make a tail call after the function that contains it has returned. */
+/** The JS methods that execute a trampolined tail call, after the calling function has returned. */
 const LATE_TAIL_CALLS = new Set(['finish', 'restarted']);
-/** The function that interprets a call. */
+/** The name of the interpreter's main function. */
 const INTERPRETER = 'interpret';
-/** Methods that begin a Lua call stack. Frames beyond them belong to others. */
+/** The JS methods at the bottom of a Lua call stack. Frames beyond them belong to the host or another coroutine. */
 const BEGINNINGS = new Set(['fromOutside', 'advance']);
-/** The method that runs a generator inside the stack of its caller: what it calls begins none. */
+/** The JS method that runs a generator on its caller's Lua stack. A frame that it calls is therefore not the bottom. */
 const CONTINUATION = 'runToEnd';
 
-/** How many JS frames are read at first; a level has one to six. */
+/** Number of JS frames to capture on the first attempt. One Lua level takes one to six. */
 const FIRST_FRAMES = 10;
 const MAX_FRAMES = 200_000;
-/** How many JS frames are saved for each error inside an xpcall. */
+/** Number of JS frames captured for each error inside an `xpcall`. */
 const MOST_RAISED = 300;
 
-/** The line number of the first call site: line 1 has our declarations. */
+/** Line number of the first call site in generated code. Line 1 holds the declarations. */
 const LINES_BEFORE = 2;
 
-/** A call that is interpreted, and the next one below it. */
+/** A node in the linked list of interpreted calls, innermost first. */
 export interface InterpretedCall {
   readonly site: Place;
   readonly below: InterpretedCall | undefined;
@@ -52,13 +57,13 @@ export interface InterpretedCall {
 const PREFIX = 'tidelock-lua-';
 const FIRST_SWEEP = 256;
 
-/** Finds call sites by the name of the generated code and the line. Code that was garbage collected is removed. */
+/** Maps the script name and line of generated code to call sites. Entries for garbage-collected code are swept. */
 export class ChunkRegistry<Site extends Place> {
   readonly #chunks = new Map<string, WeakRef<readonly Site[]>>();
   #count = 0;
   #sweepAt = FIRST_SWEEP;
 
-  /** Returns a name for generated code in which the n-th site begins the n-th line. */
+  /** Returns a unique script name for generated code in which each of `sites` starts a new line, in order. */
   register(sites: readonly Site[]): string {
     if (this.#chunks.size >= this.#sweepAt) this.#sweep();
     const name = `${PREFIX}${this.#count++}`;
@@ -66,7 +71,7 @@ export class ChunkRegistry<Site extends Place> {
     return name;
   }
 
-  /** The call site of a JS frame; undefined if it is not generated code. */
+  /** The call site of a JS frame, or undefined if the frame isn't generated code. */
   siteOf(frame: NodeJS.CallSite): Site | undefined {
     const name = frame.getScriptNameOrSourceURL();
     if (name === undefined || name === null || !name.startsWith(PREFIX)) return undefined;
@@ -79,13 +84,15 @@ export class ChunkRegistry<Site extends Place> {
   }
 }
 
-/** The JS stack when an error was raised. It is read only when it is needed, because that is the slow part. */
+/**
+ * The JS stack captured when an error was raised. Its frames are materialised on demand, because that is the slow part.
+ */
 export class RaisedStack {
   readonly #holder: Holder = {};
-  /** The innermost interpreted call on it. */
+  /** The innermost interpreted call at the time of the error. */
   readonly interpreted: InterpretedCall | undefined;
 
-  /** `isWhole`: save the whole stack, not only the last few calls. */
+  /** @param isWhole whether to capture the whole stack rather than only the innermost few calls */
   constructor(isWhole: boolean, interpreted: InterpretedCall | undefined) {
     this.interpreted = interpreted;
     capture(this.#holder, isWhole ? MOST_RAISED : FIRST_FRAMES, RaisedStack);
@@ -97,15 +104,14 @@ export class RaisedStack {
 }
 
 /**
- * The calls below a running handler of xpcall: the stack that has failed, and the handler that was running then, if
- * any.
+ * The calls below a running `xpcall` handler: the failed stack, and the handler that was running at that time, if any.
  */
 export interface Handled {
   readonly stack: RaisedStack | undefined;
   readonly below: Handled | undefined;
 }
 
-/** What the VM knows of its calls. */
+/** The parts of the VM's state that are needed to reconstruct its call stack. */
 interface Running<Site extends Place> {
   readonly chunks: ChunkRegistry<Site>;
   /** The calls below the innermost running handler, if there is one. */
@@ -113,7 +119,7 @@ interface Running<Site extends Place> {
   readonly recorder: { readonly interpreted: InterpretedCall | undefined };
 }
 
-/** The call site of a level (lua_getstack); 1 is the caller of the running builtin. */
+/** The call site at a stack level, like `lua_getstack`. Level 1 is the caller of the running builtin. */
 export function siteOfLevel<Site extends Place>(running: Running<Site>, level: number): Level<Site> {
   for (let limit = FIRST_FRAMES; ; limit *= 8) {
     const frames = stackFrames(limit);
@@ -124,13 +130,13 @@ export function siteOfLevel<Site extends Place>(running: Running<Site>, level: n
   }
 }
 
-/** Converts JS frames to levels, the innermost first. */
+/** Converts JS frames to Lua stack levels, innermost first. */
 class Levels<Site extends Place> {
   readonly #chunks: ChunkRegistry<Site>;
-  /** The interpreted call whose frame comes next. */
+  /** The interpreted call that the next interpreter frame corresponds to. */
   #interpreted: InterpretedCall | undefined;
   readonly found: Level<Site>[] = [];
-  /** The kind of the last level; at first, the running builtin. */
+  /** The kind of the last level added. It starts as the running builtin. */
   #last: 'builtin' | 'lua' = 'builtin';
 
   constructor({ chunks, recorder }: Running<Site>) {
@@ -138,7 +144,7 @@ class Levels<Site extends Place> {
     this.#interpreted = recorder.interpreted;
   }
 
-  /** Adds frames until there are `most` levels. Returns `over` if the Lua call stack ends before. */
+  /** Adds frames until there are `most` levels. Returns `over` if it reaches the bottom of the Lua stack first. */
   addAll(frames: readonly NodeJS.CallSite[], most: number, handled: Handled | undefined): 'over' | 'more' {
     for (let i = 0; i < frames.length; i++) {
       if (this.found.length >= most) return 'more';
@@ -157,7 +163,7 @@ class Levels<Site extends Place> {
     return 'more';
   }
 
-  /** Begins a stack that has failed. If a builtin raised the error, it is a level, too. */
+  /** Starts on a failed stack. If a builtin raised the error, that builtin is a level too. */
   #beginRaise(frames: readonly NodeJS.CallSite[]): void {
     const first = frames.findIndex(
       (frame) => frame.getFunctionName() === INTERPRETER || this.#chunks.siteOf(frame) !== undefined,
@@ -167,7 +173,7 @@ class Levels<Site extends Place> {
     else this.#addOther('builtin');
   }
 
-  /** Adds a frame; returns false at the beginning of the Lua call stack. */
+  /** Adds a frame. Returns false at the bottom of the Lua stack. */
   #add(frame: NodeJS.CallSite, name: string): boolean {
     const site = name === INTERPRETER ? this.#nextInterpreted() : this.#chunks.siteOf(frame);
     if (site !== undefined) this.#addLua(site);
@@ -185,7 +191,9 @@ class Levels<Site extends Place> {
     return call?.site as Level<Site>;
   }
 
-  /** Adds a Lua call. In Lua, a function that has made a tail call is no longer on the stack, but in V8 it is. */
+  /**
+   * Adds a Lua frame. A function that made a tail call is still on V8's stack, but Lua would have lost its position.
+   */
   #addLua(site: Site): void {
     const isLost = this.#last === 'lua' && opOf(site.proto.code[site.pc] as number) === OP.TAILCALL;
     this.found.push(isLost ? undefined : site);
@@ -198,7 +206,7 @@ class Levels<Site extends Place> {
   }
 }
 
-/** Whether a stack that seems to begin goes on with the frame below, as far as that is known. */
+/** Whether the Lua stack continues past an apparent bottom frame. Assumes so if the frame below wasn't captured. */
 function isContinued(below: NodeJS.CallSite | undefined): boolean {
   return below === undefined || below.getFunctionName() === CONTINUATION;
 }
@@ -207,21 +215,23 @@ interface Holder {
   stack?: unknown;
 }
 
-/** The JS stack, the innermost frame first, with at most `limit` frames. */
+/** Returns up to `limit` frames of the JS stack, innermost first. */
 function stackFrames(limit: number): readonly NodeJS.CallSite[] {
   const holder: Holder = {};
   capture(holder, limit, stackFrames);
   return framesOf(holder);
 }
 
-/** Saves the JS stack without the function `below` and what it has called. V8 makes the frames when it is read. */
+/**
+ * Captures the JS stack, omitting the function `below` and its callees. V8 only builds the frames when `stack` is read.
+ */
 function capture(holder: Holder, limit: number, below: unknown): void {
   const { stackTraceLimit } = Error;
   try {
     Error.stackTraceLimit = limit;
     Error.captureStackTrace(holder, below as () => unknown);
   } catch {
-    // Error is frozen: then levels have no position.
+    // `Error` is frozen, so stack levels will have no position.
   } finally {
     Error.stackTraceLimit = stackTraceLimit;
   }

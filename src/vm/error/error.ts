@@ -1,36 +1,36 @@
 /**
- * LuaError: a Lua error as a JS exception. It does not extend Error, so that V8 captures no stack, which takes 17 µs.
- * Some messages begin with the position, or have the name of the function as its caller wrote it. They are completed
- * where the error is caught (runtime/state.ts), because only there the call site is known.
+ * Lua errors as JS exceptions. `LuaError` doesn't extend `Error`, because capturing a stack trace takes V8 17 µs.
+ *
+ * Some messages start with a position, or contain the function's name as its caller wrote it. These parts are filled in
+ * where the error is caught (runtime/state.ts), because only that code knows the call site.
  */
 
 import { type LuaValue, typeName } from '../value/value.ts';
 import { type InterpretedCall, RaisedStack } from './call-stack.ts';
 
 /**
- * For this many errors inside an xpcall, the whole stack is saved, which takes 60 to 400 µs each; for later ones of
- * the same run, only the last few calls are. (A handler that fails is called 200 times, each time with a new error.)
+ * The whole stack is captured for this many errors inside `xpcall` per run, at 60 to 400 µs each. Later errors capture
+ * only the innermost few calls. (A failing handler is called 200 times, each time with a new error.)
  */
 const MOST_WHOLE = 500;
 
 /**
- * Saves the stack of errors while an xpcall is running, because its handler may ask for the calls that led to the
- * error.
+ * Captures the stack of errors raised inside `xpcall`, because its handler may ask for the calls that led to the error.
  */
 export class StackRecorder {
-  /** The innermost call that is interpreted. */
+  /** The innermost interpreted call. */
   interpreted: InterpretedCall | undefined = undefined;
-  /** How many such calls there are. */
+  /** The number of interpreted calls on the stack. */
   depth = 0;
   #watchers = 0;
   #taken = 0;
 
-  /** To be called at the beginning of a run. */
+  /** Call this at the start of each run. */
   begin(): void {
     this.#taken = 0;
   }
 
-  /** To be called when an xpcall begins, and `unwatch` when it ends. */
+  /** Call this when an `xpcall` starts, and `unwatch` when it ends. */
   watch(): void {
     this.#watchers++;
   }
@@ -46,36 +46,36 @@ export class StackRecorder {
 }
 
 /**
- * The recorder of the VM that is running. It is global because errors are created by functions that do not know their
- * VM. Code that enters a VM sets it and restores it afterwards, because a script may pause, or call another engine.
+ * The running VM's recorder. It is module state because the functions that create errors don't know their VM. Code that
+ * enters a VM sets it and restores it afterwards, because a script may pause or call into another engine.
  */
 let running = new StackRecorder();
 
-/** Sets the recorder. Returns the previous one, which must be set again when the VM is left. */
+/** Sets the current recorder. Returns the previous one, which the caller must restore on leaving the VM. */
 export function enterRecorder(recorder: StackRecorder): StackRecorder {
   const outer = running;
   running = recorder;
   return outer;
 }
 
-/** Where an error was raised: the name of the chunk as messages show it, and the line. */
+/** Where an error was raised: the formatted chunk name and the line. */
 export interface LuaPosition {
   readonly source: string;
   readonly line: number;
 }
 
 export class LuaError {
-  /** The error value; complete once `pending` is 'nothing'. */
+  /** The error value. It is final once `pending` is 'nothing'. */
   value: LuaValue;
-  /** What must still be added to the message when the error is caught. */
+  /** The prefix that still has to be added to the message when the error is caught. */
   pending: 'nothing' | 'position' | 'argument';
-  /** The number of the wrong argument, from 1; 0 for other errors. */
+  /** For a "bad argument" error, the argument's 1-based position. Otherwise 0. */
   readonly argument: number;
-  /** Where it was raised; set when it is caught. Undefined if no Lua function was running. */
+  /** Where the error was raised. Set when it is caught, and undefined if no Lua function was running. */
   position: LuaPosition | undefined = undefined;
-  /** It was raised by an operation of Lua code, not by a builtin. */
+  /** Whether a Lua operation, such as indexing or arithmetic, raised the error, rather than a builtin. */
   isOfOperation = false;
-  /** The calls that led to it, if an xpcall is running. */
+  /** The stack that led to the error, if an `xpcall` is running. */
   readonly stack: RaisedStack | undefined;
 
   constructor(value: LuaValue, pending: 'nothing' | 'position' | 'argument' = 'nothing', argument = 0) {
@@ -85,7 +85,7 @@ export class LuaError {
     this.stack = running.stack();
   }
 
-  /** The message; for an error value that is no string, the one that Lua shows. */
+  /** The error message. If the value isn't a string or number, this is Lua's description of it. */
   get message(): string {
     if (typeof this.value === 'string') return this.value;
     return typeof this.value === 'number'
@@ -95,12 +95,12 @@ export class LuaError {
 }
 
 /**
- * Ends a run in a way that no pcall can catch. It is thrown when the fuel is used up, and caught by the code that has
- * started the run.
+ * An exception that ends a run and that `pcall` can't catch. It is thrown when the fuel runs out, and caught by the
+ * code that started the run.
  */
 export class Unwind {
   readonly reason: unknown;
-  /** Where the script was stopped; inside of pcall, the line of the outermost pcall. */
+  /** Where the script was stopped. Inside `pcall`, this is the line of the outermost `pcall`. */
   position: LuaPosition | undefined;
 
   constructor(reason: unknown, position?: LuaPosition) {
@@ -120,8 +120,8 @@ export function badArgument(argument: number, message: string): never {
 }
 
 /**
- * Raises "bad argument #n to 'name' (expected expected, got type)" (luaL_typerror). `count` is the number of
- * arguments, if it is known: for a missing argument, the text is "got no value".
+ * Raises "bad argument #n to 'name' (T expected, got U)" (luaL_typerror). Pass the argument count as `count` if it is
+ * known, so that a missing argument is reported as "got no value".
  */
 export function badType(argument: number, expected: string, actual: LuaValue, count = Infinity): never {
   const got = argument > count ? 'no value' : typeName(actual);

@@ -1,6 +1,6 @@
 /**
- * The modules that fengari's parser and code generator require, in place of fengari's own, which would bring in its whole
- * Lua 5.3 VM. Tokens come from our Lua 5.1 lexer, and strings are byte strings. The names are those of Lua's C source.
+ * Stand-ins for the modules that fengari's parser and code generator require. fengari's own would pull in its whole Lua
+ * 5.3 VM. Tokens come from our Lua 5.1 lexer, and strings are byte strings. Names follow Lua's C source.
  */
 import { FOLD, type Fold } from '../code/folding.ts';
 import { type Lexer, SyntaxFault } from '../code/lexer.ts';
@@ -8,10 +8,10 @@ import { type Constant, ENVIRONMENT, packSize } from '../code/proto.ts';
 import { TOKEN, tokenText } from '../code/token.ts';
 import { LuaError } from '../error/error.ts';
 
-/** MAXARG_Bx: the most constants, and the most inner functions, that one function can have. */
+/** MAXARG_Bx: the maximum number of constants, and of nested functions, in one function. */
 const MAX_CONSTANTS = 2 ** 18 - 1;
 
-/** A function, as the code generator fills it in. */
+/** A function prototype, as fengari's code generator fills it in. */
 export class FengariProto {
   readonly code: { readonly code: number }[] = [];
   readonly lineinfo: number[] = [];
@@ -23,11 +23,11 @@ export class FengariProto {
   maxstacksize = 0;
   linedefined = 0;
   is_vararg = false;
-  /** The last parameter is Lua 5.1's implicit `arg`. */
+  /** Whether the last parameter is Lua 5.1's implicit `arg`. */
   hasArg = false;
   readonly #constantIndexes = new Map<Constant, number>();
 
-  /** Returns the index of the constant. */
+  /** Adds a constant unless it already exists, and returns its index. */
   addConstant(value: Constant | null): number {
     const constant = value ?? undefined;
     let index = this.#constantIndexes.get(constant);
@@ -38,7 +38,7 @@ export class FengariProto {
     return index;
   }
 
-  /** Returns the number of inner functions. */
+  /** Adds a nested function, and returns the new number of nested functions. */
   addFunction(child: FengariProto): number {
     return append(this.p, child);
   }
@@ -76,7 +76,7 @@ class LexState {
   lexer!: Lexer;
   readonly envn = ENVIRONMENT;
   readonly t = { token: 0, seminfo: { r: 0, ts: '' } };
-  /** The next token if it has been read, otherwise 0. Its value is still in the lexer. */
+  /** The lookahead token's type, or 0 if it hasn't been read. Its value is still in the lexer. */
   lookahead = 0;
   linenumber = 1;
   lastline = 1;

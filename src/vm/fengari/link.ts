@@ -1,6 +1,7 @@
 /**
- * Reads fengari's parser and code generator from node_modules, patches them and links them to our lexer. Only the sources
- * run this file: every build replaces it with the result of `linkerSource` (build/fengari.ts).
+ * Reads fengari's parser and code generator from node_modules, patches them, and links them to our lexer. This file
+ * only runs when tidelock runs from source: every build replaces it with the result of `linkerSource`
+ * (build/fengari.ts).
  */
 import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';

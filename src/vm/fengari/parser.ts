@@ -31,11 +31,11 @@ export function parse(source: string, chunkName: string, { depth, pay } = UNMETE
   }
 }
 
-/** The heap is checked once for this many functions, which need at least 800 bytes each. */
+/** The heap is checked once per this many functions, each of which needs at least 800 bytes. */
 const FUNCTIONS_AT_ONCE = 4096;
 const FUNCTION_BYTES = 1024;
 
-/** Converts fengari's functions to Protos, in the order in which they begin. */
+/** Converts fengari's prototypes to `Proto`s, numbering them in source order. */
 class Converter {
   readonly #chunk: Chunk;
   readonly #source: string;

@@ -1,7 +1,8 @@
 /**
- * InterpretedChunk: the functions of a parsed text. They are interpreted at first, because writing and compiling JS for
- * them takes longer than running them a few times. When the interpreter has had enough work, all that were called are
- * compiled. Each of the others becomes a chunk of its own: many scripts of libraries have functions that are never used.
+ * Tiered execution for a parsed chunk. Its functions are interpreted at first, because generating and compiling JS
+ * takes longer than running them a few times. Once the interpreter has done enough work, all functions that have been
+ * called are compiled together. Each of the others becomes a separate chunk, because scripts from libraries often
+ * contain functions that they never use.
  */
 import { isRangeError } from '../../base/error.ts';
 import { ENVIRONMENT, type Proto } from '../code/proto.ts';
@@ -12,12 +13,15 @@ import { type LuaFunction, type LuaGenerator, type LuaResult, type LuaValue, NON
 import { Frame, type FrameUnit } from './frame.ts';
 import { interpret } from './operation.ts';
 
-/** The chunk is compiled after this many instructions, and some more for each that it has. */
+/**
+ * A chunk is compiled after interpreting `PATIENCE` instructions, plus `PATIENCE_EACH` for each instruction that it
+ * contains.
+ */
 const PATIENCE = 1000;
 const PATIENCE_EACH = 10;
 /** A call counts as this many instructions. */
 const CALL_WORK = 20;
-/** Deeper calls are compiled, because interpreted ones take three times as much of the JS stack. */
+/** Calls nested more deeply are compiled, because an interpreted call takes three times as much JS stack. */
 const MAX_DEPTH = 16;
 
 function sizeOf({ code, children }: Proto): number {
@@ -32,13 +36,13 @@ export class InterpretedChunk {
   readonly #environment: CodeEnvironment;
   readonly #givenPatience: number | undefined;
   readonly #units = new Map<Proto, InterpretedUnit>();
-  /** The functions that were not called before the chunk was compiled. */
+  /** The separate chunks for functions that hadn't been called when this chunk was compiled. */
   readonly #apart = new Map<Proto, InterpretedChunk>();
   #compiled: CompiledChunk | undefined;
-  /** How many more instructions are interpreted. */
+  /** Number of instructions left to interpret before compiling. */
   #patience: number;
 
-  /** @param patience how many instructions are interpreted before the chunk is compiled; the default is by its size */
+  /** @param patience how many instructions to interpret before compiling. The default depends on the chunk's size. */
   constructor(main: Proto, runtime: Runtime, environment: CodeEnvironment, patience?: number) {
     this.#main = main;
     this.#runtime = runtime;
@@ -47,7 +51,7 @@ export class InterpretedChunk {
     this.#patience = patience ?? PATIENCE + PATIENCE_EACH * sizeOf(main);
   }
 
-  /** Its main function. */
+  /** A new closure of the chunk's main function. */
   get body(): LuaFunction {
     return this.closure(this.#main, []);
   }
@@ -69,7 +73,7 @@ export class InterpretedChunk {
     return generator ?? (this.#apart.get(proto) as InterpretedChunk).makeGenerator(proto, captured);
   }
 
-  /** The same, if the interpreter has had enough work. */
+  /** The compiled chunk, compiling it now if it has become hot. Undefined while it should still be interpreted. */
   get compiledIfDue(): CompiledChunk | undefined {
     const isDue = this.#patience <= 0 || this.#runtime.state.recorder.depth >= MAX_DEPTH;
     if (this.#compiled !== undefined || !isDue) return this.#compiled;
@@ -77,7 +81,7 @@ export class InterpretedChunk {
       return this.compiled;
     } catch (thrown) {
       if (!isRangeError(thrown)) throw thrown;
-      // The heap or the stack is full now. The interpreter can go on.
+      // There isn't enough heap or stack to compile right now, so keep interpreting.
       this.#patience = PATIENCE;
       return undefined;
     }
@@ -134,7 +138,7 @@ class InterpretedUnit implements Unit, FrameUnit {
     return this.#chunk.compiledIfDue !== undefined;
   }
 
-  /** Calls the function. */
+  /** Interprets one call of the function, switching to compiled code if a loop becomes hot. */
   run(captured: readonly Box[], args: readonly LuaValue[]): LuaResult {
     const { proto } = this;
     const { state } = this.runtime;
@@ -148,7 +152,7 @@ class InterpretedUnit implements Unit, FrameUnit {
     return this.#chunk.compiled.goOn(proto, frame.rest, captured)(frame.registers, frame.extra);
   }
 
-  /** The captured variables by their index in the function, where the table of globals has one, too. */
+  /** Arranges the captured boxes by upvalue index, leaving a gap at the index of the globals table. */
   #byIndex(captured: readonly Box[]): readonly (Box | undefined)[] {
     let next = 0;
     return this.proto.upvalues.map(({ name }) => (name === ENVIRONMENT ? undefined : captured[next++]));

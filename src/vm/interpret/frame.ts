@@ -1,6 +1,6 @@
 /**
- * Frame: a call of a Lua function that is interpreted, with its registers. A register whose variable a closure has
- * captured contains a Box until the variable's scope ends; a Lua value is never a Box.
+ * The stack frame of an interpreted call, with its registers. When a closure captures a variable, its register holds a
+ * `Box` until the variable goes out of scope. A Lua value is never a `Box`, so the two can't be confused.
  */
 
 import { argA, argSBx, CONSTANT_BIT, OP, opOf, type Proto } from '../code/proto.ts';
@@ -10,15 +10,15 @@ import type { Runtime } from '../runtime/code-environment.ts';
 import { Box, fuelFor, Site } from '../runtime/state.ts';
 import { type LuaResult, type LuaValue, NONE } from '../value/value.ts';
 
-/** What a frame needs to know of its function. */
+/** The function that a frame executes. */
 export interface FrameUnit {
   readonly proto: Proto;
   readonly runtime: Runtime;
-  /** The call sites that were needed so far, by instruction. */
+  /** Call sites by pc, created on demand. */
   readonly sites: (Site | undefined)[];
-  /** Makes a closure of an inner function. */
+  /** Creates a closure of a nested function. */
   closure(child: Proto, captured: readonly Box[]): LuaValue;
-  /** Counts work of the interpreter. True when the function should rather go on as compiled code. */
+  /** Counts interpreted instructions. Returns true if the function should continue as compiled code. */
   isTooMuch(instructions: number): boolean;
 }
 
@@ -26,24 +26,24 @@ export class Frame implements InterpretedCall {
   readonly unit: FrameUnit;
   readonly proto: Proto;
   readonly runtime: Runtime;
-  /** The captured variables, by their index in the function; undefined for the table of globals. */
+  /** The upvalues by index. The entry for the globals table is undefined. */
   readonly upvalues: readonly (Box | undefined)[];
-  /** The extra arguments. */
+  /** The varargs. */
   readonly extra: readonly LuaValue[];
   /** The index of the current instruction. */
   pc = -1;
-  /** All results of the previous instruction, and the register of the first of them, if the next one uses them all. */
+  /** If the next instruction consumes all results of the previous one: those results, and the register of the first. */
   open: readonly LuaValue[] = NONE;
   openStart = 0;
   result: LuaResult = undefined;
   isOver = false;
-  /** Where the fuel of a slice was used up. Only a generator can pause there. */
+  /** The site where the slice's fuel ran out. Only the generator form can pause there. */
   pausedAt: Site | undefined = undefined;
-  /** The instruction where compiled code is to go on; −1 if the interpreter has run to the end. */
+  /** The pc where compiled code should take over, or −1 if the interpreter ran to the end. */
   rest = -1;
   below: InterpretedCall | undefined = undefined;
   readonly #registers: (LuaValue | Box)[];
-  /** Fuel was used for the turn of the loop whose instruction comes next. */
+  /** Whether fuel has already been charged for the iteration whose loop instruction comes next. */
   #hasPaid = false;
 
   constructor(unit: FrameUnit, upvalues: readonly (Box | undefined)[], args: readonly LuaValue[]) {
@@ -83,13 +83,13 @@ export class Frame implements InterpretedCall {
     return (operand & CONSTANT_BIT) === 0 ? this.get(operand) : this.proto.constants[operand & ~CONSTANT_BIT];
   }
 
-  /** The box of a variable that a closure captures. */
+  /** Boxes a register for a closure to capture, unless it is boxed already, and returns the box. */
   box(register: number): Box {
     const value = this.#registers[register];
     return value instanceof Box ? value : (this.#registers[register] = new Box(value));
   }
 
-  /** Ends the scope of captured variables. The closures keep their boxes. */
+  /** Closes the upvalues in registers `from` and above. Existing closures keep their boxes. */
   #close(from: number): void {
     for (let i = from; i < this.#registers.length; i++)
       if (this.#registers[i] instanceof Box) this.#registers[i] = undefined;
@@ -100,7 +100,7 @@ export class Frame implements InterpretedCall {
     this.isOver = true;
   }
 
-  /** Takes a jump instruction, which may be the one after the current test. */
+  /** Executes the JMP at `at`, which is the current instruction or the one after the current test. */
   jump(at: number): void {
     const word = this.proto.code[at] as number;
     if (argA(word) !== 0) this.#close(argA(word) - 1);
@@ -108,8 +108,8 @@ export class Frame implements InterpretedCall {
   }
 
   /**
-   * Goes to an instruction. If this is a turn of a loop, fuel is used for it. A `for` loop has its instruction at the
-   * end, so there a turn is a step forward.
+   * Jumps to an instruction, and charges fuel if that starts a new loop iteration. A `for` loop has its loop
+   * instruction at the end, so a forward jump can start an iteration too.
    */
   goTo(target: number): void {
     const op = opOf(this.proto.code[target] as number);
@@ -120,7 +120,7 @@ export class Frame implements InterpretedCall {
     this.pc = target - 1;
   }
 
-  /** Goes to the instruction of a numeric `for` for the first time. */
+  /** Jumps to the FORLOOP of a numeric `for` for the first time, which costs no fuel. */
   enterLoop(target: number): void {
     this.#hasPaid = true;
     this.pc = target - 1;
@@ -132,8 +132,8 @@ export class Frame implements InterpretedCall {
   }
 
   /**
-   * To be called by the instruction of a `for` loop: uses fuel if the end of the body led here, and not a jump. Returns
-   * false if compiled code is to go on from here.
+   * Called by FORLOOP and TFORCALL. Charges fuel if control fell through from the loop body, since a jump has already
+   * paid. Returns false if compiled code should take over here.
    */
   arrive(): boolean {
     if (!this.#hasPaid) this.#turn(this.pc);

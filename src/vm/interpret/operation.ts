@@ -1,6 +1,6 @@
 /**
- * What each instruction does when it is interpreted. All that is not simple is done by the runtime, as for compiled code
- * (compile/), whose results, errors and use of fuel are exactly the same.
+ * The interpreter: one handler per opcode, and the dispatch loop. Anything complex is delegated to the runtime that
+ * compiled code (compile/) also uses. Results, errors and fuel consumption are exactly the same in both tiers.
  */
 import {
   argA,
@@ -25,7 +25,7 @@ import type { Frame } from './frame.ts';
 
 export type Operation = (frame: Frame, word: number) => void;
 
-/** By instruction number. */
+/** The handlers, indexed by opcode. */
 export const OPERATIONS: readonly Operation[] = tableOf([
   [OP.MOVE, (frame, word) => frame.set(argA(word), frame.get(argB(word)))],
   [OP.LOADK, (frame, word) => frame.set(argA(word), frame.proto.constants[argBx(word)])],
@@ -74,7 +74,7 @@ function tableOf(operations: readonly (readonly [number, Operation])[]): readonl
   return table;
 }
 
-/** The next instruction, which only holds an operand of the current one. */
+/** The following EXTRAARG instruction, which holds an operand of the current one. */
 function next({ proto, pc }: Frame): number {
   return proto.code[pc + 1] as number;
 }
@@ -100,7 +100,7 @@ function read(frame: Frame, object: LuaValue, operand: number): LuaValue {
     : access.getIndex(object, key, frame.site);
 }
 
-/** Returns what `access` does: for generators, that of `__newindex`. */
+/** Stores a table entry. In generator form, the result may be the generator of a `__newindex` metamethod. */
 function write(frame: Frame, object: LuaValue, word: number): LuaValue {
   const { access } = frame.runtime;
   const key = frame.operand(argB(word));
@@ -142,10 +142,13 @@ function measure(frame: Frame, word: number): void {
   frame.set(argA(word), length);
 }
 
-/** Compiled code joins up to this many strings without the runtime, which would count them (cons-string.ts). */
+/**
+ * Compiled code concatenates up to this many strings inline, bypassing the runtime's accounting (cons-string.ts). We
+ * must match it.
+ */
 const FEW = 3;
 
-/** Adds one to the other: unlike `join`, that copies no text, so that a loop can add to a long string. */
+/** Uses `+` because, unlike `join`, it copies nothing, so a loop can cheaply append to a long string. */
 const joined = (values: readonly string[]): string => values.reduce((text, value) => text + value);
 
 function concatenate(frame: Frame, word: number): void {
@@ -155,7 +158,7 @@ function concatenate(frame: Frame, word: number): void {
   frame.set(argA(word), isPlain ? joined(values) : frame.runtime.arithmetic.concatAll(values, frame.site));
 }
 
-/** Takes the jump after a test, or goes on after it. */
+/** Takes or skips the jump that follows a test. */
 export function branch(frame: Frame, isTaken: boolean): void {
   if (isTaken) frame.jump(frame.pc + 1);
   else frame.goTo(frame.pc + 2);
@@ -178,7 +181,7 @@ function testAndSet(frame: Frame, word: number): void {
   branch(frame, isTaken);
 }
 
-/** The values from a register on: `packedCount` − 1 of them, or with 0 up to all results of the last instruction. */
+/** Collects `packedCount` − 1 values from register `start` upwards. A count of 0 means up to the last open result. */
 export function valuesFrom(frame: Frame, start: number, packedCount: number): LuaValue[] {
   const values: LuaValue[] = [];
   const end = packedCount === 0 ? frame.openStart : start + packedCount - 1;
@@ -198,7 +201,7 @@ function invoke(frame: Frame, word: number): LuaResult {
 function call(frame: Frame, word: number): void {
   let result = invoke(frame, word);
   if (Array.isArray(result)) {
-    // An error that was returned as a result is returned to the caller in the same way.
+    // Propagate an error that the callee returned rather than threw.
     if ((result as TailCall).error !== undefined) {
       frame.end(result);
       return;
@@ -208,7 +211,7 @@ function call(frame: Frame, word: number): void {
   spread(frame, argA(word), argC(word), result);
 }
 
-/** Stores results: `packedCount` − 1 of them, or with 0 all of them for the next instruction. */
+/** Stores `packedCount` − 1 results in registers. A count of 0 keeps all results for the next instruction. */
 export function spread(frame: Frame, start: number, packedCount: number, result: LuaResult): void {
   if (packedCount === 2) frame.set(start, first(result));
   else if (packedCount === 0) {
@@ -220,7 +223,9 @@ export function spread(frame: Frame, start: number, packedCount: number, result:
   }
 }
 
-/** TAILCALL: one in TAIL_CALLS is returned to the caller, as in compiled code (compile/call.ts). */
+/**
+ * TAILCALL: every `TAIL_CALLS`-th tail call is trampolined through the caller, as in compiled code (compile/call.ts).
+ */
 function callLast(frame: Frame, word: number): void {
   const { state, calls } = frame.runtime;
   const callee = frame.get(argA(word));
@@ -278,7 +283,7 @@ function turnGeneric(frame: Frame, word: number): void {
   }
 }
 
-/** How many items of a table constructor one instruction stores. */
+/** Number of array items that one SETLIST stores (LFIELDS_PER_FLUSH). */
 const BATCH = 50;
 
 function setItems(frame: Frame, word: number): void {
@@ -305,7 +310,7 @@ function copyExtra(frame: Frame, word: number): void {
   for (let i = 0; i < count; i++) frame.set(argA(word) + i, frame.extra[i]);
 }
 
-/** Runs a frame to its end, or up to where compiled code goes on. call-stack.ts recognises this function by its name. */
+/** Runs a frame until it returns or compiled code takes over. error/call-stack.ts recognises this function by name. */
 export function interpret(frame: Frame): LuaResult {
   const { recorder } = frame.runtime.state;
   const { code } = frame.proto;

@@ -1,15 +1,15 @@
 /**
- * The chunks that `loadstring` has made last. Scripts that calculate with formulas load the same few texts again and
- * again, and parsing one takes ten times as long as running it.
+ * An LRU cache of the chunks compiled by `loadstring`. Scripts that evaluate formulas load the same few sources
+ * repeatedly, and parsing one takes ten times as long as running it.
  */
 import type { InterpretedChunk } from './chunk.ts';
 
 const MOST_CHUNKS = 32;
-/** Longer texts are not kept. */
+/** Longer sources aren't cached. */
 const MOST_CHARACTERS = 1000;
 
 export class RecentChunks {
-  /** By name and source, the latest last. */
+  /** Keyed by chunk name and source, most recently used last. */
   readonly #chunks = new Map<string, InterpretedChunk>();
 
   get(source: string, name: string, make: () => InterpretedChunk): InterpretedChunk {

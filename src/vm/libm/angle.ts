@@ -1,13 +1,12 @@
 /**
- * atan2, atan, asin and acos. The result of JS may be wrong by one or two units in the last place; it is corrected by
- * how far the point is from that angle. The results are correctly rounded. glibc's are, too, except for two arguments
- * in a thousand.
+ * atan2, atan, asin and acos. JS's result may be off by one or two ulps, so it is refined by measuring how far the
+ * point is from that angle. The results are correctly rounded. So are glibc's, except for two arguments in a thousand.
  */
 import { pointAt } from './circle.ts';
 import { type Pair, productError, sumOf } from './pair.ts';
 import { exponentOf, scale } from './step.ts';
 
-/** Below this, the angle equals its tangent. */
+/** Below this, an angle equals its tangent in double precision. */
 const LEAST = 2 ** -60;
 
 /** C's atan2. */
@@ -34,7 +33,7 @@ export function acos(x: number): number {
   return mended(Math.acos(x), otherSide(x), { high: x, low: 0 });
 }
 
-/** The other coordinate of a point of the unit circle: the square root of 1 - x². */
+/** sqrt(1 - x²) in double-double precision: the other coordinate of a point on the unit circle. */
 function otherSide(x: number): Pair {
   const square = x * x;
   const left = sumOf(1, -square, -productError(x, x, square));
@@ -44,7 +43,10 @@ function otherSide(x: number): Pair {
   return { high, low: (left.high - back - productError(high, high, back) + left.low) / (2 * high) };
 }
 
-/** The exact angle of the point (x, y), given the approximate one. The point must be near the unit circle. */
+/**
+ * Refines `near`, the approximate angle of the point (x, y), with one Newton step. The point must be near the unit
+ * circle.
+ */
 function mended(near: number, y: Pair, x: Pair): number {
   if (!(Math.abs(near) > LEAST)) return near;
   const { sine, cosine } = pointAt(near);

@@ -1,7 +1,7 @@
 /**
- * sin, cos and tan, computed with ten bits more than a double has, and rounded once. A table has the points of the
- * unit circle for every 1/128 of a radian; a short series computes the rest. glibc's results have errors of up to 0.55
- * units in the last place, and are equal except for one or two arguments in a thousand (three for tan).
+ * sin, cos and tan, computed with ten extra bits of precision and rounded once. A table holds the sine and cosine at
+ * every 1/128 of a radian, and a short Taylor series covers the remainder. glibc's results are off by up to 0.55 ulp,
+ * and equal ours except for one or two arguments in a thousand (three for tan).
  */
 import { type Pair, productError, sumOf } from './pair.ts';
 
@@ -9,9 +9,9 @@ import { type Pair, productError, sumOf } from './pair.ts';
 const QUARTER = Math.PI / 2;
 const QUARTER_REST = 6.123233995736766e-17;
 const QUARTER_LAST = -1.4973849048591833e-33;
-/** Up to this angle, multiples of π/2 can be subtracted exactly. For larger ones, JS's own functions are used. */
+/** Range reduction by multiples of π/2 is exact up to this angle. Larger angles use JS's own functions. */
 const MOST = 2 ** 47;
-/** Below this, an angle equals its sine and its tangent. */
+/** Below this, an angle equals its sine and its tangent in double precision. */
 const LEAST = 2 ** -27;
 
 /** A point of the unit circle. */
@@ -20,11 +20,11 @@ export interface Point {
   readonly cosine: Pair;
 }
 
-/** The number of points for each radian. Each is computed at its first use, in 0.01 ms. */
+/** Table entries per radian. Each is computed on first use, in 0.01 ms. */
 const POINTS = 128;
 const table: Point[] = [];
 
-/** Computes the point at i/128, with the series of sine and cosine, in fixed point. */
+/** Computes the sine and cosine of i/128 from their Taylor series, in fixed-point arithmetic. */
 function tablePoint(i: number): Point {
   const bits = 120;
   const toPair = (fixed: bigint): Pair => {
@@ -42,7 +42,7 @@ function tablePoint(i: number): Point {
   return { sine: toPair(sine), cosine: toPair(cosine) };
 }
 
-/** The point at an angle between -π/4 and π/4. */
+/** The sine and cosine of an angle between -π/4 and π/4. */
 function nearPoint(angle: Pair): Point {
   const index = Math.round(Math.abs(angle.high) * POINTS);
   table[index] ??= tablePoint(index);
@@ -69,7 +69,7 @@ function opposite({ high, low }: Pair): Pair {
   return { high: -high, low: -low };
 }
 
-/** The point at any angle below MOST. */
+/** The sine and cosine of any angle below `MOST`. */
 export function pointAt(x: number): Point {
   const quarters = Math.round(x / QUARTER);
   const { sine, cosine } = nearPoint(withoutQuarters(x, quarters));

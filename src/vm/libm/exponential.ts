@@ -1,12 +1,12 @@
 /**
- * e^x, computed with nine bits more than a double has, and rounded once. The nearest power of 2^(1/128) is in a table;
- * a short series computes the rest. glibc's result has an error of up to 0.51 units in the last place, and is equal
- * except for one argument in a thousand.
+ * e^x, computed with nine extra bits of precision and rounded once. The nearest power of 2^(1/128) comes from a table,
+ * and a short Taylor series covers the remainder. glibc's result is off by up to 0.51 ulp, and equals ours except for
+ * one argument in a thousand.
  */
 import { productError } from './pair.ts';
 import { MIN_NORMAL, STEP, STEP_BITS, STEP_REST, STEPS, STEPS_PER_UNIT, scale, stepTable } from './step.ts';
 
-/** Outside of these limits, the result is 0 or infinite. */
+/** Outside these limits, the result underflows to 0 or overflows to infinity. */
 const LEAST = -746;
 const MOST = 710;
 
@@ -15,7 +15,7 @@ export function exp(x: number): number {
   return exponential(x, 0);
 }
 
-/** e^(x + rest); `rest` has the bits of x that do not fit in a double. */
+/** e^(x + rest), where `rest` holds the low-order bits that don't fit in `x`. */
 export function exponential(x: number, rest: number): number {
   if (!(x > LEAST && x < MOST)) return Math.exp(x);
   const { powers, rests } = stepTable();

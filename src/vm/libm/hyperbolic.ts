@@ -1,10 +1,10 @@
 /**
- * sinh and cosh, computed with exp as in glibc. For small arguments, and for tanh, JS uses expm1 as glibc does, so
+ * sinh and cosh, computed from exp as glibc does. For small arguments, and for tanh, JS and glibc both use expm1, so
  * JS's own functions are used.
  */
 import { exp } from './exponential.ts';
 
-/** From here on, adding e^-x to e^x does not change it. */
+/** From this value up, e^-x is too small to affect e^x. */
 const ONE_SIDED = 22;
 
 /** C's sinh. */

@@ -1,7 +1,6 @@
 /**
- * Logarithms, computed with twenty bits more than a double has, and rounded once. glibc's results have errors of up to
- * 0.52 units in the last place, and are equal except for one argument in ten thousand, or in a thousand between 1/2
- * and 2.
+ * Natural logarithms, computed with twenty extra bits of precision and rounded once. glibc's results are off by up to
+ * 0.52 ulp, and equal ours except for one argument in ten thousand (one in a thousand between 1/2 and 2).
  */
 import { type Pair, productError, sumOf } from './pair.ts';
 import { STEP, STEP_BITS, STEP_REST, STEPS, STEPS_PER_UNIT, scale, stepTable } from './step.ts';

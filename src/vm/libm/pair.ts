@@ -1,4 +1,4 @@
-/** Numbers with twice the precision of a double, as the sum of two doubles. */
+/** Double-double arithmetic: a number with twice the precision of a double, represented as the sum of two doubles. */
 
 export interface Pair {
   readonly high: number;
@@ -6,8 +6,8 @@ export interface Pair {
 }
 
 /**
- * The rounding error of `product`, which is a × b rounded: each factor is split in two, so that the products of the
- * parts are exact. Not usable outside of the range of single precision.
+ * The rounding error of `product`, which is a × b rounded (Dekker's method). Each factor is split in two, so that the
+ * partial products are exact. The factors must be within the range of single precision.
  */
 export function productError(a: number, b: number, product: number): number {
   const aHead = Math.fround(a);

@@ -1,6 +1,6 @@
 /**
- * x^y, computed as e^(y ln x) with a more precise logarithm. Equal to glibc's except for one pair in two thousand at
- * worst.
+ * x^y, computed as e^(y ln x) with a double-double logarithm. At worst, one result in two thousand differs from
+ * glibc's.
  */
 import { exponential } from './exponential.ts';
 import { logarithm } from './logarithm.ts';
@@ -28,7 +28,7 @@ function positivePower(x: number, y: number): number {
   return exponential(product, productError(high, y, product) + low * y);
 }
 
-/** A faster way for small integer powers, mostly of 2 and 10: multiplies, as long as the product is exact. */
+/** Fast path for small integer powers, typically of 2 and 10: multiplies repeatedly while the product is exact. */
 function exactPower(x: number, count: number): number {
   let product = 1;
   for (let i = 0; i < count && product <= Number.MAX_SAFE_INTEGER; i++) product *= x;

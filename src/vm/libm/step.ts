@@ -1,14 +1,16 @@
-/** Powers of two, with integer exponents and with multiples of 1/128. */
+/** Powers of two, with integer exponents and with exponents that are multiples of 1/128. Used by exp and log. */
 import { productError } from './pair.ts';
 
-/** How many steps there are from a power of two to the next. */
+/** Number of table steps between one power of two and the next. */
 export const STEPS = 128;
 export const STEP_BITS = 7;
 export const STEPS_PER_UNIT = STEPS / Math.LN2;
 
-/** ln 2 / 128 as the sum of two numbers. The first has few bits, so that its multiples are exact. */
+/**
+ * The high part of ln 2 / 128 (`STEP_REST` is the low part). It has few significant bits, so its multiples are exact.
+ */
 export const STEP = Math.round((Math.LN2 / STEPS) * 2 ** 41) / 2 ** 41;
-/** ln 2 - Math.LN2. */
+/** The rounding error of `Math.LN2`: ln 2 - Math.LN2. */
 const LN2_REST = 2.3190468138462996e-17;
 export const STEP_REST = Math.LN2 / STEPS - STEP + LN2_REST / STEPS;
 
@@ -20,7 +22,7 @@ export interface StepTable {
 
 const table: StepTable = { powers: new Float64Array(STEPS), rests: new Float64Array(STEPS) };
 
-/** The table, filled at the first use in less than half a millisecond. */
+/** Returns the table, filling it on first use, which takes less than half a millisecond. */
 export function stepTable(): StepTable {
   if (table.powers[0] === 0) fillTable();
   return table;
@@ -55,12 +57,12 @@ function firstStep(): readonly [number, number] {
 
 /** The exponents of normal doubles are greater than -BIAS, and at most BIAS. */
 const BIAS = 1023;
-/** Below this a double has fewer bits. */
+/** The smallest normal double. Smaller values are denormal, and lose precision. */
 export const MIN_NORMAL = 2 ** -1022;
-/** A cache of powers of two, by their exponent: `**` would take longer than everything else here. */
+/** A cache of powers of two by exponent, because `**` would take longer than everything else here. */
 const twos = new Float64Array(2 * BIAS);
 
-/** x × 2^exponent, rounded once; the exponent within ±2000. */
+/** x × 2^exponent, rounded once (C's ldexp). The exponent must be within ±2000. */
 export function scale(x: number, exponent: number): number {
   const known = twos[exponent + BIAS] as number;
   if (known > 0) return x * known;

@@ -1,6 +1,6 @@
 /**
- * Reads and writes table entries in all cases that compiled code does not handle itself: keys that are not at their
- * main position, new keys, metamethods, and errors (lvm.c luaV_gettable and luaV_settable).
+ * The slow paths for table reads and writes (luaV_gettable and luaV_settable in lvm.c): keys that miss the inlined
+ * lookup, new keys, metamethods and errors.
  */
 import { LuaError } from '../error/error.ts';
 import { hashString } from '../value/hash.ts';
@@ -11,7 +11,7 @@ import type { Calls, Metacall } from './call.ts';
 import { indexedName } from './name.ts';
 import { errorAt, failing, type Site, type State, type TailCall } from './state.ts';
 
-/** MAXTAGLOOP. */
+/** Maximum length of an `__index` or `__newindex` chain (MAXTAGLOOP). */
 const MAX_LOOP = 100;
 
 export const READONLY = 'Attempt to modify a readonly table';
@@ -20,7 +20,7 @@ export class Access {
   readonly #calls: Calls;
   readonly #state: State;
   readonly #meta: Metacall;
-  /** Fields, because the VM decides how strings are hashed. */
+  /** These hashes are per instance, because Redis and Valkey use different hash functions. */
   readonly #indexHash = hashString('__index');
   readonly #newIndexHash = hashString('__newindex');
 
@@ -71,7 +71,10 @@ export class Access {
     throw errorAt(site, 'loop in gettable');
   }
 
-  /** Returns the generator of `__newindex`, which a generator must run; plain code ignores the result. */
+  /**
+   * In generator form, this may return the generator of `__newindex` for the caller to run. Plain code ignores the
+   * result.
+   */
   setField(object: LuaValue, key: string, hash: number, value: LuaValue, site: Site): LuaValue {
     if (object instanceof LuaTable && object.metatable === undefined && !object.readonly) {
       const at = object.setString(key, hash, value);
@@ -116,18 +119,18 @@ export class Access {
     throw errorAt(site, 'loop in settable');
   }
 
-  /** The error for a value that cannot be indexed. It has the name of the first object of a chain only. */
+  /** The "attempt to index" error. Only the first object in a metamethod chain has a variable name to report. */
   #indexError(object: LuaValue, depth: number, site: Site): LuaError {
     const name = depth === 0 ? indexedName(site.proto, site.pc) : undefined;
     return this.#calls.typeError(site, 'index', object, name);
   }
 
-  /** The error of indexing nil, as a result of the function that does it. */
+  /** The error for indexing nil, wrapped so that the function can return it instead of throwing. */
   indexNil(site: Site): TailCall {
     return failing(this.#indexError(undefined, 0, site), site);
   }
 
-  /** `object[key]` for builtins (lua_gettable). Errors have the position where the builtin was called. */
+  /** `object[key]` for builtins (lua_gettable). Errors get the position of the builtin's call site. */
   forBuiltin(object: LuaValue, key: LuaValue): LuaValue {
     let current = object;
     for (let i = 0; i < MAX_LOOP; i++) {
@@ -144,10 +147,14 @@ export class Access {
     throw new LuaError('loop in gettable');
   }
 
-  /** The cursor after that of `key`; `cursor` is where the key was before the table may have changed. */
+  /**
+   * Returns the cursor of the entry after `key`. `cursor` is where the key last was, which is stale if the table has
+   * changed.
+   */
   advance(table: LuaTable, key: LuaValue, cursor: number, site: Site): number {
     if (key === undefined) return table.advance(0);
-    // A loop that begins after a key, or whose code was compiled while it ran, has no cursor yet; the key may be 0, too.
+    // The cursor is still 0 if the loop starts from a given key or was compiled mid-run, and 0 would wrongly match the
+    // key 0.
     if (cursor > 0 && table.keyAt(cursor) === key) return table.advance(cursor);
     const next = table.nextCursor(key);
     if (next !== INVALID_KEY) return next;
@@ -162,8 +169,8 @@ function checkKey(key: LuaValue, site: Site): void {
 }
 
 /**
- * SETLIST: stores values from index `start` on. As in C, the array is enlarged first, and the last value is stored
- * first.
+ * SETLIST: stores values starting at index `start`. As in C Lua, the array part is grown first, and values are stored
+ * from last to first.
  */
 export function setList(table: LuaTable, start: number, values: readonly LuaValue[]): void {
   const last = start + values.length - 1;
@@ -181,8 +188,8 @@ export function setVarargs(table: LuaTable, values: readonly LuaValue[]): void {
 }
 
 /**
- * Sets a field of a table that was created with all keys in place, if names have the same main position and a value is
- * nil. A nil changes the positions of later fields, so the table is filled again, field by field.
+ * The slow path for initialising a field of a table with a precomputed layout, when field names collide and a value is
+ * nil. A nil changes where later fields go, so the table is rebuilt field by field.
  */
 export function setLaidOut(
   table: LuaTable,
@@ -204,7 +211,7 @@ export function setLaidOut(
   table.set(name, value);
 }
 
-/** Lua 5.1's implicit `arg`: a table of the extra arguments, with their number in `n`. */
+/** Builds Lua 5.1's implicit `arg`: a table of the varargs, with their count in `n`. */
 export function extraArguments(values: readonly LuaValue[]): LuaTable {
   const table = new LuaTable(values.length, 1);
   for (let i = 0; i < values.length; i++) table.setNumber(i + 1, values[i]);

@@ -1,6 +1,6 @@
 /**
- * The addresses that `tostring` shows. They are given in the order in which they are needed, so that a run always has
- * the same ones.
+ * The fake addresses that `tostring` shows for tables and functions. They are assigned sequentially on first use, so
+ * runs are deterministic.
  */
 
 const FIRST = 0x55d0c0a01260;
@@ -8,7 +8,7 @@ const STEP = 0x40;
 
 export class AddressBook {
   readonly #addresses = new WeakMap<object, string>();
-  /** The next address. Restored before a run starts again. */
+  /** The next address to assign. It is restored before a run restarts. */
   next = FIRST;
 
   of(object: object): string {

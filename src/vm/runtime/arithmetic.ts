@@ -1,6 +1,6 @@
 /**
- * Arithmetic, comparison, concatenation and length in all cases that compiled code does not handle itself: strings
- * that are converted to numbers, metamethods, and errors.
+ * The slow paths for arithmetic, comparison, concatenation and length: string-to-number coercion, metamethods and
+ * errors.
  */
 
 import { argB, argC } from '../code/proto.ts';
@@ -67,7 +67,7 @@ export class Arithmetic {
     throw this.#calls.typeError(site, 'perform arithmetic on', a, operandName(site.proto, site.pc, 'left'));
   }
 
-  /** `#` of a value that is neither a table nor a string. */
+  /** `#` for a value that is neither a table nor a string. */
   len(a: LuaValue, site: Site): LuaValue {
     const handler = this.#calls.metamethod(a, '__len');
     if (handler !== undefined) return this.#meta(handler, a, undefined, undefined, site);
@@ -85,7 +85,10 @@ export class Arithmetic {
     return result;
   }
 
-  /** Concatenates two values. `register` is that of the left one; the right one is in the next. */
+  /**
+   * Concatenates two values. `register` holds the left one and the next register the right one; errors use this to name
+   * them.
+   */
   join(a: LuaValue, b: LuaValue, site: Site, register: number): LuaValue {
     if (isText(a) && isText(b)) {
       const text = `${typeof a === 'string' ? a : numberToString(a)}${typeof b === 'string' ? b : numberToString(b)}`;
@@ -98,13 +101,13 @@ export class Arithmetic {
     throw this.#calls.typeError(site, 'concatenate', isRight ? b : a, name);
   }
 
-  /** `==` of two values that are not the same, the first being a table. */
+  /** `==` for a table and a different value, using `__eq` if they share it. */
   equalTables(a: LuaTable, b: LuaValue, site: Site): boolean {
     const handler = this.equalityHandler(a, b);
     return handler !== undefined && isTruthy(this.#meta(handler, a, b, undefined, site));
   }
 
-  /** The metamethod `__eq`, if both tables have the same one. */
+  /** The `__eq` metamethod, if both tables have the same one. */
   equalityHandler(a: LuaValue, b: LuaValue): LuaValue {
     if (!(a instanceof LuaTable) || !(b instanceof LuaTable)) return undefined;
     const handler = a.metatable?.get('__eq');
@@ -129,7 +132,7 @@ export class Arithmetic {
     return !reverse;
   }
 
-  /** The result of `__lt` or `__le`, if both operands have the same one (call_orderTM). */
+  /** Calls `__lt` or `__le` if both operands have the same metamethod (call_orderTM). Otherwise returns undefined. */
   #ordered(a: LuaValue, b: LuaValue, event: string, site: Site | undefined): boolean | undefined {
     const handler = this.orderHandler(a, b, event);
     if (handler === undefined) return undefined;
@@ -137,7 +140,7 @@ export class Arithmetic {
     return isTruthy(this.#meta(handler, a, b, undefined, site));
   }
 
-  /** The metamethod `__lt` or `__le`, if both operands have the same one. */
+  /** The `__lt` or `__le` metamethod, if both operands have the same one. */
   orderHandler(a: LuaValue, b: LuaValue, event: string): LuaValue {
     if (typeName(a) !== typeName(b)) return undefined;
     const handler = this.#calls.metamethod(a, event);
@@ -150,7 +153,7 @@ export function firstOperand(values: readonly LuaValue[], site: Site): number {
   return argC(site.proto.code[site.pc] as number) - values.length + 1;
 }
 
-/** luaG_ordererror. Without a position if a builtin compares. */
+/** The "attempt to compare" error (luaG_ordererror). It has no position if a builtin made the comparison. */
 function orderError(a: LuaValue, b: LuaValue, site: Site | undefined): LuaError {
   const [left, right] = [typeName(a), typeName(b)];
   const message = left === right ? `two ${left} values` : `${left} with ${right}`;
@@ -158,7 +161,7 @@ function orderError(a: LuaValue, b: LuaValue, site: Site | undefined): LuaError 
   return site === undefined ? new LuaError(text) : errorAt(site, text);
 }
 
-/** Converts start, limit and step of a numeric `for` to numbers. */
+/** Converts the start, limit and step of a numeric `for` to numbers. */
 export function prepareFor(start: LuaValue, limit: LuaValue, step: LuaValue, site: Site): readonly number[] {
   const numbers = [toNumber(start), toNumber(limit), toNumber(step)];
   const names = ['initial value', 'limit', 'step'];

@@ -1,23 +1,23 @@
 /**
- * How builtins are written.
+ * How to write builtins.
  *
- * A builtin is a JS function with the calling convention of value.ts. The file of a library exports one function that
- * takes the host and returns the members in the order in which Lua registers them:
+ * A builtin is a JS function that follows the calling convention in value/value.ts. Each library file exports one
+ * function, which takes the host and returns the members in the order that C Lua registers them:
  *
  *     export function mathLibrary(host: LuaHost): Library { return { abs: (x) => Math.abs(checkNumber(1, x)), … }; }
  *
- * Errors: use `raise` and `badArgument` (error.ts) and the checks of argument.ts. The name of the builtin and the
- * position are added where the error is caught. For "got no value", the checks need the number of arguments: declare
+ * Errors: use `raise` and `badArgument` (error/error.ts) and the checks in argument.ts. The builtin's name and position
+ * are added where the error is caught. To report "got no value", the checks need the argument count: declare
  * `(...args)` and pass `args.length`.
  *
  * Calling Lua functions: every Lua function has two forms, an ordinary JS function (plain) and a generator, which can
- * pause. So a builtin that calls Lua functions needs two forms, too, `{ plain, generator }`. The plain one calls
- * `host.call(f, …)`, the other one `yield* host.callGenerator(f, …)`. All other builtins have only one form, which is
- * used by both.
+ * pause. A builtin that calls Lua functions therefore needs both too: `{ plain, generator }`. The plain form uses
+ * `host.call(f, …)`, and the generator form uses `yield* host.callGenerator(f, …)`. All other builtins have a single
+ * form.
  *
- * A function that a builtin creates when it is called, such as gmatch's iterator, must be marked with
- * `host.builtin(f)`. A builtin that always returns exactly one value should be marked with `givesValue`, `givesNumber`
- * or `givesString`, which makes calls faster.
+ * A function that a builtin creates at runtime, such as gmatch's iterator, must be marked with `host.builtin(f)`. A
+ * builtin that always returns exactly one value should be marked with `givesValue`, `givesNumber` or `givesString`,
+ * which makes calls to it faster.
  */
 import type { LuaFunction, LuaGenerator, LuaResult, LuaTable, LuaValue } from '../value/value.ts';
 
@@ -27,14 +27,14 @@ export interface TwoForms {
   readonly generator: (...args: LuaValue[]) => LuaGenerator;
 }
 
-/** Members by name, in the order in which Lua registers them, which decides the order of `pairs`. */
+/** A library's members by name, in C Lua's registration order, which determines the order of `pairs`. */
 export type Library = Readonly<Record<string, LuaValue | TwoForms>>;
 
-/** What builtins can use of the VM. */
+/** The VM's interface for builtins. */
 export interface LuaHost {
-  /** Calls a value, which may have `__call`, from the plain form of a builtin. */
+  /** Calls a function, or a value with `__call`, from a builtin's plain form. */
   call(callee: LuaValue, ...args: LuaValue[]): LuaResult;
-  /** A faster `call` for functions with two arguments. */
+  /** A faster `call` for exactly two arguments. */
   callPair(callee: LuaFunction, a: LuaValue, b: LuaValue): LuaResult;
   /** Calls a value from the generator form: `const result = yield* host.callGenerator(f, a, b)`. */
   callGenerator(callee: LuaValue, ...args: LuaValue[]): LuaGenerator;
@@ -42,7 +42,7 @@ export interface LuaHost {
   builtin(fn: (...args: LuaValue[]) => LuaResult): LuaFunction;
   /** The metatable of any value; all strings share one. */
   metatableOf(value: LuaValue): LuaTable | undefined;
-  /** The metamethod of this name, such as `__tostring`; nil if there is none. */
+  /** The value's metamethod with this name, such as `__tostring`, or nil if there is none. */
   metamethod(value: LuaValue, name: string): LuaValue;
   /** `tostring` without metamethods: `table: 0x…` for a table. */
   rawText(value: LuaValue): string;
@@ -52,11 +52,14 @@ export interface LuaHost {
   lessThan(a: LuaValue, b: LuaValue): boolean;
   /** `a == b` with metamethods. */
   equals(a: LuaValue, b: LuaValue): boolean;
-  /** Uses fuel for the work of a builtin: about one unit for 16 bytes, or for an element. */
+  /** Charges fuel for a builtin's work: about one unit per 16 bytes, or per element. */
   charge(units: number): void;
   /** The bytecode of a Lua function, for string.dump. */
   dump(fn: LuaFunction): string;
-  /** To be called with a text that was joined from others: V8 may keep it as a tree (cons-string.ts). */
+  /**
+   * Call this on a string built by concatenation, which V8 may keep as a rope (see value/cons-string.ts). Returns the
+   * string.
+   */
   joined(text: string): string;
   /** The metatable of strings; its __index is the string library. */
   readonly stringMetatable: LuaTable;
@@ -80,7 +83,7 @@ export function givesString(fn: (...args: LuaValue[]) => string): Builtin {
 
 /**
  * Marks a builtin that always returns a number, or raises an error.
- * @param operation its name in compile/builtin-call.ts, if compiled code can do it in place
+ * @param operation its name in compile/builtin-call.ts, if compiled code can inline it
  */
 export function givesNumber(fn: (...args: LuaValue[]) => number, operation?: string): Builtin {
   const marked: LuaFunction = fn;

@@ -1,6 +1,6 @@
 /**
- * All calls that compiled code does not make itself: of values that are no functions, by builtins and metamethods,
- * tail calls that were returned to the caller, and the start of generators.
+ * The calls that compiled code doesn't make inline: calls through `__call`, calls from builtins, metamethod calls,
+ * trampolined tail calls, and starting a function's generator form.
  */
 import { LuaError } from '../error/error.ts';
 import {
@@ -28,12 +28,12 @@ function makeGeneratorClass(): { new (): LuaGenerator } {
 }
 
 /**
- * Calls a metamethod for an operation and returns its first result. The version for generators (`Calls.metaGenerator`)
- * may return a generator instead, which the compiled code then runs to get the result.
+ * Calls a metamethod for an operation and returns its first result. The generator variant (`Calls.metaGenerator`) may
+ * return a generator instead, which the compiled code then runs to get the result.
  */
 export type Metacall = (handler: LuaValue, a: LuaValue, b: LuaValue, c: LuaValue, site: Site) => LuaValue;
 
-/** How many successive tail calls are visible as levels of the stack, for `error`. */
+/** Maximum number of consecutive tail calls that `error` sees as stack levels. */
 const SHOWN_TAIL_CALLS = 8;
 
 export class Calls {
@@ -52,7 +52,7 @@ export class Calls {
     return this.metatableOf(value)?.get(name);
   }
 
-  /** Makes the error "attempt to <action> a <type> value", with the value's name if it has one. */
+  /** Creates the error "attempt to <action> a <type> value", including the variable's name if it is known. */
   typeError(site: Site, action: string, value: LuaValue, name: ValueName | undefined): LuaError {
     const what = name === undefined ? 'a' : `${name.kind} '${name.name}' (a`;
     return errorAt(
@@ -61,7 +61,7 @@ export class Calls {
     );
   }
 
-  /** Calls a value that is no function, for Lua code. */
+  /** Calls any value from Lua code, using `__call` if it isn't a function. */
   value(callee: LuaValue, args: readonly LuaValue[], site: Site): LuaResult {
     if (typeof callee === 'function') return callee(...args);
     const handler = this.metamethod(callee, '__call');
@@ -80,7 +80,7 @@ export class Calls {
     return result;
   }
 
-  /** The same for generators. */
+  /** The generator form of `iterator`. */
   iteratorGenerator(
     callee: LuaValue,
     state: LuaValue,
@@ -93,7 +93,7 @@ export class Calls {
       typeof callee === 'function'
         ? this.begin(callee, [state, control])
         : this.begin(this.#iteratorOf(callee, site), [callee, state, control]);
-    // If it is a builtin, it has run already. A generator increases the depth again when it runs.
+    // A builtin iterator has already run by now. A generator increments the depth again when it runs.
     this.#state.depth--;
     return begun instanceof Gen || begun instanceof TailCall ? this.#across(begun) : begun;
   }
@@ -104,7 +104,7 @@ export class Calls {
     throw this.typeError(site, 'call', callee, iteratorName(site.proto, site.pc));
   }
 
-  /** Runs a generator inside a call by C, through which a coroutine cannot yield. */
+  /** Runs a generator behind a C-call boundary, across which a coroutine can't yield. */
   *#across(begun: LuaResult | LuaGenerator): LuaGenerator {
     this.#state.deepen();
     const result = yield* this.drive(begun);
@@ -112,7 +112,7 @@ export class Calls {
     return result;
   }
 
-  /** In a generator: runs a call that was started, and the tail calls that it ends with. */
+  /** Runs a started call to completion in generator form, including any tail calls that it ends with. */
   *drive(begun: LuaResult | LuaGenerator): LuaGenerator {
     let result = begun;
     while (result instanceof Gen || result instanceof TailCall)
@@ -145,12 +145,12 @@ export class Calls {
     return first(yield* this.#across(this.start(handler, args, site)));
   }
 
-  /** Calls a value for a builtin (LuaHost.call). */
+  /** Calls a value on behalf of a builtin (`LuaHost.call`). */
   fromBuiltin(callee: LuaValue, ...args: LuaValue[]): LuaResult {
     return this.#deeper(callee, args);
   }
 
-  /** Calls the handler of an xpcall. call-stack.ts recognises this method by its name. */
+  /** Calls an `xpcall` handler. error/call-stack.ts recognises this method by name. */
   asHandler(handler: LuaFunction, value: LuaValue): LuaResult {
     return this.#deeper(handler, [value]);
   }
@@ -168,13 +168,16 @@ export class Calls {
     return result;
   }
 
-  /** Calls a value from outside of the VM: here a Lua call stack begins. */
+  /** Calls a value from outside the VM. This is the bottom of a Lua call stack. */
   fromOutside(callee: LuaValue, args: readonly LuaValue[]): LuaResult {
-    // A copy only if the callee is no function, because then `__call` changes the arguments.
+    // Copy the arguments only if the callee isn't a function, because `__call` then prepends to them.
     return this.#deeper(callee, typeof callee === 'function' ? (args as LuaValue[]) : [...args]);
   }
 
-  /** The same with two arguments and without an array for them: a comparator of table.sort is called very often. */
+  /**
+   * Like `fromBuiltin` for two arguments, but without allocating an array, because `table.sort` calls its comparator
+   * very often.
+   */
   pairFromBuiltin(callee: LuaFunction, a: LuaValue, b: LuaValue): LuaResult {
     const state = this.#state;
     const at = state.at;
@@ -187,12 +190,12 @@ export class Calls {
     return result;
   }
 
-  /** Calls a value for the generator form of a builtin (LuaHost.callGenerator). */
+  /** Calls a value on behalf of a builtin's generator form (`LuaHost.callGenerator`). */
   *generatorFromBuiltin(callee: LuaValue, ...args: LuaValue[]): LuaGenerator {
     return yield* this.#deeperGenerator(callee, args);
   }
 
-  /** `asHandler` for generators. */
+  /** The generator form of `asHandler`. */
   *generatorAsHandler(handler: LuaFunction, value: LuaValue): LuaGenerator {
     return yield* this.#deeperGenerator(handler, [value]);
   }
@@ -208,7 +211,7 @@ export class Calls {
     return result;
   }
 
-  /** The function to call for a value. For `__call`, the value is added before `args`. */
+  /** Resolves a value to the function to call. For `__call`, the value is prepended to `args`. */
   callable(callee: LuaValue, args: LuaValue[]): LuaFunction {
     if (typeof callee === 'function') return callee;
     const handler = this.metamethod(callee, '__call');
@@ -226,7 +229,7 @@ export class Calls {
     return call;
   }
 
-  /** Makes the tail calls that were returned as results, until there is a real result. */
+  /** The trampoline: executes returned tail calls until one produces a real result, and throws returned errors. */
   finish(result: LuaResult): LuaResult {
     let current = result;
     while (current instanceof TailCall) {
@@ -241,7 +244,7 @@ export class Calls {
     return first(this.finish(result));
   }
 
-  /** In a generator: starts a call. Returns its result, or the generator of the callee, which must then be run. */
+  /** Starts a call in generator form. Returns its result, or the callee's generator for the caller to run. */
   start(callee: LuaValue, args: LuaValue[], site: Site): LuaResult | LuaGenerator {
     if (typeof callee === 'function') return this.begin(callee, args);
     const handler = this.metamethod(callee, '__call');
@@ -257,15 +260,15 @@ export class Calls {
       : generator(...args);
   }
 
-  /** In a generator: makes a tail call that was returned as a result. */
+  /** Starts a returned tail call in generator form. */
   restart(call: TailCall): LuaResult | LuaGenerator {
     const begun = this.#beginAgain(call);
     return begun instanceof Gen ? this.restarted(begun as LuaGenerator, SHOWN_TAIL_CALLS) : begun;
   }
 
   /**
-   * Adds a JS frame for a tail call, so that call-stack.ts can recognise it by this method's name. For up to `room` of
-   * them.
+   * Adds a JS frame for each of up to `room` consecutive tail calls, so that error/call-stack.ts can count them by this
+   * method's name.
    */
   *restarted(begun: LuaGenerator, room: number): LuaGenerator {
     let result: LuaResult | LuaGenerator = yield* begun;

@@ -1,7 +1,7 @@
 /**
- * The environment of compiled code: everything that it uses by name. Plain functions and generators use the same
- * names; but functions that may call a metamethod are different for generators, because there they may return a
- * generator instead of a value.
+ * The bindings of compiled code: everything that it refers to by name. Plain and generator forms use the same names,
+ * but helpers that may call a metamethod differ, because in generator form they may return a generator instead of a
+ * value.
  */
 
 import type { Probe } from '../code/probe.ts';
@@ -32,32 +32,36 @@ export function makeRuntime(state: State): Runtime {
   };
 }
 
-/** Builtins that compiled code recognises by identity, and does itself without a call. */
+/** Builtins that compiled code recognises by identity and inlines. */
 export interface InlinedBuiltins {
   readonly next: LuaFunction;
   readonly ipairsStep: LuaFunction;
   readonly select: LuaFunction;
-  /** coroutine.yield */
+  /** `coroutine.yield`. */
   readonly yield: LuaFunction;
 }
 
 export type Bindings = Readonly<Record<string, unknown>>;
 
-/** The two forms of a function: an ordinary JS function, or a generator, which can pause at any call or turn of a loop. */
+/**
+ * The two forms of a function: an ordinary JS function, or a generator, which can pause at any call or loop iteration.
+ */
 export type Mode = 'plain' | 'generator';
 
-/** What compiled code gets. */
+/** Everything that the compiler needs from a VM. */
 export interface CodeEnvironment {
-  /** Finds call sites by the line of generated code. */
+  /** Maps lines of generated code to call sites. */
   readonly chunks: ChunkRegistry<Site>;
   readonly globals: FixedGlobals;
-  /** Set when a tool counts or times what functions do. */
+  /** Set when coverage or profiling is on. */
   readonly probe?: Probe;
-  /** The names for one of the two forms of functions. */
+  /** The bindings for plain or generator form. */
   bindings(mode: Mode): Bindings;
 }
 
-/** The names are made when a chunk is first compiled in that mode: most scripts are only interpreted. */
+/**
+ * Bindings are created when the first chunk is compiled in that mode, because most scripts are only ever interpreted.
+ */
 export function makeCodeEnvironment(runtime: Runtime, inlined: InlinedBuiltins): CodeEnvironment {
   const made: Partial<Record<Mode, Bindings>> = {};
   return {

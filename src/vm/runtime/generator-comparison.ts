@@ -1,6 +1,6 @@
 /**
- * Operations for generators that continue after a metamethod has returned: comparisons, and concatenation of several
- * values. Each returns its result, or a generator that will have it as its result.
+ * Generator forms of the operations that have more to do after a metamethod returns: comparisons, and concatenating
+ * several values. Each returns either its result or a generator that produces it.
  */
 import { type GeneratorOf, isTruthy, type LuaTable, type LuaValue } from '../value/value.ts';
 import { type Arithmetic, firstOperand } from './arithmetic.ts';
@@ -10,13 +10,13 @@ import type { Site, State } from './state.ts';
 interface Operations {
   readonly state: State;
   readonly calls: Calls;
-  /** The version for generators: its metamethods may return generators. */
+  /** The generator variant, whose metamethod calls may return generators. */
   readonly arithmetic: Arithmetic;
-  /** The version for plain code. */
+  /** The plain variant. */
   readonly plain: Arithmetic;
 }
 
-/** The operations, with the names that compiled code uses. */
+/** Returns the operations under the names that compiled code uses. */
 export function generatorComparison({
   state,
   calls,

@@ -1,6 +1,4 @@
-/**
- * `__index` and `__lt` for the generator form of builtins. For the plain form, LuaHost has them.
- */
+/** `__index` and `__lt` for the generator form of builtins. The plain equivalents are on `LuaHost`. */
 
 import { first, type GeneratorOf, isTruthy, LuaTable, type LuaValue } from '../value/value.ts';
 import type { LuaHost } from './builtin.ts';

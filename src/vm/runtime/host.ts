@@ -1,6 +1,4 @@
-/**
- * The implementation of LuaHost, which is what builtins can use of the VM.
- */
+/** Implements `LuaHost`, the VM's interface for builtins. */
 import { checkHeapRoom } from '../../base/memory/heap.ts';
 import type { Payment } from '../code/lexer.ts';
 import { dumpFunction } from '../dump/dump.ts';
@@ -22,10 +20,13 @@ import type { Library, LuaHost, TwoForms } from './builtin.ts';
 import type { Runtime } from './code-environment.ts';
 import type { State } from './state.ts';
 
-/** When a builtin uses more fuel at once, the heap is checked, because it may create as much data. */
+/**
+ * The heap is checked when a builtin charges more than this at once, because it may be about to allocate that much
+ * data.
+ */
 const LARGE_UNITS = 2 ** 17;
 const UNIT_BYTES = 16;
-/** Fuel for compiling a text, and for each byte of it. */
+/** Fuel cost of compiling a chunk: a fixed amount, plus an amount per byte. */
 const COMPILE_FUEL = 2000;
 const BYTE_FUEL = 20;
 
@@ -72,8 +73,8 @@ export class Host implements LuaHost {
   }
 
   /**
-   * Makes a builtin with two forms. The generator form is a property of the plain function and belongs to this VM, so
-   * the same function must not be given to several VMs.
+   * Creates a builtin with two forms. The generator form is stored on the plain function and belongs to this VM, so the
+   * same function must not be given to several VMs.
    */
   twoForms({ plain, generator }: TwoForms): LuaFunction {
     if ((plain as LuaFunction).isBuiltin) throw new Error('a builtin of two forms belongs to one VM');
@@ -82,7 +83,7 @@ export class Host implements LuaHost {
     return marked;
   }
 
-  /** Makes the table of a library, with the size that luaL_register gives it in C. */
+  /** Builds a library's table, preallocated as luaL_register does in C. */
   library(members: Library): LuaTable {
     const names = Object.keys(members);
     const table = new LuaTable(0, names.length);
@@ -135,7 +136,7 @@ export class Host implements LuaHost {
     return this.#state.joined(text);
   }
 
-  /** To be called before compiling a text. Returns the function that uses fuel while it is read. */
+  /** Call this before compiling a chunk. Returns the callback that charges fuel as the source is scanned. */
   chargeCompiling(): Payment {
     this.charge(COMPILE_FUEL);
     return (bytes) => this.charge(BYTE_FUEL * bytes);

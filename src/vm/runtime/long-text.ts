@@ -1,13 +1,13 @@
 /**
- * Functions for builtins that process long text piece by piece and use fuel for each piece, so that the heap is
- * checked often enough.
+ * Helpers for builtins that process long strings. They work block by block and charge fuel for each, so that the heap
+ * is checked often enough.
  */
 import { inOnePiece } from '../value/cons-string.ts';
 import type { LuaHost } from './builtin.ts';
 
 const CHUNK_BYTES = 1 << 14;
 
-/** Applies `map` to a text piece by piece; it must convert each byte independently of the others. */
+/** Applies `map` to a string block by block. `map` must convert each byte independently of the others. */
 export function mapBytes(host: LuaHost, text: string, map: (text: string) => string): string {
   if (text.length <= CHUNK_BYTES) return map(text);
   let out = '';
@@ -19,16 +19,18 @@ export function mapBytes(host: LuaHost, text: string, map: (text: string) => str
   return out;
 }
 
-/** V8 copies shorter parts of a string. A longer part is a reference to the whole string, which stays in memory. */
+/**
+ * V8 copies substrings shorter than this. Longer ones are sliced strings, which keep the whole parent string in memory.
+ */
 const MIN_VIEW = 13;
 const SMALL_WHOLE = 1024;
-/** A part that is at least this fraction of the whole string need not be copied. */
+/** A substring that is more than 1/`FAIR_SHARE` of its parent isn't worth copying. */
 const FAIR_SHARE = 8;
 
-/** Returns a copy of a part of a string if it is small, so that it does not keep the whole string in memory. */
+/** Copies a small substring of a large string, so that it doesn't keep the large one in memory. */
 export function detached(part: string, wholeLength: number): string {
   if (part.length < MIN_VIEW || wholeLength <= SMALL_WHOLE || part.length * FAIR_SHARE > wholeLength)
     return part;
-  // V8 copies the joined string before it cuts it, so the result refers only to this copy.
+  // V8 flattens the concatenation before slicing it, so the result refers only to that copy.
   return ` ${part}`.slice(1);
 }

@@ -1,6 +1,7 @@
 /**
- * Finds the names of values for messages: "local 'x'", "global 'f'", "field 'y'" (Lua 5.1's ldebug.c). The name of a
- * register follows from the instruction that last wrote to it, which is found by reading the code.
+ * Finds variable names for error messages, such as "local 'x'", "global 'f'" and "field 'y'" (getobjname in Lua 5.1's
+ * ldebug.c). A register's name is derived from the instruction that last wrote to it, which is found by symbolic
+ * execution.
  */
 import { argA, argB, argBx, argC, argSBx, CONSTANT_BIT, OP, opOf, type Proto } from '../code/proto.ts';
 
@@ -9,7 +10,7 @@ export interface ValueName {
   readonly name: string;
 }
 
-/** The n-th local variable (from 1) that exists at `pc`. */
+/** The name of the n-th local variable (from 1) that is in scope at `pc`. */
 function localName(proto: Proto, n: number, pc: number): string | undefined {
   let left = n;
   for (const { name, start, end } of proto.locals) {
@@ -19,7 +20,7 @@ function localName(proto: Proto, n: number, pc: number): string | undefined {
   return undefined;
 }
 
-/** Whether an instruction writes a register. TEST counts as writing, as in 5.1's table of instructions. */
+/** Whether an instruction writes a register. TEST counts as a write, as in Lua 5.1's opcode table. */
 function writes(word: number, register: number): boolean {
   const a = argA(word);
   switch (opOf(word)) {
@@ -73,14 +74,17 @@ function constantName(proto: Proto, operand: number): string {
   return typeof constant === 'string' ? constant : '?';
 }
 
-/** The name that GETTABUP reads. Beyond 256 constants it doesn't fit the operand, so the LOADK before it has it. */
+/**
+ * The name of the global that a GETTABUP reads. Past 256 constants the index doesn't fit the operand, so the preceding
+ * LOADK holds it.
+ */
 function globalName(proto: Proto, pc: number): string {
   const operand = argC(proto.code[pc] as number);
   if ((operand & CONSTANT_BIT) !== 0) return constantName(proto, operand);
   return String(proto.constants[argBx(proto.code[pc - 1] as number)]);
 }
 
-/** The name of the value that a register has before `pc`. */
+/** The name of the value in a register just before `pc`. */
 export function registerName(proto: Proto, pc: number, register: number): ValueName | undefined {
   const local = localName(proto, register + 1, pc);
   if (local !== undefined) return { kind: 'local', name: local };
@@ -103,7 +107,7 @@ export function registerName(proto: Proto, pc: number, register: number): ValueN
   }
 }
 
-/** The name of the function that is called at `pc`; undefined if it is no call, or if the function has no name. */
+/** The name of the function called at `pc`. Undefined if the instruction isn't a call, or the function has no name. */
 export function calleeName(proto: Proto, pc: number): ValueName | undefined {
   const word = proto.code[pc] as number;
   const op = opOf(word);
@@ -112,8 +116,8 @@ export function calleeName(proto: Proto, pc: number): ValueName | undefined {
 }
 
 /**
- * The name of a `for` loop's iterator that is no function. As in C, it is the name of what was in the register of the
- * loop's first variable before the iterator was copied there.
+ * The name to report when a `for` loop's iterator isn't callable. As in C Lua, it is the name of whatever was in the
+ * first loop variable's register before the iterator was copied there.
  */
 export function iteratorName(proto: Proto, pc: number): ValueName | undefined {
   return registerName(proto, pc, argA(proto.code[pc] as number) + 3);

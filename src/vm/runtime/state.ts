@@ -1,6 +1,6 @@
 /**
- * State: what compiled code, runtime and builtins of a VM share. Compiled code uses the public fields directly, so
- * their names also occur in the JS that compile/ generates.
+ * The state that a VM's compiled code, runtime and builtins share. Compiled code accesses the public fields directly,
+ * so if you rename one, also update the JS that compile/ generates.
  */
 import { isRangeError } from '../../base/error.ts';
 import type { Proto } from '../code/proto.ts';
@@ -21,7 +21,7 @@ import { calleeName } from './name.ts';
 export class Site {
   readonly proto: Proto;
   readonly pc: number;
-  /** For table access with a constant key: the index in the nodes where the key was found last. */
+  /** Inline cache for a table access with a constant key: the index in the node array where the key was last found. */
   place = 0;
   #prefix: string | undefined = undefined;
   #position: LuaPosition | undefined = undefined;
@@ -36,14 +36,14 @@ export class Site {
     return this.#position;
   }
 
-  /** The beginning of messages: `source:line: `. */
+  /** The prefix for error messages: `source:line: `. */
   get prefix(): string {
     this.#prefix ??= `${this.proto.source}:${this.position.line}: `;
     return this.#prefix;
   }
 }
 
-/** A variable that closures capture; `v` is its value. */
+/** An upvalue: a variable that closures capture. `v` is its value. */
 export class Box {
   v: LuaValue;
   constructor(v: LuaValue) {
@@ -52,10 +52,11 @@ export class Box {
 }
 
 /**
- * A tail call that is returned as a result, so that the caller makes it and the stack does not grow. Or, with `error`,
- * an error that is returned to pcall: that takes 0.1 µs, a JS exception 0.7. It is an Array, so that compiled code
- * must check only results that are arrays. Code that cannot handle it calls `finish`, which makes the call or throws
- * the error.
+ * A tail call that is returned for the caller to execute, so that the stack doesn't grow. With `error` set, it is
+ * instead an error that is returned up to `pcall`, which takes 0.1 µs compared with 0.7 µs for a JS exception.
+ *
+ * It extends Array so that compiled code only has to check results that are arrays. Code that can't propagate it calls
+ * `Calls.finish`, which makes the call or throws the error.
  */
 export class TailCall extends Array<LuaValue> {
   error: LuaError | undefined = undefined;
@@ -64,7 +65,10 @@ export class TailCall extends Array<LuaValue> {
   site: Site | undefined = undefined;
 }
 
-/** An error that is returned as a result. `site` is where the running builtin was called, or the operation in Lua code. */
+/**
+ * Wraps an error so that it can be returned instead of thrown. `site` is the running builtin's call site, or the failed
+ * operation.
+ */
 export function failing(error: LuaError, site: Site | undefined): TailCall {
   const call = new TailCall();
   call.error = error;
@@ -72,10 +76,10 @@ export function failing(error: LuaError, site: Site | undefined): TailCall {
   return call;
 }
 
-/** A compiled function, which can make its generator form. */
+/** A function prototype as loaded into a VM, which can create the function's generator form. */
 export interface Unit {
   readonly proto: Proto;
-  /** The generator form with these captured variables. */
+  /** Creates the generator form of the closure with these upvalues. */
   makeGenerator(upvalues: readonly Box[]): (...args: LuaValue[]) => LuaGenerator;
 }
 
@@ -84,66 +88,68 @@ export interface Insides {
   readonly upvalues: readonly Box[];
 }
 
-/** How much fuel there is at a time if nobody limits it. */
+/** The amount of fuel per refill when no limit applies. */
 export const FUEL = 2 ** 30;
 
-/** How many instructions use one unit of fuel. */
+/** Number of instructions per unit of fuel. */
 const FUEL_INSTRUCTIONS = 32;
 
-/** The fuel for a call of a function, or a turn of a loop, with this many instructions. */
+/** The fuel cost of a function call or loop iteration with this many instructions. */
 export function fuelFor(instructions: number): number {
   return Math.max(1, Math.ceil(instructions / FUEL_INSTRUCTIONS));
 }
 
-/** One tail call in this many is returned to the caller, which frees the stack. */
+/** One in this many tail calls is trampolined through the caller, which unwinds the JS stack. */
 export const TAIL_CALLS = 200;
 
-/** How deep calls of generators may be nested before a new JS stack is used for the next one (Handover). */
+/** Maximum nesting of generators before the next call is moved to a fresh JS stack (see `Handover`). */
 export const MAX_NESTING = 200;
 
-/** LUAI_MAXCCALLS: the maximum depth of calls by builtins and metamethods. */
+/** LUAI_MAXCCALLS: the maximum depth of "C calls", which are calls made by builtins and metamethods. */
 export const MAX_DEPTH = 200;
-/** The maximum depth while an error is handled (luaD_call's LUA_ERRERR). */
+/** The maximum C-call depth while an error handler runs (LUA_ERRERR in luaD_call). */
 export const MAX_HANDLER_DEPTH = MAX_DEPTH + MAX_DEPTH / 8;
 
 export class State {
-  /** Decreases with each call and each turn of a loop. Below zero, `spend` is called. */
+  /** Decremented by every call and loop iteration. When it drops below zero, `spend` is called. */
   fuel = FUEL;
-  /** The site of the current call; undefined if a builtin calls. */
+  /** The site of the current call, or undefined if the caller is a builtin. */
   at: Site | undefined = undefined;
   tail = TAIL_CALLS;
-  /** The current depth of calls by builtins and metamethods. */
+  /** The current C-call depth: nested calls made by builtins and metamethods. */
   depth = 0;
   /** The current depth of nested generators on this JS stack. */
   nesting = 0;
-  /** All functions run as generators, so the run can pause whenever the fuel is checked (runtime/thread.ts). */
+  /** Resumable mode: all functions run as generators, so the run can pause at any fuel check (see thread.ts). */
   isResumable = false;
-  /** Set when a paused run must end instead of going on. */
+  /** Set to terminate a paused run when it resumes. */
   ending: Unwind | undefined = undefined;
   current: Coroutine | undefined = undefined;
-  /** With the initial size that it has in C. */
+  /** Preallocated to the same size as in C Lua. */
   readonly globals = new LuaTable(0, 2);
   readonly stringMetatable = new LuaTable();
   readonly fixedGlobals = new FixedGlobals(this.globals, this.stringMetatable);
   readonly consStrings = new ConsStrings();
   readonly recorder = new StackRecorder();
   readonly chunks = new ChunkRegistry<Site>();
-  /** The calls below the innermost running handler of xpcall. */
+  /** The failed calls below the innermost running `xpcall` handler. */
   handled: Handled | undefined = undefined;
   /**
-   * Called when the fuel is used up. Returns more fuel, or throws an Unwind. For a run in slices, 0 ends the slice.
+   * Called when the fuel runs out. Returns more fuel, or throws an `Unwind`. In a sliced run, returning 0 ends the
+   * slice.
    */
   onFuel: () => number = () => FUEL;
   /**
-   * Called when the JS stack is full. Returns an Unwind to end the run, or undefined for Lua's error "stack overflow".
+   * Called when the JS stack overflows. Returns an `Unwind` to end the run, or undefined to raise Lua's "stack
+   * overflow".
    */
   onOverflow: () => Unwind | undefined = () => undefined;
-  /** Makes the results of pcall from an error value. */
+  /** Converts an error value to the results of a failed `pcall`. */
   pcallFailure: (value: LuaValue) => readonly LuaValue[] = (value) => [false, value];
   #isRevealing = false;
   #revealed: Insides | undefined = undefined;
 
-  /** Gets more fuel. `at` is the current site, or in a builtin the site of its call. */
+  /** Refills the fuel. `at` is the current site or, inside a builtin, its call site. */
   spend(at: Site | undefined = this.at): void {
     try {
       this.fuel = this.onFuel();
@@ -154,8 +160,8 @@ export class State {
   }
 
   /**
-   * To be called with a text that was joined from others (cons-string.ts). Uses one unit of fuel for 16 bytes if it is
-   * copied.
+   * Call this on a string built by concatenation (see value/cons-string.ts). If it has to be flattened, that costs one
+   * unit of fuel per 16 bytes.
    */
   joined(text: string, at: Site | undefined = this.at): string {
     if (text.length <= SHORT_TEXT || !this.consStrings.isTooMuch(text)) return text;
@@ -165,14 +171,18 @@ export class State {
   }
 
   /**
-   * Called by a generator when the fuel is used up. If the result is true, it must yield, and call `wake` afterwards.
+   * Called by generator code when the fuel runs out. If this returns true, the generator must yield and then call
+   * `wake`.
    */
   pause(at: Site): boolean {
     this.spend(at);
     return this.isResumable && this.fuel <= 0;
   }
 
-  /** Called after a pause. @throws Unwind if the run must end */
+  /**
+   * Called after a pause.
+   * @throws Unwind if the run has been terminated
+   */
   wake(at: Site): void {
     const { ending } = this;
     if (ending === undefined) return;
@@ -182,8 +192,8 @@ export class State {
   }
 
   /**
-   * Called at the beginning of a function when the fuel is used up. `insidesOf` also uses this to get at its
-   * variables.
+   * Called on function entry when the fuel has run out. Returns true if `insidesOf` is inspecting the closure, in which
+   * case the function must return without running.
    */
   enter(unit: Unit, upvalues: readonly Box[]): boolean {
     if (!this.#isRevealing) {
@@ -195,7 +205,7 @@ export class State {
     return true;
   }
 
-  /** The generator form of a function, made when it is first needed; null for a builtin that has only one form. */
+  /** Returns a function's generator form, creating it on first use. Returns null for a builtin with only one form. */
   generatorOf(fn: LuaFunction): ((...args: LuaValue[]) => LuaGenerator) | null {
     if (fn.generator !== undefined) return fn.generator;
     const { unit, upvalues } = this.insidesOf(fn);
@@ -203,8 +213,8 @@ export class State {
   }
 
   /**
-   * The compiled function and the captured variables of a Lua function; not for builtins. Only the function itself can
-   * access them, so it is called with no fuel left: then it passes them to `enter`, and returns without running.
+   * Returns the `Unit` and upvalues of a Lua closure (not a builtin). Only the closure itself can reach them, so it is
+   * called with no fuel left. It then passes them to `enter` and returns without running.
    */
   insidesOf(fn: LuaFunction): Insides {
     const fuel = this.fuel;
@@ -219,8 +229,9 @@ export class State {
   }
 
   /**
-   * Counts a call by a builtin or a metamethod. Code that catches an error must restore `depth`.
-   * @param caller the site where the builtin was called, which is not shown in the message
+   * Increments the C-call depth for a call made by a builtin or metamethod. Code that catches an error must restore
+   * `depth`.
+   * @param caller the builtin's call site, which becomes the error's position but isn't part of its message
    */
   deepen(caller?: Site): void {
     if (++this.depth < MAX_DEPTH) return;
@@ -232,13 +243,16 @@ export class State {
     if (this.depth >= MAX_HANDLER_DEPTH) throw new LuaError('error in error handling');
   }
 
-  /** Counts a coroutine.resume. C allows one level more than for calls, and the error has no position (lua_resume). */
+  /**
+   * Like `deepen`, for `coroutine.resume`. lua_resume allows one more level than a call does, and its error has no
+   * position.
+   */
   deepenByResume(): void {
     if (this.depth >= MAX_DEPTH) throw new LuaError('C stack overflow');
     this.depth++;
   }
 
-  /** Makes a complete Lua error of something caught. Throws it again if it is none, such as an Unwind. */
+  /** Converts a caught exception to a finished Lua error. Rethrows anything else, such as an `Unwind`. */
   caught(thrown: unknown): LuaError {
     if (thrown instanceof LuaError) return this.settle(thrown);
     if (isRangeError(thrown)) {
@@ -252,7 +266,7 @@ export class State {
     throw thrown;
   }
 
-  /** The same for something that leaves the VM: returns a complete Lua error, or an Unwind. */
+  /** Like `caught`, for an exception that is leaving the VM. Returns other exceptions instead of rethrowing them. */
   leaving(thrown: unknown): unknown {
     try {
       return this.caught(thrown);
@@ -261,7 +275,7 @@ export class State {
     }
   }
 
-  /** Completes the message of an error with the position, or the name of the function. */
+  /** Finishes an error's message by adding the position and, for a bad argument, the function's name. */
   settle(error: LuaError): LuaError {
     const site = this.at;
     if (error.position === undefined && site !== undefined) error.position = site.position;
@@ -271,12 +285,15 @@ export class State {
     return error;
   }
 
-  /** "source:line: ", or nothing outside of Lua code (luaL_where). */
+  /** The "source:line: " prefix for a site, or '' outside Lua code (luaL_where). */
   where(site: Site | undefined): string {
     return site === undefined ? '' : site.prefix;
   }
 
-  /** The same for a level: 1 is the caller of the running builtin, 2 the caller of that one. */
+  /**
+   * The "source:line: " prefix for a stack level. Level 1 is the running builtin's caller, and level 2 is that
+   * function's caller.
+   */
   whereLevel(level: number): string {
     return this.where(siteOfLevel(this, level));
   }
@@ -292,8 +309,8 @@ export class State {
 }
 
 /**
- * Makes the error of an operation in Lua code (luaG_runerror). The caller throws it: a function that never returns is never
- * optimised by V8, so it should do as little as possible. call-stack.ts recognises this function by its name.
+ * Creates the error for a failed Lua operation (luaG_runerror). The caller throws it, because V8 never optimises a
+ * function that always throws. error/call-stack.ts recognises this function by name.
  */
 export function errorAt(site: Site, message: string): LuaError {
   const error = new LuaError(site.prefix + message);

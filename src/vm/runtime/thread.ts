@@ -1,7 +1,9 @@
 /**
- * Threads: run coroutines, and scripts that run in slices. A thread is a chain of generators. Each can have many
- * nested calls; when its JS stack is too deep, the next call gets a generator and a stack of its own, and the previous
- * one waits for its result. As in Lua 5.1, a coroutine cannot yield through a pcall, a metamethod or an iterator.
+ * Runs Lua threads: coroutines, and scripts that run in time slices.
+ *
+ * A thread is a stack of generators, each of which can hold many nested calls. When the nesting gets too deep for the
+ * JS stack, the next call is started as a new top-level generator, and the previous one waits for its result. As in Lua
+ * 5.1, a coroutine can't yield across `pcall`, a metamethod or an iterator.
  */
 import { LuaError } from '../error/error.ts';
 import {
@@ -15,7 +17,10 @@ import {
 import { type Calls, Gen } from './call.ts';
 import { failing, MAX_NESTING, type State, TailCall } from './state.ts';
 
-/** The maximum length of the chain: LUAI_MAXCALLS is 20000 calls, and each generator has up to MAX_NESTING. */
+/**
+ * Maximum number of generators in a thread. Each holds up to `MAX_NESTING` calls, which adds up to LUAI_MAXCALLS
+ * (20,000).
+ */
 const MAX_FRAMES = 100;
 
 /** Fuel for coroutine.resume. */
@@ -26,10 +31,10 @@ export type Resumed =
   | { readonly ok: true; readonly values: readonly LuaValue[] }
   | { readonly ok: false; readonly error: LuaError };
 
-/** The state of the VM outside of a coroutine. */
+/** The VM state to restore when a coroutine yields or ends. */
 type Outer = Pick<State, 'at' | 'depth' | 'current' | 'nesting'>;
 
-/** Returned by `advance` when a slice is over. */
+/** Returned by `advance` when a time slice ends. */
 export const TICK = Symbol('tick');
 
 export class Threads {
@@ -56,7 +61,7 @@ export class Threads {
     }
   }
 
-  /** `resume` for generators: it may pause while the coroutine runs. */
+  /** The generator form of `resume`, which can pause while the coroutine runs. */
   *resumeGenerator(coroutine: Coroutine, args: readonly LuaValue[]): Generator<undefined, Resumed> {
     if (coroutine.status !== 'suspended') return notSuspended(coroutine);
     const outer = this.#enter(coroutine);
@@ -80,7 +85,7 @@ export class Threads {
     return current !== undefined && current.depth === depth;
   }
 
-  /** Makes a thread for a run in slices. For Lua code it is not a coroutine. */
+  /** Creates the thread for a sliced run. Lua code doesn't see it as a coroutine. */
   begin(body: Coroutine['body']): Coroutine {
     const thread = new Coroutine(body);
     thread.status = 'running';
@@ -111,7 +116,7 @@ export class Threads {
     state.at = at;
   }
 
-  /** Runs until a yield or the end, and returns the values; or until the end of a slice, and returns TICK. */
+  /** Runs a thread until it yields or returns, and returns the values. Returns TICK if the time slice ends first. */
   advance(thread: Coroutine, values: readonly LuaValue[] | undefined): readonly LuaValue[] | typeof TICK {
     let send: LuaResult | undefined = values;
     if (!thread.isStarted) {
@@ -143,7 +148,10 @@ export class Threads {
     }
   }
 
-  /** Adds a generator to the chain. Anything else is returned: it is the result for the generator that waits. */
+  /**
+   * Pushes a call's generator onto the thread. If the call has already finished, returns its result for the waiting
+   * generator.
+   */
   #push(thread: Coroutine, begun: LuaResult | LuaGenerator): LuaResult | undefined {
     let current = begun;
     while (current instanceof TailCall) current = this.#calls.restart(current);
@@ -154,14 +162,14 @@ export class Threads {
     return undefined;
   }
 
-  /** Removes the last generator, which is over. If it ends with a tail call, that one takes its place. */
+  /** Pops the finished top generator. If it ended with a tail call, that call takes its place. */
   #pop(thread: Coroutine, result: LuaResult | LuaGenerator): LuaResult | undefined {
     thread.frames.pop();
     this.#state.nesting = MAX_NESTING + 1;
     return this.#push(thread, result);
   }
 
-  /** Passes an error to the generator that waits; if there is none, the thread ends with it. */
+  /** Passes an error to the waiting generator. If there is none, the thread fails with it. */
   #fail(thread: Coroutine, thrown: unknown): LuaResult {
     const error = this.#state.caught(thrown);
     if (thread.frames.length === 0) throw error;

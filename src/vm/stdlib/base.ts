@@ -1,6 +1,6 @@
 /**
- * The basic functions of Lua 5.1 (lbaselib.c) that exist in Redis: without print, dofile, loadfile, getfenv, setfenv
- * and newproxy. pcall and xpcall are in protected.ts, load and loadstring in load.ts.
+ * The base library of Lua 5.1 (lbaselib.c), as Redis exposes it: without print, dofile, loadfile, getfenv, setfenv and
+ * newproxy. `pcall` and `xpcall` are in protected.ts; `load` and `loadstring` are in load.ts.
  */
 import { untilNul } from '../../base/error-reply.ts';
 import { badArgument, LuaError, raise } from '../error/error.ts';
@@ -28,7 +28,10 @@ function checkAny(position: number, args: readonly LuaValue[]): LuaValue {
   return args.length < position ? badArgument(position, 'value expected') : args[position - 1];
 }
 
-/** The iterators and `select`. They are made first, because the environment of compiled code needs them. */
+/**
+ * Creates the iterators and `select`. They come first, because compiled code inlines them and so needs them in its
+ * bindings.
+ */
 export function makeInlinedBuiltins(): Omit<InlinedBuiltins, 'yield'> {
   return {
     next: function next(table, key) {
@@ -64,7 +67,7 @@ function error(state: State, value: LuaValue, levelArgument: LuaValue): LuaResul
 }
 
 const OPTIONS = ['stop', 'restart', 'collect', 'count', 'step', 'setpause', 'setstepmul'];
-/** The result of collectgarbage('count'), in KiB: a realistic constant, because memory is not measured for each VM. */
+/** The result of `collectgarbage('count')`. It is a plausible constant, because memory isn't measured per VM. */
 const MEMORY_KIB = 42;
 
 function collectGarbage(option: LuaValue): LuaValue {
@@ -113,13 +116,16 @@ function select(which: LuaValue, rest: LuaValue[], count: number): LuaResult {
 /** Up to this many digits, integers are exact in every base. */
 const EXACT_DIGITS = 10;
 
-/** Reads digits in a base that have nothing around them; undefined for everything else, valid or not. */
+/**
+ * Fast path for a short string of nothing but digits in `base`. Returns undefined for anything else, even if it is
+ * valid.
+ */
 function parseDigits(text: string, base: number): number | undefined {
   if (text === '' || text.length > EXACT_DIGITS) return undefined;
   let value = 0;
   for (let i = 0; i < text.length; i++) {
     const code = text.charCodeAt(i);
-    // Letters in lower case; what is no letter is no digit either, or one up to 9.
+    // `| 32` lower-cases letters. Other characters give a value that is too large, or below 10, and are rejected next.
     const digit = code < 58 ? code - 48 : (code | 32) - 87;
     if (digit < 0 || digit >= base || (code >= 58 && digit < 10)) return undefined;
     value = value * base + digit;
@@ -127,7 +133,7 @@ function parseDigits(text: string, base: number): number | undefined {
   return value;
 }
 
-/** Reads an integer in a base, with spaces around it, as C's strtoul does. */
+/** Parses an integer in `base`, allowing surrounding whitespace, as C's `strtoul` does. */
 function parseInBase(text: string, base: number): LuaValue {
   const match = /^[ \t\n\v\f\r]*([+-]?)(0[xX](?=[0-9a-fA-F]))?([0-9a-zA-Z]+)[ \t\n\v\f\r]*(?:\0|$)/.exec(
     text,
@@ -156,7 +162,7 @@ function toNumberIn(value?: LuaValue, inBase?: LuaValue): LuaValue {
   return parseDigits(text, base) ?? parseInBase(text, base);
 }
 
-/** Fuel is used for results from this number on. */
+/** `unpack` only charges fuel for more results than this. */
 const LIGHT = 64;
 
 function makeUnpack(state: State): (list?: LuaValue, from?: LuaValue, to?: LuaValue) => LuaResult {

@@ -34,8 +34,7 @@ function wrap(host: Host, threads: Threads, body: LuaFunction): LuaFunction {
 }
 
 /**
- * The values that were yielded or returned, for coroutine.wrap. An error is raised again, with the position of the
- * caller.
+ * Returns the yielded or returned values for `coroutine.wrap`. Rethrows an error with the caller's position prepended.
  */
 function valuesOf(resumed: Resumed): LuaResult {
   if (resumed.ok) return resumed.values;
@@ -56,7 +55,7 @@ function refuseYield(): never {
   throw new LuaError('attempt to yield across metamethod/C-call boundary');
 }
 
-/** coroutine.yield. Generators recognise it by identity, and yield themselves (compile/call.ts). */
+/** Creates `coroutine.yield`. Generator code recognises it by identity and yields inline (see compile/call.ts). */
 export function makeYield(host: Host, threads: Threads): LuaFunction {
   const fn = host.twoForms({
     plain: () => refuseYield(),

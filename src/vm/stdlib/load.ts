@@ -1,6 +1,6 @@
 /**
- * load and loadstring. Compile errors are returned as nil and a message. As in Redis, bytecode is not accepted: it is
- * compiled as text, and is a syntax error.
+ * `load` and `loadstring`. They return compile errors as nil plus a message. As in Redis, bytecode isn't accepted: it
+ * is treated as source, and so is a syntax error.
  */
 import { badType, raise } from '../error/error.ts';
 import { checkString, optString } from '../runtime/argument.ts';
@@ -35,7 +35,7 @@ function* attemptGenerator(host: Host, load: () => GeneratorOf<LuaFunction>): Lu
   }
 }
 
-/** Saves the state of the VM. Returns a function that restores it after an error, and returns nil and the message. */
+/** Saves the VM's state. Returns an error handler that restores it and returns nil plus the message. */
 function undoer({ runtime: { state } }: Host): (thrown: unknown) => LuaResult {
   const { at, depth, nesting } = state;
   return (thrown) => {

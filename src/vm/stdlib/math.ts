@@ -17,7 +17,7 @@ import { RANDOM_MAX, type Random } from './random.ts';
 
 const RADIANS_PER_DEGREE = Math.PI / 180;
 
-/** Makes the library. The caller keeps the random generator, to save and restore its state. */
+/** Creates the library. The caller owns the random generator, so that it can save and restore its state. */
 export function mathLibrary(random: Random): Library {
   const fmod = binary(remainder);
   return {
@@ -67,8 +67,8 @@ function unary(compute: (x: number) => number, operation?: string): Builtin {
 }
 
 /**
- * A function of two numbers. The second is checked first, because the server's C compiler evaluates them in this
- * order.
+ * Wraps a function of two numbers. The second is checked first, because redis-server's C compiler evaluates them in
+ * that order.
  */
 function binary(compute: (x: number, y: number) => number): Builtin {
   return givesNumber(function apply(x?: LuaValue, y?: LuaValue): number {

@@ -1,6 +1,6 @@
 /**
- * pcall and xpcall. Redis has a pcall of its own, whose results after an error are made by `pcallFailure`. What is no
- * Lua error, such as the Unwind of SCRIPT KILL, cannot be caught.
+ * `pcall` and `xpcall`. Redis replaces `pcall` with its own version, whose failure results come from
+ * `State.pcallFailure`. Exceptions that aren't Lua errors, such as the `Unwind` from SCRIPT KILL, can't be caught.
  */
 import type { Handled, RaisedStack } from '../error/call-stack.ts';
 import { badArgument, type LuaError, Unwind } from '../error/error.ts';
@@ -9,7 +9,10 @@ import type { Host } from '../runtime/host.ts';
 import { MAX_DEPTH, MAX_HANDLER_DEPTH, type State, TailCall } from '../runtime/state.ts';
 import { first, isList, type LuaGenerator, type LuaResult, type LuaValue } from '../value/value.ts';
 
-/** The result of pcall() without arguments: the server's pcall then tries to call the `true` of its own results. */
+/**
+ * The result of `pcall()` with no arguments. Redis's `pcall` then tries to call the `true` that it pushed as its own
+ * result.
+ */
 const NOTHING_CALLED: LuaResult = [false, 'attempt to call a boolean value'];
 
 function succeeded(result: LuaResult): LuaResult {
@@ -36,7 +39,7 @@ function failed(state: State, saved: Saved, thrown: unknown): LuaError {
   return error;
 }
 
-/** A method, because call-stack.ts recognises it by its name, and minifiers do not change the names of methods. */
+/** This is a method because error/call-stack.ts recognises it by name, and minifiers don't rename methods. */
 const plainCall = {
   guarded(host: Host, args: LuaValue[]): LuaResult {
     if (args.length === 0) return NOTHING_CALLED;
@@ -49,7 +52,7 @@ const plainCall = {
       state.at = undefined;
       state.deepen();
       let result: LuaResult;
-      // Most calls have one or two arguments. Without slice and spread, they take a third less time.
+      // Most calls have at most two arguments. Avoiding `slice` and spread makes them a third faster.
       if (typeof callee === 'function' && args.length <= 3) {
         if (args.length === 1) result = callee();
         else result = args.length === 2 ? callee(args[1]) : callee(args[1], args[2]);
@@ -86,7 +89,7 @@ function* protectedGenerator(host: Host, args: LuaValue[]): LuaGenerator {
   return state.pcallFailure(error.value);
 }
 
-/** An error that xpcall has caught, and the depth of calls where it was raised. */
+/** An error caught by `xpcall`, with the C-call depth at which it was raised. */
 interface Failure {
   readonly saved: Saved;
   readonly value: LuaValue;
@@ -101,14 +104,14 @@ function failureOf(state: State, saved: Saved, thrown: unknown): Failure {
   const { value, stack, isOfOperation, position } = failed(state, saved, thrown);
   const hasRoom = depth !== MAX_DEPTH - 1;
   if (hasRoom || !isOfOperation || position === undefined) return { saved, value, depth, stack };
-  // The call of the handler uses the last level of C's stack, so it fails at the same position as the operation.
+  // Calling the handler would overflow the C stack, so it fails at the same position as the operation did.
   const overflow = `${position.source}:${position.line}: C stack overflow`;
   return { saved, value: overflow, depth: MAX_DEPTH, stack };
 }
 
 /**
- * Calls the handler, at the depth of the error. If the handler itself fails, it is called again with that error, one
- * level deeper, until C's stack is full.
+ * Calls the handler at the depth where the error was raised. If the handler itself fails, it is called again with the
+ * new error, one level deeper, until the C-call limit is reached.
  */
 function handle(host: Host, handler: LuaValue, failure: Failure): LuaResult {
   const { state, calls } = host.runtime;

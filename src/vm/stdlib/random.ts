@@ -1,6 +1,6 @@
 /**
- * Redis's random generator for scripts (rand.c): drand48 with 48 bits, which gives the same numbers on every machine.
- * Its state can be saved and restored, because a run that starts again must get the same numbers.
+ * Redis's random generator for scripts (rand.c): the 48-bit drand48 algorithm, which gives the same numbers on every
+ * machine. Its state can be saved and restored, because a restarted run must get the same numbers.
  */
 
 /** REDIS_LRAND48_MAX: INT32_MAX. */
@@ -11,17 +11,16 @@ const MULTIPLIER_HIGH = 0x5de;
 const MULTIPLIER_LOW = 0xece66d;
 const INCREMENT = 0xb;
 
-/** The 48 bits of the state in two halves, so that products are exact. */
+/** The 48-bit state, split into two 24-bit halves so that products are exact in a double. */
 export interface RandomState {
   readonly high: number;
   readonly low: number;
 }
 
-/** The generator of one VM. */
 export class Random {
   #high = 0x1234ab;
   #low = 0xcd330e;
-  /** How often the state has changed, to notice a change. */
+  /** Incremented whenever the state changes, so that changes are cheap to detect. */
   draws = 0;
 
   get state(): RandomState {
@@ -42,7 +41,7 @@ export class Random {
     this.#low = (bits & 0xff) * 0x10000 + 0x330e;
   }
 
-  /** A random integer from 0 to RANDOM_MAX, both included. */
+  /** A random integer from 0 to RANDOM_MAX inclusive. */
   next(): number {
     this.draws++;
     const low = this.#low * MULTIPLIER_LOW + INCREMENT;

@@ -13,7 +13,7 @@ import { FormatCache, formatString } from './string/format.ts';
 import { makeFind, makeGmatch, makeMatch } from './string/search.ts';
 import { makeGsub } from './string/substitute.ts';
 
-/** V8's longest string. A longer one is the error "not enough memory". */
+/** V8's maximum string length. Exceeding it raises "not enough memory". */
 const MAX_LENGTH = 0x1fffffe8;
 /** luaconf.h LUAI_MAXCSTACK: the maximum number of arguments and results of a builtin. */
 const MAX_STACK = 8000;
@@ -46,7 +46,10 @@ export function stringLibrary(host: LuaHost): Library {
   };
 }
 
-/** Converts a position, which counts from 1 or, if negative, from the end; never below 0. */
+/**
+ * Resolves a 1-based string position, where negative values count from the end (posrelat). The result is never
+ * negative.
+ */
 function place(position: number, length: number): number {
   return position >= 0 ? position : Math.max(0, length + position + 1);
 }

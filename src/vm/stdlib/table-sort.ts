@@ -1,6 +1,6 @@
 /**
- * table.sort: exactly the quicksort of ltablib.c, so that comparators get the same pairs in the same order, and the
- * error "invalid order function" is raised at the same point. There is a plain version and one for generators.
+ * `table.sort`. It reproduces ltablib.c's quicksort exactly, so comparators see the same pairs in the same order, and
+ * "invalid order function" is raised at the same point. There is a plain form and a generator form.
  */
 import { badType, LuaError, raise } from '../error/error.ts';
 import { READONLY } from '../runtime/access.ts';
@@ -64,8 +64,8 @@ function prepare(host: LuaHost, args: readonly LuaValue[]): SortJob {
 }
 
 /**
- * Sorts a table that has only strings, or only numbers without NaN and -0. Equal ones are identical then, so JS's sort
- * can be used.
+ * Fast path for an array of only strings, or only numbers other than NaN and -0. Equal elements are then
+ * indistinguishable, so JS's sort gives the same result. Returns false if it doesn't apply.
  */
 function sortAlike(table: LuaTable, length: number): boolean {
   if (length < 2 || table.readonly) return false;
@@ -83,7 +83,7 @@ function sortAlike(table: LuaTable, length: number): boolean {
   return true;
 }
 
-/** Reads an element. They are not kept in variables, because a comparator may change the table. */
+/** Reads an element. Elements are always reread, because a comparator may modify the table. */
 function at(table: LuaTable, i: number): LuaValue {
   const { array } = table;
   return i > 0 && i < array.length ? array[i] : table.getNumber(i);
@@ -105,7 +105,7 @@ function invalidOrder(): never {
   return raise('invalid order function for sorting');
 }
 
-/** ltablib.c auxsort. Recursive only for the smaller part, so the depth is at most the logarithm of the length. */
+/** auxsort in ltablib.c. It only recurses into the smaller partition, so the depth is O(log n). */
 function sortRange(table: LuaTable, low: number, high: number, less: Less): void {
   let l = low;
   let u = high;
@@ -123,7 +123,7 @@ function sortRange(table: LuaTable, low: number, high: number, less: Less): void
   }
 }
 
-/** Sorts t[l], the middle element and t[u]. Returns the index of the middle. */
+/** Orders t[l], the middle element and t[u] (median of three). Returns the middle index. */
 function orderEnds(table: LuaTable, l: number, u: number, less: Less): number {
   let a = at(table, l);
   let b = at(table, u);

@@ -43,11 +43,11 @@ function checkFunction(position: number, value: LuaValue, count: number): LuaFun
   return typeof value === 'function' ? value : badType(position, 'function', value, count);
 }
 
-/** lua_rawseti. For a read-only table it is an error, without a position. */
+/** lua_rawseti. Writing to a read-only table raises an error with no position. */
 function store(table: LuaTable, index: number, value: LuaValue): void {
   if (table.readonly) throw new LuaError(READONLY);
   const { array } = table;
-  // V8 makes only so much code a part of a script's loop, and `setNumber` is long.
+  // Write to the array directly, because `setNumber` is too large for V8's inlining budget in a script's loop.
   if (index > 0 && index < array.length) array[index] = value;
   else table.setNumber(index, value);
 }
@@ -62,7 +62,10 @@ function makeInsert(host: LuaHost): (t?: LuaValue, ...rest: LuaValue[]) => LuaRe
   };
 }
 
-/** Moves the values from a position on up by one, and returns it. A function of its own, so that V8 makes `insert` a part of its callers. */
+/**
+ * Shifts the elements from `position` upwards by one, and returns `position`. Kept separate so that V8 can inline
+ * `insert`.
+ */
 function openGap(host: LuaHost, table: LuaTable, position: number): number {
   const end = Math.max(table.length() + 1, position);
   host.charge((end - position) >> 2);
@@ -83,12 +86,14 @@ function makeRemove(host: LuaHost): (t?: LuaValue, at?: LuaValue) => LuaResult {
   };
 }
 
-/** The reverse of `openGap`; the last value is there twice afterwards. */
+/**
+ * Shifts the elements after `position` down by one. The caller must clear the last element, which is now duplicated.
+ */
 function closeGap(host: LuaHost, table: LuaTable, position: number): void {
   const end = table.length();
   host.charge((end - position) >> 2);
   const { array } = table;
-  // The usual queue: all of it is in the array part.
+  // Fast path for a typical queue, which lies entirely in the array part.
   if (end < array.length && !table.readonly) for (let i = position; i < end; i++) array[i] = array[i + 1];
   else for (let i = position; i < end; i++) store(table, i, table.getNumber(i + 1));
 }
@@ -108,7 +113,7 @@ function makeMaxn(host: LuaHost): (t?: LuaValue) => LuaResult {
   });
 }
 
-/** Fuel is used after this many fields: a power of two. */
+/** Fuel is charged every this many elements. Must be a power of two. */
 const CONCAT_TURNS = 256;
 
 function makeConcat(host: LuaHost): (...args: LuaValue[]) => LuaResult {
@@ -160,7 +165,7 @@ function makeForeachi(host: LuaHost): TwoForms {
   };
 }
 
-/** table.foreach. The position is searched again at each step, because the function may change the table. */
+/** `table.foreach`. The key is looked up again at each step, because the callback may modify the table. */
 function makeForeach(host: LuaHost): TwoForms {
   return {
     plain(...args) {

@@ -1,6 +1,6 @@
 /**
- * ActiveCall: a call of a Lua function as a hook sees it: its function and line, its variables, which the hook may
- * change, and the calls below it. It is valid until the function is left.
+ * A stack frame as a hook sees it (like lua_Debug): its function, its current line, its variables, which the hook may
+ * change, and its callers. It is valid until the function returns.
  */
 
 import { ENVIRONMENT, OP, opOf, type Proto } from '../code/proto.ts';
@@ -10,15 +10,15 @@ import { calleeName, type ValueName } from '../runtime/name.ts';
 import type { Box, Site } from '../runtime/state.ts';
 import type { Coroutine, LuaValue } from '../value/value.ts';
 
-/** A variable of a running function. A new value is what the function finds there next. */
+/** A variable of a running function. Assigning to `value` changes the variable. */
 export interface Variable {
   readonly name: string;
   value: LuaValue;
 }
 
-/** How a call began. */
+/** The context in which a call started. */
 export interface Beginning {
-  /** The call site in Lua code; undefined if a builtin or the host has made the call. */
+  /** The call site in Lua code, or undefined if a builtin or the host made the call. */
   readonly at: Site | undefined;
   /** The running coroutine. */
   readonly coroutine: Coroutine | undefined;
@@ -29,7 +29,7 @@ export class ActiveCall implements InterpretedCall {
   readonly coroutine: Coroutine | undefined;
   readonly #at: Site | undefined;
   below: InterpretedCall | undefined = undefined;
-  /** The instruction of which the hook was told last. */
+  /** The pc that the hook last saw, for detecting new lines and backward jumps. */
   last = -1;
 
   constructor(frame: Frame, { at, coroutine }: Beginning) {
@@ -38,7 +38,7 @@ export class ActiveCall implements InterpretedCall {
     this.#at = at;
   }
 
-  /** Its function, with the text of the whole chunk. */
+  /** The function's prototype, which also links to the chunk's source. */
   get proto(): Proto {
     return this.frame.proto;
   }
@@ -47,24 +47,24 @@ export class ActiveCall implements InterpretedCall {
     return this.frame.site;
   }
 
-  /** The current line; for a call below another one, that of the call. */
+  /** The current line. For a caller's frame, this is the line of the call. */
   get line(): number {
     return this.proto.lines[Math.max(0, this.frame.pc)] as number;
   }
 
-  /** The name by which it was called; undefined if a builtin or the host has called it. */
+  /** The name that the function was called by, or undefined if a builtin or the host called it. */
   get name(): ValueName | undefined {
     return this.#at && calleeName(this.#at.proto, this.#at.pc);
   }
 
-  /** It has taken the place of its caller. In C, such a call has no name. */
+  /** Whether this frame replaced its caller through a tail call. In C Lua, such a frame has no name. */
   get isTailCall(): boolean {
     return this.#at !== undefined && opOf(this.#at.proto.code[this.#at.pc] as number) === OP.TAILCALL;
   }
 
   /**
-   * The next call of Lua code below it. Below the first one of a coroutine is the one that has resumed it. Functions
-   * that have ended with a tail call are no longer there.
+   * The nearest Lua caller. For a coroutine's first frame, that is the frame that resumed it. Frames replaced by tail
+   * calls are skipped.
    */
   get caller(): ActiveCall | undefined {
     let call = this.below;
@@ -72,7 +72,7 @@ export class ActiveCall implements InterpretedCall {
     return call;
   }
 
-  /** The visible local variables, parameters first. Of those with the same name, the last one is meant in the source. */
+  /** The local variables in scope, parameters first. If several share a name, the last shadows the others. */
   get locals(): readonly Variable[] {
     const { frame } = this;
     const pc = Math.max(0, frame.pc);
@@ -82,7 +82,7 @@ export class ActiveCall implements InterpretedCall {
       .filter(({ name }) => !name.startsWith('('));
   }
 
-  /** The variables of enclosing functions that it uses. */
+  /** The variables that the function captures from enclosing functions. */
   get upvalues(): readonly Variable[] {
     const { upvalues } = this.frame;
     return this.proto.upvalues.flatMap(({ name }, i) =>
@@ -95,7 +95,7 @@ export class ActiveCall implements InterpretedCall {
     return this.frame.extra;
   }
 
-  /** To be called when its coroutine was resumed: the calls below it are now those of `resumer`. */
+  /** Call this when the frame's coroutine is resumed, to link its bottom frame to `resumer`. */
   resumedBy(resumer: InterpretedCall | undefined): void {
     let first: ActiveCall = this;
     while (first.below instanceof ActiveCall && first.below.coroutine === this.coroutine) first = first.below;

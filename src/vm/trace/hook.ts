@@ -1,7 +1,7 @@
 /**
- * Hooks: tell somebody what running Lua code does, as lua_sethook does in C: a debugger, or a count of the lines that ran.
- * The functions of a watched chunk are interpreted in their generator form, which has everything that a hook may ask for.
- * Nothing else pays for it: a VM without a hook does not even load this folder.
+ * Debug hooks, like lua_sethook in C: they report calls and lines to a debugger or a line counter. Functions in a
+ * watched chunk are always interpreted, in generator form, so a hook can inspect and pause them. Other code pays
+ * nothing: a VM without a hook doesn't even load this directory.
  */
 import { type Chunk, ENVIRONMENT, OP, opOf, type Proto } from '../code/proto.ts';
 import { Frame, type FrameUnit } from '../interpret/frame.ts';
@@ -27,35 +27,37 @@ import { ActiveCall } from './active-call.ts';
 import { STEPS } from './step.ts';
 
 /**
- * What a hook wants to know. It may throw an Unwind to end the run. Lua code that it calls itself is not watched.
+ * The callbacks of a debug hook. A callback may throw an `Unwind` to end the run. Lua code that it calls doesn't
+ * trigger the hook.
  */
 export interface LuaHook {
-  /** Whether the functions of a chunk are watched. Default: of every chunk. */
+  /** Whether to watch a chunk's functions. By default, every chunk is watched. */
   watches?(chunk: Chunk): boolean;
-  /** A function begins. It has its arguments. */
+  /** Called when a function is entered, with its arguments in place. */
   enter?(call: ActiveCall): void;
-  /** A function is left: by its end, a tail call or an error. */
+  /** Called when a function exits by returning, making a tail call or failing. */
   leave?(call: ActiveCall): void;
   /**
-   * A line begins, exactly as with LUA_MASKLINE of Lua 5.1: at the first instruction of a function, at one of another
-   * line than the one before it, and after each jump backward.
+   * Called before a new line, exactly as with Lua 5.1's LUA_MASKLINE: at a function's first instruction, when the line
+   * number changes, and after every backward jump.
    */
   line?(call: ActiveCall, line: number): void;
   /**
-   * The same for a debugger. If it returns true, the run waits before the line until it is continued (LuaRun.step), and then
-   * this is called again. Where the run cannot wait, that happens at once. What it throws is raised by the function.
+   * Like `line`, but can pause. If it returns true, the run pauses before the line until `LuaRun.step` resumes it, and
+   * then this is called again. Where the run can't pause, it is called again immediately. An error that it throws is
+   * raised in the Lua function.
    */
   stop?(call: ActiveCall, line: number): boolean;
 }
 
-/** Watches all functions that this VM compiles from now on. */
+/** Installs a hook for all chunks that this VM compiles from now on. */
 export function setHook(vm: LuaVm, hook: LuaHook): void {
   const tracer = new Tracer(vm.host.runtime, hook);
   vm.watch = (main) =>
     hook.watches?.(main.chunk) === false ? undefined : new WatchedUnit(main, tracer).closure(main, []);
 }
 
-/** The runtime of generators: where a metamethod must run, it returns the generator of it. */
+/** Builds the runtime for generator form, whose helpers return a metamethod's generator instead of calling it. */
 function generatorRuntime({ state, calls, arithmetic: plain }: Runtime): Runtime {
   const arithmetic = new Arithmetic(state, calls, calls.metaGenerator);
   return {
@@ -66,14 +68,14 @@ function generatorRuntime({ state, calls, arithmetic: plain }: Runtime): Runtime
   };
 }
 
-/** Whether an instruction only completes the one before it: in 5.1 both are one. */
+/** Whether an instruction only completes the previous one. In Lua 5.1, the pair is a single instruction. */
 const isCompletion = (op: number): boolean => op === OP.EXTRAARG || op === OP.TFORLOOP;
 
 class Tracer {
   readonly runtime: Runtime;
   readonly #hook: LuaHook;
   readonly #threads: Threads;
-  /** The hook is running: what it calls is not watched. */
+  /** True while a hook callback runs, so that the Lua code it calls doesn't trigger the hook. */
   #isTelling = false;
 
   constructor(runtime: Runtime, hook: LuaHook) {
@@ -82,7 +84,7 @@ class Tracer {
     this.#threads = new Threads(runtime.state, runtime.calls);
   }
 
-  /** Runs a call. call-stack.ts recognises this method by its name. */
+  /** Interprets one call. error/call-stack.ts recognises this method by name. */
   *interpret(call: ActiveCall): LuaGenerator {
     const { frame } = call;
     const { code } = frame.proto;
@@ -130,7 +132,9 @@ class Tracer {
     }
   }
 
-  /** Runs what an instruction has begun, as compiled generators do (compile/call.ts). */
+  /**
+   * Runs the generator or tail call that an instruction has started, as compiled generators do (see compile/call.ts).
+   */
   *#drive(begun: LuaResult | LuaGenerator): LuaGenerator {
     const { state, calls } = this.runtime;
     let result = begun;
@@ -144,7 +148,7 @@ class Tracer {
     }
   }
 
-  /** After a call during which another coroutine has run: the one that was resumed there, or that has resumed this one. */
+  /** Relinks the call stack after a call that switched coroutines, either by resuming one or by yielding. */
   #comeBack(call: ActiveCall, word: number): void {
     const { recorder } = this.runtime.state;
     const op = opOf(word);
@@ -153,7 +157,7 @@ class Tracer {
     recorder.interpreted = call;
   }
 
-  /** Asks the debugger. */
+  /** Asks the hook whether to pause. */
   #stops(call: ActiveCall): boolean {
     let isWaiting = false;
     this.runtime.state.at = call.site;
@@ -163,7 +167,9 @@ class Tracer {
     return isWaiting;
   }
 
-  /** luaG_traceexec. Returns whether a line begins. */
+  /**
+   * Calls the line hook if a new line starts at this instruction, and returns whether one does (traceexec in lvm.c).
+   */
   #arrive(call: ActiveCall): boolean {
     if (this.#isTelling) return false;
     const { pc, proto } = call.frame;
@@ -185,7 +191,7 @@ class Tracer {
     }
   }
 
-  /** Runs a function for a caller that cannot pause. */
+  /** Runs a function to completion for a caller that can't pause. */
   runToEnd(fn: LuaFunction, args: readonly LuaValue[]): LuaResult {
     const { state } = this.runtime;
     const { nesting } = state;
@@ -216,7 +222,7 @@ class WatchedUnit implements Unit, FrameUnit {
     return this.#tracer.runtime;
   }
 
-  /** The function always remains interpreted. */
+  /** Watched functions are never compiled. */
   isTooMuch(): boolean {
     return false;
   }
@@ -225,7 +231,7 @@ class WatchedUnit implements Unit, FrameUnit {
     if (proto !== this.proto) return this.#child(proto).closure(proto, captured);
     const { state } = this.runtime;
     const closure: LuaFunction = (...args) => {
-      // Without fuel, the State may only want to know its variables.
+      // With no fuel left, this call may only be `State.insidesOf` inspecting the closure.
       if (state.fuel <= 0 && state.enter(this, captured)) return NONE;
       return this.#tracer.runToEnd(closure, args);
     };

@@ -1,6 +1,7 @@
 /**
- * What instructions do in a generator. Most do the same as in plain code (interpret/operation.ts). Those that may call a
- * function have two halves: between them the function runs, and may pause.
+ * The instruction handlers for the debugger's interpreter, which runs in generator form. Most instructions reuse the
+ * plain handlers (interpret/operation.ts). Those that may call a function are split in two, so that the callee can run,
+ * and pause, in between.
  */
 import { argA, argB, argC, OP } from '../code/proto.ts';
 import type { Frame } from '../interpret/frame.ts';
@@ -15,16 +16,17 @@ import {
 } from '../interpret/operation.ts';
 import type { LuaGenerator, LuaResult } from '../value/value.ts';
 
-/** The halves of an instruction. */
+/** The two halves of an instruction that may call a function. */
 export interface Step {
-  /** Returns the result, or something that must run to get it: a generator or a TailCall. */
+  /** Returns the result, or a generator or `TailCall` that must be run to get it. */
   begin(frame: Frame, word: number): unknown;
   end(frame: Frame, word: number, result: unknown): void;
 }
 
-/** By instruction number; undefined for those that call nothing. */
+/** Indexed by opcode. Undefined for instructions that never call a function. */
 export const STEPS: readonly (Step | undefined)[] = tableOf([
-  // The runtime of generators may leave one in the register, where its result then belongs.
+  // These handlers may leave a metamethod's generator in the target register. It is then run, and replaced by its
+  // result.
   ...[OP.GETTABUP, OP.GETTABLE, OP.SELF].map(intoRegister),
   ...[OP.ADD, OP.SUB, OP.MUL, OP.MOD, OP.POW, OP.DIV, OP.UNM, OP.LEN, OP.CONCAT].map(intoRegister),
   ...[OP.SETTABUP, OP.SETTABLE].map((op): [number, Step] => [
@@ -65,7 +67,10 @@ function call(frame: Frame, word: number): LuaResult | LuaGenerator {
   return calls.start(frame.get(argA(word)), args, frame.site);
 }
 
-/** As in C, a builtin is called normally, and RETURN comes next; any other function takes the place of this one. */
+/**
+ * As in C Lua, a builtin is called normally and the following RETURN executes. Any other function replaces the current
+ * frame.
+ */
 function callLast(frame: Frame, word: number): unknown {
   const { calls } = frame.runtime;
   const callee = frame.get(argA(word));

@@ -1,11 +1,11 @@
-/** How large the array part of a table should be, from the integer keys that it has (ltable.c). */
+/** Chooses the size of a table's array part from its integer keys, as ltable.c does when it rehashes. */
 const MAX_ARRAY_BITS = 26;
 
 export function ceilLog2(value: number): number {
   return value <= 1 ? 0 : 32 - Math.clz32(value - 1);
 }
 
-/** How many integer keys with a value are in each range (2^(i-1), 2^i]; ltable.c's nums. */
+/** Key counts for a rehash. `counts[i]` is the number of integer keys in (2^(i-1), 2^i] (`nums` in ltable.c). */
 export type Census = { readonly counts: number[]; integers: number; total: number };
 
 export function countKey(key: unknown, census: Census): void {
@@ -15,9 +15,7 @@ export function countKey(key: unknown, census: Census): void {
   census.integers++;
 }
 
-/**
- * The size of the array part: the largest power of two of which more than half would be used (ltable.c computesizes).
- */
+/** Picks the largest power of two for which the array part would be more than half full (computesizes in ltable.c). */
 export function chooseArraySize(census: Census): { size: number; used: number } {
   let sum = 0;
   let size = 0;
@@ -36,7 +34,7 @@ export function chooseArraySize(census: Census): { size: number; used: number } 
   return { size, used };
 }
 
-/** To copy it takes less time than `fill`, which leaves JavaScript. */
+/** Copying this array is faster than `fill`, which calls into V8's runtime. */
 const NO_COUNTS: readonly number[] = Array.from({ length: MAX_ARRAY_BITS + 1 }, () => 0);
 
 export function newCensus(): Census {

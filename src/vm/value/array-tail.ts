@@ -1,21 +1,21 @@
 /**
- * The values of an array part after its first 8,192, in arrays of that length. V8 gives a longer array memory pages of its own
- * each time, and these cost more than all that is written to them.
+ * Stores the elements of an array part beyond the first 8,192, in segments of that length. V8 allocates longer arrays
+ * in large-object space, on fresh memory pages, which costs more than filling them.
  */
 import { checkRoom, newArray } from './slots.ts';
 
 const PART_BITS = 13;
-/** How many values an array holds; more go into others. */
+/** Number of elements per segment. */
 export const PART_SIZE = 1 << PART_BITS;
 const IN_PART = PART_SIZE - 1;
 
-/** How many keys there are before the array that has the key after this one. */
+/** The number of keys before the segment that contains `key + 1`. */
 export const partStart = (key: number): number => key & ~IN_PART;
 
 export class ArrayTail<Value> {
-  /** Index 0 is not used, as in the first part. */
+  /** The segments. Index 0 of each is unused, as in `LuaTable.array`. */
   readonly #parts: (Value | undefined)[][];
-  /** The last key. */
+  /** The last key of the array part. */
   readonly last: number;
 
   private constructor(parts: (Value | undefined)[][], last: number) {
@@ -24,9 +24,9 @@ export class ArrayTail<Value> {
   }
 
   /**
-   * The tail of an array part whose last key is `last`; undefined if it needs none. It takes over the values of `before`, which
-   * must not be used afterwards.
-   * @throws RangeError
+   * Creates the tail for an array part of size `last`, or returns undefined if it needs none. It takes over the
+   * elements of `before`, which must not be used afterwards.
+   * @throws RangeError if the heap is too full
    */
   static upTo<Value>(last: number, before?: ArrayTail<Value>): ArrayTail<Value> | undefined {
     if (last <= PART_SIZE) return undefined;
@@ -42,7 +42,7 @@ export class ArrayTail<Value> {
     return new ArrayTail(parts, last);
   }
 
-  /** The array with the keys after `start`, a multiple of PART_SIZE. */
+  /** The segment that holds the keys after `start`, which must be a multiple of PART_SIZE. */
   partAfter(start: number): readonly (Value | undefined)[] {
     return this.#parts[(start >> PART_BITS) - 1] as Value[];
   }

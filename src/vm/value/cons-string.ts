@@ -1,27 +1,29 @@
 /**
- * Cons strings: when long strings are joined, V8 does not copy them, but makes a tree. It is copied into one piece
- * when a character is read, even for a comparison. So the memory is needed later, at a point where a script cannot be
- * stopped. Because they make appending fast, a run may have some of them; beyond that, joined strings are copied at
- * once, where it can be refused.
+ * Limits the memory hidden in V8's cons strings (ropes).
+ *
+ * V8 concatenates long strings lazily, and only flattens the result when a character is read, even just for a
+ * comparison. The allocation therefore happens later, at a point where the script can't be stopped. Ropes make
+ * appending fast, so each run gets an allowance for them. Beyond that, strings are flattened immediately, where running
+ * out of memory can still be reported.
  */
 import { checkHeapRoom, unseenBytes } from '../../base/memory/heap.ts';
 
-/** Shorter strings are not counted: between two checks of the heap, a run cannot use much memory with them. */
+/** Shorter strings aren't counted, because a run can't allocate much with them between two heap checks. */
 export const SHORT_TEXT = 1024;
 
-/** Written so that V8 does not optimise the reading of a byte away. */
+/** A sink for `inOnePiece`, so that V8 can't optimise the read away. */
 export let firstByte = 0;
 
-/** Makes V8 copy a cons string into one piece, by reading a byte of it. */
+/** Forces V8 to flatten a rope, by reading a byte from it. */
 export function inOnePiece(text: string): string {
   firstByte = text.charCodeAt(0);
   return text;
 }
 
-/** The cons strings of a run. */
+/** Tracks the total size of the ropes that one run has created. */
 export class ConsStrings {
   #bytes = 0;
-  /** So many bytes are allowed; 0 before it was asked for. */
+  /** The allowance in bytes, or 0 until it is first needed. */
   #limitBytes = 0;
 
   begin(): void {
@@ -29,9 +31,9 @@ export class ConsStrings {
   }
 
   /**
-   * Counts a cons string, which must be longer than SHORT_TEXT. If there are too many, it is copied into one piece, and the
-   * result is true: then fuel must be used for it.
-   * @throws RangeError when the heap has no room for the copy
+   * Counts a rope, which must be longer than SHORT_TEXT. Once the allowance is used up, this flattens the string and
+   * returns true, and the caller must charge fuel for the copy.
+   * @throws RangeError if the heap has no room for the copy
    */
   isTooMuch(text: string): boolean {
     this.#bytes += text.length;

@@ -1,6 +1,6 @@
 /**
- * Computes the positions of the fields for a constructor such as `{x = 1, y = 2}`, so that the table is created with
- * all keys in place.
+ * Precomputes the hash layout for a constructor such as `{x = 1, y = 2}`, so that its table can be created with all
+ * keys in place.
  */
 
 import { hashString, listSize } from './hash.ts';
@@ -8,20 +8,20 @@ import { mainPosition, VALUE } from './lua-table.ts';
 import { END, STRIDE } from './slots.ts';
 import { LuaTable, type LuaValue } from './value.ts';
 
-/** The nodes of a new table after all fields were set in this order. None of the values may be nil. */
+/** The hash part that results from setting the fields in order, assuming that no value is nil. */
 export interface Layout {
-  /** The nodes with their keys, and nil as the values. */
+  /** The node array, with all keys in place and nil values. */
   readonly nodes: readonly unknown[];
   readonly lastFree: number;
-  /** For each field, the index of its value in the nodes. */
+  /** For each field, the index of its value in the node array. */
   readonly places: readonly number[];
-  /** All keys are at their main positions. Then a nil among the values does not change the others. */
+  /** Whether every key is at its main position. If so, a nil value doesn't affect where the other keys go. */
   readonly isApart: boolean;
 }
 
 /**
- * The layout of a table after these fields were set, which must all be different.
- * @param table an empty one. Default: one with the exact size, as a constructor makes it
+ * Computes the layout that results from setting these fields, which must be distinct.
+ * @param table the empty table to start from. By default it is preallocated, as a constructor would do.
  */
 export function layoutOf(names: readonly string[], table = new LuaTable(0, names.length)): Layout {
   for (const name of names) table.setString(name, hashString(name), true);
@@ -34,7 +34,7 @@ export function layoutOf(names: readonly string[], table = new LuaTable(0, names
 }
 
 /**
- * A table with one field, such as `{ok = 'QUEUED'}`, with the same layout as if the field had been set in an empty
+ * Builds a table with one field, such as `{ok = 'QUEUED'}`, with the same layout as setting that field in an empty
  * table.
  */
 export function fieldTable(name: string, value: LuaValue): LuaTable {
@@ -42,8 +42,8 @@ export function fieldTable(name: string, value: LuaValue): LuaTable {
 }
 
 /**
- * A list of the values from `start` to before `end`, none of which is nil.
- * @param size of its array part. Default: that of the lists which the server makes
+ * Builds a Lua array from `values[start]` up to but excluding `values[end]`. None of them may be nil.
+ * @param size the size of the array part. By default, the size that the emulated server would end up with.
  */
 export function listTable(
   values: readonly LuaValue[],

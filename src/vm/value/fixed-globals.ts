@@ -1,7 +1,7 @@
 /**
- * FixedGlobals: the global variables that compiled code can treat as constants. Once they are fixed, no script can
- * change them, so their values are written into the code. The exceptions are a few (KEYS and ARGV) that are set from
- * outside before each run.
+ * Tracks the globals that compiled code may treat as constants. Once `fix` is called, no script can change them, so
+ * their values are embedded in the generated code. The exceptions are KEYS and ARGV, which the host sets before each
+ * run.
  */
 import { hashString } from './hash.ts';
 import { VALUE } from './lua-table.ts';
@@ -10,7 +10,7 @@ import { LuaTable, type LuaValue } from './value.ts';
 export class FixedGlobals {
   readonly #globals: LuaTable;
   readonly #stringMetatable: LuaTable;
-  /** The globals that are set from outside, with the index of their value in the nodes of the table. */
+  /** The globals that the host sets, each with the index of its value in the table's node array. */
   readonly #places = new Map<string, number>();
   #isFixed = false;
 
@@ -19,7 +19,10 @@ export class FixedGlobals {
     this.#stringMetatable = stringMetatable;
   }
 
-  /** Adds a global that is set from outside, always to a table. To be called before `fix`. Returns its index. */
+  /**
+   * Declares a global that the host sets, always to a table. Call this before `fix`. Returns the index of its value in
+   * the node array.
+   */
   add(name: string): number {
     this.#globals.set(name, new LuaTable());
     const place = this.#globals.placeOf(name, hashString(name)) + VALUE;
@@ -27,30 +30,30 @@ export class FixedGlobals {
     return place;
   }
 
-  /** The index of a global that is set from outside; undefined for others. */
+  /** The node array index of a global that the host sets, or undefined for any other name. */
   placeOf(name: string): number | undefined {
     return this.#isFixed ? this.#places.get(name) : undefined;
   }
 
-  /** To be called when the globals will not change any more. */
+  /** Call this once the globals are final. */
   fix(): void {
     this.#isFixed = true;
   }
 
-  /** The value of a field that cannot change; undefined if it can. */
+  /** The value of a field if it is immutable, otherwise undefined. */
   fieldOf(table: LuaTable, name: string): LuaValue {
     if (table === this.#globals) return this.valueOf(name);
     return table.readonly ? table.get(name) : undefined;
   }
 
-  /** The string method of this name, if it cannot change; otherwise undefined. */
+  /** The string method with this name if it is immutable, otherwise undefined. */
   methodOf(name: string): LuaValue {
     const methods =
       this.#isFixed && this.#stringMetatable.readonly ? this.#stringMetatable.get('__index') : undefined;
     return methods instanceof LuaTable ? this.fieldOf(methods, name) : undefined;
   }
 
-  /** The value of a global that cannot change; undefined if it can. */
+  /** The value of a global if it is immutable, otherwise undefined. */
   valueOf(name: string): LuaValue {
     return this.#isFixed && !this.#places.has(name) ? this.#globals.get(name) : undefined;
   }

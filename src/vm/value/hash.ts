@@ -1,25 +1,28 @@
 /**
- * The hash functions of Lua 5.1's tables. They must have the same results as in C, because they decide the order of
- * `pairs`. As in Redis's version of Lua, all characters of a string are hashed; standard Lua 5.1 skips some in strings
- * of 32 and more. Valkey hashes strings with MurmurHash3.
+ * The hash functions of Lua 5.1's tables. They must match the C code exactly, because they determine the order of
+ * `pairs`. Redis's copy of Lua hashes every character of a string, whereas standard Lua 5.1 skips some from length 32
+ * up. Valkey hashes strings with MurmurHash3.
  */
 
 import { checkHeapRoom } from '../../base/memory/heap.ts';
 
 /**
- * Whether the VM that is running is like Valkey's. It is global because tables do not know their VM. Code that enters a VM
- * sets it and restores it afterwards, because a script may pause, or call another engine.
+ * Whether the running VM emulates Valkey's tables. It is module state because tables don't know their VM. Code that
+ * enters a VM sets it and restores it afterwards, because a script may pause or call into another engine.
  */
 let isValkey = false;
 
-/** Sets whether tables are those of Valkey. Returns what was set before, which must be set again when the VM is left. */
+/**
+ * Selects Valkey's or Redis's table behaviour. Returns the previous setting, which the caller must restore on leaving
+ * the VM.
+ */
 export function enterTables(ofValkey: boolean): boolean {
   const outer = isValkey;
   isValkey = ofValkey;
   return outer;
 }
 
-/** Makes a VM, or compiles for it, with tables like those of Valkey or of Redis. */
+/** Runs `action` with Valkey's or Redis's table behaviour. Creating a VM and compiling for it need this too. */
 export function withTables<Result>(ofValkey: boolean, action: () => Result): Result {
   const outer = enterTables(ofValkey);
   try {
@@ -29,24 +32,27 @@ export function withTables<Result>(ofValkey: boolean, action: () => Result): Res
   }
 }
 
-/** Whether the server makes lists with their final size. Redis adds their elements one by one to an empty table. */
+/**
+ * Whether the emulated server preallocates the Lua arrays that it creates. Valkey does; Redis appends to an empty
+ * table.
+ */
 export function makesFullLists(): boolean {
   return isValkey;
 }
 
-/** The size of the array part of a table whose elements were added one by one: a power of two. */
+/** The array part's size after appending `count` elements one at a time: the next power of two. */
 export function sizeSetOneByOne(count: number): number {
   return count <= 2 ? count : 1 << (32 - Math.clz32(count - 1));
 }
 
-/** The size of the array part of a list that the server makes. */
+/** The array part's size for a Lua array of `count` elements that the emulated server creates. */
 export function listSize(count: number): number {
   return makesFullLists() ? count : sizeSetOneByOne(count);
 }
 
 /** The hash of a string, as a signed 32-bit integer. */
 export function hashString(text: string): number {
-  // V8 may have to copy it into one piece now (cons-string.ts).
+  // Reading the string may force V8 to flatten a rope (see cons-string.ts).
   checkHeapRoom(text.length);
   return isValkey ? murmur(text) : hashOfLua(text);
 }
@@ -60,7 +66,7 @@ function hashOfLua(text: string): number {
   return hash;
 }
 
-/** MurmurHash3 for 32 bits, with the length as its seed. */
+/** 32-bit MurmurHash3, seeded with the length. */
 function murmur(text: string): number {
   const { length } = text;
   const blocks = length & ~3;
@@ -76,7 +82,7 @@ function murmur(text: string): number {
   return hash ^ (hash >>> 16);
 }
 
-/** Up to four bytes as an integer, the lowest first. */
+/** Reads up to four bytes as a little-endian integer. */
 function bytesAt(text: string, start: number, count: number): number {
   let value = 0;
   for (let i = count - 1; i >= 0; i--) value = (value << 8) | text.charCodeAt(start + i);

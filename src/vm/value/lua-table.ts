@@ -1,9 +1,12 @@
 /**
- * Lua 5.1's table (ltable.c): an array part, and a hash part, whose colliding nodes are in free positions and linked.
- * All entries are at the same positions as in C, so that `next` has the same order and `#` the same result. Keys must
- * not be nil or NaN; callers check that. Callers must also respect the metatable and the read-only mark, which are
- * only stored here. It is long because its parts share both private arrays, and each frequent operation is short, so that V8
- * makes it a part of its callers.
+ * Lua 5.1's table (ltable.c): an array part, and a hash part that is a chained scatter table with Brent's variation.
+ * Every entry ends up in the same position as in C, so `next` iterates in the same order and `#` gives the same result.
+ *
+ * Callers must ensure that keys aren't nil or NaN. They must also enforce the metatable and the read-only flag, which
+ * this class only stores.
+ *
+ * It is long because all operations share the two private arrays, and hot operations are split into short methods that
+ * V8 can inline.
  */
 import { type Census, ceilLog2, chooseArraySize, countKey, newCensus } from './array-size.ts';
 import { ArrayTail, PART_SIZE, partStart } from './array-tail.ts';
@@ -13,19 +16,22 @@ import { countNamed, END, extendedArray, newArray, newNodes, type Slot, STRIDE }
 export const VALUE = 1;
 const NEXT = 2;
 const HASH = 3;
-/** A full array part of up to this size is checked for nils before its elements are counted. */
+/** Array parts up to this size get a fast path for appending, which skips the key count of a full rehash. */
 const SMALL_ARRAY = 64;
 
-/** The nodes of all tables with an empty hash part (ltable.c's dummynode). Never written to. */
+/** The node array shared by all tables with an empty hash part (dummynode in ltable.c). It is never written to. */
 const NO_NODES: Slot[] = [undefined, undefined, END, 0];
 
-/** Index 0 of an array part is not used, so that the index of a value is its key. */
+/** The shared empty array part. Index 0 is always unused, so that an element's index equals its key. */
 const NO_ARRAY: Slot[] = [undefined];
 
 /** The result of `nextCursor` if the key is not in the table. */
 export const INVALID_KEY = -2;
 
-/** The main position of a key with this hash. As in C, it is computed differently for strings and booleans. */
+/**
+ * A key's main position, as an offset into the node array. As in C Lua, strings and booleans use a mask, and other keys
+ * a modulus.
+ */
 export function mainPosition(key: unknown, hash: number, mask: number): number {
   if (typeof key === 'string' || typeof key === 'boolean') return (hash & mask) * STRIDE;
   return numberPosition(hash, mask);
@@ -36,7 +42,7 @@ function numberPosition(hash: number, mask: number): number {
   return (((hash >>> 0) % ((mask | 1) >>> 0)) | 0) * STRIDE;
 }
 
-/** The binary search of luaH_getn: `to` has no value, and `from` has one or is 0. */
+/** The binary search in luaH_getn. `array[to]` must be nil, and `array[from]` non-nil unless `from` is 0. */
 function borderIn(array: readonly unknown[], from: number, to: number): number {
   let low = from;
   let high = to;
@@ -49,31 +55,30 @@ function borderIn(array: readonly unknown[], from: number, to: number): number {
 }
 
 /**
- * A Lua table; the type of its values is in value.ts. There are no subclasses, because creating their objects is
- * slower.
+ * A Lua table. value.ts instantiates it with `LuaValue`. It has no subclasses, because V8 constructs those more slowly.
  */
 export class LuaTable<Value> {
   /** The array part up to PART_SIZE: `array[k]` is t[k]. Public, because compiled code uses it directly. */
   array = NO_ARRAY as (Value | undefined)[];
-  /** The rest of a longer array part. */
+  /** The part of a long array beyond PART_SIZE. */
   #tail: ArrayTail<Value> | undefined = undefined;
-  /** The nodes of the hash part, in one flat array. Public for compiled code. */
+  /** The hash part's nodes, in one flat array (see `STRIDE`). Public, because compiled code uses it directly. */
   nodes = NO_NODES;
-  /** The number of nodes − 1, as a bit mask: the number is a power of two. */
+  /** The number of nodes minus 1. That number is a power of two, so this is a bit mask. */
   mask = 0;
-  /** ltable.c's lastfree, as an offset: all nodes from there on are used. */
+  /** `lastfree` in ltable.c, as an offset. All nodes at or above it are in use. */
   lastFree = 0;
   /**
-   * The offsets of keys that are objects, such as tables and functions. Their order replaces the addresses that C
-   * uses.
+   * The node offsets of keys that are objects, such as tables and functions. C Lua hashes their addresses; we use a
+   * counter (`#addresses`) instead.
    */
   #objects: Map<unknown, number> | undefined = undefined;
   #addresses = 0;
   metatable: LuaTable<Value> | undefined = undefined;
-  /** Read-only: writing, rawset and setmetatable are the error "Attempt to modify a readonly table". */
+  /** If set, assignment, `rawset` and `setmetatable` raise "Attempt to modify a readonly table". */
   readonly = false;
 
-  /** Short, as is what `return #{...}` calls besides: V8 makes only so much code a part of its caller. */
+  /** Keep this short, like everything else that `return #{...}` calls, so that it fits V8's inlining budget. */
   constructor(arraySize = 0, hashSize = 0) {
     if (arraySize > PART_SIZE) this.reserveArray(arraySize);
     else if (arraySize > 0) this.array = newArray(arraySize) as (Value | undefined)[];
@@ -84,7 +89,10 @@ export class LuaTable<Value> {
     this.withNodes(newNodes(size), size * STRIDE);
   }
 
-  /** Sets the nodes of a table without a hash part. They must not be used elsewhere (see constructor-layout.ts). */
+  /**
+   * Installs a node array in a table that has no hash part. The table takes ownership of it (see
+   * constructor-layout.ts).
+   */
   withNodes(nodes: Slot[], lastFree: number): this {
     this.nodes = nodes;
     this.mask = nodes.length / STRIDE - 1;
@@ -92,7 +100,7 @@ export class LuaTable<Value> {
     return this;
   }
 
-  /** The value of a key. For nil and NaN it is undefined. */
+  /** Returns a key's value. The keys nil and NaN always give undefined. */
   get(key: unknown): Value | undefined {
     if (typeof key === 'string') return this.getString(key, hashString(key));
     if (typeof key === 'number') return this.getNumber(key);
@@ -101,7 +109,7 @@ export class LuaTable<Value> {
     return at === END ? undefined : (this.nodes[at + VALUE] as Value | undefined);
   }
 
-  /** The offset of a string key's node, even if its value is nil; END if there is none. */
+  /** The offset of a string key's node, even if its value is nil, or END if there is no such node. */
   placeOf(key: string, hash: number): number {
     const nodes = this.nodes;
     let at = (hash & this.mask) * STRIDE;
@@ -163,12 +171,12 @@ export class LuaTable<Value> {
     else this.#insert(key, hash, value);
   }
 
-  /** The last key of the array part. */
+  /** The size of the array part, which is also its last key. */
   get arraySize(): number {
     return this.#arraySize();
   }
 
-  /** V8 makes this a part of its callers, but not the accessor: with that, `pairs` took 1.6 times as long. */
+  /** V8 inlines this method but not the getter, which made `pairs` 1.6 times slower. */
   #arraySize(): number {
     return this.#tail === undefined ? this.array.length - 1 : this.#tail.last;
   }
@@ -182,7 +190,10 @@ export class LuaTable<Value> {
     return this.nodes === NO_NODES ? size : this.#borderBeyond(size);
   }
 
-  /** As soon as the keys in question are in one array, the search goes on in that. */
+  /**
+   * `#` for a segmented array part. Once the binary search has narrowed to one segment, it continues directly in that
+   * array.
+   */
   #longLength(tail: ArrayTail<Value>): number {
     let low = 0;
     let high = tail.last;
@@ -197,8 +208,9 @@ export class LuaTable<Value> {
   }
 
   /**
-   * The cursor of the entry after `key` (nil: of the first one); -1 at the end, INVALID_KEY if the table does not have
-   * `key`. `keyAt` and `valueAt` read the entry of a cursor, and `advance` finds the next one without a search.
+   * Returns the cursor of the entry after `key`, or of the first entry if `key` is nil. Returns -1 at the end, and
+   * INVALID_KEY if `key` isn't in the table. `keyAt` and `valueAt` read the entry at a cursor, and `advance` moves on
+   * without a lookup.
    */
   nextCursor(key: unknown): number {
     if (key === undefined) return this.advance(0);
@@ -215,7 +227,7 @@ export class LuaTable<Value> {
     const { array, nodes } = this;
     let next = cursor + 1;
     for (; next < array.length; next++) if (array[next] !== undefined) return next;
-    // The length is at hand, unlike the tail: to look at that took a tenth of a loop over pairs.
+    // Test the length, which is already loaded. Reading `#tail` here cost a tenth of a `pairs` loop.
     if (array.length > PART_SIZE) return this.#advanceInLong(next);
     for (let at = (next - array.length) * STRIDE + VALUE; at < nodes.length; at += STRIDE, next++)
       if (nodes[at] !== undefined) return next;
@@ -257,8 +269,8 @@ export class LuaTable<Value> {
   }
 
   /**
-   * Replaces the values of the array part by these, which must not be fewer. Returns false if there is also a hash part,
-   * or if they are too many for one array.
+   * Replaces the array part with `values`, which must be at least as long. Returns false if the table has a hash part,
+   * or the values don't fit in one segment.
    */
   replaceArray(values: readonly (Value | undefined)[]): boolean {
     if (this.nodes !== NO_NODES || values.length > PART_SIZE) return false;
@@ -268,7 +280,7 @@ export class LuaTable<Value> {
     return true;
   }
 
-  /** Swaps the contents with another table, but not the read-only mark. */
+  /** Swaps everything except the read-only flag with another table. */
   exchange(other: LuaTable<Value>): void {
     [this.array, other.array] = [other.array, this.array];
     [this.#tail, other.#tail] = [other.#tail, this.#tail];
@@ -280,7 +292,7 @@ export class LuaTable<Value> {
     [this.metatable, other.metatable] = [other.metatable, this.metatable];
   }
 
-  /** Makes the array part at least this long; never shorter. For SETLIST with many values. */
+  /** Grows the array part to at least `size`. Used by SETLIST with many values. */
   reserveArray(size: number): void {
     if (size > this.#arraySize()) this.#resize(size, this.nodes === NO_NODES ? 0 : this.mask + 1);
   }
@@ -321,7 +333,7 @@ export class LuaTable<Value> {
   }
 
   /**
-   * Inserts a new key (ltable.c newkey). If its main position is used by a node that is not at its own, that one is
+   * Inserts a new key (newkey in ltable.c). If its main position holds a node that belongs elsewhere, that node is
    * moved.
    */
   #insert(key: unknown, hash: number, value: Value | undefined): void {
@@ -360,7 +372,7 @@ export class LuaTable<Value> {
     if (typeof key === 'object' || typeof key === 'function') (this.#objects ??= new Map()).set(key, at);
   }
 
-  /** Moves the node at `at` to `free`, and updates the chain that begins at its main position. */
+  /** Moves the node at `at` to `free`, and relinks the chain that starts at its main position, `main`. */
   #giveWay(main: number, at: number, free: number): void {
     const nodes = this.nodes;
     let before = main;
@@ -387,8 +399,8 @@ export class LuaTable<Value> {
   }
 
   /**
-   * Whether the key is the next index after a full array part whose size is a power of two, and there is no hash part.
-   * Then counting the keys would double the array, so it is not necessary.
+   * Whether `key` appends to a small, full array part whose size is a power of two, in a table with no hash part. A
+   * rehash would then simply double the array, so the keys needn't be counted.
    */
   #isNextOfMany(key: unknown): boolean {
     const { array } = this;
@@ -443,8 +455,8 @@ export class LuaTable<Value> {
   }
 
   /**
-   * ltable.c resize: inserts first the values that no longer fit in the array, then the old nodes from the last to the
-   * first.
+   * `resize` in ltable.c. It first reinserts the elements that no longer fit in the array part, then the old nodes from
+   * last to first.
    */
   #resize(arraySize: number, hashSize: number): void {
     const oldNodes = this.nodes;
@@ -452,7 +464,7 @@ export class LuaTable<Value> {
     const oldTail = this.#tail;
     const oldSize = this.#arraySize();
     const size = hashSize === 0 ? 0 : 1 << ceilLog2(hashSize);
-    // This may throw because there is no room, so it is done before anything is changed.
+    // This throws if the heap is too full, so do it before changing anything.
     const tail = ArrayTail.upTo(arraySize, oldTail);
     const headSize = Math.min(arraySize, PART_SIZE);
     const array = headSize >= oldArray.length ? extendedArray(oldArray, headSize) : oldArray;

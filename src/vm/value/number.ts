@@ -1,6 +1,6 @@
 /**
- * Converts numbers to text and back as Lua 5.1 does: tostring's "%.14g", and strtod with Lua's own reading of
- * hexadecimal numbers.
+ * Converts between numbers and strings as Lua 5.1 does: "%.14g" for `tostring`, and `strtod`, including hexadecimal,
+ * for `tonumber`.
  */
 import { formatG } from '../../base/number/number.ts';
 
@@ -15,17 +15,22 @@ const SPECIAL =
   /^[ \t\n\v\f\r]*([+-]?)(?:(0[xX])([0-9a-fA-F]*)(\.[0-9a-fA-F]*)?(?:[pP]([+-]?\d+))?|(inf(?:inity)?)|(nan(?:\([0-9a-zA-Z_]*\))?))[ \t\n\v\f\r]*$/i;
 
 /**
- * Up to this many digits, an integer and its power of ten are exact, so that one division gives the result of strtod.
+ * With up to this many digits, both the digits and the power of ten are exact doubles, so one division gives the same
+ * result as `strtod`.
  */
 const EXACT_DIGITS = 15;
 const POWERS_OF_TEN = Array.from({ length: EXACT_DIGITS + 1 }, (_, i) => 10 ** i);
 
-/** Converts a string to a number (lua_str2number, which is glibc's strtod); undefined if it is not one. */
+/**
+ * Converts a string to a number (lua_str2number, which is glibc's `strtod`). Returns undefined if it isn't a number.
+ */
 export function stringToNumber(text: string): number | undefined {
   return shortDecimal(text) ?? anyNumber(text);
 }
 
-/** Reads digits with an optional point and minus, which is what scripts convert most: takes a fifth of the time. */
+/**
+ * Fast path for the most common input, digits with an optional minus sign and decimal point. It is five times as fast.
+ */
 function shortDecimal(text: string): number | undefined {
   const { length } = text;
   const isNegative = length > 1 && text.charCodeAt(0) === 45;
@@ -73,7 +78,9 @@ export function toNumber(value: unknown): number | undefined {
   return typeof value === 'string' ? stringToNumber(value) : undefined;
 }
 
-/** C's conversion of a double to a 64-bit integer, as a double. NaN and what does not fit become -2^63. */
+/**
+ * Casts to a 64-bit integer as C does on x86-64, and returns it as a double. NaN and out-of-range values become -2^63.
+ */
 export function truncate(value: number): number {
   if (Number.isNaN(value) || value >= 2 ** 63 || value < -(2 ** 63)) return -(2 ** 63);
   return Math.trunc(value) + 0;

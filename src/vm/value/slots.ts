@@ -1,34 +1,35 @@
 /**
- * Makes the array and hash parts of tables: small ones fast, large ones only if the heap has room for them.
+ * Allocates the array and hash parts of tables. Small ones use fast paths, and large ones first check that the heap has
+ * room.
  */
 import { heapRoomBytes } from '../../base/memory/heap.ts';
 
 export type Slot = unknown;
 
-/** A node has four elements in a flat array: key, value, offset of the next node, hash. */
+/** Each node takes four slots in the flat array: key, value, offset of the next node, and hash. */
 export const STRIDE = 4;
-/** The offset after the last node of a chain. */
+/** The `next` offset that ends a collision chain. */
 export const END = -1;
 
-/** Larger parts are made only if the heap has room for twice their size. */
+/** Larger parts are only allocated if the heap has room for twice their size. */
 const LIGHT_LENGTH = 2 ** 18;
 const PLACE_BYTES = 8;
 /** Arrays of up to this length are copied with a loop, which is faster than `concat`. */
 const SHORT_LENGTH = 128;
 /**
- * The maximum length. For an array part it is the same as in C, for nodes a quarter of it, because V8's arrays are
- * limited.
+ * The maximum number of slots. For an array part, this is C Lua's limit. A hash part can have only a quarter as many
+ * nodes, because V8 limits the length of arrays.
  */
 const MAX_LENGTH = 2 ** 26;
 
 /**
- * A variable instead of a literal: then V8 makes the arrays below with their exact size, and writing to them does not
- * copy them.
+ * Using a variable instead of a literal makes V8 allocate the array literals below at their exact size, and not
+ * copy-on-write.
  */
 const NIL: Slot = undefined;
 /**
- * Longer parts are joined from these. With `push`, a long array would take three times as long, and a short one would
- * reserve room for 17.
+ * Templates that larger parts are sliced or concatenated from. With `push`, a long array would take three times as long
+ * to build, and a short one would reserve room for 17 elements.
  */
 const FREE_NODES = repeated([NIL, NIL, END, 0], 256);
 const NILS = repeated([NIL], 1024);
@@ -39,14 +40,19 @@ function repeated(pattern: readonly Slot[], times: number): readonly Slot[] {
   return Array.from({ length: times }, () => pattern).flat();
 }
 
-/** Checks that the heap has room, because V8 ends the process if it has not. @throws RangeError */
+/**
+ * Checks that the heap has room for `length` slots, because V8 aborts the process when it runs out.
+ * @throws RangeError if it doesn't
+ */
 export function checkRoom(length: number): void {
   if (length <= LIGHT_LENGTH) return;
   const bytes = 2 * PLACE_BYTES * length;
   if (length > MAX_LENGTH || heapRoomBytes(bytes) < bytes) throw new RangeError('no room for a table');
 }
 
-/** An array of `length` elements: `start`, then a repeated pattern. Everything is copied only once. */
+/**
+ * Builds an array of `length` elements from `start` followed by repeats of `pattern`, copying each element only once.
+ */
 function extended(start: readonly Slot[], pattern: readonly Slot[], length: number): Slot[] {
   const missing = length - start.length;
   let part = pattern;
@@ -55,7 +61,10 @@ function extended(start: readonly Slot[], pattern: readonly Slot[], length: numb
   return start.concat(...parts, part.slice(0, missing % part.length));
 }
 
-/** This many free nodes; a power of two. @throws RangeError */
+/**
+ * Allocates `size` free nodes. `size` must be a power of two.
+ * @throws RangeError if the heap is too full
+ */
 export function newNodes(size: number): Slot[] {
   if (size === 1) return [NIL, NIL, END, 0];
   if (size === 2) return [NIL, NIL, END, 0, NIL, NIL, END, 0];
@@ -66,7 +75,10 @@ export function newNodes(size: number): Slot[] {
   return extended([], FREE_NODES, length);
 }
 
-/** An array part of this size, with nil as all values. @throws RangeError */
+/**
+ * Allocates an array part filled with nil.
+ * @throws RangeError if the heap is too full
+ */
 export function newArray(size: number): Slot[] {
   if (size === 1) return [NIL, NIL];
   if (size === 2) return [NIL, NIL, NIL];
@@ -77,7 +89,10 @@ export function newArray(size: number): Slot[] {
   return extended([], NILS, size + 1);
 }
 
-/** A larger copy of an array part; the new values are nil. @throws RangeError */
+/**
+ * Copies an array part into a larger one, padded with nil.
+ * @throws RangeError if the heap is too full
+ */
 export function extendedArray(array: readonly Slot[], size: number): Slot[] {
   if (array.length > SHORT_LENGTH || size >= NILS.length) {
     checkRoom(size);
@@ -88,7 +103,10 @@ export function extendedArray(array: readonly Slot[], size: number): Slot[] {
   return longer;
 }
 
-/** How many nodes have a value; -1 if one of the keys is a number, which may belong in an array part. */
+/**
+ * Counts the nodes with a non-nil value. Returns -1 if any of their keys is a number, which might belong in the array
+ * part.
+ */
 export function countNamed(nodes: readonly Slot[]): number {
   let live = 0;
   for (let at = 0; at < nodes.length; at += STRIDE) {

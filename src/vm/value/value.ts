@@ -1,17 +1,18 @@
 /**
- * Lua values as JS values, and the calling convention of Lua functions and builtins.
+ * How Lua values are represented in JS, and the calling convention for Lua functions and builtins.
  *
- * A Lua function is a JS function. Its arguments are positional; a missing one is undefined, which is nil. Its result
- * is a single value if there is exactly one, otherwise an array of values. (An array with one value is allowed, too.)
- * Do not change a result array: it may be shared, as `NONE` is. How to write builtins is described in
- * runtime/builtin.ts.
+ * A Lua function is a JS function with positional arguments. nil is `undefined`, so missing arguments are nil. A
+ * function returns a single result as itself, and any other number of results as an array (an array of one is allowed
+ * too). Never modify a result array, because it may be shared, as `NONE` is. runtime/builtin.ts explains how to write
+ * builtins.
  *
- * Each Lua function has a second form, a generator, which can pause at any call or turn of a loop. Coroutines use it,
- * and scripts that take long. In names, `generator` always means this form, and `plain` the ordinary function.
+ * Every Lua function also has a generator form, which can pause at any call or loop iteration. Coroutines and
+ * long-running scripts use it. In identifiers, `generator` always means that form, and `plain` means the ordinary
+ * function.
  */
 import { LuaTable as TableOf } from './lua-table.ts';
 
-/** nil, boolean, number, string (one char a byte), table, function, thread, userdata. */
+/** nil, boolean, number, string (one character per byte), table, function, thread or userdata. */
 export type LuaValue = undefined | boolean | number | string | LuaTable | LuaFunction | Coroutine | Userdata;
 
 /** A Lua table of Lua values. */
@@ -22,13 +23,13 @@ export const LuaTable = TableOf<LuaValue>;
 export type LuaResult = LuaValue | readonly LuaValue[];
 
 /**
- * A running function in its generator form. It yields undefined at the end of a slice, an array for a coroutine's
- * yield, and a Handover when the JS stack has become too deep.
+ * A running function in generator form. It yields undefined when a time slice ends, an array for `coroutine.yield`, and
+ * a `Handover` when the JS stack has become too deep.
  */
 export type GeneratorOf<Result> = Generator<readonly LuaValue[] | Handover | undefined, Result, LuaResult>;
 export type LuaGenerator = GeneratorOf<LuaResult>;
 
-/** A call that must run on a JS stack of its own. runtime/thread.ts runs it and sends the result back. */
+/** A request to run a call on a fresh JS stack. runtime/thread.ts runs it and sends the result back. */
 export class Handover {
   readonly generator: LuaGenerator;
   constructor(generator: LuaGenerator) {
@@ -40,25 +41,28 @@ export class Handover {
 export interface LuaFunction {
   (...args: LuaValue[]): LuaResult;
   /**
-   * The generator form; undefined until it is needed. null for a builtin that calls no Lua functions, and so needs
+   * The generator form, created on first use. It is null for a builtin that never calls Lua functions, and so needs
    * none.
    */
   generator?: ((...args: LuaValue[]) => LuaGenerator) | null;
   /** Set for all builtins; `coroutine.create` and `string.dump` do not accept them. */
   isBuiltin?: true;
-  /** Set for a builtin that always returns exactly one value: its type. */
+  /** For a builtin that always returns exactly one value, the type of that value. */
   gives?: 'value' | 'number' | 'string';
-  /** Returns a faster version of a builtin for calls whose first argument is this constant string, if there is one. */
+  /**
+   * Specialises a builtin for calls whose first argument is this constant string. Returns undefined if there is no
+   * faster version.
+   */
   knowing?: (first: string) => LuaFunction | undefined;
-  /** The name of a builtin's operation on numbers, if compiled code can do it in place (compile/builtin-call.ts). */
+  /** For a math builtin that compiled code can inline, the name of its operation (see compile/builtin-call.ts). */
   operation?: string;
-  /** Set for a function that was interpreted at first: the same closure as compiled code. */
+  /** For a closure that started out interpreted, its compiled equivalent. */
   compiled?: LuaFunction;
   /** Set for coroutine.yield, the only builtin in Lua 5.1 that can yield. */
   yields?: true;
 }
 
-/** Light userdata such as cjson.null, which has nothing but its identity. */
+/** Light userdata, such as `cjson.null`. It has an identity but no contents. */
 export class Userdata {
   /** What tostring shows after `userdata: `. */
   readonly address: string;
@@ -75,21 +79,27 @@ export class Coroutine {
   status: CoroutineStatus = 'suspended';
   readonly body: LuaFunction;
   isStarted = false;
-  /** The depth of calls by builtins and metamethods when it was resumed. It can yield only at the same depth. */
+  /** The C-call depth at which the coroutine was resumed. It can only yield at that same depth. */
   depth = 0;
-  /** The chain of generators, the body first. Each has a JS stack of its own and waits for the result of the next. */
+  /**
+   * The coroutine's stack of generators, its body first. Each runs on a fresh JS stack and waits for the result of the
+   * next.
+   */
   readonly frames: LuaGenerator[] = [];
-  /** The depth of nested calls on the last of these stacks. */
+  /** The nesting depth of calls within the top generator. */
   nesting = 0;
   constructor(body: LuaFunction) {
     this.body = body;
   }
 }
 
-/** No results. Not frozen: a frozen array has another hidden class in V8, which would slow down all call sites. */
+/**
+ * The empty result list. It isn't frozen, because a frozen array has a different hidden class, which would slow down
+ * every call site.
+ */
 export const NONE: readonly LuaValue[] = [];
 
-/** The name that Lua's `type` gives. */
+/** The result of Lua's `type`. */
 export function typeName(value: LuaValue): string {
   switch (typeof value) {
     case 'undefined':
@@ -106,12 +116,12 @@ export function isTruthy(value: LuaValue): boolean {
   return value !== undefined && value !== false;
 }
 
-/** True for none or several results (or an Array of one), false for one bare. */
+/** Whether a result is an array of values rather than a single value. */
 export function isList(result: LuaResult): result is readonly LuaValue[] {
   return Array.isArray(result);
 }
 
-/** The first of the results, nil if there is none. */
+/** The first result, or nil if there is none. */
 export function first(result: LuaResult): LuaValue {
   return isList(result) ? result[0] : result;
 }

@@ -1,10 +1,10 @@
 /**
- * Finds the basic blocks of a function, in reverse postorder, with dominators and loops. Lua 5.1 has no goto, so each
- * loop has one entry, which dominates it.
+ * Control-flow analysis: finds a function's basic blocks in reverse postorder, their dominators, and the loops. Lua 5.1
+ * has no `goto`, so the graph is reducible: each loop has a single entry, which dominates it.
  */
 import { argA, argSBx, OP, opOf } from '../../code/proto.ts';
 
-/** How a block ends. `jump` is the index of the JMP that is taken; its operand A may close upvalues. */
+/** A block's terminator. `jump` is the pc of the JMP that is taken, whose operand A may close upvalues. */
 export type Ending =
   | { readonly kind: 'return' }
   | { readonly kind: 'go'; readonly to: number; readonly jump: number | undefined }
@@ -20,12 +20,15 @@ export type Ending =
 export interface Block {
   /** Index in reverse postorder; also its label in the generated code. */
   readonly index: number;
-  /** The same in the order of the whole function. A jump that does not go up in it is a turn of a loop. */
+  /**
+   * Reverse-postorder index within the whole function, even if only part of it is compiled. A jump to a rank no higher
+   * is a back edge.
+   */
   readonly rank: number;
   readonly start: number;
-  /** The index after the last instruction that does not belong to the ending. */
+  /** The pc after the block's last instruction, not counting the terminator. */
   readonly end: number;
-  /** Targets are block indices. */
+  /** The terminator, whose targets are block indices. */
   readonly ending: Ending;
   readonly predecessors: number[];
 }
@@ -34,9 +37,9 @@ export interface Flow {
   readonly blocks: readonly Block[];
   readonly parent: readonly number[];
   readonly isHeader: readonly boolean[];
-  /** For each block that is the header of a loop, the blocks of the loop. */
+  /** For each loop header, the blocks in its loop. */
   readonly loops: readonly (ReadonlySet<number> | undefined)[];
-  /** Whether a block is reached by a `break` out of a labelled block at its dominator, after which it is placed. */
+  /** Whether a block is a merge node: emitted after a labelled JS block at its dominator, and reached with `break`. */
   readonly isMerge: readonly boolean[];
 }
 
@@ -50,7 +53,7 @@ function jumpTarget(code: Int32Array, pc: number): number {
   return pc + 1 + argSBx(code[pc] as number);
 }
 
-/** Finds the end of the block that begins at `start`; targets are instruction indices. */
+/** Finds the end and terminator of the block that starts at `start`. Targets are still pcs here. */
 function scan(
   code: Int32Array,
   leaders: ReadonlySet<number>,
@@ -105,7 +108,7 @@ interface RawBlock {
   readonly ending: Ending;
 }
 
-/** Blocks reachable from the one at `first`, in reverse postorder of their pcs. */
+/** The start pcs of the blocks reachable from `first`, in reverse postorder. */
 function order(raw: (start: number) => RawBlock, first: number): number[] {
   const seen = new Set<number>([first]);
   const postorder: number[] = [];
@@ -113,7 +116,7 @@ function order(raw: (start: number) => RawBlock, first: number): number[] {
     { start: first, rest: [...targets(raw(first).ending)] },
   ];
   for (let top = stack.at(-1); top !== undefined; top = stack.at(-1)) {
-    // The last target first: so the branch that is taken comes first in reverse postorder.
+    // Visit the last target first, so that the taken branch comes first in reverse postorder.
     const next = top.rest.pop();
     if (next === undefined) {
       postorder.push(top.start);
@@ -141,7 +144,7 @@ function indexed(starts: readonly number[]): ReadonlyMap<number, number> {
   return new Map(starts.map((start, index) => [start, index]));
 }
 
-/** The basic blocks of a function, or of its rest from the block at `first`, without unreachable ones. */
+/** Finds the basic blocks that are reachable from the instruction `first`. */
 export function findBlocks(code: Int32Array, first = 0): readonly Block[] {
   const leaders = findLeaders(code);
   const cache = new Map<number, RawBlock>();
@@ -170,7 +173,7 @@ export function findBlocks(code: Int32Array, first = 0): readonly Block[] {
   return blocks;
 }
 
-/** The dominators, by Cooper, Harvey and Kennedy's algorithm, which needs two passes here. */
+/** Computes immediate dominators with the algorithm of Cooper, Harvey and Kennedy, which needs two passes here. */
 function findDominators(blocks: readonly Block[]): number[] {
   const parent = new Array<number>(blocks.length).fill(-1);
   parent[ENTRY] = ENTRY;
@@ -202,7 +205,7 @@ function intersect(parent: readonly number[], a: number, b: number): number {
   return left;
 }
 
-/** Whether each loop has one entry. In the rest of a function, an outer loop may have two. */
+/** Whether every loop has a single entry. When a function is entered in the middle, an enclosing loop may have two. */
 export function isReducible(blocks: readonly Block[]): boolean {
   const parent = findDominators(blocks);
   return blocks.every(({ index, predecessors }) =>
@@ -239,8 +242,8 @@ function loopBodies(blocks: readonly Block[], isHeader: boolean[]): Set<number>[
 }
 
 /**
- * If a block after a loop has its dominator inside the loop, it is moved under the loop's header and reached by a
- * `break`, so that code after a loop is not nested inside it.
+ * If a block after a loop has its dominator inside the loop, reparents it to the loop header so that it is reached with
+ * `break`. This keeps the code after a loop from being nested inside it.
  */
 function hoistExits(
   blocks: readonly Block[],
@@ -258,14 +261,14 @@ function hoistExits(
   }
 }
 
-/** The first register whose upvalues the JMP at `pc` closes; undefined if it closes none. */
+/** The lowest register whose upvalues the JMP at `pc` closes, or undefined if it closes none. */
 export function closesFrom(code: Int32Array, pc: number | undefined): number | undefined {
   if (pc === undefined) return undefined;
   const a = argA(code[pc] as number);
   return a === 0 ? undefined : a - 1;
 }
 
-/** The last instruction that belongs to a block, with its ending. */
+/** The pc of a block's last instruction, including its terminator. */
 export function lastOf({ end, ending }: Block): number {
   if (ending.kind === 'test' || ending.kind === 'loop') return ending.pc;
   return ending.kind === 'go' && ending.jump !== undefined ? ending.jump : end - 1;

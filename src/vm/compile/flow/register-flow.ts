@@ -1,7 +1,7 @@
 /**
- * Finds out what is known of registers at each point: that they have numbers or strings, or a certain function or
- * table that cannot change. Then loops over numbers need no typeof, and builtins need no look-up. It is a forward data
- * flow analysis over the basic blocks. Nothing is known of captured registers.
+ * Infers register types with a forward data-flow analysis over the basic blocks. A register may be known to hold a
+ * number, a string, a table, or one particular immutable function or table. Numeric loops then need no `typeof` checks,
+ * and builtins need no lookup. Nothing is inferred for registers that closures capture.
  */
 
 import {
@@ -19,18 +19,18 @@ import type { FixedGlobals } from '../../value/fixed-globals.ts';
 import { type LuaFunction, LuaTable, type LuaValue } from '../../value/value.ts';
 import type { Block } from './block.ts';
 
-/** What is known of a register: it has some number, string or table, or exactly this value. */
+/** A register's inferred type, or its exact value. */
 export type Fact = 'number' | 'string' | 'table' | LuaFunction | LuaTable;
 export type Facts = ReadonlyMap<number, Fact>;
 
 export interface RegisterFlow {
-  /** What is known at the start of each block, by its rank. */
+  /** The facts at the start of each block, indexed by rank. */
   readonly atStart: readonly Facts[];
-  /** Updates what is known by the effect of the instruction at `pc`. */
+  /** The transfer function: updates `facts` for the instruction at `pc`. */
   readonly step: (facts: Map<number, Fact>, pc: number) => void;
 }
 
-/** A function, and the globals that its code uses. */
+/** The function being analysed, its captured registers, and its globals. */
 export interface FlowContext {
   readonly proto: Proto;
   readonly captured: ReadonlySet<number>;
@@ -52,7 +52,7 @@ const WRITES_NOTHING: ReadonlySet<number> = new Set([
   OP.EXTRAARG,
 ]);
 
-/** Instructions that may write any register from A on. */
+/** Instructions that may write register A and any register above it. */
 const WRITES_ALL_ABOVE: ReadonlySet<number> = new Set([OP.CALL, OP.TAILCALL, OP.VARARG, OP.TFORCALL]);
 
 function constantOf(proto: Proto, operand: number): Constant {
@@ -63,7 +63,7 @@ function isNumber(proto: Proto, facts: Facts, operand: number): boolean {
   return facts.get(operand) === 'number' || typeof constantOf(proto, operand) === 'number';
 }
 
-/** Whether these registers are known to have only strings and numbers. */
+/** Whether all these registers are known to hold strings or numbers. */
 function areTexts(facts: Facts, from: number, to: number): boolean {
   for (let register = from; register <= to; register++) {
     const fact = facts.get(register);
@@ -78,7 +78,7 @@ function factOf(value: LuaValue): Fact | undefined {
   return typeof value === 'function' || value instanceof LuaTable ? value : undefined;
 }
 
-/** The name of the global variable that GETTABUP reads; undefined if the name is in a register. */
+/** The name of the global that a GETTABUP reads, or undefined if the name is in a register. */
 export function globalName(proto: Proto, word: number): string | undefined {
   const name = constantOf(proto, argC(word));
   return typeof name === 'string' ? name : undefined;
@@ -90,20 +90,20 @@ function globalFact({ proto, globals }: FlowContext, word: number): Fact | undef
   return globals.placeOf(name) === undefined ? factOf(globals.valueOf(name)) : 'table';
 }
 
-/** The value that GETTABLE reads, if it cannot change. */
+/** The value that a GETTABLE reads, if it is a constant field of an immutable table. */
 export function fixedField({ proto, globals }: FlowContext, facts: Facts, word: number): LuaValue {
   const table = facts.get(argB(word));
   const name = constantOf(proto, argC(word));
   return table instanceof LuaTable && typeof name === 'string' ? globals.fieldOf(table, name) : undefined;
 }
 
-/** The string method that SELF reads, which cannot change; undefined if there is none. */
+/** The immutable string method that a SELF would read if its object is a string, or undefined if there is none. */
 export function fixedMethod({ proto, globals }: FlowContext, word: number): LuaValue {
   const name = constantOf(proto, argC(word));
   return typeof name === 'string' ? globals.methodOf(name) : undefined;
 }
 
-/** What is known of register A after the instruction; undefined if nothing, or if it does not write the register. */
+/** The fact that an instruction establishes about register A, or undefined if there is none. */
 function learned(around: FlowContext, facts: Facts, word: number): Fact | undefined {
   const { proto } = around;
   switch (opOf(word)) {
@@ -137,7 +137,7 @@ function learned(around: FlowContext, facts: Facts, word: number): Fact | undefi
   return undefined;
 }
 
-/** The last register that the instruction may write, beginning with A; −1 if it writes none. */
+/** An instruction may write the registers from A up to the returned one. Returns −1 if it writes none. */
 function lastWritten(word: number): number {
   const a = argA(word);
   const op = opOf(word);
@@ -147,7 +147,7 @@ function lastWritten(word: number): number {
   return WRITES_ALL_ABOVE.has(op) ? Number.POSITIVE_INFINITY : a;
 }
 
-/** Removes what was known of registers that the instruction writes. */
+/** Discards the facts about the registers that an instruction writes. */
 function forget(facts: Map<number, Fact>, word: number): void {
   const a = argA(word);
   const last = lastWritten(word);
@@ -155,7 +155,7 @@ function forget(facts: Map<number, Fact>, word: number): void {
   else if (last > a) for (const each of facts.keys()) if (each >= a && each <= last) facts.delete(each);
 }
 
-/** The string that a register is known to have before `pc`, judging by its block, which begins at `start`. */
+/** The constant string in a register just before `pc`, if it was loaded in the same block, which starts at `start`. */
 export function textBefore(
   { code, constants }: Proto,
   pc: number,
@@ -194,7 +194,7 @@ function intersection(a: Map<number, Fact> | undefined, b: Facts): Map<number, F
   return a;
 }
 
-/** What is known at the end of a block. */
+/** Computes the facts at the end of a block. */
 function leave(around: FlowContext, block: Block, atStart: Facts): Map<number, Fact> {
   const facts = new Map(atStart);
   for (let pc = block.start; pc < block.end; pc++) step(around, facts, pc);
@@ -209,7 +209,7 @@ export function analyseRegisters(around: FlowContext, blocks: readonly Block[]):
     changed = false;
     for (const block of blocks) {
       let start: Map<number, Fact> | undefined = block.index === 0 ? new Map() : undefined;
-      // A predecessor without facts is the end of a loop body: it is ignored now, and considered in the next pass.
+      // A predecessor with no facts yet is a loop's back edge. The next pass takes it into account.
       for (const from of block.predecessors) {
         const facts = atEnd[from];
         if (facts !== undefined) start = intersection(start, facts);

@@ -1,9 +1,8 @@
 /**
- * Character classes of patterns, such as `.`, `%a` and `[a-z_]`, as tables of 256 flags. Letters are those of C's
- * locale "C".
+ * Pattern character classes, such as `.`, `%a` and `[a-z_]`, as 256-entry lookup tables. They follow the "C" locale.
  */
 
-/** The bytes that a class accepts: 1 for each of them, otherwise 0. */
+/** One entry per byte value: 1 if the class matches it, otherwise 0. */
 export type CharSet = Uint8Array;
 
 const ESCAPE = 37;
@@ -24,7 +23,7 @@ const UPPER: [number, number] = [65, 90];
 const LOWER: [number, number] = [97, 122];
 const DIGIT: [number, number] = [48, 57];
 
-/** The classes by their letter in lower case, as in ctype.h. */
+/** The predefined classes by letter, as in ctype.h. An upper-case letter gives the complement. */
 const CLASSES: ReadonlyMap<number, CharSet> = new Map(
   Object.entries({
     a: ranges(UPPER, LOWER),
@@ -48,17 +47,17 @@ export const ANY: CharSet = ranges([0, 255]);
 
 const SINGLES: readonly CharSet[] = Array.from({ length: 256 }, (_, code) => ranges([code, code]));
 
-/** One byte. */
+/** The class that matches exactly one byte. */
 export function single(code: number): CharSet {
   return SINGLES[code] as CharSet;
 }
 
-/** `%x`: the class of this letter, or the character itself if there is none. */
+/** The class for `%x`: a predefined class if the letter names one, otherwise the character itself. */
 export function escaped(code: number): CharSet {
   return CLASSES.get(code) ?? single(code);
 }
 
-/** `[…]`: `open` is the position of `[`, `close` that of `]` (lstrlib.c matchbracketclass). */
+/** The class for `[…]` (matchbracketclass in lstrlib.c). `open` and `close` are the positions of the brackets. */
 export function bracket(pattern: string, open: number, close: number): CharSet {
   const set = new Uint8Array(256);
   const isNegated = pattern.charCodeAt(open + 1) === CARET;
@@ -79,7 +78,7 @@ function merge(into: CharSet, from: CharSet): void {
   for (let code = 0; code < 256; code++) if (from[code] === 1) into[code] = 1;
 }
 
-/** The only byte of a class, or -1 if it has more or none. */
+/** The class's only byte, or -1 if it doesn't have exactly one. */
 export function onlyMember(set: CharSet): number {
   const first = set.indexOf(1);
   return first >= 0 && set.indexOf(1, first + 1) < 0 ? first : -1;

@@ -1,7 +1,7 @@
 /**
- * Compiles any pattern to a backtracking matcher. Each item of the pattern is a closure that calls the next one, and they try
- * matches in the same order as lstrlib.c. It counts its steps; a search that takes many remembers where items have
- * failed (memo.ts). For many patterns there is a RegExp, which is faster (regexp.ts).
+ * Compiles any pattern to a backtracking matcher. Each pattern item becomes a closure that calls the next, and
+ * alternatives are tried in the same order as in lstrlib.c. The matcher counts its steps, and a long search memoises
+ * its failures (memo.ts). Many patterns also have a faster RegExp (regexp.ts).
  */
 import { raise } from '../../error/error.ts';
 import type { CharSet } from './char-set.ts';
@@ -12,8 +12,8 @@ import type { Item, Repeat } from './parse.ts';
 type Step = (at: number) => number;
 
 /**
- * The subject and the captures of a match. Each pattern has one, which is used again for the next match: no Lua
- * function is called while it is matching, so there is never a second match at the same time.
+ * The subject and captures of a match in progress. Each pattern reuses a single instance. That is safe because no Lua
+ * code runs during a match, so matches never overlap.
  */
 export interface MatchState {
   subject: string;
@@ -21,15 +21,15 @@ export interface MatchState {
   readonly starts: number[];
   /** End of each capture. */
   readonly ends: number[];
-  /** How many steps are left before `spend` must be called. */
+  /** Number of steps left before `spend` must be called. */
   steps: number;
-  /** Uses fuel for the steps taken, and allows more. May throw. */
+  /** Charges fuel for the steps taken, and grants more. May throw. */
   readonly spend: () => void;
-  /** Only for a search that has taken many steps. */
+  /** Only set once a search has taken many steps. */
   memo: Memo | undefined;
 }
 
-/** The maximum number of items. The server crashes with a stack overflow at some number above 10000. */
+/** Maximum number of pattern items. redis-server crashes with a stack overflow somewhere above 10,000. */
 const MAX_ITEMS = 2000;
 
 /** Makes the matcher of a parsed pattern. */
@@ -48,7 +48,7 @@ export function buildMatcher(items: readonly Item[], state: MatchState): Step {
   return step;
 }
 
-/** The successive items without repetition that end with item `last`. */
+/** The run of consecutive unquantified items that ends at index `last`. */
 function plainRun(items: readonly Item[], last: number): readonly SetItem[] {
   const run: SetItem[] = [];
   for (let i = last; i >= 0; i--) {
@@ -59,7 +59,7 @@ function plainRun(items: readonly Item[], last: number): readonly SetItem[] {
   return run.reverse();
 }
 
-/** One step for several successive items without repetition. */
+/** Matches a run of unquantified items in a single step. */
 function runStep(run: readonly SetItem[], state: MatchState, next: Step): Step {
   if (run.every(({ only }) => only >= 0))
     return literal(run.map(({ only }) => String.fromCharCode(only)).join(''), state, next);
@@ -79,7 +79,7 @@ function literal(run: string, state: MatchState, next: Step): Step {
 
 type SetItem = Extract<Item, { kind: 'set' }>;
 
-/** An item for which a step is made; `slot` is its index in the pattern. */
+/** The inputs for compiling one item. `slot` is its index in the pattern, and `next` matches the rest. */
 interface Link {
   readonly item: Item;
   readonly slot: number;
@@ -139,7 +139,7 @@ function maybe({ set, slot, state, next }: SetLink, at: number): number {
   return end;
 }
 
-/** `*` and `+`: matches as many bytes as possible, then fewer and fewer, down to `least`, which is 0 or 1. */
+/** Greedy `*` and `+`: matches as many bytes as possible, then backtracks down to `least`, which is 0 or 1. */
 function expand(link: SetLink, from: number, least: number): number {
   const { set, state, next } = link;
   if (state.memo !== undefined) return expandOnce(link, state.memo, from, least);
@@ -157,8 +157,8 @@ function expand(link: SetLink, from: number, least: number): number {
 }
 
 /**
- * The same with a memo. If the repetition has failed at a position before, all ends beyond it have been tried. If it
- * fails now, it would fail at each position of the repetition, so all of them are marked.
+ * `expand` with memoisation. If the repetition has already failed from some position, all ends beyond it have been
+ * tried. If it fails now, it would fail from every position that it covers, so all of them are marked.
  */
 function expandOnce({ set, slot, state, next }: SetLink, memo: Memo, from: number, least: number): number {
   const failed = memo.marksOf(slot);
@@ -178,7 +178,7 @@ function expandOnce({ set, slot, state, next }: SetLink, memo: Memo, from: numbe
   return -1;
 }
 
-/** `-`: matches as few bytes as possible, then more and more. */
+/** Lazy `-`: matches as few bytes as possible, then extends one byte at a time. */
 function grow({ set, slot, state, next }: SetLink, from: number): number {
   const { subject } = state;
   const failed = state.memo?.marksOf(slot);
@@ -196,7 +196,7 @@ function fail(failed: Uint8Array | undefined, from: number, to: number): -1 {
   return -1;
 }
 
-/** The start of a capture. After a failed attempt nothing must be restored, because every new attempt sets it again. */
+/** Records the start of a capture. Backtracking needn't undo this, because every new attempt sets it again. */
 function open(index: number, state: MatchState, next: Step): Step {
   return (at) => {
     state.starts[index] = at;
@@ -251,7 +251,7 @@ function balancedEnd(
   return -1;
 }
 
-/** `%f`. Before the beginning and after the end of the subject there is a NUL, as in C. */
+/** `%f`. As in C Lua, the subject is treated as having a NUL before its start and after its end. */
 function frontier(set: CharSet, state: MatchState, next: Step): Step {
   return (at) => {
     const subject = state.subject;

@@ -1,19 +1,19 @@
 /**
- * Estimates how many steps a search can take at most with a backtracking matcher. This depends on the pattern, and on
- * how many bytes its repetitions can match. If what follows a repetition cannot begin with one of its bytes, as in
- * `%d*x`, only one length of it is tried. Otherwise, each length is tried, and for each the rest of the pattern.
+ * Computes an upper bound on the steps of a backtracking search. The bound depends on the pattern, and on how many
+ * bytes its repetitions can match. If what follows a repetition can't start with one of its bytes, as in `%d*x`, only
+ * one length needs trying. Otherwise every length is tried, each with the rest of the pattern.
  */
 import { ANY, type CharSet } from './char-set.ts';
 import type { Item } from './parse.ts';
 
-/** The largest number of successive bytes that a repetition of this class can match. */
+/** Returns the most consecutive bytes that a repetition of this class can match. */
 export type RunLength = (set: CharSet) => number;
 
 type SetItem = Extract<Item, { kind: 'set' }>;
 
 /**
- * How many steps an item needs: one, those of a repetition, or for each length of the repetition those of all
- * following items.
+ * The cost of one item: a single step (`one`), one step per repeated byte (`run`), or the cost of all following items
+ * for every possible length (`runs`).
  */
 interface Part {
   readonly kind: 'one' | 'run' | 'runs';
@@ -23,7 +23,7 @@ interface Part {
 export class SearchCost {
   /** The items, in reverse order. */
   readonly #parts: readonly Part[];
-  /** The attempts from all positions together read the subject only once. */
+  /** Whether the attempts from all start positions together scan the subject only once. */
   readonly #isOneRun: boolean;
 
   constructor(items: readonly Item[]) {
@@ -31,12 +31,12 @@ export class SearchCost {
     this.#isOneRun = this.#parts.every(({ kind }) => kind !== 'runs') && startsApart(items);
   }
 
-  /** The steps of all attempts from this many positions. */
+  /** The total steps for attempts from `starts` positions. */
   of(starts: number, runLength: RunLength): number {
     return starts * this.aStart(starts, runLength);
   }
 
-  /** The steps of one attempt, if there are this many. */
+  /** The steps per attempt, given that there are `starts` attempts. */
   aStart(starts: number, runLength: RunLength): number {
     if (this.#isOneRun && starts > 1) return this.#parts.length + 2;
     let attempt = 1;
@@ -47,10 +47,7 @@ export class SearchCost {
     return attempt;
   }
 
-  /**
-   * The longest subject for which a search never takes more than `limit` steps, if it begins at one position or at
-   * all.
-   */
+  /** The longest subject for which a search never exceeds `limit` steps, starting from one position or from all. */
   lengthWithin(limit: number, places: 'one' | 'all'): number {
     let low = 0;
     for (let step = 2 ** 20; step >= 1; step /= 2) {
@@ -62,7 +59,7 @@ export class SearchCost {
 }
 
 /**
- * Whether a pattern begins with `.*` or the like: if it does not match at one position, it does not at any later one.
+ * Whether a pattern starts with `.*` or similar. If such a pattern fails at one position, it fails at all later ones.
  */
 export function takesAll(items: readonly Item[]): boolean {
   const first = firstItem(items);
@@ -87,7 +84,7 @@ function partsOf(items: readonly Item[]): readonly Part[] {
   return parts;
 }
 
-/** Whether a match of the items from `from` on can never begin with a byte of this class. */
+/** Whether a match of the items from index `from` onwards can never start with a byte in `set`. */
 function isApart(set: CharSet, items: readonly Item[], from: number): boolean {
   for (let i = from; i < items.length; i++) {
     const item = items[i] as Item;
@@ -103,7 +100,7 @@ function overlap(a: CharSet, b: CharSet): boolean {
   return a.some((flag, code) => flag === 1 && b[code] === 1);
 }
 
-/** Whether no repetition accepts a byte with which a match can begin. */
+/** Whether no repetition in the pattern accepts a byte that a match can start with. */
 function startsApart(items: readonly Item[]): boolean {
   const first = firstItem(items);
   if (first?.kind !== 'set' || first.repeat !== 'once') return false;
@@ -115,7 +112,7 @@ function firstItem(items: readonly Item[]): Item | undefined {
   return items.find(({ kind }) => kind !== 'open' && kind !== 'close');
 }
 
-/** The largest number of successive bytes in a subject that belong to a class. */
+/** The length of the longest run of bytes in `subject` that belong to `set`. */
 export function longestRun(set: CharSet, subject: string): number {
   let longest = 0;
   let run = 0;

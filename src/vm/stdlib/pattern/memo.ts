@@ -1,18 +1,16 @@
 /**
- * Memo: remembers for a long search at which positions each item has failed. Whether an item and those after it match
- * at a position does not depend on what was matched before, unless there are back references. So an item need not be
- * tried again where it has failed, and the time of a search is proportional to the length of the pattern times that of
- * the subject, instead of exponential.
+ * Memoises the positions where each pattern item has failed during a long search. Unless the pattern has back
+ * references, whether the rest of it matches at a position doesn't depend on what matched before. Skipping known
+ * failures makes a search O(pattern length × subject length) instead of exponential.
  */
 
-/** The maximum size of a memo. A search that would need more has none. */
+/** Maximum size of a memo. A search that would need more runs without one. */
 const MAX_BYTES = 1 << 26;
 
 export class Memo {
   readonly #marks: (Uint8Array | undefined)[];
   readonly #places: number;
 
-  /** For this number of items, and the positions of this subject. */
   constructor(items: number, subject: string) {
     this.#marks = new Array<undefined>(items).fill(undefined);
     this.#places = subject.length + 1;
@@ -22,7 +20,7 @@ export class Memo {
     return items * (subject.length + 1) <= MAX_BYTES;
   }
 
-  /** For each position, 1 if the item has failed there. */
+  /** The item's failure marks: 1 at each position where it has failed. */
   marksOf(item: number): Uint8Array {
     return (this.#marks[item] ??= new Uint8Array(this.#places));
   }

@@ -1,6 +1,6 @@
 /**
- * Parses a Lua 5.1 pattern into items. In Lua, a malformed part is an error only when matching reaches it; so it
- * becomes an item that raises the error, which is the last one. As in C, a NUL ends the pattern.
+ * Parses a Lua 5.1 pattern into items. Lua only reports a malformed part when matching reaches it, so such a part
+ * becomes a final `fault` item that raises the error. As in C Lua, a NUL ends the pattern.
  */
 import { ANY, bracket, type CharSet, escaped, onlyMember, single } from './char-set.ts';
 
@@ -16,7 +16,7 @@ export type Item =
   | { readonly kind: 'end' }
   | { readonly kind: 'fault'; readonly message: string };
 
-/** The kinds of captures after a complete match. */
+/** A capture's kind once the whole pattern has matched. `unfinished` means that its `)` is missing. */
 export type CaptureKind = 'text' | 'position' | 'unfinished';
 
 export interface ParsedPattern {
@@ -120,7 +120,7 @@ class Parser {
     return { kind: 'frontier', set: bracket(this.#text, open, end - 1) };
   }
 
-  /** Reads a character class, and the sign of repetition after it. */
+  /** Parses a character class and its optional quantifier. */
   #repeated(): Item {
     const text = this.#text;
     const at = this.#at;

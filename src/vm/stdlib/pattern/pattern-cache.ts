@@ -1,21 +1,21 @@
-/** Compiled patterns by their text, for one VM. */
+/** A per-VM cache of compiled patterns, keyed by their source. */
 import { Pattern } from './pattern.ts';
 import type { Charge } from './search-budget.ts';
 
-/** How many patterns are cached. Scripts have few; generated ones must not fill the memory. */
+/** Maximum number of cached patterns. Scripts use few, but generated patterns must not fill the heap. */
 const MAX_PATTERNS = 500;
 /** Longer patterns are not cached. */
 const MAX_KEPT_LENGTH = 4096;
 const RECENT = 8;
-/** Fuel for compiling a pattern: a character class needs up to 300 bytes of memory for four bytes of text. */
+/** Fuel per byte for compiling a pattern. Four bytes of character class can take up to 300 bytes of memory. */
 const FUEL_A_BYTE = 8;
 
 export class PatternCache {
   readonly #patterns = new Map<string, Pattern>();
   readonly #charge: Charge;
   /**
-   * The patterns used last, in a ring. Only these keep references to their subjects: a gsub still needs them after its
-   * function has used other patterns.
+   * A ring of the most recently used patterns. Only these keep a reference to their subject, which `gsub` still needs
+   * after its callback has used other patterns.
    */
   readonly #recent: (Pattern | undefined)[] = new Array<undefined>(RECENT).fill(undefined);
   #turn = 0;
@@ -24,7 +24,10 @@ export class PatternCache {
     this.#charge = charge;
   }
 
-  /** The pattern with this text, without a leading `^`. As in C, a NUL ends it. */
+  /**
+   * Returns the compiled pattern for `text`, from which the caller has removed any `^` anchor. As in C Lua, a NUL ends
+   * it.
+   */
   get(text: string): Pattern {
     if (text.length > MAX_KEPT_LENGTH) return this.#make(text);
     let pattern = this.#patterns.get(text);

@@ -1,6 +1,6 @@
 /**
- * Compiled patterns. At its first uses, a pattern has our own matcher. Later it uses a RegExp, if there is an equivalent
- * one and it cannot take long.
+ * A compiled pattern. Its first uses go through our own matcher. After that it uses a RegExp, provided that an
+ * equivalent one exists and the search can't take long.
  */
 import { raise } from '../../error/error.ts';
 import { detached } from '../../runtime/long-text.ts';
@@ -11,10 +11,13 @@ import { type CaptureKind, type Item, type ParsedPattern, parsePattern } from '.
 import { regexpSource } from './regexp.ts';
 import { type Charge, SearchBudget } from './search-budget.ts';
 
-/** A RegExp is made after this many uses, because compiling it takes time. */
+/** A RegExp is only created after this many uses, because compiling it takes time. */
 const WARM_USES = 2;
 
-/** The items of a pattern that is one class, as it is or repeated, and perhaps captured: `%w+`, `([^,]+)`, `%s`. */
+/**
+ * Recognises a pattern that is a single class, optionally with `+` and optionally captured, such as `%w+`, `([^,]+)` or
+ * `%s`.
+ */
 function onlyClass(items: readonly Item[]): OnlyClass | undefined {
   const inside = items.length === 3 && items[0]?.kind === 'open' && items[2]?.kind === 'close';
   const item = items[inside ? 1 : 0];
@@ -24,9 +27,9 @@ function onlyClass(items: readonly Item[]): OnlyClass | undefined {
 
 type OnlyClass = Extract<Item, { kind: 'set' }>;
 
-/** A pattern without its leading `^`. `start`, `end` and the captures are those of the last match. */
+/** A pattern without its `^` anchor. `start`, `end` and the captures describe the last match. */
 export class Pattern {
-  /** The position of the last match, from 0. */
+  /** The 0-based start of the last match. */
   start = 0;
   /** The position after the last match. */
   end = 0;
@@ -35,14 +38,17 @@ export class Pattern {
   readonly #step: (at: number) => number;
   readonly #parsed: ParsedPattern;
   readonly #budget: SearchBudget;
-  /** Computed at the first search. */
+  /** Whether the pattern starts with `.*` or similar. Computed on the first search. */
   #takesAll: boolean | undefined = undefined;
-  /** Texts are split with such patterns: going through the bytes takes half of the time of a RegExp for each word. */
+  /**
+   * Set for single-class patterns, which scripts use to split strings. A byte loop finds each word twice as fast as a
+   * RegExp.
+   */
   readonly #onlyClass: OnlyClass | undefined;
   #uses = 0;
   #searching: RegExp | undefined;
   #sticky: RegExp | undefined;
-  /** The match of the RegExp; undefined if our matcher was used. */
+  /** The RegExp's match, or undefined if our matcher made the last match. */
   #found: RegExpExecArray | undefined;
 
   constructor(text: string, charge: Charge = () => {}) {
@@ -86,7 +92,7 @@ export class Pattern {
     return false;
   }
 
-  /** Matches at `at` and nowhere else. */
+  /** Matches only at position `at`. */
   matchAt(subject: string, at: number): boolean {
     if (++this.#uses > WARM_USES) {
       if (this.#uses === WARM_USES + 1) this.#warm();
@@ -99,7 +105,7 @@ export class Pattern {
     return end >= 0 && this.#matched(at, end);
   }
 
-  /** The capture of this index, from 0. For a pattern without captures, 0 is the whole match. */
+  /** Returns a capture by 0-based index. If the pattern has no captures, index 0 is the whole match. */
   capture(index: number): LuaValue {
     const kind = this.#kinds[index];
     if (kind === undefined) {
@@ -120,7 +126,7 @@ export class Pattern {
     return detached(subject.slice(this.start, this.end), subject.length);
   }
 
-  /** Appends all captures; if the pattern has none and `orWhole` is true, the whole match. */
+  /** Appends all captures to `into`. If the pattern has none and `orWhole` is true, appends the whole match. */
   pushCaptures(into: LuaValue[], orWhole: boolean): LuaValue[] {
     const count = this.#kinds.length;
     if (count === 0 && orWhole) into.push(this.whole());

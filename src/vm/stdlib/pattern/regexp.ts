@@ -1,7 +1,7 @@
 /**
- * Converts a pattern to an equivalent RegExp, which V8 compiles to machine code: about ten times as fast as our
- * matcher. It tries matches in the same order and so finds the same one. There is none for patterns with `%b`,
- * position captures or errors.
+ * Translates a pattern to an equivalent RegExp, which V8 compiles to machine code that is about ten times as fast as
+ * our matcher. It tries alternatives in the same order, so it finds the same match. Patterns with `%b`, position
+ * captures or errors can't be translated.
  */
 import type { CharSet } from './char-set.ts';
 import type { Item, ParsedPattern, Repeat } from './parse.ts';
@@ -45,7 +45,7 @@ function partOf(item: Item): string | undefined {
   }
 }
 
-/** `%f`. Before the beginning and after the end of the subject there is a NUL, as in C. */
+/** `%f`. As in C Lua, the subject is treated as having a NUL before its start and after its end. */
 function frontierSource(set: CharSet): string {
   const source = setSource(set);
   return set[0] === 1 ? `(?<=${complement(set)})(?=${source}|$)` : `(?<!${source})(?=${source})`;

@@ -1,7 +1,7 @@
 /**
- * SearchBudget: limits the time of searches with one pattern. It decides when a RegExp may be used, which cannot be
- * stopped while it runs; and it counts the steps of our own matcher. Both use fuel of the VM. A search that takes many
- * steps gets a Memo, which makes it faster.
+ * Bounds the time that searches with one pattern take. A RegExp can't be interrupted, so it is only allowed when its
+ * worst case is small. Our own matcher counts its steps, and gets a `Memo` once a search has taken many. Both are
+ * charged to the VM's fuel.
  */
 import { raise } from '../../error/error.ts';
 import type { MatchState } from './compile.ts';
@@ -9,39 +9,38 @@ import { longestRun, SearchCost } from './cost.ts';
 import { Memo } from './memo.ts';
 import type { Item } from './parse.ts';
 
-/** Uses fuel. May throw, to stop the script. */
+/** Charges fuel. May throw to stop the script. */
 export type Charge = (units: number) => void;
 
-/** If a search may take more steps than this with a RegExp (some ms), our matcher is used instead. */
+/** If a RegExp search could take more steps than this (a few milliseconds), our matcher is used instead. */
 const MAX_REGEXP_STEPS = 2 ** 22;
-/** A RegExp search that cannot take more steps uses no fuel. */
+/** A RegExp search that can't exceed this many steps costs no fuel. */
 const FREE_STEPS = 2 ** 13;
 /**
- * How many steps cost one unit of fuel, as a power of two: of a RegExp, of reading the subject for an estimate, of our
- * matcher.
+ * log2 of the steps per unit of fuel: for a RegExp, for scanning the subject to estimate a search, and for our matcher.
  */
 const REGEXP_SHIFT = 8;
 const ESTIMATE_SHIFT = 6;
 const MATCHER_SHIFT = 2;
-/** For longer subjects, V8's stack for backtracking may not be enough. */
+/** Longer subjects could overflow V8's RegExp backtracking stack. */
 const MAX_REGEXP_SUBJECT = 2 ** 20;
 
-/** The matcher reports its steps after this many. */
+/** The matcher charges fuel every this many steps. */
 const CHUNK = 4096;
 /**
- * A search ends with an error after this many steps (about a second), plus some for each item of the pattern and byte
- * of the subject.
+ * A search fails with "pattern too complex" after `MAX_STEPS` (about a second), plus `MAX_STEPS_A_PLACE` for each
+ * combination of pattern item and subject byte.
  */
 const MAX_STEPS = 2 ** 25;
 const MAX_STEPS_A_PLACE = 8;
 
-/** Up to which length of the subject a RegExp uses no fuel, and up to which it is always fast enough. */
+/** The subject lengths up to which a RegExp search costs no fuel (`free`), and is always fast enough (`safe`). */
 interface Lengths {
   readonly free: number;
   readonly safe: number;
 }
 
-/** The estimate for a pattern; made when its RegExp is first used. */
+/** A pattern's cost model, built when its RegExp is first used. */
 interface Estimate {
   readonly cost: SearchCost;
   readonly lengths: Readonly<Record<'one' | 'all', Lengths>>;
@@ -51,9 +50,9 @@ export class SearchBudget {
   readonly #items: readonly Item[];
   readonly #charge: Charge;
   #estimate: Estimate | undefined = undefined;
-  /** The steps of one attempt of the RegExp; 0 if it uses no fuel. */
+  /** The estimated steps per RegExp attempt, or 0 if the search is free. */
   #price = 0;
-  /** The last subject for which an estimate was made, and the result. */
+  /** A one-entry cache for `#estimateFor`: the last subject and its result. */
   #estimatedSubject = '';
   #isEstimatedForAll = false;
   #estimatedPrice = 0;
@@ -66,7 +65,7 @@ export class SearchBudget {
     this.#charge = charge;
   }
 
-  /** Whether a RegExp may search this subject from this many positions. Call `settle` after the search. */
+  /** Whether a RegExp may search this subject from `starts` positions. Call `settle` after the search. */
   allowsRegExp(subject: string, starts: number): boolean {
     const { length } = subject;
     const { cost, lengths } = (this.#estimate ??= estimateOf(this.#items));
@@ -81,13 +80,16 @@ export class SearchBudget {
     return true;
   }
 
-  /** Uses fuel for a search of the RegExp, which has tried and matched this much. */
+  /** Charges fuel for a RegExp search that tried `tried` positions and matched `matched` bytes. */
   settle(tried: number, matched: number): void {
     const steps = this.#price === 0 ? 0 : this.#price * tried + matched;
     if (steps > 0) this.#charge(steps >>> REGEXP_SHIFT);
   }
 
-  /** The steps of an attempt if every run is as long as the subject. Cached, because gsub asks again for each match. */
+  /**
+   * The steps per attempt if every repetition spans the whole subject. Cached, because `gsub` asks again for each
+   * match.
+   */
   #worstCase(cost: SearchCost, length: number, starts: number): number {
     const key = starts > 1 ? length : -length;
     if (key !== this.#worstCaseKey) this.#worstCasePrice = cost.aStart(starts, () => length);
@@ -95,10 +97,10 @@ export class SearchBudget {
     return this.#worstCasePrice;
   }
 
-  /** Estimates the steps of an attempt from the actual bytes of the subject. */
+  /** Estimates the steps per attempt from the subject's actual contents. */
   #estimateFor(cost: SearchCost, subject: string, starts: number): number {
     const isKnown = subject === this.#estimatedSubject && starts > 1 === this.#isEstimatedForAll;
-    // Keeps the same string object, with which the next comparison is fast; other equal ones are compared byte by byte.
+    // Store this exact string, so that the next comparison is by pointer. Equal copies are compared byte by byte.
     this.#estimatedSubject = subject;
     if (isKnown) return this.#estimatedPrice;
     this.#charge(subject.length >> ESTIMATE_SHIFT);
@@ -112,7 +114,7 @@ export class SearchBudget {
     this.#estimatedSubject = '';
   }
 
-  /** To be called before a search of the matcher. */
+  /** Call this before each search with our matcher. */
   begin(state: MatchState, subject: string): void {
     if (state.memo !== undefined && state.subject !== subject) state.memo = undefined;
     state.subject = subject;
@@ -120,7 +122,7 @@ export class SearchBudget {
     this.#taken = 0;
   }
 
-  /** Called when the matcher has used its steps: gives it more, or raises an error. */
+  /** Called when the matcher has used up its steps. Grants more, or raises an error. */
   spend(state: MatchState): void {
     // A memo cannot be used with back references, because then a match depends on earlier items.
     const items = this.#items.some(({ kind }) => kind === 'back') ? 0 : this.#items.length;

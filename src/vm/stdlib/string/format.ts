@@ -1,6 +1,6 @@
 /**
- * string.format (lstrlib.c str_format, which uses C's sprintf). A format is parsed once and cached. As in C, an error
- * in it is raised only when formatting reaches it, after the check that there is an argument for it.
+ * `string.format` (str_format in lstrlib.c, which uses C's `sprintf`). Each format is parsed once and cached. As in C
+ * Lua, an invalid directive only raises its error when formatting reaches it, after checking that it has an argument.
  */
 import { untilNul } from '../../../base/error-reply.ts';
 import { exponentialFormat, fixedFormat, formatG, generalFormat } from '../../../base/number/number.ts';
@@ -20,10 +20,10 @@ interface Directive {
   readonly alternate: boolean;
   readonly zero: boolean;
   readonly width: number;
-  /** -1 if there is none. */
+  /** The precision, or -1 if none was given. */
   readonly precision: number;
   readonly conversion: string;
-  /** The error message, if it is invalid. */
+  /** The error message, if the directive is invalid. */
   readonly fault: string | undefined;
 }
 
@@ -35,15 +35,20 @@ export interface ParsedFormat {
 
 type Converter = (directive: Directive, value: LuaValue, position: number, host: LuaHost) => string;
 
-/** How many formats are cached, and the maximum length of one. */
+/** Maximum number of cached formats, and maximum length of a cached format. */
 const MAX_FORMATS = 300;
 const MAX_KEPT_LENGTH = 4096;
-/** Fuel for each byte of a format: it can become two nodes of a joined string (cons-string.ts). */
+/**
+ * Fuel per byte of an uncached format. Each byte can become two rope nodes in the result (see value/cons-string.ts).
+ */
 const FUEL_A_BYTE = 4;
-/** More than the arguments that a builtin can have, so that a format with more always ends with an error. */
+/**
+ * Parsing stops here. A builtin can't receive this many arguments, so such a format always fails before reaching the
+ * rest.
+ */
 const MAX_DIRECTIVES = 8000;
 
-/** Formats by their text, for one VM. */
+/** A per-VM cache of parsed formats. */
 export class FormatCache {
   readonly #formats = new Map<string, ParsedFormat>();
   readonly #host: LuaHost;
@@ -67,7 +72,7 @@ export class FormatCache {
   }
 }
 
-/** string.format over its arguments, the first of which is the format. */
+/** Implements `string.format`. `args[0]` is the format. */
 export function formatString(host: LuaHost, cache: FormatCache, args: readonly LuaValue[]): string {
   const format = cache.get(checkString(1, args[0], args.length));
   let out = '';
@@ -157,7 +162,7 @@ function formatChar(directive: Directive, value: LuaValue, position: number): st
   return untilNul(pad(directive, String.fromCharCode(isInt ? code & 255 : 0)));
 }
 
-/** From this length on, `%s` without a precision inserts the string as it is, without padding. */
+/** As in lstrlib.c, `%s` without a precision inserts strings of this length or more unchanged, with no padding. */
 const LONG_TEXT = 100;
 
 function formatText(directive: Directive, value: LuaValue, position: number): string {
@@ -169,7 +174,7 @@ function formatText(directive: Directive, value: LuaValue, position: number): st
   return pad(directive, untilNul(text).slice(0, directive.precision));
 }
 
-/** The escapes of `%q` by the code of the character. */
+/** The escapes for `%q`, by character code. */
 const QUOTED: ReadonlyMap<number, string> = new Map([
   [34, '\\"'],
   [92, '\\\\'],
@@ -178,7 +183,7 @@ const QUOTED: ReadonlyMap<number, string> = new Map([
   [0, '\\000'],
 ]);
 
-/** Character by character, which takes a third of the time of a RegExp for a short text. */
+/** Escapes for `%q`. On short strings, this loop takes a third of the time of a RegExp. */
 function escapeText(text: string): string {
   let escaped = '';
   let copied = 0;

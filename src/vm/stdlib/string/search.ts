@@ -65,17 +65,17 @@ export function makeGmatch(host: LuaHost, cache: PatternCache): Builtin {
   };
 }
 
-/** Searches in shorter subjects use no fuel. */
+/** Searching a subject up to this length costs no fuel. */
 const LIGHT = 64;
 
-/** The position, from 0, that `init` means; never outside of the subject. */
+/** Converts the `init` argument to a 0-based position, clamped to the subject. */
 function startPlace(init: LuaValue, length: number): number {
   const position = checkInteger(3, init);
   if (position > 0) return Math.min(position - 1, length);
   return position === 0 ? 0 : Math.max(0, length + position);
 }
 
-/** Whether a pattern has special characters. As with C's strpbrk, only up to a NUL. */
+/** Whether a pattern contains special characters. Like C's `strpbrk`, this stops at the first NUL. */
 function hasSpecials(text: string): boolean {
   const special = text.search(SPECIALS);
   if (special < 0) return false;

@@ -47,11 +47,13 @@ export function makeGsub(host: LuaHost, cache: PatternCache): TwoForms {
   };
 }
 
-/** Longer subjects are handled by Substitution, which uses fuel for them. */
+/** Longer subjects go through `Substitution`, which charges fuel for them. */
 const SHORT_SUBJECT = 256;
 const SPECIALS = /[\^$*+?.()[\]%\0-]/;
 
-/** A faster way for the simple case: replaces plain text by plain text, without a limit. Undefined for other cases. */
+/**
+ * Fast path for replacing a literal string with a literal string, with no limit. Returns undefined in all other cases.
+ */
 function replacePlain(host: LuaHost, args: readonly LuaValue[]): readonly LuaValue[] | undefined {
   const [subject, pattern, replacement] = args;
   if (typeof subject !== 'string' || typeof pattern !== 'string' || typeof replacement !== 'string')
@@ -69,17 +71,18 @@ function replacePlain(host: LuaHost, args: readonly LuaValue[]): readonly LuaVal
   return [count === 0 ? subject : host.joined(out + subject.slice(copied)), count];
 }
 
-/** Fuel for a match and its replacement, besides the search. */
+/** Fuel cost of each replacement, in addition to the search. */
 const MATCH_FUEL = 4;
 /**
- * The result is copied into one string after this many matches or bytes: until then V8 needs much more memory
- * (cons-string.ts).
+ * The output is flattened after this many matches or bytes, because V8's ropes take much more memory (see
+ * value/cons-string.ts).
  */
 const CHUNK_MATCHES = 256;
 const CHUNK_BYTES = 1 << 16;
 
 /**
- * The state of one gsub. It keeps no state in the pattern, because the replacement function may use the same pattern.
+ * The state of one `gsub` call. None of it is kept in the `Pattern`, because a replacement function may use the same
+ * pattern.
  */
 class Substitution {
   readonly #host: LuaHost;
@@ -88,14 +91,14 @@ class Substitution {
   readonly #isAnchored: boolean;
   readonly #max: number;
   #count = 0;
-  /** Up to this position, the subject was copied or replaced. */
+  /** The subject has been copied or replaced up to this position. */
   #copied = 0;
-  /** The start of the next search; after the end of the subject when the gsub is over. */
+  /** Where the next search starts. Past the end of the subject once there is nothing left to search. */
   #from = 0;
   #start = 0;
   #end = 0;
   #out = '';
-  /** The last part of the result, and how many matches are in it. */
+  /** The unflattened tail of the output, and the number of matches in it. */
   #chunk = '';
   #chunkMatches = 0;
 
@@ -141,14 +144,14 @@ class Substitution {
     return this.#pattern.capture(0);
   }
 
-  /** Adds the text before the match, and the replacement. For nil and false, the match stays. */
+  /** Appends the text before the match, then the replacement. If the replacement is nil or false, the match is kept. */
   put(replacement: LuaValue): void {
     if (typeof replacement === 'string') this.#write(replacement);
     else if (typeof replacement === 'number') this.#write(numberToString(replacement));
     else if (isTruthy(replacement)) raise(`invalid replacement value (a ${typeName(replacement)})`);
   }
 
-  /** Does the complete gsub if the replacement is a string or a number; otherwise returns false. */
+  /** Performs the whole `gsub` if the replacement is a string or number. Otherwise returns false. */
   replaceByText(replacement: LuaValue, templates: Templates): boolean {
     if (typeof replacement !== 'string' && typeof replacement !== 'number') return false;
     const text = typeof replacement === 'string' ? replacement : numberToString(replacement);
@@ -191,7 +194,7 @@ class Substitution {
   }
 }
 
-/** Caches the last parsed replacement, because a loop often uses the same one. */
+/** Caches the last parsed replacement string, because loops often reuse it. */
 class Templates {
   #text = '';
   #pieces: readonly (string | number)[] = [];
@@ -210,7 +213,8 @@ function textOf(capture: LuaValue): string {
 }
 
 /**
- * Splits a replacement into text and numbers of captures (0 is the whole match). As in C, a `%` at the end adds a NUL.
+ * Splits a replacement string into literal text and capture numbers (0 is the whole match). As in C Lua, a trailing `%`
+ * adds a NUL.
  */
 function parseTemplate(text: string): (string | number)[] {
   const pieces: (string | number)[] = [];
