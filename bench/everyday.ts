@@ -1,7 +1,7 @@
 /**
- * Claim: scripts as people write them are fast from their first run. A fresh process for each run of each script, and
- * the time that redis-server counts for the same calls. Needs the built package. With NODE_COMPILE_CACHE=FOLDER, the first
- * runs are those of processes that find compiled code. Run: npx tsx bench/everyday.ts [--only bucket]
+ * Claim: typical scripts are fast from their first run. Each run of each script gets a new process, and is compared
+ * with the time that redis-server reports for the same calls. Needs the built package. Set NODE_COMPILE_CACHE=DIR to
+ * measure first runs with a warm code cache. Run: npx tsx bench/everyday.ts [--only bucket]
  */
 import { execFileSync } from 'node:child_process';
 import { parseArgs } from 'node:util';
@@ -10,13 +10,16 @@ import { EVERYDAY_SCRIPTS, type EverydayScript } from './part/everyday-script.ts
 import { isInstalled, startRedis } from './part/server-process.ts';
 import { median, printTable, type Row } from './part/table.ts';
 
-/** The first run, and a warm one, µs. */
+/** The duration of the first run and of a warm run, in microseconds. */
 interface Micros {
   readonly first: number;
   readonly warm: number;
 }
 
-/** What a fresh process does: another script first, then this one, and again until it is warm. In processor time. */
+/**
+ * The child process: runs another script first, then this one once, then repeatedly until it is warm. Measures CPU
+ * time.
+ */
 const PROCESS = `
 const { source, keys = [], args = [] } = JSON.parse(process.argv[1]);
 const used = () => { const { user, system } = process.cpuUsage(); return user + system; };
@@ -43,7 +46,7 @@ function ours(script: EverydayScript): Micros {
   );
 }
 
-/** Calls whose mean is redis-server's warm time. */
+/** Number of calls averaged for redis-server's warm time. */
 const CALLS = 50;
 
 async function theirs(client: Redis, { source, keys = [], args = [] }: EverydayScript): Promise<Micros> {

@@ -1,8 +1,12 @@
 /**
- * Claim: the Lua VM is faster than the C interpreter that redis-server embeds. Twelve programs, each run to the
- * same answer by Lua 5.1, LuaJIT, stock fengari (5.3 with 32-bit integers: some answers are wrong) and wasmoon (5.4).
- * Times are medians of runs after two warm-ups, Lua's and ours the least of three such rounds in turn; ours are of one
- * process that has all the programs in it, as a server has. `first` is the first run of a program, compiling included.
+ * Claim: the Lua VM is faster than the C interpreter that redis-server embeds. Twelve programs are run by Lua 5.1,
+ * LuaJIT, stock fengari (5.3 with 32-bit integers, so some answers are wrong) and wasmoon (5.4), and their answers are
+ * compared.
+ *
+ * Each time is the median of the runs after two warm-ups. For Lua 5.1 and tidelock, it is the best of three interleaved
+ * rounds. tidelock runs all programs in one process, as a server would. `first` is a program's first run, including
+ * compilation.
+ *
  * Needs the built package (npm run build). Run: npx tsx bench/lua.ts [--runs 9] [--only sort]
  */
 import { readdirSync, readFileSync } from 'node:fs';
@@ -39,7 +43,7 @@ function cell(engine: string, timed: Timed | undefined, lua: Timed | undefined):
 
 const ROUNDS = 3;
 
-/** The least of the rounds: whatever else the machine does only ever adds to them. */
+/** Picks the fastest round, because other load on the machine can only add time. */
 function least<T extends Timed | undefined>(rounds: readonly T[]): T {
   return rounds.reduce((best, round) => ((round?.ms ?? 0) < (best?.ms ?? 0) ? round : best));
 }

@@ -1,7 +1,7 @@
 /**
- * Claim: a cached script costs a fraction of what it costs redis-server, and a fresh one compiles in a millisecond
- * or a few. redis-server's figures are its own usec_per_call (INFO commandstats), which leave the socket out.
- * Needs the built package. Run: npx tsx bench/script.ts
+ * Claim: a cached script costs a fraction of what it costs in redis-server, and a new one compiles in a few
+ * milliseconds at most. redis-server's figures are its own usec_per_call (INFO commandstats), which excludes socket
+ * time. Needs the built package. Run: npx tsx bench/script.ts
  */
 import { execFileSync, spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
@@ -30,7 +30,7 @@ const CALLS: Readonly<Record<string, Call>> = {
   },
 };
 
-/** Gives what measures a round of ours, warm. */
+/** Warms up an engine, and returns a function that measures one round on it. */
 function ourMicros({ script, keys, args }: Call): () => number {
   const engine = new Engine();
   engine.call('SET', 'key', 'value');
@@ -45,13 +45,13 @@ function ourMicros({ script, keys, args }: Call): () => number {
   return run;
 }
 
-/** How redis-benchmark asks: the server's own time for a call is shorter when many wait at once. */
+/** The loads for redis-benchmark. The server's time per call is lower when many calls are queued. */
 const LOADS = {
   'one call at a time': ['-c', '1', '-P', '1'],
   '50 clients, pipelines of 16': ['-c', '50', '-P', '16'],
 } as const;
 
-/** Gives what measures a round of theirs, warm. */
+/** Returns a function that measures one round on redis-server. */
 function theirMicros(
   server: ServerProcess,
   { script, keys, args }: Call,
@@ -71,10 +71,10 @@ function theirMicros(
   };
 }
 
-/** Some 100 ms each. */
+/** Each round takes about 100 ms. */
 const ROUNDS = 25;
 
-/** Rounds of the one and the other in turn, and the best of each: what else the machine does only ever adds to it. */
+/** Interleaves rounds of both sides and takes the best of each, because other load on the machine can only add time. */
 function inTurn(ours: () => number, theirs: () => number): { readonly ours: number; readonly peer: number } {
   const rounds = Array.from({ length: ROUNDS }, () => ({ ours: ours(), peer: theirs() }));
   const best = (side: 'ours' | 'peer'): number => Math.min(...rounds.map((round) => round[side]));
@@ -99,15 +99,15 @@ if (isInstalled('redis-server') && isInstalled('redis-benchmark')) {
   server.stop();
 } else console.log('skipped: redis-server and redis-benchmark are not installed');
 
-/** Text that no cache knows, with the same work in it. */
+/** Appends a unique comment, so that the script misses every cache but does the same work. */
 const fresh = (source: string, i: number): string => `${source}\n-- ${i}`;
 const engine = new Engine();
 const require = (path: string): string =>
   readFileSync(new URL(`../node_modules/${path}`, import.meta.url), 'utf8');
 
-/** Scripts compiled before V8 has optimised the compiler: what is warm comes after them. */
+/** Number of scripts to compile before measuring, so that V8 has optimised the compiler. */
 const WARM_UPS = 800;
-/** Rounds of so many scripts; the median of the best, for what else the machine does only ever adds to it. */
+/** The result is the lowest of the rounds' medians, because other load on the machine can only add time. */
 const COMPILE_ROUNDS = 10;
 const SCRIPTS_A_ROUND = 60;
 
@@ -125,7 +125,7 @@ function compileMs(source: string): number {
   );
 }
 
-/** The Lua in one of BullMQ's modules: what stands between its backticks. */
+/** The Lua source from one of BullMQ's modules, which is the text between its backticks. */
 const queueScript =
   /content = `([\s\S]*?)`/.exec(require('bullmq/dist/cjs/scripts/moveToDelayed-11.js'))?.[1] ?? '';
 const lines = (source: string): string => `${source.trim().split('\n').length} lines`;
@@ -153,7 +153,7 @@ printTable('Compiling', [
   { what: 'first script of a process', ours: firstScriptMs(), peer: 50, ...limit },
 ]);
 
-/** The n-th call of scripts that were never seen before, µs: what a test suite pays. */
+/** The duration of the n-th call of a new script, in microseconds. This is the cost that a test suite sees. */
 function nthCallMicros(n: number): number {
   const { keys, args } = CALLS['token bucket'] as Call;
   return median(

@@ -1,4 +1,4 @@
-/** How sources that need an engine are bundled for browsers: what stands for Node there replaces what takes it from Node. */
+/** Bundles the engine for browsers, replacing the modules that depend on Node with their browser equivalents. */
 import { fileURLToPath } from 'node:url';
 import type { BuildOptions, Plugin } from 'esbuild';
 import { patchedFengari } from './fengari.ts';
@@ -6,7 +6,7 @@ import { luaAsText } from './lua-text.ts';
 
 const source = (path: string): string => fileURLToPath(new URL(`../src/${path}`, import.meta.url));
 
-/** Any other module of Node ends the build. */
+/** The modules to replace. Importing any other Node module fails the build. */
 const INSTEAD = new Map([
   [source('platform/node.ts'), source('platform/browser.ts')],
   [source('engine/node-environment.ts'), source('engine/browser-environment.ts')],
@@ -22,7 +22,10 @@ const withoutNode: Plugin = {
   },
 };
 
-/** Options of esbuild. @param version what the engine says of itself */
+/**
+ * Returns esbuild's options for a browser bundle.
+ * @param version the tidelock version that the engine reports
+ */
 export function forBrowsers(version: string): BuildOptions {
   return {
     bundle: true,

@@ -1,39 +1,48 @@
-/** The text of a chunk that esbuild has written as ES module, in the forms in which Node runs it. */
+/** Rewrites the ES module chunks that esbuild emits into the forms that our loader runs in Node. */
 import { transformSync } from 'esbuild';
 
-/** Imported paths that begin with this are loaded when they are first used. */
+/** Marks an import path as lazy: the module is loaded when one of its exports is first used. */
 export const LATER = 'later:';
 
-/** esbuild writes what a chunk needs of others at its beginning, and what it exports at its end. */
+/** esbuild puts a chunk's imports at its start, and its exports at its end. */
 const IMPORT = /^import(?:\{([^}]*)\}from)?"\.\/([^"]+)\.js";/;
 const EXPORT = /export\{([^}]*)\};\s*$/;
 
-/** What esbuild makes of an import that LATER marks: by names, or as a whole. */
+/** Matches esbuild's output for an import marked with LATER, either a named or a namespace import. */
 const LATE_REQUIRE = /\b__toESM\d*\(\s*require\("later:[^"]+"\)(?:,\s*1)?\s*\)|\brequire\("later:[^"]+"\)/g;
 
 /**
- * What esbuild makes of `await import()`. Bundlers leave out a package that is not installed if its `require` stands in a `try`,
- * but not in a function there.
+ * Matches esbuild's output for `await import()`. It is unwrapped to a plain `require`, because users' bundlers tolerate
+ * a missing package if the `require` is directly inside a `try`, but not inside a callback there.
  */
 const AWAITED_IMPORT = /\bPromise\.resolve\(\)\.then\(\(\)=>(__toESM\d*\(require\("[^"]+"\)\))\)/g;
 
-/** Where a line has ended within a string. Bundlers indent the code that they take in, and with it the rest of the string. */
+/**
+ * Matches a line continuation inside a string. These are removed, because bundlers indent the code that they inline,
+ * which would change the string.
+ */
 const STRING_GOES_ON = /(?<!\\)((?:\\\\)*)\\\n/g;
 
-/** An ES module that gets the other chunks from `$load`: no name in our sources has a `$`, so none is hidden by it. */
+/**
+ * Replaces a chunk's imports with calls to `$load`. No identifier in our sources contains `$`, so the name can't clash.
+ */
 export function withLoader(text: string): string {
   let constants = '';
   let rest = text;
   for (let found = IMPORT.exec(rest); found !== null; found = IMPORT.exec(rest)) {
     const [statement, names, chunk] = found;
-    // An import without names would only keep an order, which nothing relies on: our modules have no side effects.
+    // Drop imports without names. They would only fix the load order, which doesn't matter because our modules have no
+    // side effects.
     if (names !== undefined) constants += `const{${names.replaceAll(' as ', ':')}}=$load("${chunk}");`;
     rest = rest.slice(statement.length);
   }
   return constants + rest;
 }
 
-/** A function that sets `module.exports`: an item of one of the files that the loader reads. */
+/**
+ * Converts a chunk to a function that sets `module.exports`. Each file that the loader reads is a table of such
+ * functions.
+ */
 export function asFunction(text: string): string {
   const body = withLoader(withClassNames(text.replace(/^#!.*\n/, ''))).replace(EXPORT, (_, names: string) => {
     const exported = names.split(',').map((each) => each.split(' as '));
@@ -46,9 +55,9 @@ export function asFunction(text: string): string {
     minifyWhitespace: true,
     minifySyntax: true,
     legalComments: 'inline',
-    // Node prints the whole line in which an error was thrown.
+    // Keep lines short, because Node prints the whole source line of an uncaught error.
     lineLimit: 120,
-    // Jest has no other `import()` than `require`.
+    // Compile `import()` to `require`, because Jest doesn't support dynamic imports by default.
     supported: { 'dynamic-import': false },
     logOverride: { 'commonjs-variable-in-esm': 'silent' },
   });
@@ -60,7 +69,10 @@ export function asFunction(text: string): string {
   return `(function(module,$load,$later){${requires}})`;
 }
 
-/** esbuild writes `var Engine=class _Engine` of a class that names itself, and users would read that in stack traces. */
+/**
+ * Restores class names. esbuild emits `var Engine=class _Engine` for a class that refers to itself, and users would see
+ * `_Engine` in stack traces.
+ */
 function withClassNames(text: string): string {
   const form = /\bvar (\w+)=class _\1\b/g;
   const names = new Set([...text.matchAll(form)].map(([, name]) => name));

@@ -1,6 +1,6 @@
 /**
- * Builds the extension of VS Code: `npm run extension` writes tidelock-VERSION.vsix, which `@vscode/vsce` checks and packs. It is
- * fetched for that: installed, it would be 140 MB for everybody who runs `npm ci`.
+ * Builds the VS Code extension: `npm run extension` writes tidelock-VERSION.vsix, which `@vscode/vsce` validates and
+ * packs. vsce is fetched on demand, because as a dependency it would add 140 MB to every `npm ci`.
  */
 import { execFileSync } from 'node:child_process';
 import { cpSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
@@ -13,7 +13,7 @@ const ROOT = fileURLToPath(new URL('..', import.meta.url));
 const SOURCE = join(ROOT, 'src/editor/vscode');
 const VSCE = '@vscode/vsce@3';
 
-/** Puts the files of the extension into a folder. */
+/** Writes the extension's files to a directory. */
 export async function buildExtension(folder: string): Promise<void> {
   rmSync(folder, { recursive: true, force: true });
   mkdirSync(folder, { recursive: true });
@@ -26,7 +26,7 @@ export async function buildExtension(folder: string): Promise<void> {
     platform: 'node',
     target: 'node20',
     external: ['vscode'],
-    // The client needs it for requests that our server does not ask for.
+    // The language client only needs minimatch for features that our server doesn't use.
     alias: { minimatch: join(SOURCE, 'no-minimatch.cjs') },
     metafile: true,
   });

@@ -1,9 +1,9 @@
 /**
- * Which file of the package has which chunks. Another file takes as long to load as 10 kB, so what several parts share
- * stands in the file of each; the loader runs the first copy that it meets.
+ * Assigns chunks to the files in dist/part. Loading one more file costs as much as loading 10 kB of code, so small
+ * shared chunks are copied into every file that needs them. The loader only runs one copy.
  */
 
-/** An ES module that esbuild has written. */
+/** An ES module that esbuild has emitted. */
 export interface Chunk {
   readonly text: string;
   readonly exports: readonly string[];
@@ -11,22 +11,25 @@ export interface Chunk {
   readonly needs: readonly string[];
 }
 
-/** Shared chunks that are larger have a file of their own. */
+/** Shared chunks larger than this get their own file instead of being copied. */
 const COPIED_BYTES = 10_000;
 
 export class Files {
   /** The chunks of each file. */
   readonly chunksOf = new Map<string, Set<string>>();
   readonly #chunks: ReadonlyMap<string, Chunk>;
-  /** What all entries need, the engine itself, servers and scripts; a chunk belongs to the first that has it. */
+  /**
+   * The combined files: `base` (shared by the engine and the locks), `engine`, `server` and `lua`. A chunk goes in the
+   * first that lists it.
+   */
   readonly #common: readonly (readonly [file: string, chunks: ReadonlySet<string>])[];
-  /** The chunks that others need from the start; what `import()` loads may be none of them. */
+  /** The chunks that are imported statically. A chunk that is only loaded with `import()` may not be among them. */
   readonly #needed: ReadonlySet<string>;
 
   constructor(chunks: ReadonlyMap<string, Chunk>) {
     this.#chunks = chunks;
     this.#needed = new Set([...chunks.values()].flatMap(({ needs }) => needs));
-    // Even the simplest commands need what these do.
+    // Include the string commands' dependencies, because even the simplest commands need them.
     const engine = this.#closureOf('string-commands', this.#closureOf('index'));
     engine.delete('string-commands');
     const locks = this.#closureOf('redlock');
@@ -38,14 +41,14 @@ export class Files {
     this.#common = [
       ['base', new Set([...locks].filter((name) => engine.has(name)))],
       ['engine', engine],
-      // What both need is in neither: a script would load the server.
+      // Chunks that both need go in neither file. Otherwise, running a script would load the server.
       ['server', without(server, lua)],
       ['lua', without(lua, server)],
     ];
     this.#fill();
   }
 
-  /** The file to read for a chunk that none of the files read so far has. */
+  /** The file to read for a chunk that no loaded file contains yet. */
   fileOf(name: string): string {
     return this.#common.find(([, chunks]) => chunks.has(name))?.[0] ?? name;
   }
@@ -70,7 +73,7 @@ export class Files {
     );
   }
 
-  /** The chunks that are loaded with this one, itself included. */
+  /** A chunk and its transitive static imports. */
   #closureOf(name: string, seen: Set<string> = new Set()): Set<string> {
     if (seen.has(name)) return seen;
     seen.add(name);

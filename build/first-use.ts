@@ -1,11 +1,12 @@
 /**
- * What the package loads when it is first used. Most programs need a small part of it, and a process pays for every line
- * that it reads: so these imports of the sources are not followed when a file is loaded, but when one of their names is
- * used. `node.ts` carries it out; the sources know nothing of it, nor do bundles made by users.
+ * Lists the imports that are loaded lazily. Most applications need only a small part of the package, and every line
+ * that a process loads costs startup time. So these imports aren't followed when a file is loaded, but when one of
+ * their names is first used. node.ts implements this. The sources use ordinary imports, and users' bundles aren't
+ * affected.
  */
 import { readdirSync } from 'node:fs';
 
-/** Packages and modules of Node that take a millisecond or more. */
+/** Dependencies and Node modules that are loaded lazily, because they take a millisecond or more. */
 export const PACKAGES = [
   'cli-progress',
   'get-tsconfig',
@@ -15,7 +16,7 @@ export const PACKAGES = [
   ),
 ];
 
-/** For each part of the package: its modules, each with those that import it in this way. */
+/** For each lazily loaded part of the package, maps its modules to the files that import them lazily. */
 export type Parts = Readonly<Record<string, Readonly<Record<string, readonly string[]>>>>;
 
 const ENGINE = 'engine/engine.ts';
@@ -28,12 +29,12 @@ const REPLICATION = 'replication/replication-node.ts';
 const CLUSTER = 'group/cluster.ts';
 const REPLICA_SET = 'group/replica-set.ts';
 
-/** The families of commands: `hash.ts`, `hash-expiry.ts` and so on. */
+/** The command families: `hash.ts`, `hash-expiry.ts` and so on. */
 const FAMILIES = readdirSync(new URL('../src/commands', import.meta.url)).filter(
   (name) => name.endsWith('.ts') && name !== 'table.ts',
 );
 
-/** Subcommands of the command line that most runs do not need. */
+/** The CLI's subcommands. Each is loaded only when it is needed. */
 const SUBCOMMANDS = [
   'bundle',
   'cluster',
@@ -74,7 +75,7 @@ export const PARTS: Parts = {
   'cli-locks-action': { 'cli/lock/list.ts': ['cli/lock/command.ts'] },
   'cli-exec-action': { 'cli/exec/exec.ts': ['cli/exec/command.ts'] },
   'cli-lsp-action': { 'cli/lsp/serve.ts': ['cli/lsp/command.ts'] },
-  // An editor waits for the first answer, which does not need to know scripts.
+  // Editors wait for the reply to `initialize`, which needs none of the script analysis.
   'cli-lsp-scripts': {
     ...Object.fromEntries(
       [
@@ -158,7 +159,7 @@ export const PARTS: Parts = {
     'upstash/test-hook.ts': ['register.ts', 'testing/setup.ts'],
   },
   'remote-call': { 'server/remote-call.ts': [ENVIRONMENT] },
-  // INFO asks them, and so does each ioredis client when it connects.
+  // INFO needs these modules, and every ioredis client sends INFO when it connects.
   snapshots: { [SNAPSHOTS]: [ENVIRONMENT], 'persistence/disk/disk.ts': [ENVIRONMENT] },
   storage: {
     'keyspace/key-walk.ts': ['keyspace/database.ts'],
@@ -204,7 +205,7 @@ export const PARTS: Parts = {
       (name) => `commands/${name}.ts`,
     ),
   },
-  // For MONITOR, for inline requests, and for scripts with a first line as `#!lua flags=no-writes`.
+  // Needed for MONITOR, inline commands, and scripts with a shebang such as `#!lua flags=no-writes`.
   words: {
     'base/quoted-words.ts': [
       'core/observe/monitor.ts',
@@ -250,7 +251,7 @@ export const PARTS: Parts = {
     'keyspace/usage/lfu.ts': ['core/key/keyspace.ts', 'core/run/executor.ts'],
     'core/memory/eviction.ts': ['core/memory/memory-limits.ts'],
   },
-  // Only an exploration that loads a module needs what Node has besides sockets and timers.
+  // Only explorations that use `load` need the module graph, and the Node built-ins that it imports.
   'race-modules': { 'race/load/fresh-module.ts': ['race/explore.ts'] },
   replication: { [REPLICATION]: [ENVIRONMENT] },
   replica: {

@@ -1,4 +1,4 @@
-/** The licences of packages that become a part of what is built. */
+/** Collects the licences of third-party packages that are bundled into a build. */
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -6,7 +6,7 @@ import { fileURLToPath } from 'node:url';
 const ROOT = fileURLToPath(new URL('..', import.meta.url));
 const NAMES = ['LICENSE', 'LICENSE.md', 'LICENSE.txt', 'License.txt'];
 
-/** The texts for the packages that these files are from. */
+/** Returns the licence texts of the packages that these files belong to. */
 export function licencesOf(files: readonly string[]): string {
   const folders = new Set(files.flatMap((file) => /^.*node_modules\/(?:@[^/]+\/)?[^/]+/.exec(file) ?? []));
   const texts = [...folders].sort().map((folder) => {

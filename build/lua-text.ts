@@ -1,12 +1,15 @@
 /**
- * Shipped scripts are imported as text, whole: with the parts that they include. For the build, for the tests, and for
- * programs that run the sources.
+ * Lets `.lua` files be imported as strings, with their `@include` directives expanded. Used by the build, the tests,
+ * and anything else that runs the sources.
  */
 import type { Plugin } from 'esbuild';
 import { readText } from '../src/project/file/read-text.ts';
 import { readWhole } from '../src/script/include/expand.ts';
 
-/** A script with its parts, whose lines `--- @include` then only name them. @throws Error if one is missing */
+/**
+ * Reads a script with its includes expanded. Each `--- @include` line becomes a comment that names the file.
+ * @throws Error if an included file is missing
+ */
 export async function wholeLua(file: string): Promise<string> {
   const { text, missing } = await readWhole(file, (each) => readText(each, 'the script'));
   if (missing.length > 0) throw new Error(missing.join('\n'));

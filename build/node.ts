@@ -1,7 +1,7 @@
 /**
- * Builds what Node runs: CommonJS files, each of which is loaded when it is first needed (first-use.ts), and for each
- * entry of the package a small file for `import` and one for `require`. esbuild splits the sources into chunks as ES
- * modules, and makes CommonJS of each.
+ * Builds the package for Node: CommonJS files that are loaded on first use (see first-use.ts), and two small files for
+ * each entry point, one for `import` and one for `require`. esbuild splits the sources into ES module chunks, and then
+ * converts each chunk to CommonJS.
  */
 import { createHash } from 'node:crypto';
 import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -18,13 +18,13 @@ import { chunkRenamer, markSources, SOURCE_MARKER } from './source-names.ts';
 
 const ROOT = fileURLToPath(new URL('..', import.meta.url));
 const SRC = join(ROOT, 'src');
-/** Tests of the command line have a folder of their own. */
+/** An optional output directory. The CLI's tests use it to get their own build. */
 const [, , ELSEWHERE] = process.argv;
 const OUT = ELSEWHERE ?? join(ROOT, 'dist');
-/** Every process reads the engine, whatever it needs of it. */
+/** Size budget for engine.cjs, which every process that uses an engine has to load in full. */
 const ENGINE_BYTES = 186_000;
 
-/** Marks the imports that first-use.ts lists, and makes an entry of what they import. */
+/** Marks the imports listed in first-use.ts as lazy, and creates an esbuild entry point for each part. */
 const firstUse: Plugin = {
   name: 'first-use',
   setup({ onResolve, onLoad, onEnd }) {
@@ -47,7 +47,7 @@ const firstUse: Plugin = {
       return { path: `${LATER}./${late.part}.js`, external: true };
     });
     onResolve({ filter: new RegExp(`^(${PACKAGES.join('|')})$`) }, ({ path, importer, kind }) =>
-      // The lab enumerates what a module exports, and is loaded late itself.
+      // The lab is exempt, because it enumerates these modules' exports, and is itself loaded lazily.
       kind === 'import-statement' && !importer.startsWith(join(SRC, 'lab/'))
         ? { path: LATER + path, external: true }
         : undefined,
@@ -102,7 +102,7 @@ const chunks = new Map<string, Chunk>(
     ];
   }),
 );
-// vitest has no CommonJS: this part only has what its ES module needs.
+// Vitest has no CommonJS build, so this entry's own code goes in vitest.js. The chunk only loads its dependencies.
 const setUp = chunks.get('vitest') as Chunk;
 chunks.set('vitest', { ...setUp, text: '' });
 
@@ -122,13 +122,13 @@ function writeChunks(): void {
   }
   const elsewhere = [...chunks.keys()].filter((name) => files.fileOf(name) !== name);
   const fileNames = Object.fromEntries(elsewhere.map((name) => [name, files.fileOf(name)]));
-  // Each `require` is written out, so that tools which look for them find the files.
+  // Spell out each `require`, so that bundlers and file tracers can find the files.
   const readers = [...files.chunksOf.keys()].map((file) => `"${file}":()=>require("./${file}.cjs")`);
   writeScript('loader', `const FILE=${JSON.stringify(fileNames)},READ={${readers}};`);
   writeScript('code-cache', `const DIGEST=${JSON.stringify(digests)};`);
 }
 
-/** A file of src/package-loader, which the package has as it stands, after the tables that it needs. */
+/** Writes a file from src/package-loader to the output, prefixed with the generated tables that it needs. */
 function writeScript(name: string, tables: string): void {
   const text = readFileSync(join(ROOT, `src/package-loader/${name}.cjs`), 'utf8');
   const { code } = transformSync(text, { minifyWhitespace: true });
@@ -139,29 +139,34 @@ const LOADER =
   'import{createRequire}from"node:module";const require=createRequire(import.meta.url),load=require("./part/loader.cjs");';
 
 /**
- * The same for an entry. A bundler that was given this file, and not the one that package.json has for bundlers, makes
- * CommonJS of it, which has no `import.meta.url`: then `require` is the bundler's, and finds what is in the bundle.
+ * Like LOADER, for entry points. A bundler may pick this file instead of the `module` export condition and convert it
+ * to CommonJS, which has no `import.meta.url`. In that case `require` is the bundler's own, and resolves inside the
+ * bundle.
  */
 const ENTRY_LOADER =
   'import{createRequire}from"node:module";const load=import.meta.url===undefined?require("./part/loader.cjs"):createRequire(import.meta.url)("./part/loader.cjs");';
 
-/** Where an entry has a default export besides others, this shows it to tools that only read the file. */
+/** Makes an entry's default export visible to tools that detect CommonJS exports statically. */
 function defaultOf(name: string): string {
   return chunks.get(name)?.exports.includes('default')
     ? 'module.exports.default=module.exports.default;'
     : '';
 }
 
-/** Entries that each test file of a user loads, in a new process. */
+/** Entry points that are loaded in a new process for every test file, and so enable the code cache. */
 const OF_TESTS = new Set(['register']);
 
-/** An entry that can be imported and required; what `require` returns of CALLED is the default export itself. */
+/**
+ * Writes the ESM and CommonJS files of an entry point. For entries in CALLED, `require` returns the default export
+ * itself.
+ */
 function writeEntry(name: string): void {
   const isCalled = name in CALLED;
   const exported = chunks.get(name)?.exports ?? [];
   const names = exported.filter((each) => each !== 'default');
   const loaded = `require("./part/loader.cjs")("${name}")`;
-  // Tools that compare `module.exports =` with the types would not see that the class has itself as its `default`.
+  // Avoid a literal `module.exports =`: tools that compare it with the types wouldn't see that the class is its own
+  // `default`.
   const required = isCalled
     ? `Object.assign(module,{exports:${loaded}.default});`
     : `module.exports=Object.defineProperty(${loaded},"__esModule",{value:true});${defaultOf(name)}`;
@@ -175,7 +180,7 @@ function writeEntry(name: string): void {
   );
 }
 
-/** Writes the scripts of the locks with their parts included, beside the frozen ones of version 0.1. */
+/** Writes the lock scripts with their includes expanded, next to the frozen scripts of version 0.1. */
 async function writeScripts(): Promise<void> {
   const [from, to] = [join(SRC, 'redlock/lua'), join(ROOT, 'lua/redlock')];
   for (const name of readdirSync(from).filter((each) => each.endsWith('.lua')))
@@ -188,11 +193,12 @@ writeChunks();
 if (ELSEWHERE === undefined) await writeScripts();
 for (const name of Object.keys({ ...ENTRIES, ...CALLED })) writeEntry(name);
 /**
- * `lint` is over before V8 has optimised much, and on two cores V8's threads take its time: without inlining, a sixth less.
- * The flag comes first, since compiled code is kept for the flags that hold when its folder is chosen.
+ * Turns off inlining for `tidelock lint`, which saves a sixth of its time on two cores: it finishes before optimised
+ * code pays off, and V8's compiler threads compete with it. The flag must be set first, because the code cache's
+ * directory depends on V8's flags.
  */
 const FOR_LINT = 'if(process.argv[2]==="lint")require("node:v8").setFlagsFromString("--no-turbo-inlining");';
-// From Node 22 on, Node has a folder for what V8 has compiled.
+// `enableCompileCache` exists from Node 22 on.
 writeFileSync(
   join(OUT, 'cli.js'),
   `#!/usr/bin/env node\n${LOADER}${FOR_LINT}require("node:module").enableCompileCache?.();load.keepCode();load("cli");\n`,

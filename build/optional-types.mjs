@@ -1,10 +1,10 @@
 /**
- * The last step of the build. Types of an optional peer are not there for everybody: where a declaration file imports
- * them, TypeScript is told to do without, or `skipLibCheck: false` would fail.
+ * The last step of the build. Optional peer dependencies may not be installed, so declaration files that import their
+ * types get a `@ts-ignore`. Otherwise they would fail under `skipLibCheck: false`.
  */
 import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 
-// tsup has joined these.
+// tsup has already bundled these declarations.
 rmSync('dist/declaration', { recursive: true });
 
 const OPTIONAL = /^import .* from '(fast-check|ioredis|redis)';$/gm;

@@ -1,4 +1,4 @@
-/** A script of each kind that people run on Redis. */
+/** One example of each kind of script that people run on Redis. */
 import { createRequire } from 'node:module';
 import { fileURLToPath } from 'node:url';
 import { COMPARE_AND_DELETE, TOKEN_BUCKET } from './script-source.ts';
@@ -6,14 +6,17 @@ import { COMPARE_AND_DELETE, TOKEN_BUCKET } from './script-source.ts';
 export interface EverydayScript {
   readonly source: string;
   readonly keys?: readonly string[];
-  /** One character a byte. */
+  /** Byte strings, with one character per byte. */
   readonly args?: readonly string[];
 }
 
 const BULLMQ = fileURLToPath(new URL('../../node_modules/bullmq/dist/cjs/scripts', import.meta.url));
 const { addStandardJob } = createRequire(import.meta.url)(`${BULLMQ}/addStandardJob-9.js`);
 const QUEUE_KEYS = 'wait paused meta id completed delayed active events marker'.split(' ');
-/** In MessagePack: the prefix, the id, the name and the time; and `{attempts: 3}`. */
+/**
+ * The job's arguments: prefix, ID, name and timestamp in MessagePack; the data in JSON; and `{attempts: 3}` in
+ * MessagePack.
+ */
 const JOB = ['\x94\xa7bull:q:\xa0\xa3job\xce\x65\x53\xf1\x00', '{"to":"user"}', '\x81\xa8attempts\x03'];
 
 const repeat = (times: number, work: string): string => `for i = 1, ${times} do ${work} end`;

@@ -1,13 +1,13 @@
-/** The engines that run the Lua benchmarks: ours, C programs in processes of their own, and two from npm. */
+/** The engines that run the Lua benchmarks: tidelock, C interpreters in child processes, and two npm packages. */
 import { spawnSync } from 'node:child_process';
 import { createRequire } from 'node:module';
 import { LuaFactory } from 'wasmoon';
 import { median } from './table.ts';
 
 export interface Timed {
-  /** The median of the runs after the warm-ups, ms of processor time. */
+  /** Median CPU time of the runs after the warm-ups. */
   readonly ms: number;
-  /** The whole number that the program returned. */
+  /** The integer that the program returned. */
   readonly answer: string;
 }
 
@@ -24,7 +24,10 @@ function timed(run: () => unknown, runs: number): Timed {
   return { ms: median(times), answer: textOf(answer) };
 }
 
-/** Processor time since `before`, threads of the collector and the compiler included: what os.clock counts in C. */
+/**
+ * CPU time since `before`, including V8's garbage collector and compiler threads. This matches what `os.clock` measures
+ * in C.
+ */
 function cpuMs(before: NodeJS.CpuUsage): number {
   const { user, system } = process.cpuUsage(before);
   return (user + system) / 1000;
@@ -34,7 +37,7 @@ function textOf(answer: unknown): string {
   return typeof answer === 'number' ? String(Number(answer.toPrecision(14))) : String(answer);
 }
 
-/** One engine for all programs, the built one, as users have it; each call of what comes back runs one program. */
+/** Creates one engine from the built package, and returns a function that times a program on it. */
 export async function ourTimes(): Promise<
   (source: string, runs: number) => Timed & { readonly firstMs: number }
 > {
@@ -51,7 +54,7 @@ export async function ourTimes(): Promise<
 
 export const LUA_PROCESSES = { lua: 'lua5.1', luajit: 'luajit' } as const;
 
-/** Runs a program in an interpreter; undefined when it is not installed. */
+/** Times a program in a native interpreter. Returns undefined if the interpreter isn't installed. */
 export function luaTimes(command: string, source: string, runs: number): Timed | undefined {
   const driver = `local f = assert(loadstring(io.read('*a'), '=user_script'))
     local times, answer = {}
@@ -68,7 +71,7 @@ export function luaTimes(command: string, source: string, runs: number): Timed |
   return { ms: Number(ms), answer: textOf(Number(answer)) };
 }
 
-/** 5.3 and 5.4 have it in `table`. */
+/** Lua 5.3 and 5.4 moved `unpack` to `table.unpack`. */
 const PRELUDE = 'unpack = unpack or table.unpack ';
 
 export function fengariTimes(source: string, runs: number): Timed {

@@ -1,9 +1,10 @@
 /**
- * Runs files of the package with what V8 compiled of them in earlier processes. Node's own compile cache keeps a file as
- * it was when it had been read, without the functions that V8 compiles when they are first called, and these are half of
- * what a new process waits for. So this one is written when a process has worked for a moment, and by a few processes,
- * since each adds the functions that it called. The build puts `DIGEST` before this text: one for each file, because V8
- * itself only compares the length of a source.
+ * A V8 code cache for the package's files. Node's own compile cache stores a file as it was just after loading, without
+ * the functions that V8 compiles lazily on their first call, and those account for half of a new process's startup. So
+ * this cache is written after the process has done some work. Several processes rewrite it, each adding the functions
+ * that it called.
+ *
+ * The build prepends `DIGEST`, a hash of each file, because V8 itself only checks the length of the source.
  */
 'use strict';
 
@@ -19,29 +20,41 @@ const {
 const { basename, join, resolve } = require('node:path');
 const { runInThisContext, Script } = require('node:vm');
 
-/** After so many processes that added little, no other one writes: it takes some milliseconds. */
+/**
+ * Once this many processes have added little to a cache file, later ones stop rewriting it, which takes a few
+ * milliseconds.
+ */
 const WRITERS = 4;
-/** Code of this many times the size is worth the trouble of the next ones. */
+/** If the cached code grows by more than this factor, the count of writers is reset. */
 const MUCH = 1.01;
-/** Some processes are ended soon and without notice, as test runners do; the others have called more by then. */
+/**
+ * The cache is written twice: early, because test runners kill processes without notice, and later, when more functions
+ * have run.
+ */
 const SOON_MS = 100;
 const LATER_MS = 2_000;
-/** With more listeners for the end of the process, Node would soon warn: tests may load the package again and again. */
+/** Stay clear of Node's MaxListenersExceededWarning, because tests may load the package many times in one process. */
 const MOST_LISTENERS = 5;
 
-/** In a bundle, the files beside this code are others. */
+/** In a user's bundle, the package's files aren't next to this code. */
 const IS_IN_BUNDLE = typeof __filename === 'undefined' || basename(__filename) !== 'code-cache.cjs';
 
 const HEAD = '(function(exports,require,__filename){';
 
-/** Keeps code below a folder, or gives nothing where it cannot. */
+/** Returns a cache that stores its files under `parent`, or undefined if caching isn't possible here. */
 function cacheIn(parent) {
-  // In a realm of its own, as Jest gives to each test file, this code would run outside of it.
+  // In a separate realm, such as Jest gives each test file, `runInThisContext` would run the package outside that
+  // realm.
   if (IS_IN_BUNDLE || runInThisContext('globalThis') !== globalThis) return undefined;
   const folder = join(resolve(parent), `tidelock-${process.version}-${process.arch}-${kindOfCode()}`);
-  /** Packages at several places have a file each, and a new version replaces that of the one before. */
+  /**
+   * Identifies this installation. Each copy of the package gets its own cache files, and an upgrade overwrites them.
+   */
   const place = (hashOf(__dirname) >>> 0).toString(36);
-  /** What is to be written: a file's code, as it is and as it was read, the path for it, its source, and its writers. */
+  /**
+   * The cache files to write. Each has the `Script`, the path, the source hash, the code that was read, and the count
+   * of writers.
+   */
   const unwritten = [];
 
   function write() {
@@ -49,7 +62,7 @@ function cacheIn(parent) {
       mkdirSync(folder, { recursive: true });
       for (const each of unwritten) replace(each);
     } catch {
-      // Nobody needs it: the next process compiles again.
+      // The cache is optional. The next process will simply compile again.
       unwritten.length = 0;
     }
   }
@@ -63,7 +76,7 @@ function cacheIn(parent) {
   function keep(code) {
     if (unwritten.push(code) > 1) return;
     if (process.listenerCount('exit') < MOST_LISTENERS) process.once('exit', finish);
-    // A test may have replaced the timers already, and count its own.
+    // Use the real `setTimeout`, because a test may have installed fake timers and count the pending ones.
     const startTimeout = setTimeout.clock?._setTimeout ?? setTimeout;
     asOwnWork(() => {
       startTimeout(write, SOON_MS).unref?.();
@@ -71,14 +84,14 @@ function cacheIn(parent) {
     });
   }
 
-  /** What a file of the package exports, or nothing if it cannot be read. */
+  /** Runs one of the package's files and returns its exports, or undefined if the file can't be read. */
   function run(file) {
     const filename = join(__dirname, `${file}.cjs`);
     let text;
     let source;
     try {
       text = readFileSync(filename, 'utf8');
-      // Somebody may have patched the file.
+      // Include the modification time, in case the installed file has been patched.
       source = hashOf(`${DIGEST[file]} ${statSync(filename).mtimeMs}`);
     } catch {
       return undefined;
@@ -98,7 +111,10 @@ function cacheIn(parent) {
   return { run };
 }
 
-/** A file may first be needed in a process of the lab, which must not take these timers for those of the library that it judges. */
+/**
+ * Marks timers as tidelock's own. A file may first be loaded inside a simulated process, and the lab must not attribute
+ * these timers to the library under test.
+ */
 function asOwnWork(work) {
   const { AsyncResource } = require('node:async_hooks');
   Object.assign(new AsyncResource('tidelock'), { [Symbol.for('tidelock.ownWork')]: true }).runInAsyncScope(
@@ -107,15 +123,16 @@ function asOwnWork(work) {
 }
 
 /**
- * V8 refuses code of another version or with other flags, and code that was compiled for a report of coverage is slower,
- * because it counts. All of that shows in what V8 makes of a branch: versions and flags in its head, counters in its length.
+ * Fingerprints how V8 compiles code in this process. V8 rejects cached code from another version or with other flags,
+ * and code compiled for coverage is slower. Compiling a tiny branch reveals both: the header contains the version and
+ * flags, and coverage counters change the length.
  */
 function kindOfCode() {
   const compiled = new Script('this.a?1:2').createCachedData();
   return `${compiled.toString('hex', 4, 16)}-${compiled.length}`;
 }
 
-/** Others read the whole old file or the whole new one. */
+/** Replaces a cache file atomically. */
 function replace(code) {
   const { script, path, source } = code;
   const own = mkdtempSync(`${path}-`);
@@ -123,7 +140,7 @@ function replace(code) {
     const written = join(own, 'code');
     const compiled = script.createCachedData();
     if (compiled.length > MUCH * code.compiled.length) code.writers = 0;
-    // V8 forgets the code of functions that are not called for a while.
+    // Keep the larger version, because V8 discards the bytecode of functions that haven't been called for a while.
     if (compiled.length > code.compiled.length) code.compiled = compiled;
     writeFileSync(written, sealed(code.compiled, source, code.writers + 1));
     renameSync(written, path);
@@ -132,15 +149,18 @@ function replace(code) {
   }
 }
 
-/** Keeps code in the folder of packages that has this one: who can write there can change the package, too. */
+/** Uses node_modules/.cache. That is safe, because anyone who can write there could also modify the package. */
 function cacheBesidePackages() {
   const packages = IS_IN_BUNDLE ? '' : resolve(__dirname, '../../..');
   return basename(packages) === 'node_modules' ? cacheIn(join(packages, '.cache')) : undefined;
 }
 
-/** After the code come a sum over it and its source, in four bytes, and the number of writers. */
+/** Size of the trailer after the code: a four-byte checksum of the code and source, and the count of writers. */
 const SEAL_BYTES = 5;
-/** A file that was written before a power cut may lack whole pages, and V8 trusts what it reads. */
+/**
+ * The checksum samples one word per this many bytes. A file written before a power cut may lack whole pages, and V8
+ * trusts what it reads.
+ */
 const SUMMED_EVERY = 1_024;
 
 function sumOf(compiled, source) {
@@ -169,7 +189,7 @@ function read(path, source) {
     if (stored.readInt32LE(compiled.length) === sumOf(compiled, source))
       return { compiled, writers: stored.at(-1) };
   } catch {
-    // The first process, or a file that is too short.
+    // The cache file doesn't exist yet, or is truncated.
   }
   return {};
 }

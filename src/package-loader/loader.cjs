@@ -1,15 +1,16 @@
 /**
- * Loads the package in CommonJS, each file when it is first needed. The build puts two tables before this text: `READ`
- * reads a file of the package, and `FILE` names the file of each chunk that is not in one of its own name. The chunks loaded
- * belong to this copy of the loader: a test runner that forgets its modules between tests gets another one, and engines that
- * were made before go on with their own classes.
+ * Loads the package's CommonJS files on first use. The build prepends two tables: `READ` has a function that requires
+ * each file, and `FILE` gives the file of each chunk that isn't in a file of the same name.
+ *
+ * Loaded chunks belong to this instance of the loader. If a test runner resets its module registry, it gets a new
+ * loader, and existing engines keep using their own classes.
  */
 'use strict';
 
 const loaded = new Map();
-/** The chunks of all files that were read, as functions. */
+/** The chunks of all files read so far, as functions that haven't necessarily run yet. */
 const chunks = {};
-/** What V8 compiled in earlier processes; null where nobody keeps it, undefined until that is known. */
+/** The V8 code cache. Null if it is disabled, and undefined until that has been decided. */
 let codeCache;
 /** The contents of all files by name, once `retainFiles` has been called. */
 let retained;
@@ -89,7 +90,10 @@ load.retainFiles = () => {
   retained ??= new Map(Object.keys(READ).map((file) => [file, contentsOf(file)]));
 };
 
-/** A module that is loaded when one of its exports is read. Each is an ordinary property from then on. */
+/**
+ * Returns a proxy that loads a module when one of its exports is first read. Each export then becomes an ordinary
+ * property.
+ */
 function later(read) {
   let found;
   const get = (_, name) => (module[name] = (found ??= read())[name]);
@@ -97,14 +101,17 @@ function later(read) {
   return module;
 }
 
-/** It is kept where Node's own cache is: by NODE_COMPILE_CACHE, also in Node 20, or module.enableCompileCache(). */
+/**
+ * Uses the directory of Node's compile cache, as set by `module.enableCompileCache()` or NODE_COMPILE_CACHE (even on
+ * Node 20).
+ */
 function findCache() {
   const { NODE_COMPILE_CACHE: asked, NODE_DISABLE_COMPILE_CACHE: refused } = process.env;
   const folder = refused ? undefined : (require('node:module').getCompileCacheDir?.() ?? asked);
   return folder ? require('./code-cache.cjs').cacheIn(folder) : undefined;
 }
 
-/** For what a developer starts again and again: test files, and the command line. */
+/** Enables the code cache, for processes that a developer starts over and over: test files and the CLI. */
 load.keepCode = () => {
   if (process.env.NODE_DISABLE_COMPILE_CACHE) return;
   codeCache = findCache() ?? require('./code-cache.cjs').cacheBesidePackages() ?? null;
