@@ -11,7 +11,7 @@ export function licencesOf(files: readonly string[]): string {
   const folders = new Set(files.flatMap((file) => /^.*node_modules\/(?:@[^/]+\/)?[^/]+/.exec(file) ?? []));
   const texts = [...folders].sort().map((folder) => {
     const file = NAMES.map((name) => join(ROOT, folder, name)).find(existsSync);
-    if (file === undefined) throw new Error(`${folder} has no file with its licence`);
+    if (file === undefined) throw new Error(`No licence file found in ${folder}`);
     return `${folder.replace(/^.*node_modules\//, '')}\n\n${readFileSync(file, 'utf8').trim()}\n`;
   });
   return texts.join('\n---\n\n');

@@ -115,7 +115,7 @@ function writeChunks(): void {
     const codeBytes = text.replace(SOURCE_MARKER, '').length;
     if (file === 'engine' && codeBytes > ENGINE_BYTES)
       throw new Error(
-        `engine.cjs has ${codeBytes} bytes: list in first-use.ts what a first SET does not need`,
+        `engine.cjs is too large (${codeBytes} bytes). In first-use.ts, defer the modules that SET doesn't need`,
       );
     writeFileSync(join(OUT, `part/${file}.cjs`), `"use strict";${text}`);
     digests[file] = createHash('sha1').update(text).digest('hex').slice(0, 12);

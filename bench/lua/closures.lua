@@ -1,4 +1,4 @@
--- Closures made and called: each keeps a counter of its own.
+-- Creates and calls closures, each with its own counter.
 local function counter(step)
   local n = 0
   return function() n = n + step return n end

@@ -1,4 +1,4 @@
--- Strings put together: a list by table.concat, and by the operator.
+-- String concatenation, with table.concat and with the .. operator.
 local length = 0
 for round = 1, 20 do
   local parts = {}

@@ -1,4 +1,4 @@
--- Objects with a metatable: methods found by __index, operators by metamethods.
+-- Objects with a metatable: method lookup through __index, and operator metamethods.
 local Vector = {}
 Vector.__index = Vector
 Vector.__add = function(a, b) return setmetatable({ x = a.x + b.x, y = a.y + b.y }, Vector) end

@@ -1,4 +1,4 @@
--- Patterns and string.format: what parses and prints records does.
+-- Parses and prints records with patterns and string.format.
 local out = 0
 for i = 1, 15000 do
   local line = string.format('user:%05d name=%s score=%.2f', i, 'n' .. i % 7, i / 3)

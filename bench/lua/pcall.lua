@@ -1,4 +1,4 @@
--- Protected calls of which every tenth raises an error.
+-- pcall, where every tenth call raises an error.
 local function work(i)
   if i % 10 == 0 then error('no tens: ' .. i) end
   return i

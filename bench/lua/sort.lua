@@ -1,4 +1,4 @@
--- table.sort with a comparator of the script's own.
+-- table.sort with a Lua comparator.
 local seed = 42
 local function random()
   seed = (seed * 1103515245 + 12345) % 2147483648

@@ -1,4 +1,4 @@
--- A table under computed string keys: written, read, counted by pairs.
+-- Writes and reads a table with computed string keys, then counts them with pairs.
 local count = {}
 for i = 1, 200000 do
   local key = 'k' .. (i % 1000)

@@ -125,7 +125,7 @@ ${at('parts/main.lua')}:3:24 error there is no global 'missing' (unknown-global)
     ]);
     expect(
       stderr,
-    ).toBe(`cannot read the script ${at('partly/none.lua')}: there is no such file (${at('partly/b.lua')}:2 includes it)
+    ).toBe(`cannot read the script ${at('partly/none.lua')}: there is no such file (included from ${at('partly/b.lua')}:2)
 1 file: 1 error, 0 warnings
 `);
   });

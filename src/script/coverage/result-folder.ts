@@ -33,7 +33,8 @@ export class ResultFolder {
     } catch (error) {
       // A failed write must not crash the user's application. If the directory is gone, the tidelock command has
       // already exited, so don't warn.
-      if (existsSync(this.#path)) process.emitWarning(`tidelock cannot write what scripts do: ${error}`);
+      if (existsSync(this.#path))
+        process.emitWarning(`tidelock couldn't write the script coverage or profile: ${error}`);
     }
   }
 }

@@ -57,7 +57,8 @@ export class CallFolder {
       writeFileSync(`${path}.new`, JSON.stringify(words));
       renameSync(`${path}.new`, files.words);
     } catch (error) {
-      if (this.#hasDebugger) process.emitWarning(`tidelock debug gets no call of a script: ${error}`);
+      if (this.#hasDebugger)
+        process.emitWarning(`tidelock couldn't send a script call to the debugger: ${error}`);
       return undefined;
     }
     const outcome = this.#waitFor(files.outcome);

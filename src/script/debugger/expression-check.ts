@@ -19,7 +19,7 @@ export function mistakeIn(expression: string, isKnown: (name: string) => boolean
   const parsed = parseExpression(expression);
   if (typeof parsed === 'string') return parsed;
   const unknown = globalsOf(parsed).find((name) => !isKnown(name));
-  return unknown === undefined ? undefined : `there is no variable ${unknown}`;
+  return unknown === undefined ? undefined : `no variable named ${unknown} is in scope`;
 }
 
 /** Returns the syntax error in an expression, or undefined if it parses. */
@@ -39,9 +39,9 @@ function parseExpression(expression: string): Proto | string {
 }
 
 function describe(expression: string, message: string): string {
-  const reason = message.replaceAll("'<eof>'", 'the end');
-  const advice = / near '='$/.test(reason) ? ': == compares' : '';
-  return `${expression} is no expression (${reason}${advice})`;
+  const reason = message.replaceAll("'<eof>'", 'end of input');
+  const advice = / near '='$/.test(reason) ? '; use == to compare' : '';
+  return `${expression} is not a valid expression (${reason}${advice})`;
 }
 
 /** The free variables of an expression, which compile to global lookups. */

@@ -32,8 +32,11 @@ export interface StopReason {
 
 export const BREAKPOINT: StopReason = { kind: 'breakpoint', text: 'breakpoint' };
 export const INTERRUPTED: StopReason = { kind: 'pause', text: 'interrupted' };
-const FIRST_LINE: StopReason = { kind: 'entry', text: 'the first line' };
-const TIMED_OUT: StopReason = { kind: 'pause', text: `no stop for ${LIMIT_MS / 1000} s: an infinite loop?` };
+const FIRST_LINE: StopReason = { kind: 'entry', text: 'reached the first line' };
+const TIMED_OUT: StopReason = {
+  kind: 'pause',
+  text: `still running after ${LIMIT_MS / 1000} s, possibly an infinite loop`,
+};
 
 export class Navigator {
   readonly #debuggee: Debuggee;
@@ -157,7 +160,7 @@ export class Navigator {
     if ('error' in result)
       return {
         kind: 'breakpoint',
-        text: `breakpoint, because ${condition.text} fails: ${withoutPlace(result.error)}`,
+        text: `breakpoint, because its condition ${condition.text} failed: ${withoutPlace(result.error)}`,
       };
     return isTruthy(result.value) ? { kind: 'breakpoint', text: `breakpoint, ${condition.text}` } : undefined;
   }

@@ -98,7 +98,7 @@ export function functionProgram({ source, words, random }: Invocation, name: Byt
     const main = vm.compile(readLibraryHead(source, host.compat).body, '@user_function');
     vm.withGlobals(globals, () => vm.call(main));
     const found = [...registration.values()].find((each) => each.name.toLowerCase() === name.toLowerCase());
-    if (found === undefined) throw new Error(`the library has no function ${name}`);
+    if (found === undefined) throw new Error(`The library has no function named ${name}`);
     return { vm, body: found.body, args: [keyTable(words), argTable(words)], state };
   };
   return { name, source, load };

@@ -44,7 +44,7 @@ export interface Write {
   readonly argv: readonly ByteString[];
 }
 
-const NO_COMMANDS = new ErrorReply('ERR an expression runs no commands here');
+const NO_COMMANDS = new ErrorReply('ERR an inspected expression is not allowed to call commands');
 
 export class CallRecord implements ScriptHost {
   readonly #data: DebugData;

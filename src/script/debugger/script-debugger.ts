@@ -22,7 +22,7 @@ import type { Writes } from './watch.ts';
 /** Time limit for code that the user enters at a pause. */
 const TYPED_LIMIT_MS = 5000;
 
-const OVER = 'the script is over: go back first';
+const OVER = 'the script has finished; step back first';
 
 export interface ShownVariable {
   readonly name: string;

@@ -33,7 +33,7 @@ export async function readWhole(
         included.add(part);
         await add(part, added.replace(/\r?\n$/, ''));
       } catch (error) {
-        missing.push(`${(error as Error).message} (${path}:${i + 1} includes it)`);
+        missing.push(`${(error as Error).message} (included from ${path}:${i + 1})`);
       }
     }
   };

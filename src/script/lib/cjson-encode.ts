@@ -188,7 +188,7 @@ export class JsonEncoder {
 /** Converts the first `FEW_BYTES` bytes to a string, in half the time of a call into Node's C++ code. */
 function firstBytes(piece: Buffer): string {
   const at = (index: number): number => piece[index] as number;
-  // biome-ignore format: one argument a line would fill a page
+  // biome-ignore format: one argument per line would fill a page
   return String.fromCharCode(
     at(0), at(1), at(2), at(3), at(4), at(5), at(6), at(7), at(8), at(9), at(10), at(11),
     at(12), at(13), at(14), at(15), at(16), at(17), at(18), at(19), at(20), at(21), at(22), at(23),

@@ -77,7 +77,8 @@ export class Host implements LuaHost {
    * same function must not be given to several VMs.
    */
   twoForms({ plain, generator }: TwoForms): LuaFunction {
-    if ((plain as LuaFunction).isBuiltin) throw new Error('a builtin of two forms belongs to one VM');
+    if ((plain as LuaFunction).isBuiltin)
+      throw new Error("A builtin with two forms can't be shared between VMs");
     const marked = this.builtin(plain);
     marked.generator = generator;
     return marked;

@@ -35,7 +35,7 @@ function checkAny(position: number, args: readonly LuaValue[]): LuaValue {
 export function makeInlinedBuiltins(): Omit<InlinedBuiltins, 'yield'> {
   return {
     next: function next(table, key) {
-      // biome-ignore lint/complexity/noArguments: only the error message needs it, and a rest array costs each call
+      // biome-ignore lint/complexity/noArguments: only the error message needs it, and a rest array would slow every call
       return nextEntry(checkTable(1, table, arguments.length), key) ?? undefined;
     },
     ipairsStep: (table, index) => {
@@ -153,7 +153,7 @@ function parseInBase(text: string, base: number): LuaValue {
 function toNumberIn(value?: LuaValue, inBase?: LuaValue): LuaValue {
   const base = inBase === undefined ? 10 : optInteger(2, inBase, 10) | 0;
   if (base === 10) {
-    // biome-ignore lint/complexity/noArguments: only the error message needs it, and a rest array costs each call
+    // biome-ignore lint/complexity/noArguments: only the error message needs it, and a rest array would slow every call
     return value === undefined && arguments.length === 0 ? badArgument(1, 'value expected') : toNumber(value);
   }
   // biome-ignore lint/complexity/noArguments: as above
@@ -167,7 +167,7 @@ const LIGHT = 64;
 
 function makeUnpack(state: State): (list?: LuaValue, from?: LuaValue, to?: LuaValue) => LuaResult {
   return function unpack(list, from, to) {
-    // biome-ignore lint/complexity/noArguments: only the error message needs it, and a rest array costs each call
+    // biome-ignore lint/complexity/noArguments: only the error message needs it, and a rest array would slow every call
     const table = checkTable(1, list, arguments.length);
     const start = optInteger(2, from, 1) | 0;
     const end = to === undefined ? table.length() : checkInteger(3, to) | 0;
@@ -226,7 +226,7 @@ export function baseLibrary(host: Host, inlined: Omit<InlinedBuiltins, 'yield'>)
       generator: (...args) => toStringGenerator(host, args),
     },
     type: givesString(function type(value?: LuaValue) {
-      // biome-ignore lint/complexity/noArguments: only the error message needs it, and a rest array costs each call
+      // biome-ignore lint/complexity/noArguments: only the error message needs it, and a rest array would slow every call
       return arguments.length === 0 ? badArgument(1, 'value expected') : typeName(value);
     }),
     unpack: makeUnpack(state),

@@ -212,7 +212,7 @@ it.each<[title: string, files: Record<string, string | Buffer>, words: readonly 
     'a part that is missing',
     { 'lua/a.lua': '--- @include "b"\nreturn 1' },
     ['--out', 'x.ts'],
-    'cannot read the script lua/b.lua: there is no such file (lua/a.lua:1 includes it)',
+    'cannot read the script lua/b.lua: there is no such file (included from lua/a.lua:1)',
   ],
   [
     'two scripts with one name',

@@ -67,7 +67,7 @@ describe('moving', () => {
     expect(line(script, 'over', 'back')).toBe(6);
     expect(line(script, 'into', 'back')).toBe(3);
     expect(line(script, 'out', 'back')).toBe(7);
-    expect(script.move('on', 'back')).toEqual({ kind: 'entry', text: 'the first line' });
+    expect(script.move('on', 'back')).toEqual({ kind: 'entry', text: 'reached the first line' });
     expect(script.line).toBe(4);
   });
 
@@ -181,7 +181,7 @@ describe('what is typed', () => {
     script.goTo(5);
     expect(script.look('key .. n .. last')).toMatchObject({ text: '"n10"' });
     expect(script.look('nothing')).toMatchObject({ error: /nonexistent global variable 'nothing'/ });
-    expect(script.look("redis.call('SET', 'n', 1)")).toMatchObject({ error: /runs no commands/ });
+    expect(script.look("redis.call('SET', 'n', 1)")).toMatchObject({ error: /not allowed to call commands/ });
     expect(script.execute('n = 100')).toMatchObject({ text: 'nil' });
     script.move('on', 'forward');
     expect(script.reply).toBe(10 + 100 + 2 + 3);

@@ -28,7 +28,7 @@ it('that cannot be written does not end the program: there is a warning, unless 
   writeFileSync(path, 'a file');
   folder.write('a', {});
   expect(warn.mock.calls).toEqual([
-    [expect.stringContaining('cannot write what scripts do: Error: ENOTDIR')],
+    [expect.stringContaining('write the script coverage or profile: Error: ENOTDIR')],
   ]);
   warn.mockRestore();
 });

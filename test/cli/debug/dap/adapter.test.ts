@@ -295,8 +295,8 @@ it('says why a breakpoint cannot stop the script', async () => {
       { line: 99 },
     ]),
   ).toEqual([
-    "the condition cannot hold: free = 2 is no expression (the end expected near '=': == compares)",
-    'the condition cannot hold: there is no variable fere',
+    "the condition cannot hold: free = 2 is not a valid expression (end of input expected near '='; use == to compare)",
+    'the condition cannot hold: no variable named fere is in scope',
     'verified',
     `${program} has no code from line 99 on`,
   ]);

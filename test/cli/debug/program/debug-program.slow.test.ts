@@ -198,9 +198,9 @@ return n + step\`);
   const first = ['break 7 if n >', 'break 7 if m > 1', 'break 3', 'c', 'c'];
   const second = ['break -7', 'break 6', 'c', 'c', 'c'];
   const { stdout, stderr } = await debug([process.execPath, 'two.mjs'], [...first, ...second]).ended();
-  expect(stdout).toContain('the condition cannot hold: n > is no expression');
+  expect(stdout).toContain('the condition cannot hold: n > is not a valid expression');
   expect(stdout).toContain(
-    'Stopped: breakpoint two.mjs:7: the condition cannot hold: there is no variable m\n',
+    'Stopped: breakpoint two.mjs:7: the condition cannot hold: no variable named m is in scope\n',
   );
   expect(stdout).toContain('Stopped: breakpoint\ntwo.mjs:2, step 2\n');
   expect(stderr).toBe('No script was called that has code at two.mjs:3.\n');

@@ -83,20 +83,23 @@ it.each([
   ['break 4 if stock > 9', "  #5   if stock > 9: return redis.call('DECRBY', KEYS[1], ARGV[1])\n"],
   [
     'break 4 if stock = 9',
-    "the condition cannot hold: stock = 9 is no expression (the end expected near '=': == compares)\n",
+    "the condition cannot hold: stock = 9 is not a valid expression (end of input expected near '='; use == to compare)\n",
   ],
-  ['break 4 if stokc > 9', 'the condition cannot hold: there is no variable stokc\n'],
-  ['break 1 if stock > 9', 'the condition cannot hold: there is no variable stock\n'],
+  ['break 4 if stokc > 9', 'the condition cannot hold: no variable named stokc is in scope\n'],
+  ['break 1 if stock > 9', 'the condition cannot hold: no variable named stock is in scope\n'],
   ['break 2 if stock.a.b', '  #2   if stock.a.b: if stock < tonumber(ARGV[1]) then\n'],
   ['b 9', 'buy.lua has no code from line 9 on\n'],
   ['b sell.lua:1', 'buy.lua does not include sell.lua\n'],
   ['b -5', 'there is no breakpoint at line 5 of buy.lua\n'],
-  ['watch stokc', 'this cannot be watched: there is no variable stokc\n'],
+  ['watch stokc', 'this cannot be watched: no variable named stokc is in scope\n'],
   [
     'watch stock = 1',
-    "this cannot be watched: stock = 1 is no expression (the end expected near '=': == compares)\n",
+    "this cannot be watched: stock = 1 is not a valid expression (end of input expected near '='; use == to compare)\n",
   ],
-  ['print stock = 1', "stock = 1 is no expression (the end expected near '=': == compares)\n"],
+  [
+    'print stock = 1',
+    "stock = 1 is not a valid expression (end of input expected near '='; use == to compare)\n",
+  ],
   ['b x', 'break 12, break 12 if n > 3, break -12\n'],
   ['watch stock', 'watching stock\n'],
   ['watch key stock', 'watching key stock\n'],
@@ -128,7 +131,7 @@ it('goes to a step past breakpoints, forward and back', async () => {
 it('stops where a condition fails, and says why', async () => {
   const texts = await type(['break 2 if stock.a.b', 'c']);
   expect(texts[1]).toContain(
-    "Stopped: breakpoint, because stock.a.b fails: attempt to index upvalue 'stock' (a number value)\n",
+    "Stopped: breakpoint, because its condition stock.a.b failed: attempt to index upvalue 'stock' (a number value)\n",
   );
 });
 
