@@ -10,5 +10,6 @@ const program = createProgram(called);
 const isServer = ['serve', 'cluster', 'sentinel', 'play'].includes(called);
 if (isServer) retainPackageFiles();
 endWithReader({ isServer });
-// VS Code starts programs with `node -e 'require(…)'`, where commander would expect other arguments.
+// VS Code starts programs with `node -e 'require(…)'`, for which commander would otherwise guess a different argv
+// layout.
 program.parseAsync(process.argv, { from: 'node' }).catch(fail);

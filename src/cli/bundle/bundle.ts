@@ -1,4 +1,7 @@
-/** `tidelock bundle`: reads Lua files with what they include, and scripts in strings, and writes a module or a script. */
+/**
+ * `tidelock bundle`: reads Lua files with their includes, and scripts embedded in source files, and writes a module or
+ * a single script.
+ */
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { basename, dirname, extname, join, normalize, relative, resolve } from 'node:path';
 import { fromText, toText } from '../../base/bytes.ts';
@@ -22,7 +25,7 @@ export interface BundleWords {
   readonly check?: boolean;
 }
 
-/** A script in a string of a program: `src/limit.ts:TAKE`. */
+/** Whether an argument names a script embedded in a source file, such as `src/limit.ts:TAKE`. */
 const isNamed = (word: string): boolean => splitProgramWord(word)?.name !== undefined;
 
 const KINDS: ReadonlyMap<string, ModuleKind | 'lua'> = new Map([
@@ -62,7 +65,7 @@ async function kindOf(out: string): Promise<ModuleKind | 'lua' | undefined> {
   return (await isInModule(dirname(resolve(out)))) ? 'module' : 'commonjs';
 }
 
-/** Whether Node takes a `.js` file in this folder for an ES module: the nearest package.json says so. */
+/** Whether Node treats a `.js` file in this directory as an ES module, according to the nearest package.json. */
 async function isInModule(folder: string): Promise<boolean> {
   const text = await readFile(join(folder, 'package.json'), 'utf8').catch(() => undefined);
   if (text !== undefined) return /"type"\s*:\s*"module"/.test(text);
@@ -78,14 +81,17 @@ async function writeNew(out: string, text: string): Promise<void> {
   }
 }
 
-/** As it is written in a shell. */
+/** Quotes an argument for a shell, if it needs quotes. */
 function quoted(word: string): string {
   return /[^\w./-]/.test(word) ? `"${word}"` : word;
 }
 
 type Scripts = ReadonlyMap<string, WholeScript>;
 
-/** All scripts, without the files that are only parts of others. @throws Error for a part that is missing */
+/**
+ * Reads all scripts, omitting files that other scripts include.
+ * @throws Error if an included file is missing
+ */
 async function readScripts(files: readonly string[]): Promise<Scripts> {
   const scripts = new Map<string, WholeScript>();
   for (const file of files) {
@@ -102,7 +108,10 @@ async function readScripts(files: readonly string[]): Promise<Scripts> {
   return scripts;
 }
 
-/** Generated code goes to production, so nothing in it may be guessed. @throws Error with the file and line of a guess */
+/**
+ * Returns the script's exact text. Generated code goes to production, so no part of it may be guessed.
+ * @throws Error with the file and line of a part that is only known at run time
+ */
 function exactly(script: ProgramScript): ProgramScript {
   try {
     return checkWhole(isJavaScriptFile(script.file) ? script.exact() : checkLiteral(script));
@@ -111,7 +120,7 @@ function exactly(script: ProgramScript): ProgramScript {
   }
 }
 
-/** In other languages, only a single string literal is certain. */
+/** Outside JavaScript and TypeScript, a script's text is only known exactly if it is a single string literal. */
 function checkLiteral(script: ProgramScript): ProgramScript {
   if (script.pieces.length === 1) return script;
   throw new Error(`${placeOf(script)}: the exact text of this script is only known at run time`);
@@ -120,7 +129,10 @@ function checkLiteral(script: ProgramScript): ProgramScript {
 const placeOf = ({ file, origins }: ProgramScript): string =>
   `${file}:${(origins.find((origin) => origin.file === file) ?? origins[0])?.line}`;
 
-/** The scripts of a source file that have a name, which a function of the module needs. @throws Error if two share one */
+/**
+ * Returns the named scripts in a source file. A script without a name can't become a function of the module.
+ * @throws Error if two different scripts have the same name
+ */
 async function namedIn(file: string): Promise<readonly ProgramScript[]> {
   const scripts = await scriptsIn(file);
   const named = scripts.filter(({ name }) => name !== '').map(exactly);
@@ -147,8 +159,9 @@ function onlyText(scripts: Scripts): string {
 }
 
 /**
- * The name of a file may end with the number of keys, as those of BullMQ: `addLog-2.lua`. Such a script mentions the last one
- * at least in a comment, and `sha-256.lua` does not.
+ * Splits a file name into the script's name and its number of keys, following BullMQ's convention (`addLog-2.lua`). The
+ * suffix only counts as a key count if the script mentions that key, at least in a comment. This rules out names such
+ * as `sha-256.lua`.
  */
 function nameAndKeys(file: string, text: string): readonly [name: string, keys: number] {
   const whole = splitProgramWord(file)?.name ?? basename(file, '.lua');
@@ -173,7 +186,7 @@ function namedScripts(scripts: Scripts): readonly NamedScript[] {
       const place = originOf(script, fault?.line ?? 1);
       throw new Error(`${place.file}:${place.line}: ${fault?.message ?? 'this is not Lua'}`);
     }
-    // Git gives files other line ends on Windows. To Lua they are the same, but the digest of the script would be another.
+    // Git may check files out with CRLF on Windows. Lua doesn't care, but the script's SHA1 would change.
     const text = toText(script.text).replaceAll('\r\n', '\n');
     if (fromText(toText(script.text)) !== script.text)
       throw new Error(`${file} is not saved as UTF-8: save it as such`);
@@ -189,7 +202,7 @@ function namedScripts(scripts: Scripts): readonly NamedScript[] {
   return named;
 }
 
-/** Paths are the same on every machine. */
+/** Returns a relative path with forward slashes, so that the output is the same on every machine. */
 function shown(file: string): string {
   return relative('.', file).replaceAll('\\', '/');
 }
@@ -202,7 +215,10 @@ function isSame(path: string, out: string | undefined): boolean {
   return out !== undefined && relative(path, out) === '';
 }
 
-/** Formatters may have changed a module, but they keep its first line, which has a digest of what was written. */
+/**
+ * Whether the output file is up to date. A formatter may have changed a module, so only the digest in its first line is
+ * compared.
+ */
 async function isCurrent(out: string, text: string, kind: ModuleKind | 'lua'): Promise<boolean> {
   const found = await readFile(out, 'utf8').catch(() => '');
   return kind === 'lua' ? found === text : digestIn(found) === digestIn(text);

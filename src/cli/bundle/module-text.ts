@@ -1,18 +1,18 @@
-/** The text of a module with a function for each script. */
+/** Generates the source of a module that exports a function for each script. */
 import { createHash } from 'node:crypto';
 import type { Origin } from '../../script/include/whole-script.ts';
 import type { Parameter } from '../../typed-script/signature/parameter-name.ts';
 import type { Signature } from '../../typed-script/signature/signature.ts';
 
-/** `types`: TypeScript; the others have their types in comments. */
+/** `types` is TypeScript. The other two are JavaScript, with their types in JSDoc comments. */
 export type ModuleKind = 'types' | 'module' | 'commonjs';
 
 export interface NamedScript {
-  /** In camel case. */
+  /** The name of the exported function, in camelCase. */
   readonly name: string;
   readonly file: string;
   readonly text: string;
-  /** For each line of the text. */
+  /** The source file and line of each line of `text`. */
   readonly origins: readonly Origin[];
   readonly signature: Signature;
 }
@@ -58,7 +58,7 @@ function definition(script: NamedScript, kind: ModuleKind): string {
   ].join('\n');
 }
 
-/** Many tools would take a module with them for a binary file. */
+/** Control characters must be escaped, or many tools would treat the module as a binary file. */
 const CONTROLS = /[\x00-\x08\x0b-\x1f\x7f]/g;
 
 function inTemplate(text: string): string {
@@ -66,7 +66,9 @@ function inTemplate(text: string): string {
   return escaped.replace(CONTROLS, (char) => `\\x${char.charCodeAt(0).toString(16).padStart(2, '0')}`);
 }
 
-/** The comment at the beginning of a script, up to the first file that it adds, without what is for tools. */
+/**
+ * Extracts the script's leading comment, up to its first `@include`, without annotations and `tidelock:` directives.
+ */
 function commentOf(text: string): readonly string[] {
   const body = text.replace(/^#![^\n]*\n/, '');
   const long = /^\s*--\[(=*)\[(.*?)\]\1\]/s.exec(body)?.[2];
@@ -94,7 +96,9 @@ function argumentType({ name, isNumber, isOptional }: Parameter): string {
   return `${name}${isOptional ? '?' : ''}: ${isNumber ? 'number' : 'Word'}`;
 }
 
-/** Where each file begins in the text. */
+/**
+ * Returns source-map entries: the lines of the script at which a different file, or a different part of one, begins.
+ */
 function partsOf({ origins }: NamedScript): readonly string[] {
   return origins.flatMap(({ file, line }, i) => {
     const before = origins[i - 1];

@@ -1,4 +1,4 @@
-/** The `cluster` subcommand: a Redis Cluster whose nodes are engines of one process. */
+/** The `cluster` subcommand and its options. */
 import { type Command, InvalidArgumentError } from 'commander';
 import { compatOption } from '../terminal/compat-option.ts';
 import { type ClusterCommandOptions, serveCluster } from './serve-cluster.ts';

@@ -1,4 +1,4 @@
-/** `tidelock cluster`: nodes until a signal ends them, or until none is left. */
+/** `tidelock cluster`: runs a Redis Cluster in this process until a signal stops it or all its nodes have shut down. */
 
 import { reasonOf } from '../../base/system-error.ts';
 import type { CompatServer } from '../../compat/compat.ts';

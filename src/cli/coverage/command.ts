@@ -1,11 +1,11 @@
-/** The `coverage` subcommand and its options, named as c8 and nyc name them. */
+/** The `coverage` subcommand. Its options have the same names as in c8 and nyc. */
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import { EXCLUDE, PROGRAMS } from '../../project/file/find-files.ts';
 import { cover } from './coverage.ts';
 
 const INCLUDE = ['**/*.lua', PROGRAMS];
 
-/** Adds values of an option that may be given several times, or with commas outside of `{…}`. */
+/** Parses a list option that can be repeated or comma-separated. Commas inside a glob's `{…}` don't separate. */
 const list =
   (defaults: readonly string[]) =>
   (text: string, previous: readonly string[]): readonly string[] => [

@@ -1,6 +1,6 @@
 /**
- * `tidelock coverage`: runs a command whose engines write what their scripts ran to a folder (script/coverage/coverage-folder.ts),
- * finds the scripts in the user's files, and reports.
+ * `tidelock coverage`: runs a command whose engines write coverage data to a temporary directory
+ * (script/coverage/coverage-folder.ts), matches the scripts to the user's files, and writes the reports.
  */
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
@@ -29,7 +29,7 @@ interface CoverageOptions extends FileOptions {
   readonly perFile?: boolean;
 }
 
-/** The engine's code is not loaded for its name: the command begins at once. */
+/** Repeats the variable's name instead of importing it, so that the command starts without loading the engine first. */
 const FOLDER: typeof COVERAGE_FOLDER = 'TIDELOCK_COVERAGE';
 
 /** c8's default for --check-coverage. */
@@ -37,7 +37,10 @@ const WANTED_LINES = 90;
 
 const NO_FILE = 'No file with a script was found: --root, --include and --exclude say which are looked at.';
 
-/** Scripts that are in no file, mostly those of packages: how many, and the first words of one. */
+/**
+ * Describes the scripts that match no file, which mostly come from packages: their number, and the first line of code
+ * of one.
+ */
 function describe(strangers: readonly string[]): string {
   const code = strangers[0]?.split('\n').find((line) => /^\s*[a-z_]/i.test(line)) ?? '';
   const others = strangers.length === 1 ? 'Another script' : `${strangers.length} other scripts`;
@@ -49,13 +52,13 @@ export async function cover(words: readonly string[], options: CoverageOptions):
     throw new Error(`${words[0]} is a script: name a command that runs it, and put patterns in quotes`);
   if (!existsSync(options.root)) throw new Error(`there is no folder ${options.root}`);
   const running = runWithFolder<ScriptCoverage>(words, FOLDER);
-  // Large projects take seconds to read: that is done while the command runs.
+  // Reading a large project takes seconds, so do it while the command runs.
   const project = projectReader(options);
   project();
   const { written: scripts, code } = await running;
   process.exitCode = code;
   if (scripts.length === 0) console.error(NOTHING_RAN);
-  // Then the command could not even begin.
+  // The command failed before it ran any script, so a report would be meaningless.
   if (scripts.length === 0 && code !== 0) return;
   const root = resolve(options.root);
   const { files, strangers } = filesOf(scripts, project());
@@ -67,7 +70,7 @@ export async function cover(words: readonly string[], options: CoverageOptions):
   if (failures.length > 0) process.exitCode ||= 1;
 }
 
-/** What ran of each file, and the texts that are in none. */
+/** Computes each file's coverage, and collects the scripts that match no file. */
 function filesOf(
   scripts: readonly ScriptCoverage[],
   project: Project,
@@ -99,7 +102,10 @@ function filesOf(
   return { files: [...files.values()].sort((a, b) => (a.path < b.path ? -1 : 1)), strangers: [...strangers] };
 }
 
-/** A script that cannot be put together has no lines unless it runs. Without a word, 100 % would seem to include it. */
+/**
+ * Warns about a script that never ran and whose text is only known at run time. It has no lines in the report, so 100%
+ * would be misleading.
+ */
 function tellUncounted(
   { isRun, unknown: [unknown], origins }: ProgramScript,
   files: ReadonlyMap<string, FileCoverage>,
@@ -112,9 +118,9 @@ function tellUncounted(
   console.error(`${file}:${line} is left out: it never ran, and only the running program knows a part of it`);
 }
 
-/** A script that may never have run, and which of its lines are which of the user's files. */
+/** A script that may never have run, with a map from its lines to the lines of each source file. */
 interface Unrun {
-  /** Where it stands, for people; undefined if it may be no script. */
+  /** The script's location for messages. Undefined if the string may not be a script at all. */
   readonly place: string | undefined;
   readonly source: string;
   readonly lines: ReadonlyMap<string, LineMap | undefined>;
@@ -136,7 +142,7 @@ export function inProgram({ file, origins, isCertain, unknown, pieces }: Program
   text.split('\n').forEach((code, i) => {
     const [first, last] = [start + Math.max(0, code.search(/\S/)), start + code.trimEnd().length - 1];
     start += code.length + 1;
-    // No run is ever counted for a line that the program fills in, so it would keep every test from 100 %.
+    // Skip lines that the application interpolates. They never get a hit, so 100% would be unreachable.
     if (![first, last].map(pieceAt).some(isSure)) return;
     const origin = placeOf(first);
     const own = lines.get(origin.file) ?? new Map<number, number>();
@@ -146,7 +152,7 @@ export function inProgram({ file, origins, isCertain, unknown, pieces }: Program
   return { place, source: text.replace(/^\s*#!.*/, ''), lines };
 }
 
-/** The lines, functions and branches of a script that no engine has run; undefined if it cannot be compiled. */
+/** Returns the lines, functions and branches of a script with zero hits, or undefined if it doesn't compile. */
 function unrunCoverage(source: string, place: string | undefined): ScriptCoverage | undefined {
   try {
     return unrunScript(source);
@@ -175,7 +181,7 @@ function report(
   }
 }
 
-/** What is below the wanted percentages, a line for each. */
+/** Returns a message for each threshold that the coverage doesn't reach. */
 function missed(files: readonly FileCoverage[], options: CoverageOptions): readonly string[] {
   const lines = options.lines ?? (options.checkCoverage === true ? WANTED_LINES : undefined);
   const wanted: readonly (readonly [Measure, number | undefined])[] = [

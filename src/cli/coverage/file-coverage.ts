@@ -1,11 +1,11 @@
-/** FileCoverage: what ran of a file of the user, added up over all scripts that have its text. */
+/** The coverage of one of the user's files, summed over all scripts that contain its text. */
 
 import type { BranchHits } from '../../script/coverage/branch.ts';
 import type { FunctionHits, ScriptCoverage } from '../../script/coverage/script-coverage.ts';
 import type { LineMap } from '../../script/include/source-text.ts';
 
 export class FileCoverage {
-  /** From the project's folder, with `/`. */
+  /** Relative to the project directory, with forward slashes. */
   readonly path: string;
   readonly #lines = new Map<number, number>();
   readonly #functions = new Map<string, FunctionHits>();
@@ -15,7 +15,7 @@ export class FileCoverage {
     this.path = path;
   }
 
-  /** Adds the counts of a script, for those of its lines that are in this file. */
+  /** Adds the hit counts of those script lines that come from this file. */
   add({ lines, functions, branches }: Omit<ScriptCoverage, 'source'>, map?: LineMap): void {
     const place = (line: number): number | undefined => (map === undefined ? line : map.get(line));
     for (const { line, hits } of lines) {
@@ -30,7 +30,7 @@ export class FileCoverage {
     }
   }
 
-  /** Adds a script that no engine has run, without those of its lines that others have, too. */
+  /** Adds a script that never ran, skipping the lines that other scripts have already contributed. */
   addUnrun({ lines, functions, branches }: Omit<ScriptCoverage, 'source'>, map?: LineMap): void {
     const known = new Set(this.#lines.keys());
     const isNew = ({ line }: { readonly line: number }): boolean => !known.has(map?.get(line) ?? line);
@@ -40,7 +40,7 @@ export class FileCoverage {
     );
   }
 
-  /** By line. */
+  /** Sorted by line number. */
   get lines(): readonly (readonly [line: number, hits: number])[] {
     return [...this.#lines].sort(([a], [b]) => a - b);
   }
@@ -54,7 +54,7 @@ export class FileCoverage {
   }
 }
 
-/** The items with their lines in the file; the key also has the number of the item in its line. */
+/** Maps items to their lines in the file. Each gets a key made of its line and its index within that line. */
 function* placed<Item extends { readonly line: number }>(
   items: readonly Item[],
   place: (line: number) => number | undefined,
@@ -69,7 +69,7 @@ function* placed<Item extends { readonly line: number }>(
   }
 }
 
-/** How many there are, and how many of them ran. */
+/** The number of lines, branches or functions, and how many of them ran. */
 export interface Share {
   readonly total: number;
   readonly covered: number;
@@ -88,7 +88,7 @@ export function shareOf(files: readonly FileCoverage[], measure: Measure): Share
   return { total: hits.length, covered: hits.filter((each) => each > 0).length };
 }
 
-/** In percent, rounded down to two decimals; 100 if there is nothing to cover. */
+/** Returns a percentage, rounded down to two decimals. It is 100 if there is nothing to cover. */
 export function percentOf({ total, covered }: Share): number {
   return total === 0 ? 100 : Math.floor((10_000 * covered) / total) / 100;
 }

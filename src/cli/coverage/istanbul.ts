@@ -1,10 +1,10 @@
-/** The coverage of files in Istanbul's format, from which nyc makes its own reports. */
+/** Writes coverage in Istanbul's JSON format, from which nyc can generate other reports. */
 import type { FileCoverage } from './file-coverage.ts';
 
 const entries = <Item, Value>(items: readonly Item[], value: (item: Item) => Value): Record<string, Value> =>
   Object.fromEntries(items.map((item, i) => [i, value(item)]));
 
-/** The items of a file, each with its index in its line. */
+/** Adds to each item its index among the items on the same line. */
 function numbered<Item extends { readonly line: number }>(
   items: readonly Item[],
 ): readonly (Item & { readonly index: number })[] {
@@ -16,9 +16,9 @@ function numbered<Item extends { readonly line: number }>(
   });
 }
 
-/** @param root the project's folder */
+/** @param root the project directory */
 export function istanbulOf(files: readonly FileCoverage[], root: string): string {
-  // Runs are merged by place, so that each thing in a line needs one of its own.
+  // Istanbul merges entries by location, so each item on a line needs a different column.
   const range = (line: number, column = 0): object => ({
     start: { line, column },
     end: { line, column: Number.MAX_SAFE_INTEGER },

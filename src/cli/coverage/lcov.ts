@@ -1,4 +1,4 @@
-/** The coverage of files as `lcov.info`, which editors and services for coverage read. */
+/** Writes coverage as `lcov.info`, which editors and coverage services read. */
 import type { BranchHits } from '../../script/coverage/branch.ts';
 import type { FunctionHits } from '../../script/coverage/script-coverage.ts';
 import { type FileCoverage, shareOf } from './file-coverage.ts';
@@ -32,7 +32,10 @@ function recordOf(file: FileCoverage): string {
   ].join('\n')}\n`;
 }
 
-/** lcov wants a line for each function. That in which it begins ran if anything in the file did. */
+/**
+ * Adds a line record for each function's first line, because lcov requires one. That line counts as run if any line in
+ * the file ran.
+ */
 function withFunctionLines({ lines, functions }: FileCoverage): FileCoverage['lines'] {
   const isRun = lines.some(([, hits]) => hits > 0);
   const all = new Map(functions.map(({ line, hits }) => [line, Math.max(hits, isRun ? 1 : 0)] as const));
@@ -41,8 +44,8 @@ function withFunctionLines({ lines, functions }: FileCoverage): FileCoverage['li
 }
 
 /**
- * lcov wants a branch that was reached in every line that ran. Where a condition has several lines, those that were never reached
- * stand with the one before them.
+ * lcov requires that an executed line with branches has at least one branch that was reached. In a condition that spans
+ * several lines, unreached branches are therefore moved to the last line with a reached one.
  */
 function placedBranches({ lines, branches }: FileCoverage): readonly BranchHits[] {
   const run = new Set(lines.flatMap(([line, hits]) => (hits > 0 ? [line] : [])));
@@ -54,7 +57,7 @@ function placedBranches({ lines, branches }: FileCoverage): readonly BranchHits[
   });
 }
 
-/** In lcov, functions of a file are known by their names. */
+/** Makes function names unique, because lcov identifies a file's functions by name. */
 function distinctlyNamed(functions: readonly FunctionHits[]): readonly FunctionHits[] {
   const seen = new Set<string>();
   return functions.map((each, i) => {

@@ -1,13 +1,13 @@
-/** The coverage of files as a table, for people. */
+/** Formats coverage as a table for the terminal. */
 import { type FileCoverage, percentOf, shareOf } from './file-coverage.ts';
 
 const COLUMNS = ['lines', 'branches', 'functions'] as const;
 const TITLES = ['File', '% Lines', '% Branch', '% Funcs', 'Uncovered Line #s'];
-/** Less is red, less than the second yellow. */
+/** Rows with line coverage below LOW percent are red, and those below HIGH are yellow. */
 const [LOW, HIGH] = [50, 80];
 const [RED, YELLOW, GREEN] = [31, 33, 32];
 
-/** The table that Istanbul prints, too. */
+/** Formats the table in the style of Istanbul's text reporter. */
 export function tableOf(
   files: readonly FileCoverage[],
   { isColoured }: { readonly isColoured: boolean },
@@ -40,7 +40,9 @@ export function tableOf(
   return `${[rule, line(TITLES), rule, ...rows.map(coloured), rule].map((text) => text.trimEnd()).join('\n')}\n`;
 }
 
-/** The lines that did not run, as `3-5,9`; if all did, those with a condition that had only one outcome. */
+/**
+ * Lists the lines that didn't run, such as `3-5,9`. If all of them ran, lists the lines with an untaken branch instead.
+ */
 function missingOf({ lines, branches }: FileCoverage): string {
   const ranges: [number, number][] = [];
   let isOpen = false;

@@ -1,4 +1,4 @@
-/** A connection to a server, for one request at a time. */
+/** A minimal Redis client for the command line. A connection handles one request at a time. */
 import { connect as dial, type Socket } from 'node:net';
 import { type ConnectionOptions, connect as dialSecurely } from 'node:tls';
 import { type ByteString, fromText } from '../../base/bytes.ts';
@@ -10,16 +10,19 @@ import { encodeRequest } from '../../wire/request.ts';
 import type { ServerUrl } from './server-url.ts';
 
 export interface Remote {
-  /** @throws Error when the connection ends before the reply has come */
+  /** @throws Error if the connection closes before the reply arrives */
   call(argv: readonly ByteString[]): Promise<Reply>;
-  /** Passes on all that the server sends after a request such as MONITOR. Resolves when the connection has ended. */
+  /**
+   * Sends a request such as MONITOR, and passes every reply that follows to `onReply`. Resolves when the connection
+   * closes.
+   */
   follow(argv: readonly ByteString[], onReply: (reply: Reply) => void): Promise<void>;
   isOpen(): boolean;
   onClose(listener: () => void): void;
   close(): void;
 }
 
-/** Options for TLS, with the names of redis-cli. */
+/** TLS options, with the same names as in redis-cli. */
 export interface TlsOptions {
   readonly cacert?: string;
   readonly cert?: string;
@@ -29,9 +32,9 @@ export interface TlsOptions {
 }
 
 /**
- * Connects, authenticates and selects as the URL says.
- * @param signal closes the connection
- * @throws Error with the cause
+ * Connects to the server, then authenticates and selects a database if the URL asks for it.
+ * @param signal closes the connection when aborted
+ * @throws Error that says why the connection failed
  */
 export async function connect(url: ServerUrl, options: TlsOptions, signal?: AbortSignal): Promise<Remote> {
   const socket = await open(url, options, signal);
@@ -75,7 +78,7 @@ async function secureContext({ cacert, cert, key, sni, insecure }: TlsOptions): 
   };
 }
 
-/** What to do if a certificate is not trusted. */
+/** Advice for the user, by Node's error code for an untrusted certificate. */
 const CERTIFICATE_ADVICE: Readonly<Record<string, string>> = {
   DEPTH_ZERO_SELF_SIGNED_CERT: 'pass its certificate with --cacert, or trust any with --insecure',
   SELF_SIGNED_CERT_IN_CHAIN: 'pass its CA certificate with --cacert, or trust any with --insecure',
@@ -134,7 +137,7 @@ function followOver(
       decoder.feed(chunk);
       for (let reply = decoder.next(); reply !== undefined; reply = decoder.next()) onReply(reply);
     });
-    // Whatever ended it, nothing more comes.
+    // An error also ends the stream of replies, so treat it like a close.
     socket.on('error', () => resolve()).on('close', () => resolve());
     socket.write(encodeRequest(argv), 'latin1');
   });

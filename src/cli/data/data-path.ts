@@ -1,4 +1,4 @@
-/** What the path of `tidelock dump` and `tidelock check` stands for. */
+/** Resolves the path given to `tidelock dump`, `tidelock check` or `--data` to the data that should be read. */
 import { existsSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { LogFolder } from '../../persistence/log/log-folder.ts';
@@ -7,8 +7,9 @@ import { isOutdated } from '../../persistence/log/outdated-log.ts';
 const SNAPSHOT = 'dump.rdb';
 
 /**
- * A file, or a folder with a log; a folder without one, or with an older one, stands for its snapshot.
- * @throws Error if there are no data
+ * Returns the path itself for a file, or for a directory with a current AOF. For a directory whose AOF is missing or
+ * outdated, returns the path of its snapshot.
+ * @throws Error if there is no data at the path
  */
 export async function findData(path: string): Promise<string> {
   if (!existsSync(path)) throw new Error(`cannot read ${path}: there is no such file or folder`);

@@ -1,4 +1,4 @@
-/** A progress bar for reading a file. Only on a terminal, and only for files that take a while. */
+/** A progress bar for reading a file. It only appears in a terminal, and only for large files. */
 import { Presets, SingleBar } from 'cli-progress';
 
 export interface LoadingBar {
@@ -10,7 +10,7 @@ export interface LoadingBar {
 const WORTH_SHOWING = 16 * 2 ** 20;
 const MIB = 2 ** 20;
 
-/** Written to standard error, so that the output can be piped. */
+/** The bar is drawn on standard error, so that standard output can be piped. */
 export function loadingBar(): LoadingBar {
   let bar: SingleBar | undefined;
   return {

@@ -1,4 +1,4 @@
-/** The data of an append-only log: its commands are run in a separate engine, whose data are then read. */
+/** Reads the data in an AOF by replaying its commands in a temporary engine. */
 import { existsSync, statSync } from 'node:fs';
 import type { Core } from '../../core/core.ts';
 import { Engine } from '../../engine/engine.ts';
@@ -34,7 +34,10 @@ export async function readLog(
   }
 }
 
-/** Runs the commands of a log, or of the one in a folder. @throws LogFileError or RdbFileError */
+/**
+ * Replays an AOF, given as a file or as a data directory.
+ * @throws LogFileError or RdbFileError
+ */
 export async function loadLogInto(
   core: Core,
   path: string,

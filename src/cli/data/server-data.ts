@@ -1,4 +1,4 @@
-/** A copy of the data of a running server, which is taken as a replica takes it. The server is not changed. */
+/** Copies the data of a running server by connecting as a replica. The server's data isn't changed. */
 import { bytes } from '../../base/bytes.ts';
 import { ErrorReply } from '../../base/reply.ts';
 import { Engine } from '../../engine/engine.ts';
@@ -7,12 +7,15 @@ import { DatasetWriter } from '../../persistence/snapshot/dataset-writer.ts';
 import { connect } from './connection.ts';
 import type { ServerUrl } from './server-url.ts';
 
-/** How often the copy is asked whether it is complete, ms. */
+/** How often to check whether the sync has finished. */
 const EVERY_MS = 20;
-/** A server that sends nothing for so long does not take replicas. */
+/** A server that sends nothing for this long is assumed not to accept replicas. */
 const PATIENCE_MS = 30_000;
 
-/** Puts the data of a server into an engine. @throws Error with one line */
+/**
+ * Loads a server's data into an engine.
+ * @throws Error with a one-line message for the user
+ */
 export async function loadFromServer(engine: Engine, url: ServerUrl): Promise<void> {
   const { address, isTls, shown } = url;
   if (isTls || !('host' in address))
@@ -30,7 +33,7 @@ export async function loadFromServer(engine: Engine, url: ServerUrl): Promise<vo
   }
 }
 
-/** Finds out what a replica would not tell: a wrong address or password. */
+/** Pings the server first, to report a wrong address or password. A replica would just keep retrying. */
 async function greet(url: ServerUrl): Promise<void> {
   const remote = await connect(url, {});
   const reply = await remote.call([bytes('PING')]).finally(() => remote.close());

@@ -1,15 +1,15 @@
-/** URLs of servers, in the forms that redis-cli accepts, and of unix sockets. */
+/** Parses server URLs: the forms that redis-cli accepts, and `unix://` for Unix sockets. */
 import { decoded } from '../terminal/redaction.ts';
 
 /** The address of a server, with user and password. */
 export interface ServerUrl {
-  /** For messages: without user and password. */
+  /** The address to show in messages, without the user name and password. */
   readonly shown: string;
   readonly address: { readonly path: string } | { readonly host: string; readonly port: number };
   readonly isTls: boolean;
   readonly user?: string;
   readonly password?: string;
-  /** The database as it was written; the server checks it. */
+  /** The database number as written in the URL. The server validates it. */
   readonly db?: string;
 }
 
@@ -17,7 +17,7 @@ const FORM = 'expected redis://[[user:]password@]host[:port][/db], rediss://… 
 const DEFAULT_HOST = '127.0.0.1';
 const DEFAULT_PORT = 6379;
 
-/** @throws Error with the allowed forms, and without the password */
+/** @throws Error that lists the valid forms, and never contains the password */
 export function parseServerUrl(text: string): ServerUrl {
   const [, scheme = '', rest = ''] = /^([a-z]+):\/\/(.*)$/is.exec(text) ?? [];
   const kind = scheme.toLowerCase();
@@ -44,13 +44,13 @@ export function parseServerUrl(text: string): ServerUrl {
 }
 
 interface Use {
-  /** The option that has the URL. */
+  /** The name of the option that the URL came from, for the warning. */
   readonly option: string;
   /** False with --no-auth-warning. */
   readonly authWarning: boolean;
 }
 
-/** The server of an option. The password is taken from the URL, or from the environment variable that redis-cli uses. */
+/** Parses the URL given in an option. If it has no password, uses REDISCLI_AUTH as redis-cli does. */
 export function serverOf(text: string, { option, authWarning }: Use): ServerUrl {
   const url = parseServerUrl(text);
   if (url.password !== undefined) {
@@ -64,7 +64,7 @@ export function serverOf(text: string, { option, authWarning }: Use): ServerUrl 
   return password === undefined || password === '' ? url : { ...url, password };
 }
 
-/** `user:password`, `:password`, or the password alone. */
+/** Parses `user:password`, `:password`, or just `password`. */
 function credentialsOf(userInfo: string): Pick<ServerUrl, 'user' | 'password'> {
   const colon = userInfo.indexOf(':');
   const password = decoded(userInfo.slice(colon + 1));

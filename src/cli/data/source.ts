@@ -1,4 +1,4 @@
-/** The data that a script finds, by the options `--data` and `--before`. */
+/** Loads a script's initial data from the options `--data` and `--before`. */
 import { fromText } from '../../base/bytes.ts';
 import { splitQuotedWords } from '../../base/quoted-words.ts';
 import type { CompatServer } from '../../compat/compat.ts';
@@ -11,15 +11,18 @@ import { loadFromServer } from './server-data.ts';
 import { serverOf } from './server-url.ts';
 
 export interface DataOptions {
-  /** An RDB file, a log, a data folder, or the URL of a server. */
+  /** An RDB file, an AOF, a data directory, or the URL of a server. */
   readonly data?: string;
-  /** Commands to be run before the script. */
+  /** Redis commands to run before the script. */
   readonly before?: readonly string[];
-  /** The server that the engine behaves like. */
+  /** The server version to emulate. */
   readonly compat?: CompatServer;
 }
 
-/** Loads the data into an empty engine, and runs the commands. @throws Error with one line */
+/**
+ * Loads `data` into an empty engine, then runs the `before` commands.
+ * @throws Error with a one-line message for the user
+ */
 export async function fillEngine(engine: Engine, { data, before = [] }: DataOptions): Promise<void> {
   if (data !== undefined) await loadData(engine, data);
   for (const line of before) {
@@ -29,7 +32,7 @@ export async function fillEngine(engine: Engine, { data, before = [] }: DataOpti
   }
 }
 
-/** The beginning of a URL. */
+/** Matches the scheme at the start of a URL. */
 const URL = /^[a-z]+:\/\//i;
 
 async function loadData(engine: Engine, given: string): Promise<void> {

@@ -1,4 +1,4 @@
-/** `tidelock debug`: on a terminal or in a pipe, or for an editor. */
+/** `tidelock debug`: starts the debugger for a terminal, piped input or an editor. */
 import { fromText } from '../../base/bytes.ts';
 import { ErrorReply } from '../../base/reply.ts';
 import { namedScript } from '../../project/project.ts';
@@ -14,7 +14,7 @@ import { TypedSession } from './terminal/typed-session.ts';
 import { View } from './terminal/view.ts';
 
 interface DebugOptions extends DataOptions, ProgramOptions {
-  /** The port; true for standard input and output. */
+  /** The port for the Debug Adapter Protocol, or true for standard input and output. */
   readonly dap?: number | true;
 }
 

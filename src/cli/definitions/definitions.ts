@@ -1,4 +1,7 @@
-/** Writes definitions for lua-language-server, in the layout of its add-ons: `config.json`, and Lua below `library`. */
+/**
+ * Writes definitions for lua-language-server, in the layout of its add-ons: a `config.json`, and Lua files in
+ * `library`.
+ */
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { bytes, toText } from '../../base/bytes.ts';
@@ -8,7 +11,9 @@ import encoding from './library/encoding.lua';
 import redis from './library/redis.lua';
 import { commandDefinitions } from './redis-call.ts';
 
-/** What the server offers to set for projects whose files have one of the words, which are patterns of Lua. */
+/**
+ * lua-language-server offers to apply these settings to projects whose files match one of the Lua patterns in `words`.
+ */
 const CONFIGURATION = {
   name: 'Redis scripts',
   words: ['redis%.p?call'],
@@ -29,12 +34,12 @@ export function definitions(): Readonly<Record<string, string>> {
   };
 }
 
-/** Lua is imported as bytes. */
+/** `.lua` files are imported as byte strings, so decode them as UTF-8. */
 function textOf(lua: string): string {
   return toText(bytes(lua));
 }
 
-/** @throws Error if the folder belongs to something else, or cannot be written */
+/** @throws Error if the directory contains another tool's config.json, or can't be written */
 export async function writeDefinitions(folder: string): Promise<void> {
   const known = await readFile(join(folder, 'config.json'), 'utf8').catch(() => undefined);
   if (known !== undefined && !known.includes(`"name": "${CONFIGURATION.name}"`))

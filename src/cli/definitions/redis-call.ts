@@ -1,4 +1,6 @@
-/** Definitions of redis.call and redis.pcall, from the command table: a signature for each command, by its name. */
+/**
+ * Generates the definitions of redis.call and redis.pcall from the command table, with an overload for each command.
+ */
 import type { Command } from '../../core/command/command.ts';
 import { readSyntax } from '../../core/command/syntax.ts';
 import { isForScripts, scriptCommands } from '../../lint/editor/command.ts';
@@ -25,7 +27,7 @@ function definition(name: 'call' | 'pcall', text: string, commands: readonly Com
   const error = name === 'pcall' ? '|{ err: string }' : '';
   const overloads = commands.flatMap((command) => {
     const reply = typeOfAny(repliesOf(command));
-    // Of others, the general signature says as much.
+    // If the reply type is unknown, the general signature already covers the command.
     return reply === 'any'
       ? []
       : [`---@overload fun(${parametersOf(command).join(', ')}): ${reply}${error}\n`];
@@ -38,7 +40,10 @@ ${overloads.join('')}function redis.${name}(command, ...) end
 `;
 }
 
-/** The name, in both usual spellings, and the arguments up to the first that may be missing. */
+/**
+ * Returns an overload's parameters: the command name in upper or lower case, then its arguments up to the first
+ * optional or variadic one.
+ */
 function parametersOf(command: Command): readonly string[] {
   const names = command.fullName.split('|').map((name, i) => {
     return `${['command', 'subcommand'][i]}: '${name.toUpperCase()}'|'${name}'`;

@@ -1,6 +1,6 @@
 /**
- * `tidelock check`: checks whether an RDB file, an append-only log or a whole data folder can be read. `--fix` cuts a
- * log at the first damaged place.
+ * `tidelock check`: checks whether an RDB file, an AOF or a data directory can be loaded. `--fix` truncates an AOF at
+ * the first damaged write.
  */
 import { statSync } from 'node:fs';
 import { dirname } from 'node:path';
@@ -10,13 +10,13 @@ import { type CheckedFile, checkLog, repairFile, repairLog } from '../../persist
 import { isLogFile } from '../../persistence/log/load-log.ts';
 import { LogFolder } from '../../persistence/log/log-folder.ts';
 
-/** The lines to print, and whether everything can be read. */
+/** The lines to print, and whether the data is intact. */
 export interface Verdict {
   readonly lines: readonly string[];
   readonly isWhole: boolean;
 }
 
-/** Checks the log in a folder, or one file of a log; undefined for an RDB file. */
+/** Checks the AOF in a data directory, or a single AOF file. Returns undefined for an RDB file. */
 export async function checkPath(
   path: string,
   { fixes }: { readonly fixes: boolean },

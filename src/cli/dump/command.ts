@@ -1,4 +1,4 @@
-/** `tidelock dump` and `tidelock check`: show what a data file contains, and check whether it is complete. */
+/** The `dump` and `check` subcommands, which list a data file's keys and check that it is intact. */
 import { type Command, InvalidArgumentError } from 'commander';
 import { findData } from '../data/data-path.ts';
 import { loadingBar } from '../data/loading-bar.ts';

@@ -1,39 +1,39 @@
-/** Reads a data file: one entry for each key, and the metadata of the file. */
+/** Reads a data file into a summary of each key, plus the file's metadata. */
 import { type ByteString, toText } from '../../base/bytes.ts';
 import { type ReadOptions, readRdbFile } from '../../persistence/load/rdb-input.ts';
 import type { KeyFacts, RdbVisitor } from '../../rdb/file/file-parser.ts';
 import type { RdbValue } from '../../rdb/value/rdb-value.ts';
 import { isLog, readLog } from '../data/log-contents.ts';
 
-/** A key of the file. */
+/** The summary of one key. */
 export interface KeyLine {
   readonly db: number;
   readonly key: string;
   readonly type: string;
-  /** Elements, members, fields or entries; 1 for a string. */
+  /** The number of elements, members, fields or entries. It is 1 for a string. */
   readonly length: number;
-  /** The size of the value's parts, without the memory that a server needs to store them. */
+  /** The size of the value's contents, excluding a server's memory overhead. */
   readonly bytes: number;
-  /** ISO 8601. */
+  /** The expiry time in ISO 8601 format. */
   readonly expiresAt?: string;
 }
 
 export interface Contents {
   readonly file: string;
-  /** The version of the format. */
+  /** The RDB format version. */
   version: number;
   /** The metadata that the server has written into the file, such as `redis-ver`. */
   readonly notes: Readonly<Record<string, string>>;
   readonly libraries: number;
-  /** Modules with data in the file, which cannot be shown. */
+  /** The modules that have data in the file. Their data can't be shown. */
   readonly modules: readonly string[];
-  /** The largest first. */
+  /** Sorted by size, largest first. */
   readonly keys: readonly KeyLine[];
 }
 
 /**
- * Reads a whole file. A log or a data folder is loaded first, and its final data are read. @throws RdbFileError or
- * LogFileError
+ * Reads a whole file. An AOF or a data directory is replayed first, and the resulting data is read.
+ * @throws RdbFileError or LogFileError
  */
 export async function readContents(
   file: string,

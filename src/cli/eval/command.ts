@@ -1,4 +1,4 @@
-/** The `eval` subcommand and its options, named as redis-cli names them. */
+/** The `eval` subcommand. Its options have the same names as in redis-cli. */
 import type { Command } from 'commander';
 import { compatOption } from '../terminal/compat-option.ts';
 import { beforeOption, dataOption } from '../terminal/data-option.ts';

@@ -1,6 +1,6 @@
 /**
- * `tidelock eval`: runs a script file with keys and arguments, on a new engine or on a server; or a function of a library,
- * on a new engine.
+ * `tidelock eval`: runs a script with keys and arguments, on a temporary engine or on a server. A library function can
+ * only be run on a temporary engine.
  */
 import { type ByteString, bytes, fromText, toBuffer } from '../../base/bytes.ts';
 import { ErrorReply, type Reply } from '../../base/reply.ts';
@@ -19,9 +19,9 @@ import { splitWords } from '../terminal/script-words.ts';
 
 export interface EvalOptions extends TlsOptions {
   readonly url?: string;
-  /** Of the engine here. */
+  /** The server version that the temporary engine emulates. */
   readonly compat?: CompatServer;
-  /** What it has before the script, as in the debugger. */
+  /** The temporary engine's initial data, as for `tidelock debug`. */
   readonly data?: string;
   readonly before?: readonly string[];
   readonly raw?: boolean;
@@ -55,13 +55,15 @@ function evalOf(script: ByteString, words: readonly string[]): Request {
   return [bytes('EVAL'), script, ...numbered(words)];
 }
 
-/** The number of keys, the keys and the arguments. */
+/** Returns the arguments in the form that EVAL expects: the number of keys, the keys, then the other arguments. */
 function numbered(words: readonly string[]): readonly ByteString[] {
   const { keys, args } = splitWords(words);
   return [bytes(String(keys.length)), ...keys, ...args];
 }
 
-/** A new engine, which prints what scripts log. */
+/**
+ * Creates a temporary engine that prints its log to standard error, and returns a function that runs a request on it.
+ */
 async function newEngine({ compat, data, before }: EvalOptions): Promise<(request: Request) => Reply> {
   const engine = new Engine(compat === undefined ? {} : { compat });
   if (data !== undefined || before !== undefined)
@@ -79,8 +81,8 @@ async function newEngine({ compat, data, before }: EvalOptions): Promise<(reques
 }
 
 /**
- * Runs a script on a new engine. A library is loaded, and the function called that the first word names; without one, this
- * returns the names of all.
+ * Runs a script on a temporary engine. For a library, loads it and calls the function named by the first argument, or
+ * returns the names of all its functions if there are no arguments.
  */
 async function runHere(source: ByteString, words: readonly string[], options: EvalOptions): Promise<Reply> {
   const run = await newEngine(options);

@@ -41,7 +41,7 @@ export async function startServers({ ports, databases }: ServersPlan, settings: 
   return { environment: { ...describeServer(opened[0] ?? 0, settings), REDIS_URLS, ...upstash }, close };
 }
 
-/** A server only for Upstash's SDK, which can use neither a cluster nor sentinels. */
+/** Starts a separate server for Upstash's SDK, which can use neither a cluster nor sentinels. */
 export async function startUpstash(settings: Settings): Promise<Service> {
   const engine = new Engine({ ...optionsOfTests(), ...settings });
   return { environment: await listenForUpstash(engine), close: () => engine.close() };

@@ -1,4 +1,4 @@
-/** `tidelock lab compare`: the same search for several libraries, as a table of promises. */
+/** `tidelock lab compare`: runs the same search on several libraries, and prints a table of their guarantees. */
 
 import { reportJunit } from '../../lab/report/junit.ts';
 import { matrixHtml } from '../../lab/report/matrix-html.ts';
@@ -14,7 +14,7 @@ export interface CompareWords extends SearchWords {
   readonly libraries?: readonly string[];
 }
 
-/** Prints Markdown. Broken promises are the result here, not a failure of the command. */
+/** Prints the table as Markdown. Violations are the expected result here, so they don't affect the exit code. */
 export async function labCompare(words: CompareWords): Promise<void> {
   const tallies: LibraryTally[] = [];
   for (const library of words.libraries ?? installedLibraries())
@@ -25,7 +25,7 @@ export async function labCompare(words: CompareWords): Promise<void> {
   await writeReport(words.junit, () => reportJunit(tallies));
 }
 
-/** Shows the first violation of each promise in its reduced form. */
+/** Replaces the first violation of each guarantee with its shrunk version. */
 function withSmallest({ tally, findings }: SearchResult): LibraryTally {
   const promises = tally.promises.map((one): PromiseTally => {
     const finding = findings.find(

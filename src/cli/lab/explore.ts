@@ -1,4 +1,4 @@
-/** `tidelock lab explore`: every order of the messages of a small run, up to a limit. */
+/** `tidelock lab explore`: tries every combination of a few late messages in a small run. */
 import { bySeverity } from '../../lab/check/severity.ts';
 import type { Topology } from '../../lab/instance/deployment.ts';
 import { renderReport } from '../../lab/picture/page.ts';
@@ -22,8 +22,8 @@ export interface ExploreWords {
 }
 
 /**
- * Exits with code 1 if a promise was broken although all declared assumptions held. Ctrl-C stops the search and shows
- * what was found so far.
+ * Exits with code 1 if a guarantee was violated although all declared assumptions held. Ctrl-C stops the search and
+ * shows the results so far.
  */
 export async function labExplore(words: ExploreWords): Promise<void> {
   const { library, late, instances, topology, clients, rounds, ttl: ttlMs, seconds } = words;

@@ -1,10 +1,13 @@
-/** Finds the known lock libraries where they are installed, from the current folder on. */
+/** Finds the known lock libraries in `node_modules`, starting from the current directory. */
 import { join } from 'node:path';
 import type { LabAdapter } from '../../lab/adapter/adapter.ts';
 import { type KnownLibrary, libraryOf } from '../../lab/adapter/library.ts';
 import { packageNamed } from '../../lab/process/es-module/resolve.ts';
 
-/** The installed version, according to the package itself; undefined if there is none, or one with another API. */
+/**
+ * Returns the version in the installed package's manifest, or undefined if the package is missing or has a different
+ * major version.
+ */
 export function installedVersion(
   { packageName, major }: KnownLibrary,
   folder = process.cwd(),

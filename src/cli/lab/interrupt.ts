@@ -1,4 +1,4 @@
-/** Ctrl-C stops a search early; what was found so far is shown. */
+/** Lets Ctrl-C stop a search early instead of killing the process, so that the results so far can be shown. */
 export async function untilInterrupted<Result>(
   work: (signal: AbortSignal) => Promise<Result>,
 ): Promise<Result> {

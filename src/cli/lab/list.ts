@@ -1,4 +1,4 @@
-/** `tidelock lab list`: lists libraries, faults, assumptions and promises. */
+/** `tidelock lab list`: lists the libraries, faults, assumptions and guarantees. */
 import { type KnownLibrary, LIBRARIES } from '../../lab/adapter/library.ts';
 import { CHECKERS } from '../../lab/check/judge.ts';
 import { LINEARIZABLE } from '../../lab/check/linear/linearizable.ts';
@@ -34,7 +34,7 @@ export function labList(): void {
   );
 }
 
-/** The libraries that are installed. */
+/** Returns the names of the known libraries that are installed. */
 export function installedLibraries(): readonly string[] {
   return LIBRARIES.filter((library) => installedVersion(library) !== undefined).map(({ name }) => name);
 }

@@ -1,4 +1,4 @@
-/** Converts the options of the command line for a search. An invalid word is reported with the valid ones. */
+/** Parses the lab's command-line options. The error for an invalid value lists the valid ones. */
 import { InvalidArgumentError } from 'commander';
 import { LIBRARIES, libraryOf } from '../../lab/adapter/library.ts';
 import type { AssumptionName } from '../../lab/check/promise/violation.ts';
@@ -30,10 +30,10 @@ export interface SearchWords {
   readonly junit?: string;
 }
 
-/** Other common names of faults. */
+/** Alternative names that `--faults` accepts. */
 const FAULT_ALIASES: Readonly<Record<string, FaultKind>> = { drift: 'clock-rate', step: 'clock-step' };
 
-/** The assumptions as they are written on the command line. */
+/** The assumptions, by their names on the command line. */
 export const ASSUMPTION_WORDS: Readonly<Record<string, AssumptionName>> = {
   'clock-rate': 'clockRateBound',
   'clock-step': 'clockStepUs',
@@ -96,7 +96,7 @@ export function levelName(word: string): 'port' | 'socket' {
   return word;
 }
 
-/** A parser for a whole number between limits. */
+/** Returns a parser for an integer in an inclusive range. */
 export function whole(least: number, most: number): (word: string) => number {
   return (word) => {
     const value = Number(word);

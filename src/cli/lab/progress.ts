@@ -1,8 +1,8 @@
-/** The progress bar of a search, with seeds per second and violations so far. Only on a terminal. */
+/** The progress bar of a search, with seeds per second and violations so far. It only appears in a terminal. */
 import { Presets, SingleBar } from 'cli-progress';
 import type { Progress } from '../../lab/search/search.ts';
 
-/** How long a search takes. */
+/** The limits of a search. */
 export interface Length {
   readonly seconds?: number | undefined;
   readonly seeds?: number | undefined;
@@ -17,7 +17,7 @@ const BAR_OPTIONS = { clearOnComplete: true, hideCursor: true, fps: 5 };
 const FORMAT =
   '{library} {bar} {percentage}% | {seeds} seeds, {rate}/s | {acquisitions} locks | {broken} broken';
 
-/** Written to standard error, so that the output can be piped. */
+/** The bar is drawn on standard error, so that standard output can be piped. */
 export function searchBar(library: string, { seconds, seeds }: Length): SearchBar {
   if (!process.stderr.isTTY) return { show: () => {}, end: () => {} };
   const bar = new SingleBar(

@@ -1,4 +1,4 @@
-/** `tidelock lab replay`: repeats one run from its token, and describes it. */
+/** `tidelock lab replay`: reproduces a run from its replay token, and prints its events. */
 import { LIBRARIES } from '../../lab/adapter/library.ts';
 import { judge } from '../../lab/check/judge.ts';
 import { writeHistory } from '../../lab/history/history.ts';
@@ -21,7 +21,10 @@ export interface ReplayWords {
 
 const TIME_WIDTH = 12;
 
-/** Exits with code 1 if a promise was broken although all declared assumptions held. @throws TokenError */
+/**
+ * Exits with code 1 if a guarantee was violated although all declared assumptions held.
+ * @throws TokenError
+ */
 export async function labReplay(token: string, words: ReplayWords): Promise<void> {
   const replay = readToken(token);
   if (!LIBRARIES.some(({ name }) => name === replay.library)) throw new Error(elsewhere(replay.library));
@@ -36,7 +39,7 @@ export async function labReplay(token: string, words: ReplayWords): Promise<void
   if (verdict.status === 'inside') process.exitCode = 1;
 }
 
-/** The adapter of a user's own library exists only in its tests. */
+/** The error message for a user's own library, whose adapter only exists in their tests. */
 function elsewhere(library: string): string {
   return `this is a run of ${library}, which is not built in: run its tests again, with TIDELOCK_REPLAY set to the token`;
 }

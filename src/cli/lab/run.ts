@@ -1,4 +1,4 @@
-/** `tidelock lab run`: searches one library, and shows the first violation of each promise. */
+/** `tidelock lab run`: tests one library, and shows the first violation of each guarantee. */
 import { bySeverity } from '../../lab/check/severity.ts';
 import { renderReport } from '../../lab/picture/page.ts';
 import { reportJunit } from '../../lab/report/junit.ts';
@@ -14,13 +14,13 @@ export interface RunWords extends SearchWords {
   readonly library: string;
 }
 
-/** Exits with code 1 if a promise was broken although all declared assumptions held. */
+/** Exits with code 1 if a guarantee was violated although all declared assumptions held. */
 export async function labRun(words: RunWords): Promise<void> {
   const result = await searchLibrary(words.library, words);
   const { tally } = result;
   const findings = result.findings.toSorted(bySeverity);
   console.log(summary(result, words));
-  // Several promises may have been reduced to the same run.
+  // Violations of several guarantees may have shrunk to the same run, so print each run once.
   const runs = new Map(findings.map((finding) => [finding.token, finding]));
   for (const { history, judged } of runs.values()) console.log(`\n${writeTimeline(history, judged)}`);
   await writeReport(words.html, () => (findings.length === 0 ? matrixHtml([tally]) : renderReport(findings)));

@@ -7,10 +7,10 @@ import { untilInterrupted } from './interrupt.ts';
 import { type SearchWords, spaceOf } from './option.ts';
 import { searchBar } from './progress.ts';
 
-/** How long a search takes by default. */
+/** The default time limit of a search. */
 const SECONDS = 10;
 
-/** Searches one library; Ctrl-C stops it early, with what was found so far. */
+/** Searches one library for violations. Ctrl-C stops it early, and returns the results so far. */
 export async function searchLibrary(library: string, words: SearchWords): Promise<SearchResult> {
   const { seeds, seed, level, beyond, shrink } = words;
   const seconds = words.seconds ?? (seeds === undefined ? SECONDS : undefined);

@@ -1,4 +1,4 @@
-/** Writes a report to a file, and reports that on standard error. */
+/** Writes a report to a file, and prints the file's name to standard error. */
 import { writeFile } from 'node:fs/promises';
 import { reasonOf } from '../../base/system-error.ts';
 

@@ -1,4 +1,4 @@
-/** The `lint` subcommand and its options. Errors in scripts end with code 1, wrong use with code 2. */
+/** The `lint` subcommand and its options. It exits with code 1 for errors in scripts, and 2 for invalid arguments. */
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import { LANGUAGES } from '../../project/embedded/host-language.ts';
 import { FORMATS } from './format.ts';

@@ -1,4 +1,4 @@
-/** Findings as text, for people, editors and CI. */
+/** The output formats of `tidelock lint`, for people, editors and CI. */
 
 import type { RuleName } from '../../lint/finding/rule.ts';
 import { RULES } from '../../lint/rule-table.ts';
@@ -32,7 +32,7 @@ function lines(show: (finding: FileDiagnostic) => string): Format {
   return (findings) => findings.map((finding) => `${show(finding)}\n`).join('');
 }
 
-/** The XML of Checkstyle, which Jenkins, GitLab, reviewdog and others read. */
+/** Checkstyle's XML format, which Jenkins, GitLab, reviewdog and others read. */
 function checkstyle(findings: readonly FileDiagnostic[]): string {
   const files = new Map<string, FileDiagnostic[]>();
   for (const finding of findings) files.set(finding.file, [...(files.get(finding.file) ?? []), finding]);

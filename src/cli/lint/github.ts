@@ -1,4 +1,4 @@
-/** Annotations of GitHub Actions, which shows them at their lines in a pull request. */
+/** Formats diagnostics as GitHub Actions annotations, which appear next to their lines in a pull request. */
 import type { Finding } from '../../lint/lint.ts';
 
 export interface Annotation {
@@ -10,7 +10,7 @@ export interface Annotation {
   readonly title: string;
 }
 
-/** A command for GitHub Actions, which shows it at the line in a pull request. */
+/** Returns the workflow command that creates an annotation. */
 export function annotationOf({ file, line, column = 1, severity, message, title }: Annotation): string {
   const name = (text: string): string => escaped(text, /[%\r\n:,]/g);
   const place = `file=${name(file)},line=${line},col=${column},title=${name(title)}`;

@@ -1,4 +1,4 @@
-/** `tidelock lint`: checks files, prints what was found, and sets the exit code. */
+/** `tidelock lint`: checks files, prints the diagnostics, and sets the exit code. */
 
 import type { RuleName } from '../../lint/finding/rule.ts';
 import { type LintProjectOptions, lintProject } from '../../project/check/check-project.ts';
@@ -15,7 +15,7 @@ export interface LintWords {
   readonly maxWarnings?: number;
 }
 
-/** It was called wrongly, or could not read all files. */
+/** The exit code for invalid arguments, or for files that couldn't be read. */
 const INCOMPLETE = 2;
 
 export async function lint(paths: readonly string[], words: LintWords): Promise<void> {

@@ -1,4 +1,4 @@
-/** SARIF 2.1.0, which code scanning of GitHub and others read: what a tool has found, and the rules that it has. */
+/** Writes a tool's rules and results in SARIF 2.1.0, the format that GitHub code scanning and other services read. */
 import { isAbsolute } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { VERSION } from '../../base/package-version.ts';
@@ -13,7 +13,7 @@ export interface SarifRule {
 
 export interface SarifFinding {
   readonly rule: string;
-  /** With slashes. */
+  /** A path with forward slashes. */
   readonly file: string;
   readonly line: number;
   readonly column?: number | undefined;
@@ -44,7 +44,7 @@ export function sarifOf(
 }
 
 function resultOf({ rule, severity, message, file, line, column }: SarifFinding): object {
-  // encodeURI keeps the characters that end a path, and the colon that would make its start a scheme.
+  // encodeURI leaves `?` and `#`, which would end the path, and `:`, which could be read as a scheme.
   const uri = isAbsolute(file)
     ? pathToFileURL(file).href
     : encodeURI(file).replace(/[?#:]/g, encodeURIComponent);

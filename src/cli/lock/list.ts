@@ -6,7 +6,7 @@ import { type LockServer, type ServerOptions, serversOf } from './server.ts';
 
 interface Row extends LockHolder {
   readonly name: string;
-  /** The permit of a semaphore. */
+  /** The permit number, if the lock is a semaphore. */
   readonly slot?: number;
 }
 
@@ -16,7 +16,7 @@ const LOCKS_PER_CALL = 100;
 export async function listLocks(options: ServerOptions & { readonly json?: boolean }): Promise<void> {
   const { prefix } = options;
   const servers = serversOf(options);
-  // `nothing`: looking for restarts would write to the servers.
+  // Turn off restart detection, because it would write to the servers.
   const locks = new QuorumLocks(
     servers.map(({ instance }) => instance),
     { prefix, restart: 'nothing' },
@@ -40,7 +40,10 @@ export async function listLocks(options: ServerOptions & { readonly json?: boole
   }
 }
 
-/** The sorted keys of all servers. @throws Error if fewer than `votes` servers can be read */
+/**
+ * Returns the sorted union of the lock keys on all servers.
+ * @throws Error if fewer than `votes` servers can be read
+ */
 async function scanQuorum(
   servers: readonly LockServer[],
   prefix: string,
@@ -54,7 +57,7 @@ async function scanQuorum(
 }
 
 async function scan(server: LockServer, prefix: string): Promise<readonly string[]> {
-  // Locks go on with a brace, a colon, a semicolon or `permit`; this leaves out counters and tombstones.
+  // After the prefix, a lock key continues with `{`, `:`, `;` or `permit`. This excludes counters and tombstones.
   const pattern = `${prefix.replace(/[\\*?[\]]/g, '\\$&')}[{:;p]*`;
   const keys: string[] = [];
   for (const node of await mastersOf(server)) {
@@ -69,7 +72,7 @@ async function scan(server: LockServer, prefix: string): Promise<readonly string
   return keys;
 }
 
-/** The masters of a cluster; `[undefined]` for a server that is none. */
+/** Returns the addresses of a cluster's masters, or `[undefined]` for a standalone server. */
 async function mastersOf(server: LockServer): Promise<readonly (string | undefined)[]> {
   await server.call(['PING']);
   const ranges = (await server.call(['CLUSTER', 'SLOTS']).catch(() => [])) as [

@@ -43,7 +43,7 @@ export async function runLocked(name: string, words: readonly string[], options:
     return running;
   };
   try {
-    // Without a limit, a lock that is held is waited for again and again; an outage still ends the wait.
+    // Without `--wait`, keep retrying while someone else holds the lock. An outage still ends the wait.
     for (;;) {
       try {
         process.exitCode = await locks.using(name, terms, run);

@@ -1,4 +1,7 @@
-/** A server of the lock commands, without a client library. It reconnects when needed, and follows a cluster's redirections. */
+/**
+ * The Redis connection for `tidelock lock` and `tidelock locks`, which needs no client library. It reconnects when
+ * necessary, and follows cluster redirections.
+ */
 import { fromText, toText } from '../../base/bytes.ts';
 import { ErrorReply, type Reply, Verbatim } from '../../base/reply.ts';
 import { factsOf } from '../../client/appendfsync.ts';
@@ -21,9 +24,9 @@ export class LockServer {
   readonly instance: Instance;
   readonly #url: ServerUrl;
   readonly #tls: TlsOptions;
-  /** By `host:port`. */
+  /** The open connections, by `host:port`. */
   readonly #remotes = new Map<string, Remote>();
-  /** A connection takes one request at a time. */
+  /** Serialises requests, because a connection handles only one at a time. */
   #queue: Promise<unknown> = Promise.resolve();
   #onReconnect = (): void => {};
   #reconnectTimer: NodeJS.Timeout | undefined;
@@ -48,7 +51,11 @@ export class LockServer {
     };
   }
 
-  /** @param node `host:port` of a cluster's node. Default: the server of the URL. @throws Error for an error reply, too */
+  /**
+   * Sends a command and returns its reply.
+   * @param node the `host:port` of a cluster node; defaults to the server in the URL
+   * @throws Error if the connection fails or the reply is an error
+   */
   call(words: readonly string[], node = this.#url.shown): Promise<unknown> {
     const reply = this.#queue.then(() => this.#follow(words, node));
     this.#queue = reply.catch(() => {});
@@ -100,7 +107,10 @@ export class LockServer {
     return remote;
   }
 
-  /** Reconnects without waiting for a request: only a client that knew the server can tell that it has restarted empty. */
+  /**
+   * Reconnects without waiting for a request, because only a client that saw the server before a restart can detect
+   * that it lost its data.
+   */
   #reconnectSoon(): void {
     if (this.#isClosed) return;
     clearTimeout(this.#reconnectTimer);
@@ -108,7 +118,10 @@ export class LockServer {
     this.#reconnectTimer = setTimeout(reconnect, RECONNECT_MS).unref();
   }
 
-  /** A node that doesn't know its own address announces only its port. */
+  /**
+   * Returns the URL of a cluster node. A node that doesn't know its own address announces only a port, so reuse the
+   * original host.
+   */
   #urlOf(node: string): ServerUrl {
     const { address, shown } = this.#url;
     if (node === shown) return this.#url;

@@ -40,7 +40,7 @@ Examples:
     );
 }
 
-/** Parses the options that follow a directory. After a script or a command, they are its arguments. */
+/** Parses options that follow a directory. Options that follow a script or a command are left as its arguments. */
 function withoutOptions(words: readonly string[], command: Command): readonly string[] {
   const [first, ...rest] = words;
   if (first === undefined || rest.length === 0 || !isFolder(first)) return words;

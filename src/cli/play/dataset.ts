@@ -1,4 +1,4 @@
-/** The data of an engine in a form that the page's worker can restore. */
+/** Exports an engine's data in a form that the playground's worker can restore. */
 import type { ByteString } from '../../base/bytes.ts';
 import { fromBuffer } from '../../base/bytes.ts';
 import type { Engine } from '../../engine/engine.ts';

@@ -1,4 +1,4 @@
-/** Runs a program, such as tests, and finds the last of its calls of scripts that failed; if none did, the last one. */
+/** Runs a command, such as `npm test`, and captures its last failed script call, or its last call if none failed. */
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { toText } from '../../base/bytes.ts';
@@ -21,7 +21,7 @@ interface SeenCall {
   readonly hasFailed: boolean;
 }
 
-/** Lets each script run to its end, and remembers the call that is wanted. */
+/** A debugger front end that runs each script to its end, and remembers the call to open in the playground. */
 class Watcher implements CallUser {
   readonly breakpoints = new Breakpoints();
   seen: SeenCall | undefined;
@@ -45,10 +45,13 @@ function runToEnd(script: ScriptDebugger): void {
   while (slices.next().done !== true);
 }
 
-/** Where the last call is kept, for `tidelock play --last`. */
+/** The file in which the captured call is saved for `tidelock play --last`. */
 const KEPT = join('node_modules', '.cache', 'tidelock', 'last-call.json');
 
-/** @param root the folder of the project @throws Error if no script was called */
+/**
+ * @param root the project directory
+ * @throws Error if the command called no script
+ */
 export async function callOfProgram(words: readonly string[], root = '.'): Promise<Project> {
   const watcher = new Watcher();
   const { remark } = await runDebugged(words, watcher, { cwd: root });

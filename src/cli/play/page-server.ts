@@ -1,6 +1,6 @@
 /**
- * Serves the page to the browsers of this machine: only on 127.0.0.1, only below a path that nobody can guess, and only under
- * its own host name, so that a web site whose name was made to point here gets nothing.
+ * Serves the playground to browsers on this machine. It listens only on 127.0.0.1, requires an unguessable token in the
+ * path, and checks the Host header to prevent DNS rebinding.
  */
 import { randomBytes } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
@@ -9,19 +9,19 @@ import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 
 export interface PageServer {
-  /** With the token. */
+  /** The page's URL, including the token. */
   readonly url: string;
   close(): Promise<void>;
 }
 
-/** A request that was let in. */
+/** A request that has passed the host and token checks. */
 export interface Asked {
-  /** Behind the token. */
+  /** The part of the path after the token. */
   readonly path: string;
   readonly query: URLSearchParams;
   readonly method: string;
   readonly headers: IncomingMessage['headers'];
-  /** The body of the request. */
+  /** Reads the request body. */
   text(): Promise<string>;
 }
 
@@ -33,7 +33,9 @@ export interface Answer {
 
 export interface PageOptions {
   readonly port: number;
-  /** What is there besides the page; undefined if there is nothing at this path. */
+  /**
+   * Handles requests for anything but the page's static files. Resolves to undefined for a path that it doesn't handle.
+   */
   readonly answer?: (asked: Asked) => Promise<Answer | undefined>;
 }
 
@@ -42,8 +44,8 @@ const TOKEN_BYTES = 16;
 const MOST_BODY_BYTES = 10_000_000;
 
 /**
- * While somebody types, browsers themselves write `style` attributes. Compiled Lua is code, which only the worker may make of
- * text; it can load nothing.
+ * Content security policies. The page allows inline `style` attributes, because browsers add them while the user types.
+ * Only the worker may evaluate code, which it needs for compiled Lua, and it can't load anything.
  */
 const POLICIES = {
   page: "default-src 'none'; script-src 'self'; worker-src 'self'; style-src 'self'; style-src-attr 'unsafe-inline'; img-src 'self'; connect-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'",
@@ -56,7 +58,7 @@ interface PageFile {
   readonly policy: keyof typeof POLICIES;
 }
 
-/** By the path behind the token. There are no others, so no path leads elsewhere. */
+/** The static files, by the path after the token. Nothing else is served, which rules out path traversal. */
 const FILES: Readonly<Record<string, PageFile>> = {
   '': { name: 'index.html', type: 'text/html; charset=utf-8', policy: 'page' },
   'index.html': { name: 'index.html', type: 'text/html; charset=utf-8', policy: 'page' },
@@ -75,7 +77,10 @@ const ALWAYS = {
   'cache-control': 'no-store',
 };
 
-/** @param folder has the built page @throws the error of Node when the port is taken */
+/**
+ * @param folder the directory that contains the built page
+ * @throws Node's error if the port is in use
+ */
 export async function servePage(folder: string, options: PageOptions): Promise<PageServer> {
   const token = randomBytes(TOKEN_BYTES).toString('hex');
   const server = createServer((request, response) => void reply(request, response));
@@ -112,7 +117,7 @@ export function refusal(status: number, reason: string): Answer {
   return { status, body: `${reason}\n` };
 }
 
-/** The request, or why it is not let in. */
+/** Checks the URL, host and token. Returns the parsed request, or the error response. */
 function askedBy(
   request: IncomingMessage,
   { hosts, token }: { readonly hosts: readonly string[]; readonly token: string },

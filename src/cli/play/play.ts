@@ -1,4 +1,4 @@
-/** `tidelock play`: serves the page, and what it is to show, until the process is ended. */
+/** `tidelock play`: serves the playground and the user's scripts and data until the process is stopped. */
 import { existsSync, statSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { dirname, join } from 'node:path';
@@ -21,7 +21,7 @@ import { typedWords } from './quoted-word.ts';
 
 export interface PlayOptions extends DataOptions {
   readonly port: number;
-  /** The call that `tidelock play npm test` has opened last. */
+  /** Reopens the call that `tidelock play <command>` captured last. */
   readonly last?: boolean;
 }
 
@@ -40,7 +40,7 @@ export async function play(words: readonly string[], options: PlayOptions): Prom
   );
 }
 
-/** What the page gets besides its own files; undefined if that is nothing. */
+/** Returns the handler that serves the user's scripts and data to the page, or undefined for an empty playground. */
 export async function answerFor(
   words: readonly string[],
   options: Omit<PlayOptions, 'port'>,
@@ -68,12 +68,12 @@ export async function answerFor(
 }
 
 interface Named {
-  /** Undefined for a script in a string of a program, which cannot be saved from here. */
+  /** Undefined for a script embedded in a source file, which the playground can't save. */
   readonly files?: ProjectFiles;
   readonly input: NonNullable<Project['input']>;
 }
 
-/** A folder, or a script with what it is called with, as for `tidelock debug`. */
+/** Parses the arguments: either a directory, or a script with its keys and arguments as for `tidelock debug`. */
 async function namedBy([word, ...others]: readonly string[]): Promise<Named> {
   if (word === undefined) return { input: {} };
   if (isFolder(word)) {
@@ -110,7 +110,7 @@ export function isFolder(word: string): boolean {
   return statSync(word, { throwIfNoEntry: false })?.isDirectory() === true;
 }
 
-/** The package has the page as files. */
+/** Returns the directory in the package that contains the built playground. */
 function builtPage(): string {
   const root = dirname(createRequire(import.meta.url).resolve('tidelock/package.json'));
   const folder = join(root, 'dist/playground');

@@ -1,6 +1,6 @@
 /**
- * ProjectFiles: the Lua files that the page may open and save: those of the folder, or the one file, that the user has named.
- * A path that is not among them is refused, whatever it points to, and `@include` cannot leave the directory.
+ * The Lua files that the playground may open and save: those in the directory that the user named, or the single named
+ * file. Any other path is rejected, and `@include` can't leave the directory.
  */
 import { createHash } from 'node:crypto';
 import { realpath, stat, writeFile } from 'node:fs/promises';
@@ -14,7 +14,7 @@ import { type Answer, type Asked, refusal } from './page-server.ts';
 export class ProjectFiles {
   readonly #word: string;
 
-  /** @param word a folder, a file, or a pattern of files */
+  /** @param word a directory, a file or a glob */
   constructor(word: string) {
     this.#word = word;
   }
@@ -23,7 +23,7 @@ export class ProjectFiles {
     return (await findScripts([this.#word])).map(({ path }) => path);
   }
 
-  /** `file?path=…`: GET reads a file, PUT with the version that was read saves it. */
+  /** Handles `file?path=…`. GET reads the file. PUT saves it, if `If-Match` contains its current version. */
   async answer({ path, query, method, headers, text }: Asked): Promise<Answer | undefined> {
     if (path !== 'file') return undefined;
     const file = query.get('path') ?? '';
@@ -53,7 +53,10 @@ export class ProjectFiles {
     return { script, isWritable, version: `"${createHash('sha1').update(text, 'latin1').digest('hex')}"` };
   }
 
-  /** Whether a file, with links resolved, is in the directory that the user named, or in that of the named script. */
+  /**
+   * Whether a file, after resolving symlinks, is inside the directory that the user named or that contains the named
+   * script.
+   */
   async #mayInclude(file: string): Promise<boolean> {
     const named = await stat(this.#word).catch(() => undefined);
     if (named === undefined) return (await this.paths()).includes(file);
@@ -75,6 +78,6 @@ export class ProjectFiles {
 interface OpenFile {
   readonly script: string;
   readonly version: string;
-  /** It is one file, in UTF-8: what the page shows can be written back. */
+  /** Whether the page's text can be written back. That requires a UTF-8 file without includes. */
   readonly isWritable: boolean;
 }

@@ -1,4 +1,4 @@
-/** Words as somebody types them: with quotes only where these are needed. */
+/** Formats keys or arguments as a user would type them, with quotes only where necessary. */
 import type { ByteString } from '../../base/bytes.ts';
 import { quoteWord } from '../../base/quoted-words.ts';
 

@@ -6,7 +6,7 @@ import { addTlsOptions } from '../terminal/tls-option.ts';
 import { portable } from './portable.ts';
 import { FORMATS } from './report.ts';
 
-/** @throws InvalidArgumentError for a name that is none */
+/** @throws InvalidArgumentError for an unknown target */
 function readTargets(list: string): readonly Target[] {
   const targets = list.split(',').map((name) => {
     const target = targetNamed(name);

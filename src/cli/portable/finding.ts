@@ -1,4 +1,7 @@
-/** What recorded scripts did, judged for each target: findings with their places, and one result for each file or package. */
+/**
+ * Checks recorded script behaviour against each target. Produces findings with source locations, and one result for
+ * each script or package.
+ */
 
 import { createHash } from 'node:crypto';
 import type { ByteString } from '../../base/bytes.ts';
@@ -11,21 +14,24 @@ import { refusalOfMember } from '../../portable/target/target.ts';
 import { guardedLines } from './guarded-line.ts';
 import { columnsOf } from './written-command.ts';
 
-/** By the names of the targets. */
+/** Keyed by target name. */
 export type Judgements = ReadonlyMap<string, Judgement>;
 
-/** Where the lines of a script are. */
+/** The location of a script's source. */
 export interface ScriptPlace {
-  /** A file, a package, or the first words of a script that is in neither. */
+  /** The path of a file, the name of a package, or the script's first words if it is in neither. */
   readonly name: string;
-  /** The script's own name in reports, if its file has several: `limit.ts:TAKE`, or `limit.ts:12`. */
+  /** The script's name in reports, if its file contains several scripts: `limit.ts:TAKE` or `limit.ts:12`. */
   readonly script?: string | undefined;
   readonly kind: 'file' | 'package' | 'elsewhere';
-  /** The line in the file for one of the script; undefined if it is in another file. */
+  /** Maps a line of the script to a line in this file. Returns undefined if the line comes from another file. */
   readonly lineOf: (line: number) => number | undefined;
-  /** Where findings about the call itself stand; undefined if only a part of the script is here. */
+  /**
+   * The line at which to report findings about the call as a whole. Undefined if this file only contains a fragment of
+   * the script.
+   */
   readonly firstLine: number | undefined;
-  /** The text of a line there. */
+  /** Returns the text of a line in this file. */
   readonly textOf: (line: number) => string;
 }
 
@@ -34,10 +40,13 @@ export type PlacesOf = (script: RecordedScript) => readonly ScriptPlace[];
 export interface Finding {
   readonly place: ScriptPlace;
   readonly line: number;
-  /** From 1; undefined for the call itself, and where the text does not show the place, as if a variable has the command. */
+  /**
+   * 1-based. Undefined for a finding about the whole call, or if the line doesn't show the position, as when the
+   * command name is in a variable.
+   */
   readonly column?: number | undefined;
   readonly rule: Rule;
-  /** A command in capital letters, or a member such as `redis.set_repl`; undefined for the call itself. */
+  /** An upper-case command name, or a member such as `redis.set_repl`. Undefined for a finding about the whole call. */
   readonly command?: string | undefined;
   readonly key?: ByteString | undefined;
   readonly declared: readonly ByteString[];
@@ -45,7 +54,7 @@ export interface Finding {
   readonly cure?: string | undefined;
 }
 
-/** What a script did in one line, judged. The line is that of the script, 0 for the call. */
+/** The verdicts for one line of a script. `line` counts within the script, and is 0 for the call as a whole. */
 interface Judged extends Omit<Finding, 'place' | 'rule' | 'cure'> {
   readonly worst: Judgement;
 }
@@ -56,7 +65,7 @@ export function judgeScripts(scripts: readonly RecordedScript[], targets: readon
   return new Map(scripts.map((script) => [script, judgeScript(script, targets)]));
 }
 
-/** @param placesOf where a script is; its lines may be in several files */
+/** @param placesOf returns a script's source locations; its lines may come from several files */
 export function findingsOf(scripts: JudgedScripts, placesOf: PlacesOf): readonly Finding[] {
   const byPlace = new Map<string, Judged & { readonly place: ScriptPlace }>();
   for (const [script, lines] of scripts) {
@@ -83,7 +92,10 @@ export function findingsOf(scripts: JudgedScripts, placesOf: PlacesOf): readonly
   });
 }
 
-/** The rule that a line breaks; of several the one whose cure helps most: a key in KEYS with the right tag is right everywhere. */
+/**
+ * Picks the rule to report for a line. If it breaks several, prefer the one whose fix helps most: passing the key in
+ * KEYS with the right hash tag works on every target.
+ */
 function mainRuleOf(judgements: Judgements): Rule | undefined {
   const rules = [...judgements.values()].flatMap(({ rule, verdict }) =>
     rule === undefined || verdict === 'ok' ? [] : [rule],
@@ -126,7 +138,7 @@ function judgedOf(
   return { line, command, key, declared, judgements, worst };
 }
 
-/** The same line did several things: what is worse counts for each target. */
+/** Merges two results for the same line, keeping the worse verdict for each target. */
 function merged(a: Judged, b: Judged): Judged {
   const judgements = new Map(
     [...a.judgements].map(([name, one]) => [name, worstOf([one, b.judgements.get(name) ?? one]) ?? one]),
@@ -135,8 +147,8 @@ function merged(a: Judged, b: Judged): Judged {
 }
 
 /**
- * The members of `redis` that are called, from the text: also those in lines that did not run. One that is also mentioned
- * without a call is asked for first, and no matter.
+ * Finds calls to members of `redis` in the source text, including lines that didn't run. A member that is also
+ * mentioned without being called is assumed to be feature-tested, and is skipped.
  */
 function membersIn(code: readonly string[]): readonly (SeenUse & { readonly command: string })[] {
   const mentioned = new Set(code.flatMap((line) => line.match(/\bredis\.\w+\b(?!\s*\()/g) ?? []));
@@ -152,13 +164,16 @@ function ofMember(target: Target, member: string): Judgement {
   return fact === undefined ? { verdict: 'ok' } : { source: target.source, ...fact, rule: 'member' };
 }
 
-/** A script, or a package with scripts, and the worst verdict of each target. */
+/** The worst verdict on each target for a script, or for all scripts of a package. */
 export interface Result {
   readonly place: ScriptPlace;
   readonly verdicts: ReadonlyMap<string, Verdict>;
 }
 
-/** A script in several files is one of the file in which it begins; those with its parts have no result of their own. */
+/**
+ * Returns one result per script or package. A script that spans several files belongs to its main file; included files
+ * get no result.
+ */
 export function resultsOf(
   scripts: JudgedScripts,
   placesOf: PlacesOf,

@@ -1,4 +1,7 @@
-/** Finds the members of `redis` for which a script looks before it calls a command: where they are missing, it does not come there. */
+/**
+ * Finds the `redis` members that a script feature-tests before it calls a command. On a server that lacks them, the
+ * call is never reached.
+ */
 import { Guards } from '../../lint/portable/guard.ts';
 import { parseChunk } from '../../lint/syntax/parser.ts';
 import { Misread, readTokens } from '../../lint/syntax/token-list.ts';
@@ -23,7 +26,9 @@ export function guardedLines(source: string): MembersFor {
   };
 }
 
-/** Undefined for what is no Lua, such as the SHA1 of a script that nobody knows. */
+/**
+ * Returns undefined if the source isn't valid Lua, as with the placeholder for a script that is only known by its SHA1.
+ */
 function guardsIn(source: string): Guards | undefined {
   try {
     return new Guards(parseChunk(readTokens(source).tokens).block);

@@ -1,14 +1,20 @@
-/** Finds the installed package from which a script is, by parts of its text. */
+/** Finds the installed package that a script comes from, by searching for fragments of its text. */
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 
-/** Programs may write these in another way, such as a line end as `\n`, and with other blanks around them. */
+/**
+ * Characters that a JavaScript string may spell differently, such as a newline written as `\n`, with any surrounding
+ * whitespace.
+ */
 const WRITTEN_OTHERWISE = /\s*["'`\\$\r\n]+\s*/;
 const OTHER_FORM = '[^]{0,40}?';
-/** So many parts of a text are looked for, one after another. They have at least so many letters together. */
+/**
+ * Search for up to PARTS consecutive fragments of a script. Together, they must have at least FEWEST_LETTERS
+ * characters.
+ */
 const [PARTS, FEWEST_LETTERS] = [12, 24];
 
-/** For each text that a package has: the name and version of the package. */
+/** Maps each script that is found in a package to that package's name and version. */
 export function packagesOf(texts: readonly string[], root: string): ReadonlyMap<string, string> {
   const found = new Map<string, string>();
   const missing = new Map(texts.flatMap((text) => patternOf(text) ?? []));
@@ -35,7 +41,7 @@ function patternOf(text: string): readonly [readonly [string, RegExp]] | undefin
   return [[text, new RegExp(escaped.join(OTHER_FORM))]];
 }
 
-/** The packages that mention Redis, here and in the folders above. */
+/** Yields the installed packages whose package.json mentions Redis or Valkey, in this directory and its ancestors. */
 function* candidates(root: string): Iterable<string> {
   const installed = join(root, 'node_modules');
   const names = existsSync(installed) ? readdirSync(installed) : [];

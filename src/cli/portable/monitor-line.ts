@@ -1,4 +1,4 @@
-/** Reads what MONITOR prints: `1797867883.526758 [0 127.0.0.1:33982] "eval" "return 1" "0"`. */
+/** Parses lines of MONITOR output, such as `1797867883.526758 [0 127.0.0.1:33982] "eval" "return 1" "0"`. */
 import { type ByteString, bytes } from '../../base/bytes.ts';
 import { splitQuotedWords } from '../../base/quoted-words.ts';
 
@@ -6,14 +6,14 @@ const LINE = /^\S+ \[\d+ (.*?)\] (".*)$/;
 const OF_SCRIPTS = /^"(?:eval|fcall|script"|function")/i;
 
 export interface MonitorLine {
-  /** A script has called it. */
+  /** Whether a script sent the command, rather than a client. */
   readonly isOfScript: boolean;
   readonly argv: readonly ByteString[];
 }
 
 /**
- * The request of a line that has to do with scripts; undefined for others.
- * @param isRaw the server writes quotes and backslashes as they are, as Valkey does
+ * Parses a line that concerns scripts. Returns undefined for any other line.
+ * @param isRaw whether the server leaves quotes and backslashes unescaped, as Valkey does
  */
 export function readMonitorLine(line: string, isRaw: boolean): MonitorLine | undefined {
   const [, origin, words = ''] = LINE.exec(line) ?? [];
@@ -24,7 +24,10 @@ export function readMonitorLine(line: string, isRaw: boolean): MonitorLine | und
 
 const BETWEEN = '" "';
 
-/** A script may have what stands between words: it ends before the number of keys, or at the end. */
+/**
+ * Splits an unescaped line into arguments. A script's source may itself contain the separator `" "`, so it is taken to
+ * extend to the number of keys, or to the end of the line.
+ */
 function rawWords(line: string): readonly ByteString[] {
   const words = line.slice(1, -1).split(BETWEEN);
   const name = words[0]?.toLowerCase() ?? '';
@@ -37,7 +40,10 @@ function rawWords(line: string): readonly ByteString[] {
   return words.map((word) => bytes(word.replace(PART, unescaped)));
 }
 
-/** In strings of Lua, `\n` is what the script has; elsewhere it is a line break. */
+/**
+ * Matches Lua strings, comments and escapes. Inside a quoted Lua string, `\n` is part of the source; anywhere else it
+ * is an escaped line break.
+ */
 const PART =
   /(?:--)?\[(=*)\[.*?\]\1\]|--(?:(?!\\[nr]).)*|(["'])(?:\\.|(?!\2)[^\\])*\2|\\(?:[nrtab]|x[\da-f]{2})/g;
 const ESCAPES: Readonly<Record<string, string>> = { n: '\n', r: '\r', t: '\t', b: '\b', a: '\x07' };

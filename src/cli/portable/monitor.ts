@@ -1,4 +1,4 @@
-/** Watches the scripts on a running server with MONITOR, for programs in any language. */
+/** Records the scripts that run on a real server by using MONITOR, so that the application can be in any language. */
 import { type ByteString, bytes, fromText } from '../../base/bytes.ts';
 import { ErrorReply, type Reply, Status } from '../../base/reply.ts';
 import { type RecordedScript, UseRecorder } from '../../portable/record/use-recorder.ts';
@@ -8,16 +8,20 @@ import type { ServerUrl } from '../data/server-url.ts';
 import { readMonitorLine } from './monitor-line.ts';
 import { MonitoredScripts } from './monitored-scripts.ts';
 
-/** Ends the watching, and resolves to what ran until then. */
+/** Stops recording, and resolves to the scripts that ran. */
 export type EndWatching = () => Promise<readonly RecordedScript[]>;
 
-/** @param texts scripts that the server may have had before, and only names by their SHA1. @throws Error with one line */
+/**
+ * @param texts returns the project's scripts, to identify those that the server had already cached and MONITOR only
+ * shows by SHA1
+ * @throws Error with a one-line message for the user
+ */
 export async function watchServer(
   url: ServerUrl,
   tls: TlsOptions,
   texts: () => readonly string[],
 ): Promise<EndWatching> {
-  // Each of them has one request at a time.
+  // Use three connections, because each handles only one request at a time.
   const remote = await connect(url, tls);
   const sender = await connect(url, tls);
   const connection = await connect(url, tls);
@@ -51,7 +55,7 @@ export async function watchServer(
   };
 }
 
-/** A word that no program sends, with a quote: servers differ in how MONITOR writes that. */
+/** A marker that no application sends. It contains a quote, to detect whether this server's MONITOR escapes quotes. */
 const MARK = 'tidelock" portable';
 
 class Monitor {
@@ -68,7 +72,7 @@ class Monitor {
     this.#onLine = onLine;
   }
 
-  /** @throws Error if the server refuses it */
+  /** @throws Error if the server rejects MONITOR */
   async begin(connection: Remote): Promise<void> {
     const first = new Promise<Reply>((resolve) => {
       let take = (reply: Reply): void => {
@@ -90,7 +94,10 @@ class Monitor {
     } else this.#onLine(reply.text, this.#isRaw);
   }
 
-  /** Waits until all is read that the server has done before. False if the connection has ended. */
+  /**
+   * Sends the marker and waits for MONITOR to show it, so that all earlier commands have been read. Resolves to false
+   * if the connection closed.
+   */
   async passMark(): Promise<boolean> {
     const seen = new Promise<true>((resolve) => {
       this.#onMark = () => resolve(true);
@@ -108,13 +115,13 @@ class Monitor {
 const ADVICE =
   'Watch a server of your own, or allow it with ACL SETUSER <name> +monitor +echo; managed services often have no MONITOR.';
 
-/** Programs may leave out the blanks around a script. */
+/** Indexes scripts by SHA1. Applications may trim a script before sending it, so the trimmed text is indexed too. */
 function bySha(texts: readonly string[]): ReadonlyMap<ByteString, ByteString> {
   const all = texts.flatMap((text) => [text, text.trim()]).map(fromText);
   return new Map(all.map((text) => [sha1Hex(text), text]));
 }
 
-/** Valkey tells the text of a script. */
+/** Asks the server for a script's source. Only Valkey supports SCRIPT SHOW. */
 async function shownText(remote: Remote, sha: ByteString): Promise<ByteString | undefined> {
   const reply = await remote.call([bytes('SCRIPT'), bytes('SHOW'), sha]).catch(() => undefined);
   return typeof reply === 'string' ? reply : undefined;

@@ -1,6 +1,6 @@
 /**
- * MonitoredScripts: tells a UseRecorder of the scripts in what MONITOR prints: of each call, and of the commands after it that a
- * script has called. The line of a command is only known if the script names it once.
+ * Feeds MONITOR output to a UseRecorder: each script call, and the commands that the script then runs. MONITOR doesn't
+ * show line numbers, so a command's line is only known if the script names that command on a single line.
  */
 import { type ByteString, bytes, EMPTY } from '../../base/bytes.ts';
 import { functionNamed } from '../../core/port/function-runner.ts';
@@ -11,14 +11,14 @@ import { sha1Hex } from '../../script/redis-library.ts';
 import type { MonitorLine } from './monitor-line.ts';
 import { lineWith } from './written-command.ts';
 
-/** Finds a text that MONITOR has not printed. */
+/** Looks up the source of a script that MONITOR only showed by SHA1. */
 export type TextOf = (sha: ByteString) => Promise<ByteString | undefined>;
 
 export class MonitoredScripts {
   readonly #recorder: UseRecorder;
   readonly #textOf: TextOf;
   readonly #scripts = new Map<ByteString, Recorded>();
-  /** Knows the commands, and has the libraries of the server for the names and flags of their functions. */
+  /** Provides the command table, and loads the server's libraries to learn the names and flags of their functions. */
   readonly #core = new Engine().core;
   readonly #functions = this.#core.scripts.get()?.functions;
   readonly #lines = new Map<Recorded, Map<ByteString, number>>();
@@ -42,7 +42,7 @@ export class MonitoredScripts {
     try {
       this.#functions?.load(source, { replace: true });
     } catch {
-      // The server has refused it, too, or it is in another language.
+      // Either the server rejected the library too, or it isn't written in Lua.
     }
   }
 
@@ -62,7 +62,8 @@ export class MonitoredScripts {
     const { source, flags } = script;
     const call = { declared, isFunction, hasShebang: source.startsWith('#!'), flags };
     this.#called = { script, call };
-    // Of a script that nobody knows, only its commands show that the server has it.
+    // If the source is unknown, EVALSHA may have failed with NOSCRIPT. Record the call only once the script runs a
+    // command.
     if (!isUnknown(source)) this.#recorder.addCall(script, call);
   }
 
@@ -86,7 +87,9 @@ export class MonitoredScripts {
     this.#recorder.addCommand(this.#called, argv, command, this.#lineOf(script, name));
   }
 
-  /** Scripts may call a command thousands of times. */
+  /**
+   * Finds the line that calls a command. The result is cached, because a script may call a command thousands of times.
+   */
   #lineOf(script: Recorded, command: ByteString): number {
     const known = this.#lines.get(script) ?? new Map<ByteString, number>();
     this.#lines.set(script, known);
@@ -96,7 +99,7 @@ export class MonitoredScripts {
   }
 }
 
-/** Stands for a text that only the server has. */
+/** Returns a placeholder for the source of a script that only the server has. */
 function unknownText(sha: ByteString): ByteString {
   return bytes(`EVALSHA ${sha}`);
 }

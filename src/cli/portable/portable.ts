@@ -1,6 +1,6 @@
 /**
- * `tidelock portable`: runs a command whose engines write what their scripts did (portable/record/), and says on which targets
- * they would fail.
+ * `tidelock portable`: runs a command whose engines record what their scripts do (portable/record/), and reports the
+ * targets on which those scripts would fail.
  */
 
 import { existsSync, writeFileSync } from 'node:fs';
@@ -28,13 +28,13 @@ interface PortableOptions extends TlsOptions {
   readonly format: FormatName;
   readonly output?: string;
   readonly root: string;
-  /** A server that is watched, too. */
+  /** A real server whose scripts are also recorded. */
   readonly url?: string;
   /** False with --no-auth-warning. */
   readonly authWarning: boolean;
 }
 
-/** The engine's code is not loaded for its name: the command begins at once. */
+/** Repeats the variable's name instead of importing it, so that the command starts without loading the engine first. */
 const FOLDER: typeof USE_FOLDER = 'TIDELOCK_PORTABLE';
 
 export async function portable(words: readonly string[], options: PortableOptions): Promise<void> {
@@ -44,13 +44,13 @@ export async function portable(words: readonly string[], options: PortableOption
   if (words.length === 0 && options.url === undefined)
     throw new Error('name a command to run, such as npm test, or a server to watch with --url');
   if (!existsSync(root)) throw new Error(`there is no folder ${root}`);
-  // Before a long run, not after it.
+  // Check that the report file is writable now, rather than after a long run.
   if (output !== undefined) writeReport(output, '');
   const project = projectReader({ root, include: ['**/*.lua', PROGRAMS], exclude: EXCLUDE });
   const url = options.url === undefined ? undefined : serverOf(options.url, { ...options, option: '--url' });
   const endWatching = url && (await watchServer(url, options, () => textsOf(project())));
   const running = words.length === 0 ? untilInterrupted() : runWithFolder<RecordedScript>(words, FOLDER);
-  // Large projects take seconds to read: that is done while the command runs.
+  // Reading a large project takes seconds, so do it while the command runs.
   project();
   let watched: readonly RecordedScript[] = [];
   const { written, code } = await running.finally(async () => {
@@ -95,7 +95,7 @@ function writeReport(file: string, text: string): void {
   }
 }
 
-/** Where each text is: in files, in a package, or in neither. */
+/** Locates each script's source: in the project's files, in a package, or in neither. */
 function placesOf(
   scripts: readonly RecordedScript[],
   project: Project,
@@ -105,7 +105,7 @@ function placesOf(
   for (const { source } of scripts) {
     if (places.has(source)) continue;
     const sent = project.sent(source);
-    // Parts of a script are shorter than the file that includes them.
+    // Treat the file that contributes the most lines as the script's main file.
     const most = Math.max(...sent.map(({ lines }) => lines.size));
     const whole = sent.find(({ lines }) => lines.size === most);
     const [script] = findBestMatches(source, project);
@@ -134,20 +134,23 @@ function placesOf(
 
 const MOST_LETTERS = 40;
 
-/** Names a script that is in no file. */
+/** Names a script that is in no file by its first line of code. */
 function firstWordsOf(source: string): string {
   const code = source.split('\n').find((line) => /^\s*[a-z_]/i.test(line)) ?? '';
   return `'${code.trim().slice(0, MOST_LETTERS)}…'`;
 }
 
-/** The scripts in strings that a text is. One with run-time values may match other scripts too, so exact matches win. */
+/**
+ * Finds the embedded scripts that match a source text. One with interpolated values may match other scripts too, so
+ * exact matches win.
+ */
 function findBestMatches(source: string, project: Project): readonly ProgramScript[] {
   const matches = project.scriptsOf(source);
   const exact = matches.filter(({ unknown }) => unknown.length === 0);
   return exact.length > 0 ? exact : matches;
 }
 
-/** The file, plus the script's name or line if the file has several. */
+/** Returns the file's path, plus the script's name or line if the file contains several scripts. */
 function nameScript(script: ProgramScript, { scripts }: Project): string {
   const { file, name } = script;
   const others = scripts.filter((other) => other !== script && other.file === file);
@@ -160,7 +163,10 @@ function nameScript(script: ProgramScript, { scripts }: Project): string {
 const firstLine = ({ file, origins }: ProgramScript): number =>
   origins.find((origin) => origin.file === file)?.line ?? 1;
 
-/** @param places of the texts that ran */
+/**
+ * Finds the project's scripts that never ran.
+ * @param places the locations of the scripts that did run
+ */
 function findNotRun(
   project: Project,
   places: ReadonlyMap<string, readonly ScriptPlace[]>,

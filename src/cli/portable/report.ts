@@ -1,4 +1,4 @@
-/** Reports of where scripts would run: text for people, JSON, and annotations for GitHub. */
+/** The output formats of `tidelock portable`: text, JSON, GitHub annotations and SARIF. */
 import { type ByteString, toText } from '../../base/bytes.ts';
 import { problemOf, RULES } from '../../portable/explanation.ts';
 import type { Judgement } from '../../portable/judge.ts';
@@ -44,10 +44,10 @@ const WORDS: Readonly<Record<Verdict, string>> = {
   unknown: 'unknown',
 };
 
-/** Worth a line: what is unknown is told once, below the table. */
+/** The verdicts that are reported for individual lines. `unknown` is explained once, below the table. */
 const TOLD = new Set<Verdict>(['fails', 'some-nodes', 'differs']);
 
-/** What makes the scripts of a package run on targets with slots. */
+/** For known packages, the setting that makes their scripts work on targets with hash slots. */
 const SETTINGS: Readonly<Record<string, string>> = {
   bullmq: "set prefix: '{bull}' for the cluster",
   bull: "set prefix: '{bull}' for the cluster",
@@ -60,7 +60,10 @@ function textOf(report: Report): string {
   return `${parts.join('\n')}\n`;
 }
 
-/** Lines of a file to which the targets say the same, such as a GET and a SET of one key, have one answer. */
+/**
+ * Formats the findings. Lines in one file that get the same verdicts, such as a GET and a SET of one key, share one
+ * explanation.
+ */
 function findingTexts(findings: readonly Finding[]): readonly string[] {
   const heads = new Map<string, string>();
   for (const finding of findings) {
@@ -74,7 +77,7 @@ function placeOf({ place, line, column }: Finding): string {
   return [place.name, line, ...(column === undefined ? [] : [column])].join(':');
 }
 
-/** The findings in files of the user, and in scripts that are in no file, by their places. */
+/** Returns the findings to show, sorted by location. Findings in packages are omitted. */
 function shownOf({ findings }: Report): readonly Finding[] {
   return findings
     .filter(({ place, judgements }) => place.kind !== 'package' && toldOf(judgements).length > 0)
@@ -85,7 +88,7 @@ function toldOf(judgements: Finding['judgements']): readonly (readonly [string, 
   return [...judgements].filter(([, { verdict }]) => TOLD.has(verdict));
 }
 
-/** `GET user:1`, or undefined for the call itself. */
+/** Returns the command and key, such as `GET user:1`, or undefined for a finding about the whole call. */
 function subjectOf({ command, key }: Finding): string | undefined {
   return command === undefined || key === undefined ? command : `${command} ${toText(key)}`;
 }
@@ -97,7 +100,7 @@ function headOf(finding: Finding): string {
   return `${subject === undefined ? '' : `${subject}: `}${problem}${keys}`;
 }
 
-/** More keys than this are not named. */
+/** The maximum number of keys to list in a finding. */
 const MOST_KEYS = 3;
 
 function keysText(keys: readonly ByteString[]): string {
@@ -115,7 +118,7 @@ function answerOf(finding: Finding): string {
   return `${aligned(rows)}${cure}`;
 }
 
-/** What is only said by somebody may be outdated. */
+/** Cites the source and date of a fact that comes from documentation or a discussion, because it may be outdated. */
 function datedOf(source: Source | undefined): string {
   const isSaid = source?.kind === 'page' || source?.kind === 'thread';
   return isSaid ? `[${source.name}, ${source.date}]` : '';
@@ -145,7 +148,7 @@ function aligned(rows: readonly (readonly string[])[]): string {
   return rows.map((row) => `${line(row)}\n`).join('');
 }
 
-/** More scripts that did not run are only counted. */
+/** The maximum number of scripts to name in the list of those that didn't run. The rest are counted. */
 const MOST_NAMES = 12;
 
 const ELSEWHERE =
@@ -154,7 +157,10 @@ const ELSEWHERE =
 const NAMELESS =
   'Of scripts that the server had before, only the SHA1 is known: after SCRIPT FLUSH, programs send them again.';
 
-/** What holds for all scripts or is not known, each once, and which scripts did not run. */
+/**
+ * Returns the notes below the table, without duplicates: unknown verdicts, remarks about the targets, and scripts that
+ * didn't run.
+ */
 function remarksOf({ targets, findings, results, notRun }: Report): readonly string[] {
   const unknown = findings.flatMap(({ judgements }) =>
     [...judgements]
@@ -220,7 +226,7 @@ function notRunNotes({ notRun }: Report): readonly Note[] {
   }));
 }
 
-/** What CI systems show at a line of a file. */
+/** Converts findings to the annotations that CI systems show next to source lines. */
 function notesOf(report: Report): readonly Note[] {
   return shownOf(report)
     .filter(({ place }) => place.kind === 'file')

@@ -1,6 +1,6 @@
 /** Finds where a script names a command, as in `redis.call('GET', KEYS[1])`, or calls a function such as `redis.set_repl`. */
 
-/** The columns in a line, from 1. */
+/** Returns the 1-based columns at which a line names the command. */
 export function columnsOf(line: string, command: string): readonly number[] {
   const name = command.replace(/[.*+?^${}()|[\]\\]/g, '\\$&');
   return [...line.matchAll(new RegExp(`["']${name}["']|\\b${name}(?=\\s*\\()`, 'gi'))].map(
@@ -8,7 +8,7 @@ export function columnsOf(line: string, command: string): readonly number[] {
   );
 }
 
-/** The line that has the command, from 1; 0 if there are several or none. */
+/** Returns the 1-based number of the only line that names the command, or 0 if there are several such lines or none. */
 export function lineWith(source: string, command: string): number {
   const [line = 0, another] = source
     .split('\n')

@@ -1,7 +1,7 @@
-/** HotLine: a line of a file, and how often scripts were seen there; added up over scripts and processes. */
+/** Sums the profiler's samples by source line, over all scripts and processes. */
 import type { SampledPlace, ScriptProfile } from '../../script/profile/script-profiler.ts';
 
-/** Where a line of a script is in a file of the user. */
+/** The location of a script line in one of the user's files. */
 export interface FileLine {
   readonly path: string;
   readonly line: number;
@@ -9,15 +9,15 @@ export interface FileLine {
 
 export interface HotLine extends FileLine {
   readonly source: string;
-  /** Where its function begins in the file; 0 outside of functions. */
+  /** The line on which the enclosing function starts, or 0 for top-level code. */
   readonly functionLine: number;
-  /** How often it was seen, by command; '' for what it does itself. */
+  /** Sample counts by Redis command. The key '' counts time spent in Lua itself. */
   readonly samples: Map<string, number>;
 }
 
 export type Finder = (text: string, line: number) => FileLine | undefined;
 
-/** The lines of all scripts, the hottest first. */
+/** Returns the lines of all scripts, sorted by sample count in descending order. */
 export function hotLines(profiles: readonly ScriptProfile[], find: Finder): readonly HotLine[] {
   const lines = new Map<string, HotLine>();
   for (const { source, places } of profiles.flatMap(({ scripts }) => scripts)) {
@@ -49,7 +49,7 @@ function add(
   line.samples.set(command, samples + (line.samples.get(command) ?? 0));
 }
 
-/** What a script is called that is in no file: its first words. */
+/** Names a script that is in no file by its first line of code. */
 function titleOf(texts: readonly string[]): string {
   const code = texts.find((line) => /^\s*[a-z_]/i.test(line))?.trim() ?? '';
   return `(${code.slice(0, 30)}…)`;

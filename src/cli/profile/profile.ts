@@ -1,4 +1,7 @@
-/** `tidelock profile`: shows where the scripts of a command spend their time, or one script that is run again and again. */
+/**
+ * `tidelock profile`: shows where scripts spend their time. It profiles either the scripts of a command, or one script
+ * run in a loop.
+ */
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { type ByteString, fromText } from '../../base/bytes.ts';
@@ -25,7 +28,7 @@ interface ProfileOptions extends DataOptions {
   readonly output?: string;
 }
 
-/** With fewer samples, the percentages are rough. */
+/** With fewer samples than this, the report warns that its percentages are imprecise. */
 const FEW_SAMPLES = 200;
 
 export async function profile(words: readonly string[], options: ProfileOptions): Promise<void> {
@@ -99,7 +102,7 @@ type Request = readonly [name: string, ...words: Buffer[]];
 
 const bufferOf = (word: ByteString): Buffer => Buffer.from(word, 'latin1');
 
-/** The command that runs the script, or a function of the library. */
+/** Builds the EVAL or FCALL request to profile. A library is loaded into the engine first. */
 function requestOf(
   engine: Engine,
   source: ByteString,
@@ -119,10 +122,10 @@ function requestOf(
   return ['FCALL', bufferOf(fromText(name)), ...form(others)];
 }
 
-/** For this part of the time, V8 gets to know the script, and nothing is measured. */
+/** The fraction of the time that is spent warming up V8's JIT compiler. Its samples are discarded. */
 const WARM_SHARE = 0.2;
 
-/** Runs a script again and again, each time on the same data. */
+/** Runs a script in a loop, restoring the original data after each run. */
 function repeat(
   engine: Engine,
   [name, ...words]: Request,

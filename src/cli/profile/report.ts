@@ -1,4 +1,4 @@
-/** Reports of where scripts spent their time: a table, and the format of V8's profiles. */
+/** The profiler's output formats: a table, and V8's .cpuprofile. */
 import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { type HotLine, totalOf } from './hot-line.ts';
@@ -24,7 +24,7 @@ function table(rows: readonly (readonly string[])[]): string {
     .join('\n');
 }
 
-/** The hottest lines, and the commands that took most. */
+/** Formats tables of the slowest lines and the slowest commands. */
 export function profileTable(lines: readonly HotLine[], most: number): string {
   const all = lines.reduce((sum, line) => sum + totalOf(line), 0);
   const rows = rowsOf(lines)
@@ -49,7 +49,7 @@ interface Row {
   inCommands: number;
 }
 
-/** The lines, each once, also where it belongs to two functions. */
+/** Returns one row per source line, merging the entries of a line that belongs to several functions. */
 function rowsOf(lines: readonly HotLine[]): readonly Row[] {
   const rows = new Map<string, Row>();
   for (const line of lines) {
@@ -77,7 +77,10 @@ interface Node {
   readonly positionTicks: { readonly line: number; readonly ticks: number }[];
 }
 
-/** A .cpuprofile: functions, and the commands that they call. The order of its samples means nothing. */
+/**
+ * Builds a .cpuprofile with the Lua functions and the Redis commands that they call. The order of its samples is
+ * arbitrary.
+ */
 export function cpuProfileOf(
   lines: readonly HotLine[],
   { root, ms }: { readonly root: string; readonly ms: number },

@@ -1,4 +1,7 @@
-/** The `sentinel` subcommand: a master, its replicas and their sentinels in one process, until a signal ends it. */
+/**
+ * The `sentinel` subcommand: runs a master, its replicas and their sentinels in this process, until a signal stops
+ * them.
+ */
 import { type Command, InvalidArgumentError } from 'commander';
 import { reasonOf } from '../../base/system-error.ts';
 import type { CompatServer } from '../../compat/compat.ts';

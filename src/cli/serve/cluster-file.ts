@@ -1,4 +1,7 @@
-/** `cluster-enabled yes`: the server as a node of a cluster, with its slots in `cluster-config-file` where it has a folder. */
+/**
+ * Implements `cluster-enabled yes`: runs the server as a single-node cluster. With a data directory, its slots are
+ * saved in `cluster-config-file`.
+ */
 import { existsSync, readFileSync } from 'node:fs';
 import { bytes } from '../../base/bytes.ts';
 import { reasonOf } from '../../base/system-error.ts';
@@ -7,7 +10,7 @@ import { isOfLoneNode, startLoneNode } from '../../group/lone-node.ts';
 import { replaceFile } from './replace-file.ts';
 import { pathOf } from './server-files.ts';
 
-/** The file of a node that knows others is left as it is. */
+/** Starts the node. A cluster configuration file that lists other nodes is neither used nor overwritten. */
 export function startNode(core: Core, name: string): void {
   const { config, log } = core;
   const path = config.dir === '' ? undefined : pathOf(name, config);

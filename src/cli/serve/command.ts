@@ -1,4 +1,6 @@
-/** The `serve` subcommand: its own options, every parameter of redis-server by name, and its configuration file. */
+/**
+ * The `serve` subcommand. It accepts its own options, any redis-server setting as an option, and a configuration file.
+ */
 import { type Command, InvalidArgumentError } from 'commander';
 import type { CompatServer } from '../../compat/compat.ts';
 import { compatOption } from '../terminal/compat-option.ts';
@@ -6,7 +8,7 @@ import { port } from '../terminal/port.ts';
 import { readOptionLines } from './option-lines.ts';
 import { type ServeRequest, serve } from './serve.ts';
 
-/** Options with a short form or a meaning of their own; each stands for a setting. */
+/** The options that commander parses. All other settings are read by option-lines.ts. */
 interface ServeOptions {
   readonly port?: number;
   readonly host?: string;
@@ -87,14 +89,14 @@ function requestOf(command: Command, options: ServeOptions): ServeRequest {
   const own = command.options.flatMap(({ long }) => long?.slice(2) ?? []);
   const [first] = command.args;
   const file = first === '-' || first?.startsWith('-') === false ? first : undefined;
-  // Their values begin with anything, a dash too, and so are one word each.
+  // Use the form `--name=value`, because a value such as a password may start with a dash.
   const named = { port, bind: host, unixsocket, requirepass, databases };
   const words = Object.entries(named).flatMap(([name, value]) =>
     value === undefined ? [] : [`--${name}=${value}`],
   );
   try {
     const given = file === undefined ? command.args : command.args.slice(1);
-    // `--bind`, which may name several addresses, counts more than `--host`.
+    // The remaining arguments come last, so that `--bind`, which can list several addresses, overrides `--host`.
     const lines = [...readOptionLines(words, own), ...readOptionLines(given, own)];
     return { file, lines, http, compat, skipModules, isQuiet: quiet };
   } catch (error) {

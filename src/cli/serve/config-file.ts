@@ -1,4 +1,4 @@
-/** The server's configuration file: its lines, and those of the files that it includes, as redis-server reads them. */
+/** Reads a redis.conf file and the files that it includes, in the same way as redis-server. */
 import { existsSync, readdirSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { type ByteString, fromText, toLower, toText } from '../../base/bytes.ts';
@@ -6,24 +6,24 @@ import { splitQuotedWords } from '../../base/quoted-words.ts';
 import { readText } from '../../project/file/read-text.ts';
 import { compileGlob } from '../../structs/glob.ts';
 
-/** One line: a setting, or one of the few words that are none. */
+/** One line of the file: a setting, or a directive such as `include` or `user`. */
 export interface Directive {
-  /** In lower case. */
+  /** The first word, in lower case. */
   readonly name: string;
   readonly words: readonly ByteString[];
-  /** What stands behind the values, from its `#` on. redis-server refuses that, and starts only without it. */
+  /** A trailing comment, starting at its `#`. tidelock accepts this, but redis-server would refuse to start. */
   readonly comment?: string;
-  /** For messages: `redis.conf:12`. */
+  /** The location to show in messages, such as `redis.conf:12`. */
   readonly place: string;
 }
 
-/** Files that include one another would go on for ever. */
+/** Limits nested includes, so that circular ones don't recurse forever. */
 const MAX_DEPTH = 16;
 
-/** Lines of the command line have this place. */
+/** The `place` of settings that come from the command line. */
 export const COMMAND_LINE = 'command line';
 
-/** @throws Error with file and line for what cannot be read */
+/** @throws Error with the file and line, if the file can't be read or parsed */
 export async function readConfigurationFile(path: string, depth = 0): Promise<readonly Directive[]> {
   if (depth > MAX_DEPTH) throw new Error(`${path}: files include one another more than ${MAX_DEPTH} deep`);
   const text = await readText(path, 'the configuration file');
@@ -32,7 +32,10 @@ export async function readConfigurationFile(path: string, depth = 0): Promise<re
   return withIncluded(found, path, depth);
 }
 
-/** Puts the lines of files in the place of the `include` that names them. @throws Error as `readConfigurationFile` */
+/**
+ * Replaces each `include` line with the lines of the files that it names.
+ * @throws Error if an included file can't be read or parsed
+ */
 export async function withIncluded(
   lines: readonly Directive[],
   path: string,
@@ -53,17 +56,17 @@ export async function withIncluded(
 }
 
 /**
- * What ends most lines of a text. Where only carriage returns do, as in old files of a Mac, a comment in the first line
- * would otherwise hide all settings, a password too.
+ * Detects a text's line ending. Bare carriage returns, as in classic Mac files, must be recognised: otherwise a comment
+ * on the first line would hide every setting, including the password.
  */
 export function lineEndOf(text: string): '\n' | '\r\n' | '\r' {
   if (text.includes('\n')) return text.includes('\r\n') ? '\r\n' : '\n';
   return text.includes('\r') ? '\r' : '\n';
 }
 
-/** Undefined for a comment or an empty line. */
+/** Parses one line. Returns undefined for a comment or a blank line. */
 export function parseDirective(line: string, place: string): Directive | undefined {
-  // Not `trim`, which also removes the byte A0, the end of many letters in UTF-8.
+  // Don't use `trim`: it also removes the byte A0, which is the last byte of many UTF-8 characters.
   const text = line.replace(/^[ \t\r]+|[ \t\r]+$/g, '');
   if (text === '' || text.startsWith('#')) return undefined;
   const [name, ...words] = splitQuotedWords(text) ?? [];
@@ -73,7 +76,10 @@ export function parseDirective(line: string, place: string): Directive | undefin
   return { name: toLower(name), words: values, place, ...(comment !== '' && { comment }) };
 }
 
-/** A value may begin with `#`, a new name of a command too, and in the rules of a user it begins a hash. */
+/**
+ * Counts the words before a trailing comment. A `#` doesn't start a comment in a setting's first value or in the new
+ * name of `rename-command`, and in ACL rules `#…` is a password hash.
+ */
 function countValues(name: string, words: readonly ByteString[]): number {
   const first = name === 'rename-command' ? 2 : 1;
   const at = words.findIndex((word, index) =>
@@ -82,7 +88,10 @@ function countValues(name: string, words: readonly ByteString[]): number {
   return at < 0 ? words.length : at;
 }
 
-/** Files are looked for in the working directory, as redis-server does, and then beside the file that includes them. */
+/**
+ * Resolves an `include` pattern: first in the working directory, as redis-server does, and then next to the including
+ * file.
+ */
 function filesOf(pattern: string, from: string): readonly string[] {
   const folder = dirname(pattern);
   const name = basename(pattern);

@@ -1,4 +1,4 @@
-/** Where `tidelock serve` listens: on a port, on one for TLS, and on a unix socket. */
+/** Opens the listeners of `tidelock serve`: the TCP port, the TLS port and the Unix socket. */
 
 import { reasonOf } from '../../base/system-error.ts';
 import { CANNOT_LISTEN, type MovePort, WRONG_TLS } from '../../core/port/listening.ts';
@@ -10,9 +10,9 @@ const DEFAULT_PORT = 6379;
 const DEFAULT_HOST = '127.0.0.1';
 
 /**
- * The unix socket of the command line takes the place of the port, unless one is named. `--port 0` takes a free one, whereas
- * `port 0` in a file opens none.
- * @throws Error that says where it could not listen, and why
+ * Opens the configured listeners. `--unixsocket` on the command line replaces the TCP port, unless a port is also set.
+ * `--port 0` picks a free port, whereas `port 0` in a file disables TCP.
+ * @throws Error that names the address and the reason, if it can't listen
  */
 export async function listen(engine: Engine, settings: readonly Setting[]): Promise<readonly Server[]> {
   const text = (name: string): string => settingText(settings, name) ?? '';
@@ -51,7 +51,7 @@ export function listenHttp(
   return open(engine, { port, host, http: token === undefined || { token } });
 }
 
-/** A port that was not opened, CONFIG SET opens. */
+/** Lets CONFIG SET open a port that wasn't opened at start-up. */
 function openWhenAsked(engine: Engine): void {
   const { listening, log } = engine.core;
   const opening =
@@ -71,7 +71,7 @@ function openWhenAsked(engine: Engine): void {
   listening['tls-port'] ??= opening(openSecured);
 }
 
-/** `bind` may have several addresses. */
+/** Splits the `bind` setting into its addresses. */
 function hostsOf(bind: string): readonly string[] {
   const hosts = bind.split(/\s+/).filter((host) => host !== '');
   return hosts.length === 0 ? [DEFAULT_HOST] : hosts;
@@ -87,7 +87,7 @@ async function open(engine: Engine, options: ListenOptions & { host?: readonly s
   }
 }
 
-/** Opens the TLS port; `CONFIG SET` can exchange its certificates. */
+/** Opens the TLS port, and lets CONFIG SET replace its certificates. */
 async function openSecured(
   engine: Engine,
   place: { port: number; host: readonly string[] },

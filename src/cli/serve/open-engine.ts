@@ -1,9 +1,9 @@
-/** Creates the engine for `tidelock serve`: in memory, or with a data folder if a setting asks for it. */
+/** Creates the engine for `tidelock serve`: in memory, or with a data directory if the settings ask for persistence. */
 import type { CompatServer } from '../../compat/compat.ts';
 import { Engine } from '../../engine/engine.ts';
 import { type Setting, settingText } from './setting.ts';
 
-/** Settings that the engine is made with; they need not be applied again. */
+/** Settings that are passed to the engine when it is created, and so don't need to be applied again. */
 export const USED_BY_ENGINE: readonly string[] = ['databases', 'dir', 'dbfilename', 'save', 'appendonly'];
 
 const DATABASES = 16;
@@ -11,13 +11,14 @@ const DATABASES = 16;
 export interface EngineRequest {
   readonly settings: readonly Setting[];
   readonly compat?: CompatServer | undefined;
-  /** Leave out the data of modules. Default false. */
+  /** Whether to skip module data when loading. Defaults to false. */
   readonly skipModules?: boolean;
 }
 
 /**
- * Data are kept if there is `dir`, `dbfilename`, a save point or `appendonly yes`; without `dir` in the current folder.
- * @param prepare is called before the data are loaded
+ * Data is persisted if `dir`, `dbfilename`, a save point or `appendonly yes` is set. `dir` defaults to the working
+ * directory.
+ * @param prepare is called before the data is loaded
  */
 export async function openEngine(
   { settings, compat, skipModules = false }: EngineRequest,

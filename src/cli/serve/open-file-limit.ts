@@ -32,7 +32,7 @@ function openFileLimit(): number | undefined {
     const [, limit] = /^Max open files +(\d+)/m.exec(readFileSync('/proc/self/limits', 'latin1')) ?? [];
     return limit === undefined ? undefined : Number(limit);
   } catch {
-    // Without /proc, only the diagnostic report contains it, and that takes much longer.
+    // Without /proc, fall back to Node's diagnostic report, which is much slower.
     const report = process.report?.getReport() as { userLimits?: { open_files?: { soft: number | string } } };
     const limit = report?.userLimits?.open_files?.soft;
     return typeof limit === 'number' ? limit : undefined;

@@ -1,6 +1,6 @@
 /**
- * The arguments of `tidelock serve` as redis-server reads them: each `--name value …` is one more line of the configuration
- * file. So whatever may stand in a file may be an option, and repeated ones count as repeated lines do.
+ * Parses the arguments of `tidelock serve` as redis-server does: each `--name value …` acts as an extra line of the
+ * configuration file. So any directive can be an option, and repeating an option is like repeating a line.
  */
 import { type ByteString, EMPTY, fromText, toLower } from '../../base/bytes.ts';
 import { nearestName } from '../../base/option-name.ts';
@@ -14,9 +14,10 @@ interface Line extends Directive {
 }
 
 /**
- * Reads `--name value …`, `--name=value` and, as compose files have it, `--name value …` in one word.
- * @param ownOptions names to suggest besides those of settings
- * @throws Error for an unknown name, with the most similar known one
+ * Parses `--name value …`, `--name=value`, and `"--name value …"` as a single argument, which is common in Compose
+ * files.
+ * @param ownOptions other option names to suggest for a typo, besides the settings
+ * @throws Error for an unknown name, which suggests the closest known one
  */
 export function readOptionLines(
   words: readonly string[],
@@ -28,7 +29,7 @@ export function readOptionLines(
     const last = lines.at(-1);
     if (line !== undefined) lines.push(line);
     else if (last === undefined && isDirectiveName(word))
-      // As redis-server, which joins all words to lines, the first setting may do without dashes.
+      // The first setting may omit its dashes, because redis-server accepts that too.
       lines.push({ name: toLower(fromText(word)), words: [], place: COMMAND_LINE });
     else if (last === undefined || (word.startsWith('--') && !mayBegin(last)))
       throw unknownOption(word, ownOptions);
@@ -39,7 +40,7 @@ export function readOptionLines(
   return lines;
 }
 
-/** Undefined for a word that names no setting. */
+/** Returns undefined if the argument isn't the name of a known setting or directive. */
 function parseOption(word: string): Line | undefined {
   const [, name = '', value, rest = ''] = /^--([^=\s]+)(?:=(.*)|(\s.*))?$/s.exec(word) ?? [];
   if (!isDirectiveName(name)) return undefined;
@@ -48,7 +49,7 @@ function parseOption(word: string): Line | undefined {
   return { name: toLower(fromText(name)), words, place: COMMAND_LINE };
 }
 
-/** Whether the next word may be a value although it begins with dashes, as a password may. */
+/** Whether the next argument can be this setting's value even if it starts with dashes, as a password might. */
 function mayBegin({ name, words }: Line): boolean {
   return words.length === 0 && findSetting(name)?.rule.kind === 'text';
 }

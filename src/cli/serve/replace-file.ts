@@ -1,4 +1,4 @@
-/** Puts a text in the place of a file in one step: a crash leaves the old one or the new one, whole. */
+/** Replaces a file atomically, so that a crash leaves either the old or the new contents intact. */
 import {
   closeSync,
   fsyncSync,
@@ -11,10 +11,13 @@ import {
 } from 'node:fs';
 import { type ByteString, toBuffer } from '../../base/bytes.ts';
 
-/** A new file with passwords in it is its owner's alone. */
+/** A new file may contain passwords, so only its owner can read it. */
 const PRIVATE = 0o600;
 
-/** Keeps the permissions of the old file, and what a link leads to. @throws Error of node:fs */
+/**
+ * Keeps the old file's permissions. If the path is a symlink, replaces its target.
+ * @throws Error from node:fs
+ */
 export function replaceFile(path: string, content: ByteString): void {
   const old = statSync(path, { throwIfNoEntry: false });
   const target = old === undefined ? path : realpathSync(path);

@@ -1,4 +1,4 @@
-/** `tidelock serve`: runs a server until a signal ends it, with a log like that of redis-server. */
+/** `tidelock serve`: runs a server until a signal stops it, and logs in redis-server's format. */
 import { appendFileSync, rmSync, writeFileSync } from 'node:fs';
 import { bytes, toText } from '../../base/bytes.ts';
 import { VERSION } from '../../base/package-version.ts';
@@ -28,16 +28,16 @@ import { warmUp } from './warm-up.ts';
 import { boundYoungGeneration } from './young-generation.ts';
 
 /**
- * Clients that come before the data are there are told so (LOADING), but not where that is a matter of a moment: they may
- * connect when it is over. redis-server, too, answers nobody before it has loaded as much.
+ * With more data than this, the server listens while it loads, and replies with LOADING errors. Less data loads so
+ * quickly that it listens afterwards. redis-server also answers no client until it has loaded this much.
  */
 const MOST_AWAITED_BYTES = 2 * 2 ** 20;
 
-/** What the command line asks for. */
+/** The parsed command line. */
 export interface ServeRequest {
-  /** The configuration file, if one is named. */
+  /** The path of the configuration file, if one was given. */
   readonly file: string | undefined;
-  /** The settings and so on that follow those of the file. */
+  /** The settings and directives from the command line. They are applied after those in the file. */
   readonly lines: readonly Directive[];
   readonly http?: HttpRequest | undefined;
   readonly compat: CompatServer | undefined;
@@ -45,7 +45,7 @@ export interface ServeRequest {
   readonly isQuiet: boolean;
 }
 
-/** Settings that have acted when the others are applied. */
+/** Settings that are used to create the engine or its listeners, and so are skipped when the others are applied. */
 const USED: ReadonlySet<string> = new Set([...USED_BY_ENGINE, 'port', 'tls-port', 'unixsocket', 'bind']);
 
 export async function serve(request: ServeRequest): Promise<void> {
@@ -81,7 +81,7 @@ export async function serve(request: ServeRequest): Promise<void> {
   }
   if (master !== undefined) engine.core.replication.get()?.replicaOf(master);
   const address = servers[0]?.address ?? '';
-  // As redis-server does, so that the process list no longer shows a password.
+  // Replace the process title, as redis-server does, so that the process list no longer shows a password.
   process.title = `tidelock ${address}`;
   const dir = toText(bytes(config.dir));
   log.write(
@@ -102,12 +102,12 @@ export async function serve(request: ServeRequest): Promise<void> {
   warmUp();
 }
 
-/** `Redis 7.0` */
+/** Names the emulated server, such as `Redis 7.0`. */
 function likeness({ compat: { product, version } }: Core): string {
   return `${product === 'redis' ? 'Redis' : 'Valkey'} ${version.replace(/\.\d+$/, '')}`;
 }
 
-/** Lines that are no settings. */
+/** The configuration's lines, grouped by kind. */
 interface SortedLines {
   readonly settings: readonly Directive[];
   readonly users: readonly Directive[];
@@ -122,7 +122,10 @@ function sortLines(lines: readonly Directive[]): SortedLines {
   return { settings, users: named('user'), renames: named('rename-command') };
 }
 
-/** Other engines of this process share the table, and keep it. */
+/**
+ * Applies `rename-command` lines to a copy of the command table, because other engines in this process share the
+ * original.
+ */
 function renameCommands(core: Core, lines: readonly Directive[]): void {
   if (lines.length > 0) core.commands = core.commands.copy();
   for (const { words, place } of lines) {
@@ -146,7 +149,10 @@ function readUsers(core: Core, lines: readonly Directive[]): void {
   if (problem !== undefined) throw new Error(`the users cannot be read: ${problem}`);
 }
 
-/** With `logfile` the log goes there, and nowhere else. @throws Error if that cannot be written */
+/**
+ * Returns the function that writes log lines: to `logfile` if it is set, and otherwise to standard output.
+ * @throws Error if the log file can't be written
+ */
 function printerFor(logfile: string): (line: LogLine) => void {
   if (logfile === '') return (line) => console.log(formatLogLine(line, new Date()));
   const print = (text: string): void => appendFileSync(logfile, text);
@@ -162,13 +168,16 @@ function printerFor(logfile: string): (line: LogLine) => void {
     try {
       print(`${text}\n`);
     } catch {
-      // A full disk ends the log, and not the server.
+      // A full disk must not stop the server, so fall back to standard output.
       console.log(text);
     }
   };
 }
 
-/** What of the settings this server does not do. */
+/**
+ * Logs the settings that tidelock ignores or only partly supports, and warns if the server is exposed without a
+ * password.
+ */
 function warn(core: Core, settings: readonly Setting[]): void {
   const { config, log } = core;
   const text = (name: string): string => settingText(settings, name) ?? '';
@@ -199,7 +208,7 @@ function announce({ log }: Core, servers: readonly Server[]): void {
   }
 }
 
-/** The number of this process, until it ends. */
+/** Writes the process ID to a file, and removes the file on exit. */
 function keepPidFile({ log }: Core, path: string): void {
   try {
     writeFileSync(path, `${process.pid}\n`);
@@ -209,7 +218,10 @@ function keepPidFile({ log }: Core, path: string): void {
   }
 }
 
-/** `--replicaof 'host port'`. @throws Error where it is something else */
+/**
+ * Parses the value of `replicaof`, which is `host port` or `no one`.
+ * @throws Error if the value is invalid
+ */
 function masterOf(replicaof: string): ServerAddress | undefined {
   if (replicaof === '' || /^no one$/i.test(replicaof)) return undefined;
   const [, host, port] = /^(\S+)[ :](\d{1,5})$/.exec(replicaof) ?? [];
@@ -220,7 +232,7 @@ function masterOf(replicaof: string): ServerAddress | undefined {
   return { host, port: Number(port) };
 }
 
-/** The warning for a server that other machines can reach and that has no password. */
+/** Returns a warning if other machines can reach the server and it has no password. */
 export function exposureOf(config: Config, hosts: readonly string[]): string | undefined {
   const open = hosts.filter((host) => !/^-?(127\.|::1$|localhost$)/.test(host));
   if (open.length === 0 || config.requirepass !== '') return undefined;

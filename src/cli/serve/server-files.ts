@@ -1,4 +1,4 @@
-/** The files around a server: its configuration, and its users where `aclfile` names a file for them. */
+/** Reads and writes a server's configuration file, and its ACL file if `aclfile` is set. */
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { isAbsolute, join, resolve } from 'node:path';
 import { type ByteString, bytes, toText } from '../../base/bytes.ts';
@@ -14,23 +14,26 @@ import type { Directive } from './config-file.ts';
 import { rewriteConfiguration } from './config-rewrite.ts';
 import { replaceFile } from './replace-file.ts';
 
-/** Where they are; an empty text or undefined for none. */
+/** The paths of the files. An empty string or undefined means that there is no such file. */
 export interface FilePlaces {
-  /** `-` for the standard input, which cannot be written again. */
+  /** `-` means standard input, which CONFIG REWRITE can't write to. */
   readonly configuration: string | undefined;
   readonly users: string;
 }
 
 /**
- * Relative paths begin in the folder of the data, because redis-server works there. What already stands in the working
- * directory counts as well.
+ * Resolves a relative path against the data directory, because that is redis-server's working directory. A file that
+ * exists in our own working directory takes precedence.
  */
 export function pathOf(name: string, config: { readonly dir: string }): string {
   const dir = toText(bytes(config.dir));
   return name === '' || dir === '' || isAbsolute(name) || existsSync(name) ? name : join(dir, name);
 }
 
-/** How many bytes there are to load; 0 in memory. A log that cannot be read is for whoever loads it. */
+/**
+ * Returns the number of bytes to load, or 0 for an in-memory server. An unreadable AOF is ignored here, and reported
+ * when it is loaded.
+ */
 export async function sizeOfData({ config }: Core): Promise<number> {
   if (config.dir === '') return 0;
   const dir = toText(bytes(config.dir));
@@ -72,7 +75,10 @@ function loadUsers(core: Core, path: string): string | undefined {
   return undefined;
 }
 
-/** The `user` lines of a configuration file. @throws Error with the line */
+/**
+ * Creates the users defined by `user` lines in the configuration.
+ * @throws Error with the location of an invalid line
+ */
 export function defineUsers(core: Core, lines: readonly Directive[]): void {
   const { users } = core;
   const defined = new Set<string>();
@@ -90,7 +96,10 @@ export function defineUsers(core: Core, lines: readonly Directive[]): void {
   }
 }
 
-/** The rule that is none by itself, if one is: the server's message for a syntax error does not name it. */
+/**
+ * Finds the ACL rule that has a syntax error, if any, because Redis's message doesn't name it. Returns it as a message
+ * prefix.
+ */
 function wrongRule(user: User, rules: readonly ByteString[]): string {
   const rule = rules.find((each) =>
     applyRules(user, [each], '').some((text) => text.includes(MESSAGES.syntax)),

@@ -1,6 +1,6 @@
 /**
- * Settings of a server before it starts: parameters by name, each with its value as text, from the configuration file and
- * then from the command line. Of several for one parameter the last counts.
+ * Parses and applies a server's start-up settings, which come from the configuration file and then the command line. If
+ * a setting appears more than once, the last value wins.
  */
 import { type ByteString, EMPTY, toText } from '../../base/bytes.ts';
 import { nearestName } from '../../base/option-name.ts';
@@ -14,13 +14,13 @@ import type { Value } from '../../core/parameter/parameter-type.ts';
 import { COMMAND_LINE, type Directive } from './config-file.ts';
 
 export interface Setting {
-  /** The name as it was written, for messages: `--maxclients`, `redis.conf:12: maxclients`. */
+  /** The name and location to show in messages, such as `--maxclients` or `redis.conf:12: maxclients`. */
   readonly name: string;
   readonly parameter: Parameter;
   readonly value: ByteString;
 }
 
-/** Parameters that may stand in several lines of a file, which count together. */
+/** Settings whose values accumulate when they appear on several lines. */
 const GATHERED: ReadonlySet<string> = new Set(['save', 'client-output-buffer-limit']);
 
 /** Parameters whose value may have several words. */
@@ -38,14 +38,14 @@ const OF_SEVERAL_WORDS: ReadonlySet<string> = new Set([
   'tls-protocols',
 ]);
 
-/** Names that are no settings here, and what to say of them. */
+/** Patterns for unsupported setting names, each with advice for the user. */
 const FOREIGN: readonly (readonly [name: RegExp, advice: string])[] = [
   [/^sentinel$/, "'tidelock sentinel' runs sentinels"],
   [/\u00a0/, 'it has a no-break space, where a plain one is wanted'],
   [/^(search|ts|bf|cf)-|\./, 'it belongs to a module, and this server has none'],
 ];
 
-/** Lines that are no settings. */
+/** Directives that aren't settings. */
 const OTHER_NAMES: ReadonlySet<string> = new Set(['include', 'loadmodule', 'rename-command', 'user']);
 
 /** Whether a configuration file may have a line that begins with this word. */
@@ -53,7 +53,10 @@ export function isDirectiveName(name: string): boolean {
   return OTHER_NAMES.has(name.toLowerCase()) || findSetting(name) !== undefined;
 }
 
-/** The settings among the lines of a configuration file. @throws Error with the line, for a name that is none */
+/**
+ * Converts configuration lines to settings.
+ * @throws Error with the location of an unknown or malformed setting
+ */
 export function settingsOf(directives: readonly Directive[]): readonly Setting[] {
   const settings = new Map<Parameter, Setting>();
   for (const { name, words: written, place } of directives) {
@@ -73,7 +76,7 @@ export function settingsOf(directives: readonly Directive[]): readonly Setting[]
   return [...settings.values()];
 }
 
-/** What to do instead, where a name belongs to another program. */
+/** Returns advice for an unknown setting that belongs to Sentinel or a module, or contains a no-break space. */
 export function foreignAdvice(name: string): string | undefined {
   return FOREIGN.find(([pattern]) => pattern.test(name))?.[1];
 }
@@ -85,7 +88,10 @@ function adviceFor(name: string): string {
   return nearest === undefined ? '' : `: did you mean ${nearest}?`;
 }
 
-/** As redis-server, several words may stand in one, with quotes of their own: compose files have `--save '""'`. */
+/**
+ * Splits a single argument into words for a multi-word setting, as redis-server does. Compose files rely on this for
+ * `--save '""'`.
+ */
 function wordsWithin({ name }: Parameter, words: readonly ByteString[]): readonly ByteString[] {
   const [word, ...others] = words;
   if (word === undefined || others.length > 0 || !OF_SEVERAL_WORDS.has(name)) return words;
@@ -93,27 +99,31 @@ function wordsWithin({ name }: Parameter, words: readonly ByteString[]): readonl
   return within.length === 0 ? [EMPTY] : within;
 }
 
-/** @throws Error that does not show the words, which may be a password */
+/** @throws Error if the number of values is wrong. The message omits them, because they may be a password. */
 function checkWords(name: string, parameter: Parameter, words: readonly string[]): void {
   if (words.length === 1 || OF_SEVERAL_WORDS.has(parameter.name)) return;
   if (words.length === 0) throw new Error(`${name} has no value: an empty one is written ""`);
   throw new Error(`${name} takes one value: one with spaces needs quotes`);
 }
 
-/** The value that counts; undefined where the setting is not made. */
+/** Returns a setting's effective value, or undefined if it isn't set. */
 export function settingText(settings: readonly Setting[], name: string): string | undefined {
   const setting = settings.findLast(({ parameter }) => parameter.name === name);
   return setting === undefined ? undefined : toText(setting.value);
 }
 
-/** Checks settings before there is an engine or an open folder. @throws Error for the first invalid setting */
+/**
+ * Validates the settings before an engine is created or the data directory is opened.
+ * @throws Error for the first invalid setting
+ */
 export function checkSettings(settings: readonly Setting[]): void {
   for (const setting of lastOfEach(settings)) readSetting(new Config(), setting);
 }
 
 /**
- * Applies settings to an engine that has no clients yet. @throws Error for the first invalid setting
- * @param used names of settings that have taken effect already
+ * Applies settings to an engine that has no clients yet.
+ * @param used the names of settings that have already taken effect
+ * @throws Error for the first invalid setting
  */
 export function applySettings(
   core: Core,
@@ -127,7 +137,7 @@ export function applySettings(
   }
 }
 
-/** Lines for the log: the settings that were accepted and have no effect. */
+/** Returns a log message for each setting that was accepted but has no effect. */
 export function ignoredSettings(core: Core, settings: readonly Setting[]): readonly string[] {
   return [...lastOfEach(settings)]
     .map((setting) => asFollowed(core, setting))
@@ -135,7 +145,10 @@ export function ignoredSettings(core: Core, settings: readonly Setting[]): reado
     .map(({ name, value }) => `${name} ${toText(value) || "''"} has no effect here`);
 }
 
-/** A setting that 7.0 lacks may have an effect in an engine that behaves like a newer server. */
+/**
+ * Switches to the engine's own definition of a setting that Redis 7.0 lacks, because it may have an effect when a newer
+ * server is emulated.
+ */
 function asFollowed(core: Core, setting: Setting): Setting {
   const own = findParameterOf(core, setting.parameter.name);
   const isFollowed =

@@ -1,19 +1,22 @@
-/** How a server ends by a signal: as by SHUTDOWN, with the options that `shutdown-on-sigint` and `shutdown-on-sigterm` name. */
+/**
+ * Shuts the server down on a signal, by running SHUTDOWN with the options in `shutdown-on-sigint` or
+ * `shutdown-on-sigterm`.
+ */
 import type { Core } from '../../core/core.ts';
 import { findParameter, formatParameter } from '../../core/parameter/parameter.ts';
 import type { Engine } from '../../engine/engine.ts';
 
-/** SIGHUP comes when the terminal is closed. */
+/** SIGHUP is sent when the terminal closes. */
 const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 type Signal = (typeof SIGNALS)[number];
 
-/** A server that cannot save its data goes on, and the next signal tries again. The log shows every end. */
+/** If the server can't save its data, it keeps running, and the next signal tries again. Every shutdown is logged. */
 export function endOnSignal(engine: Engine): void {
   const { core } = engine;
   const { slices } = core.executor;
   let isWaiting = false;
   const stop = (signal: Signal): void => {
-    // All is saved, but something keeps the process running.
+    // The engine has already shut down, but something is keeping the process alive.
     if (core.isClosed) process.exit();
     core.log.write('notice', `Received ${signal}, shutting down`);
     if (isWaiting && signal === 'SIGINT') {
@@ -50,7 +53,7 @@ function shutDown(engine: Engine, signal: Signal): void {
   }
 }
 
-/** None for a server in memory, which has nothing to save. */
+/** Returns the SHUTDOWN options for a signal. An in-memory server gets none, because it has nothing to save. */
 function optionsOf({ config }: Core, signal: Signal): readonly string[] {
   const parameter = findParameter(`shutdown-on-${signal}`);
   const value = parameter === undefined ? 'default' : formatParameter(config, parameter);

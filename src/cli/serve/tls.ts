@@ -1,4 +1,4 @@
-/** The `tls-` settings of redis.conf as options of Node's TLS server. */
+/** Converts the `tls-*` settings of redis.conf to options for Node's TLS server. */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { SecureVersion, TlsOptions } from 'node:tls';
@@ -37,7 +37,7 @@ export function tlsOptionsOf({ config }: Core): TlsOptions {
   };
 }
 
-/** `TLSv1.2 TLSv1.3` */
+/** Converts a list such as `TLSv1.2 TLSv1.3` to a minimum and a maximum version. */
 function versionsOf(protocols: string): Pick<TlsOptions, 'minVersion' | 'maxVersion'> {
   const versions = protocols
     .split(/\s+/)

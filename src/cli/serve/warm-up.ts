@@ -1,13 +1,13 @@
 /**
- * Runs scripts before the first one of a user comes. V8 compiles a function when it is first called, and a script needs
- * many: a first one of 100 lines would take some 20 ms, and then takes a third of it.
+ * Warms up the Lua runtime before the user's first script arrives. V8 compiles each function on its first call, and a
+ * script needs many of them. A first script of 100 lines takes about 20 ms without this, and a third of that with it.
  */
 import { Engine } from '../../engine/engine.ts';
 
-/** Clients that have waited for the server come first, and between the scripts. */
+/** The delay before each warm-up script, so that waiting clients are served first. */
 const PAUSE_MS = 50;
 
-/** They have in them what scripts are made of; what they do has no use. */
+/** These scripts use common Lua constructs and libraries. Their results don't matter. */
 const SCRIPTS = [
   "return redis.call('GET', KEYS[1])",
   `local key, limit, words = KEYS[1], tonumber(ARGV[1]), {'a', 'b', n = 2}
@@ -35,7 +35,7 @@ return {tokens, limit - tokens, #words}`,
   "return {cmsgpack.unpack(cmsgpack.pack({a = 1, b = {'c'}})), cjson.decode(cjson.encode({a = 1, b = {'c'}}))}",
 ];
 
-/** In an engine of its own, so that nothing is left in that of users. */
+/** Runs the scripts in a separate engine, so that they leave nothing behind in the user's. */
 export function warmUp(): void {
   // `tidelock coverage` and similar commands must see only the user's scripts.
   if (['TIDELOCK_COVERAGE', 'TIDELOCK_PROFILE', 'TIDELOCK_PORTABLE'].some((name) => name in process.env))

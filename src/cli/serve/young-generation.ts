@@ -1,6 +1,6 @@
 /**
- * Limits V8's young generation in a server: most data are either garbage at once or kept for long, so more than a few
- * MiB for young objects cost memory and save no time.
+ * Limits the size of V8's young generation in a server. Most objects either become garbage immediately or live long, so
+ * more than a few MiB only costs memory and saves no time.
  */
 import { PerformanceObserver } from 'node:perf_hooks';
 import { getHeapSpaceStatistics, setFlagsFromString } from 'node:v8';

@@ -1,4 +1,4 @@
-/** The option --compat of the subcommands that make engines. */
+/** The `--compat` option, shared by the subcommands that create engines. */
 import { Option } from 'commander';
 import { COMPAT_SERVERS } from '../../compat/compat.ts';
 

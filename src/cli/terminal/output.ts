@@ -1,4 +1,4 @@
-/** Prints errors without passwords, and ends quietly when the reader of the output has gone. */
+/** Prints errors with passwords removed, and tolerates a closed output pipe. */
 
 import { reasonOf } from '../../base/system-error.ts';
 import { secretsIn, withoutSecrets } from './redaction.ts';
@@ -11,7 +11,7 @@ export function hideSecrets(text: string): string {
   return withoutSecrets(shown, inherited === '' ? secrets : [...secrets, inherited]);
 }
 
-/** Prints the reason of a failure in one line, and sets the exit code to 1. */
+/** Prints an error's message without a stack trace, and sets the exit code to 1. */
 export function fail(error: unknown): void {
   console.error(hideSecrets(error instanceof Error ? error.message : String(error)));
   process.exitCode = 1;

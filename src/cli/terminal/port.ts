@@ -1,4 +1,4 @@
-/** Reads the port of an option. */
+/** Parses a port number in an option. */
 import { InvalidArgumentError } from 'commander';
 
 const MAX_PORT = 65535;

@@ -25,7 +25,7 @@ export function secretsIn(words: readonly string[]): readonly string[] {
   return [...new Set(found)].filter((each) => each !== '').sort((a, b) => b.length - a.length);
 }
 
-/** As decodeURIComponent, but an invalid % is kept. */
+/** Like decodeURIComponent, but returns the input unchanged if it contains an invalid escape. */
 export function decoded(text: string): string {
   try {
     return decodeURIComponent(text);
@@ -34,7 +34,7 @@ export function decoded(text: string): string {
   }
 }
 
-/** The text without the passwords. */
+/** Replaces the given passwords, and the credentials in any URL, with `***`. */
 export function withoutSecrets(text: string, secrets: readonly string[]): string {
   let shown = text.replace(/(:\/\/)(?!\[)\S*@/g, `$1${HIDDEN}@`);
   for (const secret of secrets)

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { isatty } from 'node:tty';
 import { reasonOf } from '../../base/system-error.ts';
 
-/** The code of a process that a signal has ended is this and the signal's number, as in a shell. */
+/** As in a shell, a process that is killed by a signal gets this exit code plus the signal's number. */
 const SIGNALLED = 128;
 
 const FORWARDED_SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGQUIT'] as const;
@@ -14,13 +14,13 @@ const FORWARDED_SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGQUIT'] as const;
 const KEYBOARD_SIGNALS: ReadonlySet<string> = new Set(['SIGINT', 'SIGQUIT']);
 
 export interface CommandOptions {
-  /** Gets what the command prints, and the command has no input then. Default: it has the terminal. */
+  /** Receives the command's output; the command then has no standard input. By default, it inherits the terminal. */
   readonly onOutput?: (stream: 'stdout' | 'stderr', chunk: Buffer) => void;
-  /** Ends the command. */
+  /** Stops the command with SIGTERM when aborted. */
   readonly signal?: AbortSignal;
   /** After `signal`, the command and its children are killed if they haven't exited within this time, ms. Default: never. */
   readonly killAfterMs?: number;
-  /** The folder in which it runs. Default: that of this process. */
+  /** The command's working directory. Defaults to that of this process. */
   readonly cwd?: string;
 }
 
@@ -34,11 +34,11 @@ export function runCommand(
   { onOutput, signal, cwd, killAfterMs }: CommandOptions = {},
 ): Promise<number> {
   const stdio: StdioOptions = onOutput === undefined ? 'inherit' : ['ignore', 'pipe', 'pipe'];
-  // What has no terminal gets a group of its own, so that a signal reaches all of its processes.
+  // A command without a terminal gets its own process group, so that a signal reaches all of its processes.
   const hasTerminal = onOutput === undefined && (killAfterMs === undefined || isatty(0));
   const isGroup = !hasTerminal && process.platform !== 'win32';
   const options = { stdio, detached: isGroup, cwd, env: { ...process.env, ...environment } };
-  // On Windows, npm and npx are scripts of the shell.
+  // On Windows, npm and npx are batch files, which need a shell.
   const child =
     process.platform === 'win32'
       ? spawn([command, ...args].map(quotedForWindows).join(' '), { ...options, shell: true })
@@ -73,7 +73,7 @@ export function runCommand(
     for (const name of FORWARDED_SIGNALS) process.off(name, forward);
     signal?.removeEventListener('abort', end);
     clearTimeout(killTimer);
-    // Children that have outlived the command must not go on either.
+    // Also kill any child processes that have outlived the command.
     if (killTimer !== undefined) send('SIGKILL');
   });
 }
@@ -95,7 +95,10 @@ function killTree(child: ChildProcess): void {
   );
 }
 
-/** A word for the shell of Windows, which gets all of them as one text: `""` is a quote, and a backslash before one counts. */
+/**
+ * Quotes an argument for cmd.exe, which receives the whole command as one string. Quotes are doubled, and so are
+ * backslashes that precede a quote.
+ */
 export function quotedForWindows(word: string): string {
   if (/^[\w@%+=:,./\\-]+$/.test(word)) return word;
   const inner = word.replace(
@@ -108,8 +111,8 @@ export function quotedForWindows(word: string): string {
 export const NOTHING_RAN = 'No script ran on an engine of tidelock. What runs on a real server is not seen.';
 
 /**
- * Runs a command whose processes write what a tool wants to know to a folder that an environment variable names. Returns the
- * contents of the JSON files that were written, and its exit code.
+ * Runs a command with `variable` set to a temporary directory, to which its engines write JSON files such as coverage
+ * data. Returns the parsed files and the command's exit code.
  */
 export async function runWithFolder<Content>(
   words: readonly string[],

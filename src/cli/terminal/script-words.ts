@@ -1,4 +1,4 @@
-/** The words after a script on the command line, in the form of redis-cli --eval: keys, a comma, arguments. */
+/** Parses the arguments that follow a script, in the format of redis-cli --eval: keys, a comma, then arguments. */
 import { type ByteString, fromText } from '../../base/bytes.ts';
 
 export interface ScriptWords {
@@ -6,7 +6,7 @@ export interface ScriptWords {
   readonly args: readonly ByteString[];
 }
 
-/** Words before the comma are keys, words after it are arguments. Warns of a comma that is part of a word. */
+/** Splits the arguments at the comma. Warns if the comma seems to be attached to a key, as in `key1, arg1`. */
 export function splitWords(words: readonly string[]): ScriptWords {
   const comma = words.indexOf(',');
   const attached = comma < 0 ? words.find((word) => /.,$/.test(word)) : undefined;

@@ -1,4 +1,6 @@
-/** The options of the subcommands that connect to a server, named as redis-cli names them. */
+/**
+ * The TLS and password options of the subcommands that connect to a server. They have the same names as in redis-cli.
+ */
 import type { Command } from 'commander';
 
 export function addTlsOptions(command: Command): Command {

@@ -1,6 +1,6 @@
 /**
- * Adapter: carries out the requests of an editor (Debug Adapter Protocol). At its end the script waits at the last line, so
- * that the user can go back; another step forward ends the session.
+ * Handles an editor's requests in the Debug Adapter Protocol (DAP). When the script finishes, it stays paused on its
+ * last line so that the user can still step back. One more step forward ends the session.
  */
 import { bytes, fromText, toText } from '../../../base/bytes.ts';
 import { ErrorReply } from '../../../base/reply.ts';
@@ -39,7 +39,7 @@ import type { RequestArguments, SourceBreakpoint } from './request.ts';
 type Body = object | undefined;
 type Handler = (given: RequestArguments) => Body | Promise<Body>;
 
-/** What is debugged now. */
+/** The script that is currently being debugged. */
 interface Session extends Opened, OpenedScript {
   readonly configuration: Configuration;
   readonly inspector: Inspector;
@@ -59,7 +59,7 @@ const CAPABILITIES = {
   supportsTerminateRequest: true,
 };
 
-/** Requests that end a run: only after a pause, the user wants to see where the script is. */
+/** Requests that interrupt a running script. Only `pause` is followed by a `stopped` event. */
 const INTERRUPTING: Readonly<Record<string, 'pause' | 'end'>> = {
   pause: 'pause',
   restart: 'end',
@@ -67,19 +67,21 @@ const INTERRUPTING: Readonly<Record<string, 'pause' | 'end'>> = {
   disconnect: 'end',
 };
 
-/** What can be answered while the script runs. Between two slices of its run it waits, so breakpoints can change. */
+/**
+ * Requests that are answered while the script runs. It yields between time slices, so breakpoints can change safely.
+ */
 const ANSWERED_AT_ONCE: ReadonlySet<string> = new Set([
   ...['initialize', 'threads', 'pause', 'setBreakpoints', 'setExceptionBreakpoints', 'setDataBreakpoints'],
 ]);
 
-/** A program that is debugged. */
+/** A command, such as `npm test`, whose scripts are being debugged. */
 interface Program {
   readonly words: readonly string[];
   readonly configuration: Configuration;
   readonly ending: AbortController;
-  /** Resolves when it is over. */
+  /** Resolves when the command has exited. */
   ended: Promise<void>;
-  /** Lets it go on after a call. */
+  /** Resumes the command, which is waiting for a script call to return. */
   letGo?: (ending: Ending) => void;
 }
 
@@ -87,7 +89,7 @@ export class Adapter {
   readonly #send: (message: object) => void;
   readonly #breakpoints = new Breakpoints<EditorBreakpoint>();
   #breakpointCount = 0;
-  /** The data breakpoints, as `#watchAll` reads them. */
+  /** The IDs of the data breakpoints, in the form that `#watchAll` parses. */
   #dataIds: readonly string[] = [];
   #session: Session | undefined;
   #program: Program | undefined;
@@ -98,7 +100,7 @@ export class Adapter {
       stopped: (script, reason) => this.#debugCall(call, { script, whole: source }, reason),
     }),
   };
-  /** The script has been at its end. */
+  /** Whether the script has run to its end, and the reply has been shown. */
   #hasEnded = false;
   #interruption: 'pause' | 'end' | undefined;
   #run: Promise<void> = Promise.resolve();
@@ -109,17 +111,20 @@ export class Adapter {
     this.#send = send;
   }
 
-  /** Resolves when the script waits or is over. */
+  /** Resolves when the script has paused or finished. */
   get standstill(): Promise<void> {
     return this.#run;
   }
 
-  /** To be called when a request has come, also if others are before it: some of them end the run in progress. */
+  /**
+   * Call this as soon as a request arrives, even if others are queued before it, because some requests interrupt the
+   * running script.
+   */
   announce({ command }: Request): void {
     this.#interruption ??= INTERRUPTING[command];
   }
 
-  /** Answers a request, and begins what it asks for if that has events of its own. */
+  /** Sends the response to a request, then starts any action that is reported through events, such as a step. */
   async handle({ seq, command, arguments: given }: Request): Promise<void> {
     const answer = (outcome: object): void =>
       this.#send({ type: 'response', request_seq: seq, command, ...outcome });
@@ -142,7 +147,7 @@ export class Adapter {
 
   async close(): Promise<void> {
     this.#interruption = 'end';
-    await this.#run.catch(() => undefined); // Whoever has waited for it knows.
+    await this.#run.catch(() => undefined); // The transport reports this error through `standstill`.
     this.#endProgram();
     await this.#program?.ended;
     await this.#session?.close();
@@ -174,14 +179,14 @@ export class Adapter {
     },
   };
 
-  /** Requests about the place where the script waits. */
+  /** Requests that inspect the paused script. */
   readonly #inspections: Readonly<Record<string, Handler>> = Object.fromEntries(
     (['stackTrace', 'scopes', 'variables', 'setVariable', 'setExpression', 'evaluate'] as const).map(
       (command) => [command, (given: RequestArguments): Body => this.#opened.inspector[command](given)],
     ),
   );
 
-  /** What follows the response to a request. */
+  /** Actions that start after the response to their request has been sent. */
   readonly #moves: Readonly<Record<string, () => void | Promise<void>>> = {
     launch: () => this.#event('initialized'),
     configurationDone: () => this.#begin(),
@@ -199,12 +204,12 @@ export class Adapter {
     this.#send({ type: 'event', event, body });
   }
 
-  /** Texts of the script are bytes. */
+  /** Prints to the debug console. Lua strings are byte strings, so decode them as UTF-8 first. */
   #print(text: string, category = 'console'): void {
     this.#event('output', { category, output: `${toText(bytes(text))}\n` });
   }
 
-  /** Opens the script as it is now. If that is not possible, the one before remains. */
+  /** Loads the current version of the script. If that fails, the previous session stays open. */
   async #launch(given: Configuration): Promise<undefined> {
     const configuration = checkConfiguration(given);
     const words = programWords(configuration);
@@ -269,7 +274,7 @@ export class Adapter {
     return { breakpoints: shown.slice(others.length) };
   }
 
-  /** Sets all breakpoints in the script. Returns them as the editor shows them. */
+  /** Applies all breakpoints to the script, and returns them as DAP `Breakpoint` objects. */
   #shownBreakpoints(session: Session): readonly object[] {
     const shown = this.#breakpoints.applyTo(session).map((placed, i) => {
       const wanted = this.#breakpoints.all[i] as EditorBreakpoint;
@@ -280,7 +285,7 @@ export class Adapter {
     return shown;
   }
 
-  /** A variable of a container, or an expression. */
+  /** Says whether a variable or an expression can be watched, and returns the ID for its data breakpoint. */
   #dataBreakpointInfo(given: RequestArguments): object {
     const { script, inspector } = this.#opened;
     const { name = '', variablesReference, frameId = 1 } = given;
@@ -302,7 +307,7 @@ export class Adapter {
     }
   }
 
-  /** Runs the program, while requests are answered. */
+  /** Starts the command in the background, so that requests can still be answered. */
   #startProgram(program: Program): void {
     const { words, configuration, ending } = program;
     const { cwd, script, noDebug } = configuration;
@@ -330,7 +335,7 @@ export class Adapter {
     this.#program?.ending.abort();
   }
 
-  /** A call of the program has stopped. Resolves when the user lets the program go on. */
+  /** Debugs one of the command's script calls, which has just paused. Resolves when the user resumes the command. */
   #debugCall(call: HandedCall, opened: Opened, reason: StopReason | undefined): Promise<Ending> {
     const program = this.#program as Program;
     const { configuration } = program;
@@ -384,7 +389,10 @@ export class Adapter {
     this.#stopped(...reasonFor(why));
   }
 
-  /** Shows the reply. Then the script waits at its last line, or the session is over. */
+  /**
+   * Handles the end of the script. The first time, shows the reply and pauses on the last line. The second time, ends
+   * the session or resumes the command.
+   */
   #end({ script, whole, configuration }: Session): void {
     const { reply = null } = script;
     const isFinal = this.#hasEnded || configuration.noDebug === true;
@@ -419,7 +427,7 @@ export class Adapter {
   }
 }
 
-/** Converts to the protocol's reason, with a description where the reason alone doesn't say it all. */
+/** Converts a stop reason to DAP's `reason`, plus a description if the reason alone isn't enough. */
 function reasonFor(why: StopReason | undefined): readonly [reason: string, text?: string] {
   if (why === undefined) return ['step'];
   const reason = why.kind === 'watch' ? 'data breakpoint' : why.kind;

@@ -1,4 +1,4 @@
-/** Breakpoints as an editor shows them: where they are drawn, or why they do not work yet. */
+/** Converts breakpoints to the form that editors display: the line to mark, or why the breakpoint isn't active. */
 import { originOf, type WholeScript } from '../../../script/include/whole-script.ts';
 import { type Breakpoint, earlyMistake, LATER, type Placed } from '../target/breakpoints.ts';
 import { fileNamed } from '../target/code-line.ts';
@@ -7,12 +7,15 @@ export interface EditorBreakpoint extends Breakpoint {
   readonly id: number;
 }
 
-/** One whose script a program has still to call. */
+/** Describes a breakpoint in a script that the debugged command hasn't called yet. */
 export function pendingBreakpoint(wanted: EditorBreakpoint): object {
   return { id: wanted.id, line: wanted.line, verified: false, message: earlyMistake(wanted) ?? LATER };
 }
 
-/** One that has moved into a piece is drawn in the line that takes the piece in. */
+/**
+ * Describes a breakpoint in the open script. If it moved into an interpolated fragment, it is marked on the line that
+ * interpolates the fragment.
+ */
 export function placedBreakpoint(
   { id, file, line }: EditorBreakpoint,
   placed: Placed,

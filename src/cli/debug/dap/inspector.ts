@@ -1,4 +1,4 @@
-/** Inspector: answers what an editor asks about the place where a script waits: calls, variables and values. */
+/** Answers an editor's questions about the paused script: its call stack, variables and values. */
 import { basename, resolve } from 'node:path';
 import { bytes, fromText, toText } from '../../../base/bytes.ts';
 import { splitQuotedWords } from '../../../base/quoted-words.ts';
@@ -6,21 +6,24 @@ import type { ScriptDebugger, ShownResult, ShownVariable } from '../../../script
 import { originOf, shownLine, type WholeScript } from '../../../script/include/whole-script.ts';
 import type { RequestArguments } from './request.ts';
 
-/** Texts of values are cut: their contents can be opened. */
+/** Longer values are truncated for display. The user can still expand a table to see its contents. */
 const MAX_LENGTH = 500;
-/** In the debug console, a line that begins so is a command. */
+/** In the debug console, a line that starts with `redis ` is a Redis command rather than Lua. */
 const REDIS = /^redis\s+(.+)$/is;
 
-/** Something that can be opened: a scope, or a table. */
+/** A scope or a table, which the user can expand in the editor. */
 interface Container {
   readonly contents: () => readonly ShownVariable[];
-  /** The running function in which its expressions have their value: 0 is the innermost one. */
+  /** The stack frame in which to evaluate its expressions. 0 is the innermost frame. */
   readonly level: number;
-  /** The expression for a table; empty for the variables themselves. Without one, the contents cannot be named. */
+  /**
+   * The Lua expression for a table, or an empty string for a scope. If undefined, no expression can refer to the
+   * entries.
+   */
   readonly path?: string | undefined;
 }
 
-/** An expression, and the running function that it is for. */
+/** A Lua expression, and the stack frame in which to evaluate it. */
 interface Named {
   readonly path: string;
   readonly level: number;
@@ -29,7 +32,7 @@ interface Named {
 export class Inspector {
   readonly #script: ScriptDebugger;
   readonly #whole: WholeScript;
-  /** What can be opened, by its reference − 1. Valid until the script goes on. */
+  /** The containers, indexed by `variablesReference - 1`. They are valid until the script resumes. */
   #containers: Container[] = [];
 
   constructor(script: ScriptDebugger, whole: WholeScript) {
@@ -37,7 +40,7 @@ export class Inspector {
     this.#whole = whole;
   }
 
-  /** The script has gone on. */
+  /** Invalidates all variable references. Call it whenever the script has moved. */
   forget(): void {
     this.#containers = [];
   }
@@ -74,7 +77,7 @@ export class Inspector {
     };
   }
 
-  /** A function of a library has none. */
+  /** Returns KEYS and ARGV, or nothing for a library function, which doesn't have them. */
   #globals(): readonly ShownVariable[] {
     return ['KEYS', 'ARGV'].flatMap((name) => {
       const result = this.#script.look(name);
@@ -97,7 +100,7 @@ export class Inspector {
     };
   }
 
-  /** A variable of a container, as an expression; undefined if it has none. */
+  /** Returns the Lua expression for a variable in a container, or undefined if no expression refers to it. */
   find({ variablesReference = 0, name = '' }: RequestArguments): Named | undefined {
     const container = this.#containers[variablesReference - 1];
     const variable = container?.contents().find((each) => shown(each.name) === name);
@@ -111,7 +114,7 @@ export class Inspector {
     return this.#set(found, given.value);
   }
 
-  /** An entry of the watched expressions. */
+  /** Assigns a value to an expression in the editor's watch list. */
   setExpression({ expression = '', frameId = 1, value }: RequestArguments): object {
     return this.#set({ path: fromText(expression), level: frameId - 1 }, value);
   }
@@ -121,7 +124,10 @@ export class Inspector {
     return this.#value(this.#opened(this.#script.look(path, level)), { path, level });
   }
 
-  /** In the console, code may change variables and run commands; elsewhere it only looks. */
+  /**
+   * Evaluates an expression. Code typed in the console can change variables and run commands; hovers and watches are
+   * read-only.
+   */
   evaluate({ expression = '', frameId = 1, context }: RequestArguments): object {
     const words = context === 'repl' ? REDIS.exec(expression)?.[1] : undefined;
     if (words !== undefined) {
@@ -131,19 +137,22 @@ export class Inspector {
     const [text, level] = [fromText(expression), frameId - 1];
     const isLook = context !== 'repl';
     const result = isLook ? this.#script.look(text, level) : this.#script.execute(text, level);
-    // What is typed in the console may do something each time.
+    // Console input may have side effects, so don't offer it as an expression that the editor could evaluate again.
     const path = isLook ? (/^[\w.]+$/.test(text) ? text : `(${text})`) : undefined;
     const { value, variablesReference } = this.#value(this.#opened(result), { path, level });
     return { result: value, variablesReference };
   }
 
-  /** @throws Error with the text of Lua's error */
+  /**
+   * Unwraps the result of an evaluation.
+   * @throws Error with Lua's error message
+   */
   #opened(result: ShownResult): Exclude<ShownResult, { error: string }> {
     if ('error' in result) throw new Error(shown(result.error));
     return result;
   }
 
-  /** @param place how the contents are named, if it is a table */
+  /** @param place the expression and stack frame for reaching the entries, if the value is a table */
   #value(
     { text, value }: Pick<ShownVariable, 'text' | 'value'>,
     place: Omit<Container, 'contents'>,
@@ -160,13 +169,13 @@ export class Inspector {
   }
 }
 
-/** The expression for a variable, or for an entry of a table. */
+/** Returns the Lua expression for a variable or a table entry. */
 function pathOf({ path }: Container, { name, access }: ShownVariable): string | undefined {
   if (path === '') return name;
   return path && access && `${path}${access}`;
 }
 
-/** The script's texts are bytes. */
+/** Lua strings are byte strings, so decode them as UTF-8 for display. */
 function shown(text: string): string {
   return toText(bytes(text));
 }

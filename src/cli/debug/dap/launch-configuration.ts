@@ -1,22 +1,22 @@
-/** The configuration of an editor (`launch.json` in VS Code): what a session debugs. People write it by hand. */
+/** Validates an editor's launch configuration (`launch.json` in VS Code), which users write by hand. */
 import { splitQuotedWords } from '../../../base/quoted-words.ts';
 import { COMPAT_SERVERS, type CompatServer } from '../../../compat/compat.ts';
 import { isScript } from '../target/script-word.ts';
 
 export interface Configuration {
-  /** The path of a Lua file, or with `args` a program whose scripts are debugged. */
+  /** The path of a Lua file, or an executable to run with `args`, whose scripts are then debugged. */
   readonly program?: string;
-  /** The same as one text, such as `npm test`. */
+  /** A whole command line whose scripts are debugged, such as `npm test`. */
   readonly command?: string;
-  /** The folder in which the program runs. */
+  /** The command's working directory. */
   readonly cwd?: string;
-  /** Which scripts of the program are debugged: a file, a function, or text of a script. */
+  /** Selects which of the command's scripts to debug, by file, function name or text. */
   readonly script?: string;
-  /** The function to be called, if the file is a library. */
+  /** The function to call, if the file is a function library. */
   readonly function?: string;
   readonly keys?: readonly (string | number)[];
   readonly args?: readonly (string | number)[];
-  /** As the options of `tidelock debug`. */
+  /** `data`, `before` and `compat` work like the options of `tidelock debug`. */
   readonly data?: string;
   readonly before?: readonly string[];
   readonly compat?: CompatServer;
@@ -56,7 +56,10 @@ const FIELDS: Readonly<Record<keyof Configuration, Check>> = {
   noDebug: YES_OR_NO,
 };
 
-/** Editors add fields of their own. @throws Error that names the field */
+/**
+ * Checks the types of the known fields. Unknown fields are allowed, because editors add their own.
+ * @throws Error that names the invalid field
+ */
 export function checkConfiguration(given: Configuration): Configuration {
   for (const [name, [isRight, what]] of Object.entries(FIELDS)) {
     const value = given[name as keyof Configuration];
@@ -65,13 +68,13 @@ export function checkConfiguration(given: Configuration): Configuration {
   return given;
 }
 
-/** The words of a program to run; undefined if the configuration is for a single script. */
+/** Returns the command to run and its arguments, or undefined if the configuration debugs a single script. */
 export function programWords({ program, command, args = [] }: Configuration): readonly string[] | undefined {
   if (command !== undefined) return splitQuotedWords(command) ?? [command];
   return program === undefined || isScript(program) ? undefined : [program, ...args.map(String)];
 }
 
-/** Messages for a terminal name its options, which are fields here. */
+/** Replaces command-line options in a message, such as `--data`, with the names of the configuration fields. */
 export function inWordsOfEditor(message: string): string {
   return message.replace(/--(data|before|compat)\b/g, '"$1"');
 }

@@ -1,6 +1,6 @@
-/** The messages of the Debug Adapter Protocol: JSON after a head with its length, as in HTTP. */
+/** The wire format of the Debug Adapter Protocol: JSON, preceded by an HTTP-style Content-Length header. */
 
-/** A request of the editor. */
+/** A request from the editor. */
 export interface Request {
   readonly seq: number;
   readonly type: string;
@@ -10,14 +10,17 @@ export interface Request {
 
 const END_OF_HEAD = '\r\n\r\n';
 const LENGTH = /^Content-Length: *(\d+)$/im;
-/** An editor sends less; without a limit, a wrong length would let the adapter wait for ever. */
+/** No editor sends this much. Without a limit, a corrupt length would make the adapter wait forever. */
 const MAX_BYTES = 2 ** 26;
 
-/** Cuts input into messages. */
+/** Splits a byte stream into messages. */
 export class MessageReader {
   #input = Buffer.alloc(0);
 
-  /** The messages that are complete now. @throws Error for what is no message */
+  /**
+   * Buffers a chunk, and returns the messages that are now complete.
+   * @throws Error if the input is malformed
+   */
   read(chunk: Buffer): Request[] {
     this.#input = Buffer.concat([this.#input, chunk]);
     const messages: Request[] = [];

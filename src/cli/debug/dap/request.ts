@@ -1,15 +1,15 @@
-/** The arguments of the requests that the Adapter knows. Each request uses a few of these fields. */
+/** The arguments of the DAP requests that the Adapter supports. Each request uses only a few of these fields. */
 import type { Configuration } from './launch-configuration.ts';
 
 export interface SourceBreakpoint {
   readonly line?: number;
   readonly condition?: string;
-  /** Of a data breakpoint: what `dataBreakpointInfo` has returned. */
+  /** For a data breakpoint: the ID that `dataBreakpointInfo` returned. */
   readonly dataId?: string;
 }
 
 export interface RequestArguments extends Configuration {
-  /** Of `restart`: the configuration as it is now. */
+  /** For `restart`: the latest launch configuration. */
   readonly arguments?: Configuration;
   readonly source?: { readonly path?: string };
   readonly breakpoints?: readonly SourceBreakpoint[];

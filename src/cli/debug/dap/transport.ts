@@ -1,4 +1,4 @@
-/** Lets an editor debug scripts: over standard input and output, or over a port that only this machine can reach. */
+/** Serves the Debug Adapter Protocol over standard input and output, or on a loopback port. */
 import { createServer, type Socket } from 'node:net';
 import { reasonOf } from '../../../base/system-error.ts';
 import { Adapter } from './adapter.ts';
@@ -6,7 +6,7 @@ import { encodeMessage, MessageReader, type Request } from './message-stream.ts'
 
 const HOST = '127.0.0.1';
 
-/** Resolves when the session is over; with a port never, because others may follow. */
+/** Resolves when the session ends. With a port it never resolves, because the editor may start more sessions. */
 export async function serveEditor(port: number | true): Promise<void> {
   if (port === true) {
     await talk(process.stdin, process.stdout);
@@ -27,7 +27,7 @@ export async function serveEditor(port: number | true): Promise<void> {
   });
 }
 
-/** One session: requests are carried out in order. Resolves after `disconnect`, or at the end of the input. */
+/** Runs one session, handling requests in order. Resolves after `disconnect`, or at the end of the input. */
 function talk(input: NodeJS.ReadableStream, output: NodeJS.WritableStream): Promise<void> {
   const reader = new MessageReader();
   let seq = 0;

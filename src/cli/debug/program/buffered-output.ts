@@ -1,4 +1,4 @@
-/** BufferedOutput: what a program prints while the user types is shown when it goes on, so that it does not run into the prompt. */
+/** Holds back the debugged command's output while the prompt is shown, so that the two don't mix. */
 export class BufferedOutput {
   readonly #waiting: (() => void)[] = [];
   #isPaused = false;

@@ -1,4 +1,7 @@
-/** CallQueue: the calls that wait in all processes of a program for the debugger, one after another (script/debugger/call-folder.ts). */
+/**
+ * The script calls that are waiting for the debugger, from all processes of the debugged command. They are exchanged
+ * through files in a temporary directory (script/debugger/call-folder.ts), and handled one at a time.
+ */
 import {
   existsSync,
   mkdtempSync,
@@ -15,17 +18,17 @@ import { CALL_FOLDER } from '../../../engine/script/watched-scripts.ts';
 import { callFiles, DEBUGGER, passFile } from '../../../script/debugger/call-folder.ts';
 import { steadyClockModule } from './steady-clock.ts';
 
-/** How often it looks for the next call, ms. */
+/** How often to poll the directory. */
 const EVERY_MS = 20;
 
 export interface WaitingCall extends HandedCall {
-  /** The RDB file with the data. */
+  /** The path of an RDB file with the engine's data at the time of the call. */
   readonly data: string;
 }
 
 export class CallQueue {
   readonly #folder = mkdtempSync(join(tmpdir(), 'tidelock-debug-'));
-  /** The paths of calls that wait, in the order in which they were found. */
+  /** The waiting calls by path, in the order in which they were found. */
   readonly #waiting = new Map<string, WaitingCall>();
   #isOpen = true;
 
@@ -38,7 +41,7 @@ export class CallQueue {
     return join(this.#folder, 'held');
   }
 
-  /** All processes of the program stand still from now on, or go on. */
+  /** Freezes or resumes all of the command's processes. */
   hold(isHeld: boolean): void {
     if (isHeld) writeFileSync(this.#heldFile, `${process.pid}`);
     else rmSync(this.#heldFile, { force: true });
@@ -48,14 +51,14 @@ export class CallQueue {
     return join(this.#folder, 'steady-clock.cjs');
   }
 
-  /** What makes the processes of a program hand over their calls. */
+  /** The environment variables that make the command's processes send their script calls to this queue. */
   get environment(): Readonly<Record<string, string>> {
     const options = `--require ${JSON.stringify(this.#clockFile)}`;
     const { NODE_OPTIONS: given = '' } = process.env;
     return { [CALL_FOLDER]: this.#folder, NODE_OPTIONS: `${given} ${options}`.trim() };
   }
 
-  /** The next call; undefined when the queue is closed. */
+  /** Waits for the next call. Resolves to undefined once the queue is closed. */
   async next(): Promise<WaitingCall | undefined> {
     while (this.#isOpen) {
       this.#look();
@@ -75,7 +78,7 @@ export class CallQueue {
     }
   }
 
-  /** Ends the wait of a call. Without an outcome, the program runs it itself. */
+  /** Unblocks the process that made a call. Without an outcome, that process runs the script itself. */
   answer(call: WaitingCall, outcome?: CallOutcome): void {
     const path = call.data.replace(/\.rdb$/, '');
     if (!this.#isOpen) return;
@@ -86,13 +89,16 @@ export class CallQueue {
     this.#waiting.delete(path);
   }
 
-  /** Resolves when the program has read what a call was answered. Its file must be there until then. */
+  /**
+   * Resolves when the calling process has read the outcome, or has exited. The outcome file must not be removed before
+   * then.
+   */
   async taken(call: WaitingCall, isRunning: () => boolean): Promise<void> {
     const { outcome } = callFiles(call.data.replace(/\.rdb$/, ''));
     while (existsSync(outcome) && isRunning()) await new Promise((resolve) => setTimeout(resolve, EVERY_MS));
   }
 
-  /** From now on, the program runs the calls of this script itself, until `wantAll`. */
+  /** Tells the command to run this script itself from now on, until `wantAll` is called. */
   pass({ name }: HandedCall): void {
     writeFileSync(passFile(this.#folder, name), '');
   }
@@ -103,13 +109,16 @@ export class CallQueue {
       if (name.endsWith('.pass')) rmSync(join(this.#folder, name));
   }
 
-  /** The program runs all calls itself, also those that wait. */
+  /** Stops intercepting calls. The command then runs all scripts itself, including those that are waiting. */
   close(): void {
     this.#isOpen = false;
     for (const file of [join(this.#folder, DEBUGGER), this.#heldFile]) rmSync(file, { force: true });
   }
 
-  /** Only when the program is over: each process that it starts loads the clock from the folder, and a call may be on its way there. */
+  /**
+   * Deletes the directory. Call this only after the command has exited: each new process preloads the clock module from
+   * there, and a call may still be writing to it.
+   */
   remove(): void {
     rmSync(this.#folder, { recursive: true, force: true });
   }

@@ -1,4 +1,7 @@
-/** CallSessions: what is debugged of the calls of a program, one after another. Watched keys go from one to the next. */
+/**
+ * Runs a debugging session for each of a command's script calls in turn. Watched keys carry over from one session to
+ * the next.
+ */
 import { fromText } from '../../../base/bytes.ts';
 import { openHandedCall, outcomeOf } from '../../../engine/debug/open-handed-call.ts';
 import { BREAKPOINT, type StopReason } from '../../../script/debugger/navigator.ts';
@@ -16,26 +19,29 @@ import type { CallQueue, WaitingCall } from './call-queue.ts';
 import { type CallSource, CallSources } from './call-source.ts';
 import { StopRule } from './stop-rule.ts';
 
-/** Who debugs: a user at a terminal, or with an editor. */
+/** The debugger's front end: a terminal or an editor. */
 export interface CallUser {
   readonly breakpoints: Breakpoints;
-  /** To be called when breakpoints have changed while the program runs. */
+  /** The front end calls this when breakpoints change while the command is running. */
   changed?: () => void;
-  /** Begins with a call, whose script may stop. */
+  /** Called at the start of each script call that might pause. */
   open(call: WaitingCall, source: CallSource): CallTalk;
 }
 
 export interface CallTalk {
-  /** Gets what the script writes. */
+  /** Receives the script's output from redis.debug and redis.log. */
   print(text: string): void;
-  /** Resolves when the program may go on. `reason` says why the script has stopped, if that is not its first line. */
+  /**
+   * Called when the script pauses, and resolves when the command may resume. `reason` is undefined if it paused at its
+   * first line.
+   */
   stopped(script: ScriptDebugger, reason: StopReason | undefined): Promise<Ending>;
 }
 
 interface Surroundings {
   readonly queue: CallQueue;
   readonly user: CallUser;
-  /** The folder of the project. */
+  /** The project directory. */
   readonly root: string;
   readonly script: string | undefined;
 }
@@ -45,10 +51,10 @@ export class CallSessions {
   readonly #user: CallUser;
   readonly #rule: StopRule;
   readonly #sources: CallSources;
-  /** The places of scripts that were called without a session. */
+  /** The labels of the scripts that ran without being debugged. */
   readonly passed = new Set<string>();
   hasOpened = false;
-  /** The places of breakpoints that a script has had. */
+  /** The locations (`file:line`) of the breakpoints that matched a script. */
   readonly #met = new Set<string>();
 
   constructor({ queue, user, root, script }: Surroundings) {
@@ -59,7 +65,7 @@ export class CallSessions {
     this.#sources = new CallSources(root, script);
   }
 
-  /** Resolves when the program is over, or when the user wants no more of its calls. */
+  /** Handles calls until the command exits, or the user quits or detaches. */
   async run(): Promise<Ending> {
     for (let call = await this.#queue.next(); call !== undefined; call = await this.#queue.next()) {
       const ending = await this.#handle(call);
@@ -72,7 +78,7 @@ export class CallSessions {
     return 'go on';
   }
 
-  /** The places of the breakpoints that were in the code of no script that was called. */
+  /** The locations of the breakpoints that matched none of the scripts that were called. */
   get unmet(): readonly string[] {
     return this.#user.breakpoints.all.map(shownPlace).filter((place) => !this.#met.has(place));
   }
@@ -96,7 +102,7 @@ export class CallSessions {
       const reason = mistake ?? (decision === 'run' ? await toFirstStop(script) : undefined);
       const ending = script.reply === undefined ? await this.#stop(talk, script, reason) : 'go on';
       this.#noteMet(opened);
-      // A script that the user has left in its middle is run by the program.
+      // If the user left before the script finished, the calling process runs it itself.
       this.#queue.answer(call, script.reply === undefined ? undefined : outcomeOf(script));
       return ending;
     } finally {
@@ -104,7 +110,10 @@ export class CallSessions {
     }
   }
 
-  /** A condition that was typed before its script was known would never stop it. So that is the reason for a stop at once. */
+  /**
+   * Returns a reason to pause immediately if a breakpoint's condition is invalid in this script. The condition couldn't
+   * be checked when it was typed, and would otherwise silently never match.
+   */
   #wrongCondition(all: readonly Placed[]): StopReason | undefined {
     for (const [i, placed] of all.entries())
       if ('mistake' in placed && placed.cause === 'condition')
@@ -143,7 +152,7 @@ export function isRunning(id: number): boolean {
   }
 }
 
-/** Goes on to the first breakpoint or change. */
+/** Runs the script until it hits a breakpoint or changes something that is watched. */
 async function toFirstStop(script: ScriptDebugger): Promise<StopReason | undefined> {
   return script.navigator.isAtBreakpoint ? BREAKPOINT : moveForward(script, 'on', () => false);
 }

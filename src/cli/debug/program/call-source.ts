@@ -1,4 +1,7 @@
-/** Finds the scripts that a program sends in the files of its project: in a .lua file, or in a string of the program. */
+/**
+ * Locates the scripts that a command sends in the project's files: either in a .lua file, or in a string in a source
+ * file.
+ */
 import { join } from 'node:path';
 import { toText } from '../../../base/bytes.ts';
 import type { HandedCall } from '../../../engine/script/handed-call.ts';
@@ -7,15 +10,21 @@ import { type Project, readProject, type SentFile } from '../../../project/proje
 import type { Origin, WholeScript } from '../../../script/include/whole-script.ts';
 import { packageScript } from './package-script.ts';
 
-/** What was built, or has no code. Scripts of tests count: they are debugged as others. */
+/** Skips build output and type declarations. Test files are searched, because their scripts can be debugged too. */
 const EXCLUDE = ['**/{coverage,dist,build,out}/**', '**/*.d.{ts,cts,mts}'];
 
 export interface CallSource extends WholeScript {
-  /** Its own file, not that of a piece; or its name here and its first words. */
+  /**
+   * The script's main file, rather than that of an included fragment. For a script in no file: a generated name and its
+   * first words.
+   */
   readonly label: string;
-  /** The variables that hold it in the program; if it is in no file, its name here, and the wanted one if its package calls it so. */
+  /**
+   * The names that `--script` can match: the variables that hold the script. For a script in no file: its generated
+   * name, plus the requested name if a package has a matching Lua file.
+   */
   readonly names: readonly string[];
-  /** It is in no file of the project, as those of packages. */
+  /** Whether the script is in none of the project's files, as is the case for scripts from packages. */
   readonly isForeign: boolean;
 }
 
@@ -26,8 +35,8 @@ export class CallSources {
   #isOfWanted: ((text: string) => boolean) | undefined;
 
   /**
-   * @param root the folder of the project
-   * @param wanted the name of a script, which is also looked for in packages
+   * @param root the project directory
+   * @param wanted the name given with `--script`, which is also looked up in installed packages
    */
   constructor(root: string, wanted?: string) {
     this.#root = root;
@@ -44,7 +53,7 @@ export class CallSources {
     const scripts = this.#project.scriptsOf(text);
     const isForeign = files.length === 0;
     const origins = isForeign ? linesOf(unknown, count) : extended(files, count);
-    // What a Lua file includes stands before its own code.
+    // Included files come before a Lua file's own code, so the last line belongs to the main file.
     const own = scripts[0] === undefined ? origins.at(-1)?.file : join(this.#root, scripts[0].file);
     return {
       text: source,
@@ -68,7 +77,10 @@ function linesOf(file: string, count: number): readonly Origin[] {
   return Array.from({ length: count }, (_, i) => ({ file, line: i + 1 }));
 }
 
-/** Blank lines and comments may have no place of their own: they follow the line before, or precede the first one. */
+/**
+ * Returns an origin for every line of the script. Blank lines and comments may be unmapped, so they are placed relative
+ * to the previous mapped line, or to the first one.
+ */
 function extended(files: readonly SentFile[], count: number): readonly Origin[] {
   const places = new Map<number, Origin>();
   for (const { path: file, lines } of files)
@@ -81,7 +93,10 @@ function extended(files: readonly SentFile[], count: number): readonly Origin[] 
   });
 }
 
-/** The beginning of the first comment or line of code: a digest does not tell which script of a package this is. */
+/**
+ * Returns the start of the first comment or line of code, because a SHA1 alone doesn't tell the user which script this
+ * is.
+ */
 function firstWords(text: string): string {
   return /[A-Za-z][ -~]{0,49}/.exec(text.replace(/^#!.*/, ''))?.[0].trim() ?? '';
 }

@@ -1,6 +1,6 @@
 /**
- * `tidelock debug npm test`: runs a program, and debugs its scripts when it calls them, one call after another. The program waits
- * meanwhile, and goes on with the reply and the writes that the user has seen.
+ * `tidelock debug npm test`: runs a command, and debugs its script calls one at a time. The command is paused during
+ * each session, and then resumes with the reply and the writes from that session.
  */
 import { type CommandOptions, NOTHING_RAN, runCommand } from '../../terminal/run-command.ts';
 import { TypedLines } from '../terminal/typed-lines.ts';
@@ -10,7 +10,7 @@ import { CallSessions, type CallUser } from './call-sessions.ts';
 import { TerminalUser } from './terminal-user.ts';
 
 export interface ProgramOptions {
-  /** Which scripts are debugged: a file, a function, or text of a script. */
+  /** Selects which scripts to debug, by file, function name or text. */
   readonly script?: string | undefined;
 }
 
@@ -38,11 +38,14 @@ interface RunOptions extends ProgramOptions, CommandOptions {
 
 interface ProgramEnd {
   readonly code: number;
-  /** Why no script has stopped, or not at some breakpoints. */
+  /** A message that explains why no script paused, or why some breakpoints were never hit. */
   readonly remark: string | undefined;
 }
 
-/** Runs a program whose calls of scripts go to its user. @throws Error when it cannot be started */
+/**
+ * Runs a command, and passes its script calls to a debugger front end.
+ * @throws Error if the command can't be started
+ */
 export async function runDebugged(
   words: readonly string[],
   user: CallUser,
@@ -55,7 +58,7 @@ export async function runDebugged(
   const all = { ...queue.environment, ...environment };
   const ended = runCommand(words, all, { ...options, cwd, signal: signals });
   const closed = ended.finally(() => queue.close());
-  const over = closed.catch(() => undefined); // Its error is thrown below.
+  const over = closed.catch(() => undefined); // `await closed` below rethrows the error.
   try {
     const how = await sessions.run();
     if (how === 'quit') ending.abort();

@@ -1,6 +1,6 @@
 /**
- * Knows the script of a package by the name of its Lua file there. A server never gets the name that a client has for a script,
- * but packages call their files so: BullMQ has `addStandardJob-9.lua`.
+ * Identifies a package's script by the name of its Lua file. The server never learns the name that a client uses for a
+ * script, but packages usually name their files after it, such as BullMQ's `addStandardJob-9.lua`.
  */
 import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
@@ -8,10 +8,13 @@ import { resolve } from 'node:path';
 import { globSync } from 'tinyglobby';
 import { type Lines, linesOf, placeFile } from '../../../script/include/source-text.ts';
 
-/** Returns a test of whether a script has the text of `NAME.lua`, or `NAME-9.lua`, of a package that the project can import. */
+/**
+ * Returns a predicate that tests whether a script contains the text of `NAME.lua` or `NAME-9.lua` from any installed
+ * package.
+ */
 export function packageScript(name: string, root: string): (text: string) => boolean {
   if (!/^[\w-]+$/.test(name)) return () => false;
-  // pnpm keeps packages in a hidden folder, and only links elsewhere.
+  // pnpm stores packages in a hidden directory, and only has symlinks elsewhere.
   const patterns = ['**', '.pnpm/**'].map((folder) => `${folder}/${name}?(-+([0-9])).lua`);
   const files = (createRequire(resolve(root, 'package.json')).resolve.paths('package') ?? [])
     .flatMap((cwd) => globSync(patterns, { cwd, absolute: true, followSymbolicLinks: false }))

@@ -1,11 +1,13 @@
 /**
- * The clock of a program whose scripts are debugged: it does not notice how long its user thinks while a script waits. So tests
- * do not time out, and keys do not expire. It is installed before anything else in each process, thread and context.
+ * A clock for the debugged command that skips the time during which a script is paused, so that tests don't time out
+ * and keys don't expire. It is installed first in every process, thread and VM context.
  */
 
 import type { SteadyClock } from '../../../base/event-loop.ts';
 
-/** An active timer of Node, which fires when its duration has passed since `_idleStart`, on the clock of the event loop. */
+/**
+ * Node's internal view of a timer. It fires once its delay has passed since `_idleStart`, on the event loop's clock.
+ */
 interface StartedTimer {
   _idleStart: number;
   readonly _destroyed: boolean;
@@ -13,7 +15,9 @@ interface StartedTimer {
 
 type Start = (...args: readonly unknown[]) => StartedTimer;
 
-/** Its text is written to a file, so it must need nothing from outside but `load`, which is `require`. */
+/**
+ * This function's source is written to a file, so it must not refer to anything outside itself. `load` is `require`.
+ */
 function installSteadyClock(load: (module: string) => unknown): void {
   const timers = load('node:timers') as Record<string, Start>;
   const { performance } = load('node:perf_hooks') as { performance: { now: () => number } };
@@ -39,7 +43,7 @@ function installSteadyClock(load: (module: string) => unknown): void {
   performance.now = () => now.call(performance) - skippedMs;
   const RealDate = Date;
   const dateNow = (): number => RealDate.now() - skippedMs;
-  // Test runners give tests a context with a Date of its own.
+  // Test runners run tests in VM contexts, each of which has its own Date.
   const enter = (context: { Date: DateConstructor }): void => {
     const own = context.Date;
     if (own.now === dateNow || 'clock' in own) return;
@@ -64,8 +68,8 @@ function installSteadyClock(load: (module: string) => unknown): void {
 }
 
 /**
- * Lets the thread rest while the file `held` is there, which has the id of the debugger's process: a test does not run on while the
- * server of another process waits for the user.
+ * Blocks the thread while the file `held` exists and the debugger process named in it is alive. This stops a test from
+ * running on while a server in another process is paused in the debugger.
  */
 function restWhileHeld(load: (module: string) => unknown, held: string): void {
   const { existsSync, readFileSync } = load('node:fs') as typeof import('node:fs');
@@ -88,7 +92,7 @@ function restWhileHeld(load: (module: string) => unknown, held: string): void {
   setInterval(look, restMs).unref();
 }
 
-/** The text of a module that does both. */
+/** Returns the source of a preload module that runs `installSteadyClock` and `restWhileHeld`. */
 export function steadyClockModule(held: string): string {
   return `(${installSteadyClock})(require);\n(${restWhileHeld})(require, ${JSON.stringify(held)});\n`;
 }

@@ -1,6 +1,6 @@
 /**
- * StopRule: in which of the calls of a program the debugger stops. Without breakpoints, that is each call, before its first line;
- * with them, only the calls that reach one.
+ * Decides which of a command's script calls the debugger pauses in. Without breakpoints, it pauses before the first
+ * line of every call. With breakpoints, it only pauses in calls that hit one.
  */
 import { basename } from 'node:path';
 import type { ByteString } from '../../../base/bytes.ts';
@@ -9,17 +9,23 @@ import type { Breakpoints } from '../target/breakpoints.ts';
 import { fileNamed } from '../target/code-line.ts';
 import type { CallSource } from './call-source.ts';
 
-/** `stop`: before its first line; `run`: it may reach a place to stop; `pass`: it cannot. */
+/**
+ * `stop`: pause before the first line. `run`: run in the debugger, because it might pause later. `pass`: don't debug
+ * this call.
+ */
 export type Decision = 'stop' | 'run' | 'pass';
 
-/** A script may ask for the debugger itself. */
+/** A script can pause itself by calling redis.breakpoint(). */
 const REQUEST = /\bredis\.breakpoint\b/;
 
 export class StopRule {
   readonly #breakpoints: Breakpoints;
-  /** Keys whose changes stop a script. */
+  /** A script pauses when it writes one of these keys. */
   watchedKeys: readonly ByteString[] = [];
-  /** A file, a function, or text of the script. Default: the scripts in files of the project. */
+  /**
+   * The value of `--script`: a file, a function name, or text in the script. If undefined, all scripts in the project's
+   * files are debugged.
+   */
   readonly #wanted: string | undefined;
 
   constructor(breakpoints: Breakpoints, wanted: string | undefined) {

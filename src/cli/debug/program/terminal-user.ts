@@ -1,4 +1,7 @@
-/** TerminalUser: debugs the calls of a program with what is typed, or comes from a pipe. */
+/**
+ * The terminal front end for debugging a command's script calls. It reads debugger commands from the keyboard or a
+ * pipe.
+ */
 import { Breakpoints } from '../target/breakpoints.ts';
 import type { TypedLines } from '../terminal/typed-lines.ts';
 import { type Ending, TypedSession } from '../terminal/typed-session.ts';
@@ -15,7 +18,7 @@ export class TerminalUser implements CallUser {
   readonly #lines: TypedLines;
   readonly #output: BufferedOutput;
 
-  /** @param output what the program prints */
+  /** @param output the debugged command's output, which is held back while a script is paused */
   constructor(lines: TypedLines, output: BufferedOutput) {
     this.#lines = lines;
     this.#output = output;

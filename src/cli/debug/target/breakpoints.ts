@@ -1,6 +1,6 @@
 /**
- * Breakpoints: where the user wants scripts to stop, by file and line. They outlive a run: a script that is opened again, or
- * the next one, gets those of its files.
+ * The user's breakpoints, by file and line. They outlive a run: each script that is opened or reloaded gets the
+ * breakpoints in its files.
  */
 import { existsSync } from 'node:fs';
 import { bytes, fromText, toText } from '../../../base/bytes.ts';
@@ -12,23 +12,23 @@ import { lineOf, type Origin, type WholeScript } from '../../../script/include/w
 import { codeLineAt, fileNamed, filesOf } from './code-line.ts';
 
 export interface Breakpoint extends Origin {
-  /** An expression; without one, the script stops always. */
+  /** A Lua expression. Without one, the breakpoint always pauses. */
   readonly condition?: string | undefined;
 }
 
-/** The line of the whole script where a breakpoint is, or why it cannot be there. */
+/** A breakpoint's line in the assembled script, or the reason why it can't be set. */
 export type Placed = { readonly line: number } | Misplaced;
 
 interface Misplaced {
   readonly mistake: string;
-  /** `elsewhere`: its place is not in this script, but may be in another one. */
+  /** `elsewhere` means that the location isn't in this script, but may be in another one. */
   readonly cause: 'condition' | 'place' | 'elsewhere';
 }
 
-/** Of a breakpoint that is in no script that is open. */
+/** The status of a breakpoint that isn't in the open script. */
 export const LATER = 'when the program calls a script there';
 
-/** A script that is open, with its files. */
+/** A script that is open in the debugger, with its source files. */
 export interface Opened {
   readonly script: ScriptDebugger;
   readonly whole: WholeScript;
@@ -37,7 +37,7 @@ export interface Opened {
 export class Breakpoints<Kind extends Breakpoint = Breakpoint> {
   all: readonly Kind[] = [];
 
-  /** Replaces those of a script by the ones that are wanted now. Returns for each of them where it is. */
+  /** Replaces a script's breakpoints with the current ones, and returns where each was placed. */
   applyTo(opened: Opened): readonly Placed[] {
     const { breakpoints } = opened.script.navigator;
     breakpoints.clear();
@@ -53,7 +53,9 @@ export class Breakpoints<Kind extends Breakpoint = Breakpoint> {
   }
 }
 
-/** A breakpoint moves to the next line that has code. */
+/**
+ * Finds a breakpoint's line in the script. A breakpoint on a line without code moves to the next line that has some.
+ */
 export function placeOf(
   { file: name, line: wanted, condition }: Breakpoint,
   { script, whole }: Opened,
@@ -73,7 +75,10 @@ export function placeOf(
   return mistake === undefined ? { line } : { mistake: cannotHold(mistake), cause: 'condition' };
 }
 
-/** What can be said against a breakpoint before its script is known. */
+/**
+ * Checks a breakpoint whose script isn't known yet. Returns an error message for a missing file or a syntax error in
+ * the condition.
+ */
 export function earlyMistake({ file, condition }: Breakpoint): string | undefined {
   if (!existsSync(file)) return `there is no file ${file}`;
   const mistake = condition === undefined ? undefined : syntaxMistake(fromText(condition));

@@ -1,22 +1,25 @@
-/** Finds lines of a whole script by those of its files, for breakpoints. */
+/** Maps lines in source files to lines in the assembled script, for breakpoints. */
 import { realpathSync } from 'node:fs';
 import { resolve } from 'node:path';
 import type { ScriptDebugger } from '../../../script/debugger/script-debugger.ts';
 import { lineOf, type Origin, type WholeScript } from '../../../script/include/whole-script.ts';
 
-/** The files of a script, the first one first. */
+/** Returns a script's source files, in order of first appearance. */
 export function filesOf({ origins }: WholeScript): readonly string[] {
   return [...new Set(origins.map(({ file }) => file))];
 }
 
-/** The file of a script that a user means, by any path to it or the end of that. */
+/**
+ * Finds the script's source file that `name` refers to. The name can be any path to the file, or the last segments of
+ * one.
+ */
 export function fileNamed(whole: WholeScript, name: string): string | undefined {
   const files = filesOf(whole);
   const path = realPath(name);
   return files.find((file) => realPath(file) === path) ?? files.find((file) => file.endsWith(`/${name}`));
 }
 
-/** Without symbolic links; of a file that is not there, the whole path. */
+/** Resolves symbolic links. For a file that doesn't exist, returns its absolute path. */
 export function realPath(file: string): string {
   try {
     return realpathSync.native(file);
@@ -25,7 +28,10 @@ export function realPath(file: string): string {
   }
 }
 
-/** The first line with code in this file, from a line of it on; of a line that only takes in a piece, the first of that. */
+/**
+ * Returns the script's first line with code at or after a line in a source file. If that source line only interpolates
+ * a fragment, returns the fragment's first line with code.
+ */
 export function codeLineAt(script: ScriptDebugger, whole: WholeScript, place: Origin): number | undefined {
   const start = lineOf(whole, place);
   if (start === undefined) {

@@ -1,8 +1,8 @@
-/** Moves a script forward. The event loop runs meanwhile, so that the user can stop it. */
+/** Runs a script forward in time slices, yielding to the event loop in between so that the user can interrupt it. */
 import { INTERRUPTED, type Move, type StopReason } from '../../../script/debugger/navigator.ts';
 import type { ScriptDebugger } from '../../../script/debugger/script-debugger.ts';
 
-/** Goes on to the end of a move, or to a step. Resolves to why the script has stopped, unless it is there. */
+/** Runs until a move is complete or a step number is reached. Resolves to the reason if the script paused earlier. */
 export async function moveForward(
   script: ScriptDebugger,
   goal: Move | number,
@@ -16,7 +16,7 @@ export async function moveForward(
   }
 }
 
-/** Lets the event loop read what has come from the user. */
+/** Yields to the event loop, so that pending user input is read. */
 export function hearInput(): Promise<void> {
   return new Promise((resolve) => setImmediate(resolve));
 }

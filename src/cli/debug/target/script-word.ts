@@ -1,11 +1,14 @@
-/** Tells a script from a command among the words that a user gives. */
+/** Decides whether a command-line argument names a script or a command. */
 import { statSync } from 'node:fs';
 import { splitProgramWord } from '../../../script/program-word.ts';
 
-/** The bits of a file that can be run. */
+/** The execute bits of a file mode. */
 const ANYBODY_RUNS = 0o111;
 
-/** A file is or has a script, as `src/limit.ts:TAKE`, unless it can be run. Anything else is a command. */
+/**
+ * True for a .lua file, an embedded script such as `src/limit.ts:TAKE`, or any other existing file that isn't
+ * executable.
+ */
 export function isScript(word: string): boolean {
   if (/\.lua$/i.test(word) || splitProgramWord(word)?.name !== undefined) return true;
   const found = statSync(word, { throwIfNoEntry: false });

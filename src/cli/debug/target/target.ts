@@ -1,4 +1,4 @@
-/** What is debugged: a script or a function, with its data. */
+/** Opens the debugger's target: a script or a library function, with its data. */
 import type { ByteString } from '../../../base/bytes.ts';
 import { ErrorReply } from '../../../base/reply.ts';
 import { openDebugger } from '../../../engine/debug/open-debugger.ts';
@@ -9,19 +9,22 @@ import { type DataOptions, fillEngine } from '../../data/source.ts';
 
 export interface Target extends DataOptions {
   readonly whole: WholeScript;
-  /** For a library. */
+  /** The function to call, if the script is a library. */
   readonly functionName: ByteString | undefined;
   readonly keys: readonly ByteString[];
   readonly args: readonly ByteString[];
 }
 
-/** A script that waits before its first line. */
+/** A script that is paused before its first line. */
 export interface OpenedScript {
   readonly script: ScriptDebugger;
   close(): Promise<void>;
 }
 
-/** @param print gets what the script writes with redis.debug and redis.log @throws Error with one line */
+/**
+ * @param print receives the script's output from redis.debug and redis.log
+ * @throws Error with a message for the user, if the script or its data can't be loaded
+ */
 export async function openTarget(target: Target, print: (text: string) => void): Promise<OpenedScript> {
   const { whole, keys, args, functionName } = target;
   const source = whole.text;
@@ -39,8 +42,8 @@ export async function openTarget(target: Target, print: (text: string) => void):
 }
 
 /**
- * Its clock stands still, so that the script always gets the same replies. `prepare` gets the engine while it is empty: data
- * may have functions.
+ * Creates an engine with the given data. Its clock is frozen, so that the script always gets the same replies.
+ * `prepare` runs before the data is loaded, because the data may contain function libraries.
  */
 export async function openEngine(given: DataOptions, prepare?: (engine: Engine) => void): Promise<Engine> {
   const { compat } = given;

@@ -1,4 +1,4 @@
-/** The commands of `tidelock debug`. Names and short forms are those of redis-server's debugger and of gdb. */
+/** The commands of `tidelock debug`. Their names and abbreviations follow gdb and redis-server's Lua debugger. */
 import { fromText } from '../../../base/bytes.ts';
 import { splitQuotedWords } from '../../../base/quoted-words.ts';
 import type { Direction, Move } from '../../../script/debugger/navigator.ts';
@@ -8,32 +8,32 @@ import { type Breakpoint, type Breakpoints, earlyMistake, LATER, placeOf } from 
 import { fileNamed } from '../target/code-line.ts';
 import type { View } from './view.ts';
 
-/** What the commands work on. */
+/** The debugging session that the commands operate on. */
 export interface Session {
   readonly script: ScriptDebugger;
   readonly whole: WholeScript;
   readonly view: View;
   readonly breakpoints: Breakpoints;
-  /** Moves, and shows where the script is then. */
+  /** Steps through the script, and shows the new position. */
   move(move: Move, direction: Direction, times?: number): Promise<void>;
-  /** Goes to a step, and shows it. */
+  /** Jumps to a step number, and shows the new position. */
   goTo(step: number): Promise<void>;
-  /** A program has called the script, and goes on after it. */
+  /** Whether the script was called by a debugged command, such as `npm test`, which resumes afterwards. */
   readonly isCalled: boolean;
   leave(ending: 'quit' | 'detach'): void;
 }
 
 interface DebugCommand {
-  /** The full name, then short forms. */
+  /** The full name, followed by its aliases. */
   readonly names: readonly [string, ...string[]];
   readonly parameters?: string;
   readonly help: string;
-  /** An empty line repeats it. */
+  /** Whether an empty line repeats this command. */
   readonly isRepeated?: true;
   readonly run: (session: Session, text: string) => void | Promise<void>;
 }
 
-/** Lines around the current one that `list` shows. */
+/** How many lines `list` shows before and after the current one. */
 const CONTEXT = 5;
 
 const moving = (
@@ -164,7 +164,7 @@ export const COMMANDS: readonly DebugCommand[] = [
   },
 ];
 
-/** By a name, or the beginning of a full name that no other has. */
+/** Finds a command by its name, an alias, or an unambiguous prefix of its name. */
 export function findCommand(name: string): DebugCommand | undefined {
   const exact = COMMANDS.find(({ names }) => names.includes(name));
   const similar = COMMANDS.filter(({ names }) => names[0].startsWith(name));
@@ -218,7 +218,7 @@ function changeBreakpoints(session: Session, text: string): void {
   }
 }
 
-/** Sets or removes one. Returns why that is not possible. */
+/** Sets or removes a breakpoint. Returns an error message if that isn't possible. */
 function changeBreakpoint(session: Session, wanted: Breakpoint, isRemoved: boolean): string | undefined {
   const { breakpoints } = session;
   const placed = placeOf(isRemoved ? { ...wanted, condition: undefined } : wanted, session);
@@ -236,7 +236,7 @@ function changeBreakpoint(session: Session, wanted: Breakpoint, isRemoved: boole
   return undefined;
 }
 
-/** The same in a script that the program has still to call. */
+/** Sets or removes a breakpoint in a script that the debugged command hasn't called yet. */
 function changeLater(
   { breakpoints, whole }: Session,
   given: Breakpoint,

@@ -1,13 +1,13 @@
-/** TypedLines: what the user types, line by line; on a terminal with history and completion. */
+/** Reads the user's input line by line, with history and tab completion in a terminal. */
 import { createInterface, type Interface } from 'node:readline';
 
 const PROMPT = 'debug> ';
 
-/** Who gets what is typed. */
+/** Handles tab completion and Ctrl-C. */
 export interface Typist {
-  /** The possible endings of a word, and the word. */
+  /** Returns the completions and the word being completed, as readline's `completer` does. */
   complete(line: string): [string[], string];
-  /** Ctrl-C was typed. Returns whether that has interrupted something; if not, the input is over. */
+  /** Handles Ctrl-C. Returns true if it interrupted a running script; otherwise the input is closed. */
   interrupt(): boolean;
 }
 
@@ -36,7 +36,7 @@ export class TypedLines {
     this.#next = this.#lines[Symbol.asyncIterator]();
   }
 
-  /** Asks for a line; undefined at the end of the input. */
+  /** Prompts for a line. Resolves to undefined at the end of the input. */
   async next(): Promise<string | undefined> {
     this.#setRawMode(true);
     this.#lines.prompt();
@@ -44,7 +44,7 @@ export class TypedLines {
     return done === true ? undefined : value;
   }
 
-  /** Leaves the terminal to others until the next line: Ctrl-C reaches all programs that run in it. */
+  /** Releases the terminal until the next prompt, so that Ctrl-C reaches every process running in it. */
   rest(): void {
     this.#lines.pause();
     this.#setRawMode(false);

@@ -1,4 +1,4 @@
-/** TypedSession: carries out the commands of the debugger for one run of a script. */
+/** Runs the debugger's prompt loop for one execution of a script. */
 import { fromText } from '../../../base/bytes.ts';
 import {
   type Direction,
@@ -14,15 +14,15 @@ import { COMMANDS, findCommand, type Session } from './commands.ts';
 import type { TypedLines, Typist } from './typed-lines.ts';
 import type { View } from './view.ts';
 
-/** In a series of short moves, the input is read once in so many. */
+/** When a step is repeated many times, check for Ctrl-C after this many steps. */
 const MOVES_PER_LOOK = 64;
 
-/** How a session has ended: by a command, or with the input. */
+/** Why a session ended: a debugger command, or the end of the input. */
 export type Ending = 'quit' | 'go on' | 'detach' | 'end of input';
 
 interface SessionOptions {
   readonly breakpoints?: Breakpoints;
-  /** A program has called the script, and goes on after it. */
+  /** Whether the script was called by a debugged command, such as `npm test`, which resumes afterwards. */
   readonly isCalled?: boolean;
 }
 
@@ -31,7 +31,7 @@ export class TypedSession implements Session, Typist {
   readonly view: View;
   readonly breakpoints: Breakpoints;
   readonly isCalled: boolean;
-  /** The last movement, which an empty line repeats. */
+  /** The last stepping command, which an empty line repeats. */
   #repeated = '';
   #ending: Ending | undefined;
   #isMoving = false;
@@ -52,7 +52,7 @@ export class TypedSession implements Session, Typist {
     return this.view.whole;
   }
 
-  /** Shows where the script is, and carries out what is typed. */
+  /** Shows the script's position, then runs the user's commands until the session ends. */
   async run(lines: TypedLines, reason?: StopReason): Promise<Ending> {
     lines.typist = this;
     this.view.stop(this.script, reason?.text);
@@ -68,13 +68,13 @@ export class TypedSession implements Session, Typist {
     this.#ending = ending;
   }
 
-  /** Ctrl-C */
+  /** Handles Ctrl-C. Returns whether the script was running. */
   interrupt(): boolean {
     this.#isInterrupted = true;
     return this.#isMoving;
   }
 
-  /** Moves, several times if nothing stops the script before, and shows where it is. */
+  /** Steps `times` times, or until the script pauses for another reason, and shows the new position. */
   async move(move: Move, direction: Direction, times = 1): Promise<void> {
     const { script, view } = this;
     if (this.isCalled && direction === 'forward' && script.reply !== undefined) {
@@ -123,7 +123,7 @@ export class TypedSession implements Session, Typist {
     await command.run(this, rest);
   }
 
-  /** Completes names of commands, and then those of variables. */
+  /** Completes the first word as a command name, and later words as variable names. */
   complete(line: string): [string[], string] {
     const word = /\S*$/.exec(line)?.[0] ?? '';
     const names =

@@ -1,4 +1,7 @@
-/** What the debugger shows: the source around a line, variables, commands and replies. Colours only on a terminal. */
+/**
+ * Prints the debugger's output: source lines, variables, Redis commands and replies. Colours are only used in a
+ * terminal.
+ */
 import { existsSync, readFileSync } from 'node:fs';
 import { type ByteString, bytes, fromText } from '../../../base/bytes.ts';
 import { quoteWord } from '../../../base/quoted-words.ts';
@@ -23,7 +26,7 @@ import { formatReply } from '../../../wire/reply-text.ts';
 const CONTEXT = 2;
 const NUMBER_WIDTH = 4;
 const DEFAULT_WIDTH = 120;
-/** How many commands and variables are shown at a stop. */
+/** The maximum number of commands, and of variables, to show when the script pauses. */
 const MOST_ITEMS = 10;
 
 const STYLES = { current: '1', quiet: '2', reason: '36', error: '31' } as const;
@@ -39,7 +42,7 @@ export class View {
   readonly #lines: readonly string[];
   readonly #output: Output;
   readonly #hasColours: boolean;
-  /** What can be done when the script is over. */
+  /** A hint to print when the script has finished. */
   readonly #advice: string;
 
   constructor(whole: WholeScript, output: Output, advice = '') {
@@ -50,12 +53,12 @@ export class View {
     this.#hasColours = output.isTTY === true && !process.env.NO_COLOR;
   }
 
-  /** Where the script waits; at its end, its last line. */
+  /** Returns the source location at which the script is paused, or its last line if it has finished. */
   placeOf({ line = this.#lines.length }: ScriptDebugger): Origin {
     return originOf(this.whole, line);
   }
 
-  /** Prints a line. Its characters are bytes, as those of the script. */
+  /** Prints a line. `text` is a byte string, like the script's source. */
   print(text: string, style?: keyof typeof STYLES): void {
     const line = style !== undefined && this.#hasColours ? `\x1b[${STYLES[style]}m${text}\x1b[0m` : text;
     this.#output.write(Buffer.from(`${line}\n`, 'latin1'));
@@ -65,17 +68,17 @@ export class View {
     this.print(text, 'error');
   }
 
-  /** What a program calls the script with. */
+  /** Prints the keys and arguments that the debugged command called the script with. */
   called(call: CalledWith): void {
     this.print(this.#cut(calledText(call)), 'reason');
   }
 
-  /** What the script has written with redis.debug or redis.log. */
+  /** Prints the script's output from redis.debug or redis.log. */
   printed(text: string): void {
     this.print(text, 'reason');
   }
 
-  /** The place where the script waits, or its reply. */
+  /** Prints where the script is paused, or its reply if it has finished. */
   stop(script: ScriptDebugger, reason: string | undefined): void {
     const { line, reply } = script;
     if (reason !== undefined) this.print(`Stopped: ${reason}`, 'reason');
@@ -104,11 +107,14 @@ export class View {
     if (back + this.#advice !== '') this.print(`${back}${this.#advice}`.trimEnd(), 'quiet');
   }
 
-  /** Lines of a file around one of them, with an arrow at the current one and a mark at each breakpoint. */
+  /**
+   * Prints `context` lines on each side of a source line, with an arrow at the current line and `#` at each breakpoint.
+   */
   source(script: ScriptDebugger, { file, line: around }: Origin, context: number): void {
     const own = this.#lines.flatMap((source, i) => {
       const origin = originOf(this.whole, i + 1);
-      // A blank line before a piece that begins its file has no line of its own there.
+      // Skip a blank line that maps to the same source line as the next one. This happens before a fragment that starts
+      // on its file's first line.
       const isDouble = source.trim() === '' && this.whole.origins[i + 1]?.line === origin.line;
       return origin.file === file && !isDouble ? [{ line: origin.line, source, inScript: i + 1 }] : [];
     });
@@ -130,12 +136,12 @@ export class View {
     this.print(this.#cut(`${words} => ${reply}`));
   }
 
-  /** The same with its place. */
+  /** Prints a Redis command and its reply, with the step and line that called it. */
   commandAt({ words, reply, step, line }: ShownCommand): void {
     this.print(this.#cut(`step ${step}, ${this.line(line)}: ${words} => ${reply}`));
   }
 
-  /** A line of the script as text. */
+  /** Formats a script line's location, such as `line 3` or `lib.lua:3`. */
   line(line: number): string {
     return fromText(shownLine(this.whole, line));
   }
@@ -150,7 +156,7 @@ export class View {
     this.print(this.#cut(`${name} = ${text}`));
   }
 
-  /** The last ones of a list, and with which command the others are shown. */
+  /** Prints the last few items of a list, and names the debugger command that shows them all. */
   #few<Item>(items: readonly Item[], command: string, show: (item: Item) => void): void {
     const hidden = items.length - MOST_ITEMS;
     if (hidden > 0) this.print(`... ${hidden} more: ${command}`, 'quiet');
@@ -163,10 +169,16 @@ export class View {
   }
 }
 
-/** Lines in a row that begin with `${PIECE}`, the first perhaps after the beginning of its template. */
+/**
+ * Matches consecutive lines that start with `${…}`. Such a line may also contain the template literal's opening
+ * backtick.
+ */
 const PIECE_LINES = /(?:^(?:[^`\n]*`)?[ \t]*\$\{.*\n)+/gm;
 
-/** The lines of a program that take in pieces, beside these lines of a script. The script has only what they stand for. */
+/**
+ * Finds the source lines that interpolate a fragment and are adjacent to the `known` lines of a script. The script
+ * itself only contains the fragment's text, so these lines would otherwise be missing from the listing.
+ */
 function pieceLines(file: string, known: ReadonlySet<number>): readonly ListedLine[] {
   const isThere = isJavaScriptFile(file) && existsSync(file);
   const text = isThere ? readFileSync(file, 'latin1').replaceAll('\r', '') : '';
@@ -182,16 +194,16 @@ function pieceLines(file: string, known: ReadonlySet<number>): readonly ListedLi
 }
 
 interface ListedLine {
-  /** In its file. */
+  /** The line number in the source file. */
   readonly line: number;
   readonly source: string;
-  /** 0 if the script does not have it. */
+  /** The line number in the assembled script, or 0 if the line isn't part of it. */
   readonly inScript: number;
 }
 
 type CalledWith = Pick<HandedCall, 'kind' | 'name' | 'keys' | 'args'>;
 
-/** What a program calls, and with what. */
+/** Describes a script call with its keys and arguments. */
 export function calledText({ kind, name, keys, args }: CalledWith): string {
   const list = (words: readonly ByteString[]): string => words.map(quoteWord).join(' ') || 'none';
   const what = kind === 'function' ? `the function ${name}` : 'this script';
