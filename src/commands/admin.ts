@@ -1,4 +1,4 @@
-/** Commands that set up, describe and end a server. */
+/** Commands that configure, describe and shut down a server. */
 import { type Command, commandsIn } from '../core/command/command.ts';
 import * as command from './admin/command.ts';
 import * as config from './admin/config.ts';

@@ -1,4 +1,4 @@
-/** The commands of bitmaps. */
+/** The bitmap commands. */
 import { type Command, commandsIn } from '../core/command/command.ts';
 import * as bit from './bitmap/bit.ts';
 import * as bitfield from './bitmap/bitfield.ts';

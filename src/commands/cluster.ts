@@ -1,4 +1,4 @@
-/** The commands of clusters. */
+/** The cluster commands. */
 import { type Command, commandsIn } from '../core/command/command.ts';
 import * as cluster from './cluster/cluster.ts';
 import * as clusterscan from './cluster/clusterscan.ts';

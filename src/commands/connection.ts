@@ -1,4 +1,4 @@
-/** The commands of a connection. */
+/** The connection commands. */
 import { type Command, commandsIn } from '../core/command/command.ts';
 import * as client from './connection/client.ts';
 import * as handshake from './connection/handshake.ts';

@@ -1,4 +1,4 @@
-/** DEBUG: subcommands that tests need. Only the ones below exist. */
+/** DEBUG. Only the subcommands that test suites commonly need are implemented. */
 import { type ByteString, bytes, toText } from '../base/bytes.ts';
 import { NO_SUCH_KEY, tooManyArguments } from '../base/error-reply.ts';
 import { ErrorReply, OK, type Reply, Status } from '../base/reply.ts';
@@ -22,7 +22,7 @@ const NOT_ALLOWED = new ErrorReply(
 );
 
 interface Subcommand {
-  /** Number of words with DEBUG itself; negative: at least that many. */
+  /** The number of arguments, including DEBUG itself. -N means at least N. */
   readonly arity: number;
   readonly run: (ctx: Context, argv: Argv) => Reply;
 }
@@ -193,7 +193,7 @@ const debug = command(
   },
 );
 
-/** The new keys are not in the append-only file and not sent to replicas, as in the server. */
+/** Implements DEBUG POPULATE. As in Redis, the new keys aren't propagated to the AOF or replicas. */
 function populate({ db }: Context, argv: Argv): Reply {
   const count = boundedArg(arg(argv, 2), 0, MOST_KEYS, NOT_POSITIVE);
   const prefix = argv[3] ?? 'key';
@@ -220,7 +220,7 @@ function reload({ server }: Context, words: readonly ByteString[]): Reply {
   return OK;
 }
 
-/** The address and the serialized length are made up: a value has neither here. */
+/** Implements DEBUG OBJECT. The address and serialized length are placeholders, since our values have neither. */
 function describe(ctx: Context, key: ByteString): Reply {
   const value = ctx.db.peek(key);
   if (value === undefined) throw NO_SUCH_KEY;
@@ -236,7 +236,7 @@ function describe(ctx: Context, key: ByteString): Reply {
 
 export const debugCommands: readonly Command[] = [debug];
 
-/** Longest sleep, ms, so that a mistyped number does not stop the process for ever. */
+/** The maximum for DEBUG SLEEP, so that a mistyped number doesn't hang the process indefinitely. */
 const MAX_SLEEP_MS = 60 * 60 * 1000;
 
 /** Blocks the whole thread: DEBUG SLEEP is meant to stop the server. */

@@ -1,4 +1,4 @@
-/** The commands of places. */
+/** The geospatial commands. */
 import { type Command, commandsIn } from '../core/command/command.ts';
 import * as member from './geo/member.ts';
 import * as search from './geo/search.ts';

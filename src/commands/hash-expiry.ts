@@ -1,4 +1,4 @@
-/** The commands of hash fields that expire, and others that came with them. */
+/** The commands for hash field expiration, and related commands that were added with them. */
 import { type Command, commandsIn } from '../core/command/command.ts';
 import * as expire from './hash/expire.ts';
 import * as hgetdel from './hash/hgetdel.ts';

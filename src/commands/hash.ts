@@ -1,4 +1,4 @@
-/** The commands of hashes. */
+/** The hash commands. */
 import { type Command, commandsIn } from '../core/command/command.ts';
 import * as increment from './hash/increment.ts';
 import * as random from './hash/random.ts';

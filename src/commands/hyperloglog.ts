@@ -81,7 +81,7 @@ function addAll(ctx: Context, argv: Argv, sketch: Sketch): number {
   return changes;
 }
 
-/** Adds elements to a sketch in the dense form without copying it, because its length never changes. */
+/** Adds elements to a dense HyperLogLog in place, which is possible because its length never changes. */
 function addInPlace(ctx: Context, argv: Argv, held: StringValue): number {
   const buffer = bufferOf(held);
   if (buffer !== held) ctx.db.put(arg(argv, 1), buffer);
@@ -123,7 +123,7 @@ const pfcount = command(
   },
 );
 
-/** Counts the elements and stores the result in the value. That is a change, which needs an effect. */
+/** Computes the cardinality and caches it in the value. That modifies the key, so the command must be propagated. */
 function recount(ctx: Context, key: ByteString, held: StringValue): Reply {
   ctx.db.willChange(key);
   const content = viewOf(held);
@@ -161,7 +161,7 @@ const pfmerge = command(
   },
 );
 
-/** The greatest value of each register over several keys. */
+/** Merges several HyperLogLogs by taking the maximum of each register. */
 function unionOf(
   ctx: Context,
   argv: Argv,

@@ -1,4 +1,4 @@
-/** Commands that bring a key to another name, database or server. */
+/** Commands that move or copy a key to another name, database or server. */
 import { type Command, commandsIn } from '../core/command/command.ts';
 import * as dump from './key/dump.ts';
 import * as migrate from './key/migrate.ts';

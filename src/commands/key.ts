@@ -1,4 +1,4 @@
-/** The commands of keys, whatever their values. */
+/** Generic commands, which work on keys of any type. */
 import { type Command, commandsIn } from '../core/command/command.ts';
 import * as expire from './key/expire.ts';
 import * as object from './key/object.ts';

@@ -1,4 +1,4 @@
-/** The commands of lists. */
+/** The list commands. */
 import { type Command, commandsIn } from '../core/command/command.ts';
 import * as blocking from './list/blocking.ts';
 import * as edit from './list/edit.ts';

@@ -1,4 +1,4 @@
-/** MEMORY: the size of keys, what memory is used for, and the garbage collector. */
+/** MEMORY: reports key sizes and memory usage, and triggers garbage collection. */
 import { bytes } from '../base/bytes.ts';
 import { SYNTAX } from '../base/error-reply.ts';
 import { collectGarbage } from '../base/memory/heap.ts';
@@ -46,7 +46,7 @@ const usage = command(
   },
 );
 
-/** The last SAMPLES counts. @throws ErrorReply */
+/** Parses SAMPLES. If it is repeated, the last one wins. @throws ErrorReply */
 function samplesArg(argv: Argv<-3>): number {
   let samples = DEFAULT_SAMPLES;
   for (let i = 3; i < argv.length; i += 2) {

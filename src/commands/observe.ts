@@ -1,4 +1,4 @@
-/** Commands that show what the server does; and LOLWUT. */
+/** Commands for monitoring the server, plus LOLWUT. */
 import { type Command, commandsIn } from '../core/command/command.ts';
 import * as commandLog from './observe/command-log.ts';
 import * as latency from './observe/latency.ts';

@@ -1,11 +1,11 @@
 /**
- * Counts and finds bits in a byte array; the highest bit of each byte comes first. Bytes are processed four at a time,
- * and words by four, which takes a sixth of the time for long values.
+ * Counts and finds bits in a byte array, numbering them from the most significant bit of each byte. Long values are
+ * processed as 32-bit words, four words at a time, which is six times faster.
  */
 
 const WORD_BYTES = 4;
 
-/** How many bits are set from bit `first` to bit `last`, both included. */
+/** Counts the set bits from bit `first` to bit `last`, inclusive. */
 export function countBits(bytes: Uint8Array, first: number, last: number): number {
   if (first > last) return 0;
   const start = Math.floor(first / 8);
@@ -18,7 +18,7 @@ export function countBits(bytes: Uint8Array, first: number, last: number): numbe
   );
 }
 
-/** The position of the first 0 or 1 from bit `first` to bit `last`, both included; -1 when there is none. */
+/** Returns the position of the first bit equal to `bit` from `first` to `last`, inclusive, or -1 if there is none. */
 export function findBit(bytes: Uint8Array, bit: 0 | 1, first: number, last: number): number {
   if (first > last) return -1;
   const flip = bit === 1 ? 0 : 0xff;
@@ -32,12 +32,12 @@ export function findBit(bytes: Uint8Array, bit: 0 | 1, first: number, last: numb
   return found === 0 ? -1 : at * 8 + leadingZeros(found);
 }
 
-/** A mask for the bits of a byte from this one on. */
+/** Returns a mask that keeps this bit and the following bits of its byte. */
 function headMask(bit: number): number {
   return 0xff >> (bit % 8);
 }
 
-/** A mask for the bits of a byte up to this one. */
+/** Returns a mask that keeps this bit and the preceding bits of its byte. */
 function tailMask(bit: number): number {
   return (0xff << (7 - (bit % 8))) & 0xff;
 }
@@ -50,7 +50,7 @@ function leadingZeros(byte: number): number {
   return Math.clz32(byte) - 24;
 }
 
-/** The number of ones in a 32-bit word, by adding neighbouring bits in parallel. */
+/** Counts the set bits in a 32-bit word (population count), by summing neighbouring bits in parallel. */
 function ones(word: number): number {
   const pairs = word - ((word >>> 1) & 0x55555555);
   const quads = (pairs & 0x33333333) + ((pairs >>> 2) & 0x33333333);
@@ -68,8 +68,8 @@ function countBytes(bytes: Uint8Array, start: number, end: number): number {
 }
 
 /**
- * Adds the bits of words column by column, and only counts what is carried into the column of fours: that takes half the
- * time of counting the ones of each word (Harley and Seal, in Hacker's Delight 5-1).
+ * Counts set bits with carry-save adders (Harley-Seal, Hacker's Delight 5-1). Only the carries into the fours column
+ * need a population count, which is twice as fast as counting every word.
  */
 function countWords(words: Int32Array): number {
   let [fours, twos, single, at] = [0, 0, 0, 0];
@@ -93,7 +93,7 @@ function majority(a: number, b: number, c: number): number {
   return (a & b) | ((a ^ b) & c);
 }
 
-/** The first byte from `start` on that is not `filler`; `end` when there is none before it. */
+/** Returns the index of the first byte from `start` that differs from `filler`, or `end` if there is none. */
 function skipBytes(bytes: Uint8Array, filler: number, start: number, end: number): number {
   let at = start;
   for (; at < end && !isAligned(bytes, at); at++) if (bytes[at] !== filler) return at;
@@ -121,7 +121,7 @@ function isAligned(bytes: Uint8Array, position: number): boolean {
   return (bytes.byteOffset + position) % WORD_BYTES === 0;
 }
 
-/** The 32-bit words between two positions; the first must be aligned. */
+/** Returns a view of the whole 32-bit words between two byte positions. `start` must be aligned. */
 function wordsOf(bytes: Uint8Array, start: number, end: number): Int32Array {
   const count = Math.max(0, Math.floor((end - start) / WORD_BYTES));
   return count === 0 ? NO_WORDS : new Int32Array(bytes.buffer, bytes.byteOffset + start, count);

@@ -1,7 +1,7 @@
 /**
- * Dict: a map from keys to values: a KeyTable and an array of values with the same slots. Slots are 0 to size - 1 and
- * give the order. Removing a key moves the last one into its slot, so a slot number is valid only until the next
- * removal.
+ * Dict: a map from byte strings to values, built from a KeyTable and a parallel array of values. Entries occupy slots 0
+ * to size - 1, which also defines their order. Removing a key moves the last key into its slot, so a slot number is
+ * only valid until the next removal.
  */
 import type { ByteString } from '../base/bytes.ts';
 import type { PrefetchedSlots } from './hash-table/prefetch.ts';
@@ -9,7 +9,7 @@ import { SlotWalk } from './hash-table/walk.ts';
 import { KeyTable } from './key-table.ts';
 
 /**
- * A map from keys to values with slots and a scan, which does not get slower by deletions.
+ * A map with indexed access and a SCAN-style cursor. Deletions don't degrade its performance.
  * @example
  * const dict = new Dict<number>();
  * dict.set(bytes('a'), 1); // true: new
@@ -18,25 +18,24 @@ import { KeyTable } from './key-table.ts';
 export class Dict<V> {
   #table: KeyTable;
   #values: V[] = [];
-  /** A walk over the pairs that is in progress (a snapshot): it must be told before a pair changes. */
+  /** The snapshot walk in progress, if any. It must be notified before an entry changes. */
   #walk: SlotWalk | undefined;
 
-  /** @param seed of the hash function, for tests. Default: a random one for each process. */
+  /** @param seed the hash seed, for tests. Defaults to a random seed chosen once per process. */
   constructor(seed?: number) {
     this.#table = new KeyTable(seed);
   }
 
-  /** How many keys there are. */
   get size(): number {
     return this.#values.length;
   }
 
-  /** All keys, by slot. Read them at once: do not keep or change the array. */
+  /** All keys, by slot. This is the internal array, so don't keep or modify it. */
   get keys(): readonly ByteString[] {
     return this.#table.keys;
   }
 
-  /** All values, by slot. Read them at once: do not keep or change the array. */
+  /** All values, by slot. This is the internal array, so don't keep or modify it. */
   get values(): readonly V[] {
     return this.#values;
   }
@@ -50,7 +49,7 @@ export class Dict<V> {
     return slot < 0 ? undefined : this.#values[slot];
   }
 
-  /** Sets the value of a key; true when the key is new. */
+  /** Sets a key's value, and returns true if the key is new. */
   set(key: ByteString, value: V): boolean {
     const slot = this.#table.findOrAdd(key);
     if (slot >= 0) {
@@ -63,8 +62,8 @@ export class Dict<V> {
   }
 
   /**
-   * Adds a pair if the key is new, with a single look-up. Returns the slot of a key that exists, and changes nothing;
-   * for a new one `~slot`, a negative number.
+   * Adds an entry if the key is new, using a single lookup. Returns `~slot` (negative) for a new key. For an existing
+   * key, returns its slot and changes nothing.
    */
   enter(key: ByteString, value: V): number {
     const slot = this.#table.findOrAdd(key);
@@ -75,7 +74,7 @@ export class Dict<V> {
     return slot;
   }
 
-  /** Removes a key; false when it was not there. */
+  /** Removes a key. Returns false if it didn't exist. */
   delete(key: ByteString): boolean {
     const slot = this.#table.find(key);
     if (slot < 0) return false;
@@ -83,7 +82,7 @@ export class Dict<V> {
     return true;
   }
 
-  /** Removes the key at a slot; the last slot takes its place. */
+  /** Removes the key in `slot`, and moves the last key into its place. */
   removeAt(slot: number): void {
     if (this.#walk !== undefined) this.#walk.before(slot);
     const last = this.#table.removeAt(slot);
@@ -99,17 +98,19 @@ export class Dict<V> {
     this.#values.splice(slot, 1);
   }
 
-  /** Finds keys that will be looked up next, in this order; `next` of the result goes on to the next of them. */
+  /**
+   * Prefetches keys that will be looked up in this order. Call `next` on the result to advance to the following key.
+   */
   findAhead(keys: readonly ByteString[]): PrefetchedSlots {
     return this.#table.findAhead(keys);
   }
 
-  /** The same for keys that will be removed. */
+  /** Like `findAhead`, for keys that are about to be removed. */
   findRemoved(keys: readonly ByteString[]): PrefetchedSlots {
     return this.#table.findRemoved(keys);
   }
 
-  /** The slot of a key, -1 when it is not there. */
+  /** Returns a key's slot, or -1 if it doesn't exist. */
   slotOf(key: ByteString): number {
     return this.#table.find(key);
   }
@@ -128,11 +129,12 @@ export class Dict<V> {
   }
 
   /**
-   * Visits up to `count` keys and returns the next cursor, 0 at the end; cursor 0 starts a scan. The cursor is the
-   * number of slots still to visit, and the scan goes from the last slot down. A key that exists from the first call
-   * to the last is visited at least once, whatever is added or removed between calls or by `visit`: its slot changes
-   * only when it is the last one and moves down into a free slot, so an unvisited key always stays below the cursor. A
-   * key may be visited twice, and keys added meanwhile may be left out.
+   * Visits up to `count` keys and returns the next cursor, or 0 at the end. Cursor 0 starts a scan. The scan runs from
+   * the last slot downward, and the cursor is the number of slots left to visit.
+   *
+   * A key that exists for the whole scan is visited at least once, even if keys are added or removed between calls or
+   * by `visit`. That is because a key only ever moves down into a freed slot, so an unvisited key stays below the
+   * cursor. A key may be visited twice, and keys added during the scan may be missed.
    */
   scan(cursor: number, count: number, visit: (key: ByteString, value: V) => void): number {
     let slot = cursor === 0 ? this.size : Math.min(cursor, this.size);
@@ -144,7 +146,7 @@ export class Dict<V> {
     return Math.min(stop, this.size);
   }
 
-  /** All pairs in slot order; nothing may be written meanwhile. */
+  /** Iterates over the entries in slot order. Don't modify the Dict while iterating. */
   *[Symbol.iterator](): IterableIterator<[ByteString, V]> {
     for (let slot = 0; slot < this.size; slot++) yield [this.keyAt(slot), this.valueAt(slot)];
   }
@@ -155,7 +157,10 @@ export class Dict<V> {
     this.#values = [];
   }
 
-  /** Begins to visit every pair as it is now, a few at a time. One walk at a time; end it when done. */
+  /**
+   * Starts an incremental walk over the entries as they are now. Only one walk can be active, so end it when you are
+   * done.
+   */
   startWalk(visit: (key: ByteString, value: V) => void): SlotWalk {
     return (this.#walk = new SlotWalk(this, (slot) => visit(this.keyAt(slot), this.valueAt(slot))));
   }
@@ -164,7 +169,7 @@ export class Dict<V> {
     this.#walk = undefined;
   }
 
-  /** Visits the rest at once, before all slots move. */
+  /** Completes the active walk immediately, before an operation that moves every slot. */
   #finishWalk(): void {
     this.#walk?.step(() => false);
     this.#walk = undefined;

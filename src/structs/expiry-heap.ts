@@ -1,7 +1,7 @@
 /**
- * ExpiryHeap: finds the key that expires first. A 4-ary heap of (time, slot), with an array that has the position of
- * each slot in it, so that changing and removing a time need no search. Nothing is allocated before the first time is
- * set. `as number` after reading a typed array: the index is always within bounds.
+ * ExpiryHeap: finds the key that expires first. It is an indexed 4-ary min-heap of (time, slot): a separate array
+ * stores each slot's position in the heap, so updating or removing a time needs no search. Nothing is allocated until
+ * the first time is set. The `as number` casts on typed array reads are safe, because the index is always in bounds.
  */
 
 const NOTHING = new Int32Array(0);
@@ -9,22 +9,22 @@ const NO_TIMES = new Float64Array(0);
 const MIN_CAPACITY = 16;
 
 /**
- * The earliest of many times, by slot. Setting and removing is O(log n), finding the earliest O(1).
+ * A priority queue of slots ordered by time. Setting and removing are O(log n), and finding the earliest is O(1).
  * @example
  * heap.set(slot, nowMs + 10_000);
  * while (heap.peekAtMs() <= nowMs) expire(heap.peekSlot());
  */
 export class ExpiryHeap {
-  /** How many slots have a time. To be read only. */
+  /** The number of slots that have a time. Treat this as read-only. */
   size = 0;
   /** Times, in heap order. */
   #atMs: Float64Array = NO_TIMES;
-  /** Their slots, in the same order. */
+  /** The slot for each entry of `#atMs`. */
   #slots: Int32Array = NOTHING;
-  /** By slot: its position in the heap + 1, or 0 when it has no time. */
+  /** For each slot, its position in the heap plus 1, or 0 if it has no time. */
   #places: Int32Array = NOTHING;
 
-  /** The time of a slot; undefined when it has none. */
+  /** Returns a slot's time, or undefined if it has none. */
   get(slot: number): number | undefined {
     if (slot >= this.#places.length) return undefined;
     const place = this.#places[slot] as number;
@@ -45,7 +45,7 @@ export class ExpiryHeap {
     } else this.#put(place - 1, slot, atMs);
   }
 
-  /** Removes the time of a slot; false when it had none. */
+  /** Removes a slot's time. Returns false if it had none. */
   remove(slot: number): boolean {
     if (slot >= this.#places.length) return false;
     const place = this.#places[slot] as number;
@@ -58,7 +58,7 @@ export class ExpiryHeap {
     return true;
   }
 
-  /** Moves the time of slot `from` to slot `to`, which must have none: the owner has moved the key. */
+  /** Call this when a key moves from slot `from` to slot `to`. Slot `to` must not have a time. */
   moveSlot(from: number, to: number): void {
     if (from >= this.#places.length) return;
     const place = this.#places[from] as number;
@@ -69,22 +69,22 @@ export class ExpiryHeap {
     this.#slots[place - 1] = to;
   }
 
-  /** The slot with the earliest time, -1 when there is none. */
+  /** Returns the slot with the earliest time, or -1 if the heap is empty. */
   peekSlot(): number {
     return this.size === 0 ? -1 : (this.#slots[0] as number);
   }
 
-  /** A slot with a time, by a place from 0 to size - 1. Places have no order; this is for random picks. */
+  /** Returns the slot at a heap position from 0 to size - 1. The positions aren't sorted; this is for random picks. */
   slotAt(place: number): number {
     return this.#slots[place] as number;
   }
 
-  /** The earliest time, Infinity when there is none. */
+  /** Returns the earliest time, or Infinity if the heap is empty. */
   peekAtMs(): number {
     return this.size === 0 ? Number.POSITIVE_INFINITY : (this.#atMs[0] as number);
   }
 
-  /** The average time, judged by up to `samples` of them; 0 when there is none. */
+  /** Estimates the average time from up to `samples` entries. Returns 0 if the heap is empty. */
   averageMs(samples: number): number {
     const looked = Math.min(samples, this.size);
     let sum = 0;

@@ -1,29 +1,28 @@
 /**
- * Glob patterns as Redis matches them (util.c, stringmatchlen), compiled once: `*`, `?`, `[abc]`, `[^a]`, `[a-z]`,
- * `\x`. Special cases are as in the server: a class without `]` ends with the pattern, a range may include `]`, bytes
- * in ranges are signed, `[]` matches nothing and `[^]` any single byte. Each part between two stars has a fixed
- * length, so taking its first match is enough, and there is no backtracking.
+ * Compiles glob patterns that match like Redis's stringmatchlen (util.c): `*`, `?`, `[abc]`, `[^a]`, `[a-z]` and `\x`.
+ * Edge cases match Redis too: an unclosed class runs to the end of the pattern, a range may include `]`, bytes in
+ * ranges are signed, `[]` matches nothing and `[^]` matches any byte. Each part between two stars has a fixed length,
+ * so its first match can always be used, and no backtracking is needed.
  */
 import type { ByteString } from '../base/bytes.ts';
 
-/** Options of a pattern. */
 export interface GlobOptions {
   /** Ignore the case of ASCII letters. Default false. */
   readonly nocase?: boolean;
 }
 
-/** Tells whether a string matches. */
+/** A compiled pattern, which returns whether a string matches. */
 export type GlobMatcher = (value: ByteString) => boolean;
 
-/** One byte of a part: the set of bytes that it accepts, 1 for each. */
+/** The bytes that one position of a pattern accepts: a table of 256 flags, with 1 for each accepted byte. */
 type ByteClass = Uint8Array;
 
 /** The part of a pattern between two stars. */
 type Part = TextPart | ClassPart;
 
 /**
- * Compiles a pattern. The pattern `*` alone matches everything, as in KEYS and SCAN; every other pattern
- * that is not empty rejects the empty string, as the server does (pub/sub rejects it for `*` too).
+ * Compiles a pattern. `*` alone matches everything, as in KEYS and SCAN. As in Redis, no other non-empty pattern
+ * matches the empty string. (Redis's pub/sub doesn't match it for `*` either.)
  */
 export function compileGlob(pattern: ByteString, options: GlobOptions = {}): GlobMatcher {
   if (pattern === '*') return () => true;
@@ -49,7 +48,7 @@ export function compileGlob(pattern: ByteString, options: GlobOptions = {}): Glo
   };
 }
 
-/** A part of plain text. Compared in a loop, because startsWith takes four times as long for a few bytes. */
+/** A literal part of a pattern. It is compared in a loop, because startsWith is four times slower for a few bytes. */
 class TextPart {
   readonly length: number;
   readonly #text: string;
@@ -65,14 +64,14 @@ class TextPart {
     return true;
   }
 
-  /** The first position of a match between `from` and `end`; -1 when there is none. */
+  /** Returns the position of the first match between `from` and `end`, or -1 if there is none. */
   indexIn(value: ByteString, from: number, end: number): number {
     const found = value.indexOf(this.#text, from);
     return found + this.length <= end ? found : -1;
   }
 }
 
-/** A part with a class for each byte. */
+/** A part of a pattern that contains wildcards or classes, with one ByteClass per position. */
 class ClassPart {
   readonly length: number;
   readonly #classes: readonly ByteClass[];
@@ -90,7 +89,7 @@ class ClassPart {
     return true;
   }
 
-  /** The first position of a match between `from` and `end`; -1 when there is none. */
+  /** Returns the position of the first match between `from` and `end`, or -1 if there is none. */
   indexIn(value: ByteString, from: number, end: number): number {
     const latest = end - this.length;
     for (let at = from; at <= latest; at++) if (this.matchesAt(value, at)) return at;
@@ -171,7 +170,7 @@ function accept(accepts: ByteClass, code: number, nocase: boolean): void {
   for (let same = 0; same < 128; same++) if (lower(same) === other) accepts[same] = 1;
 }
 
-/** As in the server, the ends are first swapped if they are reversed, and then converted to lower case. */
+/** Adds a range to a class. As in Redis, reversed bounds are swapped first, and only then lowercased. */
 function acceptRange(accepts: ByteClass, start: number, stop: number, nocase: boolean): void {
   let low = Math.min(signed(start), signed(stop));
   let high = Math.max(signed(start), signed(stop));

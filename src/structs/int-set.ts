@@ -1,6 +1,6 @@
 /**
- * IntSet: a set of 64-bit integers, in one sorted array. Safe integers (|x| ≤ 2^53 - 1) are numbers, others bigints;
- * JavaScript compares the two exactly, so one array can have both.
+ * IntSet: a set of 64-bit integers in one sorted array. Safe integers (|x| ≤ 2^53 - 1) are stored as numbers and the
+ * rest as bigints. JavaScript compares the two types exactly, so they can share an array.
  */
 
 /** An integer of up to 64 bits: a number when it is a safe integer, otherwise a bigint. */
@@ -13,7 +13,7 @@ export function canonicalInt(value: WideInt): WideInt {
 }
 
 /**
- * A small set of 64-bit integers in ascending order: O(log n) to look, O(n) to change.
+ * A small sorted set of 64-bit integers. Lookups are O(log n) and updates are O(n).
  * @example
  * set.add(7n); // true: new
  * set.at(0); // 7
@@ -21,7 +21,7 @@ export function canonicalInt(value: WideInt): WideInt {
 export class IntSet {
   #values: WideInt[] = [];
 
-  /** Makes a set of integers in canonical form, which must be in ascending order, each once. */
+  /** Creates a set from unique integers in ascending order, which must be in canonical form (see `canonicalInt`). */
   static fromSorted(values: readonly WideInt[]): IntSet {
     const set = new IntSet();
     set.#values = values.slice();
@@ -32,7 +32,7 @@ export class IntSet {
     return this.#values.length;
   }
 
-  /** All members in ascending order. Read them at once: do not keep or change the array. */
+  /** All members in ascending order. This is the internal array, so don't keep or modify it. */
   get values(): readonly WideInt[] {
     return this.#values;
   }
@@ -42,7 +42,7 @@ export class IntSet {
     return this.#values[this.#lowerBound(wanted)] === wanted;
   }
 
-  /** Adds an integer; false when it was there already. */
+  /** Adds an integer. Returns false if it was already present. */
   add(value: WideInt): boolean {
     const wanted = canonicalInt(value);
     const at = this.#lowerBound(wanted);
@@ -52,7 +52,7 @@ export class IntSet {
     return true;
   }
 
-  /** Removes an integer; false when it was not there. */
+  /** Removes an integer. Returns false if it wasn't present. */
   delete(value: WideInt): boolean {
     const wanted = canonicalInt(value);
     const at = this.#lowerBound(wanted);
@@ -61,19 +61,19 @@ export class IntSet {
     return true;
   }
 
-  /** The member at a place in ascending order; undefined outside. */
+  /** Returns the member at an index in ascending order, or undefined if the index is out of range. */
   at(place: number): WideInt | undefined {
     return this.#values[place];
   }
 
-  /** The place of a member in ascending order, -1 when it is not there. */
+  /** Returns a member's index in ascending order, or -1 if it isn't present. */
   indexOf(value: WideInt): number {
     const wanted = canonicalInt(value);
     const at = this.#lowerBound(wanted);
     return this.#values[at] === wanted ? at : -1;
   }
 
-  /** A random member, each equally likely; undefined when empty. `random` is uniform in [0, 1). */
+  /** Returns a uniformly random member, or undefined if the set is empty. `random` must be uniform in [0, 1). */
   random(random: () => number): WideInt | undefined {
     return this.#values[Math.floor(random() * this.#values.length)];
   }
@@ -92,7 +92,7 @@ export class IntSet {
     return copy;
   }
 
-  /** The first place whose member is not below the wanted one. */
+  /** Returns the index of the first member that is greater than or equal to `wanted`. */
   #lowerBound(wanted: WideInt): number {
     const values = this.#values;
     let low = 0;

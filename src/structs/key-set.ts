@@ -1,6 +1,6 @@
 /**
- * KeySet: a set of keys, based on a KeyTable. Slots are 0 to size - 1 and give the order; removing a key moves the
- * last one into its slot.
+ * KeySet: a set of byte strings, built on a KeyTable. Keys occupy slots 0 to size - 1, which also defines their order.
+ * Removing a key moves the last key into its slot.
  */
 import type { ByteString } from '../base/bytes.ts';
 import type { PrefetchedSlots } from './hash-table/prefetch.ts';
@@ -8,7 +8,7 @@ import { SlotWalk } from './hash-table/walk.ts';
 import { KeyTable } from './key-table.ts';
 
 /**
- * A set of keys with slots and a scan, which does not get slower by deletions.
+ * A set with indexed access and a SCAN-style cursor. Deletions don't degrade its performance.
  * @example
  * const set = new KeySet();
  * set.add(bytes('a')); // true: new
@@ -16,20 +16,19 @@ import { KeyTable } from './key-table.ts';
  */
 export class KeySet {
   #table: KeyTable;
-  /** A walk over the keys that is in progress (a snapshot): it must be told before a key is removed. */
+  /** The snapshot walk in progress, if any. It must be notified before a key is removed. */
   #walk: SlotWalk | undefined;
 
-  /** @param seed of the hash function, for tests. Default: a random one for each process. */
+  /** @param seed the hash seed, for tests. Defaults to a random seed chosen once per process. */
   constructor(seed?: number) {
     this.#table = new KeyTable(seed);
   }
 
-  /** How many keys there are. */
   get size(): number {
     return this.#table.size;
   }
 
-  /** All keys, by slot. Read them at once: do not keep or change the array. */
+  /** All keys, by slot. This is the internal array, so don't keep or modify it. */
   get keys(): readonly ByteString[] {
     return this.#table.keys;
   }
@@ -38,14 +37,14 @@ export class KeySet {
     return this.#table.find(key) >= 0;
   }
 
-  /** Adds a key; false when it was there already. */
+  /** Adds a key. Returns false if it already existed. */
   add(key: ByteString): boolean {
     const slot = this.#table.findOrAdd(key);
     if (slot < 0 && this.#walk !== undefined) this.#walk.added(~slot);
     return slot < 0;
   }
 
-  /** Removes a key; false when it was not there. */
+  /** Removes a key. Returns false if it didn't exist. */
   delete(key: ByteString): boolean {
     const slot = this.#table.find(key);
     if (slot < 0) return false;
@@ -53,19 +52,21 @@ export class KeySet {
     return true;
   }
 
-  /** Removes the key at a slot; the last slot takes its place. */
+  /** Removes the key in `slot`, and moves the last key into its place. */
   removeAt(slot: number): void {
     if (this.#walk !== undefined) this.#walk.before(slot);
     const last = this.#table.removeAt(slot);
     if (this.#walk !== undefined) this.#walk.removed(slot, last);
   }
 
-  /** Finds keys that will be looked up next, in this order; `next` of the result goes on to the next of them. */
+  /**
+   * Prefetches keys that will be looked up in this order. Call `next` on the result to advance to the following key.
+   */
   findAhead(keys: readonly ByteString[]): PrefetchedSlots {
     return this.#table.findAhead(keys);
   }
 
-  /** The slot of a key, -1 when it is not there. */
+  /** Returns a key's slot, or -1 if it doesn't exist. */
   slotOf(key: ByteString): number {
     return this.#table.find(key);
   }
@@ -74,7 +75,7 @@ export class KeySet {
     return this.#table.keyAt(slot);
   }
 
-  /** A random key, each equally likely; undefined when empty. `random` is uniform in [0, 1). */
+  /** Returns a uniformly random key, or undefined if the set is empty. `random` must be uniform in [0, 1). */
   randomKey(random: () => number): ByteString | undefined {
     return this.size === 0 ? undefined : this.keyAt(Math.floor(random() * this.size));
   }
@@ -90,7 +91,7 @@ export class KeySet {
     return Math.min(stop, this.size);
   }
 
-  /** All keys in slot order; nothing may be written meanwhile. */
+  /** Iterates over the keys in slot order. Don't modify the set while iterating. */
   [Symbol.iterator](): IterableIterator<ByteString> {
     return this.#table.keys[Symbol.iterator]();
   }
@@ -101,7 +102,7 @@ export class KeySet {
     this.#table.clear();
   }
 
-  /** Begins to visit every key that is there now, a few at a time. One walk at a time; end it when done. */
+  /** Starts an incremental walk over the current keys. Only one walk can be active, so end it when you are done. */
   startWalk(visit: (key: ByteString) => void): SlotWalk {
     return (this.#walk = new SlotWalk(this, (slot) => visit(this.keyAt(slot))));
   }

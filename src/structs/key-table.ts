@@ -1,31 +1,34 @@
 /**
- * KeyTable: a hash table from keys to slots. Slots are 0 to size - 1 without gaps, so that its owner can keep values
- * in arrays with the same indexes. Removing a key moves the last one into its slot.
+ * KeyTable: a hash table that maps keys to dense slot numbers, 0 to size - 1, so that its owner can store values in
+ * parallel arrays. Removing a key moves the last key into its slot.
  *
- * It uses open addressing (hash-table/cells.ts) and leaves no marks for deleted keys, so it does not get slower by use.
- * Up to LINEAR_LIMIT keys there is no hash table, and all are compared. A large hash table is replaced a few slots at
- * a time, so that no command has to wait for it. Keys are stored as they are given: they must not be substrings, which
- * would keep the whole string in memory (src/wire makes them so).
+ * It uses open addressing without tombstones (see hash-table/cells.ts), so it doesn't degrade over time. Up to
+ * LINEAR_LIMIT keys are searched linearly, without hashing. Large tables are rehashed incrementally, so no command
+ * stalls. Keys are stored as given, so they must not be sliced strings, which would keep their parent in memory;
+ * src/wire ensures that.
  *
- * `as number` after reading a typed array: the index is always within bounds.
+ * The `as number` casts on typed array reads are safe, because the index is always in bounds.
  */
 import type { ByteString } from '../base/bytes.ts';
 import { displace, firstAlike, place, probe, rename, slotsFor } from './hash-table/cells.ts';
 import { type HashSeed, hashKey, processSeed, seedFrom } from './hash-table/hash.ts';
 import { PrefetchedSlots } from './hash-table/prefetch.ts';
 
-/** Up to this many keys are compared one by one. */
+/** Up to this many keys are searched linearly. */
 const LINEAR_LIMIT = 8;
-/** The fewest cells. */
+/** The minimum size of the hash table. */
 const MIN_CELLS = 32;
-/** From this size on, a new table is filled a few slots at a time; one of 2^15 cells takes less than a millisecond. */
+/**
+ * Tables with at least this many cells are rehashed incrementally. Smaller ones take under a millisecond to rehash at
+ * once.
+ */
 const GRADUAL_CELLS = 1 << 15;
-/** How many slots each write moves to the new table: it is complete long before the next resize. */
+/** The number of slots that each write migrates to the new table. This finishes well before the next resize. */
 const CARRIED_AT_ONCE = 16;
 const NO_CELLS = new Int32Array(0);
 
 /**
- * A hash table from keys to slots without gaps.
+ * A hash table from keys to dense slot numbers.
  * @example
  * const table = new KeyTable();
  * values[table.add(key)] = value;
@@ -35,30 +38,29 @@ const NO_CELLS = new Int32Array(0);
  * values.pop();
  */
 export class KeyTable {
-  /** Undefined before the first keys are hashed, unless it was given. */
+  /** The hash seed. Unless it was passed to the constructor, it is undefined until the first key is hashed. */
   #seed: HashSeed | undefined;
   #cells: Int32Array = NO_CELLS;
-  /** The hashes of the keys, by slot; as long as there can be slots in the current cells. */
+  /** The hash of each key, by slot. Its length is the capacity of the current cells. */
   #hashes: Int32Array = NO_CELLS;
   #keys: ByteString[] = [];
-  /** During a resize, the previous cells, in which the slots from `#carried` to `#carryEnd` (excluded) still are. */
+  /** During an incremental rehash, the old cells. They still serve the slots in [`#carried`, `#carryEnd`). */
   #old: Int32Array | undefined = undefined;
   #carried = 0;
   #carryEnd = 0;
-  /** Slots of keys that will be looked up next. */
+  /** The current batch of prefetched keys. */
   #ahead: PrefetchedSlots | undefined = undefined;
 
-  /** @param seed of the hash function, for tests. Default: a random one for each process. */
+  /** @param seed the hash seed, for tests. Defaults to a random seed chosen once per process. */
   constructor(seed?: number) {
     this.#seed = seed === undefined ? undefined : seedFrom(seed);
   }
 
-  /** How many keys there are. */
   get size(): number {
     return this.#keys.length;
   }
 
-  /** All keys, by slot. Read them at once: do not keep or change the array. */
+  /** All keys, by slot. This is the internal array, so don't keep or modify it. */
   get keys(): readonly ByteString[] {
     return this.#keys;
   }
@@ -68,7 +70,7 @@ export class KeyTable {
     return this.#keys[slot] as ByteString;
   }
 
-  /** Makes an empty table large enough for so many keys, so that it need not grow while they come. */
+  /** Sizes an empty table for `count` keys, so that it doesn't have to grow while they are added. */
   reserve(count: number): void {
     if (this.size > 0 || count <= LINEAR_LIMIT) return;
     let cellCount = MIN_CELLS;
@@ -76,7 +78,7 @@ export class KeyTable {
     this.#refill(cellCount);
   }
 
-  /** The slot of a key, -1 when it is not there. */
+  /** Returns a key's slot, or -1 if it doesn't exist. */
   find(key: ByteString): number {
     if (this.#ahead !== undefined) {
       const slot = this.slotAhead(key);
@@ -85,7 +87,7 @@ export class KeyTable {
     return this.#cells.length === 0 ? this.#scan(key) : this.#probe(key, this.#hash(key));
   }
 
-  /** The slot of a key if it is the one in turn of those that `findAhead` has found, else -1. */
+  /** Returns a key's slot if it is the current key of the batch prefetched by `findAhead`, otherwise -1. */
   slotAhead(key: ByteString): number {
     const ahead = this.#ahead;
     if (ahead === undefined) return -1;
@@ -94,12 +96,11 @@ export class KeyTable {
   }
 
   /**
-   * Finds keys that will be looked up next, in this order. `next` of the result is to be called where the next key is in
-   * turn. Its slots are -1 where a key is not there or not found at once.
+   * Prefetches keys that will be looked up in this order. Call `next` on the result to advance to the following key. A
+   * slot in the result is -1 if the key is missing, or wasn't found at the first attempt.
    *
-   * A large table is not in the processor's cache, so that each look-up waits for memory three times. Here each step is
-   * done for all keys before the next step, and they wait together: of 16 SETs of random keys among 100,000 each takes
-   * 0.4 µs less.
+   * A large table doesn't fit in the CPU cache, so each lookup incurs three cache misses. Doing each step for all keys
+   * before the next step lets those misses overlap. For 16 SETs of random keys among 100,000, this saves 0.4 µs each.
    */
   findAhead(keys: readonly ByteString[]): PrefetchedSlots {
     const ahead = (this.#ahead ??= new PrefetchedSlots());
@@ -109,7 +110,10 @@ export class KeyTable {
     return ahead;
   }
 
-  /** The same for keys of this table that will be removed: reads their texts and what `removeAt` looks at, too. */
+  /**
+   * Like `findAhead`, for keys that are about to be removed. Also prefetches their strings and the data that `removeAt`
+   * reads.
+   */
   findRemoved(keys: readonly ByteString[]): PrefetchedSlots {
     let read = 0;
     for (let at = 0; at < keys.length; at++) read |= (keys[at] as ByteString).charCodeAt(0);
@@ -118,7 +122,7 @@ export class KeyTable {
     const hashes = this.#hashes;
     const mask = cells.length - 1;
     const most = Math.min(keys.length, cells.length === 0 ? 0 : this.size);
-    // The last keys, one of which will be moved for each removed one; then the entries that follow these in the cells.
+    // Prefetch the last keys, which will move into the freed slots, and then the cells that follow the removed entries.
     for (let at = 1; at <= most; at++) read |= cells[(hashes[this.size - at] as number) & mask] as number;
     for (let at = 0; at < most; at++) {
       const slot = ahead.slots[at] as number;
@@ -130,7 +134,7 @@ export class KeyTable {
     return ahead;
   }
 
-  /** Adds a key that is known to be absent; returns its slot, which is the size before. */
+  /** Adds a key that is known to be absent, and returns its slot, which equals the previous size. */
   add(key: ByteString): number {
     const slot = this.#keys.length;
     if (this.#cells.length !== 0) {
@@ -141,7 +145,7 @@ export class KeyTable {
     return slot;
   }
 
-  /** The slot of a key. A new key is added, and the result is `~slot`, a negative number. */
+  /** Returns the slot of an existing key. If the key is new, adds it and returns `~slot`, which is negative. */
   findOrAdd(key: ByteString): number {
     if (this.#cells.length === 0) {
       const slot = this.#scan(key);
@@ -161,8 +165,8 @@ export class KeyTable {
   }
 
   /**
-   * Adds keys, in this order; where one of them is there already, it ends before that one. Returns how many it added.
-   * Each step is done for all keys before the next step, so that they wait for memory together (`findAhead`).
+   * Adds keys in order, stopping at the first one that already exists, and returns the number added. Each step is done
+   * for all keys before the next step, so that their cache misses overlap (see `findAhead`).
    */
   addMany(added: readonly ByteString[]): number {
     const first = this.#keys.length;
@@ -187,7 +191,7 @@ export class KeyTable {
     return added.length;
   }
 
-  /** Removes the key at `slot` and moves the last slot into it; returns the slot that was the last. */
+  /** Removes the key in `slot` and moves the last key into its place. Returns the slot that the last key had. */
   removeAt(slot: number): number {
     const keys = this.#keys;
     const last = keys.length - 1;
@@ -237,7 +241,7 @@ export class KeyTable {
     return other;
   }
 
-  /** A copy of the cells, for tests that deletions leave nothing behind. */
+  /** Returns a copy of the cells, so that tests can check that deletions leave no tombstones. */
   layout(): Int32Array {
     return this.#cells.slice();
   }
@@ -255,7 +259,10 @@ export class KeyTable {
     return copy;
   }
 
-  /** Makes a new array of the exact length, because `push` would reserve room for 17 and there are many small sets. */
+  /**
+   * Adds a key to a small table. It allocates an exact-length array, because `push` would reserve 17 elements in each
+   * of many small sets.
+   */
   #addToFew(key: ByteString): void {
     const keys = this.#keys;
     const slot = keys.length;
@@ -270,7 +277,7 @@ export class KeyTable {
     this.#keys = grown;
   }
 
-  /** Does what `addMany` does, where the cells are too few or are being replaced. */
+  /** Slow path of `addMany`, for when the table must grow or is being rehashed. */
   #addEach(added: readonly ByteString[]): number {
     for (const [i, key] of added.entries()) if (this.findOrAdd(key) >= 0) return i;
     return added.length;
@@ -282,7 +289,7 @@ export class KeyTable {
     return -1;
   }
 
-  /** The hash of a key; it is known if the key is the one in turn of those that were found ahead. */
+  /** Returns a key's hash, reusing the prefetched hash if this is the current key of the batch. */
   #hash(key: ByteString): number {
     const ahead = this.#ahead;
     const place = ahead === undefined ? -1 : ahead.placeOf(key);
@@ -312,7 +319,7 @@ export class KeyTable {
     return probe(this.#old, this.#keys, key, hash);
   }
 
-  /** The cells, new or previous ones, in which a slot is. */
+  /** Returns the cells that contain a slot's entry. During a rehash, these may be the old cells. */
   #cellsOf(slot: number): Int32Array {
     if (this.#old === undefined || slot < this.#carried || slot >= this.#carryEnd) return this.#cells;
     return this.#old;
@@ -352,7 +359,9 @@ export class KeyTable {
     }
   }
 
-  /** Makes new cells and moves the first `size` slots there: all at once, or a few at a time if they are many. */
+  /**
+   * Allocates new cells and migrates the first `size` slots: immediately for a small table, otherwise incrementally.
+   */
   #resize(cellCount: number, size: number): void {
     this.#carry(size);
     const hashes = new Int32Array(slotsFor(cellCount));
@@ -366,8 +375,8 @@ export class KeyTable {
   }
 
   /**
-   * Adds up to `count` more slots to the new cells. They stay in the old ones, too, which does no harm: a probe
-   * compares keys, and these slots are only looked for in the new cells.
+   * Migrates up to `count` more slots to the new cells. They also stay in the old cells, which is harmless: probing
+   * compares keys, and migrated slots are found in the new cells first.
    */
   #carry(count: number, size = this.#keys.length): void {
     if (this.#old === undefined) return;
@@ -380,7 +389,7 @@ export class KeyTable {
 
   /** Makes new cells and computes the hashes of all keys. */
   #refill(cellCount: number): void {
-    this.#ahead?.end(); // It may have no hashes.
+    this.#ahead?.end(); // The batch may have been prefetched without hashes.
     const keys = this.#keys;
     const seed = (this.#seed ??= processSeed());
     this.#cells = new Int32Array(cellCount);

@@ -1,40 +1,41 @@
 /**
- * PackedEntries: consecutive entries of a stream in one buffer, in a sixth to a tenth of the room that they take as
- * objects, and with nothing for the garbage collector to follow. Nothing can be added.
+ * PackedEntries: consecutive stream entries packed into one buffer. This takes 6 to 10 times less memory than objects,
+ * and gives the garbage collector nothing to trace. Entries can't be appended.
  *
- * An entry is: its size in two bytes; its kind; its time after that of the first entry; its sequence number; with names
- * of its own, the count of its words; each word with its length before it. Numbers have seven bits a byte, the lowest first.
+ * Each entry consists of: its size in two bytes, its kind, its time relative to the first entry, its sequence number,
+ * the number of strings (only if it has its own field names), and each string prefixed by its length. Numbers are
+ * LEB128 varints.
  */
 import { type ByteString, EMPTY } from '../base/bytes.ts';
 import { textAt, writeLatin1 } from '../base/memory/latin1.ts';
 import type { StreamId } from './stream-id.ts';
 
-/** An entry: field, value, field, value …; undefined where it was deleted. */
+/** A stream entry. `fields` is a flat array (field, value, field, value …), or undefined if the entry was deleted. */
 export interface StreamEntry {
   readonly id: StreamId;
   readonly fields: readonly ByteString[] | undefined;
 }
 
-/** Called for one entry after another; returns false to stop. */
+/** A callback that receives each entry in turn. Return false to stop. */
 export type StreamVisitor = (id: StreamId, fields: readonly ByteString[]) => unknown;
 
 const DELETED = 0;
-/** Only its values are there: its names are those of the whole. */
+/** The entry stores only its values, and uses the shared field names in `#names`. */
 const SAME_NAMES = 1;
 const OWN_NAMES = 2;
 
 const SIZE_BYTES = 2;
 const LONGEST_ENTRY = 0xffff;
-/** Where the numbers of an entry begin. */
+/** The offset of an entry's first varint, after its size and kind. */
 const HEAD_BYTES = SIZE_BYTES + 1;
 
 export class PackedEntries {
   readonly length: number;
   readonly first: StreamId;
-  /** Field, anything, field, anything …: the names that entries need not repeat. */
+  /** The shared field names, at the even indexes. The odd indexes are unused. */
   readonly #names: readonly ByteString[];
   readonly #bytes: Buffer;
-  /** Where the next number is read or written. */
+  /** The cursor for reading and writing varints. */
   #at = 0;
 
   private constructor(first: StreamId, length: number, names: readonly ByteString[], content: Buffer) {
@@ -44,7 +45,10 @@ export class PackedEntries {
     this.#bytes = content;
   }
 
-  /** Undefined for entries that do not fit the form: very long ones, and ids beyond the safe integers or out of order. */
+  /**
+   * Packs entries. Returns undefined if an entry is too long, or an ID is out of order or beyond the safe integer
+   * range.
+   */
   static of(entries: readonly StreamEntry[], names: readonly ByteString[]): PackedEntries | undefined {
     const first = entries[0]?.id;
     if (first === undefined || typeof first.ms !== 'number') return undefined;
@@ -78,7 +82,7 @@ export class PackedEntries {
     return this.#fieldsAt(this.#startOf(index));
   }
 
-  /** The first index whose id is not before `id`. */
+  /** Returns the index of the first entry whose ID is greater than or equal to `id`. */
   lowerBound(id: StreamId): number {
     let start = 0;
     for (let index = 0; index < this.length; index++) {
@@ -90,7 +94,7 @@ export class PackedEntries {
     return this.length;
   }
 
-  /** Visits the entries of [from, to) in order; false when the visitor has stopped. */
+  /** Visits the entries in [from, to) in order. Returns false if the visitor stopped early. */
   visit(from: number, to: number, visitor: StreamVisitor): boolean {
     let start = this.#startOf(from);
     for (let index = from; index < to; index++) {
@@ -100,7 +104,7 @@ export class PackedEntries {
     return true;
   }
 
-  /** Visits the same entries from the last to the first. */
+  /** Like `visit`, in reverse order. */
   visitBack(from: number, to: number, visitor: StreamVisitor): boolean {
     const starts: number[] = [];
     let start = this.#startOf(from);
@@ -113,7 +117,7 @@ export class PackedEntries {
     return true;
   }
 
-  /** Marks an entry as deleted; false when it is already. */
+  /** Marks an entry as deleted. Returns false if it already was. */
   remove(index: number): boolean {
     const kindAt = this.#startOf(index) + SIZE_BYTES;
     if (this.#bytes[kindAt] === DELETED) return false;
@@ -214,14 +218,14 @@ export class PackedEntries {
   }
 }
 
-/** Whether the names of an entry are those of another: field, value, field, value … */
+/** Whether two flat arrays (field, value, field, value …) have the same field names. */
 export function hasNames(fields: readonly ByteString[], names: readonly ByteString[]): boolean {
   if (names.length !== fields.length) return false;
   for (let at = 0; at < fields.length; at += 2) if (names[at] !== fields[at]) return false;
   return true;
 }
 
-/** More than any entry may have where it does not fit the form. */
+/** Returns an entry's packed size, or Infinity if its ID can't be packed. */
 function sizeOf(
   { id: { ms, seq }, fields }: StreamEntry,
   firstMs: number,

@@ -1,7 +1,7 @@
 /**
- * RankedTree: entries (score, member) in order of score, then of the member's bytes, which can be found by rank. It is
- * a B+tree whose inner nodes know how many entries each child has, so finding by rank is as fast as finding by score.
- * Scores are never NaN; -0 and 0 are equal. The end of a range of ranks is not included.
+ * RankedTree: (score, member) entries ordered by score and then bytewise by member, with access by rank. It is an
+ * order-statistic B+tree: inner nodes store each child's entry count, so a lookup by rank is as fast as one by score.
+ * Scores are never NaN, and -0 equals 0. Rank ranges exclude their end.
  */
 import type { ByteString } from '../base/bytes.ts';
 import { RankedCursor } from './ranked-tree/cursor.ts';
@@ -23,14 +23,14 @@ import {
   verifyTree,
 } from './ranked-tree/node.ts';
 
-/** Called for one entry after another; returns false to stop. */
+/** A callback that receives each entry in turn. Return false to stop. */
 export type RankedVisitor = (score: number, member: ByteString) => unknown;
 
-/** How many entries a leaf gets when a tree is made of sorted entries: this leaves room for more. */
+/** Entries per leaf when bulk loading sorted entries. This leaves space for later insertions. */
 const BULK_LEAF = 48;
 
 /**
- * Entries in order of score and member, by rank, by score and by member in O(log n).
+ * An ordered collection of (score, member) entries, with O(log n) lookup by rank, score or member.
  * @example
  * tree.insert(1.5, bytes('a'));
  * tree.rankOf(1.5, bytes('a')); // 0
@@ -45,7 +45,7 @@ export class RankedTree {
   #foundLeaf: RankedNode = this.#root;
   #foundAt = 0;
 
-  /** Makes a tree of sorted entries, each once. */
+  /** Builds a tree from sorted, unique entries. */
   static fromSorted(scores: readonly number[], members: readonly ByteString[]): RankedTree {
     const tree = new RankedTree();
     tree.#build(scores, members);
@@ -67,7 +67,7 @@ export class RankedTree {
     this.#height++;
   }
 
-  /** Removes an entry; false when it was not there. */
+  /** Removes an entry. Returns false if it didn't exist. */
   delete(score: number, member: ByteString): boolean {
     if (!this.#delete(this.#root, this.#height, score, member)) return false;
     this.#size--;
@@ -75,14 +75,14 @@ export class RankedTree {
     return true;
   }
 
-  /** The rank of an entry, -1 when it is not there. */
+  /** Returns an entry's rank, or -1 if it doesn't exist. */
   rankOf(score: number, member: ByteString): number {
     const rank = this.countBefore(score, member);
     const { members, scores } = this.#foundLeaf;
     return members[this.#foundAt] === member && scores[this.#foundAt] === score ? rank : -1;
   }
 
-  /** How many entries are before (score, member), whether it exists or not. */
+  /** Counts the entries that sort before (score, member), which doesn't have to exist. */
   countBefore(score: number, member: ByteString): number {
     let node = this.#root;
     let rank = 0;
@@ -96,7 +96,7 @@ export class RankedTree {
     return rank + this.#foundAt;
   }
 
-  /** How many entries have a score below `score`, or not above it when `inclusive`. */
+  /** Counts the entries whose score is less than `score`, or also equal to it if `inclusive` is set. */
   countLess(score: number, inclusive = false): number {
     return this.#countWhile((node, at) => {
       const there = node.scores[at] as number;
@@ -104,7 +104,7 @@ export class RankedTree {
     });
   }
 
-  /** How many members are before `member`, or equal to it when `inclusive`. All scores must be the same. */
+  /** Counts the members less than `member`, or also equal to it if `inclusive` is set. All scores must be equal. */
   countMembersLess(member: ByteString, inclusive = false): number {
     return this.#countWhile((node, at) => {
       const there = node.members[at] as ByteString;
@@ -112,17 +112,17 @@ export class RankedTree {
     });
   }
 
-  /** A cursor at a rank; undefined when there is no such rank. */
+  /** Returns a cursor at a rank, or undefined if the rank is out of range. */
   at(rank: number): RankedCursor | undefined {
     return this.#seek(rank) ? new RankedCursor(this.#foundLeaf, this.#foundAt) : undefined;
   }
 
-  /** The member at a rank; undefined when there is no such rank. */
+  /** Returns the member at a rank, or undefined if the rank is out of range. */
   memberAt(rank: number): ByteString | undefined {
     return this.#seek(rank) ? this.#foundLeaf.members[this.#foundAt] : undefined;
   }
 
-  /** The score at a rank; undefined when there is no such rank. */
+  /** Returns the score at a rank, or undefined if the rank is out of range. */
   scoreAt(rank: number): number | undefined {
     return this.#seek(rank) ? this.#foundLeaf.scores[this.#foundAt] : undefined;
   }
@@ -135,7 +135,7 @@ export class RankedTree {
     return this.at(this.#size - 1);
   }
 
-  /** Visits the entries of ranks `start` up to, not including, `stop`; nothing may be written meanwhile. */
+  /** Visits the entries with ranks in [start, stop). Don't modify the tree during the visit. */
   range(start: number, stop: number, visit: RankedVisitor): void {
     const from = Math.max(0, start);
     let left = Math.min(stop, this.#size) - from;
@@ -151,7 +151,7 @@ export class RankedTree {
     }
   }
 
-  /** Visits the same entries from the last to the first. */
+  /** Like `range`, in reverse order. */
   rangeReverse(start: number, stop: number, visit: RankedVisitor): void {
     const to = Math.min(stop, this.#size);
     let left = to - Math.max(0, start);
@@ -169,7 +169,9 @@ export class RankedTree {
     }
   }
 
-  /** Removes the entries of ranks `start` to `stop` (excluded), after visiting each, and returns how many. */
+  /**
+   * Removes the entries with ranks in [start, stop), calling `visit` for each one first. Returns the number removed.
+   */
   deleteRange(start: number, stop: number, visit?: RankedVisitor): number {
     const from = Math.max(0, start);
     const to = Math.min(stop, this.#size);
@@ -229,7 +231,10 @@ export class RankedTree {
     this.#foundAt = 0;
   }
 
-  /** Finds the entry at a rank; false when there is no such rank. */
+  /**
+   * Finds the entry at a rank, and stores its position in `#foundLeaf` and `#foundAt`. Returns false if the rank is out
+   * of range.
+   */
   #seek(rank: number): boolean {
     if (!(rank >= 0 && rank < this.#size)) return false;
     let node = this.#root;
@@ -260,7 +265,7 @@ export class RankedTree {
     return rank + partition(node, 0, isBefore);
   }
 
-  /** Inserts under a node. If the node had to be split, returns the new node after it. */
+  /** Inserts an entry into the subtree at `node`. If the node had to be split, returns its new right sibling. */
   #insert(node: RankedNode, height: number, score: number, member: ByteString): RankedNode | undefined {
     if (height === 0) {
       const at = lowerBound(node, score, member);
@@ -322,7 +327,10 @@ export class RankedTree {
     mend(node, at, height);
   }
 
-  /** Removes ranks [from, to) under a node: complete children at once, and parts of the first and last. */
+  /**
+   * Removes the ranks [from, to) from a subtree. Fully covered children are dropped, and the first and last are cut
+   * recursively.
+   */
   #cut(node: RankedNode, height: number, from: number, to: number): void {
     if (height === 0) {
       node.scores.splice(from, to - from);
@@ -404,7 +412,7 @@ function sumOf(counts: readonly number[], end: number): number {
   return sum;
 }
 
-/** The first index from `low` on for which the condition is false. */
+/** Binary search: returns the first index at or after `from` for which `isBefore` is false. */
 function partition(
   node: RankedNode,
   from: number,

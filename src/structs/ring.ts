@@ -1,7 +1,7 @@
 /**
- * Ring: a list in a ring buffer, whose length is a power of two. Adding and removing at both ends is O(1); in the
- * middle, the shorter side is moved. Unused cells are undefined, so that values can be garbage collected. Positions
- * count from 0; the end of a range is not included.
+ * Ring: a double-ended queue in a ring buffer whose capacity is a power of two. Adding and removing at either end is
+ * O(1). In the middle, the shorter side is shifted. Unused cells are set to undefined, so that their values can be
+ * garbage collected. Positions start at 0, and ranges exclude their end.
  */
 
 import { RingWalk } from './ring/walk.ts';
@@ -19,10 +19,10 @@ export class Ring<T> {
   #cells: (T | undefined)[] = [];
   #head = 0;
   #length = 0;
-  /** A walk over the values that is in progress (a snapshot): it must be told before a value is removed or moved. */
+  /** The snapshot walk in progress, if any. It must be notified before a value is removed or moved. */
   #walk: RingWalk<T> | undefined;
 
-  /** A ring of these values, in order. */
+  /** Creates a ring from the given values. */
   static from<T>(values: readonly T[]): Ring<T> {
     const ring = new Ring<T>();
     if (values.length === 0) return ring;
@@ -41,13 +41,13 @@ export class Ring<T> {
     return this.#cells.length;
   }
 
-  /** The value at a position; undefined when there is none. */
+  /** Returns the value at a position, or undefined if the position is out of range. */
   get(at: number): T | undefined {
     if (at < 0 || at >= this.#length) return undefined;
     return this.#cells[(this.#head + at) & (this.#cells.length - 1)];
   }
 
-  /** Replaces the value at a position; false when there is none. */
+  /** Replaces the value at a position. Returns false if the position is out of range. */
   set(at: number, value: T): boolean {
     if (at < 0 || at >= this.#length) return false;
     if (this.#walk !== undefined) this.#walk.beforeSet(at);
@@ -102,7 +102,7 @@ export class Ring<T> {
     this.#cells[(this.#head + at) & (this.#cells.length - 1)] = value;
   }
 
-  /** Removes and returns the value at a position; undefined when there is none. */
+  /** Removes and returns the value at a position, or returns undefined if the position is out of range. */
   removeAt(at: number): T | undefined {
     if (at < 0 || at >= this.#length) return undefined;
     if (at > 0 && at < this.#length - 1) this.#leaveWalk();
@@ -160,7 +160,7 @@ export class Ring<T> {
     return removed;
   }
 
-  /** The position of the first value equal (===) to this one at or after `from`, -1 when there is none. */
+  /** Returns the first position of `value` at or after `from`, comparing with ===, or -1 if there is none. */
   indexOf(value: T, from = 0): number {
     const cells = this.#cells;
     const mask = cells.length - 1;
@@ -168,7 +168,7 @@ export class Ring<T> {
     return -1;
   }
 
-  /** The position of the last value equal (===) to this one at or before `from`, -1 when there is none. */
+  /** Returns the last position of `value` at or before `from`, comparing with ===, or -1 if there is none. */
   lastIndexOf(value: T, from = this.#length - 1): number {
     const cells = this.#cells;
     const mask = cells.length - 1;
@@ -188,7 +188,7 @@ export class Ring<T> {
     return this.#cells.slice(first).concat(this.#cells.slice(0, end - capacity)) as T[];
   }
 
-  /** All values in order; nothing may be written meanwhile. */
+  /** Iterates over the values in order. Don't modify the ring while iterating. */
   *[Symbol.iterator](): IterableIterator<T> {
     for (let at = 0; at < this.#length; at++) yield this.get(at) as T;
   }
@@ -210,7 +210,10 @@ export class Ring<T> {
     return copy;
   }
 
-  /** Begins to visit every value as it is now, in order, a few at a time. One walk at a time; end it when done. */
+  /**
+   * Starts an incremental walk over the values as they are now. Only one walk can be active, so end it when you are
+   * done.
+   */
   startWalk(visit: (value: T) => void): RingWalk<T> {
     return (this.#walk = new RingWalk(this, this.#length, visit));
   }
@@ -219,7 +222,9 @@ export class Ring<T> {
     this.#walk = undefined;
   }
 
-  /** Before values in the middle are moved: lets the walk copy those that it has not visited. */
+  /**
+   * Detaches the active walk before values in the middle move. The walk copies the values that it hasn't visited yet.
+   */
   #leaveWalk(): void {
     this.#walk?.beforeMove();
     this.#walk = undefined;
@@ -262,7 +267,7 @@ export class Ring<T> {
   }
 }
 
-/** V8 makes `new Array(n)` a slow hash table above this length, but not an array that is filled in order. */
+/** Above this length, `new Array(n)` makes V8 use slow dictionary mode. An array that is filled in order stays fast. */
 const MOST_PREALLOCATED = 1 << 24;
 
 function emptyCells<T>(capacity: number): (T | undefined)[] {

@@ -1,8 +1,9 @@
 /**
- * StreamChunk: about a hundred consecutive entries of a StreamLog, which are objects while it grows, and one buffer when
- * it is full. A deleted entry stays as a tombstone (an id without fields) until all entries of the chunk are deleted.
- * `bytes` is the size that the chunk would have as a listpack of the server (listpack.c, t_stream.c). It decides when a
- * new chunk begins, and approximate trimming removes whole chunks: so the same entries are removed as in the server.
+ * StreamChunk: about a hundred consecutive entries of a StreamLog. They are stored as objects while the chunk grows,
+ * and packed into one buffer once it is full. A deleted entry remains as a tombstone (an ID without fields) until the
+ * whole chunk is deleted. `bytes` is the size that the chunk would have as a Redis listpack (listpack.c, t_stream.c).
+ * That size decides when a new chunk starts, so approximate trimming, which drops whole chunks, removes the same
+ * entries as Redis.
  */
 import { type ByteString, EMPTY } from '../base/bytes.ts';
 import { hasNames, PackedEntries, type StreamEntry, type StreamVisitor } from './packed-entries.ts';
@@ -10,7 +11,7 @@ import { compareStreamIds, type StreamId, type Uint64 } from './stream-id.ts';
 
 const NO_ENTRIES: StreamEntry[] = [];
 
-/** The contents of a chunk, as a file or a payload has them. */
+/** The contents of a chunk, as read from an RDB file or a DUMP payload. */
 export interface ChunkParts {
   readonly ms: readonly Uint64[];
   readonly seq: readonly Uint64[];
@@ -19,33 +20,35 @@ export interface ChunkParts {
   readonly bytes: number;
 }
 
-/** From this number of entries on, they are packed when the chunk is full: below, the buffer costs more than it saves. */
+/**
+ * A full chunk is only packed if it has at least this many entries. With fewer, the buffer costs more than it saves.
+ */
 const MIN_PACKED = 16;
 
-/** What V8 takes for a chunk and for an entry, without the fields, and for a chunk that is packed. */
+/** V8's heap overhead for a chunk, for an entry (excluding its fields), and for a packed chunk. */
 const CHUNK_BYTES = 200;
 const ENTRY_BYTES = 80;
 const PACKED_BYTES = 600;
 
 export type SizeOfFields = (fields: readonly ByteString[]) => number;
 
-/** Consecutive entries of a log. */
+/** A run of consecutive stream entries. */
 export class StreamChunk {
   /** The entries, unless they are packed. */
   #entries: StreamEntry[] = NO_ENTRIES;
   #packed: PackedEntries | undefined = undefined;
   /**
-   * The fields of the first entry, of which only the names count. In a listpack, later entries with the same names do
-   * not repeat them.
+   * The first entry's fields (the master entry in Redis), of which only the names matter. In a listpack, later entries
+   * with the same field names don't repeat them.
    */
   #master: readonly ByteString[] = [];
   live = 0;
-  /** A snapshot is reading it: it must not change. */
+  /** Whether a snapshot is reading this chunk, in which case it must not be modified. */
   isFrozen = false;
-  /** Size as a listpack, header and end mark included. */
+  /** The size that this chunk would have as a listpack, including its header and terminator. */
   bytes = 0;
 
-  /** Makes a chunk from a file or a payload; `fields` are undefined for deleted entries. */
+  /** Creates a chunk from an RDB file or a DUMP payload. Deleted entries have undefined `fields`. */
   static from({ ms, seq, fields, names, bytes }: ChunkParts): StreamChunk {
     const chunk = new StreamChunk();
     chunk.#entries = ms.map((half, at) => ({ id: { ms: half, seq: seq[at] as Uint64 }, fields: fields[at] }));
@@ -60,7 +63,7 @@ export class StreamChunk {
     return this.#master.filter((_, at) => at % 2 === 0);
   }
 
-  /** Entries, tombstones included. */
+  /** The number of entries, including tombstones. */
   get length(): number {
     return this.#packed === undefined ? this.#entries.length : this.#packed.length;
   }
@@ -69,7 +72,7 @@ export class StreamChunk {
     return this.length - this.live;
   }
 
-  /** All entries, tombstones included, for reading. */
+  /** All entries, including tombstones. Don't modify them. */
   get entries(): readonly StreamEntry[] {
     return this.#packed === undefined ? this.#entries : this.#packed.unpack();
   }
@@ -83,7 +86,7 @@ export class StreamChunk {
     return this.#packed === undefined ? this.#entries[at]?.fields : this.#packed.fieldsAt(at);
   }
 
-  /** True when an id is before the first entry's. */
+  /** Whether this chunk starts after `id`. */
   isAfter(id: StreamId): boolean {
     return compareStreamIds(this.#packed?.first ?? (this.#entries[0] as StreamEntry).id, id) > 0;
   }
@@ -94,7 +97,7 @@ export class StreamChunk {
     if (this.#packed !== undefined) this.#unpack(this.#packed);
     if (this.#entries.length > 0) this.#entries.push(entry);
     else {
-      // Most streams of a program with many are short, and `push` would make room for 17 at once.
+      // Avoid `push`, which would allocate 17 elements. Applications with many streams mostly have short ones.
       this.#entries = [entry];
       this.#master = fields;
       this.bytes = masterSize(fields);
@@ -103,7 +106,7 @@ export class StreamChunk {
     this.bytes += this.#entrySize(id, fields) + integerSize(this.live) - integerSize(this.live - 1);
   }
 
-  /** Deletes an entry, which leaves a tombstone; false when it is deleted already. */
+  /** Deletes an entry, leaving a tombstone. Returns false if it was already deleted. */
   remove(at: number): boolean {
     if (!this.#removeAt(at)) return false;
     const { live, deleted } = this;
@@ -112,7 +115,7 @@ export class StreamChunk {
     return true;
   }
 
-  /** The first place whose id is not before `id`. */
+  /** Returns the index of the first entry whose ID is greater than or equal to `id`. */
   lowerBound(id: StreamId): number {
     if (this.#packed !== undefined) return this.#packed.lowerBound(id);
     let low = 0;
@@ -125,21 +128,23 @@ export class StreamChunk {
     return low;
   }
 
-  /** Visits the entries of [from, to) in order; false when the visitor has stopped. */
+  /** Visits the entries in [from, to) in order. Returns false if the visitor stopped early. */
   visit(from: number, to: number, visitor: StreamVisitor): boolean {
     if (this.#packed !== undefined) return this.#packed.visit(from, to, visitor);
     for (let at = from; at < to; at++) if (!this.#visitAt(at, visitor)) return false;
     return true;
   }
 
-  /** Visits the same entries from the last to the first. */
+  /** Like `visit`, in reverse order. */
   visitBack(from: number, to: number, visitor: StreamVisitor): boolean {
     if (this.#packed !== undefined) return this.#packed.visitBack(from, to, visitor);
     for (let at = to - 1; at >= from; at--) if (!this.#visitAt(at, visitor)) return false;
     return true;
   }
 
-  /** Keeps the entries in less room. To be called when nothing will be appended; it would work, but undo this. */
+  /**
+   * Packs the entries to save memory. Call this once the chunk is full; appending still works, but unpacks it again.
+   */
   pack(): void {
     if (this.#packed !== undefined || this.#entries.length < MIN_PACKED) return;
     const names = this.#master.map((word, at) => (at % 2 === 0 ? word : EMPTY));
@@ -159,7 +164,7 @@ export class StreamChunk {
     return copy;
   }
 
-  /** What it takes in V8's heap and beside it, given the size of the fields of an entry. */
+  /** Returns the chunk's memory usage, on and off V8's heap. `sizeOf` measures one entry's fields. */
   heapBytes(sizeOf: SizeOfFields): number {
     if (this.#packed !== undefined) return PACKED_BYTES + this.#packed.byteLength;
     return this.#entries.reduce((sum, { fields = [] }) => sum + ENTRY_BYTES + sizeOf(fields), CHUNK_BYTES);
@@ -184,7 +189,8 @@ export class StreamChunk {
   }
 
   /**
-   * Size in a listpack: flags, id relative to the first, names unless they are the first entry's, values, item count.
+   * Returns an entry's size in a listpack: flags, ID delta, field names (unless they match the first entry's), values
+   * and item count.
    */
   #entrySize(id: StreamId, fields: readonly ByteString[]): number {
     const pairs = fields.length / 2;
@@ -199,7 +205,7 @@ export class StreamChunk {
   }
 }
 
-/** Size of what a listpack has besides its entries: header, end mark, counters, the first entry's field names. */
+/** Returns a listpack's overhead: header, terminator, counters and the first entry's field names. */
 function masterSize(fields: readonly ByteString[]): number {
   let size = 6 + 1 + integerSize(0) * 2 + integerSize(fields.length / 2) + integerSize(0);
   for (let at = 0; at < fields.length; at += 2) size += stringSize(fields[at] as ByteString);
@@ -212,7 +218,7 @@ function distance(to: Uint64, from: Uint64): Uint64 {
   return BigInt.asIntN(64, BigInt(to) - BigInt(from));
 }
 
-/** Size of an integer in a listpack, with the length field after it. */
+/** Returns the size of an integer in a listpack, including its trailing length field. */
 export function integerSize(value: Uint64): number {
   if (value >= 0 && value <= 127) return 2;
   if (value >= -4096 && value <= 4095) return 3;
@@ -221,7 +227,10 @@ export function integerSize(value: Uint64): number {
   return value >= -2147483648 && value <= 2147483647 ? 6 : 10;
 }
 
-/** Size of a string in a listpack, with the length field after it. The text of an int64 is stored as an integer. */
+/**
+ * Returns the size of a string in a listpack, including its trailing length field. Numeric strings are stored as
+ * integers.
+ */
 export function stringSize(value: ByteString): number {
   const { length } = value;
   const integer = toInt64(value);
@@ -233,12 +242,12 @@ export function stringSize(value: ByteString): number {
   return size + (size < 268435455 ? 4 : 5);
 }
 
-/** The longest text of an int64; up to 15 digits the number is a safe integer. */
+/** The maximum length of an int64 in decimal. Up to SURELY_SAFE digits always fit in a safe integer. */
 const LONGEST_INT64 = 20;
 const SURELY_SAFE = 15;
 const INT64 = /^(?:0|-?[1-9][0-9]{0,18})$/;
 
-/** The int64 whose decimal text this is, or undefined. */
+/** Parses a canonical decimal int64, or returns undefined. */
 function toInt64(value: ByteString): Uint64 | undefined {
   if (value.length === 0 || value.length > LONGEST_INT64) return undefined;
   const first = value.charCodeAt(0);

@@ -7,7 +7,7 @@
 /** An unsigned integer of up to 64 bits: a number when it is a safe integer, otherwise a bigint. */
 export type Uint64 = number | bigint;
 
-/** A time, and a sequence number among the ids of the same time. */
+/** A stream entry ID: a time in milliseconds, and a sequence number within that millisecond. */
 export interface StreamId {
   readonly ms: Uint64;
   readonly seq: Uint64;
@@ -20,7 +20,7 @@ export const MIN_STREAM_ID: StreamId = { ms: 0, seq: 0 };
 /** The greatest id: both halves are 2^64 - 1. */
 export const MAX_STREAM_ID: StreamId = { ms: MAX_UINT64, seq: MAX_UINT64 };
 
-/** The canonical form of a half. */
+/** Converts a value to a number if it is a safe integer, so that equal values compare with ===. */
 export function canonicalUint64(value: Uint64): Uint64 {
   return typeof value === 'bigint' && value <= Number.MAX_SAFE_INTEGER ? Number(value) : value;
 }
@@ -30,20 +30,20 @@ export function streamId(ms: Uint64, seq: Uint64): StreamId {
   return { ms: canonicalUint64(ms), seq: canonicalUint64(seq) };
 }
 
-/** Negative, zero or positive. */
+/** Compares two IDs, returning a negative number, zero or a positive number. */
 export function compareStreamIds(a: StreamId, b: StreamId): number {
   if (a.ms !== b.ms) return a.ms < b.ms ? -1 : 1;
   if (a.seq !== b.seq) return a.seq < b.seq ? -1 : 1;
   return 0;
 }
 
-/** The next greater id; undefined for the greatest one. */
+/** Returns the next higher ID, or undefined if `id` is the maximum. */
 export function nextStreamId(id: StreamId): StreamId | undefined {
   if (id.seq !== MAX_UINT64) return { ms: id.ms, seq: plus(id.seq, 1n) };
   return id.ms === MAX_UINT64 ? undefined : { ms: plus(id.ms, 1n), seq: 0 };
 }
 
-/** The next smaller id; undefined for the smallest one. */
+/** Returns the next lower ID, or undefined if `id` is the minimum. */
 export function previousStreamId(id: StreamId): StreamId | undefined {
   if (id.seq !== 0) return { ms: id.ms, seq: plus(id.seq, -1n) };
   return id.ms === 0 ? undefined : { ms: plus(id.ms, -1n), seq: MAX_UINT64 };

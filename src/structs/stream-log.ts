@@ -1,9 +1,8 @@
 /**
- * StreamLog: the entries of a stream in order of their ids, in chunks. The caller must append only ids greater than
- * all before. Chunks are filled and trimmed as redis-server does with the nodes of its streams (t_stream.c), so that
- * approximate trimming removes the same entries. A chunk is removed with its last entry that is not deleted, with one
- * exception: when entries are trimmed by id and only tombstones remain after that id, it is removed by the next trim,
- * as in the server.
+ * StreamLog: a stream's entries in ID order, stored in chunks. The caller must only append increasing IDs. Chunks are
+ * filled and trimmed like the nodes of a Redis stream (t_stream.c), so approximate trimming removes the same entries. A
+ * chunk is dropped when its last live entry is deleted. There is one exception, as in Redis: if trimming by ID leaves
+ * only tombstones in a chunk, the next trim drops it.
  */
 import type { ByteString } from '../base/bytes.ts';
 import type { StreamVisitor } from './packed-entries.ts';
@@ -11,26 +10,28 @@ import { Ring } from './ring.ts';
 import { type SizeOfFields, StreamChunk } from './stream-chunk.ts';
 import { compareStreamIds, type StreamId } from './stream-id.ts';
 
-/** When a chunk is full. The fields are read at each append, and may change. */
+/** The limits at which a chunk is full. They are read on every append, so they may change. */
 export interface StreamLimits {
-  /** Entries, deleted ones included; 0 for no limit. The server's default is 100. */
+  /** The maximum number of entries, including deleted ones, or 0 for no limit. Redis defaults to 100. */
   readonly maxPerChunk: number;
-  /** Size in the server's encoding; 0 for the largest possible. The server's default is 4096. */
+  /** The maximum size as a listpack, or 0 for the largest possible size. Redis defaults to 4096. */
   readonly maxChunkBytes: number;
 }
 
-/** The server's defaults. */
+/** Redis's default limits. */
 const DEFAULT_STREAM_LIMITS: StreamLimits = { maxPerChunk: 100, maxChunkBytes: 4096 };
 
-/** How to trim. */
 export interface TrimOptions {
   /** Remove whole chunks only. Default false. */
   readonly approximate?: boolean;
-  /** Stop before a chunk with which more entries than this would be removed; 0 for no limit. Default 0. */
+  /**
+   * The maximum number of entries to remove. Trimming stops before a chunk that would exceed it. Defaults to 0 (no
+   * limit).
+   */
   readonly limit?: number;
 }
 
-/** The server's largest size of a chunk. */
+/** Redis's upper limit for the size of a chunk (STREAM_LISTPACK_MAX_SIZE). */
 const GREATEST_CHUNK_BYTES = 1 << 30;
 
 /**
@@ -57,14 +58,14 @@ export class StreamLog {
     return log;
   }
 
-  /** The chunks in order, to be read only. */
+  /** The chunks in order. Don't modify them. */
   get chunks(): Iterable<StreamChunk> {
     return this.#chunks;
   }
 
   /**
-   * The chunks as they are now, for a snapshot, which reads them later: a write copies a frozen chunk first. After
-   * reading a chunk, set its `isFrozen` to false.
+   * Returns the current chunks for a snapshot to read later. Frozen chunks are copy-on-write. Set a chunk's `isFrozen`
+   * to false once you have read it.
    */
   freeze(): readonly StreamChunk[] {
     const chunks = this.#chunks.slice();
@@ -72,7 +73,7 @@ export class StreamLog {
     return chunks;
   }
 
-  /** How many entries there are, without deleted ones. */
+  /** The number of entries, excluding deleted ones. */
   get size(): number {
     return this.#size;
   }
@@ -87,7 +88,7 @@ export class StreamLog {
       yield (this.#chunks.get(index) as StreamChunk).idAt(0);
   }
 
-  /** What it takes in V8's heap and beside it, judged by up to `samples` chunks that are spread evenly; 0 for all. */
+  /** Estimates memory usage, on and off V8's heap, from up to `samples` evenly spaced chunks. 0 measures all chunks. */
   heapBytes(samples: number, sizeOf: SizeOfFields): number {
     const count = this.#chunks.length;
     const looked = samples === 0 ? count : Math.min(count, samples);
@@ -97,7 +98,7 @@ export class StreamLog {
     return looked === 0 ? 0 : (sum * count) / looked;
   }
 
-  /** Appends an entry (field, value, field, value …) whose id is after every id before. */
+  /** Appends an entry (field, value, field, value …). `id` must be greater than all earlier IDs. */
   append(id: StreamId, fields: readonly ByteString[]): void {
     const last = this.#chunks.get(this.#chunks.length - 1);
     if (last === undefined || this.#isFull(last, fields)) {
@@ -108,7 +109,7 @@ export class StreamLog {
     this.#size++;
   }
 
-  /** The fields of an entry; undefined when it is not there. */
+  /** Returns an entry's fields, or undefined if the entry doesn't exist. */
   get(id: StreamId): readonly ByteString[] | undefined {
     const chunk = this.#chunks.get(this.#chunkOf(id));
     if (chunk === undefined) return undefined;
@@ -120,7 +121,7 @@ export class StreamLog {
     return this.get(id) !== undefined;
   }
 
-  /** Deletes an entry; false when it is not there. */
+  /** Deletes an entry. Returns false if it didn't exist. */
   delete(id: StreamId): boolean {
     const index = this.#chunkOf(id);
     const chunk = this.#chunks.get(index);
@@ -154,7 +155,7 @@ export class StreamLog {
     return found;
   }
 
-  /** Visits the entries from `from` to `to`, both included, in order; nothing may be written meanwhile. */
+  /** Visits the entries from `from` to `to`, inclusive, in order. Don't modify the stream during the visit. */
   range(from: StreamId, to: StreamId, visit: StreamVisitor): void {
     for (let index = Math.max(0, this.#chunkOf(from)); index < this.#chunks.length; index++) {
       const chunk = this.#chunks.get(index) as StreamChunk;
@@ -164,7 +165,7 @@ export class StreamLog {
     }
   }
 
-  /** Visits the same entries from the last to the first. */
+  /** Like `range`, in reverse order. */
   rangeReverse(from: StreamId, to: StreamId, visit: StreamVisitor): void {
     for (let index = this.#chunkOf(to); index >= 0; index--) {
       const chunk = this.#chunks.get(index) as StreamChunk;
@@ -218,8 +219,8 @@ export class StreamLog {
   }
 
   /**
-   * The index of the last chunk that begins at or before an id, the only one that can have it; -1 when all begin after
-   * it. The last chunk is checked first, because most commands are about the newest entries.
+   * Returns the index of the only chunk that could contain `id`: the last one that starts at or before it, or -1 if
+   * there is none. The last chunk is checked first, because most commands access the newest entries.
    */
   #chunkOf(id: StreamId): number {
     const chunks = this.#chunks;
@@ -235,13 +236,13 @@ export class StreamLog {
     return low - 1;
   }
 
-  /** The index after the last entry that is not after `to`. */
+  /** Returns the index just past the last entry whose ID is at most `to`. */
   #endOf(chunk: StreamChunk, to: StreamId): number {
     const at = chunk.lowerBound(to);
     return at < chunk.length && compareStreamIds(chunk.idAt(at), to) === 0 ? at + 1 : at;
   }
 
-  /** The chunk at an index, for writing. A frozen one is replaced by a copy first. */
+  /** Returns a chunk for writing, first replacing it with a copy if it is frozen. */
   #writable(index: number): StreamChunk {
     const chunk = this.#chunks.get(index) as StreamChunk;
     if (!chunk.isFrozen) return chunk;

@@ -1,19 +1,19 @@
 /**
- * StringPool: saves memory by keeping equal short strings only once. Many hashes have the same few field names, and
- * each request brings them as new strings. The pool has a fixed size: a new string replaces the one that was in its
- * cell, which only means that this one is shared no longer.
+ * StringPool: interns short strings to save memory. Many hashes use the same few field names, and each request delivers
+ * them as new strings. The pool has a fixed size. On a collision the new string replaces the old one, which merely
+ * stops being shared.
  */
 import type { ByteString } from '../base/bytes.ts';
 
-/** Cells; a power of two. */
+/** The size of the pool. Must be a power of two. */
 const CELLS = 1024;
-/** Longer strings are rarely names. */
+/** Longer strings aren't interned, since they are rarely field names. */
 const LONGEST = 32;
 
 export class StringPool {
   readonly #cells: (ByteString | undefined)[] = new Array(CELLS).fill(undefined);
 
-  /** Returns the string of the pool that equals this one; adds this one if there is none. */
+  /** Returns the pooled string equal to `value`, adding `value` to the pool if there is none. */
   share(value: ByteString): ByteString {
     if (value.length > LONGEST) return value;
     const cell = cellOf(value);
@@ -23,7 +23,7 @@ export class StringPool {
     return value;
   }
 
-  /** Whether the pool has a string that equals this one. */
+  /** Whether the pool contains a string equal to `value`. */
   has(value: ByteString): boolean {
     return value.length <= LONGEST && this.#cells[cellOf(value)] === value;
   }

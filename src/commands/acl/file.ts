@@ -1,4 +1,4 @@
-/** ACL LOAD and SAVE: the users in a file of their own, where the server was started with `aclfile`. */
+/** ACL LOAD and ACL SAVE, which read and write the ACL file of a server started with `aclfile`. */
 import { ErrorReply, OK } from '../../base/reply.ts';
 import { inWordsOf } from '../../compat/words.ts';
 import { command } from '../../core/run/handler.ts';
@@ -20,7 +20,7 @@ export const load = command(
     if (files?.loadUsers === undefined) throw inWordsOf(ctx.compat, NO_FILE);
     const problem = files.loadUsers();
     if (problem !== undefined) throw new ErrorReply(`ERR ${problem}`);
-    // As in redis-server, all but those of `default` have to come again.
+    // As in Redis, disconnect every client that isn't using the `default` user.
     for (const session of [...sessions.values()])
       if (session.user !== undefined && session.user !== users.default) dismiss(ctx, session);
     return OK;

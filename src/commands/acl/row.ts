@@ -1,4 +1,4 @@
-/** What the rows of ACL's subcommands share. */
+/** Metadata shared by the ACL subcommands. */
 import type { CommandSpec } from '../../core/command/command.ts';
 
 /** For subcommands that manage users. */

@@ -56,8 +56,8 @@ function applyRules(user: User, rules: readonly string[], add: (user: User) => v
 }
 
 /**
- * Applies new rules to existing connections: those that are subscribed to a channel that is no longer allowed are
- * closed.
+ * Applies a user's new rules to existing connections, and closes those subscribed to a channel that is no longer
+ * allowed.
  */
 function enforce(ctx: Context, user: User, before: readonly Selector[]): void {
   const mayHearPattern = (text: string): boolean =>
@@ -81,7 +81,7 @@ function listensBeyond(session: Session, user: User): boolean {
   );
 }
 
-/** Closes a connection; the caller's own only after its reply has been sent. */
+/** Closes a connection. The caller's own connection is only closed after its reply has been sent. */
 function close(ctx: Context, session: Session): void {
   session.peer.close({ flush: session === ctx.session });
 }
@@ -106,7 +106,7 @@ export const deluser = command(
   },
 );
 
-/** Closes a connection whose user is no more. */
+/** Closes a connection whose user was deleted. */
 export function dismiss(ctx: Context, session: Session): void {
   const { users } = ctx.server;
   session.user = users.default;

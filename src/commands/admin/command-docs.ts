@@ -1,14 +1,14 @@
-/** How one row of the command table looks in COMMAND DOCS. */
+/** Formats a command's metadata for COMMAND DOCS. */
 import { bytes } from '../../base/bytes.ts';
 import { EMPTY_ARRAY, MapReply, type Reply, SetReply, Status } from '../../base/reply.ts';
 import { isIn, type Origin, type Release } from '../../compat/release.ts';
 import { type Command, FLAGS } from '../../core/command/command.ts';
 import { type Argument, readSyntax } from '../../core/command/syntax.ts';
 
-/** Redis 8.0 documents no commands of its module. */
+/** Redis 8.0 has no documentation for the commands of its vector set module, and only returns these fields. */
 const DOCS_OF_MODULE = ['group', 'module', 'module', 'vectorset'].map(bytes);
 
-/** The map of COMMAND DOCS. */
+/** Builds a command's entry in COMMAND DOCS. */
 export function commandDocs(command: Command, release: Release | undefined): Reply {
   if ((command.mask & FLAGS.module) !== 0) return new MapReply(DOCS_OF_MODULE);
   const fields: Reply[] = [
@@ -48,7 +48,7 @@ export function commandDocs(command: Command, release: Release | undefined): Rep
 const status = (text: string): Status => new Status(bytes(text));
 const versionIn = (change: string): Reply => bytes(change.slice(0, change.indexOf(' ')));
 
-/** What a command has taken since later versions, in the form of its `history`. */
+/** Generates `history` notes for the arguments that later versions added to a command. */
 function newArguments(all: readonly Argument[], release: Release | undefined): readonly string[] {
   const found = new Map<string, string[]>();
   const collect = (args: readonly Argument[], from: string | undefined): void => {
@@ -69,7 +69,7 @@ function knownOf(args: readonly Argument[], release: Release | undefined): reado
   return release === undefined ? args : args.filter((each) => isIn(release, each));
 }
 
-/** Since when a server also tells how an argument is to be shown. */
+/** The version from which COMMAND DOCS includes `display_text`. */
 const TELLS_DISPLAY: Origin = { since: '7.2.0' };
 
 function argumentReplies(args: readonly Argument[], release: Release | undefined): readonly Reply[] {
@@ -92,7 +92,7 @@ function argumentReply(argument: Argument, release: Release | undefined): Reply 
   return new MapReply(fields);
 }
 
-/** The version that a server tells: Valkey tells its own, except for what it had from the start. */
+/** Returns the `since` version to report. Valkey reports its own version, except for features inherited from Redis. */
 function shownSince({ since, valkeySince }: Origin, release: Release | undefined): string | undefined {
   return release?.product === 'valkey' ? (valkeySince ?? since) : since || valkeySince;
 }

@@ -1,4 +1,4 @@
-/** How one row of the command table looks in COMMAND INFO. */
+/** Formats a command's metadata for COMMAND INFO. */
 import { type ByteString, bytes } from '../../base/bytes.ts';
 import { EMPTY_ARRAY, MapReply, type Reply, SetReply, Status } from '../../base/reply.ts';
 import type { Differences } from '../../compat/difference.ts';
@@ -10,7 +10,10 @@ const HIDDEN = new Set(['may_replicate']);
 
 const status = (text: string): Status => new Status(bytes(text));
 
-/** The ten elements of COMMAND INFO; where there are no subcommands the server gives an empty set. */
+/**
+ * Builds the ten-element reply of COMMAND INFO. For a command without subcommands, Redis returns an empty set as the
+ * last element.
+ */
 export function commandRow(command: Command, compat: Pick<Differences, 'listsNoSubcommands'>): Reply {
   const { first, last, step } = legacyRange(command.keys);
   return [
@@ -92,7 +95,7 @@ function findFields({ find }: KeySpec): readonly Reply[] {
   ];
 }
 
-/** The name as a server writes it: modules write those of their commands in capitals. */
+/** Returns a command's name as Redis displays it. Module commands are in uppercase. */
 export function shownName({ fullName, mask }: Command): ByteString {
   return bytes((mask & FLAGS.module) === 0 ? fullName : fullName.toUpperCase());
 }

@@ -96,7 +96,7 @@ const list = command(
   ({ server }, argv) => listed(server, argv).map(shownName),
 );
 
-/** What COMMAND LIST names. @throws ErrorReply */
+/** Returns the commands that match the filter of COMMAND LIST. @throws ErrorReply for a syntax error */
 function listed({ commands }: Server, argv: Argv): readonly Command[] {
   const { all, of } = commands.categories;
   if (argv.length === 2) return all;
@@ -108,7 +108,7 @@ function listed({ commands }: Server, argv: Argv): readonly Command[] {
   return all.filter((each) => matches(bytes(each.fullName)));
 }
 
-/** The keys that a request names, each with the flags of the specification that found it. */
+/** Returns the keys in a request, each with the flags of the key spec that found it. */
 function requestKeys(server: Server, argv: Argv): readonly { key: ByteString; flags: string }[] {
   const request = argv.slice(2);
   let found = server.commands.find(request[0] as ByteString);
@@ -131,7 +131,7 @@ function requestKeys(server: Server, argv: Argv): readonly { key: ByteString; fl
   return keys;
 }
 
-/** Whether XREAD has no id for each key. Only servers that do not trust the specification notice it. */
+/** Whether an XREAD request lacks an ID for each key. Only versions that mark the key spec as INCOMPLETE check this. */
 function isUnbalanced({ begin, flags }: KeySpec, request: readonly ByteString[]): boolean {
   if (begin.kind !== 'keyword' || begin.keyword !== 'STREAMS' || !flags.includes('INCOMPLETE')) return false;
   const at = request.findIndex((word, i) => i >= begin.startFrom && isWord(word, 'STREAMS'));
@@ -139,8 +139,8 @@ function isUnbalanced({ begin, flags }: KeySpec, request: readonly ByteString[])
 }
 
 /**
- * Where the number of keys is not written plainly, as `01` or `2x`, redis-server reads what it can of it, knows no flags,
- * and names the destination last. Undefined for a plain number.
+ * Handles a malformed key count, such as `01` or `2x`. Redis then falls back to a lenient parser, which reads the
+ * leading digits, reports no flags and lists the destination key last. Returns undefined for a well-formed count.
  */
 function readLooseCount(
   specs: readonly KeySpec[],

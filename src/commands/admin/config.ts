@@ -1,4 +1,4 @@
-/** CONFIG GET, SET, RESETSTAT, REWRITE: the parameters that this engine has. */
+/** CONFIG GET, SET, RESETSTAT and REWRITE. */
 
 import { type ByteString, bytes, toLower } from '../../base/bytes.ts';
 import { SYNTAX } from '../../base/error-reply.ts';
@@ -30,7 +30,7 @@ const CANNOT_WAIT = new ErrorReply(
   'ERR CONFIG SET waits until the server listens there: it needs a client, and cannot be called by scripts or synchronously',
 );
 
-/** Parameters that are passwords, or names that belong to one. */
+/** Parameters that contain credentials, which MONITOR and the slow log redact. */
 const SECRET = /^(requirepass|masterauth|masteruser)$/i;
 
 type Assignments = ReadonlyMap<Parameter, Value>;
@@ -95,7 +95,10 @@ const set = command(
   },
 );
 
-/** Others are served again when the server listens elsewhere, or nothing has changed. */
+/**
+ * Applies settings that change the listening port or address. Other clients wait until that has succeeded or been
+ * rolled back.
+ */
 function assignAndMove(ctx: Context, assignments: Assignments, moves: Moves): Outcome {
   const { server } = ctx;
   if (ctx.inScript || !ctx.session.mayBlock) throw CANNOT_WAIT;
@@ -124,7 +127,7 @@ function assign(server: Server, assignments: Assignments): void {
 function readAssignments({ server, session }: Context, argv: Argv): Assignments {
   const { config, files, listening } = server;
   const mayChangeProtected = isAllowed(config['enable-protected-configs'], session);
-  // Under its old name, a parameter may be there once more: the last value counts.
+  // A parameter may appear a second time under its old alias. The last value wins.
   const given = new Map<string, { readonly parameter: Parameter; readonly text: ByteString }>();
   for (let i = 2; i < argv.length; i += 2) {
     const name = arg(argv, i);
@@ -138,7 +141,8 @@ function readAssignments({ server, session }: Context, argv: Argv): Assignments 
   }
   const assignments = new Map<Parameter, Value>();
   for (const [name, { parameter, text }] of given) {
-    // A server with a TLS port can exchange its certificates at any time; without one, nothing uses them yet.
+    // A server with a TLS port can reload its certificates at any time. Without one, they aren't in use, so any value
+    // is fine.
     const isFree = files?.applyCertificates !== undefined || config['tls-port'] === 0;
     const atStart =
       canMove(listening, parameter.name) ||
@@ -156,7 +160,7 @@ function readAssignments({ server, session }: Context, argv: Argv): Assignments 
   return assignments;
 }
 
-/** Applied first, because only this parameter can fail although its value is valid. */
+/** Turns the AOF on or off. This is applied first, because it can fail even though the value is valid. */
 function switchLog(server: Server, isOn: boolean): void {
   try {
     server.persistence.get()?.switchLog(isOn);
@@ -169,7 +173,7 @@ function isOfTls({ name }: Parameter): boolean {
   return name.startsWith('tls-') && name !== 'tls-port';
 }
 
-/** Has the TLS port try the new values; if they do not fit, the old ones stay. */
+/** Applies new TLS settings to the TLS port, and restores the old ones if that fails. */
 function applyCertificates(server: Server, assignments: Assignments): void {
   const changed = [...assignments].filter(([parameter]) => isOfTls(parameter));
   const [first] = changed;

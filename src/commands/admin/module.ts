@@ -1,4 +1,4 @@
-/** MODULE: none can be loaded, because a module is machine code for redis-server. */
+/** MODULE. Modules can't be loaded, because they are native code for redis-server. */
 import { ErrorReply } from '../../base/reply.ts';
 import { builtInModules } from '../../compat/built-in-module.ts';
 import type { Command, CommandSpec } from '../../core/command/command.ts';

@@ -1,4 +1,4 @@
-/** CONFIG SET port, tls-port and bind: the server listens elsewhere, and its clients stay connected. */
+/** CONFIG SET port, tls-port and bind, which rebind the server's listening sockets while clients stay connected. */
 import type { Parameter } from '../../core/parameter/parameter.ts';
 import type { Value } from '../../core/parameter/parameter-type.ts';
 import { CANNOT_LISTEN, type Listening, type PortName } from '../../core/port/listening.ts';
@@ -9,7 +9,7 @@ const PORT_NAMES = ['port', 'tls-port'] as const satisfies readonly PortName[];
 
 type Assignments = ReadonlyMap<Pick<Parameter, 'name'>, Value>;
 
-/** What is to move, and the first parameter that wants it, for the error. */
+/** The ports to rebind, each with the parameter that caused it, for use in an error message. */
 export type Moves = ReadonlyMap<PortName, string>;
 
 export interface Problem {
@@ -17,14 +17,14 @@ export interface Problem {
   readonly text: string;
 }
 
-/** Whether the server can follow this parameter now. */
+/** Whether the server can apply this parameter at runtime by rebinding a port. */
 export function canMove(listening: Listening, name: string): boolean {
   return name === 'bind'
     ? PORT_NAMES.some((port) => listening[port] !== undefined)
     : listening[name as PortName] !== undefined;
 }
 
-/** The ports that these assignments move: `bind` concerns both. */
+/** Returns the ports that these assignments require rebinding. `bind` affects both ports. */
 export function movesOf({ config, listening }: Server, assignments: Assignments): Moves {
   const moves = new Map<PortName, string>();
   for (const [{ name }, value] of assignments) {
@@ -36,7 +36,9 @@ export function movesOf({ config, listening }: Server, assignments: Assignments)
   return moves;
 }
 
-/** Listens where the parameters say. If one port cannot, those before it move back to where `before` has them. */
+/**
+ * Rebinds ports to match the configuration. If one fails, the ports that were already rebound are restored to `before`.
+ */
 export async function movePorts(
   { config, listening }: Server,
   moves: Moves,

@@ -1,5 +1,5 @@
 /**
- * SHUTDOWN: closes the engine, its servers and every connection. It saves the data first where there are save points.
+ * SHUTDOWN: closes the engine, its servers and all connections. If save points are configured, it saves the data first.
  */
 import { SYNTAX } from '../../base/error-reply.ts';
 import { ErrorReply, NO_REPLY, OK, type Reply } from '../../base/reply.ts';
@@ -10,17 +10,17 @@ import { command } from '../../core/run/handler.ts';
 import type { Server } from '../../core/run/server.ts';
 
 const NONE_IN_PROGRESS = new ErrorReply('ERR No shutdown in progress.');
-/** The server's message when it cannot write its file, or is needed. */
+/** Redis's error when the data can't be saved, or when SAFE prevents the shutdown. */
 const NOT_SAVED = new ErrorReply('ERR Errors trying to SHUTDOWN. Check logs.');
 
 const NO_CLUSTER = new ErrorReply('ERR SHUTDOWN FAILOVER is only supported in cluster mode.');
 
 const WORDS = ['NOSAVE', 'SAVE', 'NOW', 'FORCE', 'ABORT', 'SAFE', 'FAILOVER'] as const;
-/** What only Valkey 9 has. */
+/** Options that only Valkey 9 supports. */
 const FOR_CLUSTERS: ReadonlySet<string> = new Set(['SAFE', 'FAILOVER']);
 type Option = (typeof WORDS)[number];
 
-/** @throws ErrorReply */
+/** @throws ErrorReply for unknown or conflicting options */
 function readOptions({ compat }: Server, argv: Argv): ReadonlySet<Option> {
   const options = new Set<Option>();
   for (const word of argv.slice(1)) {
@@ -55,7 +55,7 @@ export const shutdown = command(
       return OK;
     }
     if (options.has('FAILOVER') && cluster === undefined) throw NO_CLUSTER;
-    // A master that has slots is needed, even if one of its replicas could take over.
+    // SAFE refuses to stop a master that serves slots, even if one of its replicas could take over.
     if (options.has('SAFE') && !options.has('FORCE') && cluster?.isNeeded) throw NOT_SAVED;
     const { slices } = server.executor;
     if (slices.isActive && !options.has('NOSAVE')) throw slices.busyReply;
@@ -71,7 +71,10 @@ interface Ending {
   readonly options: ReadonlySet<Option>;
 }
 
-/** The client hears only of a failure, as the server's end closes its connection. */
+/**
+ * Shuts down once the replicas have caught up. The client only gets a reply on failure, since a shutdown closes its
+ * connection.
+ */
 function endAfter(caughtUp: Promise<boolean>, { server, session, options }: Ending): Block {
   const block = new Block([], 0, NO_REPLY, () => undefined);
   const replyTo = (isReady: boolean): Reply => {
@@ -82,14 +85,14 @@ function endAfter(caughtUp: Promise<boolean>, { server, session, options }: Endi
     }
   };
   void caughtUp.then((isReady) => {
-    if (server.isClosed) return; // by another client that has waited
+    if (server.isClosed) return; // Another waiting client has already shut it down.
     const reply = replyTo(isReady);
     if (session.waiter?.block === block) server.executor.endWait(session, reply);
   });
   return block;
 }
 
-/** @throws ErrorReply where the data cannot be saved */
+/** Saves the data if required, then shuts down. @throws ErrorReply if saving fails */
 function end(server: Server, options: ReadonlySet<Option>): Reply {
   const wanted = options.has('SAVE') ? 'save' : options.has('NOSAVE') ? 'nosave' : undefined;
   if (server.persistence.get()?.saveAtShutdown(wanted) === false) {

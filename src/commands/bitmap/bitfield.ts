@@ -130,7 +130,7 @@ function runAll(ctx: Context, argv: Argv, operations: readonly Operation[]): Rep
   const replies = operations.map(({ kind, type, offset, operand, overflow }): Reply => {
     const before = readField(at, offset, type);
     if (kind === 'GET') return toInteger(before);
-    // For an unsigned field, a negative number means the large one with the same 64 bits.
+    // For an unsigned field, a negative operand is reinterpreted as an unsigned 64-bit integer.
     const given = type.signed ? operand : BigInt.asUintN(64, operand);
     const next =
       kind === 'SET' ? fitGiven(given, type, overflow) : fitField(before + operand, type, overflow);

@@ -1,4 +1,4 @@
-/** BITOP: a new string value from the bits of others. */
+/** BITOP: combines string values bit by bit, and stores the result. */
 import { EMPTY } from '../../base/bytes.ts';
 import { SYNTAX } from '../../base/error-reply.ts';
 import { ErrorReply } from '../../base/reply.ts';
@@ -14,7 +14,7 @@ const ONE_SOURCE = new ErrorReply('ERR BITOP NOT must be called with a single so
 
 const WORD_BYTES = 4;
 
-/** Combines the words of a further source with as many of the result. */
+/** Combines a source's 32-bit words into the corresponding words of the result. */
 type Combine = (result: Int32Array, source: Int32Array) => void;
 
 const OPERATIONS: Readonly<Record<'AND' | 'OR' | 'XOR', Combine>> = {
@@ -107,10 +107,13 @@ function paddedWords(source: StringValue, length: number): Int32Array {
   return wordsOf(padded, 0, padded.length);
 }
 
-/** The sources combined, or the only one inverted: `length` bytes, and what is missing of the last word. */
+/**
+ * Combines all sources, or inverts the single source if `combine` is undefined. The result is padded to a whole number
+ * of words.
+ */
 function combineAll(sources: readonly StringValue[], length: number, combine: Combine | undefined): Buffer {
   const size = Math.ceil(length / WORD_BYTES) * WORD_BYTES;
-  // Not a part of a larger buffer: it begins at a word, so that its words are no copies.
+  // Avoid the Buffer pool, so that the result is word-aligned and `wordsOf` returns a view instead of a copy.
   const result = Buffer.allocUnsafeSlow(size);
   const first = sources[0] ?? EMPTY;
   if (typeof first === 'object') result.set(first.view());
@@ -125,7 +128,7 @@ function invert(words: Int32Array): void {
   for (let i = 0; i < words.length; i++) words[i] = ~(words[i] as number);
 }
 
-/** Combines a further source with the result. A shorter one counts as if it were followed by zeros. */
+/** Combines another source into the result. A shorter source is treated as zero-padded. */
 function combineWith(result: Buffer, source: StringValue, combine: Combine): void {
   const length = stringLength(source);
   eachPiece(source, 0, length, (bytes, at) => {
@@ -142,7 +145,7 @@ function combineWith(result: Buffer, source: StringValue, combine: Combine): voi
   if (combine === OPERATIONS.AND) result.fill(0, end);
 }
 
-/** Whole words of a buffer; a copy if they do not begin at a word in memory. */
+/** Returns part of a buffer as 32-bit words: a view if it is aligned, otherwise a copy. */
 function wordsOf(bytes: Buffer, start: number, length: number): Int32Array {
   const at = bytes.byteOffset + start;
   if (at % WORD_BYTES === 0) return new Int32Array(bytes.buffer, at, length / WORD_BYTES);

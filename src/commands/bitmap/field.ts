@@ -15,10 +15,10 @@ export interface FieldType {
   readonly bits: number;
 }
 
-/** What to do with a number that does not fit in its field: wrap around, take the nearest, or fail. */
+/** How to handle a number that doesn't fit in its field: wrap around, saturate or fail. */
 export type Overflow = 'WRAP' | 'SAT' | 'FAIL';
 
-/** @throws ErrorReply for a type that the server does not know */
+/** Parses a field type such as `i16`. @throws ErrorReply if the type is invalid */
 export function fieldTypeArg(text: ByteString): FieldType {
   const signed = text[0] === 'i';
   const bits = signed || text[0] === 'u' ? parseInt64(text.slice(1) as ByteString) : undefined;
@@ -26,7 +26,7 @@ export function fieldTypeArg(text: ByteString): FieldType {
   return { signed, bits };
 }
 
-/** @throws ErrorReply */
+/** Parses the argument of OVERFLOW. @throws ErrorReply if it is invalid */
 export function overflowArg(text: ByteString): Overflow {
   for (const name of ['WRAP', 'SAT', 'FAIL'] as const) if (isWord(text, name)) return name;
   throw NOT_OVERFLOW;
@@ -70,8 +70,8 @@ export function writeField(store: FieldStore, offset: number, bits: number, valu
 const INT64_MAX = 2n ** 63n - 1n;
 
 /**
- * As `fitField`, for SET. The server subtracts the number from the greatest one of the field. If the difference does
- * not fit in 64 bits, it treats a number that is too low as too high.
+ * Like `fitField`, but reproduces a quirk of SET in Redis. Redis subtracts the number from the field's maximum, and if
+ * that overflows 64 bits, it treats a number that is too low as too high.
  */
 export function fitGiven(value: bigint, type: FieldType, overflow: Overflow): bigint | undefined {
   const greatest = (1n << BigInt(type.bits - 1)) - 1n;

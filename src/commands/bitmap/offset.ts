@@ -8,12 +8,12 @@ import type { StringBuffer } from '../../keyspace/value/string-buffer.ts';
 
 const NOT_OFFSET = new ErrorReply('ERR bit offset is not an integer or out of range');
 
-/** A bit offset. @throws ErrorReply when it is invalid, or beyond the longest value of the server */
+/** Parses a bit offset. @throws ErrorReply if it is invalid or exceeds the maximum string size */
 export function offsetArg(ctx: Context, text: ByteString): number {
   return checkOffset(ctx, integerArg(text, NOT_OFFSET));
 }
 
-/** The same for BITFIELD, where `#7` means 7 times the width of the field. */
+/** Parses a BITFIELD offset, where `#7` means 7 times the field's width. */
 export function fieldOffsetArg(ctx: Context, text: ByteString, bits: number): number {
   if (text.charCodeAt(0) !== HASH) return offsetArg(ctx, text);
   return checkOffset(ctx, integerArg(text.slice(1) as ByteString, NOT_OFFSET) * bits);
@@ -26,13 +26,16 @@ function checkOffset(ctx: Context, offset: number): number {
   return offset;
 }
 
-/** A string value that is long enough for a bit, and whether it was made longer for that. */
+/** A string value that is long enough to contain a given bit, and whether it had to be extended. */
 export interface OpenedBits {
   readonly buffer: StringBuffer;
   readonly hasGrown: boolean;
 }
 
-/** The string value at a key, for writing; created when there is none. @throws ErrorReply WRONGTYPE */
+/**
+ * Looks up a string for writing, creating or extending it so that it contains bit `offset`. @throws ErrorReply
+ * WRONGTYPE
+ */
 export function openBits(ctx: Context, key: ByteString, offset: number): OpenedBits {
   const held = writeString(ctx, key);
   const lastByte = Math.floor(offset / 8);

@@ -1,17 +1,17 @@
-/** Reads long string values piece by piece, and only the part that is needed. */
+/** Reads a range of a long string value in chunks, without converting the whole value to a Buffer. */
 import { type StringValue, textOf } from '../../keyspace/value/string.ts';
 
-/** How much of a text is converted at a time. */
+/** The number of bytes converted at a time. */
 const PIECE_BYTES = 2 ** 13;
-/** Used by `eachPiece` alone, and only while it runs. */
+/** Scratch buffer for `eachPiece`. */
 const piece = Buffer.allocUnsafeSlow(PIECE_BYTES);
 
-/** Gets a piece of the content, which is only valid during the call, and its position. Returns true to stop. */
+/** Receives a chunk, which is only valid during the call, and its byte position. Return true to stop. */
 export type PieceVisitor = (bytes: Buffer, at: number) => boolean;
 
 /**
- * Visits the content from byte `start` to `end` (excluded) in pieces; the first may begin and the last end outside. A long text is never
- * converted as a whole, because making a buffer takes longer than most of what is done with it.
+ * Visits the bytes in [start, end) in chunks, which may extend beyond that range. A long string is never converted
+ * whole, because allocating a buffer for it would take longer than most operations on it.
  */
 export function eachPiece(value: StringValue, start: number, end: number, visit: PieceVisitor): void {
   if (typeof value === 'object') {

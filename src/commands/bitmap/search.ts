@@ -57,7 +57,7 @@ function countIn(value: StringValue, { first, last }: BitRange): number {
   return count;
 }
 
-/** @throws ErrorReply for what is no start, end and unit, whatever the key holds */
+/** Validates the range arguments without looking at the key. @throws ErrorReply if one is invalid */
 function checkRange([start, end, unit, ...others]: readonly ByteString[]): void {
   if (others.length > 0) throw SYNTAX;
   if (start !== undefined) integerArg(start);
@@ -89,12 +89,12 @@ export const bitpos = command(
     const range = bitRange(start, end, length, inBits);
     if (range.first > range.last) return -1;
     const found = findIn(value, bit, range);
-    // Without an end in the request, the value counts as if it were followed by zeros.
+    // If the request has no `end`, the value is treated as padded with zeros on the right.
     return found < 0 && bit === 0 && argv.length <= 4 ? length * 8 : found;
   },
 );
 
-/** The position of the first such bit, -1 when there is none. */
+/** Returns the position of the first bit equal to `bit` in the range, or -1 if there is none. */
 function findIn(value: StringValue, bit: 0 | 1, { first, last }: BitRange): number {
   let found = -1;
   eachPiece(value, Math.floor(first / 8), Math.floor(last / 8) + 1, (bytes, at) => {
@@ -110,20 +110,20 @@ function findIn(value: StringValue, bit: 0 | 1, { first, last }: BitRange): numb
   return found;
 }
 
-/** First and last bit, both included; empty when the first is after the last. */
+/** An inclusive range of bits. It is empty if `first > last`. */
 interface BitRange {
   readonly first: number;
   readonly last: number;
 }
 
-/** Whether positions count bits instead of bytes. @throws ErrorReply for a word other than BIT and BYTE */
+/** Whether the range is in bits rather than bytes. @throws ErrorReply if the unit isn't BIT or BYTE */
 function countsBits(unit: ByteString | undefined): boolean {
   if (unit === undefined || isWord(unit, 'BYTE')) return false;
   if (isWord(unit, 'BIT')) return true;
   throw SYNTAX;
 }
 
-/** The range for these positions in a value of `byteLength` bytes; negative ones count from the end. */
+/** Converts `start` and `end` to a range of bits. Negative positions count from the end of the value. */
 function bitRange(start: number, end: number, byteLength: number, inBits: boolean): BitRange {
   const length = inBits ? byteLength * 8 : byteLength;
   const from = Math.max(start < 0 ? length + start : start, 0);

@@ -1,6 +1,6 @@
 /**
- * What commands of clusters answer: if the engine is a node of one, that (src/cluster) does it. Otherwise the answer is that of a
- * redis-server without cluster support, so that clients that ask first do not take it for a node.
+ * Dispatches cluster commands. On a cluster node, src/cluster handles them. Otherwise they reply like a Redis server
+ * with cluster support disabled, so that clients that probe first don't mistake the engine for a node.
  */
 import type { ByteString } from '../../base/bytes.ts';
 import { hashSlotOf } from '../../base/cluster/hash-slot.ts';
@@ -10,13 +10,13 @@ import type { Context } from '../../core/run/context.ts';
 import type { Handler } from '../../core/run/handler.ts';
 
 export const DISABLED = new ErrorReply('ERR This instance has cluster support disabled');
-/** The answer of this node. @param name of the command, or of the subcommand of CLUSTER */
+/** Creates the handler for a cluster command. @param name the command, or the CLUSTER subcommand */
 export const answered =
   (name: string): Handler =>
   (ctx, argv) =>
     ctx.server.cluster?.answer(ctx.session, name, argv) ?? answeredAlone(ctx, name, argv);
 
-/** What newer servers answer without a cluster. */
+/** Handles a cluster command outside cluster mode, where newer versions support a few of them. */
 function answeredAlone({ server, session }: Context, name: string, argv: readonly ByteString[]): Reply {
   const { compat } = server;
   if (compat.hashesAnywhere && name === 'keyslot') return hashSlotOf(arg(argv, 2));

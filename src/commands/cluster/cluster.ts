@@ -1,4 +1,4 @@
-/** CLUSTER: the rows of its subcommands, which a node of a cluster answers (src/cluster/subcommand). */
+/** CLUSTER: declares the subcommands, which are implemented in src/cluster/subcommand. */
 import type { CommandSpec } from '../../core/command/command.ts';
 import { command, container } from '../../core/run/handler.ts';
 import { answered } from './answer.ts';
@@ -12,7 +12,7 @@ const OF_VALKEY_9 = { since: '', valkeySince: '9.0.0' } as const;
 const PER_SLOT = { complexity: 'O(n), n being the number of slots' } as const;
 const PER_NODE = { complexity: 'O(n), n being the number of nodes' } as const;
 
-/** Subcommands with what differs between them: name, arity, arguments, summary. */
+/** A subcommand: its shared base metadata, followed by its own name, arity, syntax and summary. */
 type Part = readonly [
   base: Omit<CommandSpec, 'name' | 'arity' | 'syntax' | 'summary'>,
   name: string,

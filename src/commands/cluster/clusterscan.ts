@@ -1,7 +1,7 @@
 /**
- * CLUSTERSCAN of Valkey 9: goes through the keys of a cluster, slot by slot. A cursor such as `x7Fk-{a}-12` has the mark of
- * the node that has made it, a name in the slot where to go on, so that clients find its node, and a place in the slot, which
- * only that node knows.
+ * CLUSTERSCAN (Valkey 9): scans the keys of a whole cluster, slot by slot. A cursor such as `x7Fk-{a}-12` has three
+ * parts: the mark of the node that issued it, a hash tag for the slot to continue in (so that clients route it to the
+ * right node), and an index within that slot, which is only meaningful to the issuing node.
  */
 import { type ByteString, bytes } from '../../base/bytes.ts';
 import { hashSlotOf, SLOT_COUNT } from '../../base/cluster/hash-slot.ts';
@@ -21,7 +21,7 @@ const INVALID = new ErrorReply('ERR Invalid cursor');
 const TWO_SLOTS = new ErrorReply('ERR SLOT option can only be specified once');
 const OTHER_SLOT = new ErrorReply('ERR Cursor slot mismatch with SLOT argument');
 const END = '0';
-/** The mark of a cursor at the beginning of a slot, which any node understands. */
+/** The mark for a cursor at the start of a slot, which is valid on any node. */
 const ANY_NODE = '0';
 const CURSOR = /^([^-]+)-([^-]+)-(\d+)$/;
 
@@ -77,7 +77,7 @@ function hasType({ keyspace: { databases } }: Context, key: ByteString, type: By
   return value !== undefined && typeOf(value) === type.toLowerCase();
 }
 
-/** The option SLOT, which other scans do not have, and the other words. */
+/** Separates the SLOT option, which only CLUSTERSCAN has, from the remaining arguments. */
 function takeSlot(words: readonly ByteString[]): {
   readonly slot: number | undefined;
   readonly rest: readonly ByteString[];
@@ -98,7 +98,7 @@ function patternIn(words: readonly ByteString[]): ByteString | undefined {
   return at < 0 ? undefined : words[at + 1];
 }
 
-/** The index in a cursor of another node means nothing here: the slot is gone through from its beginning. */
+/** Parses a cursor. An index issued by another node is meaningless here, so that slot is scanned from the start. */
 function placeOf(keys: SlotIndex, cursor: ByteString): Place {
   const [, mark, , index] = CURSOR.exec(cursor) ?? [];
   if (mark === undefined) throw INVALID;
@@ -109,7 +109,10 @@ function cursorAt(keys: SlotIndex, { slot, index }: Place, mark = keys.mark): By
   return bytes(`${slot < SLOT_COUNT ? `${mark}-{${keys.nameIn(slot)}}-${index}` : END}`);
 }
 
-/** About `count` keys from a place on, in this slot or also in those after it, and where to go on. */
+/**
+ * Collects about `count` keys from `start`, continuing into later slots if `isWhole` is set. Also returns where to
+ * resume.
+ */
 function walk(
   cluster: Membership,
   start: Place,

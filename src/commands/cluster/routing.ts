@@ -1,4 +1,4 @@
-/** ASKING, READONLY and READWRITE: how the requests of a connection are routed in a cluster. */
+/** ASKING, READONLY and READWRITE, which control how a connection's requests are routed in a cluster. */
 import { command } from '../../core/run/handler.ts';
 import { answered } from './answer.ts';
 

@@ -1,4 +1,4 @@
-/** The conditions by which CLIENT KILL, and in Valkey also CLIENT LIST, select connections. */
+/** The filters that CLIENT KILL, and in Valkey also CLIENT LIST, use to select connections. */
 import { type ByteString, bytes } from '../../base/bytes.ts';
 import { SYNTAX } from '../../base/error-reply.ts';
 import { parseInt64 } from '../../base/number/number.ts';
@@ -15,7 +15,7 @@ export type Condition = (session: Session) => boolean;
 
 export interface ClientFilters {
   readonly conditions: readonly Condition[];
-  /** SKIPME, where it was given. */
+  /** The value of SKIPME, if it was given. */
   readonly skipsOwn?: boolean;
 }
 
@@ -35,7 +35,7 @@ const userFilter: Filter = ({ users }, value) => {
   return (session) => session.userName === value && session.authenticated && !session.isMaster;
 };
 
-/** Filters of CLIENT KILL in all versions. */
+/** The CLIENT KILL filters that all versions support. */
 const OLD: Readonly<Record<string, Filter>> = {
   TYPE: typeFilter,
   USER: userFilter,
@@ -43,12 +43,12 @@ const OLD: Readonly<Record<string, Filter>> = {
   LADDR: (_core, value) => (session) => session.peer.describe().laddr === value,
 };
 
-/** Clients without a name are not found by an empty one. */
+/** Creates a filter on a name. An empty value matches nothing, not even unnamed clients. */
 function named(nameOf: (session: Session) => ByteString): Filter {
   return (_core, value) => (session) => value !== '' && nameOf(session) === value;
 }
 
-/** Those of Valkey 9. */
+/** The filters added in Valkey 9. */
 const FURTHER: Readonly<Record<string, Filter>> = {
   NAME: named(({ name }) => name),
   'LIB-NAME': named(({ libraryName }) => libraryName),
@@ -74,7 +74,7 @@ const FURTHER: Readonly<Record<string, Filter>> = {
   },
 };
 
-/** What FURTHER has, and the opposites of all, as the documentation writes them. */
+/** The syntax of the Valkey 9 filters and of all negated (NOT-) filters, for COMMAND DOCS. */
 export const FILTER_SYNTAX = [
   ...[
     'NAME name',
@@ -112,7 +112,7 @@ function notInteger(name: string): ErrorReply {
   return new ErrorReply(`ERR ${name} is not an integer or out of range`);
 }
 
-/** Reads all filters of a request. `invalidId`: the error for an id that is no number. @throws ErrorReply */
+/** Parses all filters in a request. `invalidId` is the error for a non-numeric ID. @throws ErrorReply */
 export function readFilters(server: Server, argv: Argv, invalidId: ErrorReply): ClientFilters {
   const conditions: Condition[] = [];
   let skipsOwn: boolean | undefined;
@@ -136,7 +136,7 @@ export function readFilters(server: Server, argv: Argv, invalidId: ErrorReply): 
   return { conditions, ...(skipsOwn !== undefined && { skipsOwn }) };
 }
 
-/** One id, or in Valkey as many as there are. */
+/** Parses the argument of ID: a single ID, or in Valkey any number of them. */
 function readIds(server: Server, argv: Argv, from: number, invalidId: ErrorReply): ReadonlySet<number> {
   const { killsSeveralIds, refusesClientIds } = server.compat;
   const words = [arg(argv, from)];

@@ -1,4 +1,4 @@
-/** CLIENT INFO, LIST and KILL, with the conditions that select connections. */
+/** CLIENT INFO, LIST and KILL. */
 import { type ByteString, bytes } from '../../base/bytes.ts';
 import { SYNTAX } from '../../base/error-reply.ts';
 import { ErrorReply, OK, type Reply, Verbatim } from '../../base/reply.ts';
@@ -71,7 +71,7 @@ function wantedBy(server: Server, argv: Argv, own: Session): (session: Session) 
   return (session) => !(skipsOwn && session === own) && conditions.every((condition) => condition(session));
 }
 
-/** Before Valkey took filters here: one type, or ids. */
+/** Parses the older form of CLIENT LIST, which accepts either one TYPE or a list of IDs. */
 function selection(argv: Argv, invalidId: ErrorReply): (session: Session) => boolean {
   if (isWord(argv[2], 'TYPE') && argv.length === 4) {
     const type = parseClientType(arg(argv, 3));
@@ -114,7 +114,7 @@ function killAddress(ctx: Context, addr: ByteString): Reply {
   return NO_SUCH_CLIENT;
 }
 
-/** Closes a connection; the caller's own only after its reply has been written. */
+/** Closes a connection. The caller's own connection is only closed after its reply has been sent. */
 function end(ctx: Context, session: Session): void {
   if (session === ctx.session) session.peer.close({ flush: true });
   else {

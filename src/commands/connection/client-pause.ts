@@ -1,4 +1,4 @@
-/** CLIENT PAUSE, UNPAUSE and UNBLOCK: holding requests back, and ending the wait of a blocked one. */
+/** CLIENT PAUSE and UNPAUSE, which postpone requests, and CLIENT UNBLOCK, which releases a blocked client. */
 import { TIMEOUT_NEGATIVE, TIMEOUT_NOT_INTEGER, tooManyArguments } from '../../base/error-reply.ts';
 import { ErrorReply, OK } from '../../base/reply.ts';
 import { integerArg, isWord } from '../../core/command/argument.ts';
@@ -64,7 +64,8 @@ export const clientUnblock = command(
     if (argv.length > 4 && !server.compat.ignoresFurtherWords) throw tooManyArguments('client', argv[1]);
     if (argv.length > 3 && !isWord(argv[3], 'TIMEOUT') && !isWord(argv[3], 'ERROR')) throw UNBLOCK_REASON;
     const session = server.clients.sessions.get(integerArg(argv[2]));
-    // Whoever debugs a script waits for it, but for no key: its dialog would go on without it.
+    // A client in SCRIPT DEBUG is also a waiter, but must not be unblocked, because its debug session would keep
+    // running.
     if (session?.waiter === undefined || session.dialog !== undefined) return 0;
     server.executor.endWait(
       session,

@@ -1,4 +1,4 @@
-/** CLIENT TRACKING, CACHING, TRACKINGINFO and GETREDIR: messages about changed keys, for caches in clients. */
+/** CLIENT TRACKING, CACHING, TRACKINGINFO and GETREDIR: the commands for client-side caching. */
 import { type ByteString, bytes } from '../../base/bytes.ts';
 import { SYNTAX } from '../../base/error-reply.ts';
 import { ErrorReply, MapReply, OK, SetReply } from '../../base/reply.ts';
@@ -78,7 +78,7 @@ function readWords({ clients: { sessions } }: Server, argv: Argv): Words {
   return { options, prefixes, redirectTo };
 }
 
-/** The options, if they make sense together and with those that the client has. */
+/** Validates the options against each other and against the client's current settings, and returns the new settings. */
 function checked(
   { options, prefixes, redirectTo }: Words,
   present: ClientTracking | undefined,
@@ -106,7 +106,7 @@ function modeOf(options: ReadonlySet<string>): TrackingMode {
   return options.has('OPTOUT') ? 'optout' : 'default';
 }
 
-/** A client must not be told twice of a key. */
+/** Rejects overlapping prefixes, which would send a client two invalidations for one key. */
 function checkOverlap(prefixes: readonly ByteString[], present: readonly ByteString[]): void {
   for (const [i, prefix] of prefixes.entries()) {
     refuseOverlap(prefix, present, 'an existing prefix');

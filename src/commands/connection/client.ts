@@ -1,4 +1,4 @@
-/** CLIENT: the container and its plain subcommands. */
+/** The CLIENT container command and its simple subcommands. */
 
 import { EMPTY } from '../../base/bytes.ts';
 import { SYNTAX } from '../../base/error-reply.ts';

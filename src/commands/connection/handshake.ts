@@ -1,4 +1,4 @@
-/** AUTH and HELLO: authentication, and the choice of the protocol version. Without a name, the user is `default`. */
+/** AUTH and HELLO: authentication and protocol negotiation. If no username is given, the user is `default`. */
 
 import { type ByteString, bytes } from '../../base/bytes.ts';
 import { SYNTAX } from '../../base/error-reply.ts';
@@ -83,7 +83,7 @@ function protocolOf(text: ByteString): 2 | 3 {
   return version;
 }
 
-/** Reads the options of HELLO. AUTH takes effect at once, as in the server. Returns the name of SETNAME. */
+/** Parses HELLO's options and returns the SETNAME value. As in Redis, AUTH takes effect immediately. */
 function readOptions(ctx: Context, argv: Argv): ByteString | undefined {
   let name: ByteString | undefined;
   let i = 2;

@@ -1,4 +1,4 @@
-/** DEBUG PROTOCOL: one reply of each type of RESP3, by which clients test their parsers. */
+/** DEBUG PROTOCOL: returns a sample reply of each RESP3 type, so that clients can test their parsers. */
 import { type ByteString, bytes } from '../../base/bytes.ts';
 import {
   Attributed,
@@ -42,13 +42,13 @@ const UNKNOWN = new ErrorReply(
 );
 const NOT_IN_RESP2 = new ErrorReply('ERR RESP2 is not supported by this command');
 
-/** @throws ErrorReply where there is no such type, or RESP2 lacks it */
+/** @throws ErrorReply if the type is unknown, or isn't available in RESP2 */
 export function replyOfType(name: ByteString, { resp, compat }: Context): Reply {
   const type = name.toLowerCase();
   const reply = Object.hasOwn(TYPES, type) ? TYPES[type] : undefined;
   if (reply === undefined) throw UNKNOWN;
   if (type === 'push' && resp === 2) throw NOT_IN_RESP2;
-  // Newer versions send a push behind the reply of the command that causes it.
+  // Newer versions send a push after the reply of the command that caused it.
   if (reply instanceof Sequence && compat.pushesAfterReply) return new Sequence([...reply.replies].reverse());
   return reply;
 }

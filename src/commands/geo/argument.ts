@@ -19,7 +19,7 @@ const METRES: readonly (readonly [unit: string, metres: number])[] = [
   ['MI', 1609.34],
 ];
 
-/** A point. @throws ErrorReply when it is outside of the range of geohashes */
+/** Parses a longitude and latitude. @throws ErrorReply if the point is outside the range that geohashes cover */
 export function pointArg(longitudeText: ByteString, latitudeText: ByteString): Point {
   const longitude = floatArg(longitudeText);
   const latitude = floatArg(latitudeText);
@@ -40,20 +40,20 @@ function sixDecimals(value: number): string {
   return value > 0 ? 'inf' : '-inf';
 }
 
-/** How many metres a unit has. */
+/** Parses a distance unit, and returns its length in metres. */
 export function unitArg(text: ByteString): number {
   for (const [unit, metres] of METRES) if (isWord(text, unit)) return metres;
   throw NOT_UNIT;
 }
 
-/** A radius in its own unit. */
+/** Parses a radius, without converting its unit. */
 export function radiusArg(text: ByteString): number {
   const radius = floatArg(text, NOT_RADIUS);
   if (radius < 0) throw NEGATIVE_RADIUS;
   return radius;
 }
 
-/** The sides of a box in their own unit. */
+/** Parses the width and height of a box, without converting their unit. */
 export function boxArgs(widthText: ByteString, heightText: ByteString): { width: number; height: number } {
   const width = floatArg(widthText, NOT_WIDTH);
   const height = floatArg(heightText, NOT_HEIGHT);

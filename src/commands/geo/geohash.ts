@@ -1,7 +1,7 @@
 /**
- * Geohashes: positions as scores of a sorted set. The world is a grid of 2^26 by 2^26 cells. The score of a cell has
- * 52 bits, which are those of its column and row in turn, longitude first. So members whose scores begin with the same
- * bits are in the same larger cell.
+ * Geohashes encode positions as sorted set scores. The world is divided into a grid of 2^26 by 2^26 cells. A cell's
+ * 52-bit score interleaves the bits of its column and row, longitude first. Members whose scores share a prefix are
+ * therefore in the same larger cell.
  */
 
 /** A position, in degrees. */
@@ -10,7 +10,7 @@ export interface Point {
   readonly latitude: number;
 }
 
-/** The area of a grid, in degrees. */
+/** A bounding box, in degrees. */
 export interface Extent {
   readonly minLongitude: number;
   readonly maxLongitude: number;
@@ -40,7 +40,10 @@ export const WORLD: Extent = {
 const WHOLE_GLOBE: Extent = { ...WORLD, minLatitude: -90, maxLatitude: 90 };
 const ALPHABET = '0123456789bcdefghjkmnpqrstuvwxyz';
 
-/** The cell of a point. As in the server, a point on the last edge of the grid is in a further cell. */
+/**
+ * Returns the cell containing a point. As in Redis, a point on the grid's far edge falls in a cell just outside the
+ * grid.
+ */
 export function cellAt({ longitude, latitude }: Point, step: number, extent: Extent = WORLD): Cell {
   const { minLongitude, maxLongitude, minLatitude, maxLatitude } = extent;
   const cells = 1 << step;
@@ -64,7 +67,7 @@ export function extentOf({ column, row, step }: Cell): Extent {
   };
 }
 
-/** The number of a cell: the bits of column and row in turn. */
+/** Returns a cell's geohash bits, by interleaving its column and row. */
 export function numberOf({ column, row }: Cell): number {
   return spread(column) * 2 + spread(row);
 }
@@ -74,7 +77,7 @@ export function scoreAt(point: Point): number {
   return numberOf(cellAt(point, FINEST));
 }
 
-/** The centre of the cell with this score. Every score has a cell. */
+/** Decodes a score to the centre of its cell. Any score can be decoded. */
 export function pointOf(score: number): Point {
   const { high, low } = wordsOf(score);
   const column = gather(high >>> 1) * 2 ** 16 + gather(low >>> 1);
@@ -85,7 +88,9 @@ export function pointOf(score: number): Point {
   };
 }
 
-/** The middle of a column or row of the finest grid, which goes from `min` to `max`. Rounded at each step as in the server. */
+/**
+ * Returns the centre of a column or row in the finest grid, which spans `min` to `max`. Each step rounds as in Redis.
+ */
 function middleOf(place: number, min: number, max: number): number {
   const cells = 1 << FINEST;
   const start = min + (place / cells) * (max - min);
@@ -93,7 +98,7 @@ function middleOf(place: number, min: number, max: number): number {
   return within((start + end) / 2, min, max);
 }
 
-/** The standard geohash string, of eleven characters. The last one is always 0, because a score has not enough bits. */
+/** Returns the standard 11-character geohash. The last character is always 0, because a score only has 52 bits. */
 export function geohashText(score: number): string {
   let bits = BigInt(numberOf(cellAt(pointOf(score), FINEST, WHOLE_GLOBE))) >> 2n;
   let text = '0';
@@ -121,7 +126,7 @@ function spread16(value: number): number {
   return (bits | (bits << 1)) & 0x55555555;
 }
 
-/** Returns every second bit of a 32-bit number, beginning with the lowest. */
+/** Extracts the even-numbered bits of a 32-bit number, starting with the lowest. */
 function gather(word: number): number {
   let bits = word & 0x55555555;
   bits = (bits | (bits >>> 1)) & 0x33333333;
@@ -130,7 +135,7 @@ function gather(word: number): number {
   return (bits | (bits >>> 8)) & 0x0000ffff;
 }
 
-/** Converts a score to 64 bits, as C on x86-64 does even for scores that are no geohashes. */
+/** Casts a score to 64 bits as C does on x86-64, even if the score isn't a valid geohash. */
 function wordsOf(score: number): { readonly high: number; readonly low: number } {
   if (score >= 0 && score <= Number.MAX_SAFE_INTEGER)
     return { high: Math.floor(score / 2 ** 32), low: Math.floor(score) >>> 0 };

@@ -1,4 +1,4 @@
-/** Geo commands about single members: GEOADD, GEOPOS, GEOHASH, GEODIST. */
+/** Geo commands for individual members: GEOADD, GEOPOS, GEOHASH, GEODIST. */
 import { type ByteString, bytes } from '../../base/bytes.ts';
 import { SYNTAX } from '../../base/error-reply.ts';
 import { fixedFormat } from '../../base/number/number.ts';
@@ -23,7 +23,7 @@ const reading = {
   keys: [keyAt(1, 'RO ACCESS')],
 } as const satisfies Partial<CommandSpec>;
 
-/** Converts positions to scores, and calls ZADD with them, which is also the effect. */
+/** Converts positions to scores and calls ZADD, which is also the command that is propagated. */
 export const geoadd = command(
   {
     ...row,
@@ -55,7 +55,7 @@ export const geoadd = command(
   },
 );
 
-/** One place without options is the common case: its score is made a text only where somebody records the effect. */
+/** Fast path for one position without options. The score is only formatted as a string if it has to be propagated. */
 function addOne(ctx: Context, argv: Argv): Reply {
   const key = arg(argv, 1);
   const member = arg(argv, 4);
@@ -69,7 +69,7 @@ function addOne(ctx: Context, argv: Argv): Reply {
   return did === ADDED ? 1 : 0;
 }
 
-/** The position after the options. @throws ErrorReply when the rest are not triples */
+/** Returns the index of the first argument after the options. @throws ErrorReply if the rest aren't triples */
 function firstPlace(argv: Argv): number {
   let first = 2;
   let isNew = false;
@@ -140,7 +140,7 @@ export const geodist = command(
   },
 );
 
-/** A position as a pair of numbers, with all digits unless newer versions shorten them. */
+/** Builds the reply for a position: two numbers with 17 decimals, or in their shortest form for newer versions. */
 export function pointReply({ compat }: Context, { longitude, latitude }: Point): Reply {
   if (compat.shortensPositions) return [new Double(longitude), new Double(latitude)];
   return [degreesReply(longitude), degreesReply(latitude)];
@@ -151,7 +151,7 @@ function degreesReply(degrees: number): Reply {
   return new Double(degrees, bytes(digits === '-0' ? '0' : digits));
 }
 
-/** A distance with four decimals. */
+/** Formats a distance with four decimals. */
 export function distanceText(distance: number): ByteString {
   return bytes(fixedFormat(distance, 4));
 }

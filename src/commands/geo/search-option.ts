@@ -15,25 +15,26 @@ const COUNT_TOO_SMALL = new ErrorReply('ERR COUNT must be > 0');
 const BAD_VERTEX_COUNT = new ErrorReply('ERR invalid number of vertices');
 const ANY_ALONE = new ErrorReply('ERR the ANY argument requires COUNT argument');
 
-/** Which options a command takes. */
+/** Describes which options a search command accepts. */
 export interface SearchForm {
   /**
-   * Whether options say what to search (GEOSEARCH and GEOSEARCHSTORE), or arguments at fixed positions (older
-   * commands).
+   * True if the search area is given by options (GEOSEARCH, GEOSEARCHSTORE), false if by positional arguments
+   * (GEORADIUS).
    */
   readonly hasShapeOptions: boolean;
   /**
-   * `key`: there are STORE and STOREDIST, with a key. `flag`: there is STOREDIST without a key, which is an argument.
+   * How results are stored. `key`: STORE and STOREDIST each take a key. `flag`: the key is a positional argument, and
+   * STOREDIST is a flag.
    */
   readonly store: 'key' | 'flag' | 'none';
-  /** There is BYPOLYGON. */
+  /** Whether BYPOLYGON is supported. */
   readonly hasPolygons?: boolean;
 }
 
 /** The parts of the search area that were read so far. */
 interface Outline {
   center?: Point;
-  /** The centre was given as a member. Its position may be unknown, because there is no sorted set. */
+  /** Whether the centre was given with FROMMEMBER. `center` may still be unset if the key doesn't exist. */
   isNamed?: boolean;
   size?:
     | { readonly kind: 'circle'; readonly radius: number }
@@ -51,12 +52,12 @@ export class SearchRequest {
   withPoint = false;
   order: 'asc' | 'desc' | undefined;
   any = false;
-  /** 0 when there is none. */
+  /** The COUNT option, or 0 if it wasn't given. */
   count = 0;
   storeKey: ByteString | undefined;
   storesDistance = false;
 
-  /** The area to search. Only to be used when there is a sorted set. */
+  /** The area to search. Only valid if the key exists. */
   get shape(): Shape {
     const { center, size, unitM } = this.outline;
     if (size?.kind === 'polygon') return size;
@@ -77,7 +78,7 @@ export function readRadius(request: SearchRequest, argv: Argv, at: number): void
   request.outline.unitM = unitArg(arg(argv, at + 1));
 }
 
-/** The position of a member. @throws ErrorReply when there is no such member */
+/** Returns a member's position. @throws ErrorReply if the member doesn't exist */
 export function memberPoint({ compat }: SearchRequest, zset: ZSetValue, member: ByteString): Point {
   const score = zset.entries.scoreOf(member);
   if (score === undefined)
@@ -85,7 +86,7 @@ export function memberPoint({ compat }: SearchRequest, zset: ZSetValue, member: 
   return pointOf(score);
 }
 
-/** Reads all options from a position on. @throws ErrorReply */
+/** Parses all options, starting at index `from`. @throws ErrorReply */
 export function readOptions(
   request: SearchRequest,
   argv: Argv,
@@ -174,7 +175,7 @@ function readSize(request: SearchRequest, argv: Argv, at: number): number | unde
   return undefined;
 }
 
-/** The polygon brings its centre with it. */
+/** Parses BYPOLYGON. A polygon defines its own centre, so it can't be combined with FROMMEMBER or FROMLONLAT. */
 function readPolygon({ outline }: SearchRequest, argv: Argv, at: number): number | undefined {
   const hasOther = outline.size !== undefined && outline.size.kind !== 'polygon';
   const hasCenter = outline.size === undefined && (outline.center !== undefined || outline.isNamed);

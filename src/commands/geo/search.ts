@@ -85,8 +85,8 @@ function searchByOptions(ctx: Context, argv: Argv, source: number, target: ByteS
 }
 
 /**
- * Makes one of the older commands, which search around a position or a member, with or without STORE; `instead` is what takes
- * its place.
+ * Creates one of the deprecated GEORADIUS commands, which search around a position or a member. `instead` names its
+ * replacement.
  */
 function radiusCommand(around: 'place' | 'member', isReadonly: boolean, instead: string): Command {
   const name = `georadius${around === 'member' ? 'bymember' : ''}${isReadonly ? '_ro' : ''}`;
@@ -115,7 +115,7 @@ function radiusCommand(around: 'place' | 'member', isReadonly: boolean, instead:
       const request = new SearchRequest(ctx.compat);
       if (around === 'place') request.outline.center = pointArg(arg(argv, 2), arg(argv, 3));
       else if (zset !== undefined) request.outline.center = memberPoint(request, zset, arg(argv, 2));
-      // Without a sorted set, the server does not check the radius of GEORADIUSBYMEMBER.
+      // If the key doesn't exist, Redis doesn't validate the radius of GEORADIUSBYMEMBER.
       if (around === 'place' || zset !== undefined) readRadius(request, argv, radiusAt);
       readOptions(request, argv, options, { form, zset });
       checkRequest(request, argv, form);
@@ -202,7 +202,7 @@ function store(
     return 0;
   }
   const stored = new ZSetValue();
-  // A list that became a tree later would have made 0 of a score of -0.
+  // Choose the encoding up front, because a listpack would turn a score of -0 into 0 before it was converted.
   const members = found.map(({ member }) => member);
   if (!fitsList(members, ctx.config)) stored.becomeTree();
   for (const { member, score, distanceM } of found)

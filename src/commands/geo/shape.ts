@@ -1,7 +1,7 @@
 /** Circles, boxes and polygons on the globe: distances between points, and the cells of the grid that cover an area. */
 import { type Cell, cellAt, type Extent, extentOf, FINEST, type Point } from './geohash.ts';
 
-/** The server's radius of the earth. */
+/** The Earth's radius as used by Redis. */
 const EARTH_RADIUS_M = 6372797.560856;
 /** Half the width of the Mercator square. */
 const MERCATOR_MAX_M = 20037726.37;
@@ -47,12 +47,12 @@ export function distanceWithinM(shape: Shape, point: Point): number | undefined 
   return shape.kind === 'circle' && distance > shape.radiusM ? undefined : distance;
 }
 
-/** More than what is lost by rounding, in metres and as a part of a distance. */
+/** A margin that exceeds any rounding error, applied both in metres and relative to the distance. */
 const TOLERANCE = 1e-6;
 
 /**
- * Whether the difference of latitudes alone is more than the area reaches, to the north or the south. Half of the points in the cells
- * around an area are, and need no trigonometry then.
+ * Whether a point is too far north or south to be in the area, judging by latitude alone. This rules out half of the
+ * candidates without any trigonometry.
  */
 function isTooFarNorth(shape: Shape, { latitude }: Point): boolean {
   if (shape.kind === 'polygon') return false;
@@ -61,7 +61,7 @@ function isTooFarNorth(shape: Shape, { latitude }: Point): boolean {
   return northM > reachM * (1 + TOLERANCE) + TOLERANCE;
 }
 
-/** The centre is that of the vertices in space, seen from the centre of the earth. */
+/** Builds a polygon. Its centre is the 3D centroid of the vertices, projected onto the globe. */
 export function polygonOf(vertices: readonly Point[]): Polygon {
   let [x, y, z] = [0, 0, 0];
   for (const { longitude, latitude } of vertices) {
@@ -88,7 +88,7 @@ export function polygonOf(vertices: readonly Point[]): Polygon {
   };
 }
 
-/** A line from the point to the east crosses the edges an odd number of times. */
+/** Ray casting: a point is inside if a line running east from it crosses the edges an odd number of times. */
 function isInside(vertices: readonly Point[], { longitude, latitude }: Point): boolean {
   let isOdd = false;
   let from = vertices.at(-1) as Point;
@@ -102,7 +102,9 @@ function isInside(vertices: readonly Point[], { longitude, latitude }: Point): b
   return isOdd;
 }
 
-/** The neighbours of a cell, in the order in which the server searches them, which decides the order of results. */
+/**
+ * A cell and its neighbours, in the order in which Redis searches them. This determines the order of unsorted results.
+ */
 const AROUND: readonly (readonly [east: number, north: number])[] = [
   [0, 0],
   [0, 1],
@@ -116,8 +118,8 @@ const AROUND: readonly (readonly [east: number, north: number])[] = [
 ];
 
 /**
- * The cells that together cover an area: the one with its centre, and neighbours that the area extends into. If the
- * grid has fewer than three cells on a side, some neighbours are the same cell, and are left out.
+ * Returns the cells that cover an area: the cell containing its centre, and the neighbours that it extends into. On a
+ * grid with fewer than three cells per side, some neighbours are duplicates and are skipped.
  */
 export function coveringCells(shape: Shape): readonly Cell[] {
   const bounds = boundsOf(shape);
@@ -134,7 +136,7 @@ export function coveringCells(shape: Shape): readonly Cell[] {
   return cells;
 }
 
-/** The cell of the centre, in the finest grid in which this cell and its neighbours cover the area. */
+/** Returns the cell containing the centre, in the finest grid where that cell and its neighbours cover the area. */
 function middleCell(shape: Shape, bounds: Extent): Cell {
   const { center } = shape;
   const step = stepFor(reachM(shape), center.latitude);
@@ -174,13 +176,16 @@ function stepFor(radiusM: number, latitude: number): number {
   return Math.min(Math.max(step, 1), FINEST);
 }
 
-/** The cell one step to the east, west, north or south, where the grid goes on at its other side. */
+/** Returns a neighbouring cell, wrapping around at the edges of the grid. */
 function neighbour({ column, row, step }: Cell, east: number, north: number): Cell {
   const cells = 1 << step;
   return { column: moved(column, east, cells), row: moved(row, north, cells), step };
 }
 
-/** Longitude 180 lies in a column that the grid does not have: only a move leads back into it. */
+/**
+ * Moves along one axis, with wraparound. Longitude 180 is in a column just outside the grid, which is only wrapped if
+ * `by` isn't 0.
+ */
 function moved(from: number, by: number, cells: number): number {
   return by === 0 ? from : (from + by + cells) % cells;
 }
@@ -194,7 +199,7 @@ function isOutOfReach(cell: Extent, bounds: Extent, east: number, north: number)
   );
 }
 
-/** The degrees between which an area is. Its width is computed at the side that is nearer to a pole. */
+/** Returns an area's bounding box. Its width is computed along the edge that is closer to a pole. */
 function boundsOf(shape: Shape): Extent {
   if (shape.kind === 'polygon') return shape.bounds;
   const { longitude, latitude } = shape.center;

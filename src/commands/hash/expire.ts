@@ -1,4 +1,4 @@
-/** Commands that let single fields of a hash expire (Redis 7.4): HEXPIRE and its like, HPERSIST. */
+/** Commands for the TTL of individual hash fields (Redis 7.4): the HEXPIRE and HTTL families, and HPERSIST. */
 import type { ByteString } from '../../base/bytes.ts';
 import { SYNTAX } from '../../base/error-reply.ts';
 import { ErrorReply, type Reply } from '../../base/reply.ts';
@@ -15,7 +15,7 @@ import { writeHash } from './write.ts';
 
 const NO_COUNT = new ErrorReply('ERR Parameter `numFields` should be greater than 0');
 
-/** What is answered for each field. */
+/** The reply codes for each field. */
 const NO_FIELD = -2;
 const NO_EXPIRY = -1;
 const UNMET = 0;
@@ -31,7 +31,7 @@ const row = {
   keys: [keyAt(1, 'RW UPDATE')],
 } as const satisfies Partial<CommandSpec>;
 
-/** Each with its name, the form of its time and how the documentation calls that. */
+/** Each command's name, its time unit and origin, and the name of its time argument in COMMAND DOCS. */
 const FORMS: readonly (readonly [name: string, form: TimeForm, time: string])[] = [
   ['hexpire', EX, 'seconds'],
   ['hpexpire', PX, 'milliseconds'],
@@ -55,7 +55,7 @@ export const hashExpireCommands: readonly Command[] = FORMS.map(([name, form, ti
 
 interface ExpireRequest {
   readonly atMs: number;
-  /** As EXPIRE has them. */
+  /** The NX, XX, GT and LT flags, as for EXPIRE. */
   readonly conditions: number;
   readonly fields: readonly ByteString[];
 }
@@ -93,7 +93,7 @@ function expire(ctx: Context, argv: Argv<-6>, form: TimeForm, name: string): Rep
   return replies;
 }
 
-/** Lets a field expire, which deletes it if that time has come. */
+/** Sets a field's expire time, or deletes the field if that time has already passed. Returns the reply code. */
 export function setExpiry(ctx: Context, hash: HashValue, field: ByteString, atMs: number): number {
   if (atMs > ctx.nowMs() || ctx.keyspace.expiredKeys !== 'removed') {
     hash.setExpiry(field, atMs);
@@ -103,7 +103,7 @@ export function setExpiry(ctx: Context, hash: HashValue, field: ByteString, atMs
   return DELETED;
 }
 
-/** Fields of a hash that were given an expiry, and fields that were deleted because their time had come. */
+/** The fields that were given a TTL, and the fields that were deleted because the expire time had already passed. */
 export interface ChangedFields {
   readonly hash: HashValue;
   readonly atMs: number;
@@ -111,7 +111,7 @@ export interface ChangedFields {
   readonly deleted: readonly ByteString[];
 }
 
-/** Events and effects of such a change. */
+/** Publishes the keyspace notifications and propagates the commands for changed field TTLs. */
 export function tellExpiries(
   ctx: Context,
   key: ByteString,
@@ -154,7 +154,7 @@ export const hpersist = command(
   },
 );
 
-/** When fields expire: the time left, or the time itself, in seconds (rounded up) or milliseconds. */
+/** Commands that return a field's remaining TTL or absolute expire time, in seconds (rounded up) or milliseconds. */
 const TIMES: readonly (readonly [name: string, unitMs: number, isLeft: boolean, what: string])[] = [
   ['httl', 1000, true, 'how long fields of a hash have to live, in seconds'],
   ['hpttl', 1, true, 'how long fields of a hash have to live, in milliseconds'],

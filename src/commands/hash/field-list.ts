@@ -1,6 +1,7 @@
 /**
- * What the commands for single fields that expire have in common: `FIELDS numfields field ...`, and the times. Valkey has
- * written these commands anew, with other messages; and it reads a request before it looks up the key, Redis afterwards.
+ * Argument parsing shared by the field expiration commands: `FIELDS numfields field ...`, and expire times. Valkey
+ * implemented these commands separately, with different error messages. It also parses the request before looking up
+ * the key, whereas Redis does so afterwards.
  */
 import type { ByteString } from '../../base/bytes.ts';
 import { SYNTAX } from '../../base/error-reply.ts';
@@ -15,14 +16,17 @@ const NO_FIELDS = new ErrorReply('ERR Mandatory argument FIELDS is missing or no
 const WRONG_COUNT = new ErrorReply('ERR The `numfields` parameter must match the number of arguments');
 const NOT_POSITIVE = new ErrorReply('ERR Number of fields must be a positive integer');
 const NEGATIVE_TIME = new ErrorReply('ERR invalid expire time, must be >= 0');
-/** The only message of Valkey about the number of fields. */
+/** Valkey's single error for any invalid field count. */
 export const BAD_COUNT = new ErrorReply(
   'ERR numfields should be greater than 0 and match the provided number of fields',
 );
-/** The latest time that Redis can keep for a field. */
+/** The latest expire time that Redis can store for a field. */
 const LATEST_MS = 2 ** 46 - 1;
 
-/** Looks up the hash and reads the request, in the order of the server: it decides which of two errors is told. */
+/**
+ * Looks up the hash and parses the request in the same order as the imitated server, which decides which error takes
+ * precedence.
+ */
 export function lookUpAndRead<Read>(
   { compat }: Context,
   lookUp: () => HashValue | undefined,
@@ -33,14 +37,14 @@ export function lookUpAndRead<Read>(
   return { hash, request: early ?? read() };
 }
 
-/** The messages about the fields that not all commands share. */
+/** Error messages that differ between commands. */
 export interface FieldMessages {
   readonly noCount?: ErrorReply;
-  /** Of Valkey. */
+  /** Only used when imitating Valkey. */
   readonly wrongCount?: ErrorReply;
 }
 
-/** The fields of a request whose word FIELDS is at a position, up to the end. @throws ErrorReply */
+/** Parses `FIELDS numfields field ...`, from index `at` to the end of the request. @throws ErrorReply */
 export function fieldsArg(
   { compat }: Context,
   argv: readonly ByteString[],
@@ -62,7 +66,7 @@ export function fieldsArg(
   return fields;
 }
 
-/** When fields will expire, ms since the epoch; it may be in the past. @throws ErrorReply */
+/** Parses a field's expire time to a Unix time in ms, which may be in the past. @throws ErrorReply */
 export function fieldInstantArg(ctx: Context, text: ByteString, form: TimeForm, commandName: string): number {
   const isValkey = ctx.compat.treatsFieldsAsValkey;
   if (int64Arg(text) < 0) throw isValkey ? invalidExpireTime(commandName) : NEGATIVE_TIME;
@@ -71,7 +75,7 @@ export function fieldInstantArg(ctx: Context, text: ByteString, form: TimeForm, 
   return atMs;
 }
 
-/** Where Valkey finds the word FIELDS, from a position on. @throws ErrorReply where it is missing */
+/** Finds the FIELDS keyword at or after index `from`, as Valkey does. @throws ErrorReply if it is missing */
 export function findFields(argv: readonly ByteString[], from: number): number {
   const at = argv.findIndex((word, i) => i >= from && i < argv.length - 1 && isWord(word, 'FIELDS'));
   if (at < 0) throw BAD_COUNT;

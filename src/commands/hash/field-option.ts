@@ -1,6 +1,6 @@
 /**
- * The options of HGETEX and HSETEX, as each server reads them: Redis 8.0 before the fields, later versions also behind
- * them, and Valkey in its own way.
+ * Parses the options of HGETEX and HSETEX. Redis 8.0 expects them before the fields, later versions also accept them
+ * after the fields, and Valkey has its own rules.
  */
 import type { ByteString } from '../../base/bytes.ts';
 import { SYNTAX, wrongArity } from '../../base/error-reply.ts';
@@ -20,27 +20,27 @@ const TIMES: ReadonlyMap<string, TimeForm> = new Map([
 ]);
 
 export interface Options {
-  /** When the fields will expire, ms since the epoch. */
+  /** The fields' expire time, as Unix time in ms. */
   atMs?: number;
   /** KEEPTTL or PERSIST. */
   other?: string;
   /** FNX or FXX. */
   condition?: string;
-  /** NX or XX, of the key. */
+  /** NX or XX, which apply to the key rather than the fields. */
   keyCondition?: string;
-  /** The words after the count. */
+  /** The arguments after `numfields`: fields, or field-value pairs. */
   words: readonly ByteString[];
 }
 
-/** Which words a command takes besides the times. */
+/** Describes the options that a command accepts besides EX, PX, EXAT and PXAT. */
 export interface Grammar {
   readonly name: 'hgetex' | 'hsetex';
   readonly other: 'KEEPTTL' | 'PERSIST';
-  /** Words for each field; with values there are conditions, too. */
+  /** The number of arguments per field. A command that takes values (2) also accepts FNX and FXX. */
   readonly width: 1 | 2;
 }
 
-/** @throws ErrorReply */
+/** @throws ErrorReply for invalid or conflicting options */
 export function readOptions(ctx: Context, argv: Argv<-5>, grammar: Grammar): Options {
   const { treatsFieldsAsValkey, readsFieldOptionsAnywhere } = ctx.compat;
   if (treatsFieldsAsValkey) return readAsValkey(ctx, argv, grammar);
@@ -49,7 +49,7 @@ export function readOptions(ctx: Context, argv: Argv<-5>, grammar: Grammar): Opt
     : readAtPlaces(ctx, argv, grammar);
 }
 
-/** HGETEX of Redis 8.0: one option, then the fields. */
+/** Parses HGETEX like Redis 8.0: at most one option, followed by the fields. */
 function readAtPlaces(ctx: Context, argv: Argv<-5>, { name, other }: Grammar): Options {
   const word = argv[2].toUpperCase();
   const form = TIMES.get(word);
@@ -85,7 +85,10 @@ function readInTurn(ctx: Context, argv: Argv<-5>, grammar: Grammar): Options {
   return options;
 }
 
-/** Reads the fields behind the word FIELDS at a position; returns how many words they are, with their count. */
+/**
+ * Parses the fields after the FIELDS keyword at index `at`. Returns the number of arguments consumed, including the
+ * count.
+ */
 function readFields(
   { compat }: Context,
   argv: Argv<-5>,
@@ -105,7 +108,7 @@ function readFields(
   return 1 + length;
 }
 
-/** Options that exclude one another; the same one may come again. */
+/** Groups of mutually exclusive options. Repeating the same option is allowed. */
 const CHOICES: Readonly<Record<Grammar['name'], readonly (readonly string[])[]>> = {
   hgetex: [[...TIMES.keys(), 'PERSIST']],
   hsetex: [

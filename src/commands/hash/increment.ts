@@ -1,4 +1,4 @@
-/** Hash commands that count: HINCRBY and HINCRBYFLOAT. */
+/** Hash commands that increment a field: HINCRBY and HINCRBYFLOAT. */
 import { bytes } from '../../base/bytes.ts';
 import { NOT_FLOAT } from '../../base/error-reply.ts';
 import { addLongDouble, formatLongDouble, parseLongDouble } from '../../base/number/long-double.ts';

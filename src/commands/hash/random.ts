@@ -56,7 +56,7 @@ function isTooManyPairs(count: number | bigint): boolean {
   return typeof count === 'bigint' && (count > MOST_WITH_VALUES || count < -MOST_WITH_VALUES);
 }
 
-/** The places of the fields to return. A count of at least the size gives all of them, in the order of the hash. */
+/** Picks the indexes of the fields to return. If `count` is at least the hash's size, returns all of them in order. */
 function placesOf(ctx: Context, hash: HashValue, count: number): readonly number[] {
   const random = () => ctx.world.random();
   if (count < 0) return repeatedPlaces(hash.size, -count, random);

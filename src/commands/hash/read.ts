@@ -188,7 +188,7 @@ export const hscan = command(
   },
 );
 
-/** The hash at a key for reading. @throws ErrorReply WRONGTYPE */
+/** Looks up a hash for reading. @throws ErrorReply WRONGTYPE if the key holds another type */
 export function readHash(ctx: Context, key: ByteString): HashValue | undefined {
   return withoutExpired(ctx, key, expectClass(ctx.db.read(key), HashValue));
 }

@@ -1,4 +1,4 @@
-/** Commands that read or set fields and their expiry at once (Redis 8): HGETEX, HSETEX. */
+/** HGETEX and HSETEX (Redis 8), which read or set fields and change their TTL in one step. */
 import type { ByteString } from '../../base/bytes.ts';
 import type { Reply } from '../../base/reply.ts';
 import type { CommandSpec } from '../../core/command/command.ts';
@@ -98,7 +98,7 @@ export const hsetex = command(
     const hash = found ?? openHash(ctx, key);
     hash.setPairs(words, 0, ctx.keyspace);
     if (other === undefined) for (const field of fields) hash.clearExpiry(field);
-    // Redis 7.4 can repeat HSET and the expiry behind it; for KEEPTTL there is nothing else.
+    // Propagate HSET followed by the expire command, which Redis 7.4 understands. KEEPTTL has no such equivalent.
     if (other === undefined) ctx.effect('HSET', key, ...words);
     else ctx.effect('HSETEX', key, other, 'FIELDS', String(fields.length), ...words);
     ctx.wrote('h', 'hset', key, fields.length);

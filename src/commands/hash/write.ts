@@ -115,12 +115,15 @@ export const hdel = command(
   },
 );
 
-/** The hash at a key for writing. @throws ErrorReply WRONGTYPE */
+/** Looks up a hash for writing. @throws ErrorReply WRONGTYPE if the key holds another type */
 export function writeHash(ctx: Context, key: ByteString): HashValue | undefined {
   return withoutExpired(ctx, key, expectClass(ctx.db.write(key), HashValue));
 }
 
-/** The hash at a key for writing; created when there is none. @throws ErrorReply WRONGTYPE */
+/**
+ * Looks up a hash for writing, creating it if it doesn't exist. @throws ErrorReply WRONGTYPE if the key holds another
+ * type
+ */
 export function openHash(ctx: Context, key: ByteString): HashValue {
   const found = writeHash(ctx, key);
   if (found !== undefined) return found;

@@ -42,7 +42,7 @@ export const pfdebug = command(
   },
 );
 
-/** Converts the value at a key to the dense form, and stores it. */
+/** Converts the value at a key to the dense encoding, and stores it. */
 function openDense(
   ctx: Context,
   key: ByteString,

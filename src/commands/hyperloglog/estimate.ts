@@ -15,7 +15,7 @@ export function estimate(registers: Uint8Array): number {
   return Math.round((ALPHA * REGISTERS * REGISTERS) / z);
 }
 
-/** How many registers have each value. Four are read at a time, because most of them are 0 while there are few elements. */
+/** Builds a histogram of register values. Reads four registers at a time, since most are 0 at low cardinalities. */
 function countValues(registers: Uint8Array): Int32Array {
   const counts = new Int32Array(64);
   const words = new Int32Array(registers.buffer, registers.byteOffset, registers.length / 4);

@@ -1,13 +1,13 @@
 /**
- * Computes which register of a HyperLogLog an element changes, and its minimum value. 14 bits of the element's hash
- * (MurmurHash2, 64 bits, with the server's seed) are the number of the register. The value is the number of zeros that
- * follow in the other 50 bits, plus one.
+ * Hashes an element to a HyperLogLog register and a value for it (hllPatLen in Redis). The low 14 bits of the hash
+ * (MurmurHash64A with Redis's seed) select the register. The value is the number of trailing zeros in the remaining 50
+ * bits, plus one.
  */
 import type { ByteString } from '../../base/bytes.ts';
 
 /** The number of registers. */
 export const REGISTERS = 2 ** 14;
-/** The number of bits in a hash after those for the register. */
+/** The number of hash bits left after selecting the register. */
 export const RUN_BITS = 50;
 /** The greatest value of a register. */
 const MAX_RUN = RUN_BITS + 1;
@@ -18,7 +18,7 @@ const FACTOR_LOW = 0x5bd1e995;
 const FACTOR_LOW_0 = FACTOR_LOW & 0xffff;
 const FACTOR_LOW_1 = FACTOR_LOW >>> 16;
 
-/** The register and its minimum value for an element, as `register * 64 + value`. */
+/** Returns an element's register and value, packed as `register * 64 + value`. */
 export function patternOf(element: ByteString): number {
   const { length } = element;
   let low = (SEED ^ lowProduct(length)) | 0;
@@ -46,7 +46,7 @@ export function patternOf(element: ByteString): number {
   return (low & (REGISTERS - 1)) * 64 + runOf(low, high);
 }
 
-/** The number of zeros from bit 14 on, plus one. */
+/** Counts the consecutive zero bits starting at bit 14, plus one. */
 function runOf(low: number, high: number): number {
   const rest = low >>> 14;
   if (rest !== 0) return trailingZeros(rest) + 1;
@@ -57,12 +57,12 @@ function trailingZeros(word: number): number {
   return 31 - Math.clz32(word & -word);
 }
 
-/** The low 32 bits of a 64-bit number times the factor. */
+/** Returns the low 32 bits of a 64-bit number multiplied by the Murmur constant. */
 function lowProduct(low: number): number {
   return Math.imul(low, FACTOR_LOW);
 }
 
-/** The high 32 bits. */
+/** Returns the high 32 bits of a 64-bit number multiplied by the Murmur constant. */
 function highProduct(low: number, high: number): number {
   const low0 = low & 0xffff;
   const low1 = low >>> 16;
@@ -83,7 +83,7 @@ function wordAt(text: ByteString, at: number): number {
   );
 }
 
-/** As `wordAt`, with zeros after the end of the text. */
+/** Like `wordAt`, but pads with zeros past the end of the string. */
 function tailWord(text: ByteString, at: number, end: number): number {
   let word = 0;
   for (let i = Math.min(at + 4, end) - 1; i >= at; i--) word = (word << 8) | text.charCodeAt(i);

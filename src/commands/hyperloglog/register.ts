@@ -1,6 +1,6 @@
 /**
- * All registers of a HyperLogLog, a byte each, and their dense form: 6 bits each, so that four of them take three bytes, the
- * first one the lowest bits.
+ * Converts between HyperLogLog registers stored one per byte and the dense encoding. The dense encoding uses 6 bits per
+ * register, packing four registers into three bytes with the first in the lowest bits.
  */
 import { REGISTERS } from './pattern.ts';
 
@@ -8,7 +8,7 @@ const PER_GROUP = 4;
 const GROUP_BYTES = 3;
 const DENSE_BYTES = (REGISTERS / PER_GROUP) * GROUP_BYTES;
 
-/** Raises registers to those of the dense form, where these are higher. */
+/** Merges a dense HyperLogLog into `registers`, keeping the maximum of each register. */
 export function raiseToDense(registers: Uint8Array, dense: Uint8Array): void {
   for (let register = 0, at = 0; at < DENSE_BYTES; register += PER_GROUP, at += GROUP_BYTES) {
     const group =
@@ -25,7 +25,7 @@ function raiseTo(registers: Uint8Array, register: number, value: number): void {
   if (value > (registers[register] as number)) registers[register] = value;
 }
 
-/** Writes the dense form of registers. */
+/** Writes registers in the dense encoding. */
 export function writeDense(dense: Uint8Array, registers: Uint8Array): void {
   for (let register = 0, at = 0; at < DENSE_BYTES; register += PER_GROUP, at += GROUP_BYTES) {
     const group =

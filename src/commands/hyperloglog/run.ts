@@ -1,6 +1,10 @@
 /**
- * The sparse form of a HyperLogLog, which has runs of equal registers: `00 length-1` up to 64 registers of 0 · `01
- * length-1 (14 bits)` up to 16,384 of 0 · `1 value-1 (5) length-1 (2)` up to four of a value up to 32.
+ * The sparse HyperLogLog encoding, which run-length encodes the registers with three opcodes:
+ * - `00xxxxxx` (ZERO): up to 64 registers with value 0
+ * - `01xxxxxx xxxxxxxx` (XZERO): up to 16,384 registers with value 0
+ * - `1vvvvvxx` (VAL): up to 4 registers with a value up to 32
+ *
+ * Lengths (x) and values (v) are stored minus one.
  */
 
 export const MAX_VALUE = 32;
@@ -12,20 +16,20 @@ export function sizeAt(bytes: Uint8Array, at: number): number {
   return isLongZeros(bytes[at] as number) ? 2 : 1;
 }
 
-/** How many registers it has. */
+/** Returns the number of registers in the run at a position. */
 export function lengthAt(bytes: Uint8Array, at: number): number {
   const first = bytes[at] as number;
   if (isValue(first)) return (first & 3) + 1;
   return isLongZeros(first) ? (((first & 0x3f) << 8) | (bytes[at + 1] ?? 0)) + 1 : (first & 0x3f) + 1;
 }
 
-/** The value of these registers. */
+/** Returns the value of the registers in the run at a position. */
 export function valueAt(bytes: Uint8Array, at: number): number {
   const first = bytes[at] as number;
   return isValue(first) ? ((first >> 2) & 0x1f) + 1 : 0;
 }
 
-/** The size in bytes that a run of so many registers would have; 0 for none. */
+/** Returns the encoded size in bytes of a run of `length` registers, or 0 for an empty run. */
 export function sizeOfRun(value: number, length: number): number {
   if (length === 0) return 0;
   return value > 0 || length <= MAX_SHORT_ZEROS ? 1 : 2;

@@ -1,7 +1,7 @@
 /**
- * A HyperLogLog in the server's format, which is a string value: `HYLL`, the form (0 is dense, 1 sparse), three unused
- * bytes, the last computed cardinality (its highest bit is set when it is out of date), then the registers: 6 bits
- * each (dense), or runs of equal ones while that is shorter (sparse).
+ * A HyperLogLog (sketch) in Redis's format, which is stored as a string: `HYLL`, the encoding (0 for dense, 1 for
+ * sparse), three unused bytes, the cached cardinality (whose highest bit marks it as stale), and the registers. These
+ * take 6 bits each in the dense encoding, or are run-length encoded while that is smaller (sparse).
  */
 import { type ByteString, bytes } from '../../base/bytes.ts';
 import { writeLatin1 } from '../../base/memory/latin1.ts';
@@ -13,7 +13,7 @@ import { REGISTERS } from './pattern.ts';
 import { raiseToDense, writeDense } from './register.ts';
 import { lengthAt, MAX_VALUE, MAX_VALUE_LENGTH, sizeAt, sizeOfRun, valueAt, writeRun } from './run.ts';
 
-/** `HYLL` */
+/** The bytes `HYLL`. */
 const MAGIC = 0x48594c4c;
 const HEADER_BYTES = 16;
 const FORM_AT = 4;
@@ -22,18 +22,23 @@ const OUT_OF_DATE_AT = 15;
 const DENSE = 0;
 const SPARSE = 1;
 export const DENSE_BYTES = HEADER_BYTES + (REGISTERS * 6) / 8;
-/** How much longer the sparse form can become when a register is set: one run of zeros may become three runs. */
+/**
+ * The most that the sparse encoding can grow when one register is set, which can split a run of zeros into three runs.
+ */
 const GROWTH_BYTES = 3;
-/** How many runs, from the changed one on, are checked for equal neighbours. */
+/** The number of runs around a change that are checked for merging with a neighbour. */
 const MERGED_RUNS = 5;
 
 const NOT_SKETCH = new ErrorReply('WRONGTYPE Key is not a valid HyperLogLog string value.');
 export const CORRUPTED = new ErrorReply('INVALIDOBJ Corrupted HLL object detected');
 
-/** Where small sketches are changed: they are kept as text, and a buffer for each change would take longer than it. */
+/**
+ * Scratch buffer for modifying small sketches. They are stored as strings, and allocating a Buffer would cost more than
+ * the change.
+ */
 const workplace = Buffer.alloc(TEXT_LIMIT);
 
-/** Checks that a string is a HyperLogLog. @throws ErrorReply */
+/** Returns a string value's bytes. @throws ErrorReply if the value isn't a HyperLogLog */
 export function sketchBytes(value: StringValue): Buffer {
   return checked(value, viewOf(value));
 }
@@ -51,12 +56,14 @@ function checked(value: StringValue, content: Buffer, length = content.length): 
 export class Sketch {
   #bytes: Buffer;
   #length: number;
-  /** The bytes are those of a value, and are copied before the first change. */
+  /** Whether `#bytes` still belongs to a stored value, and must be copied before the first change. */
   #isBorrowed: boolean;
-  /** A run that the last search has passed, which raising later registers does not change, and its first register. */
+  /**
+   * A resume point for searches: the offset and first register of a run that changes to later registers don't affect.
+   */
   #passedAt = HEADER_BYTES;
   #passedFirst = 0;
-  /** Searches for registers from this one on may begin there. */
+  /** Searches for this register or a later one can start at the resume point. */
   #laterFirst = 0;
 
   private constructor(content: Buffer, length: number, isBorrowed = false) {
@@ -72,7 +79,11 @@ export class Sketch {
     return new Sketch(workplace, writeRun(workplace, HEADER_BYTES, 0, REGISTERS));
   }
 
-  /** The sketch in a value, which it does not change. A small one must be taken before another is made. @throws ErrorReply */
+  /**
+   * Opens the sketch in a value, without modifying the value. Small sketches share a scratch buffer, so call `take`
+   * before opening another.
+   * @throws ErrorReply if the value isn't a HyperLogLog
+   */
   static of(value: StringValue): Sketch {
     const length = stringLength(value);
     if (length > TEXT_LIMIT) return new Sketch(sketchBytes(value), length, true);
@@ -90,7 +101,10 @@ export class Sketch {
     return StringBuffer.over(this.#bytes, this.#length);
   }
 
-  /** Sets a register if its value is lower; otherwise returns false. @throws ErrorReply when the runs are invalid */
+  /**
+   * Raises a register to `value`. Returns false if it was already that high. @throws ErrorReply if the sketch is
+   * corrupt
+   */
   raise(register: number, value: number, maxSparseBytes: number): boolean {
     if (this.isSparse) {
       const did = value > MAX_VALUE ? 'full' : this.#raiseSparse(register, value, maxSparseBytes);
@@ -101,7 +115,7 @@ export class Sketch {
     return raiseDense(this.#bytes, register, value);
   }
 
-  /** Sets all registers, none of which may be lower than before. @throws ErrorReply when the runs are invalid */
+  /** Sets all registers. None may be lower than its current value. @throws ErrorReply if the sketch is corrupt */
   raiseAll(registers: Uint8Array, maxSparseBytes: number): void {
     for (let register = 0; register < REGISTERS && this.isSparse; register++) {
       const value = registers[register] as number;
@@ -112,7 +126,7 @@ export class Sketch {
     writeDense(this.#bytes.subarray(HEADER_BYTES), registers);
   }
 
-  /** Converts it to the dense form. @throws ErrorReply when the runs are invalid */
+  /** Converts the sketch to the dense encoding. @throws ErrorReply if it is corrupt */
   toDense(): void {
     if (!this.isSparse) return;
     const dense = Buffer.allocUnsafeSlow(DENSE_BYTES);
@@ -158,7 +172,10 @@ export class Sketch {
     return true;
   }
 
-  /** The run with a register, its first register, and the run before it. @throws ErrorReply when there is none */
+  /**
+   * Finds the run containing a register, that run's first register, and the previous run. @throws ErrorReply if the
+   * sketch is corrupt
+   */
   #find(register: number): { readonly at: number; readonly first: number; readonly previousAt: number } {
     const content = this.#bytes;
     const isLater = register >= this.#laterFirst;
@@ -176,7 +193,7 @@ export class Sketch {
       first = end;
       at += sizeAt(content, at);
     }
-    // The run before the register may be changed with it, and then the search needs the one before that, too.
+    // The previous run may be merged by this change, so the next search must resume from the run before that.
     const hasPassed = passedAt < previousAt;
     this.#passedAt = hasPassed ? passedAt : HEADER_BYTES;
     this.#passedFirst = hasPassed ? passedFirst : 0;
@@ -184,7 +201,7 @@ export class Sketch {
     return { at, first, previousAt };
   }
 
-  /** Makes room for runs of another size at a position. */
+  /** Resizes the run at a position from `oldSize` to `size` bytes, shifting the later runs. */
   #resize(at: number, oldSize: number, size: number): void {
     const length = this.#length + size - oldSize;
     if (length > this.#bytes.length) {
@@ -196,7 +213,9 @@ export class Sketch {
     this.#length = length;
   }
 
-  /** Joins neighbouring runs of the same value, as far as the server does, so that the bytes are the same as there. */
+  /**
+   * Merges adjacent runs with the same value, exactly as far as Redis does, so that the resulting bytes are identical.
+   */
   #mergeFrom(start: number): void {
     const content = this.#bytes;
     let at = start;
@@ -214,7 +233,7 @@ export class Sketch {
   }
 }
 
-/** Sets a register of the dense form if its value is lower; otherwise returns false. */
+/** Raises a register of a dense sketch to `value`. Returns false if it was already that high. */
 export function raiseDense(content: Buffer, register: number, value: number): boolean {
   const bit = register * 6;
   const at = HEADER_BYTES + (bit >> 3);
@@ -223,19 +242,19 @@ export function raiseDense(content: Buffer, register: number, value: number): bo
   if (((pair >> shift) & 63) >= value) return false;
   const changed = (pair & ~(63 << shift)) | (value << shift);
   content[at] = changed & 0xff;
-  // The last register ends with the last byte.
+  // The last register ends on the last byte, so there is no following byte to write.
   if (at + 1 < content.length) content[at + 1] = changed >> 8;
   return true;
 }
 
-/** The registers of a sketch, a byte each. @throws ErrorReply when they are invalid */
+/** Unpacks a sketch's registers, one per byte. @throws ErrorReply if the sketch is corrupt */
 export function registersOf(content: Buffer): Uint8Array {
   const registers = new Uint8Array(REGISTERS);
   raiseToSketch(registers, content);
   return registers;
 }
 
-/** Raises registers to those of a sketch, where these are higher. @throws ErrorReply when they are invalid */
+/** Merges a sketch into `registers`, keeping the maximum of each. @throws ErrorReply if the sketch is corrupt */
 export function raiseToSketch(registers: Uint8Array, content: Buffer): void {
   if (isDense(content)) {
     raiseToDense(registers, content.subarray(HEADER_BYTES));
@@ -257,12 +276,12 @@ export function isDense(content: Buffer): boolean {
   return content[FORM_AT] === DENSE;
 }
 
-/** The estimated number of different elements. @throws ErrorReply when the registers are invalid */
+/** Estimates the number of distinct elements. @throws ErrorReply if the sketch is corrupt */
 export function countOf(content: Buffer): number {
   return estimate(registersOf(content));
 }
 
-/** The stored cardinality, unless it is out of date. */
+/** Returns the cached cardinality, or undefined if it is stale. */
 export function knownCardinality(content: Buffer): number | undefined {
   if ((content[OUT_OF_DATE_AT] as number) & 0x80) return undefined;
   return Number(content.readBigUInt64LE(CARDINALITY_AT));
@@ -276,7 +295,9 @@ export function forgetCardinality(content: Buffer): void {
   content[OUT_OF_DATE_AT] = (content[OUT_OF_DATE_AT] as number) | 0x80;
 }
 
-/** The runs as text: `z:5` or, for a long run, `Z:500` for zeros, and `v:3,2` for other values. */
+/**
+ * Formats the runs for PFDEBUG DECODE: `z:5` for zeros, `Z:500` for a long run of zeros, and `v:3,2` for other values.
+ */
 export function describeRuns(content: Buffer): ByteString {
   const words: string[] = [];
   for (let at = HEADER_BYTES; at < content.length; at += sizeAt(content, at)) {

@@ -1,4 +1,4 @@
-/** DUMP and RESTORE: the value of a key as bytes, exchanged with redis-server. */
+/** DUMP and RESTORE: serialise and deserialise a value, in a format compatible with Redis. */
 import { type ByteString, bytes } from '../../base/bytes.ts';
 import { BAD_DUMP_PAYLOAD, SYNTAX } from '../../base/error-reply.ts';
 import { ErrorReply, OK, type Reply } from '../../base/reply.ts';
@@ -108,7 +108,7 @@ interface RestoreOptions {
   frequency: number | undefined;
 }
 
-/** IDLETIME and FREQ take a value each, and exclude each other. @throws ErrorReply */
+/** Parses RESTORE's options. IDLETIME and FREQ are mutually exclusive. @throws ErrorReply */
 function readOptions(argv: Argv): RestoreOptions {
   const options: RestoreOptions = {
     replaces: false,
@@ -130,14 +130,14 @@ function readOptions(argv: Argv): RestoreOptions {
   return options;
 }
 
-/** An integer from 0 to `most`. @throws ErrorReply */
+/** Parses an integer from 0 to `most`. @throws ErrorReply */
 function within(text: ByteString, most: number, problem: ErrorReply): number {
   const value = integerArg(text);
   if (value < 0 || value > most) throw problem;
   return value;
 }
 
-/** @throws ErrorReply */
+/** @throws ErrorReply if the payload is invalid */
 function readPayload(ctx: Context, payload: ByteString): Value {
   const read = serializerOf(ctx).restore(payload);
   if (read === 'sealed badly') throw BAD_DUMP_PAYLOAD;

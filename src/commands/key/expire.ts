@@ -1,4 +1,4 @@
-/** Key commands that set or drop an expiry: EXPIRE, PEXPIRE, EXPIREAT, PEXPIREAT, PERSIST. */
+/** Commands that set or remove a key's TTL: EXPIRE, PEXPIRE, EXPIREAT, PEXPIREAT, PERSIST. */
 import type { Reply } from '../../base/reply.ts';
 import type { Argv, Command, CommandSpec } from '../../core/command/command.ts';
 import {

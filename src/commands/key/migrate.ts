@@ -1,4 +1,4 @@
-/** MIGRATE: moves keys to another server. Until that has answered, no other command runs here. */
+/** MIGRATE: moves keys to another server. No other command runs until that server has replied. */
 import { type ByteString, bytes } from '../../base/bytes.ts';
 import { SYNTAX } from '../../base/error-reply.ts';
 import { ErrorReply, OK, type Reply, Status } from '../../base/reply.ts';
@@ -61,7 +61,7 @@ export const migrate = command(
   },
 );
 
-/** @throws ErrorReply */
+/** @throws ErrorReply for invalid arguments */
 function readOptions(argv: Argv<-6>): MigrateOptions {
   let isCopy = false;
   let replaces = false;
@@ -89,7 +89,7 @@ function readOptions(argv: Argv<-6>): MigrateOptions {
   return { server, db, keys, auth, isCopy, replaces };
 }
 
-/** Sends the keys; when the other server has answered, the command ends, and other clients are served again. */
+/** Sends the keys. The command finishes when the target replies, and other clients wait until then. */
 function send(ctx: Context, callRemote: RemoteCall, options: MigrateOptions): Outcome {
   const introduction = [
     ...(options.auth === undefined ? [] : [[bytes('AUTH'), ...options.auth]]),
@@ -114,7 +114,7 @@ function restoring(ctx: Context, key: ByteString, replaces: boolean): readonly B
   return replaces ? [...words, bytes('REPLACE')] : words;
 }
 
-/** Deletes the keys that the other server has. An error of AUTH or SELECT concerns all of them. */
+/** Deletes the keys that the target restored successfully. If AUTH or SELECT failed, none are deleted. */
 function conclude(ctx: Context, { keys, isCopy }: MigrateOptions, replies: readonly Reply[]): Reply {
   const introduction = replies.slice(0, replies.length - keys.length);
   const restored = replies.slice(introduction.length);

@@ -1,4 +1,4 @@
-/** OBJECT: how the value at a key is encoded, and when it was last used. */
+/** OBJECT: reports a value's encoding, reference count, idle time and access frequency. */
 
 import { bytes } from '../../base/bytes.ts';
 import { ErrorReply, type Reply } from '../../base/reply.ts';
@@ -20,7 +20,9 @@ const NO_LRU = new ErrorReply(
   'ERR An LFU maxmemory policy is selected, idle time not tracked. Please note that when switching between policies at runtime LRU and LFU data will take some time to adjust.',
 );
 
-/** The server shares one object for each integer below this among all keys; REFCOUNT then returns SHARED_COUNT. */
+/**
+ * Redis shares one object between all keys that hold an integer below this. REFCOUNT returns SHARED_COUNT for those.
+ */
 const SHARED_INTEGERS = 10_000;
 const SHARED_COUNT = 2 ** 31 - 1;
 
@@ -54,7 +56,7 @@ const freq = objectCommand('freq', 'Returns how often a key is used, under an LF
 
 type Ask = (ctx: Context, argv: Argv<3>, value: Value) => Reply;
 
-/** Makes a subcommand that returns something about the value at a key, or null when there is none. */
+/** Creates a subcommand that inspects the value at a key, and returns null if the key doesn't exist. */
 function objectCommand(name: string, summary: string, ask: Ask): Command {
   const spec = {
     ...row,

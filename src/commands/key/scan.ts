@@ -25,7 +25,7 @@ export const keys = command(
   (ctx, argv) => ctx.db.keys(compileGlob(argv[1])),
 );
 
-/** For SCAN, where it knows them. */
+/** The valid arguments of SCAN TYPE, for versions that reject unknown types. */
 const TYPES: ReadonlySet<string> = new Set(['string', 'list', 'set', 'zset', 'hash', 'stream', 'module']);
 
 export const scan = command(

@@ -110,7 +110,7 @@ export const move = command(
   },
 );
 
-/** The database of a number. @throws ErrorReply when it is no integer, or there is no such database */
+/** Parses a database number and returns that database. @throws ErrorReply if it isn't an integer or is out of range */
 function databaseArg(ctx: Context, text: ByteString): Database {
   const db = ctx.keyspace.databases[int32Arg(text)];
   if (db === undefined) throw DB_OUT_OF_RANGE;

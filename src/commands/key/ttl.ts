@@ -6,9 +6,9 @@ import { keyAt } from '../../core/command/key-spec.ts';
 import type { Context } from '../../core/run/context.ts';
 import { command } from '../../core/run/handler.ts';
 
-/** The answer for a key that is not there. */
+/** The reply for a key that doesn't exist. */
 const NO_KEY = -2;
-/** The answer for a key that does not expire. */
+/** The reply for a key without a TTL. */
 const NO_EXPIRY = -1;
 
 const row = {

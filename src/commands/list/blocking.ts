@@ -1,7 +1,7 @@
 /**
- * List commands that wait for an element: BLPOP, BRPOP, BLMPOP, BLMOVE, BRPOPLPUSH. The effect of each is the command
- * that does not wait, such as LPOP. A pop after a wait does not count as a change for WATCH, because the push that
- * ended the wait has done so.
+ * Blocking list commands: BLPOP, BRPOP, BLMPOP, BLMOVE, BRPOPLPUSH. Each is propagated as its non-blocking form, such
+ * as LPOP. A pop that follows a wait doesn't count as a separate change for WATCH, because the push that ended the wait
+ * already did.
  */
 import type { ByteString } from '../../base/bytes.ts';
 import { NULL_ARRAY, type Reply } from '../../base/reply.ts';
@@ -109,7 +109,7 @@ export const blmove = command(
   (ctx, argv) => {
     const route = routeOf(argv[1], argv[2], argv[3], argv[4]);
     const timeoutMs = timeoutArg(argv[5], ctx);
-    // Without a wait, the server's effect has LEFT and RIGHT as the client wrote them; after a wait, in lower case.
+    // Redis propagates LEFT and RIGHT as the client wrote them if it didn't block, and in lowercase if it did.
     const now = ['LMOVE', route.source, route.destination, argv[3], argv[4]];
     const later = ['LMOVE', route.source, route.destination, route.from, route.to];
     return moveOrWait(ctx, route, { timeoutMs, now, later });
@@ -138,14 +138,17 @@ export const brpoplpush = command(
   },
 );
 
-/** How long to wait, and the effect of moving at once and of moving after a wait. */
+/** The timeout, and the commands to propagate for an immediate move (`now`) and for a move after blocking (`later`). */
 interface Wait {
   readonly timeoutMs: number;
   readonly now: readonly string[];
   readonly later: readonly string[];
 }
 
-/** Where waiting is not possible the server replies with a null string, after the timeout with a null array. */
+/**
+ * Moves an element or blocks. Redis replies with a null bulk string if it can't block, but with a null array on
+ * timeout.
+ */
 function moveOrWait(ctx: Context, route: Route, { timeoutMs, now, later }: Wait): Outcome {
   if (writeList(ctx, route.source) !== undefined) return moveNow(ctx, route, now);
   const serve = (key: ByteString) => readyList(ctx, key) && moveNow(ctx, route, later);
@@ -158,7 +161,9 @@ function moveNow(ctx: Context, route: Route, effect: readonly string[]): Reply {
   return element;
 }
 
-/** The list at a key that is ready; undefined when it holds another type, for which other commands may wait. */
+/**
+ * Returns the list at a ready key, or undefined if the key holds another type, which other clients may be waiting for.
+ */
 function readyList(ctx: Context, key: ByteString): ListValue | undefined {
   const value = ctx.db.write(key);
   return value instanceof ListValue ? value : undefined;

@@ -107,7 +107,7 @@ export const ltrim = command(
       ctx.notify('l', 'ltrim', argv[1]);
       return OK;
     }
-    // The server counts this as a change, for WATCH and with an event, even if nothing was removed.
+    // Redis counts this as a change for WATCH and publishes an event, even if nothing was removed.
     ctx.wrote('l', 'ltrim', argv[1], before - list.length);
     if (list.length === 0) ctx.removeEmptied(argv[1]);
     return OK;

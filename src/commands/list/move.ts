@@ -42,7 +42,7 @@ export const rpoplpush = command(
   (ctx, argv) => moveElement(ctx, { source: argv[1], destination: argv[2], from: 'right', to: 'left' }),
 );
 
-/** From which end of which list an element is taken, and to which end of which list it is added. */
+/** The source and destination of a move: which lists, and which end of each. */
 export interface Route {
   readonly source: ByteString;
   readonly destination: ByteString;

@@ -1,4 +1,4 @@
-/** List commands that take from an end: LPOP, RPOP, LMPOP. What BLPOP and BLMPOP share stands here too. */
+/** List commands that pop from one end: LPOP, RPOP, LMPOP. BLPOP and BLMPOP share the helpers in this file. */
 import type { ByteString } from '../../base/bytes.ts';
 import { NOT_POSITIVE, SYNTAX, wrongArity } from '../../base/error-reply.ts';
 import { EMPTY_ARRAY, ErrorReply, NULL_ARRAY, type Reply } from '../../base/reply.ts';
@@ -79,13 +79,13 @@ export const lmpop = command(
   },
 );
 
-/** From which end to take, and how many at most. */
+/** The end to pop from, and the maximum number of elements. */
 export interface Take {
   readonly side: Side;
   readonly count: number;
 }
 
-/** What LMPOP and BLMPOP ask for, from the position of numkeys on. */
+/** Parses the arguments of LMPOP and BLMPOP. `from` is the index of `numkeys`. */
 export function multiPopArgs(argv: Argv, from: number): Take & { readonly keys: readonly ByteString[] } {
   const numkeys = boundedArg(arg(argv, from), 1, Infinity, BAD_NUMKEYS);
   const end = from + 1 + numkeys;
@@ -99,14 +99,16 @@ export function multiPopArgs(argv: Argv, from: number): Take & { readonly keys: 
   return { keys: argv.slice(from + 1, end), side, count };
 }
 
-/** LEFT or RIGHT. @throws ErrorReply syntax error */
+/** Parses LEFT or RIGHT. @throws ErrorReply syntax error */
 export function sideArg(text: ByteString): Side {
   if (isWord(text, 'LEFT')) return 'left';
   if (isWord(text, 'RIGHT')) return 'right';
   throw SYNTAX;
 }
 
-/** Pops from the first key that holds a list: key and elements; undefined when none does. */
+/**
+ * Pops from the first key that holds a list, and returns the key and the elements. Returns undefined if no key does.
+ */
 export function popFirst(ctx: Context, keys: readonly ByteString[], take: Take): Reply | undefined {
   for (const key of keys) {
     const list = writeList(ctx, key);
@@ -115,7 +117,7 @@ export function popFirst(ctx: Context, keys: readonly ByteString[], take: Take):
   return undefined;
 }
 
-/** Pops from one list in LMPOP's form, which is repeated as LPOP or RPOP with the count that was there. */
+/** Pops from one list and builds LMPOP's reply. It is propagated as LPOP or RPOP with the actual count. */
 export function popWithKey(ctx: Context, key: ByteString, list: ListValue, take: Take): Reply {
   const elements = popMany(ctx, key, list, take);
   ctx.effect(take.side === 'left' ? 'LPOP' : 'RPOP', key, String(elements.length));
@@ -128,13 +130,13 @@ function popMany(ctx: Context, key: ByteString, list: ListValue, { side, count }
   return elements;
 }
 
-/** What follows when elements have gone from an end: the event, and the end of a list that is empty now. */
+/** Call this after popping elements. It publishes the keyspace event, and deletes the list if it is now empty. */
 export function elementsRemoved(ctx: Context, key: ByteString, list: ListValue, { side, count }: Take): void {
   ctx.wrote('l', side === 'left' ? 'lpop' : 'rpop', key, count);
   if (list.length === 0) ctx.removeEmptied(key);
 }
 
-/** The list at a key for writing. @throws ErrorReply WRONGTYPE */
+/** Looks up a list for writing. @throws ErrorReply WRONGTYPE if the key holds another type */
 export function writeList(ctx: Context, key: ByteString): ListValue | undefined {
   return expectClass(ctx.db.write(key), ListValue);
 }

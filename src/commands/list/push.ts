@@ -1,4 +1,4 @@
-/** List commands that add at an end: LPUSH, RPUSH, LPUSHX, RPUSHX. */
+/** List commands that push to one end: LPUSH, RPUSH, LPUSHX, RPUSHX. */
 import { type Argv, arg, type CommandSpec } from '../../core/command/command.ts';
 import { keyAt } from '../../core/command/key-spec.ts';
 import type { Context } from '../../core/run/context.ts';

@@ -76,7 +76,7 @@ export const lrange = command(
 const ZERO_RANK = new ErrorReply(
   "ERR RANK can't be zero: use 1 to start from the first match, 2 from the second ... or use negative to start from the end of the list",
 );
-/** It has no opposite, so the server finds it negative still when it counts matches: the first one has it. */
+/** Negating this RANK overflows in Redis, so it stays negative and behaves like -1. */
 const LEAST_RANK = -(2n ** 63n);
 const NEGATIVE_COUNT = new ErrorReply("ERR COUNT can't be negative");
 const NEGATIVE_MAXLEN = new ErrorReply("ERR MAXLEN can't be negative");
@@ -104,11 +104,11 @@ export const lpos = command(
 );
 
 interface PositionOptions {
-  /** Which match is the first to count, from the tail when negative. */
+  /** RANK: the match to start from. A negative rank searches from the tail. */
   readonly rank: number;
-  /** How many matches, 0 for all; undefined: one, answered without an array. */
+  /** COUNT: the number of matches, or 0 for all. If undefined, one match is returned without an array. */
   readonly count: number | undefined;
-  /** How many elements to compare, 0 for all. */
+  /** MAXLEN: the maximum number of elements to compare, or 0 for all. */
   readonly maxlen: number;
 }
 
@@ -146,7 +146,7 @@ function positionsOf(list: ListValue, element: ByteString, options: PositionOpti
   return found;
 }
 
-/** The list at a key for reading. @throws ErrorReply WRONGTYPE */
+/** Looks up a list for reading. @throws ErrorReply WRONGTYPE if the key holds another type */
 function readList(ctx: Context, key: ByteString): ListValue | undefined {
   return expectClass(ctx.db.read(key), ListValue);
 }

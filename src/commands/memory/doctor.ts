@@ -1,10 +1,10 @@
-/** MEMORY DOCTOR and MALLOC-STATS: text about the memory of this engine and of the process around it. */
+/** MEMORY DOCTOR and MALLOC-STATS: human-readable reports on the memory of this engine and its process. */
 import { heapLimitBytes, heapRoomBytes, heapSpaces } from '../../base/memory/heap.ts';
 import { type MemoryUsage, memoryUsage } from '../../core/memory/used-memory.ts';
 import type { Server } from '../../core/run/server.ts';
 
 const MIB = 2 ** 20;
-/** With less data than this, ratios say nothing. */
+/** Below this much data, the ratios are meaningless. */
 const LITTLE_BYTES = 5 * MIB;
 const MANY_SCRIPTS = 1000;
 
@@ -13,7 +13,7 @@ interface Facts {
   readonly usage: MemoryUsage;
 }
 
-/** Each returns what is wrong and what helps; undefined when nothing is. */
+/** Each check returns a description of a problem and its fix, or undefined if there is no problem. */
 const CHECKS: readonly ((facts: Facts) => string | undefined)[] = [
   () =>
     heapRoomBytes() < heapLimitBytes() / 10
@@ -43,7 +43,7 @@ export function diagnosis(server: Server): string {
   return `No problem was found. ${usage.keyCount} keys take ${inMib(usage.totalBytes)} of a heap of ${inMib(heapLimitBytes())}.\n`;
 }
 
-/** The spaces of V8's heap, one a line. */
+/** Lists the spaces of V8's heap, one per line. */
 export function heapReport(): string {
   const lines = heapSpaces().map(
     ({ name, size, used }) =>

@@ -1,6 +1,6 @@
 /**
- * MEMORY STATS: the fields of redis-server 7.0. What it says of its allocator is said here of the process: allocated is
- * what V8 holds, active what it has reserved for that, resident what the process has of the machine.
+ * MEMORY STATS, with the same fields as Redis 7.0. The allocator fields describe the Node process instead: `allocated`
+ * is what V8 uses, `active` is what it has reserved, and `resident` is how much of that is in physical memory.
  */
 import { Double, MapReply, type Reply } from '../../base/reply.ts';
 import { isSince, NEVER, releaseOf, type Since } from '../../compat/release.ts';
@@ -40,11 +40,11 @@ export function statistics(server: Server): Reply {
 
 type Field = readonly [name: string, value: Reply];
 
-/** Stands for the place behind the fields of databases. */
+/** A placeholder that marks the position after the per-database fields. */
 const LAST_DATABASE = '';
 
 const REDIS_7_4: Since = ['7.4', '8.0'];
-/** What newer versions tell, too, and the field after which it stands. Nothing of it exists here. */
+/** Fields that newer versions added, each with the field that it follows. None applies to tidelock, so all are 0. */
 const ADDED: readonly (readonly [after: string, since: Since, names: string])[] = [
   ['replication.backlog', ['8.0', NEVER], 'replica.fullsync.buffer'],
   ['replication.backlog', [NEVER, '9.0'], 'replicas.repl.buffer'],

@@ -1,4 +1,4 @@
-/** COMMANDLOG of Valkey: the slow log, and those of large requests and large replies. */
+/** Valkey's COMMANDLOG: the slow log, plus the logs of large requests and large replies. */
 
 import type { ByteString } from '../../base/bytes.ts';
 import { ErrorReply, OK } from '../../base/reply.ts';

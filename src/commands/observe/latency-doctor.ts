@@ -1,9 +1,9 @@
-/** The text of LATENCY DOCTOR: what took long, and what can be done about it. */
+/** Builds the LATENCY DOCTOR report: the latency spikes, and advice on each. */
 
 import type { LatencyEvents, LatencySeries } from '../../core/observe/latency-events.ts';
 import type { Config } from '../../core/parameter/config.ts';
 
-/** What can be done about the events of a kind, given the parameters; undefined where there is nothing to do. */
+/** The advice for each event type, given the current configuration. Undefined means that there is no advice. */
 const ADVICE: Readonly<Record<string, (config: Config) => string | undefined>> = {
   command: ({ 'slowlog-log-slower-than': slowerThan, 'latency-monitor-threshold': thresholdMs }) =>
     slowerThan < 0 || slowerThan > thresholdMs * 1000

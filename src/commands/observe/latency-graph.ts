@@ -1,16 +1,16 @@
 /**
- * The text of LATENCY GRAPH: one column a sample, four rows high, and below it how long ago the sample was taken,
- * written downwards. It is the same text as in redis-server, because people have learned to read it.
+ * Draws LATENCY GRAPH: one column per sample, four rows high, with each sample's age written vertically below it. The
+ * output is identical to Redis's, because people already know how to read that.
  */
 import type { LatencySample, LatencySeries } from '../../core/observe/latency-events.ts';
 
 const COLUMNS = 80;
 const ROWS = 4;
-/** The top of a column: each row can show three heights. */
+/** The characters for the top of a column. Each row can show three heights. */
 const TOPS = '_o#';
 const HEIGHTS = ROWS * TOPS.length;
 
-/** Units of ages, the longest first, in seconds. */
+/** The units for a sample's age, from longest to shortest, with their lengths in seconds. */
 const UNITS = [
   ['d', 86_400],
   ['h', 3600],

@@ -1,4 +1,4 @@
-/** LATENCY: events that took long, and how long the calls of each command take. */
+/** LATENCY: reports latency spikes, and latency histograms for each command. */
 import { type ByteString, bytes } from '../../base/bytes.ts';
 import { ErrorReply, MapReply, type Reply, Verbatim } from '../../base/reply.ts';
 import type { Command, CommandSpec } from '../../core/command/command.ts';
@@ -115,7 +115,7 @@ const histogram = command(
   },
 );
 
-/** The command of a name such as `get` or `config|get`, with its subcommands. */
+/** Returns the command with a name such as `get` or `config|get`, together with its subcommands. */
 function named(server: Server, name: ByteString): readonly Command[] {
   const found = server.commands.withFullName(name);
   return found === undefined ? [] : [found, ...(found.subcommands ?? [])];

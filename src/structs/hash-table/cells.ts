@@ -1,17 +1,21 @@
 /**
- * The cells of a hash table with open addressing: an Int32Array of 2^n cells; 0 is a free cell. A used cell has slot +
- * 1 in its low n bits and the upper bits of the key's hash above them. The low n bits of the hash give the cell where
- * an entry belongs (its home); if that is used, the entry is in the next free one (linear probing), so there is never
- * a free cell between an entry and its home. At most five eighths of the cells are used. `as number` after reading a
- * typed array: the mask keeps the index within bounds.
+ * The cells of an open-addressing hash table with linear probing: an Int32Array of 2^n cells, where 0 means free. A
+ * used cell stores slot + 1 in its low n bits, and the upper bits of the key's hash above them. The low n bits of the
+ * hash select an entry's home cell. If that is taken, the entry goes in the next free cell, so there is never a gap
+ * between an entry and its home. The load factor is at most 5/8. The `as number` casts are safe, because the mask keeps
+ * every index in bounds.
  */
 
-/** How many slots this many cells can have: five eighths, because beyond that probing takes long. */
+/**
+ * Returns the number of entries that this many cells can hold. The load factor is 5/8, beyond which probing gets slow.
+ */
 export function slotsFor(cellCount: number): number {
   return (cellCount >>> 1) + (cellCount >>> 3);
 }
 
-/** The slot of a key; -1 when these cells do not have it. Entries whose key has changed are skipped. */
+/**
+ * Returns a key's slot, or -1 if it isn't in these cells. Stale entries, whose slot now holds another key, are skipped.
+ */
 export function probe<K>(cells: Int32Array, keys: readonly K[], key: K, hash: number): number {
   const mask = cells.length - 1;
   for (let at = hash & mask; ; at = (at + 1) & mask) {
@@ -23,7 +27,7 @@ export function probe<K>(cells: Int32Array, keys: readonly K[], key: K, hash: nu
   }
 }
 
-/** The first slot whose key may have this hash; -1 when there is none. */
+/** Returns the first slot whose stored hash bits match, without comparing keys, or -1 if there is none. */
 export function firstAlike(cells: Int32Array, hash: number): number {
   const mask = cells.length - 1;
   for (let at = hash & mask; ; at = (at + 1) & mask) {
@@ -33,7 +37,7 @@ export function firstAlike(cells: Int32Array, hash: number): number {
   }
 }
 
-/** Adds a slot that is not in the cells. */
+/** Inserts an entry for a slot, which must not already be in the cells. */
 export function place(cells: Int32Array, slot: number, hash: number): void {
   const mask = cells.length - 1;
   let at = hash & mask;
@@ -47,8 +51,8 @@ export function rename(cells: Int32Array, slot: number, hash: number, newSlot: n
 }
 
 /**
- * Removes an existing entry. The entries after it move back toward their homes, so that no mark for a deleted entry is
- * needed (backward-shift deletion). `hashes` has the hash of each slot.
+ * Removes an existing entry by backward-shift deletion: later entries move back toward their homes, so no tombstone is
+ * needed. `hashes` contains the hash of each slot.
  */
 export function displace(cells: Int32Array, slot: number, hashes: Int32Array): void {
   const mask = cells.length - 1;

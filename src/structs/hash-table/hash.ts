@@ -1,6 +1,7 @@
 /**
- * A hash function with a secret seed (HalfSipHash-1-2, four characters a round): without knowing the seed, nobody can
- * choose keys that collide. The seed has no visible effect, because the order of keys never depends on their hashes.
+ * A keyed hash function (HalfSipHash-1-2, four characters per round), which prevents hash flooding: an attacker who
+ * doesn't know the seed can't choose colliding keys. The seed isn't observable, because key order never depends on
+ * hashes.
  */
 import { crypto } from '../../platform/node.ts';
 
@@ -13,8 +14,8 @@ export interface HashSeed {
 let seedOfProcess: HashSeed | undefined;
 
 /**
- * The seed of the process, drawn when it is first needed, because Node's module for them takes long to load. It does not come from
- * a World, because it has no visible effect.
+ * Returns the process-wide seed. It is generated on first use, because `node:crypto` is slow to load. It needn't come
+ * from a World, because it has no observable effect.
  */
 export function processSeed(): HashSeed {
   return (seedOfProcess ??= drawSeed());
@@ -25,12 +26,12 @@ function drawSeed(): HashSeed {
   return { k0: words.readInt32LE(0), k1: words.readInt32LE(4) };
 }
 
-/** A seed from a number of up to 53 bits, for tests that need the same layout each time. */
+/** Derives a seed from an integer of up to 53 bits, for tests that need a reproducible layout. */
 export function seedFrom(value: number): HashSeed {
   return { k0: value | 0, k1: (value / 0x1_0000_0000) ^ 0x5bd1e995 };
 }
 
-/** Hashes a byte string to a signed 32-bit integer. Jean-Philippe Aumasson and Daniel J. Bernstein, SipHash. */
+/** Hashes a byte string to a signed 32-bit integer, using SipHash by Jean-Philippe Aumasson and Daniel J. Bernstein. */
 export function hashKey(key: string, seed: HashSeed): number {
   const length = key.length;
   let v0 = seed.k0;

@@ -1,7 +1,7 @@
 /**
- * PrefetchedSlots: keys that will be looked up next, in this order, with their hashes and their slots. A command mostly looks
- * its key up several times, so the key in turn stays until `next` is called. Nothing depends on that call: each answer
- * is for the key that is asked for.
+ * PrefetchedSlots: the hashes and slots of keys that are about to be looked up, in order. A command usually looks up
+ * its key several times, so a key stays current until `next` is called. Correctness doesn't depend on that call,
+ * because a cached result is only used if its key equals the requested key.
  */
 import type { ByteString } from '../../base/bytes.ts';
 
@@ -14,10 +14,10 @@ export class PrefetchedSlots {
   #read = 0;
   /** The hash of each key. */
   hashes = new Int32Array(FIRST_CAPACITY);
-  /** The slot of each key, -1 where it is not known. */
+  /** The slot of each key, or -1 if it is unknown. */
   slots = new Int32Array(FIRST_CAPACITY);
 
-  /** Other keys are next. Their hashes and slots are to be filled in. */
+  /** Starts a new batch. The caller then fills in `hashes` and `slots`. */
   begin(keys: readonly ByteString[]): void {
     if (keys.length > this.slots.length) {
       this.hashes = new Int32Array(keys.length);
@@ -27,20 +27,20 @@ export class PrefetchedSlots {
     this.#at = 0;
   }
 
-  /** The next key is in turn. */
+  /** Advances to the next key in the batch. */
   next(): void {
     this.#at++;
   }
 
-  /** The place of this key in `hashes` and `slots` if it is in turn, else -1. */
+  /** Returns this key's index in `hashes` and `slots` if it is the current key, otherwise -1. */
   placeOf(key: ByteString): number {
     const at = this.#at;
     return at < this.#keys.length && this.#keys[at] === key ? at : -1;
   }
 
   /**
-   * Reads the values of the keys, so that they are in the processor's cache: first where they are, then what they are. A
-   * loop that does nothing else waits for all of them together.
+   * Pulls the keys' values into the CPU cache: first the array elements, then the objects that they point to. A loop
+   * that does nothing else lets the cache misses overlap.
    */
   read(values: readonly unknown[]): this {
     const { slots } = this;
@@ -58,12 +58,12 @@ export class PrefetchedSlots {
     return this;
   }
 
-  /** To be given what was read ahead: without an effect, the reads would be left out by V8. */
+  /** Consumes the result of prefetching reads, so that V8 doesn't optimise them away. */
   note(read: number): void {
     this.#read = (this.#read ^ read) | 0;
   }
 
-  /** The key in slot `from`, the last one, has moved to slot `to`, whose key was removed. */
+  /** Call this after the key in slot `to` was removed, and the last key was moved there from slot `from`. */
   moved(from: number, to: number): void {
     for (let at = this.#at; at < this.#keys.length; at++) {
       const slot = this.slots[at];
@@ -72,7 +72,7 @@ export class PrefetchedSlots {
     }
   }
 
-  /** Nothing is known any more. */
+  /** Discards the batch. */
   end(): void {
     this.#keys = NONE;
   }

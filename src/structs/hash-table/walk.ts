@@ -1,10 +1,10 @@
 /**
- * SlotWalk: visits every slot of a KeyTable once, with the content that it had when the walk began, while the table
- * may change. The owner calls `before` before it changes a slot: if it was not visited yet, it is visited then. Slots
- * are visited from the last down; new ones are not visited.
+ * SlotWalk: visits every slot of a KeyTable once, with the contents that it had when the walk began, even if the table
+ * changes meanwhile. The owner calls `before` ahead of each change, which visits that slot early if it is still
+ * pending. Slots are visited from the last downward, and new slots are skipped.
  */
 
-/** Visits the elements of a collection a few at a time. */
+/** An incremental iteration over a collection, which visits a few elements per step. */
 export interface GradualWalk {
   /** Visits elements until `isFull` returns true; returns false when the walk is over. */
   step(isFull: () => boolean): boolean;
@@ -14,9 +14,9 @@ export interface GradualWalk {
 export class SlotWalk implements GradualWalk {
   readonly #owner: { readonly size: number };
   readonly #visit: (slot: number) => void;
-  /** By slot: 1 for slots below `#next` that need no visit. */
+  /** For each slot below `#next`, 1 if it should be skipped. */
   readonly #done: Uint8Array;
-  /** Slots from here on need no visit. */
+  /** Slots at or above this index are finished. */
   #next: number;
 
   constructor(owner: { readonly size: number }, visit: (slot: number) => void) {
@@ -26,19 +26,19 @@ export class SlotWalk implements GradualWalk {
     this.#next = owner.size;
   }
 
-  /** To be called before the content of a slot is changed or removed. */
+  /** Call this before changing or removing the contents of a slot. */
   before(slot: number): void {
     if (slot >= this.#next || this.#done[slot] === 1) return;
     this.#done[slot] = 1;
     this.#visit(slot);
   }
 
-  /** To be called after a slot was removed and the last one was moved into it. */
+  /** Call this after a slot was removed and the last slot was moved into its place. */
   removed(slot: number, last: number): void {
     if (slot < this.#next) this.#done[slot] = last >= this.#next ? 1 : (this.#done[last] as number);
   }
 
-  /** To be called after a slot was added at the end. */
+  /** Call this after a slot was appended. */
   added(slot: number): void {
     if (slot < this.#next) this.#done[slot] = 1;
   }

@@ -1,14 +1,14 @@
 /**
- * RankedNode: a node of a RankedTree. A leaf has entries, in two arrays of scores and members, and links to its
- * neighbours. An inner node has, for each child, the number of entries under it and a bound: the entries under the
- * child are at or after the bound, those of the children to the left are before it. The bound of the first child is
- * never used. `as` after reading an array: the index is always within bounds.
+ * RankedNode: a node of a RankedTree. A leaf stores entries in parallel arrays of scores and members, and links to its
+ * neighbours. An inner node stores an entry count and a bound (separator key) for each child. The child's entries are
+ * at or after the bound, and those of earlier children are before it. The first child's bound is never used. The `as`
+ * casts on array reads are safe, because the index is always in bounds.
  */
 import type { ByteString } from '../../base/bytes.ts';
 
-/** Most entries of a leaf and most children of an inner node. */
+/** The maximum number of entries in a leaf, and of children in an inner node. */
 export const MOST = 64;
-/** A node with fewer is joined with a neighbour if both fit into one. */
+/** A node with fewer entries than this is merged with a neighbour, if both fit in one node. */
 export const LEAST = 16;
 
 /** An empty array that V8 will store as raw doubles, even if all numbers in it are integers. */
@@ -18,13 +18,13 @@ export function noScores(): number[] {
   return scores;
 }
 
-/** A leaf or an inner node; which of them follows from its height, which the tree knows. */
+/** A leaf or an inner node. The node doesn't record which; the tree infers that from its height. */
 export class RankedNode {
-  /** A leaf: its scores. An inner node: the score of each child's bound. */
+  /** In a leaf, the entries' scores. In an inner node, the score of each child's bound. */
   scores: number[] = noScores();
-  /** A leaf: its members. An inner node: the member of each child's bound. */
+  /** In a leaf, the entries' members. In an inner node, the member of each child's bound. */
   members: ByteString[] = [];
-  /** Entries under each child. */
+  /** The number of entries under each child. */
   counts: number[] = [];
   children: RankedNode[] = [];
   /** The leaf before this one. */
@@ -33,7 +33,7 @@ export class RankedNode {
   next: RankedNode | undefined = undefined;
 }
 
-/** Entries under a node at a height, 0 for a leaf. */
+/** Counts the entries under a node. `height` is 0 for a leaf. */
 export function countOf(node: RankedNode, height: number): number {
   if (height === 0) return node.members.length;
   let sum = 0;
@@ -41,7 +41,7 @@ export function countOf(node: RankedNode, height: number): number {
   return sum;
 }
 
-/** The first place whose entry is not before (score, member). */
+/** Returns the index of the first entry that is greater than or equal to (score, member). */
 export function lowerBound(node: RankedNode, score: number, member: ByteString): number {
   const { scores, members } = node;
   let low = 0;
@@ -81,7 +81,7 @@ export function insertInto<T>(array: T[], at: number, value: T): void {
   array[at] = value;
 }
 
-/** Removes from an array with a loop; the first element with `shift`, which takes half of the time there. */
+/** Removes from an array with a loop. The first element is removed with `shift`, which is twice as fast there. */
 export function removeFrom<T>(array: T[], at: number): void {
   if (at === 0) {
     array.shift();
@@ -93,7 +93,8 @@ export function removeFrom<T>(array: T[], at: number): void {
 }
 
 /**
- * As `insertInto`, for scores: code that V8 shares between arrays of doubles and of pointers allocates for each score.
+ * A copy of `insertInto` for scores. If V8 shared the code between arrays of doubles and of pointers, it would allocate
+ * for each score.
  */
 export function insertScore(scores: number[], at: number, score: number): void {
   const last = scores.length - 1;
@@ -106,7 +107,7 @@ export function insertScore(scores: number[], at: number, score: number): void {
   scores[at] = score;
 }
 
-/** As `removeFrom`, for scores. */
+/** A copy of `removeFrom` for scores, for the same reason as `insertScore`. */
 export function removeScore(scores: number[], at: number): void {
   if (at === 0) {
     scores.shift();
@@ -117,7 +118,7 @@ export function removeScore(scores: number[], at: number): void {
   scores.pop();
 }
 
-/** Moves the entries or children from `at` on to a new node after this one, and returns it. */
+/** Moves the entries or children from index `at` onward to a new right sibling, and returns that sibling. */
 export function split(node: RankedNode, height: number, at: number): RankedNode {
   const upper = new RankedNode();
   upper.scores = node.scores.splice(at);
@@ -151,9 +152,9 @@ export function dropChildren(node: RankedNode, from: number, to: number): void {
 }
 
 /**
- * After a removal under child `at`: removes the child if it is empty, or joins it with a neighbour if both fit. The first
- * child stays alone until it is empty: where the lowest entries are taken one by one, its neighbour would be copied into
- * it again and again.
+ * Rebalances after a removal under child `at`: drops the child if it is empty, or merges it with a neighbour if both
+ * fit. The first child is left alone until it is empty. Otherwise, popping the lowest entries one by one would copy its
+ * neighbour into it over and over.
  */
 export function mend(node: RankedNode, at: number, height: number): void {
   const child = node.children[at];
@@ -172,8 +173,8 @@ function sizeAt(node: RankedNode, at: number): number {
 }
 
 /**
- * Appends child `at + 1` to child `at`. The first bound of an inner node is never used and may be wrong. When the node
- * is appended it is used, so it is replaced by the parent's bound.
+ * Merges child `at + 1` into child `at`. An inner node's first bound is unused and may be stale. The merge starts using
+ * it, so it is first replaced with the bound from the parent.
  */
 function join(node: RankedNode, at: number, height: number): void {
   const left = node.children[at] as RankedNode;
@@ -197,7 +198,7 @@ function append<T>(to: T[], from: readonly T[]): void {
   for (const value of from) to.push(value);
 }
 
-/** Checks everything that the code relies on, for tests. @throws Error */
+/** Checks the tree's invariants, for tests. @throws Error if one is violated */
 export function verifyTree(root: RankedNode, height: number, size: number): void {
   const leaves: RankedNode[] = [];
   const walk = (node: RankedNode, level: number, from: Entry | undefined, to: Entry | undefined): void => {

@@ -1,12 +1,12 @@
 /**
- * RingWalk: visits the values of a ring in order, as they were when the walk began, while the ring may change. The
- * ring tells the walk of each change. Before values in the middle are moved, the walk copies those that it has not
- * visited yet.
+ * RingWalk: visits a ring's values in order, as they were when the walk began, even if the ring changes meanwhile. The
+ * ring notifies the walk of every change. Before values in the middle are moved, the walk copies the values that it
+ * hasn't visited yet.
  */
 
 import type { GradualWalk } from '../hash-table/walk.ts';
 
-/** What a walk needs of its ring. */
+/** The Ring methods that the walk uses. */
 interface Source<T> {
   get(at: number): T | undefined;
   slice(start: number, stop: number): T[];
@@ -18,13 +18,13 @@ export class RingWalk<T> implements GradualWalk {
   /** Positions in the ring that are still to be visited: from `#next` up to, not including, `#end`. */
   #next = 0;
   #end: number;
-  /** Values that were removed from the end of that range, the last one first. */
+  /** Unvisited values that were removed from the back of the ring, last one first. */
   readonly #taken: T[] = [];
-  /** Values that were replaced, by their position at the beginning. */
+  /** The original values of overwritten elements, keyed by their position when the walk began. */
   readonly #replaced = new Map<number, T>();
-  /** By how much positions have changed since the beginning. */
+  /** How far positions have shifted since the walk began, because of pushes and pops at the front. */
   #shift = 0;
-  /** The copy of the values still to be visited, once there is one. */
+  /** A copy of the unvisited values, made by `beforeMove`. */
   #copy: T[] | undefined;
 
   constructor(source: Source<T>, length: number, visit: (value: T) => void) {
@@ -48,14 +48,14 @@ export class RingWalk<T> implements GradualWalk {
     return false;
   }
 
-  /** To be called after a value was added at the front. */
+  /** Call this after adding a value at the front. */
   pushedFront(): void {
     this.#shift++;
     this.#next++;
     this.#end++;
   }
 
-  /** To be called before the first `count` values are removed. */
+  /** Call this before removing the first `count` values. */
   beforeFrontGoes(count: number): void {
     for (; this.#next < Math.min(count, this.#end); this.#next++) this.#visit(this.#valueAt(this.#next));
     this.#shift -= count;
@@ -63,19 +63,19 @@ export class RingWalk<T> implements GradualWalk {
     this.#end = Math.max(this.#next, this.#end - count);
   }
 
-  /** To be called before the values from a position on are removed. */
+  /** Call this before removing the values from position `from` to the end. */
   beforeBackGoes(from: number): void {
     for (; this.#end > Math.max(from, this.#next); this.#end--)
       this.#taken.push(this.#valueAt(this.#end - 1));
   }
 
-  /** To be called before a value is replaced. */
+  /** Call this before overwriting a value. */
   beforeSet(at: number): void {
     if (at < this.#next || at >= this.#end || this.#replaced.has(at - this.#shift)) return;
     this.#replaced.set(at - this.#shift, this.#source.get(at) as T);
   }
 
-  /** To be called before values in the middle are moved. Afterwards the walk no longer depends on the ring. */
+  /** Call this before moving values in the middle. Afterwards, the walk no longer reads from the ring. */
   beforeMove(): void {
     const rest = this.#source.slice(this.#next, this.#end);
     for (const [position, value] of this.#replaced) {

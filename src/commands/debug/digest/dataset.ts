@@ -1,10 +1,10 @@
-/** The digests of a key and of a whole dataset; the order of keys does not matter. */
+/** Computes the digest of a key or of the whole dataset. The order of keys doesn't affect the result. */
 import type { ByteString } from '../../../base/bytes.ts';
 import type { Database } from '../../../keyspace/database.ts';
 import { Digest } from './digest.ts';
 import { type DigestTerms, digestValue } from './value.ts';
 
-/** The digest of one key's value and its expiry; forty zeros when the key is not there. */
+/** Returns the digest of a key's value and whether it has a TTL, or forty zeros if the key doesn't exist. */
 export function valueDigest(db: Database, key: ByteString, terms: DigestTerms): ByteString {
   const digest = new Digest();
   addKey(digest, { db, key, terms });

@@ -1,6 +1,4 @@
-/**
- * Digests as the server's DEBUG DIGEST computes them: two servers with the same data have the same digest.
- */
+/** The digest algorithm of Redis's DEBUG DIGEST. Two servers with the same data produce the same digest. */
 
 import { type ByteString, bytes } from '../../../base/bytes.ts';
 import { sha1 } from '../../../base/sha1.ts';
@@ -11,13 +9,13 @@ const DIGEST_BYTES = 20;
 export class Digest {
   readonly #state = Buffer.alloc(DIGEST_BYTES);
 
-  /** Adds content whose place in the order matters. */
+  /** Adds content in an order-dependent way (mixDigest in Redis). */
   mix(content: string): void {
     this.add(content);
     this.#state.write(sha1(this.#state, 'binary'), 'latin1');
   }
 
-  /** Adds content whose place does not matter. */
+  /** Adds content in an order-independent way (xorDigest in Redis). */
   add(content: string): void {
     this.addBytes(Buffer.from(content, 'latin1'));
   }

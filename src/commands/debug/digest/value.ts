@@ -1,4 +1,4 @@
-/** The digest of one value, by type, as the server mixes it. */
+/** Adds one value to a digest, in the same way as Redis does for each type. */
 import type { ByteString } from '../../../base/bytes.ts';
 import { formatG } from '../../../base/number/number.ts';
 import { formatDigits } from '../../../base/number/shortest-double.ts';
@@ -14,7 +14,7 @@ import { ZSetValue } from '../../../keyspace/value/zset.ts';
 import { MAX_STREAM_ID, MIN_STREAM_ID } from '../../../structs/stream-id.ts';
 import { Digest } from './digest.ts';
 
-/** The server's numbers of the types, as four bytes in network order. */
+/** Redis's numeric type codes, as four bytes in network byte order. */
 const TYPE = {
   string: '\0\0\0\0',
   list: '\0\0\0\x01',
@@ -25,10 +25,10 @@ const TYPE = {
 } as const satisfies Readonly<Record<TypeName, string>>;
 const MODULE_TYPE = '\0\0\0\x05';
 
-/** What versions of the server do differently. */
+/** The version differences that affect digests. */
 export type DigestTerms = Pick<Differences, 'digestsShortScores' | 'digestsFieldExpiry'>;
 
-/** Adds type and content of a value. */
+/** Adds a value's type and contents to the digest. */
 export function digestValue(digest: Digest, value: Value, terms: DigestTerms): void {
   if (typeof value !== 'object' || value instanceof StringBuffer) {
     digest.mix(TYPE.string);

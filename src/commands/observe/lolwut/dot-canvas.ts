@@ -1,7 +1,7 @@
-/** DotCanvas: a drawing of small dots, printed as Braille characters, which have two dots side by side and four below each other. */
+/** DotCanvas: a bitmap that is printed as Braille characters, each of which is 2 dots wide and 4 dots high. */
 const ACROSS = 2;
 const DOWN = 4;
-/** The first of these characters has no dots. */
+/** The first Braille character, which has no dots. */
 const EMPTY = 0x2800;
 /** The bit of each dot, row by row. */
 const DOTS = [0x01, 0x08, 0x02, 0x10, 0x04, 0x20, 0x40, 0x80];
@@ -17,7 +17,7 @@ export class DotCanvas {
     this.#characters = new Uint8Array(columns * rows);
   }
 
-  /** Draws a dot; outside of the canvas, none. */
+  /** Draws a dot, ignoring positions outside the canvas. */
   dot(x: number, y: number): void {
     const [across, down] = [Math.round(x), Math.round(y)];
     if (across < 0 || down < 0 || across >= this.columns * ACROSS || down >= this.rows * DOWN) return;

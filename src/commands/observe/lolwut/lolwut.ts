@@ -1,4 +1,4 @@
-/** LOLWUT: says which version this is, with a drawing for versions 5 and 6. The drawings are our own. */
+/** LOLWUT: prints the server version, with a drawing for VERSION 5 and 6. The drawings are our own, not Redis's. */
 import { fromText } from '../../../base/bytes.ts';
 import { Verbatim } from '../../../base/reply.ts';
 import { integerArg, isWord } from '../../../core/command/argument.ts';
@@ -44,7 +44,7 @@ function draw(version: number, argv: Argv, random: () => number): string {
   return `${drawTide({ columns, rows, random })}\nThe moon, which moves the tide. `;
 }
 
-/** A size is corrected, not refused, when it is too small or too large. @throws ErrorReply when it is no integer */
+/** Parses a size, clamping it to the allowed range. @throws ErrorReply if it isn't an integer */
 function sizeAt(
   argv: Argv,
   at: number,

@@ -1,20 +1,20 @@
-/** Rings in rows. Those at the top are whole; further down they open, turn and drift apart, each by chance. */
+/** Draws rows of rings. The top row is orderly, and lower rings randomly open, rotate and drift apart. */
 import { DotCanvas } from './dot-canvas.ts';
 
 export interface RingOptions {
-  /** Characters in a line. */
+  /** The width in characters. */
   readonly columns: number;
   readonly ringsAcross: number;
   readonly ringsDown: number;
-  /** Gives numbers from 0 to 1. */
+  /** Returns a random number from 0 to 1. */
   readonly random: () => number;
 }
 
-/** A larger drawing ends earlier. */
+/** A drawing with more characters than this is cut off. */
 const MOST_CHARACTERS = 2 ** 20;
-/** Dots that stay free on each side. */
+/** The margin on each side, in dots. */
 const MARGIN = 2;
-/** How far a ring of the last row may drift, and open, as parts of its side and of the whole ring. */
+/** The maximum drift and gap for a ring in the last row, as fractions of its size and of a full circle. */
 const DRIFT = 0.6;
 const OPENING = 0.7;
 

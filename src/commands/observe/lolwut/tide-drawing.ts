@@ -3,11 +3,11 @@
 export interface TideOptions {
   readonly columns: number;
   readonly rows: number;
-  /** Gives numbers from 0 to 1. */
+  /** Returns a random number from 0 to 1. */
   readonly random: () => number;
 }
 
-/** Foreground and background, from black to white. */
+/** ANSI foreground and background colour codes, from black to white. */
 const GREYS = ['0;30;40', '0;90;100', '0;37;47', '0;97;107'] as const;
 const [BLACK, DARK, LIGHT, WHITE] = [0, 1, 2, 3] as const;
 type Grey = 0 | 1 | 2 | 3;
