@@ -1,4 +1,4 @@
-/** The commands of channels. */
+/** The pub/sub commands. */
 import { type Command, commandsIn } from '../core/command/command.ts';
 import * as publish from './pubsub/publish.ts';
 import * as subscribe from './pubsub/subscribe.ts';

@@ -1,4 +1,4 @@
-/** The commands of masters and replicas. */
+/** The replication commands. */
 import { type Command, commandsIn } from '../core/command/command.ts';
 import * as psync from './replication/psync.ts';
 import * as replicaof from './replication/replicaof.ts';

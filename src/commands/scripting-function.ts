@@ -1,4 +1,4 @@
-/** FUNCTION, which keeps the libraries. */
+/** The FUNCTION command, which manages function libraries. */
 import { type Command, commandsIn } from '../core/command/command.ts';
 import * as functions from './scripting/function.ts';
 

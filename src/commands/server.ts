@@ -1,4 +1,4 @@
-/** What clients ask of a server and its databases as a whole: INFO comes with each connection. */
+/** Commands about the server or whole databases, including INFO, which clients send when they connect. */
 import { type Command, commandsIn } from '../core/command/command.ts';
 import * as info from './server/info.ts';
 import * as keyspace from './server/keyspace.ts';

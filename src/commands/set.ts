@@ -1,4 +1,4 @@
-/** The commands of sets. */
+/** The set commands. */
 import { type Command, commandsIn } from '../core/command/command.ts';
 import * as combine from './set/combine.ts';
 import * as member from './set/member.ts';

@@ -1,5 +1,6 @@
 /**
- * SORT and SORT_RO: return or store the sorted elements of a list, set or sorted set, or values that belong to them.
+ * SORT and SORT_RO: sort the elements of a list, set or sorted set, then return or store the elements or values looked
+ * up with them.
  */
 import { type ByteString, EMPTY } from '../base/bytes.ts';
 import { WRONG_TYPE } from '../base/error-reply.ts';
@@ -78,7 +79,10 @@ function run(ctx: Context, argv: Argv, mayStore: boolean): Reply {
   return options.storeKey === undefined ? found : store(ctx, options.storeKey, found);
 }
 
-/** BY and GET read keys that nobody has checked: only users who may read all keys can use them. @throws ErrorReply */
+/**
+ * BY and GET read keys that the ACL check has not seen, so only users who may read all keys can use them.
+ * @throws ErrorReply in cluster mode, or if the user lacks that permission
+ */
 function checkAccess({ server, session }: Context, argv: Argv, option: string): void {
   if (server.cluster !== undefined)
     throw new ErrorReply(`ERR ${option} option of SORT denied in cluster mode.`);
@@ -95,13 +99,13 @@ function sortableAt(ctx: Context, key: ByteString): Sortable | undefined {
   if (value === undefined || value instanceof ListValue) return value;
   if (value instanceof SetValue) return value;
   if (!(value instanceof ZSetValue)) throw WRONG_TYPE;
-  // The server can sort only a skiplist, so it converts a listpack to one, which stays.
+  // Redis can only sort a skiplist, so SORT converts a listpack permanently.
   ctx.db.willChange(key);
   value.becomeTree();
   return value;
 }
 
-/** The elements in the requested order. */
+/** Returns the elements in the requested order, with LIMIT applied. */
 function arrange(ctx: Context, value: Sortable | undefined, options: SortOptions): readonly ByteString[] {
   if (value === undefined) return [];
   const { by, alpha, descending } = options;
@@ -109,7 +113,7 @@ function arrange(ctx: Context, value: Sortable | undefined, options: SortOptions
   const isUnsorted = by !== undefined && !by.includes('*');
   if (isUnsorted && !(value instanceof SetValue && (options.storeKey !== undefined || ctx.inScript)))
     return limited(inOwnOrder(value, descending), options);
-  // The members of a set are sorted anyway if the result is stored, or used by a script: it must be the same when repeated.
+  // A set is sorted anyway if the result is stored or used by a script, because the result must be deterministic.
   const weightOf = lookupBy(ctx, by === undefined || isUnsorted ? ('#' as ByteString) : by);
   const sortAll = alpha || isUnsorted ? sortByText : sortByNumber;
   return limited(
@@ -126,7 +130,7 @@ function elementsOf(value: Sortable): readonly ByteString[] {
   return members;
 }
 
-/** The elements in the order of the collection, reversed for DESC. A set has no order to reverse. */
+/** Returns the elements in the collection's own order, reversed for DESC. A set has no order to reverse. */
 function inOwnOrder(value: Sortable, descending: boolean): readonly ByteString[] {
   const elements = elementsOf(value);
   return descending && !(value instanceof SetValue) ? [...elements].reverse() : elements;

@@ -1,4 +1,4 @@
-/** The commands of consumer groups, and XINFO, which tells of them. */
+/** The consumer group commands, and XINFO. */
 import { type Command, commandsIn } from '../core/command/command.ts';
 import * as deletion from './stream/group/delete-entries.ts';
 import * as pending from './stream/group/pending.ts';

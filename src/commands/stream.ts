@@ -1,4 +1,4 @@
-/** The commands of streams. */
+/** The stream commands. */
 import { type Command, commandsIn } from '../core/command/command.ts';
 import * as range from './stream/range.ts';
 import * as remove from './stream/remove.ts';

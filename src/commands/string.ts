@@ -1,4 +1,4 @@
-/** The commands of strings. */
+/** The string commands. */
 import { type Command, commandsIn } from '../core/command/command.ts';
 import * as counter from './string/counter.ts';
 import * as deletion from './string/delete.ts';

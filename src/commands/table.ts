@@ -1,6 +1,6 @@
 /**
- * The command table: the commands of all families, by name. The build writes down which commands a family has, and loads it
- * when one of them is first asked for, because most programs use few commands and need not wait for the others.
+ * The command table, which maps names to commands. The build records which commands each family contains, and a family
+ * is loaded when one of its commands is first used. Most programs use few commands, so this shortens startup.
  */
 import { CommandTable, contentsOf, type FamilyContents } from '../core/command/command-table.ts';
 import { aclCommands } from './acl.ts';
@@ -34,7 +34,7 @@ import { vectorCommands } from './vector.ts';
 import { zsetCommands } from './zset.ts';
 import { zsetCombinationCommands } from './zset-combination.ts';
 
-/** A new family needs a line here, and nothing else. */
+/** To register a new command family, add a line here. */
 const FAMILIES = [
   () => stringCommands,
   () => bitmapCommands,
@@ -68,17 +68,19 @@ const FAMILIES = [
   () => replicationCommands,
 ];
 
-/** In the package, what each family has, as JSON: esbuild would import an object into every module. */
+/**
+ * The contents of each family, injected by the build. It is a JSON string because esbuild would import an object into
+ * every module.
+ */
 declare const __COMMAND_FAMILIES__: string | undefined;
 const BUILT: readonly FamilyContents[] =
   typeof __COMMAND_FAMILIES__ === 'undefined' ? familyContents() : JSON.parse(__COMMAND_FAMILIES__);
 
-/** Every command of the server. */
 export const commandTable = new CommandTable(
   FAMILIES.map((load, i) => ({ ...(BUILT[i] as FamilyContents), load })),
 );
 
-/** What the build writes down. */
+/** Lists the contents of each family. The build stores the result in `__COMMAND_FAMILIES__`. */
 export function familyContents(): readonly FamilyContents[] {
   return FAMILIES.map((load) => contentsOf(load()));
 }

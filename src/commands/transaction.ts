@@ -1,5 +1,5 @@
 /**
- * The transactions family: MULTI, EXEC, DISCARD, WATCH, UNWATCH. Commands after MULTI are queued in
+ * The transaction commands: MULTI, EXEC, DISCARD, WATCH and UNWATCH. Commands that follow MULTI are queued in
  * core/run/executor.ts.
  */
 import { EXEC_ABORT, wrongArity } from '../base/error-reply.ts';
@@ -145,16 +145,19 @@ function endTransaction(ctx: Context): void {
   ctx.server.watches.unwatch(ctx.session);
 }
 
-/** Whether a watched key has expired. Looking it up removes it, and that counts as a change of the key. */
+/** Whether a watched key has expired. Looking it up deletes it, which counts as a modification. */
 function holdsExpiredWatch(session: Session): boolean {
   for (const [db, keys] of session.watched) for (const key of keys) db.has(key);
   return session.watchBroken;
 }
 
-/** Runs the rest of the queue; `replies` has the replies so far. Unfinished when a script among them takes long. */
+/**
+ * Runs the rest of the queue, appending to `replies`. Returns an UnfinishedCommand if a queued script is suspended
+ * because it runs for a long time.
+ */
 function runQueue(ctx: Context, queue: readonly QueuedCommand[], replies: Reply[]): Outcome {
   while (replies.length < queue.length) {
-    // After a script that was debugged, the reply breaks off.
+    // A debugging session closes the connection, so the replies that follow a debugged script are not sent.
     const isSent = !ctx.session.hasLastReply;
     const outcome = runQueued(ctx, queue[replies.length] as QueuedCommand);
     if (outcome instanceof UnfinishedCommand)

@@ -1,4 +1,4 @@
-/** The commands of vector sets. */
+/** The vector set commands. */
 import { type Command, commandsIn } from '../core/command/command.ts';
 import * as add from '../vector/add.ts';
 import * as attribute from '../vector/attribute.ts';

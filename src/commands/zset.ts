@@ -1,4 +1,4 @@
-/** The commands of sorted sets. */
+/** The sorted set commands. */
 import { type Command, commandsIn } from '../core/command/command.ts';
 import * as add from './zset/add.ts';
 import * as count from './zset/count.ts';

@@ -1,4 +1,4 @@
-/** MONITOR */
+/** The MONITOR command. */
 import { ErrorReply, NO_REPLY, OK } from '../../base/reply.ts';
 import { command } from '../../core/run/handler.ts';
 

@@ -1,4 +1,4 @@
-/** SLOWLOG */
+/** The SLOWLOG command. */
 import { type ByteString, bytes } from '../../base/bytes.ts';
 import { tooManyArguments } from '../../base/error-reply.ts';
 import { ErrorReply, OK, type Reply } from '../../base/reply.ts';
@@ -39,7 +39,10 @@ const get = command(
   },
 );
 
-/** How many entries are wanted; -1 means all. @throws ErrorReply */
+/**
+ * Parses the number of entries to return; -1 means all.
+ * @throws ErrorReply if the argument is not an integer of at least -1
+ */
 export function countArg(text: ByteString): number {
   return boundedArg(text, -1, INT64_MAX, BAD_COUNT);
 }

@@ -1,6 +1,6 @@
 /**
- * SUBSCRIBE, PSUBSCRIBE, SSUBSCRIBE and their opposites. Each channel is confirmed by a message of its own, so a
- * request may have several replies; in RESP3 they are push messages.
+ * SUBSCRIBE, PSUBSCRIBE, SSUBSCRIBE and the matching UNSUBSCRIBE commands. Each channel gets its own confirmation, so
+ * one request may have several replies. In RESP3 they are push messages.
  */
 import { type ByteString, bytes } from '../../base/bytes.ts';
 import { ErrorReply, Push, Sequence } from '../../base/reply.ts';

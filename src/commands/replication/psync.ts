@@ -1,4 +1,4 @@
-/** REPLCONF, PSYNC and SYNC: what replicas say to their master. */
+/** REPLCONF, PSYNC and SYNC: the commands that a replica sends to its master. */
 import { ErrorReply } from '../../base/reply.ts';
 import { integerArg, isWord } from '../../core/command/argument.ts';
 import type { CommandSpec } from '../../core/command/command.ts';

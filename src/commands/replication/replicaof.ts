@@ -1,4 +1,4 @@
-/** REPLICAOF, SLAVEOF and FAILOVER: who is the master. */
+/** REPLICAOF, SLAVEOF and FAILOVER: the commands that change a server's replication role. */
 import { bytes } from '../../base/bytes.ts';
 import { SYNTAX } from '../../base/error-reply.ts';
 import { ErrorReply, OK, Status } from '../../base/reply.ts';

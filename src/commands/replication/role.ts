@@ -1,4 +1,4 @@
-/** ROLE. */
+/** The ROLE command. */
 import { bytes } from '../../base/bytes.ts';
 import { command } from '../../core/run/handler.ts';
 

@@ -1,4 +1,4 @@
-/** WAIT and WAITAOF: until replicas or disks have the writes of a connection. */
+/** WAIT and WAITAOF: block until a connection's writes have reached replicas or the AOF. */
 import {
   NOT_POSITIVE,
   TIMEOUT_NEGATIVE,

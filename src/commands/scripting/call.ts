@@ -1,4 +1,4 @@
-/** What EVAL and FCALL share: parts of their rows, and reading their arguments. */
+/** Command metadata and argument parsing shared by EVAL and FCALL. */
 import { NUMKEYS_NEGATIVE, NUMKEYS_TOO_LARGE } from '../../base/error-reply.ts';
 import type { ErrorReply } from '../../base/reply.ts';
 import type { ScriptWords } from '../../base/script-call.ts';
@@ -25,7 +25,7 @@ export const readonlyCallRow = {
   keys: [keyNum(2, 'RO access')],
 } as const satisfies Partial<CommandSpec>;
 
-/** The same keys with the note that COMMAND INFO shows. */
+/** The key specification of `callRow`, plus the note that COMMAND INFO shows. */
 export const notedKeys = [
   {
     ...keyNum(2, 'RW access update'),
@@ -44,7 +44,7 @@ export const READ_ONLY = { readonly: true };
 
 const FIRST_KEY = 3;
 
-/** Finds the keys and the arguments in a request; `error` is the error for a count that is no number. */
+/** Locates the keys and the arguments in a request. `error` is thrown if numkeys is not an integer. */
 export function wordsOf(argv: Argv<-3>, error?: ErrorReply): ScriptWords {
   const count = argv[2] === '0' ? 0 : integerArg(argv[2], error);
   if (count > argv.length - FIRST_KEY) throw NUMKEYS_TOO_LARGE;
@@ -52,7 +52,7 @@ export function wordsOf(argv: Argv<-3>, error?: ErrorReply): ScriptWords {
   return { argv, firstKey: FIRST_KEY, firstArg: FIRST_KEY + count };
 }
 
-/** The part that runs scripts for this engine. */
+/** Returns the engine's script runner, creating it on first use. */
 export function runnerOf(ctx: Context): ScriptRunner {
   const scripts = ctx.server.scripts.get();
   if (scripts === undefined) throw new Error('this engine has no script runner');

@@ -1,6 +1,4 @@
-/**
- * EVAL, EVALSHA and their read-only forms: they find the keys and arguments, then call the ScriptRunner.
- */
+/** EVAL, EVALSHA and their read-only variants. They locate the keys and arguments, then call the ScriptRunner. */
 import { noScript } from '../../base/error-reply.ts';
 import { ErrorReply } from '../../base/reply.ts';
 import type { Argv } from '../../core/command/command.ts';
@@ -21,7 +19,7 @@ import {
 
 const BY_SHA = 'sha1 numkeys [key ...] [arg ...]';
 
-/** A digest of another length is refused before anything else is checked. */
+/** A SHA1 of any other length is rejected before anything else is checked. */
 const SHA_LENGTH = 40;
 
 const NOT_BY_SHA = new ErrorReply('ERR Please use EVAL instead of EVALSHA for debugging');

@@ -1,4 +1,4 @@
-/** FCALL and FCALL_RO: they find the function, its keys and arguments, then call the FunctionRunner. */
+/** FCALL and FCALL_RO. They look up the function, locate its keys and arguments, then call the FunctionRunner. */
 import { ErrorReply } from '../../base/reply.ts';
 import type { Argv } from '../../core/command/command.ts';
 import type { Outcome } from '../../core/command/outcome.ts';

@@ -1,4 +1,4 @@
-/** FUNCTION LIST and FUNCTION STATS: the libraries, and the function that is running. */
+/** FUNCTION LIST and FUNCTION STATS, which describe the loaded libraries and the running function. */
 import { type ByteString, bytes } from '../../base/bytes.ts';
 import { untilNul } from '../../base/error-reply.ts';
 import { ErrorReply, MapReply, type Reply, SetReply, Status } from '../../base/reply.ts';
@@ -13,7 +13,7 @@ import { errorReply, functionsOf, row } from './function-row.ts';
 
 const NO_PATTERN = new ErrorReply('ERR library name argument was not given');
 
-/** The only language of functions, which FUNCTION STATS calls an engine. */
+/** Lua is the only language for functions. FUNCTION STATS calls a language an "engine". */
 const ENGINE = bytes('LUA');
 
 export const list = command(

@@ -1,4 +1,4 @@
-/** What the subcommands of FUNCTION share: parts of their rows, and access to the FunctionRunner. */
+/** Command metadata and helpers shared by the FUNCTION subcommands. */
 import { oneLine } from '../../base/error-reply.ts';
 import { ErrorReply } from '../../base/reply.ts';
 import type { CommandSpec } from '../../core/command/command.ts';
@@ -25,7 +25,7 @@ export function functionsOf(ctx: Context): FunctionRunner {
   return runnerOf(ctx).functions;
 }
 
-/** An error message that contains a word of the request. */
+/** Builds an error reply from a message that may quote user input, so line breaks are removed. */
 export function errorReply(text: string): ErrorReply {
   return new ErrorReply(oneLine(`ERR ${text}`));
 }

@@ -1,4 +1,4 @@
-/** SCRIPT: the cache of scripts by their SHA1. */
+/** The SCRIPT command, which manages the script cache. */
 
 import type { ByteString } from '../../base/bytes.ts';
 import { tooManyArguments } from '../../base/error-reply.ts';
@@ -11,7 +11,7 @@ import { helpCommand } from '../../core/run/help.ts';
 const FLUSH_OPTIONS = new ErrorReply('ERR SCRIPT FLUSH only support SYNC|ASYNC option');
 const DEBUG_OPTIONS = new ErrorReply('ERR Use SCRIPT DEBUG YES/SYNC/NO');
 const IN_PIPELINE = new ErrorReply('ERR SCRIPT DEBUG must be called outside a pipeline');
-/** A synchronous caller in the process gets its reply before it could answer. */
+/** The debugger is interactive. A synchronous in-process caller cannot send it commands while the script is paused. */
 const NO_DIALOG = new ErrorReply(
   'ERR the debugger talks with its client: use a connection, as redis-cli --ldb does, or tidelock debug',
 );
@@ -97,7 +97,7 @@ const debug = command(
   },
   (ctx, argv) => {
     const client = ctx.session;
-    // Only Valkey 9 lets a request have more words.
+    // Only Valkey 9 accepts an extra argument, the name of the scripting engine.
     const [engine, ...others] = argv.slice(3) as readonly ByteString[];
     if (others.length > 0) throw tooManyArguments('script', argv[1]);
     if (engine !== undefined && !isWord(engine, 'LUA'))

@@ -1,4 +1,4 @@
-/** The sections of INFO about the activity of the server. */
+/** The INFO sections that describe server activity. */
 
 import { factsWithoutReplication } from '../../core/port/history-facts.ts';
 import type { Context } from '../../core/run/context.ts';
@@ -52,7 +52,7 @@ export function errorstats({ server }: Context): Fields {
   return fields;
 }
 
-/** How long the calls of each command take, µs, at the percentiles of `latency-tracking-info-percentiles`. */
+/** Each command's latency in µs, at the percentiles set by `latency-tracking-info-percentiles`. */
 export function latencystats({ server }: Context): Fields {
   const percentiles = server.config['latency-tracking-info-percentiles']
     .split(' ')

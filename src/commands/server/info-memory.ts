@@ -1,6 +1,6 @@
 /**
- * The section Memory of INFO. `used_memory` is what this engine takes; the fields of the allocator are those of V8's heap,
- * which belongs to the whole process.
+ * The Memory section of INFO. `used_memory` covers this engine only. The allocator fields describe V8's heap, which the
+ * whole process shares.
  */
 
 import { type MemoryUsage, memoryUsage, processMemory } from '../../core/memory/used-memory.ts';
@@ -8,7 +8,7 @@ import type { Context } from '../../core/run/context.ts';
 import type { Server } from '../../core/run/server.ts';
 import type { Fields } from './newer-info.ts';
 
-/** Memory of the Lua VMs: always 0, because it is part of the JS heap and cannot be measured separately. */
+/** Memory used by the Lua VMs. Always 0, because it is part of the JS heap and cannot be measured separately. */
 const VM_BYTES = 0;
 
 export function memory({ server }: Context): readonly Fields[] {
@@ -51,9 +51,9 @@ interface Heap {
   readonly allocated: number;
   readonly active: number;
   readonly resident: number;
-  /** What the process has of the machine. */
+  /** The resident set size of the process. */
   readonly rss: number;
-  /** What the machine has. */
+  /** Total system memory. */
   readonly machine: number;
 }
 
@@ -116,7 +116,7 @@ function percent(part: number, whole: number): string {
   return `${(whole === 0 ? 0 : (part / whole) * 100).toFixed(2)}%`;
 }
 
-/** A size as the server abbreviates it: `512B`, `1.50K`, `3.20M`. */
+/** Formats a size like Redis's bytesToHuman: `512B`, `1.50K`, `3.20M`. */
 function human(size: number): string {
   if (size < 1024) return `${size}B`;
   const units = ['K', 'M', 'G', 'T'];

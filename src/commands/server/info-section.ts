@@ -1,10 +1,10 @@
-/** The sections of INFO about the server itself and its data. */
+/** The Server, Clients and Keyspace sections of INFO. */
 import type { Context } from '../../core/run/context.ts';
 import type { Server } from '../../core/run/server.ts';
 import { process } from '../../platform/node.ts';
 import type { Fields } from './newer-info.ts';
 
-/** How many keys with an expiry are looked at for avg_ttl. */
+/** Number of keys with a TTL that are sampled for avg_ttl. */
 const TTL_SAMPLES = 1000;
 
 export function server({ server }: Context): readonly Fields[] {

@@ -1,4 +1,4 @@
-/** The section Stats of INFO: counters since the start or the last CONFIG RESETSTAT. */
+/** The Stats section of INFO: counters since startup or the last CONFIG RESETSTAT. */
 import type { Context } from '../../core/run/context.ts';
 import type { Server } from '../../core/run/server.ts';
 import type { Fields } from './newer-info.ts';
@@ -52,7 +52,7 @@ function keys(server: Server): readonly Fields[] {
   ];
 }
 
-/** A field that only those versions of the server have that drop scripts. */
+/** Only the server versions that evict cached scripts report this field. */
 function evictedScripts({ compat, scripts: { used: usedScripts } }: Server): Fields {
   if (compat.keptEvalScripts === Number.POSITIVE_INFINITY) return {};
   return { evicted_scripts: usedScripts?.usage().evicted ?? 0 };
@@ -66,7 +66,10 @@ function messages({ pubsub }: Server): Fields {
   };
 }
 
-/** But for one, what this server does not do: it never forks, and the heap is kept in order by the garbage collector. */
+/**
+ * Fields that are always 0 here, because the engine never forks and the garbage collector takes the place of active
+ * defragmentation. The exception is `slave_expires_tracked_keys`, which comes between them in Redis's order.
+ */
 function absent({ expiry }: Server): Fields {
   return {
     latest_fork_usec: 0,

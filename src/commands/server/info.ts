@@ -1,6 +1,6 @@
 /**
- * INFO: sections of `name:value` lines. Every section and field that clients and dashboards read is there. Fields for
- * what does not exist here (forked processes, an allocator) are left out.
+ * INFO returns sections of `name:value` lines. Every section and field that clients and dashboards read is included.
+ * Fields about features that do not exist here (child processes, jemalloc) are omitted.
  */
 import { type ByteString, bytes } from '../../base/bytes.ts';
 import { Verbatim } from '../../base/reply.ts';

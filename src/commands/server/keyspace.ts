@@ -27,7 +27,7 @@ export const time = command(
   (ctx) => {
     const micros = microsOf(ctx);
     const seconds = Math.floor(micros / 1e6);
-    // `%` of numbers that are so large is a call into C.
+    // Avoid `%`: for numbers this large, V8 calls a slow C function.
     return [bytes(String(seconds)), bytes(String((micros - seconds * 1e6) | 0))];
   },
 );
@@ -71,7 +71,8 @@ export const flushall = command(
     const reply = flush(ctx, argv, ctx.keyspace.databases);
     const { persistence, stats, config } = ctx.server;
     persistence.used?.flushed();
-    // With save points, redis-server has saved the empty data, the changes of this command included.
+    // If save points are configured, Redis's FLUSHALL saves the empty dataset, so its own changes don't count as
+    // unsaved.
     const isSaved = stats.unsavedChanges === 0 || config.dir === '';
     if (config.save !== '' && isSaved) stats.unsavedChanges = -ctx.dirty;
     return reply;
@@ -83,7 +84,7 @@ export const flushdb = command(
   (ctx, argv) => flush(ctx, argv, [ctx.db]),
 );
 
-/** SYNC and ASYNC do the same here: dropping the tables is O(1), the garbage collector does the rest. */
+/** SYNC and ASYNC behave the same here: dropping the tables is O(1), and the garbage collector does the rest. */
 function flush(ctx: Context, argv: Argv, databases: readonly Database[]): Reply {
   if (argv.length > 2 || (argv.length === 2 && !isWord(argv[1], 'SYNC') && !isWord(argv[1], 'ASYNC')))
     throw SYNTAX;
@@ -93,7 +94,7 @@ function flush(ctx: Context, argv: Argv, databases: readonly Database[]): Reply 
     db.clear();
   }
   ctx.server.tracking.allChanged();
-  // Replicas get it even where there is no key.
+  // Propagate the command even if there were no keys to delete.
   ctx.effect(...argv);
   return OK;
 }

@@ -1,18 +1,18 @@
-/** The sections and fields that newer versions have added to INFO. */
+/** The INFO sections and fields that were added after Redis 7.0. */
 import { isSince, NEVER, releaseOf, type Since } from '../../compat/release.ts';
 import type { Context } from '../../core/run/context.ts';
 import type { Server } from '../../core/run/server.ts';
 
 type Value = string | number;
 
-/** Lines of INFO, by name. */
+/** INFO values by field name. */
 export type Fields = Readonly<Record<string, Value>>;
 
 /** A section of INFO. */
 export interface Section {
   readonly title: string;
   readonly inDefault: boolean;
-  /** One part of the section after another: merged into one object they would take ten times as long. */
+  /** Returns the section's fields as a list of groups. Merging the groups into one object would be ten times slower. */
   readonly fields: (ctx: Context) => readonly Fields[];
 }
 
@@ -23,7 +23,7 @@ const REDIS_8: Since = ['8.0', NEVER];
 const VALKEY_8: Since = [NEVER, '8.0'];
 const VALKEY_9: Since = [NEVER, '9.0'];
 
-/** Fields of a section, and the field before which they stand; an empty name is the end of the section. */
+/** Fields to insert into a section, before the field `before`. An empty `before` appends them to the section. */
 type Addition = readonly [section: string, before: string, since: Since, names: string];
 
 const ADDITIONS: readonly Addition[] = [
@@ -79,7 +79,7 @@ const ADDITIONS: readonly Addition[] = [
   ['modules', '', ['8.0', '9.0'], 'module'],
 ];
 
-/** What a field tells; the others are of things that are not here, and 0. */
+/** Computes the value of each added field. Fields that are not listed describe features the engine lacks, and are 0. */
 const VALUES: Readonly<Record<string, (server: Server) => Value>> = {
   listener0: ({ config }) => `name=tcp,bind=${config.bind},port=${config.port}`,
   pubsub_clients: ({ clients: { sessions } }) => count(sessions.values(), ({ isSubscribed }) => isSubscribed),
@@ -112,7 +112,7 @@ function count<Item>(items: Iterable<Item>, isCounted: (item: Item) => boolean):
   return found;
 }
 
-/** The sections of the server that the engine behaves like, in its order. */
+/** Returns the INFO sections of the emulated server version, in that version's order. */
 export function newerSections(
   { compat }: Server,
   common: Readonly<Record<string, Section>>,
@@ -147,7 +147,7 @@ function withAdded(
   return [all];
 }
 
-/** Sections, each with the one before it. */
+/** The added sections, each with the name of the section that it follows. */
 const SECTIONS: readonly (readonly [name: string, after: string, since: Since, section: Section])[] = [
   [
     'tls',

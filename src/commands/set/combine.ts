@@ -1,7 +1,6 @@
 /**
- * Set commands over several sets: SINTER, SUNION, SDIFF, their STORE forms and SINTERCARD. They read their inputs in
- * the same order as the server, so that a result has the same encoding, and the same order where there is one (a
- * result of integers).
+ * Commands that combine several sets: SINTER, SUNION, SDIFF, their STORE variants and SINTERCARD. They read their
+ * inputs in the same order as Redis, so the result has the same encoding and, if it is an intset, the same order.
  */
 import { type ByteString, EMPTY } from '../../base/bytes.ts';
 import { NUMKEYS_TOO_LARGE, SYNTAX } from '../../base/error-reply.ts';
@@ -18,10 +17,10 @@ const NUMKEYS_NOT_POSITIVE = new ErrorReply('ERR numkeys should be greater than 
 const LIMIT_NEGATIVE = new ErrorReply("ERR LIMIT can't be negative");
 
 type Inputs = readonly (SetValue | undefined)[];
-/** The result; undefined when nothing is in it. */
+/** Computes the resulting set, or undefined if it is empty. */
 type Operation = (inputs: Inputs, limits: SetLimits) => SetValue | undefined;
 
-/** The members of the result, for a reply. */
+/** Computes the members of the result, for use in a reply. */
 type Listing = (inputs: Inputs, limits: SetLimits) => readonly ByteString[];
 
 function reading(name: string, verb: string, complexity: string, listing: Listing) {
@@ -51,7 +50,7 @@ interface Storing {
   readonly name: string;
   readonly verb: string;
   readonly complexity: string;
-  /** What the key specification says of the destination. */
+  /** The key specification flag of the destination key. */
   readonly destination: 'RW' | 'OW';
 }
 
@@ -130,7 +129,7 @@ export const sintercard = command(
   },
 );
 
-/** The value of LIMIT; 0 means no limit. */
+/** Parses the LIMIT option; 0 means no limit. */
 function limitArg(argv: Argv, from: number): number {
   let limit = 0;
   for (let i = from; i < argv.length; i += 2) {
@@ -140,14 +139,17 @@ function limitArg(argv: Argv, from: number): number {
   return limit;
 }
 
-/** The sets at the keys. The type of every key is checked, even after a missing one. @throws ErrorReply WRONGTYPE */
+/**
+ * Looks up the input sets. The type of every key is checked, even after a missing key.
+ * @throws ErrorReply WRONGTYPE
+ */
 function inputsOf(ctx: Context, argv: Argv, from: number, to: number): Inputs {
   const inputs: (SetValue | undefined)[] = [];
   for (let i = from; i < to; i++) inputs.push(readSet(ctx, arg(argv, i)));
   return inputs;
 }
 
-/** Visits the members of the smallest set that are in all others; `false` ends the walk. */
+/** Calls `visit` for each member of the smallest set that is also in all the others. Stops if `visit` returns false. */
 function eachCommon(inputs: Inputs, visit: (member: ByteString) => boolean): void {
   const sets: SetValue[] = [];
   for (const input of inputs) {
@@ -176,7 +178,10 @@ function intersection(inputs: Inputs, limits: SetLimits): SetValue | undefined {
   return orNothing(result);
 }
 
-/** Members that are not all integers stay in their order, if they are few. */
+/**
+ * Creates an empty set with the right encoding for `members`. A small set that is not all integers keeps insertion
+ * order.
+ */
 function sizedFor(members: readonly ByteString[], limits: SetLimits): SetValue {
   const first = members.find((member) => parseInt64(member) === undefined) ?? members[0] ?? EMPTY;
   return SetValue.sized(members.length, first, limits);
@@ -190,9 +195,8 @@ function union(inputs: Inputs, limits: SetLimits): SetValue | undefined {
 }
 
 /**
- * The server chooses the cheaper of two ways: look every member of the first set up in the others, or copy the first
- * and remove the members of the others. The choice is made here, too, because it decides the encoding of a stored
- * result.
+ * Redis picks the cheaper of two algorithms: look up each member of the first set in the others, or copy the first set
+ * and remove the members of the others. We make the same choice, because it determines the encoding of a stored result.
  */
 function difference(inputs: Inputs, limits: SetLimits): SetValue | undefined {
   const [first, ...rest] = inputs;

@@ -1,4 +1,4 @@
-/** Set commands that ask for, add, remove or move members one by one. */
+/** Set commands that query, add, remove or move individual members. */
 import { EMPTY_ARRAY, type Reply, SetReply } from '../../base/reply.ts';
 import { arg } from '../../core/command/command.ts';
 import { keyAt } from '../../core/command/key-spec.ts';

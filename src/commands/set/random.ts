@@ -59,7 +59,7 @@ function popSeveral(ctx: Context, key: ByteString, countText: ByteString): Reply
   return new SetReply(popped);
 }
 
-/** Takes all members. The effect is that the key is deleted. */
+/** Pops every member. This is propagated as a deletion of the key. */
 function popAll(ctx: Context, key: ByteString, set: SetValue): Reply {
   ctx.wrote('s', 'spop', key, set.size);
   ctx.removeEmptied(key);

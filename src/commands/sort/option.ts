@@ -8,21 +8,27 @@ export interface SortOptions {
   descending: boolean;
   alpha: boolean;
   start: number;
-  /** Negative: all. */
+  /** The LIMIT count. A negative value means all elements. */
   count: number;
   by: ByteString | undefined;
   readonly get: ByteString[];
   storeKey: ByteString | undefined;
 }
 
-/** How options are read. */
+/** Settings for parsing the options. */
 export interface SortRules {
   readonly mayStore: boolean;
-  /** Checks whether keys may be read that are not named in the request. @throws ErrorReply */
+  /**
+   * Checks that the client may read keys that are not named in the request.
+   * @throws ErrorReply if it may not
+   */
   readonly checkPattern: (option: 'BY' | 'GET') => void;
 }
 
-/** @throws ErrorReply */
+/**
+ * Parses the options of a SORT request.
+ * @throws ErrorReply if an option is invalid or not permitted
+ */
 export function readSortOptions(argv: Argv, rules: SortRules): SortOptions {
   const options: SortOptions = {
     descending: false,
@@ -37,7 +43,7 @@ export function readSortOptions(argv: Argv, rules: SortRules): SortOptions {
   return options;
 }
 
-/** Reads the option at a position and returns how many words it has. */
+/** Parses the option at index `at` and returns the number of arguments consumed. */
 function readOption(options: SortOptions, argv: Argv, at: number, rules: SortRules): number {
   const word = argv[at];
   const left = argv.length - at - 1;
@@ -59,7 +65,7 @@ function readPattern(
   { mayStore, checkPattern }: SortRules,
 ): boolean {
   if (isWord(word, 'BY')) {
-    // Without an asterisk no key is read.
+    // A pattern without an asterisk reads no keys.
     if (given.includes('*')) checkPattern('BY');
     options.by = given;
   } else if (isWord(word, 'GET')) {
@@ -70,7 +76,7 @@ function readPattern(
   return true;
 }
 
-/** The position of the key after STORE, for the key specification. If there are several, the last one is used. */
+/** Finds the index of the STORE key, for the key specification. If STORE is repeated, the last one wins. */
 export function storePositions(argv: readonly ByteString[]): readonly number[] {
   let found: readonly number[] = [];
   for (let at = 2; at < argv.length; at++) {

@@ -12,14 +12,17 @@ interface Weighed<Weight> {
   readonly weight: Weight;
 }
 
-/** How to sort: the weight of each element, and 1 for ascending or -1 for descending order. */
+/** How to sort: `weightOf` returns an element's sort key, and `sign` is 1 for ascending or -1 for descending order. */
 export interface SortTerms {
   readonly weightOf: Lookup;
   readonly sign: 1 | -1;
   readonly compat: Differences;
 }
 
-/** Sorts by number, then by bytes. The weight of an element is 0 if it has none. @throws ErrorReply */
+/**
+ * Sorts numerically, breaking ties by byte order. An element without a weight counts as 0.
+ * @throws ErrorReply if a weight is not a number
+ */
 export function sortByNumber(
   elements: readonly ByteString[],
   { weightOf, sign, compat }: SortTerms,
@@ -36,7 +39,7 @@ export function sortByNumber(
   return weighed.map(({ element }) => element);
 }
 
-/** Sorts by bytes, as the server does in the C locale. Elements without a weight come first. */
+/** Sorts by byte order, as Redis does in the C locale. Elements without a weight come first. */
 export function sortByText(
   elements: readonly ByteString[],
   { weightOf, sign }: SortTerms,
@@ -56,8 +59,8 @@ export function sortByText(
 const DECIMAL = /^[+-]?(\d+\.?\d*|\.\d+)(e[+-]?\d+)?$/i;
 
 /**
- * Reads a number as C's strtod does: blanks before it are ignored, and an empty text is 0. Newer versions take neither
- * blanks nor hexadecimal numbers.
+ * Parses a number like C's strtod: leading whitespace is ignored, and an empty string is 0. Newer versions accept
+ * neither whitespace nor hexadecimal numbers.
  */
 function numberOf(text: ByteString, { readsPlainScores, sortsBeyondRange }: Differences): number {
   if (readsPlainScores) {

@@ -1,14 +1,14 @@
-/** The patterns of BY and GET in SORT: `weight_*`, `object_*->name`, `#` for the element itself. */
+/** The BY and GET patterns of SORT: `weight_*`, `object_*->name`, and `#` for the element itself. */
 import type { ByteString } from '../../base/bytes.ts';
 import { withoutExpired } from '../../core/key/field-expiry.ts';
 import type { Context } from '../../core/run/context.ts';
 import { HashValue } from '../../keyspace/value/hash.ts';
 import { isString, textOf } from '../../keyspace/value/string.ts';
 
-/** Returns the value at the key that a pattern gives with an element instead of its asterisk. */
+/** Substitutes an element for the pattern's asterisk and returns the value of the resulting key or hash field. */
 export type Lookup = (element: ByteString) => ByteString | undefined;
 
-/** Makes the function for a pattern. One without an asterisk finds nothing. */
+/** Creates the lookup function for a pattern. A pattern without an asterisk never finds a value. */
 export function lookupBy(ctx: Context, pattern: ByteString): Lookup {
   if (pattern === '#') return (element) => element;
   const star = pattern.indexOf('*');

@@ -1,4 +1,4 @@
-/** Entries as replies: an id and its flat list of fields and values. */
+/** Builds replies from stream entries. Each entry is an ID and a flat array of fields and values. */
 
 import type { ByteString } from '../../base/bytes.ts';
 import { MapReply, type Reply } from '../../base/reply.ts';
@@ -10,16 +10,16 @@ import type { StreamLog } from '../../structs/stream-log.ts';
 export interface Range {
   readonly from: StreamId;
   readonly to: StreamId;
-  /** 0 for all. */
+  /** The maximum number of entries; 0 means no limit. */
   readonly count: number;
 }
 
-/** One entry. */
+/** Builds the reply for one entry. */
 export function entryReply(id: StreamId, fields: readonly ByteString[]): Reply {
   return [formatStreamId(id), fields];
 }
 
-/** The entries of a range, in ascending order. */
+/** Returns the entries in a range, in ascending order. */
 export function entriesReply(log: StreamLog, { from, to, count }: Range): readonly Reply[] {
   const entries: Reply[] = [];
   log.range(from, to, (id, fields) => {
@@ -29,7 +29,7 @@ export function entriesReply(log: StreamLog, { from, to, count }: Range): readon
   return entries;
 }
 
-/** The entries of a range, in descending order. */
+/** Returns the entries in a range, in descending order. */
 export function entriesReverseReply(log: StreamLog, { from, to, count }: Range): readonly Reply[] {
   const entries: Reply[] = [];
   log.rangeReverse(from, to, (id, fields) => {
@@ -39,7 +39,7 @@ export function entriesReverseReply(log: StreamLog, { from, to, count }: Range):
   return entries;
 }
 
-/** Makes the reply of XREAD from alternating keys and entries: a map in RESP3, an array of pairs in RESP2. */
+/** Builds the XREAD reply from alternating keys and entries: a map in RESP3, an array of pairs in RESP2. */
 export function perStreamReply(flat: readonly Reply[], resp: 2 | 3): Reply {
   if (resp === 3) return new MapReply(flat);
   const pairs: Reply[] = [];

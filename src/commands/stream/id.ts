@@ -1,4 +1,4 @@
-/** Reads stream ids from arguments: exact ones, and the ends of a range. */
+/** Parses stream ID arguments: exact IDs and range bounds. */
 import { type ByteString, bytes } from '../../base/bytes.ts';
 import { ErrorReply } from '../../base/reply.ts';
 import { parseStreamId } from '../../keyspace/value/stream/id.ts';
@@ -15,12 +15,18 @@ export const INVALID_ID = new ErrorReply('ERR Invalid stream ID specified as str
 const INVALID_START = new ErrorReply('ERR invalid start ID for the interval');
 const INVALID_END = new ErrorReply('ERR invalid end ID for the interval');
 
-/** An id such as `5-1`, or `5` for `5-0`. @throws ErrorReply */
+/**
+ * Parses an ID such as `5-1`, or `5`, which means `5-0`.
+ * @throws ErrorReply if the ID is invalid
+ */
 export function idArg(text: ByteString): StreamId {
   return exactId(text, 0);
 }
 
-/** The start of a range: `-`, `+`, an id, or `(` and an id that is excluded. @throws ErrorReply */
+/**
+ * Parses the start of a range: `-`, `+`, an ID, or an exclusive ID prefixed with `(`.
+ * @throws ErrorReply if the bound is invalid
+ */
 export function startArg(text: ByteString): StreamId {
   const bound = boundArg(text, MIN_STREAM_ID.seq);
   if (!isExclusive(text)) return bound;
@@ -29,7 +35,10 @@ export function startArg(text: ByteString): StreamId {
   return next;
 }
 
-/** The end of a range; an id without a sequence number includes all entries of its millisecond. @throws ErrorReply */
+/**
+ * Parses the end of a range. An ID without a sequence number includes all entries of that millisecond.
+ * @throws ErrorReply if the bound is invalid
+ */
 export function endArg(text: ByteString): StreamId {
   const bound = boundArg(text, MAX_STREAM_ID.seq);
   if (!isExclusive(text)) return bound;

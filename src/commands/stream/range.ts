@@ -72,7 +72,7 @@ export const xrevrange = command(
   },
 );
 
-/** The value of the last COUNT, 0 if it is negative; -1 without COUNT. */
+/** Returns the value of the last COUNT option (0 if it is negative), or -1 if there is no COUNT. */
 function countArg(argv: Argv): number {
   let count = -1;
   for (let at = 4; at < argv.length; at += 2) {

@@ -1,4 +1,4 @@
-/** Reads the arguments of XREAD and XREADGROUP: options, then STREAMS, the keys and an id for each. */
+/** Parses the arguments of XREAD and XREADGROUP: options, then STREAMS, the keys, and one ID per key. */
 import { type ByteString, EMPTY } from '../../base/bytes.ts';
 import { oneLine, SYNTAX, TIMEOUT_NEGATIVE, TIMEOUT_NOT_INTEGER } from '../../base/error-reply.ts';
 import { ErrorReply } from '../../base/reply.ts';
@@ -13,28 +13,31 @@ const GROUP_IN_XREAD = new ErrorReply(
 const NOACK_IN_XREAD = new ErrorReply(
   'ERR The NOACK option is only supported by XREADGROUP. You called XREAD instead.',
 );
-/** The server uses this message for XREADGROUP, too. */
+/** Redis 7.0 uses this message for XREADGROUP too. */
 const UNBALANCED = new ErrorReply(
   "ERR Unbalanced XREAD list of streams: for each stream key an ID or '$' must be specified.",
 );
 const NO_GROUP_OPTION = new ErrorReply('ERR Missing GROUP option for XREADGROUP');
 
-/** The arguments as they were read. Not changed afterwards. */
+/** The parsed arguments. They are not modified after parsing. */
 export class ReadRequest {
   keys: readonly ByteString[] = [];
-  /** As they were given, one for each key. */
+  /** The unparsed IDs, one per key. */
   ids: readonly ByteString[] = [];
-  /** 0 for all. */
+  /** The maximum number of entries per stream; 0 means no limit. */
   count = 0;
-  /** 0 waits for ever; undefined does not wait. */
+  /** 0 blocks forever; undefined means the command does not block. */
   timeoutMs: number | undefined = undefined;
-  /** The group and its consumer; XREAD has none. */
+  /** The group and consumer names. Both are empty for XREAD. */
   group: ByteString = EMPTY;
   consumer: ByteString = EMPTY;
   noAck = false;
 }
 
-/** Reads the request of a command, `xread` or `xreadgroup`. @throws ErrorReply */
+/**
+ * Parses an XREAD or XREADGROUP request.
+ * @throws ErrorReply if the arguments are invalid
+ */
 export function readRequest(ctx: Context, name: 'xread' | 'xreadgroup', argv: Argv): ReadRequest {
   const { compat } = ctx;
   const request = new ReadRequest();
@@ -57,7 +60,7 @@ export function readRequest(ctx: Context, name: 'xread' | 'xreadgroup', argv: Ar
   return request;
 }
 
-/** As newer servers say it. */
+/** The "Unbalanced" error in the wording of newer servers. */
 function unbalanced(name: string, { listsPlusForRead }: Differences): ErrorReply {
   const ids =
     name === 'xreadgroup' ? "an ID or '>'" : listsPlusForRead ? "an ID, '+', or '$'" : "an ID or '$'";
@@ -66,7 +69,7 @@ function unbalanced(name: string, { listsPlusForRead }: Differences): ErrorReply
   );
 }
 
-/** Reads one option and returns the position of the next. */
+/** Parses one option and returns the index of the next. */
 function readOption(
   request: ReadRequest,
   argv: Argv,
@@ -95,7 +98,7 @@ function readOption(
   return at + 1;
 }
 
-/** The message has the command's name as the script wrote it. */
+/** The error quotes the command name in the case that the script used. */
 function notInScript(name: ByteString): ErrorReply {
   return new ErrorReply(oneLine(`ERR ${name} command is not allowed with BLOCK option from scripts`));
 }

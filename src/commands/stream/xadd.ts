@@ -22,10 +22,10 @@ const EXHAUSTED = new ErrorReply(
   'ERR The stream has exhausted the last possible ID, unable to add more items',
 );
 
-/** The server's message when there is no greater sequence number left for a time, although it says something else. */
+/** The misleading error that Redis 7.0 returns when the sequence numbers of a millisecond are exhausted. */
 const SEQUENCE_USED_UP = new ErrorReply('ERR Elements are too large to be stored');
 
-/** The id in a request: complete, only its time (`5-*`), or none (`*`). */
+/** The requested ID: explicit, milliseconds only (`5-*`), or undefined for `*`. */
 type WantedId = StreamId | { readonly ms: Uint64; readonly seq: undefined } | undefined;
 
 interface Request {
@@ -100,7 +100,10 @@ function wantedId(word: ByteString): WantedId {
   return ms === undefined ? idArg(word) : { ms, seq: undefined };
 }
 
-/** The id of the new entry, which is greater than all before. @throws ErrorReply */
+/**
+ * Chooses the ID of the new entry, which must be greater than every earlier ID.
+ * @throws ErrorReply if no such ID is possible
+ */
 function chooseId(ctx: Context, lastId: StreamId | undefined, wanted: WantedId): StreamId {
   if (lastId === undefined) {
     if (wanted === undefined) return { ms: ctx.nowMs(), seq: 0 };

@@ -17,9 +17,9 @@ import { readStream, type Stream } from '../../keyspace/value/stream/stream.ts';
 import { MAX_STREAM_ID, MIN_STREAM_ID, type Uint64 } from '../../structs/stream-id.ts';
 import { entriesReply, entriesReverseReply } from './entry.ts';
 
-/** Entries of each kind that FULL shows unless COUNT says otherwise. */
+/** How many entries of each kind FULL shows by default. */
 const DEFAULT_COUNT = 10;
-/** For a consumer that has never got an entry. */
+/** The active time of a consumer that has never received an entry. */
 const NEVER = -1;
 const ALL = { from: MIN_STREAM_ID, to: MAX_STREAM_ID } as const;
 
@@ -103,7 +103,10 @@ export const xinfo = container({
   subcommands: [ofStream, ofGroups, help, ofConsumers],
 });
 
-/** How many entries FULL shows, 0 for all; undefined without FULL. @throws ErrorReply */
+/**
+ * Returns how many entries FULL should show (0 means all), or undefined if FULL was not given.
+ * @throws ErrorReply if the options are invalid
+ */
 function fullCount(argv: Argv<-3>): number | undefined {
   if (argv.length === 3) return undefined;
   if (!isWord(argv[3], 'FULL') || argv.length === 5 || argv.length > 6)
@@ -120,7 +123,7 @@ function find(ctx: Context, argv: Argv<-3>): Stream {
   return stream;
 }
 
-/** A map of these pairs. */
+/** Builds a map reply from name-value pairs. */
 function map(...pairs: readonly (readonly [name: string, value: Reply])[]): MapReply {
   return MapReply.of(pairs);
 }
@@ -137,7 +140,7 @@ function stateOf(stream: Stream): readonly (readonly [string, Reply])[] {
   ];
 }
 
-/** The server prints its 64-bit counters as signed. */
+/** Redis prints its unsigned 64-bit counters as signed. */
 function signed(value: Uint64): Uint64 {
   return typeof value === 'number' ? value : BigInt.asIntN(64, value);
 }
@@ -181,7 +184,7 @@ function consumerReply(ctx: Context, { name, pending, seenAtMs, activeAtMs }: Co
   );
 }
 
-/** A group, with what decides how it is described. */
+/** A consumer group and the context needed to describe it. */
 interface Described {
   readonly stream: Stream;
   readonly group: ConsumerGroup;
@@ -218,7 +221,7 @@ function nackReply(nack: Nack, owner: readonly Reply[]): Reply {
   return [formatStreamId(nack), ...owner, nack.deliveredAtMs, nack.deliveryCount];
 }
 
-/** The first `count` of them, or all for 0. */
+/** Returns the first `count` pending entries, or all of them if `count` is 0. */
 function firstOf(pending: Iterable<Nack>, count: number): readonly Nack[] {
   const first: Nack[] = [];
   for (const nack of pending) {

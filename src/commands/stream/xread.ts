@@ -1,4 +1,6 @@
-/** XREAD: returns the entries after given ids of several streams, and may wait for them. */
+/**
+ * XREAD: returns the entries after the given IDs from one or more streams, optionally blocking until there are some.
+ */
 import { ErrorReply, NULL_ARRAY, type Reply } from '../../base/reply.ts';
 import { keysAfter } from '../../core/command/key-spec.ts';
 import { Block } from '../../core/command/outcome.ts';
@@ -53,7 +55,10 @@ export const xread = command(
   },
 );
 
-/** The ids after which to read; `$` is the id of the stream's last entry now. @throws ErrorReply */
+/**
+ * Resolves the IDs to read after. `$` becomes the stream's current last ID.
+ * @throws ErrorReply if an ID is invalid or a key is not a stream
+ */
 function startingIds(ctx: Context, { keys, ids }: ReadRequest): readonly StreamId[] {
   return ids.map((id, i) => {
     const stream = readStream(ctx, keys[i] as (typeof keys)[number]);
@@ -64,13 +69,16 @@ function startingIds(ctx: Context, { keys, ids }: ReadRequest): readonly StreamI
   });
 }
 
-/** The id after which only the last entry comes, for `+`. Valkey gives none if the latest one was deleted. */
+/**
+ * Resolves `+` to the ID just before the last entry. Valkey returns no entry if the most recently added one was
+ * deleted.
+ */
 function beforeLast(ctx: Context, stream: Stream | undefined): StreamId {
   const last = ctx.compat.findsLastEntryLeft ? stream?.log.lastId() : stream?.lastId;
   return (last && previousStreamId(last)) ?? stream?.lastId ?? MIN_STREAM_ID;
 }
 
-/** Alternating keys and entries, of the streams that have new ones. */
+/** Returns alternating keys and entries for the streams that have new entries. */
 function readNow(ctx: Context, { keys, count }: ReadRequest, after: readonly StreamId[]): Reply[] {
   const flat: Reply[] = [];
   for (const [i, key] of keys.entries()) {

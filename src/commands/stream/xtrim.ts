@@ -1,4 +1,4 @@
-/** XTRIM, and the options for trimming that it shares with XADD. */
+/** XTRIM, and the trimming options that it shares with XADD. */
 import type { ByteString } from '../../base/bytes.ts';
 import { SYNTAX } from '../../base/error-reply.ts';
 import { ErrorReply } from '../../base/reply.ts';
@@ -22,27 +22,30 @@ const LIMIT_EXACT = new ErrorReply('ERR syntax error, LIMIT cannot be used witho
 const NEGATIVE_LENGTH = new ErrorReply('ERR The MAXLEN argument must be >= 0.');
 const NEGATIVE_LIMIT = new ErrorReply('ERR The LIMIT argument must be >= 0.');
 
-/** How many chunks an approximate trim without LIMIT removes at most. */
+/** The maximum number of chunks that an approximate trim removes if LIMIT is not given. */
 const CHUNKS_PER_TRIM = 100;
-/** The limit in entries when the size of chunks is not limited. */
+/** The default LIMIT, in entries, when `stream-node-max-entries` is 0 (unlimited). */
 const UNBOUNDED_CHUNK_LIMIT = 10_000;
 const GREATEST_LIMIT = 1_000_000;
 
 /** Which entries to keep. */
 export interface Trim {
-  /** This many of the last entries, or those from this id on. */
+  /** The number of newest entries to keep (MAXLEN), or the lowest ID to keep (MINID). */
   readonly keep: number | StreamId;
   readonly approximate: boolean;
-  /** Position of the threshold in the request. */
+  /** The index of the threshold argument in the request. */
   readonly position: number;
 }
 
-/** Reads the options for trimming, one after another, and applies them. */
+/** Parses the trimming options one at a time, and applies them. */
 export class TrimOptions {
   trim: Trim | undefined;
   limit: number | undefined;
 
-  /** Reads the option at a position. Returns where it ends, or `at` when it is not for trimming. @throws ErrorReply */
+  /**
+   * Parses the option at index `at`. Returns the index after it, or `at` if it is not a trimming option.
+   * @throws ErrorReply if the option's value is invalid
+   */
   read(argv: Argv, at: number): number {
     if (at + 1 >= argv.length) return at;
     const word = arg(argv, at);
@@ -53,7 +56,10 @@ export class TrimOptions {
     return at + 2;
   }
 
-  /** Checks the combination of options after all were read. @throws ErrorReply */
+  /**
+   * Validates the combination of options. Call this after all of them have been parsed.
+   * @throws ErrorReply if they conflict
+   */
   check(mustTrim: boolean): void {
     if (this.trim === undefined && (this.limit ?? 0) !== 0) throw LIMIT_ALONE;
     if (this.trim === undefined && mustTrim) throw NO_STRATEGY;
@@ -95,8 +101,8 @@ function defaultLimit(config: Config): number {
 }
 
 /**
- * The arguments of an exact trim that removes the same entries as an approximate one has removed: this is its effect.
- * LIMIT is left out, because an exact trim does not allow it.
+ * Returns the arguments of an exact trim that is equivalent to the approximate trim just performed, for propagation.
+ * LIMIT is omitted, because an exact trim does not allow it.
  */
 export function exactTrim(argv: Argv, { keep, position }: Trim, stream: Stream): readonly string[] {
   const firstKept = stream.size === 0 ? MAX_STREAM_ID : stream.firstId();

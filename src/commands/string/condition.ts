@@ -1,4 +1,4 @@
-/** Conditions on the value that a string has: IFEQ, IFNE, and by its digest IFDEQ and IFDNE (Redis 8.4). */
+/** Conditions on a string's current value (Redis 8.4): IFEQ and IFNE compare the value, IFDEQ and IFDNE its digest. */
 import { type ByteString, bytes } from '../../base/bytes.ts';
 import { ErrorReply } from '../../base/reply.ts';
 import { type StringValue, textOf, viewOf } from '../../keyspace/value/string.ts';
@@ -9,12 +9,15 @@ export type Condition = 'IFEQ' | 'IFNE' | 'IFDEQ' | 'IFDNE';
 const DIGEST_LENGTH = 16;
 const BAD_DIGEST = new ErrorReply('ERR must be exactly 16 hexadecimal characters');
 
-/** The digest of a string, 16 hexadecimal digits. */
+/** Returns the digest of a string as 16 hexadecimal digits. */
 export function digestOf(value: StringValue): ByteString {
   return bytes(xxh3(viewOf(value)).toString(16).padStart(DIGEST_LENGTH, '0'));
 }
 
-/** Whether a value fulfils a condition. @throws ErrorReply when the wanted digest has another length */
+/**
+ * Whether a value meets a condition.
+ * @throws ErrorReply if the expected digest is not 16 characters long
+ */
 export function fulfils(value: StringValue, condition: Condition, wanted: ByteString): boolean {
   switch (condition) {
     case 'IFEQ':

@@ -1,4 +1,4 @@
-/** String commands that count: INCR, DECR, INCRBY, DECRBY, INCRBYFLOAT. */
+/** The counter commands: INCR, DECR, INCRBY, DECRBY and INCRBYFLOAT. */
 import { type ByteString, bytes } from '../../base/bytes.ts';
 import { NOT_FLOAT, NOT_INTEGER } from '../../base/error-reply.ts';
 import { addFloatTexts } from '../../base/number/long-double.ts';
@@ -82,7 +82,10 @@ export const decrby = command(
   },
 );
 
-/** Safe integers are stored as numbers, larger ones as text. OBJECT ENCODING is int for both. */
+/**
+ * Adds to the integer at a key. Safe integers are stored as numbers and larger ones as strings. OBJECT ENCODING reports
+ * `int` for both.
+ */
 function add(ctx: Context, key: ByteString, increment: number | bigint): Reply {
   const held = writeString(ctx, key);
   const before = held === undefined ? 0 : integerOf(held);

@@ -1,4 +1,4 @@
-/** String commands that delete a key by its value, or return a value and delete the key or change its expiry. */
+/** GETDEL, GETEX, and the conditional deletes DELIFEQ and DELEX. */
 import type { ByteString } from '../../base/bytes.ts';
 import { wrongArity } from '../../base/error-reply.ts';
 import { ErrorReply } from '../../base/reply.ts';

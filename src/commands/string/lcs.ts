@@ -1,6 +1,6 @@
 /**
- * LCS: the longest common subsequence of two strings, its length, or the positions of the matches. The algorithm is the
- * server's, so that it finds the same one where there are several.
+ * LCS: returns the longest common subsequence of two strings, its length, or the positions of the matches. It uses
+ * Redis's algorithm, so it picks the same subsequence when there are several.
  */
 import { type ByteString, bytes, EMPTY } from '../../base/bytes.ts';
 import { SYNTAX } from '../../base/error-reply.ts';
@@ -19,7 +19,7 @@ const LENGTH_AND_INDEXES = new ErrorReply(
 const TOO_LARGE = new ErrorReply(
   'ERR Insufficient memory, transient memory for LCS exceeds proto-max-bulk-len',
 );
-/** Bytes of one cell in the server's table, whose size is limited. */
+/** The size of one cell in Redis's dynamic programming table, whose total size is limited by `proto-max-bulk-len`. */
 const CELL_BYTES = 4;
 
 export const lcs = command(
@@ -76,7 +76,10 @@ function checkSize(ctx: Context, a: ByteString, b: ByteString): void {
   if (size > ctx.config['proto-max-bulk-len']) throw TOO_LARGE;
 }
 
-/** Cell (i, j), at i * (length of b + 1) + j: the length for the first i bytes of a and j of b. */
+/**
+ * Builds the dynamic programming table. Cell (i, j), at index i * (b.length + 1) + j, is the LCS length of the first i
+ * bytes of `a` and the first j bytes of `b`.
+ */
 function lengthTable(a: ByteString, b: ByteString): Uint32Array {
   const width = b.length + 1;
   const table = new Uint32Array((a.length + 1) * width);
@@ -91,7 +94,7 @@ function lengthTable(a: ByteString, b: ByteString): Uint32Array {
   return table;
 }
 
-/** The length alone needs only one row of the table at a time. */
+/** Computes only the length, which needs just one row of the table at a time. */
 function lengthOnly(a: ByteString, b: ByteString): number {
   const row = new Uint32Array(b.length + 1);
   for (let i = 0; i < a.length; i++) {
@@ -115,7 +118,7 @@ interface Match {
 
 interface Found {
   readonly text: ByteString;
-  /** In the order in which they are found: from the end of the strings to the beginning. */
+  /** The matches in the order they are found, from the end of the strings to the start. */
   readonly matches: readonly Match[];
 }
 

@@ -91,7 +91,7 @@ export const msetex = command(
       ctx.wrote('$', 'set', key);
       if (atMs !== undefined) ctx.notify('g', 'expire', key);
       const lifetime = atMs === undefined ? [] : ['PXAT', String(millisecondsReply(atMs))];
-      // Every version can repeat SET.
+      // Propagate as SET, which every server version can replay.
       ctx.effect('SET', key, value, ...(keepsExpiry ? ['KEEPTTL'] : lifetime));
     }
     return 1;

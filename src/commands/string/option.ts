@@ -1,6 +1,6 @@
 /**
- * The options that SET and GETEX share. They are read into one number, which has a bit for each option and, above
- * these, the position of the time: so `SET lock token NX PX 30000` allocates nothing for them.
+ * The options shared by SET and GETEX. They are parsed into a single number, with one bit per option and the index of
+ * the expiry argument in the higher bits. That way, parsing `SET lock token NX PX 30000` allocates nothing.
  */
 import type { ByteString } from '../../base/bytes.ts';
 import { SYNTAX } from '../../base/error-reply.ts';
@@ -25,15 +25,15 @@ export const OPTION = {
 } as const;
 
 const TIMED = OPTION.EX | OPTION.PX | OPTION.EXAT | OPTION.PXAT;
-/** Options that exclude one another. Repeating the same one is allowed, except for those that compare. */
+/** The mutually exclusive expiry options. Repeating the same option is allowed. */
 const LIFETIME = TIMED | OPTION.KEEPTTL | OPTION.PERSIST;
-/** The lowest bit of the position of the time. */
+/** The index of the expiry argument is stored from this bit upwards. */
 const POSITION_SHIFT = 13;
 const OPTION_BITS = (1 << POSITION_SHIFT) - 1;
 
-/** Options that compare the present value with their own; of Redis 8.4. */
+/** The Redis 8.4 options that compare the current value with their argument. */
 export const COMPARING = OPTION.IFEQ | OPTION.IFNE | OPTION.IFDEQ | OPTION.IFDNE;
-/** Options that exclude one another. */
+/** The mutually exclusive conditions. NX and XX may be repeated, but the comparing options may not. */
 const CONDITIONS = OPTION.NX | OPTION.XX | COMPARING;
 
 export const SET_OPTIONS = TIMED | OPTION.KEEPTTL | CONDITIONS | OPTION.GET;
@@ -41,8 +41,8 @@ export const MSETEX_OPTIONS = TIMED | OPTION.KEEPTTL | OPTION.NX | OPTION.XX;
 export const GETEX_OPTIONS = TIMED | OPTION.PERSIST;
 
 /**
- * Reads the options from position `from` on; `allowed` are those that the command knows.
- * @throws ErrorReply syntax error
+ * Parses the options from index `from` onwards. `allowed` is the mask of options that the command accepts.
+ * @throws ErrorReply on a syntax error
  */
 export function readOptions(argv: Argv, from: number, allowed: number): number {
   let options = 0;
@@ -59,8 +59,8 @@ export function readOptions(argv: Argv, from: number, allowed: number): number {
 }
 
 /**
- * When the key will expire, ms since the epoch; undefined when no time was given.
- * @throws ErrorReply when the time is no integer, not positive or too large
+ * Returns the expiry time in Unix milliseconds, or undefined if none was given.
+ * @throws ErrorReply if the time is not an integer, not positive, or too large
  */
 export function expireAt(ctx: Context, argv: Argv, options: number, commandName: string): number | undefined {
   if ((options & TIMED) === 0) return undefined;
@@ -80,7 +80,7 @@ function conflictsOf(option: number): number {
   return option === OPTION.GET ? 0 : LIFETIME & ~option;
 }
 
-/** This bit makes an ASCII letter lower-case. No other byte becomes one of the letters below. */
+/** Setting this bit lowercases an ASCII letter. It maps no other byte to one of the letters below. */
 const CASE_BIT = 0x20;
 const LOWER_N = 110;
 const LOWER_X = 120;
@@ -99,7 +99,10 @@ const LONG_OPTIONS: ReadonlyMap<string, number> = new Map([
   ['IFDNE', OPTION.IFDNE],
 ]);
 
-/** The option of this name, 0 when there is none. Comparing characters is faster here than a look-up in a Map. */
+/**
+ * Returns the bit of the named option, or 0 if it is unknown. For two-letter options, comparing characters is faster
+ * than a Map lookup.
+ */
 function optionOf(word: ByteString): number {
   if (word.length !== 2) return LONG_OPTIONS.get(word) ?? LONG_OPTIONS.get(word.toUpperCase()) ?? 0;
   if ((word.charCodeAt(1) | CASE_BIT) !== LOWER_X) return 0;

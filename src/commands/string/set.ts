@@ -75,7 +75,7 @@ function setWithOptions(ctx: Context, argv: Argv<-3>): Reply {
   return givesOld ? old : OK;
 }
 
-/** @throws ErrorReply where the server that the engine behaves like does not have this condition */
+/** @throws ErrorReply if the emulated server version does not support the condition */
 function expectKnown({ compat }: Context, options: number): void {
   const { setsIfEqual, setsIfOther } = compat;
   if (!((options & OPTION.IFEQ) !== 0 ? setsIfEqual : setsIfOther)) throw SYNTAX;
@@ -83,7 +83,7 @@ function expectKnown({ compat }: Context, options: number): void {
 
 const CONDITIONS: readonly Condition[] = ['IFEQ', 'IFNE', 'IFDEQ', 'IFDNE'];
 
-/** Whether the present value allows the change; no value does, where another one is wanted. */
+/** Whether the current value meets the condition. A missing key meets only IFNE and IFDNE. */
 function compares(ctx: Context, argv: Argv, options: number): boolean {
   const condition = CONDITIONS.find((name) => (options & OPTION[name]) !== 0) as Condition;
   const at = argv.findIndex((word, i) => i > 2 && isWord(word, condition));
@@ -101,7 +101,10 @@ function oldText(ctx: Context, key: ByteString): ByteString | null {
   return value === undefined ? null : textOf(value);
 }
 
-/** Stores a value that expires. The effect has the absolute time, so that it can be repeated later. */
+/**
+ * Stores a value with an expiry. It is propagated with an absolute time, so that replaying it later gives the same
+ * result.
+ */
 function storeUntil(ctx: Context, key: ByteString, value: ByteString, atMs: number): void {
   if (ctx.compat.expiresAtOnce && atMs <= ctx.nowMs() && ctx.keyspace.expiredKeys === 'removed') {
     if (ctx.db.write(key) !== undefined) removePast(ctx, key);

@@ -31,7 +31,7 @@ const OPTIONS: readonly (readonly [string, number])[] = [
   ['GT', GT],
   ['LT', LT],
 ];
-/** The longest of the options' names. */
+/** The length of the longest option name. */
 const LONGEST_OPTION = 4;
 
 export const zadd = command(
@@ -70,7 +70,9 @@ export const zincrby = command(
   (ctx, argv) => add(ctx, argv, INCR),
 );
 
-/** Both commands, as in the server: ZINCRBY is ZADD with INCR and reads its options too. */
+/**
+ * Implements both commands, like zaddGenericCommand in Redis: ZINCRBY is ZADD with INCR, and parses the same options.
+ */
 function add(ctx: Context, argv: Argv<-4>, given: number): Reply {
   let first = 2;
   let options = given;
@@ -99,7 +101,7 @@ function checkOptions(options: number, words: number): void {
   if ((options & INCR) !== 0 && words > 2) throw INCR_PAIRS;
 }
 
-/** One pair is the common case: this needs no array of scores. */
+/** Fast path for a single score-member pair, which needs no array of scores. */
 function addOne(ctx: Context, argv: Argv<-4>, first: number, options: number): Reply {
   const key = argv[1];
   const score = floatArg(arg(argv, first));
@@ -132,7 +134,9 @@ function addSeveral(ctx: Context, argv: Argv<-4>, first: number, options: number
   return answer(options, added, updated, undefined);
 }
 
-/** The sorted set to add to; undefined when XX leaves an absent key absent. */
+/**
+ * Returns the sorted set to add to, creating it if necessary. Returns undefined if the key is missing and XX was given.
+ */
 function target(ctx: Context, argv: Argv<-4>, options: number): ZSetValue | undefined {
   const key = argv[1];
   let zset = writeZSet(ctx, key);
@@ -140,7 +144,7 @@ function target(ctx: Context, argv: Argv<-4>, options: number): ZSetValue | unde
   return zset;
 }
 
-/** The new score of a member; undefined when the options do not let it change. */
+/** Returns a member's new score, or undefined if the options forbid the change. */
 function settle(current: number | undefined, given: number, options: number): number | undefined {
   if (current === undefined) return (options & XX) === 0 ? given : undefined;
   if ((options & NX) !== 0) return undefined;

@@ -1,7 +1,7 @@
 /**
- * Sorted set commands over several inputs, which may be plain sets (every score is 1): ZUNION, ZINTER, ZDIFF, their
- * STORE forms and ZINTERCARD. As in the server, the smallest input is read first: the order of additions decides the
- * last digit of a sum.
+ * Commands that combine several sorted sets: ZUNION, ZINTER, ZDIFF, their STORE variants and ZINTERCARD. Plain sets are
+ * accepted too, with a score of 1 for every member. As in Redis, the smallest input is read first, because the order of
+ * the additions affects the last digit of a floating-point sum.
  */
 import type { ByteString } from '../../base/bytes.ts';
 import { SYNTAX, WRONG_TYPE } from '../../base/error-reply.ts';
@@ -35,16 +35,16 @@ interface Grammar {
   readonly limit: boolean;
 }
 
-/** The arguments of a request. */
+/** The parsed arguments of a request. */
 interface Asked {
   readonly inputs: Input[];
   aggregate: Aggregate;
   withScores: boolean;
-  /** 0 when there is none. */
+  /** 0 means no limit. */
   limit: number;
 }
 
-/** Reads `numkeys key [key ...]` from position `from` on, looks the keys up, then reads the options. */
+/** Parses `numkeys key [key ...]` from index `from`, looks up the keys, then parses the options. */
 function askedOf(
   ctx: Context,
   argv: Argv,
@@ -68,7 +68,7 @@ function inputAt(ctx: Context, key: ByteString): Input['value'] {
   throw WRONG_TYPE;
 }
 
-/** Reads the option at a position and returns the position of the next. */
+/** Parses the option at index `at` and returns the index of the next. */
 function readOption(argv: Argv, at: number, grammar: Grammar, asked: Asked): number {
   const word = argv[at];
   const left = argv.length - at;
@@ -101,7 +101,7 @@ function aggregateArg(word: ByteString): Aggregate {
   throw SYNTAX;
 }
 
-/** One of the three operations: its name in commands, summaries and events, and the function that does it. */
+/** Describes union, intersection or difference: the text for its command docs, and the function that computes it. */
 interface Way {
   readonly noun: string;
   readonly complexity: string;

@@ -8,7 +8,9 @@ import { readZSet, writeZSet, type ZSetValue } from '../../keyspace/value/zset.t
 import type { RankRange } from '../../keyspace/value/zset-entry.ts';
 import { lexRange, rankRange, scoreRange } from './interval.ts';
 
-/** Reads the ends of a range (words 2 and 3). Returns a function that finds the ranks of that range in a sorted set. */
+/**
+ * Parses the range bounds in arguments 2 and 3. Returns a function that finds the ranks of that range in a sorted set.
+ */
 type Ends = (argv: Argv<4>, ctx: Context) => (zset: ZSetValue) => RankRange;
 
 const byRank: Ends = (argv) => {
@@ -76,7 +78,7 @@ export const zlexcount = counting(
   byLex,
 );
 
-/** A command that removes a range. Its event has the command's name. */
+/** Creates a command that removes a range. Its keyspace event is named after the command. */
 function removing(row: Row, ends: Ends): Command {
   return command(
     {

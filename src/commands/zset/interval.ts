@@ -1,6 +1,6 @@
 /**
- * Reads ranges of ranks, scores and members from arguments. Scores are read as C's strtod does, which accepts more than
- * other commands do: `''` is 0, leading blanks are ignored, and what is too large is infinite.
+ * Parses rank, score and lexicographic ranges. Scores are parsed like C's strtod, which is more lenient than other
+ * commands: `''` is 0, leading whitespace is ignored, and values that overflow become infinite.
  */
 import { type ByteString, bytes } from '../../base/bytes.ts';
 import { parseDouble } from '../../base/number/number.ts';
@@ -16,7 +16,7 @@ const NOT_MEMBERS = new ErrorReply('ERR min or max not valid string range item')
 const DECIMAL = /^[+-]?(?:\d+\.?\d*|\.\d+)(?:e[+-]?\d+)?$/i;
 
 /**
- * Reads the two ends of a range of scores; `(` excludes the end itself.
+ * Parses the bounds of a score range. A `(` prefix makes a bound exclusive.
  * @throws ErrorReply "min or max is not a float"
  */
 export function scoreRange(min: ByteString, max: ByteString, { compat }: Context): ScoreRange {
@@ -31,7 +31,10 @@ export function scoreRange(min: ByteString, max: ByteString, { compat }: Context
   };
 }
 
-/** @param isPlain newer versions know no blanks and no hexadecimal numbers here */
+/**
+ * Parses one bound of a score range.
+ * @param isPlain rejects leading whitespace and hexadecimal numbers, as newer versions do
+ */
 function endScore(text: string, isPlain: boolean): number {
   if (isPlain && /^[+-]?0x|^\s/i.test(text)) throw NOT_SCORES;
   const strict = parseDouble(bytes(text));
@@ -46,7 +49,7 @@ function endScore(text: string, isPlain: boolean): number {
 }
 
 /**
- * Reads the two ends of a range of members: `[a` includes the member, `(a` excludes it, `-` and `+` have no limit.
+ * Parses the bounds of a lexicographic range: `[a` is inclusive, `(a` is exclusive, and `-` and `+` are unbounded.
  * @throws ErrorReply "min or max not valid string range item"
  */
 export function lexRange(min: ByteString, max: ByteString): LexRange {
@@ -62,19 +65,19 @@ function endMember(text: ByteString): LexBound {
   throw NOT_MEMBERS;
 }
 
-/** The ranks from `start` to `stop`, both included; negative ones count from the end. */
+/** Converts the inclusive ranks `start` and `stop` to a RankRange. Negative ranks count from the end. */
 export function rankRange(size: number, start: number, stop: number): RankRange {
   const first = Math.max(start < 0 ? size + start : start, 0);
   const last = Math.min(stop < 0 ? size + stop : stop, size - 1);
   return first > last ? NO_RANKS : { start: first, stop: last + 1 };
 }
 
-/** The same entries, with ranks counted from the other end. */
+/** Converts a range to ranks counted from the other end. */
 export function mirrored({ start, stop }: RankRange, size: number): RankRange {
   return { start: size - stop, stop: size - start };
 }
 
-/** Applies LIMIT to a range. A negative count means all, a negative offset leaves nothing. */
+/** Applies LIMIT to a range. A negative count means no limit, and a negative offset gives an empty range. */
 export function limited(ranks: RankRange, offset: number, count: number, reverse: boolean): RankRange {
   const left = ranks.stop - ranks.start - offset;
   if (offset < 0 || left <= 0) return NO_RANKS;

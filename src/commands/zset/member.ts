@@ -1,4 +1,4 @@
-/** Sorted set commands on members by name: ZREM, ZSCORE, ZMSCORE, ZCARD, ZRANK, ZREVRANK, ZSCAN. */
+/** Sorted set commands for individual members: ZREM, ZSCORE, ZMSCORE, ZCARD, ZRANK, ZREVRANK and ZSCAN. */
 import { type ByteString, bytes } from '../../base/bytes.ts';
 import { SYNTAX, wrongArity } from '../../base/error-reply.ts';
 import { formatG } from '../../base/number/number.ts';
@@ -12,9 +12,9 @@ import type { Context } from '../../core/run/context.ts';
 import { command } from '../../core/run/handler.ts';
 import { readZSet, writeZSet } from '../../keyspace/value/zset.ts';
 
-/** With this many digits, every double is read back exactly. */
+/** Enough significant digits for any double to round-trip. */
 const SCORE_DIGITS = 17;
-/** Scores without a fraction up to this are integers in a listpack. */
+/** A listpack stores whole-number scores up to this magnitude as integers. */
 const LARGEST_IN_LIST = 2 ** 62;
 
 export const zrem = command(
@@ -137,7 +137,10 @@ export const zrevrank = command(
   (ctx, argv) => rankReply(ctx, argv, (rank, size) => size - 1 - rank),
 );
 
-/** @param counted gives the rank as the command counts it */
+/**
+ * Builds the reply of ZRANK or ZREVRANK.
+ * @param counted converts an ascending rank to the rank that the command reports
+ */
 function rankReply(ctx: Context, argv: Argv<-3>, counted: (rank: number, size: number) => number): Reply {
   const withScore = argv.length > 3;
   if (withScore) checkWithScore(argv);
@@ -148,7 +151,10 @@ function rankReply(ctx: Context, argv: Argv<-3>, counted: (rank: number, size: n
   return withScore ? [reply, scoreReply(entries.scoreOf(argv[2]))] : reply;
 }
 
-/** Whatever else is there: 7.0 takes no further argument. @throws ErrorReply */
+/**
+ * Validates the WITHSCORE argument, which Redis 7.0 does not accept.
+ * @throws ErrorReply if anything else follows the member
+ */
 function checkWithScore(argv: Argv<-3>): void {
   if (argv.length > 4) throw wrongArity(argv[0].toLowerCase());
   if (!isWord(argv[3], 'WITHSCORE')) throw SYNTAX;
@@ -185,7 +191,7 @@ export const zscan = command(
   },
 );
 
-/** Scores that a listpack keeps as integers are written with all digits. */
+/** Formats a score for ZSCAN. Scores that a listpack stores as integers are written in full, without an exponent. */
 function scoreText(score: number, inList: boolean, shortens: boolean): ByteString {
   if (inList && Number.isInteger(score) && Math.abs(score) <= LARGEST_IN_LIST)
     return bytes(Math.abs(score) <= Number.MAX_SAFE_INTEGER ? String(score) : String(BigInt(score)));

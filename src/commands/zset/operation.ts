@@ -7,7 +7,7 @@ import type { Result } from './result.ts';
 
 export type Aggregate = 'sum' | 'min' | 'max';
 
-/** One input; undefined where there is no key. */
+/** One input. `value` is undefined if the key does not exist. */
 export interface Input {
   readonly value: ZSetValue | SetValue | undefined;
   weight: number;
@@ -27,19 +27,19 @@ function scoreIn({ value }: Input, member: ByteString): number | undefined {
   return value?.entries.scoreOf(member);
 }
 
-/** Visits the entries of an input. */
+/** Calls `visit` for each entry of an input. */
 function eachEntry({ value }: Input, visit: (score: number, member: ByteString) => void): void {
   if (value instanceof SetValue) for (const member of value.members()) visit(SET_SCORE, member);
   else value?.entries.range(0, value.size, visit);
 }
 
-/** Infinity times zero is 0, as in the server. */
+/** Multiplies a score by its weight. As in Redis, infinity times zero is 0. */
 function weighted(score: number, weight: number): number {
   const product = score * weight;
   return Number.isNaN(product) ? 0 : product;
 }
 
-/** Compares as the server does, unlike Math.min and Math.max: -0 and 0 are equal, and NaN never replaces a score. */
+/** Combines two scores as Redis does. Unlike with Math.min and Math.max, -0 equals 0 and NaN never replaces a score. */
 function aggregated(total: number, score: number, aggregate: Aggregate): number {
   if (aggregate === 'sum') {
     const sum = total + score;
@@ -53,7 +53,7 @@ export function smallestFirst(inputs: readonly Input[]): readonly Input[] {
   return [...inputs].sort((a, b) => sizeOf(a) - sizeOf(b));
 }
 
-/** Visits the members that all inputs have, given the smallest first; `visit` returns false to stop. */
+/** Calls `visit` for each member that is in all inputs, until it returns false. The smallest input must come first. */
 export function eachCommon(
   inputs: readonly Input[],
   aggregate: Aggregate,

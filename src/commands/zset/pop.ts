@@ -1,6 +1,6 @@
 /**
- * Sorted set commands that remove members with the lowest or highest scores: ZPOPMIN, ZPOPMAX, ZMPOP, and the blocking
- * BZPOPMIN, BZPOPMAX and BZMPOP. The effect of the last four is ZPOPMIN or ZPOPMAX.
+ * Commands that pop the members with the lowest or highest scores: ZPOPMIN, ZPOPMAX, ZMPOP, and the blocking BZPOPMIN,
+ * BZPOPMAX and BZMPOP. The last four are propagated as ZPOPMIN or ZPOPMAX.
  */
 import type { ByteString } from '../../base/bytes.ts';
 import { NOT_POSITIVE, SYNTAX } from '../../base/error-reply.ts';
@@ -28,7 +28,7 @@ interface Taking {
   readonly inPairs: boolean;
 }
 
-/** Removes up to `count` members, at least one; the key too, if none is left. */
+/** Pops up to `count` members (at least one), and deletes the key if it becomes empty. */
 function take(ctx: Context, key: ByteString, zset: ZSetValue, { where, count, inPairs }: Taking): Reply[] {
   const { entries } = zset;
   const { size } = entries;
@@ -76,7 +76,7 @@ function popping(where: Where): Command {
 export const zpopmin = popping('min');
 export const zpopmax = popping('max');
 
-/** How BZPOPMIN and BZPOPMAX pop: one member, in a flat reply with the key. */
+/** Pops one member for BZPOPMIN or BZPOPMAX. The reply is a flat array of key, member and score. */
 function popOne(ctx: Context, key: ByteString, zset: ZSetValue, where: Where): Reply {
   const popped = take(ctx, key, zset, { where, count: 1, inPairs: false });
   ctx.effect(EFFECT[where], key);
@@ -96,7 +96,7 @@ function popMany(ctx: Context, key: ByteString, zset: ZSetValue, { where, count 
   return [key, popped];
 }
 
-/** Reads `numkeys key [key ...] MIN|MAX [COUNT count]` from position `from` on. */
+/** Parses `numkeys key [key ...] MIN|MAX [COUNT count]` from index `from`. */
 function manyPopArg(argv: Argv, from: number): ManyPop {
   const numkeys = boundedArg(arg(argv, from), 1, Infinity, NUMKEYS_NOT_POSITIVE);
   const whereAt = from + numkeys + 1;
@@ -110,7 +110,7 @@ function manyPopArg(argv: Argv, from: number): ManyPop {
   return { keys: argv.slice(from + 1, whereAt), where, count: count ?? 1 };
 }
 
-/** Pops from the first key that has members; undefined when none has. */
+/** Pops from the first non-empty key. Returns undefined if all keys are empty. */
 function popFirst(
   ctx: Context,
   keys: readonly ByteString[],
@@ -143,7 +143,7 @@ export const zmpop = command(
   },
 );
 
-/** Pops at once if possible, or waits. A key that gets a value of another type does not end the wait. */
+/** Pops immediately if possible, and blocks otherwise. The client stays blocked if a key is set to another type. */
 function popOrWait(
   ctx: Context,
   keys: readonly ByteString[],

@@ -1,4 +1,4 @@
-/** ZRANDMEMBER: random members of a sorted set, with their scores if wanted. */
+/** ZRANDMEMBER: returns random members of a sorted set, optionally with their scores. */
 import { SYNTAX } from '../../base/error-reply.ts';
 import { Double, EMPTY_ARRAY, ErrorReply, type Reply } from '../../base/reply.ts';
 import { isWord } from '../../core/command/argument.ts';

@@ -1,6 +1,6 @@
 /**
- * Sorted set commands that return a range of entries: ZRANGE, the older ones such as ZREVRANGEBYSCORE, and
- * ZRANGESTORE. As in the server, the older ones are ZRANGE with some of its options fixed.
+ * Commands that return a range of a sorted set: ZRANGE, ZRANGESTORE, and older commands such as ZREVRANGEBYSCORE. As in
+ * Redis, the older commands are ZRANGE with some options fixed.
  */
 import type { ByteString } from '../../base/bytes.ts';
 import { SYNTAX } from '../../base/error-reply.ts';
@@ -22,13 +22,13 @@ const SCORES_BY_LEX = new ErrorReply('ERR syntax error, WITHSCORES not supported
 
 type By = 'rank' | 'score' | 'lex';
 
-/** The options that a command's name fixes; undefined ones are read from the request. */
+/** The options that are implied by a command's name. Those left undefined are parsed from the request. */
 interface Settled {
   readonly by?: By;
   readonly reverse?: boolean;
 }
 
-/** All options of a request, fixed or read. */
+/** All options of a request, whether implied or parsed. */
 interface Query {
   by: By | undefined;
   reverse: boolean | undefined;
@@ -37,7 +37,7 @@ interface Query {
   limit: number;
 }
 
-/** Reads the options from position `from` on. */
+/** Parses the options from index `from` onwards. */
 function queryOf(argv: Argv, from: number, settled: Settled, storing: boolean): Query {
   const query: Query = { by: settled.by, reverse: settled.reverse, withScores: false, offset: 0, limit: -1 };
   for (let i = from; i < argv.length; i++) {
@@ -56,7 +56,10 @@ function queryOf(argv: Argv, from: number, settled: Settled, storing: boolean): 
   return query;
 }
 
-/** Reads the ends of a range, of ranks, scores or members. Returns a function that finds its ranks in a sorted set. */
+/**
+ * Parses the bounds of a rank, score or lexicographic range. Returns a function that finds the range's ranks in a
+ * sorted set.
+ */
 function rangeOf(
   ctx: Context,
   [first, second]: readonly [ByteString, ByteString],
@@ -89,7 +92,7 @@ function show(ctx: Context, argv: Argv<-4>, settled: Settled): Reply {
   return entriesReply(zset, ranksIn(zset), { reverse: query.reverse === true, withScores, resp: ctx.resp });
 }
 
-/** Makes a command that returns a range of one sorted set. */
+/** Creates a command that returns a range of one sorted set. */
 function showing(
   spec: Pick<CommandSpec, 'name' | 'summary' | 'since' | 'syntax' | 'reply' | 'history' | 'deprecated'>,
   settled: Settled,

@@ -1,4 +1,4 @@
-/** Results of sorted set commands: makes the reply, or stores them at a key. */
+/** Turns the result of a sorted set command into a reply, or stores it at a key. */
 import type { ByteString } from '../../base/bytes.ts';
 import { Double, type Reply } from '../../base/reply.ts';
 import type { Config } from '../../core/parameter/config.ts';
@@ -6,10 +6,10 @@ import type { Context } from '../../core/run/context.ts';
 import { ZSetValue } from '../../keyspace/value/zset.ts';
 import type { EntryVisitor, RankRange } from '../../keyspace/value/zset-entry.ts';
 
-/** What commands reply that return members, with their scores if wanted. */
+/** The reply type of commands that return members, optionally with scores. */
 export const WITH_SCORES = 'string[] | [string double][] with WITHSCORES';
 
-/** Entries in order of score, then member; each member once. */
+/** Entries sorted by score, then by member. Members are unique. */
 export interface Result {
   readonly scores: readonly number[];
   readonly members: readonly ByteString[];
@@ -28,13 +28,13 @@ export function storeResult(ctx: Context, key: ByteString, result: Result, event
 /** How ZRANGESTORE found its entries. */
 export interface Gathered {
   readonly reverse: boolean;
-  /** By rank: then the server knows how many there are before it stores them. */
+  /** True for a range by rank, where Redis knows the number of entries before it stores them. */
   readonly isCounted: boolean;
 }
 
 /**
- * The scores as ZRANGESTORE stores them. The server begins with a listpack, in which -0 becomes 0, until something
- * does not fit; it begins with a skiplist when it knows that there are too many entries.
+ * Returns the scores as ZRANGESTORE stores them. Redis starts with a listpack, which turns -0 into 0, and converts it
+ * when an entry does not fit. It starts with a skiplist if it knows in advance that there are too many entries.
  */
 export function gatheredScores(
   { scores, members }: Result,
@@ -52,14 +52,14 @@ export function gatheredScores(
   return scores.map((score, i) => (isListed(i) ? score + 0 : score));
 }
 
-/** The form of the reply. */
+/** How to format the reply. */
 export interface Shown {
   readonly reverse: boolean;
   readonly withScores: boolean;
   readonly resp: 2 | 3;
 }
 
-/** The reply for a range of entries. */
+/** Builds the reply for a range of entries. */
 export function entriesReply(zset: ZSetValue, { start, stop }: RankRange, shown: Shown): Reply {
   const reply: Reply[] = [];
   if (start >= stop) return reply;
@@ -69,7 +69,7 @@ export function entriesReply(zset: ZSetValue, { start, stop }: RankRange, shown:
   return reply;
 }
 
-/** A result as a reply, lowest score first. */
+/** Builds the reply for a result, lowest score first. */
 export function resultReply({ scores, members }: Result, withScores: boolean, resp: 2 | 3): Reply {
   if (!withScores) return members;
   const reply: Reply[] = [];
@@ -78,7 +78,9 @@ export function resultReply({ scores, members }: Result, withScores: boolean, re
   return reply;
 }
 
-/** Adds entries to a reply: members alone, or with scores, which are a flat list in RESP2 and pairs in RESP3. */
+/**
+ * Returns a visitor that appends entries to `reply`. Members with scores are a flat array in RESP2, and pairs in RESP3.
+ */
 function collector(reply: Reply[], withScores: boolean, resp: 2 | 3): EntryVisitor {
   if (!withScores) return (_, member) => void reply.push(member);
   if (resp === 2) return (score, member) => void reply.push(member, new Double(score));

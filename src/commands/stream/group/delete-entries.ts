@@ -19,7 +19,7 @@ const WRONG_COUNT = new ErrorReply('ERR The `numids` parameter must match the nu
 const POLICIES = ['KEEPREF', 'DELREF', 'ACKED'] as const;
 type Policy = (typeof POLICIES)[number];
 
-/** The replies for each id. */
+/** The result codes that are returned for each ID. */
 const NOT_FOUND = -1;
 const DELETED = 1;
 const STILL_REFERENCED = 2;
@@ -99,7 +99,9 @@ function readOptions(argv: Argv, start: number): { policy: Policy; ids: readonly
   return { policy: policy ?? 'KEEPREF', ids };
 }
 
-/** The changes of one command. They are propagated as XACK and XDEL, which Redis 7.0 understands too. */
+/**
+ * Applies the changes of one XDELEX or XACKDEL. They are propagated as XACK and XDEL, which Redis 7.0 also understands.
+ */
 class Deletion {
   readonly #ctx: Context;
   readonly #key: ByteString;
@@ -112,7 +114,7 @@ class Deletion {
     this.#stream = stream;
   }
 
-  /** Checks all ids before it changes anything. */
+  /** Calls `handle` for each ID. All IDs are validated before anything changes. */
   run(ids: readonly ByteString[], handle: (id: StreamId) => number): number[] {
     const replies = ids.map(idArg).map(handle);
     if (this.#deletedCount > 0) this.#ctx.wrote('t', 'xdel', this.#key, this.#deletedCount);

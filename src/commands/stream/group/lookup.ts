@@ -1,4 +1,4 @@
-/** Finds a group and its consumers, and records the effects that repeat changes of the pending entries. */
+/** Looks up consumer groups and consumers, and propagates changes to the pending entries list (PEL). */
 import type { ByteString } from '../../../base/bytes.ts';
 import { oneLine } from '../../../base/error-reply.ts';
 import { ErrorReply } from '../../../base/reply.ts';
@@ -15,7 +15,10 @@ export interface Found {
   readonly group: ConsumerGroup;
 }
 
-/** The group of a stream that was looked up. @throws ErrorReply NOGROUP, with `more` at its end */
+/**
+ * Returns the named consumer group of a stream.
+ * @throws ErrorReply NOGROUP if the stream or group is missing; `more` is appended to the message
+ */
 export function groupOf(
   stream: Stream | undefined,
   { key, name, more = '' }: { key: ByteString; name: ByteString; more?: string },
@@ -25,7 +28,7 @@ export function groupOf(
   throw new ErrorReply(oneLine(`NOGROUP No such key '${key}' or consumer group '${name}'${more}`));
 }
 
-/** The consumer of that name, marked as seen now; created when there is none. */
+/** Returns the named consumer, creating it if necessary, and updates its seen time. */
 export function seeConsumer(ctx: Context, { key, group }: Found, name: ByteString): Consumer {
   const consumer = group.consumers.get(name);
   if (consumer === undefined) return createConsumer(ctx, { key, group }, name);
@@ -33,12 +36,15 @@ export function seeConsumer(ctx: Context, { key, group }: Found, name: ByteStrin
   return consumer;
 }
 
-/** The consumer that a claim begins with: newer servers have it even if there is nothing to claim. */
+/**
+ * Newer servers create the consumer at the start of a claim, even if there is nothing to claim. Returns undefined for
+ * older ones.
+ */
 export function firstConsumer(ctx: Context, found: Found, name: ByteString): Consumer | undefined {
   return ctx.compat.createsConsumersFirst ? seeConsumer(ctx, found, name) : undefined;
 }
 
-/** Creates a consumer and publishes the event. */
+/** Creates a consumer and sends the keyspace notification. */
 export function createConsumer(
   ctx: Context,
   { key, group }: Pick<Found, 'key' | 'group'>,
@@ -49,7 +55,10 @@ export function createConsumer(
   return group.addConsumer(name, ctx.nowMs());
 }
 
-/** Records the effect that gives a pending entry its current owner, time and count. */
+/**
+ * Propagates a pending entry's current owner, delivery time and delivery count as an XCLAIM (streamPropagateXCLAIM in
+ * Redis).
+ */
 export function claimEffect(ctx: Context, { key, group }: Found, nack: Nack): void {
   if (!ctx.server.effects.hasListeners) return;
   const { consumer, deliveredAtMs, deliveryCount } = nack;
@@ -58,7 +67,7 @@ export function claimEffect(ctx: Context, { key, group }: Found, nack: Nack): vo
   ctx.effect('XCLAIM', ...owner, ...state, 'FORCE', 'JUSTID', 'LASTID', formatStreamId(group.lastId));
 }
 
-/** Records the effect that sets a group's position, where no pending entry does. */
+/** Propagates a group's last delivered ID as XGROUP SETID, for cases where no XCLAIM carries it. */
 export function positionEffect(ctx: Context, { key, group }: Found): void {
   const read = String(group.entriesRead ?? -1);
   ctx.effect('XGROUP', 'SETID', key, group.name, formatStreamId(group.lastId), 'ENTRIESREAD', read);

@@ -39,7 +39,7 @@ export const xack = command(
   },
 );
 
-/** The arguments of the long form of XPENDING, which lists entries. */
+/** The arguments of the extended form of XPENDING, which lists entries. */
 interface Filter {
   readonly minIdleMs: number;
   readonly from: StreamId;

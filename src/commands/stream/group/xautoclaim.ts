@@ -1,4 +1,4 @@
-/** XAUTOCLAIM: walks the pending entries of a group and claims those that were idle for long enough. */
+/** XAUTOCLAIM: scans a group's pending entries and claims those that have been idle long enough. */
 import type { ByteString } from '../../../base/bytes.ts';
 import { SYNTAX } from '../../../base/error-reply.ts';
 import { ErrorReply, type Reply } from '../../../base/reply.ts';
@@ -20,9 +20,12 @@ const INVALID_MIN_IDLE = new ErrorReply('ERR Invalid min-idle-time argument for 
 const INVALID_COUNT = new ErrorReply('ERR COUNT must be > 0');
 
 const DEFAULT_COUNT = 100;
-/** How many entries may be looked at for each one that COUNT allows. */
+/** The scan examines at most COUNT times this many entries. */
 const ATTEMPTS_FACTOR = 10;
-/** The server multiplies the count by the greater of the factor and the size of an id. */
+/**
+ * Redis multiplies COUNT by the larger of the factor above and the size of an ID (16 bytes), and the product must not
+ * overflow.
+ */
 const GREATEST_COUNT = (2n ** 63n - 1n) / 16n;
 
 interface Options {
@@ -80,7 +83,7 @@ function countArg(text: ByteString): number {
   return Number(count);
 }
 
-/** Returns the next start (`0-0` at the end), the claimed entries, and the ids of deleted ones. */
+/** Returns the cursor for the next call (`0-0` when done), the claimed entries, and the IDs of deleted entries. */
 function claimNext(ctx: Context, claim: Claim): Reply {
   const { stream, group, count, minIdleMs } = claim;
   const claimed: Reply[] = [];

@@ -1,4 +1,4 @@
-/** XCLAIM: makes a consumer the owner of pending entries that were idle for long enough. */
+/** XCLAIM: transfers pending entries that have been idle long enough to another consumer. */
 import type { ByteString } from '../../../base/bytes.ts';
 import { oneLine } from '../../../base/error-reply.ts';
 import { ErrorReply, type Reply } from '../../../base/reply.ts';
@@ -21,7 +21,7 @@ const INVALID_TIME = new ErrorReply('ERR Invalid TIME option argument for XCLAIM
 const INVALID_COUNT = new ErrorReply('ERR Invalid RETRYCOUNT option argument for XCLAIM');
 
 interface Options {
-  /** Undefined: the current time. */
+  /** Undefined means the current time. */
   deliveredAtMs: number | undefined;
   deliveryCount: Uint64 | undefined;
   force: boolean;
@@ -29,13 +29,13 @@ interface Options {
   lastId: StreamId;
 }
 
-/** The request: which consumer claims, from which group, and what is set on the claimed entries. */
+/** A parsed XCLAIM request: the claiming consumer, its group, and the values to set on the claimed entries. */
 interface Claim extends Found {
   readonly minIdleMs: number;
   readonly name: ByteString;
   readonly deliveredAtMs: number;
   readonly options: Options;
-  /** Undefined until there is something for it. */
+  /** Undefined if the consumer is only to be created once an entry is claimed. */
   readonly consumer?: Consumer | undefined;
 }
 
@@ -79,7 +79,7 @@ export const xclaim = command(
   },
 );
 
-/** Reads the ids, up to the first word that is not one. */
+/** Parses IDs up to the first argument that is not an ID. */
 function idsOf(argv: Argv): readonly StreamId[] {
   const ids: StreamId[] = [];
   for (let at = 5; at < argv.length; at++) {
@@ -108,7 +108,7 @@ function optionsOf(argv: Argv, start: number, nowMs: number): Options {
   return options;
 }
 
-/** Reads an option that takes a value; false when the word is no such option. */
+/** Parses an option that takes a value. Returns false if `word` is not such an option. */
 function readValued(
   options: Options,
   { word, value, nowMs }: { word: ByteString; value: ByteString; nowMs: number },
@@ -149,7 +149,7 @@ function claimAll(ctx: Context, claim: Claim, ids: readonly StreamId[]): Reply {
   return claimed;
 }
 
-/** Removes an entry that was deleted from the stream from the pending ones. The effect, an XCLAIM, does the same. */
+/** Removes a pending entry whose stream entry has been deleted. The propagated XCLAIM does the same on replicas. */
 export function dropDeleted(ctx: Context, found: Found, nack: Nack): void {
   claimEffect(ctx, found, nack);
   ctx.dirty++;

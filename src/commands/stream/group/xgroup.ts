@@ -21,7 +21,7 @@ const KEY_NEEDED = new ErrorReply(
 const BUSY_GROUP = new ErrorReply('BUSYGROUP Consumer Group name already exists');
 const INVALID_READ = new ErrorReply('ERR value for ENTRIESREAD must be positive or -1');
 
-/** Number of words in a request that has every option once. */
+/** The argument count of a request that uses every option once. */
 const CREATE_LIMIT = 8;
 const SETID_LIMIT = 7;
 
@@ -169,7 +169,10 @@ interface PositionOptions {
   readonly entriesRead: Uint64 | undefined;
 }
 
-/** MKSTREAM, where it is allowed, and ENTRIESREAD. @throws ErrorReply */
+/**
+ * Parses ENTRIESREAD and, if allowed, MKSTREAM.
+ * @throws ErrorReply if an option is invalid
+ */
 function positionOptions(argv: Argv<-5>, mayMakeStream: boolean): PositionOptions {
   let mayCreate = false;
   let entriesRead: Uint64 | undefined;
@@ -184,7 +187,10 @@ function positionOptions(argv: Argv<-5>, mayMakeStream: boolean): PositionOption
   return { mayCreate, entriesRead };
 }
 
-/** `$` is the last id of the stream. @throws ErrorReply */
+/**
+ * Parses an ID, where `$` means the stream's last ID.
+ * @throws ErrorReply if the ID is invalid
+ */
 function positionArg(text: ByteString, stream: Stream | undefined): StreamId {
   return text === '$' ? (stream?.lastId ?? MIN_STREAM_ID) : idArg(text);
 }
@@ -196,7 +202,10 @@ function createStream(ctx: Context, key: ByteString): Stream {
   return stream;
 }
 
-/** The group that a request names. @throws ErrorReply when the key or the group is not there */
+/**
+ * Returns the group that the request names.
+ * @throws ErrorReply if the key or the group does not exist
+ */
 function find(ctx: Context, argv: Argv<-4>): Found {
   const [, , key, name] = argv;
   const stream = writeStream(ctx, key);
@@ -207,7 +216,7 @@ function find(ctx: Context, argv: Argv<-4>): Found {
   return { key, stream, group };
 }
 
-/** Counts a change and publishes its event. WATCH does not notice changes of groups, as in the server. */
+/** Counts a change and sends its keyspace notification. As in Redis, changes to groups do not trigger WATCH. */
 function changed(ctx: Context, event: string, key: ByteString): Reply {
   ctx.dirty++;
   ctx.notify('t', event, key);

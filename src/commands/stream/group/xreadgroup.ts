@@ -1,4 +1,4 @@
-/** XREADGROUP: reads for a consumer: entries that are new to the group, or those that the consumer has pending. */
+/** XREADGROUP: reads entries that are new to the group, or re-reads the consumer's pending entries. */
 import type { ByteString } from '../../../base/bytes.ts';
 import { ErrorReply, NULL_ARRAY, type Reply } from '../../../base/reply.ts';
 import { keysAfter } from '../../../core/command/key-spec.ts';
@@ -24,7 +24,7 @@ const GROUP_GONE = new ErrorReply('NOGROUP the consumer group this client was bl
 /** One stream of a request: its group, and the id after which the consumer's pending entries are read. */
 interface Source extends Found {
   readonly request: ReadRequest;
-  /** `>`, which asks for new entries, is represented by the greatest id. */
+  /** The special ID `>`, which asks for new entries, is stored as the maximum ID. */
   readonly after: StreamId;
 }
 
@@ -73,7 +73,10 @@ function isNew({ after }: Source): boolean {
   return compareStreamIds(after, MAX_STREAM_ID) === 0;
 }
 
-/** Whether a stream can be answered now: pending entries always, even if there are none; new ones only if there are. */
+/**
+ * Whether the stream can be served without blocking: always for pending entries (even if there are none), and for new
+ * entries only if some exist.
+ */
 function isServedNow(source: Source): boolean {
   if (!isNew(source)) return true;
   const top = source.stream.log.lastId();
@@ -92,7 +95,10 @@ function serve(ctx: Context, source: Source): Reply {
   return isNew(source) ? deliver(ctx, source, consumer) : history(ctx, source, consumer);
 }
 
-/** The consumer of the request. Its creation is an effect only with NOACK: otherwise the effect XCLAIM creates it. */
+/**
+ * Returns the request's consumer, creating it if necessary. The creation is propagated only with NOACK; otherwise the
+ * propagated XCLAIM creates the consumer.
+ */
 function consumerOf(ctx: Context, source: Source): Consumer {
   const { consumer: name, noAck } = source.request;
   const consumer = source.group.consumers.get(name);
@@ -106,7 +112,7 @@ function consumerOf(ctx: Context, source: Source): Consumer {
   return createConsumer(ctx, source, name);
 }
 
-/** Returns the entries after the last one that the group has read. They become pending, unless NOACK was given. */
+/** Returns the entries after the group's last delivered ID. They become pending unless NOACK was given. */
 function deliver(ctx: Context, source: Source, consumer: Consumer): Reply {
   const { stream, group, request } = source;
   const { count, noAck } = request;
@@ -124,7 +130,7 @@ function deliver(ctx: Context, source: Source, consumer: Consumer): Reply {
   return entries;
 }
 
-/** Returns the consumer's pending entries once more; of one that was deleted, only the id. */
+/** Delivers the consumer's pending entries again. For a deleted entry, only the ID is returned. */
 function history(ctx: Context, { stream, after, request }: Source, { pending }: Consumer): Reply {
   const entries: Reply[] = [];
   for (let nack = pending.after(after); nack !== undefined; nack = pending.after(nack)) {
@@ -140,7 +146,9 @@ function history(ctx: Context, { stream, after, request }: Source, { pending }: 
   return entries;
 }
 
-/** Called when a key changed that the request waits for: there are new entries, or the stream or the group is gone. */
+/**
+ * Called when a key that the request is blocked on changes: new entries arrived, or the stream or group was deleted.
+ */
 function serveLater(ctx: Context, request: ReadRequest, key: ByteString): Reply | undefined {
   const stream = ctx.db.write(key);
   if (!(stream instanceof Stream)) return STREAM_GONE;

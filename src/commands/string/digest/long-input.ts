@@ -1,6 +1,6 @@
 /**
- * XXH3 of more than 240 bytes: eight sums of 64 bits take in the content, 64 bytes at a time. They are held as halves of 32
- * bits, because BigInt would take thirty times as long.
+ * XXH3 for inputs longer than 240 bytes. Eight 64-bit accumulators consume the input 64 bytes at a time. They are
+ * stored as 32-bit halves, because BigInt would be thirty times slower.
  */
 import {
   avalanche,
@@ -16,12 +16,12 @@ import {
   SECRET,
 } from './mix.ts';
 
-/** What is taken in at once. */
+/** A stripe is the unit of input for one accumulation step. */
 const STRIPE_BYTES = 64;
-/** After so many stripes the sums are scrambled. */
+/** Stripes per block. The accumulators are scrambled after each block. */
 const STRIPES = 16;
 const BLOCK_BYTES = STRIPE_BYTES * STRIPES;
-/** Places in the secret, in bytes: for scrambling, for the last stripe, and for joining the sums. */
+/** Byte offsets into the secret: for scrambling, for the last stripe, and for merging the accumulators. */
 const SCRAMBLE_AT = 128;
 const LAST_AT = 121;
 const JOIN_AT = 11;
@@ -33,7 +33,7 @@ const FIRST_SUMS = [
   ...[PRIME64_4, PRIME32_2, PRIME64_5, PRIME32_1],
 ];
 
-/** The lower and the upper halves of the sums. */
+/** The low and high 32 bits of each accumulator. */
 interface Sums {
   readonly low: Uint32Array;
   readonly high: Uint32Array;
@@ -57,7 +57,10 @@ export function hashLong(content: Uint8Array): bigint {
   return joined(sums, length);
 }
 
-/** Each word is added to the sum beside its own, which gets the product of its halves, mixed with the secret. */
+/**
+ * Consumes one stripe. Each 64-bit word is added to the neighbouring accumulator. The word is also XORed with the
+ * secret, and the product of its two halves is added to its own accumulator.
+ */
 function accumulate({ low, high }: Sums, view: DataView, places: { at: number; secretAt: number }): void {
   for (let i = 0; i < 8; i++) {
     const wordLow = view.getUint32(places.at + i * 8, true);
@@ -75,7 +78,7 @@ function add(low: Uint32Array, high: Uint32Array, i: number, addLow: number, add
   high[i] = (high[i] as number) + addHigh + (sum >= HALF ? 1 : 0);
 }
 
-/** The upper 32 bits of a product of two numbers of 32 bits: no part of it goes beyond 2^53. */
+/** Returns the high 32 bits of a 32 x 32-bit product. No intermediate value exceeds 2^53. */
 function upperProduct(a: number, b: number): number {
   const aLow = a & 0xffff;
   const aHigh = a >>> 16;

@@ -1,4 +1,4 @@
-/** The constants of XXH3, and what it does with numbers of 64 bits. */
+/** The constants and 64-bit mixing functions of XXH3. */
 
 export const PRIME32_1 = 0x9e3779b1n;
 export const PRIME32_2 = 0x85ebca77n;
@@ -10,7 +10,7 @@ export const PRIME64_4 = 0x85ebca77c2b2ae63n;
 export const PRIME64_5 = 0x27d4eb2f165667c5n;
 const PRIME_MX1 = 0x165667919e3779f9n;
 
-/** The default secret, which everybody knows. */
+/** The default secret from the XXH3 specification. Despite the name, it is public. */
 const SECRET_BYTES = Buffer.from(
   [
     'b8fe6c3923a44bbe7c01812cf721ad1cded46de9839097db7240a4a4b7b3671f',
@@ -24,18 +24,18 @@ const SECRET_BYTES = Buffer.from(
 );
 export const SECRET = new DataView(SECRET_BYTES.buffer, SECRET_BYTES.byteOffset, SECRET_BYTES.length);
 
-/** The lower 64 bits. */
+/** Truncates a value to 64 bits. */
 export function uint64(value: bigint): bigint {
   return BigInt.asUintN(64, value);
 }
 
-/** Both halves of a product of 128 bits, the one XOR the other. */
+/** Multiplies two 64-bit values and XORs the two halves of the 128-bit product. */
 export function foldedProduct(a: bigint, b: bigint): bigint {
   const product = a * b;
   return uint64(product) ^ (product >> 64n);
 }
 
-/** Lets every bit have an effect on all others. */
+/** The final mixing step, which makes every input bit affect every output bit. */
 export function avalanche(hash: bigint): bigint {
   let value = uint64(hash);
   value = uint64((value ^ (value >> 37n)) * PRIME_MX1);

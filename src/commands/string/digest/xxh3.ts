@@ -1,12 +1,16 @@
 /**
- * XXH3, the 64-bit hash that DIGEST of Redis 8.4 gives: without a seed, by the specification of xxHash
- * (doc/xxhash_spec.md). Up to 240 bytes, a handful of BigInt operations is quick enough; long-input.ts has the rest.
+ * XXH3, the unseeded 64-bit hash that DIGEST returns in Redis 8.4, implemented from the xxHash specification
+ * (doc/xxhash_spec.md). Inputs of up to 240 bytes need only a few BigInt operations. Longer ones are hashed in
+ * long-input.ts.
  */
 import { hashLong } from './long-input.ts';
 import { avalanche, foldedProduct, PRIME64_1, PRIME64_2, PRIME64_3, SECRET, uint64 } from './mix.ts';
 
 const PRIME_MX2 = 0x9fb21c651e98df25n;
-/** Up to this many bytes are hashed in pairs of 16 from both ends, and up to the next limit in a row. */
+/**
+ * Inputs up to PAIRED_BYTES are hashed in 16-byte chunks from both ends. Inputs up to MEDIUM_BYTES are hashed from
+ * front to back.
+ */
 const PAIRED_BYTES = 128;
 const MEDIUM_BYTES = 240;
 const STEP = 16;
