@@ -144,7 +144,7 @@ export class Redlock {
     if (!Array.isArray(clients))
       throw new TypeError('Redlock takes an array of clients: new Redlock([client])');
     if (new Set(clients).size < clients.length)
-      throw new RangeError('the same client is given twice: each instance has one vote');
+      throw new RangeError('the same client is listed twice: pass one client for each Redis server');
     const world = checkedRedlockOptions(options).world ?? worldOfClients(clients);
     this.#locks = new QuorumLocks(
       toInstances(clients),
@@ -474,6 +474,6 @@ function callbackOf<T>(method: string, callback: unknown): LockCallback<T> {
 
 /** @throws TypeError if `name` isn't a string */
 function nameOf(name: string): string {
-  if (typeof name !== 'string') throw new TypeError(`the name of a lock is a string, got ${typeof name}`);
+  if (typeof name !== 'string') throw new TypeError(`a lock name must be a string, got ${typeof name}`);
   return name;
 }

@@ -77,14 +77,14 @@ describe('Redlock', () => {
   });
 
   it.each([
-    ['one client twice', (engine: Engine) => [engine, engine], 'the same client is given twice'],
+    ['one client twice', (engine: Engine) => [engine, engine], 'the same client is listed twice'],
     [
       'one server twice',
       () => [new Redis({ port: 6401, lazyConnect: true }), new Redis({ port: 6401, lazyConnect: true })],
-      'the instance localhost:6401 is given twice',
+      'the server localhost:6401 is listed twice',
     ],
     ['nobody', () => [], 'instances must be a whole number from 1 to 64, got 0'],
-    ['what cannot vote', () => [{} as Engine], 'instance-1 is not an instance'],
+    ['what cannot vote', () => [{} as Engine], 'instance-1 is not a supported Redis client'],
   ])('refuses %s', (_, clients, message) => {
     expect(() => new Redlock(clients(new Engine()))).toThrow(message);
   });

@@ -49,7 +49,7 @@ interface SentinelAddress {
 export function refuseCallbacks(client: object, name: string, who: string): void {
   if ('internal_send_command' in client)
     throw new TypeError(
-      `${name} is a client of node-redis 3: ${who} need node-redis 4 or later, or ioredis 5`,
+      `${name} is a node-redis 3 client: ${who} require node-redis 4 or later, or ioredis 5`,
     );
 }
 
@@ -116,7 +116,7 @@ function evaluator(client: EvalClient): Instance['evaluate'] {
 /** @throws TypeError for what a client that only supports callbacks returns */
 function answered(answer: unknown): unknown {
   if (answer === undefined)
-    throw new TypeError('evalsha of this client returns nothing: locks need one that returns promises');
+    throw new TypeError('evalsha() returned undefined: locks require a client that returns promises');
   return answer;
 }
 

@@ -76,9 +76,7 @@ const DEFAULT_PORT = 6379;
 /** @throws TypeError for `legacy()` clients, which only support callbacks */
 export function nodeRedisInstance(client: NodeRedisClient, name: string): Instance {
   if (isCallbackForm(client))
-    throw new TypeError(
-      `${name} is what legacy() of node-redis gives, with callbacks: give the client itself`,
-    );
+    throw new TypeError(`${name} is the callback API from node-redis's legacy(): pass the client itself`);
   if (isCluster(client)) return clusterInstance(client, name);
   if (has(client, 'getMasterNode')) return sentinelInstance(client as Sentinel, name);
   if (has(client, 'execute')) return poolInstance(client as Pool, name);

@@ -52,7 +52,7 @@ export function toInstance(client: LockClient, name: string): Instance {
   if (has(client, 'evalsha') && has(client, 'eval'))
     return watched(client, ioredisInstance(client as EvalClient, name));
   throw new TypeError(
-    `${name} is not an instance: pass an Engine, a client with eval and evalsha, or a function that runs a script`,
+    `${name} is not a supported Redis client: pass an ioredis, node-redis or Upstash client, an Engine, or a function that runs a script`,
   );
 }
 

@@ -54,7 +54,7 @@ export function waitingForDisk({ lend, onLost }: AofWaiter): NonNullable<Instanc
       if (losses !== before)
         throw new Error('the connection was lost before the write was known to be on disk');
       if (!Array.isArray(acknowledged) || Number(acknowledged[0]) < 1)
-        throw new Error(`not on disk within ${timeoutMs} ms`);
+        throw new Error(`the write was not on disk within ${timeoutMs} ms`);
       if (untrusted !== undefined) throw untrusted;
       trustedAfter = before;
       return answer;
@@ -81,12 +81,12 @@ async function objectionTo({ send }: AofConnection): Promise<Error | undefined> 
     const policy = settingsIn(await send(['CONFIG', 'GET', 'appendfsync'])).get('appendfsync');
     if (policy === 'always') return undefined;
     return new Error(
-      `this server answers WAITAOF before the fsync with appendfsync ${policy}: set it to always`,
+      `with appendfsync ${policy}, this server replies to WAITAOF before the write is on disk: set appendfsync to always`,
     );
   } catch (cause) {
     const reason = isError(cause) ? cause.message : String(cause);
     return new Error(
-      `cannot find out whether this server waits for its fsync (this needs INFO and CONFIG GET): ${reason}`,
+      `cannot check whether this server waits for its fsync, which requires INFO and CONFIG GET: ${reason}`,
       {
         cause,
       },
@@ -110,5 +110,5 @@ function versionIn(info: string, server: 'redis' | 'valkey'): readonly number[] 
 
 function clearer(error: unknown): unknown {
   if (!isError(error) || !/^ERR unknown command/i.test(error.message)) return error;
-  return new Error('this server has no WAITAOF: it came with Redis 7.2', { cause: error });
+  return new Error('waitForDisk requires WAITAOF, which was added in Redis 7.2', { cause: error });
 }

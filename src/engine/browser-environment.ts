@@ -9,7 +9,7 @@ import { luaScriptRunner } from './script/lua-script-runner.ts';
 
 function missing(what: string): () => never {
   return () => {
-    throw new Error(`there are no ${what} here: the engine runs without Node`);
+    throw new Error(`${what} are not available: the engine is running outside Node.js`);
   };
 }
 
@@ -50,11 +50,11 @@ export class Snapshots implements Persistence {
 }
 
 function refused(): never {
-  throw new ErrorReply('ERR there are no files here');
+  throw new ErrorReply('ERR files are not available outside Node.js');
 }
 
 function refuseSockets(): never {
-  throw new ErrorReply('ERR there are no sockets here');
+  throw new ErrorReply('ERR sockets are not available outside Node.js');
 }
 
 /** Replication needs sockets, so every command that would start it fails. */
@@ -70,6 +70,6 @@ export function scriptRunner(
   counter: ScriptCounter | undefined,
   { like }: Pick<EngineOptions, 'like'>,
 ): ScriptRunner {
-  if (like !== undefined) throw new Error("the option 'like' needs Node");
+  if (like !== undefined) throw new Error("the option 'like' requires Node.js");
   return luaScriptRunner(core, counter && { onVm: (vm) => vm.addProbe(counter) });
 }

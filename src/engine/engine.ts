@@ -390,7 +390,8 @@ export class Engine {
    * @throws TypeError unless the engine was created with `coverage: true`.
    */
   get coverage(): readonly ScriptCoverage[] {
-    if (this.#counter === undefined) throw new TypeError('construct the engine with { coverage: true }');
+    if (this.#counter === undefined)
+      throw new TypeError('coverage is not being recorded: create the engine with { coverage: true }');
     return this.#counter.scripts;
   }
 
@@ -414,7 +415,7 @@ export class Engine {
     const [event, listener] = given;
     if (event === 'effect') return this.#core.effects.listen(listener);
     if (event === 'log') return this.#core.log.listen(listener);
-    throw new TypeError(`an engine has the events 'effect' and 'log', not ${JSON.stringify(event)}`);
+    throw new TypeError(`unknown event ${JSON.stringify(event)}: an engine emits 'effect' and 'log'`);
   }
 
   /**
@@ -490,7 +491,7 @@ export class Engine {
    */
   async save(path: string | undefined = this.#snapshots.path): Promise<void> {
     if (typeof path !== 'string')
-      throw new TypeError("an engine without a folder needs a path: save('dump.rdb')");
+      throw new TypeError("this engine has no data directory, so save() needs a path: save('dump.rdb')");
     this.#checkFree();
     await this.#snapshots.saveTo(path);
   }
@@ -549,7 +550,7 @@ export class Engine {
   /** Throws if an async script is paused between two slices, when its writes are only partly applied. */
   #checkFree(): void {
     if (this.#core.executor.slices.isActive)
-      throw new Error('a script is running: wait for its end, or kill it');
+      throw new Error('a script is still running: wait for it to finish, or stop it');
   }
 
   /** Whether this SHA1 is already known to be ASCII. Checking it again would take as long as a short script. */
@@ -575,7 +576,7 @@ export class Engine {
 
   /** Runs a command. The arguments from index `ready` on are converted in place, so the array must not be shared. */
   #run(words: Word[], ready = 0): Reply {
-    if (words.length === 0) throw new TypeError('a call needs the name of a command');
+    if (words.length === 0) throw new TypeError('call() needs a command name');
     const core = this.#core;
     // The command name is often half of a request's text, and a known name needs no encoding.
     const known = typeof words[0] === 'string' ? core.commands.findSpelled(words[0]) : undefined;

@@ -45,6 +45,6 @@ function isList(value: EvaluationTail[number]): value is readonly Word[] {
 function wrongForm(name: 'EVAL' | 'EVALSHA'): TypeError {
   const [method, first] = name === 'EVAL' ? ['eval', 'script'] : ['evalsha', 'sha1'];
   return new TypeError(
-    `keys and arguments are arrays: ${method}(${first}, ['key'], ['argument']), or as the server's own command: ${method}(${first}, 1, 'key', 'argument')`,
+    `pass keys and arguments as arrays, ${method}(${first}, ['key'], ['argument']), or after the number of keys, ${method}(${first}, 1, 'key', 'argument')`,
   );
 }

@@ -55,7 +55,7 @@ export function toWord(word: Word): ByteString {
   if (typeof word === 'string') return isAscii(word) ? bytes(word) : fromName(word);
   if (typeof word === 'number' || typeof word === 'bigint') return bytes(String(word));
   if (word instanceof Uint8Array) return fromBuffer(word);
-  throw new TypeError(`a command's words are strings, numbers, bigints or bytes, not ${typeof word}`);
+  throw new TypeError(`command arguments must be strings, numbers, bigints or Buffers, got ${typeof word}`);
 }
 
 /** @throws CommandError when the reply is an error */

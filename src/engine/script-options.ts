@@ -30,7 +30,7 @@ function checkLimits(limits: ScriptLimits): ScriptLimits {
   for (const name of LIMITS) {
     const value = limits[name];
     if (value !== undefined && !(typeof value === 'number' && value > 0))
-      throw new RangeError(`${name} is a positive number, not ${String(value)}`);
+      throw new RangeError(`${name} must be a positive number, got ${String(value)}`);
   }
   return limits;
 }

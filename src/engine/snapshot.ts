@@ -31,7 +31,8 @@ export function snapshotOf(original: Core): Snapshot {
 
 /** What a snapshot has. @throws TypeError for anything else */
 export function contentsOf(snapshot: Snapshot): Core {
-  if (!(snapshot instanceof Contents)) throw new TypeError('not a snapshot of an engine');
+  if (!(snapshot instanceof Contents))
+    throw new TypeError('restore() needs a snapshot from engine.snapshot()');
   return snapshot.core;
 }
 

@@ -197,7 +197,8 @@ export class Cluster {
   async failover(node: ClusterNode, { loseLastMs = 0 }: FailoverOptions = {}): Promise<ClusterNode> {
     const replicas = this.#nodes.filter(({ local }) => local?.state.myself.master?.id === node.id);
     const best = replicas.sort((a, b) => offsetOf(b) - offsetOf(a))[0];
-    if (best?.local === undefined) throw new Error(`${node.host}:${node.port} has no replica that runs`);
+    if (best?.local === undefined)
+      throw new Error(`${node.host}:${node.port} has no running replica to promote`);
     best.local.takeOver(loseLastMs);
     this.#parts.bus.deliver();
     return best;

@@ -52,5 +52,5 @@ export function readGroupOptions(options: GroupOptions): GroupPlan {
 /** @throws RangeError unless `value` is an integer within the range */
 export function checkRange(name: string, value: number, [least, most]: readonly [number, number]): void {
   if (!Number.isInteger(value) || value < least || value > most)
-    throw new RangeError(`${name} is a whole number from ${least} to ${most}, not ${value}`);
+    throw new RangeError(`${name} must be a whole number from ${least} to ${most}, got ${value}`);
 }

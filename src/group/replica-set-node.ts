@@ -165,7 +165,7 @@ export class ReplicaSetNode implements WatchedServer {
 
   get #replication(): NeighbourReplication<Core> {
     const replication = this.#engine.core.replication.get();
-    if (replication === undefined) throw new Error('an engine without replication');
+    if (replication === undefined) throw new Error('this engine does not support replication');
     return replication;
   }
 

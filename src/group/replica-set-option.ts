@@ -86,7 +86,9 @@ export function readReplicaSetOptions(options: ReplicaSetOptions): ReplicaSetPla
   const { name = 'mymaster', replicas = 1, sentinels = 3, sentinelPort = 0 } = options;
   const { quorum = Math.floor(sentinels / 2) + 1, downAfterMs = 100, failoverTimeoutMs = 1000 } = options;
   if (!/^[\w.-]+$/.test(name))
-    throw new TypeError(`name has letters, digits and . - _ only, unlike ${JSON.stringify(name)}`);
+    throw new TypeError(
+      `name may only contain letters, digits, '.', '-' and '_', got ${JSON.stringify(name)}`,
+    );
   checkRange('replicas', replicas, [0, MAX_NODES]);
   checkRange('sentinels', sentinels, [1, MAX_NODES]);
   checkRange('quorum', quorum, [1, sentinels]);

@@ -189,9 +189,9 @@ export class ReplicaSet {
    */
   failover({ loseLastMs = 0 }: { readonly loseLastMs?: number } = {}): ReplicaSetNode {
     const running = this.sentinels.filter(({ isRunning }) => isRunning);
-    if (running.length === 0) throw new Error('no sentinel runs that could do it');
+    if (running.length === 0) throw new Error('cannot fail over: no sentinel is running');
     if (!running.some(({ monitor }) => monitor.failOver(loseLastMs)))
-      throw new Error('no sentinel reaches a replica that could be the master');
+      throw new Error('cannot fail over: no sentinel can reach an eligible replica');
     this.#tick();
     return this.master;
   }

@@ -40,7 +40,7 @@ export async function startServer(
 /** Whether a server keeps its data across the restart. @throws TypeError if `memory` is invalid */
 export function keepsData({ memory = 'kept' }: RestartOptions): boolean {
   if (memory !== 'kept' && memory !== 'lost')
-    throw new TypeError(`memory is 'kept' or 'lost', not ${JSON.stringify(memory)}`);
+    throw new TypeError(`memory must be 'kept' or 'lost', got ${JSON.stringify(memory)}`);
   return memory === 'kept';
 }
 

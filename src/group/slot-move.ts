@@ -72,5 +72,5 @@ function moveKey(key: Buffer, from: Engine, to: Engine): void {
 export function readSlot(slot: number | string): number {
   if (typeof slot === 'string') return hashSlotOf(fromText(slot));
   if (Number.isInteger(slot) && slot >= 0 && slot < SLOT_COUNT) return slot;
-  throw new RangeError(`a slot is a whole number from 0 to ${SLOT_COUNT - 1}, not ${slot}`);
+  throw new RangeError(`a slot must be a whole number from 0 to ${SLOT_COUNT - 1}, got ${slot}`);
 }

@@ -4,9 +4,9 @@ import { inWordsOf } from '../compat/words.ts';
 import type { Core } from '../core/core.ts';
 
 export const IN_MEMORY = new ErrorReply(
-  'ERR The data are in memory only: open the engine with a folder (Engine.open, or tidelock serve --dir)',
+  'ERR This engine has no data directory: use Engine.open({ dir }) or tidelock serve --dir',
 );
-export const CLOSED = new ErrorReply('ERR The engine is closed: a write would not reach its folder');
+export const CLOSED = new ErrorReply('ERR The engine is closed: a write would not be saved');
 export const IN_PROGRESS = new ErrorReply('ERR Background save already in progress');
 export const FAILED = new ErrorReply('ERR');
 export const NOT_LOADED = new ErrorReply('ERR Error trying to load the RDB dump, check server logs.');
@@ -17,7 +17,7 @@ const MISCONF = new ErrorReply(
 export const REWRITING = new ErrorReply(
   "ERR Another child process is active (AOF?): can't BGSAVE right now. Use BGSAVE SCHEDULE in order to schedule a BGSAVE whenever possible.",
 );
-export const NOT_SAVED = new ErrorReply('ERR The data could not be saved without the log, which stays on');
+export const NOT_SAVED = new ErrorReply('ERR The snapshot could not be saved, so the AOF stays on');
 
 export function misconfOf({ compat }: Core): ErrorReply {
   return inWordsOf(compat, MISCONF);

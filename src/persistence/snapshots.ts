@@ -186,7 +186,7 @@ export class Snapshots implements Persistence {
     while (this.#isWalked) await this.#endOfWalk();
     const running = this.#startSave(path);
     if (!(await running.over))
-      throw running.isAborted ? new Error('the snapshot was ended') : this.#writer.failure;
+      throw running.isAborted ? new Error('the snapshot was aborted') : this.#writer.failure;
   }
 
   async transfer({ begin, take, valkeyVersion }: Transfer): Promise<void> {
@@ -198,7 +198,7 @@ export class Snapshots implements Persistence {
     const handOut = async (): Promise<void> => {
       for (let piece = running.writer.next(); piece !== undefined; piece = running.writer.next()) {
         await take(piece);
-        if (running.isAborted) throw new Error('the snapshot was ended');
+        if (running.isAborted) throw new Error('the snapshot was aborted');
       }
     };
     const end = handOut().finally(() => this.#writer.leave(running));
@@ -316,7 +316,7 @@ export class Snapshots implements Persistence {
       const problem = `the last changes are not saved in ${this.#options.folder}: ${(error as Error).message}`;
       if (!this.#isClosed)
         throw new Error(
-          `${problem}. They are still in memory: close() tries again, save(path) writes all data elsewhere`,
+          `${problem}. They are still in memory: call close() to try again, or save(path) to write the data elsewhere`,
           { cause: error },
         );
       this.#log(problem, 'warning');
@@ -381,7 +381,8 @@ export class Snapshots implements Persistence {
   /** Why a snapshot could not be written. Who removes the folder, as tests do at their end, no longer wants the data. */
   #isFolderGone(): boolean {
     const isGone = (this.#writer.failure as NodeJS.ErrnoException).code === 'ENOENT';
-    if (isGone) this.#log(`${this.#options.folder} is gone, and with it what was not saved yet`, 'warning');
+    if (isGone)
+      this.#log(`${this.#options.folder} no longer exists, so the unsaved changes were discarded`, 'warning');
     return isGone;
   }
 

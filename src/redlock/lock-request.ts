@@ -28,7 +28,7 @@ export function parseRequest(
   const terms = termsOf(settings, options);
   const { permits } = terms;
   if (permits > 0 && resources.length > 1)
-    throw new RangeError(`permits need exactly one resource, got ${resources.length}`);
+    throw new RangeError(`a semaphore (permits) needs exactly one resource, got ${resources.length}`);
   const first = resources[0] ?? '';
   const keys =
     permits > 0
@@ -70,6 +70,6 @@ function assertOneSlot(keys: readonly ResourceKeys[]): void {
   const apart = others.find(({ lock }) => slotOf(lock) !== slotOf(first.lock));
   if (apart === undefined) return;
   throw new RangeError(
-    `${first.resource} and ${apart.resource} lie in different hash slots of the cluster: give them one {tag}`,
+    `${first.resource} and ${apart.resource} are in different hash slots of the cluster: give them the same {hash tag}`,
   );
 }

@@ -64,7 +64,8 @@ const ALIASES: Readonly<Record<string, string>> = {
   clockDriftFactor: 'clockRateBound',
   limit: 'permits',
   keyPrefix: 'prefix',
-  automaticExtensionThreshold: 'locks of using extend themselves at half of what is left',
+  automaticExtensionThreshold:
+    'using() renews the lock automatically when half of its remaining time has passed',
 };
 
 /** @throws TypeError for an unknown option, with the right name */

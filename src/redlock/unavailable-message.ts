@@ -32,5 +32,5 @@ export function adviceOf(
   if (leftMs === 0) return [];
   const advice = `Redis may have lost locks that are still held, so it grants new ones again in ${Math.ceil(leftMs / 1_000)} s`;
   if (leftMs <= LONG_GRACE_MS) return [advice];
-  return [advice, 'The grace period is this long because a client has set maxTtlMs, or is of tidelock 0.1'];
+  return [advice, 'The grace period is this long because a client has set maxTtlMs, or runs tidelock 0.1'];
 }

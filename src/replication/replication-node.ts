@@ -101,7 +101,8 @@ export class ReplicationNode implements NeighbourReplication<Core>, Owner, Maste
 
   follow(master: Core, options: FollowOptions = {}): LocalLink {
     const replication = master.replication.get();
-    if (!(replication instanceof ReplicationNode)) throw new TypeError('that engine has no replication');
+    if (!(replication instanceof ReplicationNode))
+      throw new TypeError('that engine does not support replication');
     if (master === this.core) throw new Error('an engine cannot be a replica of itself');
     const address = options.address ?? addressOf(master);
     const link = new LocalLink(this.#asFollower(), replication, address);

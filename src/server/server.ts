@@ -136,7 +136,7 @@ export async function listen(
     },
     path,
     setSecureContext(changed) {
-      if (tls === undefined) throw new Error('this server has no TLS');
+      if (tls === undefined) throw new Error('this server does not use TLS: pass the option tls to listen()');
       tcp.secure(changed);
     },
     close,
@@ -160,7 +160,8 @@ async function openPort(
 ): Promise<void> {
   const hosts = [host].flat();
   await tcp.open({ port, hosts });
-  if (tcp.port === 0) throw new Error(`this machine has none of the addresses ${hosts.join(' ')}`);
+  if (tcp.port === 0)
+    throw new Error(`cannot listen: this machine has none of the addresses ${hosts.join(' ')}`);
   Object.assign(config, { [name]: tcp.port, bind: hosts.join(' ') });
 }
 
@@ -182,12 +183,13 @@ function movePort({ log }: Core, tcp: TcpListener): MovePort {
 /** Removes the socket of a server that has ended. @throws Error for what the system calls EACCES or EADDRINUSE */
 function makeWay(path: string): void {
   const folder = path.slice(0, path.lastIndexOf('/') + 1) || '.';
-  if (!existsSync(folder)) throw new Error(`there is no folder ${folder} for the socket`);
+  if (!existsSync(folder))
+    throw new Error(`cannot create the socket: the directory ${folder} does not exist`);
   const found = lstatSync(path, { throwIfNoEntry: false });
   if (found?.isSocket()) rmSync(path);
   else if (found !== undefined)
     throw new Error(
-      `there is a ${found.isDirectory() ? 'folder' : 'file'} in the place of the socket ${path}`,
+      `cannot create the socket: ${path} already exists and is a ${found.isDirectory() ? 'directory' : 'file'}`,
     );
 }
 

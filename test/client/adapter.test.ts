@@ -101,7 +101,7 @@ describe('an instance of a quorum', () => {
     '%o cannot',
     (client) => {
       expect(() => toInstance(client as unknown as LockClient, 'instance-1')).toThrow(
-        /^instance-1 is not an instance/,
+        /^instance-1 is not a supported Redis client/,
       );
     },
   );
@@ -127,24 +127,24 @@ describe('an instance of a quorum', () => {
       'c:6401',
     ]);
     expect(names(masterAt(1))).toEqual(['sentinel:mymaster']);
-    expect(() => names(masterAt(1), masterAt(1))).toThrow('is given twice');
+    expect(() => names(masterAt(1), masterAt(1))).toThrow('is listed twice');
   });
 
   it('is no client that has callbacks only, and the message says what to give instead', () => {
     const legacy = createClient().legacy();
     expect(() => new Redlock([legacy as unknown as LockClient])).toThrow(
-      'instance-1 is what legacy() of node-redis gives, with callbacks: give the client itself',
+      "instance-1 is the callback API from node-redis's legacy(): pass the client itself",
     );
     const three = { internal_send_command: () => {}, evalsha: () => {}, eval: () => {} };
     expect(() => new Redlock([three as unknown as LockClient])).toThrow(
-      'instance-1 is a client of node-redis 3: locks need node-redis 4 or later, or ioredis 5',
+      'instance-1 is a node-redis 3 client: locks require node-redis 4 or later, or ioredis 5',
     );
   });
 
   it('says so when another client gives no promises', async () => {
     const client = { evalsha: () => undefined, eval: () => undefined } as unknown as LockClient;
     const locks = new Redlock([client], { waitMs: 0 });
-    await expect(locks.acquire('a')).rejects.toThrow('evalsha of this client returns nothing');
+    await expect(locks.acquire('a')).rejects.toThrow('evalsha() returned undefined');
   });
 
   it('may be an instance already', () => {

@@ -78,7 +78,7 @@ describe.skipIf(!oracleAvailable)('over redis-server (needs redis-server)', () =
         const pair = await locks.acquire(['{user:1}:a', '{user:1}:b']);
         expect((await pair.release()).wasHeld).toBe(true);
         await expect(locks.acquire(['a', 'b'])).rejects.toThrow(
-          'a and b lie in different hash slots of the cluster: give them one {tag}',
+          'a and b are in different hash slots of the cluster: give them the same {hash tag}',
         );
       } finally {
         await locks.close();

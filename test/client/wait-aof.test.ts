@@ -66,19 +66,19 @@ describe('an answer that waits for the disk', () => {
       'Redis 7.4 that syncs each second',
       REDIS_7_4,
       ['appendfsync', 'everysec'],
-      /before the fsync with appendfsync everysec: set it to always$/,
+      /appendfsync everysec, .* before the write is on disk: set appendfsync to always$/,
     ],
     [
       'Valkey that syncs each second',
       VALKEY,
       ['appendfsync', 'everysec'],
-      /before the fsync with appendfsync everysec: set it to always$/,
+      /appendfsync everysec, .* before the write is on disk: set appendfsync to always$/,
     ],
     [
       'Valkey that does not show its settings',
       VALKEY,
       new Error('NOPERM no permissions'),
-      /^cannot find out whether this server waits for its fsync \(this needs INFO and CONFIG GET\): NOPERM no permissions$/,
+      /^cannot check whether this server waits for its fsync, which requires INFO and CONFIG GET: NOPERM no permissions$/,
     ],
   ])('is not believed of %s', async (_, info, policy, message) => {
     const send = answering({ INFO: info, CONFIG: policy, WAITAOF: [1, 0] });
@@ -101,21 +101,21 @@ describe('an answer that waits for the disk', () => {
       },
     });
     const ask = () => onDisk(inspect, [], [], WAIT);
-    await expect(ask()).rejects.toThrow('set it to always');
+    await expect(ask()).rejects.toThrow('set appendfsync to always');
     policy = 'always';
     expect([await ask(), await ask(), questions]).toEqual(['granted', 'granted', 2]);
     lose();
     policy = 'everysec';
-    await expect(ask()).rejects.toThrow('set it to always');
+    await expect(ask()).rejects.toThrow('set appendfsync to always');
   });
 
   it.each<[string, unknown, RegExp]>([
-    ['says that time is over', [0, 0], /^not on disk within 40 ms$/],
-    ['answers nonsense', 'OK', /^not on disk within 40 ms$/],
+    ['says that time is over', [0, 0], /^the write was not on disk within 40 ms$/],
+    ['answers nonsense', 'OK', /^the write was not on disk within 40 ms$/],
     [
       'has no such command',
       new Error("ERR unknown command 'WAITAOF', with args beginning with: '1' '0' '40'"),
-      /^this server has no WAITAOF: it came with Redis 7.2$/,
+      /^waitForDisk requires WAITAOF, which was added in Redis 7.2$/,
     ],
     [
       'keeps no append-only file',
@@ -179,7 +179,7 @@ describe('the option', () => {
     ['an object with eval', () => ({ eval: async () => {}, evalsha: async () => {} })],
   ])('refuses %s, which has no disk to wait for', (_, client) => {
     expect(() => new Redlock([client() as Engine], { waitForDisk: true })).toThrow(
-      'instance-1 cannot wait for its disk: waitForDisk needs an Engine or a plain client of ioredis or node-redis',
+      'instance-1 does not support waitForDisk, which requires an Engine or a non-cluster ioredis or node-redis client',
     );
   });
 
@@ -198,7 +198,7 @@ describe('the option', () => {
         evaluate,
         evaluateOnDisk: async (...[script, keys, args, { timeoutMs, signal }]: DiskCall) => {
           waited.push(`${script.name} ${timeoutMs}`);
-          if (index === 2) throw new Error('not on disk within 2000 ms');
+          if (index === 2) throw new Error('the write was not on disk within 2000 ms');
           return evaluate(script, keys, args, signal);
         },
       };
@@ -209,7 +209,7 @@ describe('the option', () => {
     expect((await lock.release()).wasHeld).toBe(true);
     expect(new Set(waited)).toEqual(new Set(['acquire-v2 2000', 'extend-v2 2000', 'join 2000']));
     const alone = new Redlock(clients.slice(2), { waitForDisk: true, restart: 'nothing', waitMs: 0 });
-    await expect(alone.acquire('b')).rejects.toThrow('disk-2: down: not on disk');
+    await expect(alone.acquire('b')).rejects.toThrow('disk-2: down: the write was not on disk');
   });
 });
 
@@ -226,7 +226,9 @@ describe.skipIf(!isInstalled('redis-server'))('on redis-server 7.0 (needs redis-
     try {
       const refusal = await locks.acquire('a').catch((error: unknown) => error);
       expect(refusal).toBeInstanceOf(LockUnavailable);
-      expect((refusal as Error).message).toMatch(/down: this server has no WAITAOF: it came with Redis 7.2/);
+      expect((refusal as Error).message).toMatch(
+        /down: waitForDisk requires WAITAOF, which was added in Redis 7.2/,
+      );
     } finally {
       await locks.close();
       five.disconnect();
@@ -249,7 +251,10 @@ describe.each<[ServerName, string, 'granted' | 'refused']>([
     try {
       const outcome = await locks.acquire('a').catch((error: unknown) => error);
       if (expected === 'granted') expect(outcome).toMatchObject({ isHeld: true });
-      else expect(String(outcome)).toMatch(/answers WAITAOF before the fsync .* everysec: set it to always/);
+      else
+        expect(String(outcome)).toMatch(
+          /everysec, this server replies to WAITAOF before .*: set appendfsync to always/,
+        );
     } finally {
       await locks.close();
       redis.disconnect();

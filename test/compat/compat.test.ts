@@ -17,7 +17,9 @@ it('decides what an engine does where versions differ', () => {
 
 it('names the servers that there are', () => {
   const options = { compat: 'redis-9' as 'redis-8.0' };
-  expect(() => new Engine(options)).toThrow(`compat is one of ${COMPAT_SERVERS.join(', ')}, not "redis-9"`);
+  expect(() => new Engine(options)).toThrow(
+    `compat must be one of ${COMPAT_SERVERS.join(', ')}, got "redis-9"`,
+  );
 });
 
 it.each([

@@ -42,19 +42,19 @@ describe('engine.eval', () => {
     ],
     [[2, 'k'], "CommandError: ERR Number of keys can't be greater than number of args"],
     [[-1, 'k'], "CommandError: ERR Number of keys can't be negative"],
-    [['k', [50]], /^TypeError: keys and arguments are arrays: .*\(.*, \['key'\], \['argument'\]\)/],
-    [[['k'], '50'], /^TypeError: keys and arguments are arrays/],
-    [[['k'], 50], /^TypeError: keys and arguments are arrays/],
-    [['1', 'k'], /^TypeError: keys and arguments are arrays/],
-    [[Buffer.from('k')], /^TypeError: keys and arguments are arrays/],
-    [[{ keys: ['k'], arguments: ['a'] }], /^TypeError: keys and arguments are arrays/],
-    [[['k'], ['a'], {}, 'b'], /^TypeError: keys and arguments are arrays/],
+    [['k', [50]], /^TypeError: pass keys and arguments as arrays, .*\(.*, \['key'\], \['argument'\]\)/],
+    [[['k'], '50'], /^TypeError: pass keys and arguments as arrays/],
+    [[['k'], 50], /^TypeError: pass keys and arguments as arrays/],
+    [['1', 'k'], /^TypeError: pass keys and arguments as arrays/],
+    [[Buffer.from('k')], /^TypeError: pass keys and arguments as arrays/],
+    [[{ keys: ['k'], arguments: ['a'] }], /^TypeError: pass keys and arguments as arrays/],
+    [[['k'], ['a'], {}, 'b'], /^TypeError: pass keys and arguments as arrays/],
     [
       [['k'], ['a'], { timeout: 1 }],
       "TypeError: a script has no option 'timeout': did you mean 'timeoutMs'?",
     ],
-    [[['k'], [['a']]], /^TypeError: a command's words are/],
-    [[1, 'k', undefined], /^TypeError: a command's words are/],
+    [[['k'], [['a']]], /^TypeError: command arguments must be/],
+    [[1, 'k', undefined], /^TypeError: command arguments must be/],
   ] as const)('with %j', async (given, expected) => {
     const sync = [said('eval', SHOW, ...given), said('evalsha', 'SHA1', ...given)];
     const late = await Promise.resolve(said('evalAsync', SHOW, ...given)).catch(
@@ -97,13 +97,13 @@ describe('an engine with an option that it does not have', () => {
 
   it.each([
     [{ requirepass: 'x' }, "Engine has no option 'requirepass': did you mean 'password'?"],
-    [{ port: 6379 }, "Engine has no option 'port': give it to engine.listen()"],
+    [{ port: 6379 }, "Engine has no option 'port': pass it to engine.listen()"],
     [
       { compat: { keptScripts: 1 } },
       "Engine's compat has no option 'keptScripts': did you mean 'keptEvalScripts'?",
     ],
-    [{ clock: 'fake' }, `clock is 'real' or 'manual', not "fake"`],
-    [{ databases: 0 }, 'databases is a number from 1 up, not 0'],
+    [{ clock: 'fake' }, `clock must be 'real' or 'manual', got "fake"`],
+    [{ databases: 0 }, 'databases must be at least 1, got 0'],
   ])('says so of %j', (options, expected) => {
     expect(make(options)).toThrow(expected);
   });
@@ -126,6 +126,6 @@ describe('an engine with an option that it does not have', () => {
   });
 
   it('an event that there is not is refused by name', () => {
-    expect(said('on', 'effects', () => {})).toMatch(/'effect' and 'log', not "effects"/);
+    expect(said('on', 'effects', () => {})).toMatch(/unknown event "effects": .*'effect' and 'log'/);
   });
 });

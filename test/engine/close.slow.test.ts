@@ -77,7 +77,7 @@ describe('close, when the last snapshot fails,', () => {
     engine.call('SET', 'order', 42);
     rmSync(dir, { recursive: true });
     await engine.close();
-    expect(log).toContain(`${dir} is gone, and with it what was not saved yet`);
+    expect(log).toContain(`${dir} no longer exists, so the unsaved changes were discarded`);
   });
 
   it('resolves if a log has everything', async () => {

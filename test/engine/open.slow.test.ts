@@ -58,7 +58,9 @@ describe('an engine with a folder', () => {
     const file = join(dir, 'file');
     writeFileSync(file, 'text');
     for (const path of [file, join(file, 'folder')])
-      await expect(Engine.open({ dir: path })).rejects.toThrow(`${path} cannot be a folder: there is a file`);
+      await expect(Engine.open({ dir: path })).rejects.toThrow(
+        `${path} cannot be used as a directory: a file is in the way`,
+      );
   });
 
   it('removes what a crash has left, and nothing else', async () => {
@@ -129,7 +131,7 @@ describe('an engine with a folder', () => {
     expect((await Engine.load(join(dir, 'dump.rdb'))).call('GET', 'a')).toBe('1');
     await engine.close();
     await expect(new Engine().save()).rejects.toThrow(
-      "an engine without a folder needs a path: save('dump.rdb')",
+      "this engine has no data directory, so save() needs a path: save('dump.rdb')",
     );
   });
 
@@ -200,7 +202,7 @@ describe('an engine made of a file', () => {
     const twice = Buffer.from('REDIS0010\xfe\x00\x00\x01a\x01b\x00\x01a\x01c\xff', 'latin1');
     const unchecked = Buffer.concat([twice, Buffer.alloc(8)]);
     await expect(Engine.load(unchecked)).rejects.toThrow(
-      'cannot read the bytes given: it has the key "a" twice in database 0',
+      'cannot read the given buffer: it has the key "a" twice in database 0',
     );
     await expect(Engine.load(join(dir, 'none.rdb'))).rejects.toThrow(/ENOENT/);
     await expect(Engine.load(gzipSync('no dump').subarray(0, 20))).rejects.toThrow(RdbFileError);

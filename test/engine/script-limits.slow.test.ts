@@ -130,7 +130,7 @@ describe('evalAsync', () => {
     const snapshot = engine.snapshot();
     const running = engine.evalAsync(LONG);
     for (const act of [() => engine.fork(), () => engine.snapshot(), () => engine.restore(snapshot)])
-      expect(act).toThrow('a script is running');
+      expect(act).toThrow('a script is still running');
     expect(await running).toBe(1);
     expect(engine.fork().call('GET', 'n')).toBe('1');
   });

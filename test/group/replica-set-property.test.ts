@@ -40,7 +40,7 @@ async function apply(group: ReplicaSet, happening: Event, draw: () => number): P
     try {
       group.failover(happening);
     } catch (error) {
-      expect(error).toMatchObject({ message: 'no sentinel reaches a replica that could be the master' });
+      expect(error).toMatchObject({ message: 'cannot fail over: no sentinel can reach an eligible replica' });
     }
   } else if (node !== undefined) {
     const other = [...group.nodes, ...group.sentinels][happening.other];

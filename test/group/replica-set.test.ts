@@ -167,7 +167,7 @@ describe('a group', () => {
   it('refuses options that it does not know', async () => {
     await expect(ReplicaSet.start({ slaves: 2 } as never)).rejects.toThrow('replicas');
     await expect(ReplicaSet.start({ quorum: 4 })).rejects.toThrow(
-      'quorum is a whole number from 1 to 3, not 4',
+      'quorum must be a whole number from 1 to 3, got 4',
     );
   });
 });

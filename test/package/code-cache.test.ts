@@ -133,8 +133,8 @@ it('is compiled again when somebody has patched the package, even if it is as lo
   const before = run(program);
   const whole = readFileSync(ENGINE, 'utf8');
   try {
-    writeFileSync(ENGINE, whole.replace('is a number from 1 up', 'is a NUMBER from 1 up'));
-    expect(run(program)).toBe(before.replace('number', 'NUMBER'));
+    writeFileSync(ENGINE, whole.replace('databases must be at least 1', 'databases must be at LEAST 1'));
+    expect(run(program)).toBe(before.replace('least', 'LEAST'));
   } finally {
     writeFileSync(ENGINE, whole);
   }

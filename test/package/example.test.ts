@@ -40,7 +40,7 @@ const EXPECTED: Readonly<Record<string, readonly RegExp[]>> = {
     /third leader.*true/,
     /all replicas are gone/,
   ],
-  '09-guarded-row.ts': [/adds 7: 107/, /turned away: the token \d+ is stale/, /nothing is lost: 107/],
+  '09-guarded-row.ts': [/adds 7: 107/, /turned away: the fencing token \d+ is stale/, /nothing is lost: 107/],
   '10-api-permits.ts': [
     /all at once: 37 of 40/,
     /with permits: 0 of 40 refused, 3 at a time, permits 0, 1, 2/,

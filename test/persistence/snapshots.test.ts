@@ -118,7 +118,7 @@ describe('snapshots', () => {
     const engine = new Engine();
     engine.call('SET', 'a', 1);
     for (const command of ['SAVE', 'BGSAVE'])
-      expect(() => engine.call(command)).toThrow(/ERR The data are in memory only/);
+      expect(() => engine.call(command)).toThrow(/ERR This engine has no data directory/);
     expect(engine.call('DEBUG', 'RELOAD')).toBe('OK');
     expect(engine.call('GET', 'a')).toBe('1');
     expect(() => engine.call('DEBUG', 'RELOAD', 'NOSAVE')).toThrow('ERR Error trying to load the RDB dump');

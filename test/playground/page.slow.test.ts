@@ -227,12 +227,14 @@ describe.skipIf(chromiumPath === undefined)('the page', () => {
 
   it('says which commands need more than a browser has', async () => {
     await page.fill('#data', 'REPLICAOF 127.0.0.1 1');
-    await page.locator('#data-errors', { hasText: 'line 1: ERR there are no sockets here' }).waitFor();
+    await page
+      .locator('#data-errors', { hasText: 'line 1: ERR sockets are not available outside Node.js' })
+      .waitFor();
     await page.getByLabel('Command of client 1').fill('MIGRATE 127.0.0.1 1 stock:tea 0 10');
     await page.getByLabel('Command of client 1').press('Enter');
     await page
       .getByLabel('What client 1 got')
-      .getByText(/no sockets here|NOKEY/)
+      .getByText(/sockets are not available|NOKEY/)
       .waitFor();
     await write("return redis.call('MIGRATE', '127.0.0.1', 1, 'a', 0, 10)");
     await page.locator('#now', { hasText: '(error)' }).waitFor();

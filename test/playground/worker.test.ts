@@ -99,7 +99,7 @@ describe('a run of the page', () => {
     [
       'a library without the name of a function',
       { script: "#!lua name=lib\nredis.register_function('f', function() return 1 end)" },
-      { isLibrary: true, reply: /no function , but f/ },
+      { isLibrary: true, reply: /no function ; it defines f/ },
     ],
   ])('says what is wrong with %s', async (_title, given, expected) => {
     const run = await new Workbench().run({ ...INPUT, ...given }, always);

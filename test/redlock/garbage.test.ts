@@ -84,7 +84,7 @@ describe('a cluster', () => {
     Object.assign(nodes[0]?.instance ?? {}, { isCluster: true });
     for (const acquiring of [client().acquire(['a', 'b']), client().tryAcquire(['b', 'a'])])
       await expect(acquiring).rejects.toThrow(
-        new RangeError('a and b lie in different hash slots of the cluster: give them one {tag}'),
+        new RangeError('a and b are in different hash slots of the cluster: give them the same {hash tag}'),
       );
     expect(nodes[0]?.arrived).toEqual([]);
   });

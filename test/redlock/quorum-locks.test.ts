@@ -344,11 +344,11 @@ describe('a minority that was missing', () => {
 describe('bad input', () => {
   it.each<[string | readonly string[], LockOptions, string]>([
     [[], {}, 'a lock needs at least one resource'],
-    ['', {}, 'the name of a resource has 1 to 1024 characters, got 0'],
-    ['x'.repeat(1_025), {}, 'the name of a resource has 1 to 1024 characters, got 1025'],
-    [[1] as unknown as string[], {}, 'a resource is a string, got number'],
-    [null as unknown as string, {}, 'resources are a string or an array of strings'],
-    [Array.from({ length: 257 }, (_, i) => `r${i}`), {}, 'a lock has at most 256 resources, got 257'],
+    ['', {}, 'a resource name must have 1 to 1024 characters, got 0'],
+    ['x'.repeat(1_025), {}, 'a resource name must have 1 to 1024 characters, got 1025'],
+    [[1] as unknown as string[], {}, 'a resource name must be a string, got number'],
+    [null as unknown as string, {}, 'resources must be a string or an array of strings'],
+    [Array.from({ length: 257 }, (_, i) => `r${i}`), {}, 'a lock can have at most 256 resources, got 257'],
     ['a', { ttlMs: 0 }, 'ttlMs must be from 5 to 31622400000, got 0'],
     ['a', { ttlMs: -1 }, 'ttlMs must be from 5 to 31622400000, got -1'],
     ['a', { ttlMs: 1.5 }, 'ttlMs must be a whole number, got 1.5'],
@@ -360,14 +360,14 @@ describe('bad input', () => {
     [
       'a',
       { ttlMs: 100, minValidityMs: 100 },
-      'minValidityMs must be less than 97, which is all that a ttlMs of 100 gives, got 100',
+      'minValidityMs must be less than 97, the validity of a lock with a ttlMs of 100, got 100',
     ],
     ['a', { retry: { baseMs: -1 } }, 'retry.baseMs must be from 0 to 31622400000, got -1'],
     ['a', { signal: 'stop' as unknown as AbortSignal }, 'signal must be an AbortSignal'],
     [
       'a',
       { signal: new AbortController() as unknown as AbortSignal },
-      "signal must be an AbortSignal: give the controller's signal",
+      'signal must be an AbortSignal: pass controller.signal',
     ],
   ])('%o with %o is refused: %s', async (resources, options, message) => {
     await expect(quorumFixture(1).client().acquire(resources, options)).rejects.toThrow(message);
@@ -376,8 +376,8 @@ describe('bad input', () => {
   it.each<[RedlockOptions, string]>([
     [{ ttlMs: 0 }, 'ttlMs must be from 5 to 31622400000, got 0'],
     [{ clockRateBound: -0.1 }, 'clockRateBound must be from 0 to 0.25, got -0.1'],
-    [{ quorum: 1 }, 'a quorum of 1 of 3 lets two hold one lock: 2 is the least'],
-    [{ prefix: 'a{b}' }, 'prefix must be a string without braces: they would be a hash tag'],
+    [{ quorum: 1 }, 'a quorum of 1 of 3 would let two clients hold the same lock: it must be at least 2'],
+    [{ prefix: 'a{b}' }, 'prefix must be a string without braces, which Redis would treat as a hash tag'],
     [{ restart: 'hope' as 'record' }, 'restart must be one of record, run-id, disk, nothing, got hope'],
     [{ maxTtlMs: 100, ttlMs: 200 }, 'ttlMs must be from 5 to 100, got 200'],
   ])('the options %o are refused: %s', (options, message) => {

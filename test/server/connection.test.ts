@@ -202,7 +202,7 @@ describe('a unix socket', () => {
     open.push({ close: () => rmSync(path) });
     const engine = new Engine();
     open.push(engine);
-    await expect(engine.listen({ path })).rejects.toThrow('there is a file in the place of the socket');
+    await expect(engine.listen({ path })).rejects.toThrow('already exists and is a file');
     expect(readFileSync(path, 'utf8')).toBe('mine');
   });
 });

@@ -36,7 +36,7 @@ it('behaves like the server that TIDELOCK_COMPAT names', () => {
   vi.stubEnv('TIDELOCK_COMPAT', 'valkey-8.1');
   expect(new Servers().at('one').call('HELLO')).toMatchObject({ server: 'valkey', version: '8.1.1' });
   vi.stubEnv('TIDELOCK_COMPAT', 'valkey');
-  expect(() => new Servers().at('two')).toThrow('compat is one of');
+  expect(() => new Servers().at('two')).toThrow('compat must be one of');
   vi.unstubAllEnvs();
   expect(new Servers().at('three').call('HELLO')).toMatchObject({ server: 'redis' });
 });

@@ -137,7 +137,7 @@ it.each<[title: string, call: () => Promise<unknown>, message: string]>([
   [
     'a client of node-redis 3, without sending anything',
     () => take({ internal_send_command: sent, evalsha: sent, eval: sent } as never, 'k', 1),
-    'the first argument is a client of node-redis 3: scripts need node-redis 4 or later, or ioredis 5',
+    'the first argument is a node-redis 3 client: scripts require node-redis 4 or later, or ioredis 5',
   ],
 ])('a typed script refuses %s', async (_title, call, message) => {
   await expect(call()).rejects.toThrow(new TypeError(message));

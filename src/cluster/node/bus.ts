@@ -93,7 +93,8 @@ export class Bus {
         const queue = this.#queue;
         this.#queue = [];
         count += queue.length;
-        if (count > MAX_MESSAGES) throw new Error('the nodes of a cluster do not stop sending messages');
+        if (count > MAX_MESSAGES)
+          throw new Error('the cluster nodes are sending messages in an endless loop');
         for (const { from, to, message } of queue)
           if (this.#connects(from, to)) this.#receivers.get(to)?.receive(message);
       }

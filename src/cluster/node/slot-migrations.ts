@@ -13,7 +13,7 @@ import type { Bus } from './bus.ts';
 /** The oldest of more than these are forgotten. */
 const KEPT = 1000;
 const NAME_BYTES = 20;
-const NOT_REACHED = 'The target node cannot be reached, or is no primary';
+const NOT_REACHED = 'The target node is unreachable, or is not a primary';
 
 /** The node whose moves these are. */
 export interface Mover {

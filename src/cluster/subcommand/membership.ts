@@ -28,7 +28,7 @@ const KNOWS_OTHERS = error(
 const HAS_EPOCH = error('Node config epoch is already non-zero');
 
 const ALONE = error(
-  "Nodes of other processes cannot join this server: 'tidelock cluster' runs several nodes in one process",
+  "Nodes in other processes cannot join this server: 'tidelock cluster' runs several nodes in one process",
 );
 
 const MAX_PORT = 65_535;

@@ -62,7 +62,7 @@ function loadLibrary({ scripts }: Core, source: ByteString, functionName: ByteSt
   const found = library?.functions.find((each) => each.name.toLowerCase() === functionName.toLowerCase());
   if (found === undefined) {
     const names = library?.functions.map((each) => each.name).join(', ');
-    throw new ErrorReply(`ERR the library has no function ${functionName}, but ${names}`);
+    throw new ErrorReply(`ERR the library has no function ${functionName}; it defines ${names}`);
   }
   return [...found.flags];
 }

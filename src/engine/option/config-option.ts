@@ -14,11 +14,11 @@ import { findParameterOf, parameterNamesOf } from '../../core/parameter/paramete
 /** Server settings, by their names in redis.conf. */
 export type ConfigOption = Readonly<Record<string, string | number | boolean>>;
 
-const OPEN = 'it is an option of Engine.open';
-const LISTEN = 'it is an option of engine.listen()';
+const OPEN = 'pass it to Engine.open()';
+const LISTEN = 'pass it to engine.listen()';
 /** Settings that an engine gets in another way. */
 const ELSEWHERE: ReadonlyMap<string, string> = new Map([
-  ['databases', "it is an option of the engine, beside 'config'"],
+  ['databases', "pass it as an engine option, next to 'config'"],
   ['dir', OPEN],
   ['dbfilename', OPEN],
   ['save', OPEN],
@@ -40,7 +40,7 @@ export function applyConfig(core: Core, config: ConfigOption): void {
     if (parameter === undefined)
       throw new TypeError(`config has no setting '${name}'${suggestion(core, name)}`);
     const hint = ELSEWHERE.get(parameter.name);
-    if (hint !== undefined) throw new TypeError(`config cannot have '${name}': ${hint}`);
+    if (hint !== undefined) throw new TypeError(`config cannot set '${name}': ${hint}`);
     setParameter(core, parameter, { text: fromText(textOf(value)), atStart: AT_START.has(parameter.name) });
   }
 }
@@ -57,7 +57,7 @@ export function settingHints(names: readonly string[]): Readonly<Record<string, 
   for (const name of names) {
     const setting = parameterNames().find((each) => plain(each) === plain(name));
     if (setting !== undefined && !ELSEWHERE.has(setting))
-      hints[name] = `it is a setting of the server: give it as config: { '${setting}': … }`;
+      hints[name] = `it is a server setting, so pass it as config: { '${setting}': … }`;
   }
   return hints;
 }

@@ -81,8 +81,8 @@ export const ENGINE_OPTIONS = optionNames<EngineOptions>({
 });
 const COMPAT_NAMES = optionNames<Compat>({ keptEvalScripts: true });
 
-const LISTEN = 'give it to engine.listen()';
-const OPEN = 'an engine that keeps its data in a folder is made by Engine.open({ dir })';
+const LISTEN = 'pass it to engine.listen()';
+const OPEN = 'to persist data to disk, use Engine.open({ dir })';
 /** Names from the server's configuration, from ioredis and from its mock. */
 const ALIASES = {
   port: LISTEN,
@@ -97,8 +97,8 @@ const ALIASES = {
   time: 'clock',
   timers: 'clock',
   data: "write it with engine.call('SET', …)",
-  keyPrefix: 'give it to the client: new Redis({ ...engine.ioredis(), keyPrefix })',
-  db: 'give it to the client: new Redis({ ...engine.ioredis(), db })',
+  keyPrefix: 'pass it to the client: new Redis({ ...engine.ioredis(), keyPrefix })',
+  db: 'pass it to the client: new Redis({ ...engine.ioredis(), db })',
 };
 
 /** Checks the options. @throws TypeError for an unknown name or clock, RangeError for an invalid number of databases */
@@ -109,14 +109,14 @@ export function checkEngineOptions(options: EngineOptions): void {
   checkCompat(options.compat);
   const { clock = 'real', databases = 1 } = options;
   if (clock !== 'real' && clock !== 'manual')
-    throw new TypeError(`clock is 'real' or 'manual', not ${JSON.stringify(clock)}`);
-  if (!(databases >= 1)) throw new RangeError(`databases is a number from 1 up, not ${databases}`);
+    throw new TypeError(`clock must be 'real' or 'manual', got ${JSON.stringify(clock)}`);
+  if (!(databases >= 1)) throw new RangeError(`databases must be at least 1, got ${databases}`);
 }
 
 function checkCompat(compat: EngineOptions['compat']): void {
   if (typeof compat !== 'string') checkOptions(compat, COMPAT_NAMES, { what: "Engine's compat" });
   else if (!COMPAT_SERVERS.includes(compat))
-    throw new RangeError(`compat is one of ${COMPAT_SERVERS.join(', ')}, not ${JSON.stringify(compat)}`);
+    throw new RangeError(`compat must be one of ${COMPAT_SERVERS.join(', ')}, got ${JSON.stringify(compat)}`);
 }
 
 /** What the engine does where versions differ. */
@@ -137,9 +137,7 @@ export function worldOf(options: EngineOptions): World {
 /** Moves a manual clock forward. @throws TypeError when the clock is real */
 export function advanceClock(world: World, ms: number): void {
   if (!isManual(world))
-    throw new TypeError(
-      "the clock is real: construct the engine with { clock: 'manual' } to move it by hand",
-    );
+    throw new TypeError("cannot advance a real clock: pass the option { clock: 'manual' }");
   world.advance(ms);
 }
 

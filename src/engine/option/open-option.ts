@@ -53,11 +53,11 @@ export function checkOpenOptions(options: StorageOptions): void {
     );
   checkOptions(options, NAMES, { what, aliases: settingHints(unknownOf(options)) });
   const { dir, save = '', appendonly = false, dbfilename = 'dump.rdb' } = options;
-  if (typeof dir !== 'string' || dir === '') throw wrong('dir', 'the path of a folder', dir);
+  if (typeof dir !== 'string' || dir === '') throw wrong('dir', 'the path of a directory', dir);
   if (typeof save !== 'string') throw wrong('save', SAVE, save);
   if (typeof appendonly !== 'boolean') throw wrong('appendonly', 'true or false', appendonly);
   if (typeof dbfilename !== 'string' || dbfilename === '' || /[/\\]/.test(dbfilename))
-    throw wrong('dbfilename', 'the name of a file, without a path', dbfilename);
+    throw wrong('dbfilename', 'a file name without a path', dbfilename);
 }
 
 /** Names that are misspelt are left to `checkOptions`, which knows the right ones. */
@@ -66,5 +66,5 @@ function unknownOf(options: StorageOptions): readonly string[] {
 }
 
 function wrong(name: string, expected: string, given: unknown): TypeError {
-  return new TypeError(`${name} is ${expected}, not ${JSON.stringify(given) ?? String(given)}`);
+  return new TypeError(`${name} must be ${expected}, got ${JSON.stringify(given) ?? String(given)}`);
 }

@@ -37,10 +37,10 @@ async function createFolder(path: string): Promise<void> {
 
 async function problemOf(path: string, error: unknown): Promise<string> {
   const { code, message } = error as NodeJS.ErrnoException;
-  if (code === undefined || code === 'ENOTDIR') return 'a folder: there is a file';
+  if (code === undefined || code === 'ENOTDIR') return 'used as a directory: a file is in the way';
   const reason = message.replace(/^\w+: |, \w+ '.*$/g, '');
   if (!existsSync(path)) return `created: ${reason}`;
   const [owner, user] = [(await stat(path)).uid, process.getuid?.()];
   const isForeign = user !== undefined && owner !== user;
-  return `written: ${reason}${isForeign ? ` (it belongs to user ${owner}, and this is user ${user})` : ''}`;
+  return `written: ${reason}${isForeign ? ` (it belongs to user ${owner}, and this process runs as user ${user})` : ''}`;
 }

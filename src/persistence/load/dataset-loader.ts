@@ -85,7 +85,7 @@ export class DatasetLoader implements RdbVisitor {
     const database = this.#databases[index];
     if (database === undefined)
       throw new UnfitContent(
-        `it has keys in database ${index}, and there are ${this.#databases.length} databases (raise their number)`,
+        `it has keys in database ${index}, but the engine only has ${this.#databases.length} databases (increase the databases setting)`,
       );
     this.#store();
     this.#database = database;
@@ -211,7 +211,7 @@ export class DatasetLoader implements RdbVisitor {
       functions.restore(writeLibraries(this.#libraries), policy);
     } catch (error) {
       if (!(error instanceof ErrorReply)) throw error;
-      throw new UnfitContent(`a library of functions does not load: ${error.text}`);
+      throw new UnfitContent(`a function library failed to load: ${error.text}`);
     }
   }
 }

@@ -25,7 +25,7 @@ import { formatManifest, type Manifest, partsOf, UNFINISHED_MANIFEST } from './m
 import { replacementOf } from './replacement.ts';
 
 const IN_PROGRESS = new ErrorReply('ERR Background append only file rewriting already in progress');
-const IS_OFF = new ErrorReply('ERR The append-only log is off (CONFIG SET appendonly yes begins one)');
+const IS_OFF = new ErrorReply('ERR The AOF is off: turn it on with CONFIG SET appendonly yes');
 const RETRY_MS = 1000;
 
 export interface AppendLogOptions {
@@ -114,13 +114,13 @@ export class AppendLog {
     this.#isSingle = manifest === undefined;
     if (report.failures.length > 0)
       this.#options.log(
-        `${report.failures.length} commands of the log were refused when they were repeated, the first with: ${report.failures[0]}`,
+        `${report.failures.length} commands in the AOF failed when they were replayed. The first error was: ${report.failures[0]}`,
         'warning',
       );
     if (report.cut !== undefined) {
       const { path, wholeBytes, size } = report.cut;
       this.#options.log(
-        `The last write into ${path} was cut off: its ${size - wholeBytes} bytes from ${wholeBytes} on are left out`,
+        `The last write to ${path} was cut off: discarding ${size - wholeBytes} bytes from offset ${wholeBytes}`,
         'warning',
       );
     }
@@ -369,7 +369,7 @@ export class AppendLog {
     const { disk, folder } = this.#options;
     const core = this.#core;
     const old = this.#manifest;
-    if (this.refusal !== undefined && !this.#isLost) throw new Error('the log cannot be written');
+    if (this.refusal !== undefined && !this.#isLost) throw new Error('the AOF cannot be written');
     const increment = this.#folder.partAfter(old, 'incr.aof');
     const hasPreamble = core.config['aof-use-rdb-preamble'];
     const base = this.#folder.partAfter(old, hasPreamble ? 'base.rdb' : 'base.aof');
@@ -397,7 +397,7 @@ export class AppendLog {
     const form = hasPreamble ? new RdbForm(core, { isLogBase: true }) : new CommandForm(core);
     const pieces = new DatasetWriter(core, { form });
     const next = (): Buffer | undefined => {
-      if (rewrite.isAborted) throw new Error('the rewrite was ended');
+      if (rewrite.isAborted) throw new Error('the rewrite was aborted');
       return pieces.next();
     };
     let bytes: number;
@@ -429,7 +429,7 @@ export class AppendLog {
       for (const { name } of manifest.history) await disk.remove(this.#folder.file(name)).later();
       await this.#store({ ...manifest, history: [] });
     } catch (error) {
-      log(`Files that the log no longer needs could not be removed: ${(error as Error).message}`, 'warning');
+      log(`Obsolete AOF files could not be removed: ${(error as Error).message}`, 'warning');
     }
   }
 

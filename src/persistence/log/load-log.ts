@@ -17,7 +17,7 @@ import { type CommandGroup, readLogFile } from './file/log-file.ts';
 
 const PIECE_BYTES = 256 * 1024;
 const NO_ROOM =
-  'its data do not fit into the memory that Node may use (node --max-old-space-size gives it more)';
+  'its data does not fit into the Node.js heap (raise the limit with node --max-old-space-size)';
 
 export interface LogFiles {
   /** In order; the first may be, or begin with, an RDB. */
@@ -75,10 +75,10 @@ function damageOf(
 ): AofFileError {
   const problem = isLast
     ? `it is damaged at byte ${offset}, and more was written after that`
-    : `it is damaged or incomplete at byte ${offset}, and another file goes on after it`;
+    : `it is damaged or incomplete at byte ${offset}, and it is not the last file of the AOF`;
   return new AofFileError(
     path,
-    `${problem}. Nothing was changed. Take a copy of the folder; \`${repair}\` then keeps what comes before`,
+    `${problem}. Nothing was changed. Back up the directory, then run \`${repair}\` to keep the data before the damage`,
     offset,
   );
 }
@@ -86,7 +86,7 @@ function damageOf(
 function cutOf(path: string, offset: number, repair: string): AofFileError {
   return new AofFileError(
     path,
-    `its last write was cut off at byte ${offset}, and aof-load-truncated is off. \`${repair}\` keeps what comes before`,
+    `its last write was cut off at byte ${offset}, and aof-load-truncated is off. Run \`${repair}\` to discard that write`,
     offset,
   );
 }
@@ -118,7 +118,7 @@ class Replay {
       if (config['propagation-error-behavior'] === 'panic')
         throw new AofFileError(
           this.path,
-          `a command fails (${failure}), and propagation-error-behavior is panic`,
+          `a command failed (${failure}), and propagation-error-behavior is panic`,
         );
       this.failures.push(failure);
     }
@@ -128,7 +128,10 @@ class Replay {
     const found = this.#core.commands.findWritten(argv[0] as string);
     const command = found === undefined ? undefined : resolveSubcommand(found, argv);
     if (command?.handler !== undefined) return command;
-    throw new AofFileError(this.path, `it has the command '${argv[0]}', which is unknown here`);
+    throw new AofFileError(
+      this.path,
+      `it contains the command '${argv[0]}', which tidelock does not support`,
+    );
   }
 }
 

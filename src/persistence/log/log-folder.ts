@@ -88,7 +88,7 @@ export class LogFolder {
     if (other !== undefined)
       throw new AofFileError(
         this.path,
-        `it has a log that is called ${other}, and appendfilename is ${appendfilename}: set appendfilename to ${other}, or move that log away`,
+        `it contains an AOF named ${other}, but appendfilename is ${appendfilename}: set appendfilename to ${other}, or move that AOF elsewhere`,
       );
     if (!existsSync(this.manifestPath)) {
       const orphan = isFolder(this.path)
@@ -97,7 +97,7 @@ export class LogFolder {
       if (orphan === undefined) return undefined;
       throw new AofFileError(
         this.path,
-        `it has files of a log (${orphan}) and no ${appendfilename}${MANIFEST} that says which of them count: bring the manifest back, or move the folder away to begin without them`,
+        `it contains AOF files (${orphan}), but ${appendfilename}${MANIFEST}, which lists them, is missing: restore the manifest, or move the directory elsewhere to start without them`,
       );
     }
     const text = await readFile(this.manifestPath, 'latin1');
@@ -109,7 +109,7 @@ export class LogFolder {
     const found = { ...manifest, base, increments: manifest.increments.map(stored) };
     for (const { name } of partsOf(found))
       if (!existsSync(this.file(name)))
-        throw new AofFileError(this.file(name), 'the manifest names it, and it is not there');
+        throw new AofFileError(this.file(name), 'the manifest lists this file, but it is missing');
     return found;
   }
 

@@ -53,16 +53,16 @@ export function parseManifest(text: string): Manifest | string {
   for (const [index, line] of text.replace(/\n$/, '').split('\n').entries()) {
     if (line.startsWith('#')) continue;
     const found = parseLine(line);
-    if (found === undefined) return `line ${index + 1} is none of a manifest`;
+    if (found === undefined) return `line ${index + 1} is not a valid manifest entry`;
     const { type, ...part } = found;
     if (type === 'h') history.push(part);
     else if (type === 'i') {
       if (part.sequence <= (increments.at(-1)?.sequence ?? 0)) return 'its files are out of order';
       increments.push(part);
     } else if (base === undefined) base = part;
-    else return 'it has two bases';
+    else return 'it lists two base files';
   }
-  if (base === undefined && increments.length === 0) return 'it names no file';
+  if (base === undefined && increments.length === 0) return 'it lists no files';
   return { base, increments, history };
 }
 

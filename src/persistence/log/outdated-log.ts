@@ -69,7 +69,7 @@ export async function findOutdated(
       const kept = unusedName(`${path}.outdated`);
       await disk.rename(path, kept).later();
       await disk.syncFolder(folder).later();
-      log?.(`The log is older than the snapshot, which was loaded instead. The log is kept in ${kept}`);
+      log?.(`The AOF is older than the snapshot, which was loaded instead. The AOF was moved to ${kept}`);
     },
   };
 }

@@ -66,7 +66,7 @@ export class SnapshotWriter {
     const running = this.begin();
     const pieces = {
       next: () => {
-        if (running.isAborted) throw new Error('the snapshot was ended');
+        if (running.isAborted) throw new Error('the snapshot was aborted');
         return running.writer.next();
       },
     };

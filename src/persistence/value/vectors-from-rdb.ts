@@ -17,7 +17,7 @@ export function vectorSetOf(rdb: RdbVectorSet, id: number): MadeValue {
   try {
     return makeSet(rdb, id);
   } catch (error) {
-    if (error instanceof RangeError) return { problem: 'there is no memory for a vector set' };
+    if (error instanceof RangeError) return { problem: 'there is not enough memory for a vector set' };
     throw error;
   }
 }
@@ -29,7 +29,7 @@ function makeSet(rdb: RdbVectorSet, id: number): MadeValue {
   const places = new Map<number, number>();
   for (const each of elements.toReversed()) {
     if (set.find(each.element) >= 0) return { problem: 'a vector set has an element twice' };
-    if (places.has(each.number)) return { problem: 'a vector set has two elements with one number' };
+    if (places.has(each.number)) return { problem: 'a vector set has two elements with the same ID' };
     places.set(each.number, set.size);
     set.restore({ ...each, raw: each.vector }, each.links.length);
   }
@@ -47,13 +47,13 @@ function makeSet(rdb: RdbVectorSet, id: number): MadeValue {
 
 function problemOf({ dimension, precision, links, projection, elements }: RdbVectorSet): string | undefined {
   if (dimension === 0) return 'a vector set has no dimensions';
-  if (links < 2 || links > MOST_LINKS) return 'a vector set has a wrong number of links';
+  if (links < 2 || links > MOST_LINKS) return 'a vector set has the wrong number of links';
   if (projection !== undefined && projection.matrix.length !== projection.inputs * dimension * 4)
-    return 'the projection of a vector set has a wrong size';
+    return 'the projection of a vector set has the wrong size';
   const bytes = rowBytes(precision satisfies Precision, dimension);
-  if (elements.some(({ vector }) => vector.length !== bytes)) return 'a vector has a wrong size';
+  if (elements.some(({ vector }) => vector.length !== bytes)) return 'a vector has the wrong size';
   if (elements.some((each) => each.links.length === 0 || each.links.length > MOST_HEIGHT))
-    return 'an element of a vector set has a wrong number of layers';
+    return 'an element of a vector set has the wrong number of layers';
   return undefined;
 }
 

@@ -61,11 +61,13 @@ export class StaleToken extends Error {
     const { resource, token, highest } = evidence;
     const reason = evidence.reason ?? (highest !== undefined && highest > token ? 'stale' : 'not-entered');
     const seen =
-      highest === undefined ? 'another has entered since, or it is gone' : `it has seen ${highest}`;
+      highest === undefined
+        ? 'another holder has entered since, or the resource no longer exists'
+        : `a later holder has entered with ${highest}`;
     super(
       reason === 'stale'
-        ? `the token ${token} is stale at ${resource}: ${seen}`
-        : `the token ${token} has not entered ${resource}: enter before the first read`,
+        ? `the fencing token ${token} is stale for ${resource}: ${seen}`
+        : `the fencing token ${token} has not entered ${resource}: call fence.enter(lock) before the first read`,
     );
     this.name = 'StaleToken';
     this.resource = resource;
@@ -81,8 +83,10 @@ export class StaleToken extends Error {
  */
 export function assertFenced(fenced: Pick<Fenced, 'token'> | null | undefined): void {
   if (fenced === undefined || fenced === null)
-    throw new TypeError(`a fence needs a lock, got ${fenced}: tryAcquire returns undefined if it is taken`);
+    throw new TypeError(
+      `a fence needs a lock, got ${fenced}: tryAcquire returns undefined if someone else holds the lock`,
+    );
   const token: unknown = fenced.token;
   if (!Number.isSafeInteger(token) || (token as number) < 0)
-    throw new TypeError(`a fencing token is a whole number from 0, got ${String(token)}`);
+    throw new TypeError(`a fencing token must be a non-negative integer, got ${String(token)}`);
 }

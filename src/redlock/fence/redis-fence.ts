@@ -53,9 +53,9 @@ export class RedisFence {
   constructor(instance: Instance, options: RedisFenceOptions = {}) {
     const { prefix = 'fence:', idleMs = 0 } = options;
     if (!Number.isSafeInteger(idleMs) || idleMs < 0)
-      throw new RangeError(`idleMs must be a whole number from 0, got ${String(idleMs)}`);
+      throw new RangeError(`idleMs must be a non-negative integer, got ${String(idleMs)}`);
     if (typeof prefix !== 'string' || /[{}]/.test(prefix))
-      throw new TypeError('prefix must be a string without braces: they would be a hash tag');
+      throw new TypeError('prefix must be a string without braces, which Redis would treat as a hash tag');
     this.#instance = instance;
     this.#prefix = prefix;
     this.#idleMs = idleMs;
@@ -74,7 +74,7 @@ export class RedisFence {
     const answer = await this.#instance.evaluate(this.#enter, this.#marksOf(fenced, []), args, signal);
     const kind = Array.isArray(answer) ? textOf(answer[0]) : undefined;
     if (kind === 'entered') return;
-    if (kind !== 'stale') throw new Error('unexpected reply from the script of the fence');
+    if (kind !== 'stale') throw new Error("unexpected reply from the fence's script");
     throw stale(fenced, resources, numberOf((answer as unknown[])[1]), numberOf((answer as unknown[])[2]));
   }
 
@@ -99,7 +99,9 @@ export class RedisFence {
     assertFenced(fenced);
     // A string passed instead of an array would be split into one key per character.
     if (!Array.isArray(keys) || !Array.isArray(args))
-      throw new TypeError("keys and arguments are arrays: fence.eval(lock, script, ['key'], ['argument'])");
+      throw new TypeError(
+        "keys and arguments must be arrays: fence.eval(lock, script, ['key'], ['argument'])",
+      );
     const { resources, token } = fenced;
     const words = [String(resources.length), String(token), ...args.map(String)];
     try {
@@ -118,7 +120,9 @@ export class RedisFence {
     if (this.#instance.isCluster !== true) return all;
     const apart = all.find((key) => slotOf(key) !== slotOf(first));
     if (apart !== undefined)
-      throw new RangeError(`${apart} and ${first} lie in different hash slots: give them one {tag}`);
+      throw new RangeError(
+        `${apart} and ${first} are in different hash slots: give them the same {hash tag}`,
+      );
     return all;
   }
 

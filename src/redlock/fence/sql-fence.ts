@@ -81,7 +81,7 @@ export class SqlFence {
   constructor(run: RunSql, options: SqlFenceOptions = {}) {
     const { column = 'fence', placeholder = 'question' } = options;
     const write = PLACEHOLDERS[placeholder];
-    if (typeof run !== 'function') throw new TypeError('a fence needs a function that runs a statement');
+    if (typeof run !== 'function') throw new TypeError('SqlFence needs a function that runs a SQL statement');
     if (write === undefined)
       throw new TypeError(`placeholder must be one of question, dollar, at, got ${String(placeholder)}`);
     this.#run = run;
@@ -164,7 +164,7 @@ export class SqlFence {
    */
   ensure({ token }: Pick<Fenced, 'token'>, row: SqlRow, rows: number): void {
     if (typeof rows !== 'number' || Number.isNaN(rows))
-      throw new TypeError(`the number of rows is needed, got ${String(rows)}`);
+      throw new TypeError(`expected the number of matched rows, got ${String(rows)}`);
     if (rows > 0) return;
     const key = Object.entries(row.key).map(([column, value]) => `${column} = ${String(value)}`);
     const resource = `${row.table} (${key.join(', ')})`;
@@ -199,13 +199,13 @@ function where(statement: Statement, { key }: SqlRow): void {
   if (columns.length === 0) throw new RangeError('a row needs a key: without one, every row would match');
   columns.forEach(([column, value], index) => {
     if (value === undefined || value === null)
-      throw new TypeError(`the key column ${column} needs a value: NULL equals nothing`);
+      throw new TypeError(`the key column ${column} needs a value: NULL never matches a row`);
     statement.add(`${index === 0 ? '' : ' AND '}${nameOf(column)} = `).param(value);
   });
 }
 
 function nameOf(name: string): string {
   if (typeof name !== 'string' || !NAME.test(name))
-    throw new TypeError(`${JSON.stringify(name)} is not a name of a table or column`);
+    throw new TypeError(`${JSON.stringify(name)} is not a valid table or column name`);
   return name;
 }

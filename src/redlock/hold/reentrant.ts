@@ -37,7 +37,7 @@ export class Scopes {
       if (covered.length < wanted.resources.length) throw new RangeError(partly(covered, wanted));
       if (coverage.isShared && !wanted.isShared)
         throw new RangeError(
-          `${covered.join(', ')} is held by this scope as a reader: a writer would wait for it`,
+          `cannot upgrade the read lock on ${covered.join(', ')} to a write lock, because the call would wait for itself: acquire the write lock in the outer call`,
         );
       return heldLock;
     }
@@ -52,5 +52,5 @@ export class Scopes {
 
 function partly(covered: readonly string[], wanted: Coverage): string {
   const others = wanted.resources.filter((resource) => !covered.includes(resource));
-  return `this scope holds ${covered.join(', ')} without ${others.join(', ')}: ask for all of them together`;
+  return `the outer call holds ${covered.join(', ')} but not ${others.join(', ')}, so this call would wait for itself: lock all of them in the outer call`;
 }

@@ -227,7 +227,7 @@ export class RequestBatcher {
     const before = this.#unanswered;
     const unanswered = before + batch.length;
     if (unanswered > MAX_UNANSWERED_WHEN_SILENT && this.#isFull(unanswered)) {
-      this.#deliver(batch, new Error(`stalled: ${before} requests wait for an answer`));
+      this.#deliver(batch, new Error(`stalled: ${before} requests are waiting for a reply`));
       return;
     }
     this.#unanswered = unanswered;

@@ -63,7 +63,7 @@ export async function forceRelease(
   if (holder?.token !== token) return false;
   if (holder.readers > 0)
     throw new RangeError(
-      `${name} is held by readers, which Redis doesn't know by their tokens: they can't be removed`,
+      `${name} is held by readers, and forceRelease can't remove readers: wait for them to finish or expire`,
     );
   locks.findHeld(holder.value)?.lose();
   const counts = await askQuorum(context, {

@@ -327,8 +327,8 @@ const MUTEX: Kind = { isShared: false, permits: 0, reentrant: false, isFair: fal
 
 function kindOf({ shared = false, permits, reentrant = false, fair = false }: LockOptions): Kind {
   if (fair && (shared || permits !== undefined))
-    throw new RangeError('fair locks are exclusive: neither shared nor permits');
-  if (permits !== undefined && shared) throw new RangeError('permits are not shared: give one or the other');
+    throw new RangeError('fair cannot be combined with shared or permits');
+  if (permits !== undefined && shared) throw new RangeError('permits cannot be combined with shared');
   return {
     isShared: flag('shared', shared),
     permits: permits === undefined ? 0 : whole('permits', permits, 1, MAX_PERMITS),
@@ -357,7 +357,7 @@ export function minValidityOf(settings: Settings, ttlMs: number, given = setting
   const longestMs = ttlMs - driftMs(ttlMs, settings.clockRateBound);
   if (leastMs < longestMs) return leastMs;
   throw new RangeError(
-    `minValidityMs must be less than ${longestMs}, which is all that a ttlMs of ${ttlMs} gives, got ${leastMs}`,
+    `minValidityMs must be less than ${longestMs}, the validity of a lock with a ttlMs of ${ttlMs}, got ${leastMs}`,
   );
 }
 
@@ -365,22 +365,22 @@ export function minValidityOf(settings: Settings, ttlMs: number, given = setting
 export function signalOf(signal: AbortSignal): AbortSignal {
   if (typeof signal?.throwIfAborted === 'function') return signal;
   const isController = typeof (signal as Partial<AbortController> | null)?.abort === 'function';
-  throw new TypeError(`signal must be an AbortSignal${isController ? ": give the controller's signal" : ''}`);
+  throw new TypeError(`signal must be an AbortSignal${isController ? ': pass controller.signal' : ''}`);
 }
 
 /** The names of a lock's resources, sorted and without duplicates. @throws TypeError, RangeError */
 export function resourcesOf(given: string | readonly string[]): readonly string[] {
   if (typeof given === 'string' && given !== '' && given.length <= MAX_RESOURCE_LENGTH) return [given];
   const names = typeof given === 'string' ? [given] : given;
-  if (!Array.isArray(names)) throw new TypeError('resources are a string or an array of strings');
+  if (!Array.isArray(names)) throw new TypeError('resources must be a string or an array of strings');
   if (names.length === 0) throw new RangeError('a lock needs at least one resource');
   if (names.length > MAX_RESOURCES)
-    throw new RangeError(`a lock has at most ${MAX_RESOURCES} resources, got ${names.length}`);
+    throw new RangeError(`a lock can have at most ${MAX_RESOURCES} resources, got ${names.length}`);
   for (const name of names) {
-    if (typeof name !== 'string') throw new TypeError(`a resource is a string, got ${typeof name}`);
+    if (typeof name !== 'string') throw new TypeError(`a resource name must be a string, got ${typeof name}`);
     if (name === '' || name.length > MAX_RESOURCE_LENGTH)
       throw new RangeError(
-        `the name of a resource has 1 to ${MAX_RESOURCE_LENGTH} characters, got ${name.length}`,
+        `a resource name must have 1 to ${MAX_RESOURCE_LENGTH} characters, got ${name.length}`,
       );
   }
   return names.length === 1 ? [...names] : [...new Set(names)].sort();
@@ -451,6 +451,6 @@ function flag(name: string, value: boolean): boolean {
 
 function textOption(name: string, value: string): string {
   if (typeof value !== 'string' || /[{}]/.test(value))
-    throw new TypeError(`${name} must be a string without braces: they would be a hash tag`);
+    throw new TypeError(`${name} must be a string without braces, which Redis would treat as a hash tag`);
   return value;
 }

@@ -130,7 +130,8 @@ function assertDistinct(instances: readonly Instance[]): void {
   const names = new Set<string>();
   for (const { name } of instances) {
     if (typeof name !== 'string' || name === '') throw new TypeError('an instance needs a name');
-    if (names.has(name)) throw new RangeError(`the instance ${name} is given twice: each has one vote`);
+    if (names.has(name))
+      throw new RangeError(`the server ${name} is listed twice: pass one client for each Redis server`);
     names.add(name);
   }
 }

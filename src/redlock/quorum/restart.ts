@@ -59,6 +59,6 @@ export function assertDisks(instances: readonly Instance[]): void {
   for (const { name, evaluateOnDisk } of instances)
     if (evaluateOnDisk === undefined)
       throw new TypeError(
-        `${name} cannot wait for its disk: waitForDisk needs an Engine or a plain client of ioredis or node-redis`,
+        `${name} does not support waitForDisk, which requires an Engine or a non-cluster ioredis or node-redis client`,
       );
 }

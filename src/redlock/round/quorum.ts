@@ -56,7 +56,7 @@ export function quorumOf(instances: number, tolerate: FaultBudget = {}, votes?: 
   assertCount('quorum', chosen, 1, instances);
   if (chosen < least)
     throw new RangeError(
-      `a quorum of ${chosen} of ${instances} lets two hold one lock: ${least} is the least`,
+      `a quorum of ${chosen} of ${instances} would let two clients hold the same lock: it must be at least ${least}`,
     );
   return {
     instances,

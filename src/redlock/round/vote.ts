@@ -54,7 +54,7 @@ const QUARANTINE_CAUSES: Readonly<Record<QuarantineReason, string>> = {
   promoted: 'has been promoted from a replica',
   moved: 'has taken over this hash slot',
   emptied: 'has lost its data',
-  unsure: 'has loaded or copied its data',
+  unsure: 'may have restarted or failed over',
 };
 
 /** Counters are exact up to this value. */

@@ -107,15 +107,15 @@ function measurer(meter: TelemetryMeter): (event: LockEvent) => void {
     meter.createCounter(`redlock.${name}`, { description, unit: '{count}' });
   const seconds = (name: string, description: string) =>
     meter.createHistogram(`redlock.${name}.duration`, { description, unit: 's' });
-  const rounds = count('rounds', 'Rounds that were decided');
-  const grants = count('grants', 'Locks that were given');
-  const refusals = count('refusals', 'Calls that ended without a lock');
-  const extensions = count('extensions', 'Extensions that were decided');
-  const losses = count('losses', 'Locks that ended before they were released');
-  const releases = count('releases', 'Releases that were decided');
+  const rounds = count('rounds', 'Attempts to acquire a lock');
+  const grants = count('grants', 'Locks acquired');
+  const refusals = count('refusals', 'Calls that did not get their lock');
+  const extensions = count('extensions', 'Attempts to extend a lock');
+  const losses = count('losses', 'Locks that expired or were lost before they were released');
+  const releases = count('releases', 'Locks released');
   const held = meter.createUpDownCounter('redlock.held', { description: 'Locks held', unit: '{lock}' });
-  const acquiring = seconds('acquire', 'From the call to the lock, or to the refusal');
-  const holding = seconds('hold', 'From the lock to its end');
+  const acquiring = seconds('acquire', 'Time spent waiting for a lock');
+  const holding = seconds('hold', 'Time for which a lock was held');
   return (event) => {
     switch (event.kind) {
       case 'round':

@@ -10,7 +10,7 @@ import type { Database } from '../../keyspace/database.ts';
 import { ANY_DATABASE } from '../../wire/command-stream.ts';
 
 const NO_ROOM =
-  'the data of the master do not fit into the memory of this process (node --max-old-space-size)';
+  "the master's data does not fit into the Node.js heap (raise the limit with node --max-old-space-size)";
 
 export class Applier {
   readonly #core: Core;
@@ -61,7 +61,7 @@ export class Applier {
       const found = this.#core.commands.findWritten(argv[0] as string);
       const command = found?.subcommandNamed === undefined ? found : resolveSubcommand(found, argv);
       if (command?.handler === undefined || !fitsArity(command.arity, argv.length))
-        this.#warn(`the master has sent '${argv[0]}', which is no command here`);
+        this.#warn(`the master sent the command '${argv[0]}', which tidelock does not support`);
       else if ((command.mask & FLAGS.denyoom) !== 0 && !memory.admits(argv)) throw new Error(NO_ROOM);
       else unit.push({ command, argv: argv as Argv });
     }
@@ -93,14 +93,14 @@ export class Applier {
   }
 
   readonly #failed = (error: ErrorReply): void =>
-    this.#warn(`a command of the master has failed with: ${error.text}`);
+    this.#warn(`a command from the master failed: ${error.text}`);
 
   #warn(problem: string): void {
     const { config, log, persistence, stats } = this.#core;
     stats.unexpectedErrors++;
     log.write('warning', `== CRITICAL == This replica differs from its master: ${problem}`);
     if (config['propagation-error-behavior'] === 'ignore' || !config['replica-read-only']) return;
-    log.write('warning', 'propagation-error-behavior: the replica ends, and saves nothing');
+    log.write('warning', 'propagation-error-behavior: the replica is shutting down without saving');
     persistence.get()?.saveAtShutdown('nosave');
     this.#core.onShutDown();
   }

@@ -91,7 +91,7 @@ export class LocalLink implements ReplicaLink<Core>, MasterSource, LocalFollower
   }
 
   lag(ms: number): void {
-    if (!(ms >= 0)) throw new RangeError(`a lag is a number of milliseconds from 0 up, not ${ms}`);
+    if (!(ms >= 0)) throw new RangeError(`lag must be a non-negative number of milliseconds, got ${ms}`);
     this.#lagMs = ms;
     this.#deliverSoon();
   }

@@ -36,7 +36,7 @@ export async function receiveSnapshot(
   if (mark !== undefined) {
     input.unread(Buffer.from(parser.rest));
     const end = await input.take(MARK_LENGTH);
-    if (end.latin1Slice() !== mark) throw new Error('the snapshot does not end where it should');
+    if (end.latin1Slice() !== mark) throw new Error('the snapshot is not followed by its EOF marker');
   }
   return () => void loader.finish();
 }

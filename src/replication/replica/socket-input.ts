@@ -52,7 +52,7 @@ export class SocketInput {
       const piece = await this.piece();
       const end = piece.indexOf(LF);
       text += piece.latin1Slice(0, end < 0 ? piece.length : end);
-      if (text.length > LONGEST_LINE) throw new Error('the answer has no end');
+      if (text.length > LONGEST_LINE) throw new Error('the reply from the master is too long');
       if (end < 0) continue;
       this.unread(piece.subarray(end + 1));
       const line = text.replace(/\r$/, '');

@@ -59,7 +59,7 @@ describe('a log on the command line', () => {
     appendFileSync(manifest, `file ${next} seq 2 type i\n`);
     writeFileSync(join(folder, next), '*3\r\n$3\r\nSET\r\n$1\r\na\r\n$1\r\n1\r\n');
     appendFileSync(file, '*3\r\n$3\r\nSET\r\n$1\r\n');
-    await expect(Engine.open({ dir })).rejects.toThrow(/another file goes on after it\. .*check --fix/);
+    await expect(Engine.open({ dir })).rejects.toThrow(/it is not the last file of the AOF\. .*check --fix/);
     expect((await tidelock.run(['check', '--fix', dir])).code).toBe(0);
     expect(readFileSync(manifest, 'latin1')).not.toContain(next);
     expect(readdirSync(folder)).toContain(`${next}.damaged`);

@@ -31,15 +31,15 @@ it('is there for an engine with a folder', async () => {
 it.each([
   [{ config: { maxmemmory: 1 } }, "config has no setting 'maxmemmory': did you mean 'maxmemory'?"],
   [{ config: { maxmemory: 'lots' } }, "maxmemory 'lots': argument must be a memory value"],
-  [{ config: { port: 6379 } }, "config cannot have 'port': it is an option of engine.listen()"],
-  [{ config: { appendonly: true } }, "config cannot have 'appendonly': it is an option of Engine.open"],
+  [{ config: { port: 6379 } }, "config cannot set 'port': pass it to engine.listen()"],
+  [{ config: { appendonly: true } }, "config cannot set 'appendonly': pass it to Engine.open()"],
   [
     { maxmemoryPolicy: 'allkeys-lru' },
-    "Engine has no option 'maxmemoryPolicy': it is a setting of the server: give it as config: { 'maxmemory-policy': … }",
+    "Engine has no option 'maxmemoryPolicy': it is a server setting, so pass it as config: { 'maxmemory-policy': … }",
   ],
   [
     { appendonly: true },
-    "Engine has no option 'appendonly': an engine that keeps its data in a folder is made by Engine.open({ dir })",
+    "Engine has no option 'appendonly': to persist data to disk, use Engine.open({ dir })",
   ],
 ])('an engine refuses the options %j', (options, expected) => {
   expect(() => new Engine(options as object)).toThrow(new TypeError(expected));
@@ -48,18 +48,18 @@ it.each([
 it.each([
   [undefined, 'Engine.open takes an object: Engine.open({ dir: "data" })'],
   ['files', 'Engine.open takes an object: Engine.open({ dir: "files" })'],
-  [{ dir: '' }, 'dir is the path of a folder, not ""'],
+  [{ dir: '' }, 'dir must be the path of a directory, got ""'],
   [{ dir: 'x', appendOnly: true }, "Engine.open has no option 'appendOnly': did you mean 'appendonly'?"],
   [
     { dir: 'x', appendfsync: 'always' },
-    "Engine.open has no option 'appendfsync': it is a setting of the server: give it as config: { 'appendfsync': … }",
+    "Engine.open has no option 'appendfsync': it is a server setting, so pass it as config: { 'appendfsync': … }",
   ],
-  [{ dir: 'x', appendonly: 'no' }, 'appendonly is true or false, not "no"'],
+  [{ dir: 'x', appendonly: 'no' }, 'appendonly must be true or false, got "no"'],
   [
     { dir: 'x', save: false },
-    "save is '' or pairs of seconds and changes, such as '3600 1 300 100', not false",
+    "save must be '' or pairs of seconds and changes, such as '3600 1 300 100', got false",
   ],
-  [{ dir: 'x', dbfilename: 'a/b.rdb' }, 'dbfilename is the name of a file, without a path, not "a/b.rdb"'],
+  [{ dir: 'x', dbfilename: 'a/b.rdb' }, 'dbfilename must be a file name without a path, got "a/b.rdb"'],
 ])('Engine.open refuses %j, and opens nothing', async (options, expected) => {
   await expect(Engine.open(options as never)).rejects.toThrow(new TypeError(expected));
 });

@@ -42,7 +42,7 @@ it.skipIf(process.getuid?.() !== 0)('a folder of another user is named as that (
     for (const dir of ${JSON.stringify([dir, join(dir, 'new')])})
       await Engine.open({ dir }).catch((error) => console.log(error.message));`);
   expect(said.split('\n')).toEqual([
-    `${dir} cannot be written: permission denied (it belongs to user 0, and this is user 65534)`,
+    `${dir} cannot be written: permission denied (it belongs to user 0, and this process runs as user 65534)`,
     `${join(dir, 'new')} cannot be created: permission denied`,
     '',
   ]);
@@ -51,7 +51,9 @@ it.skipIf(process.getuid?.() !== 0)('a folder of another user is named as that (
 it('the place of a socket is checked before the system gives a wrong reason', async () => {
   const engine = new Engine();
   const missing = join(dir, 'run', 'x.sock');
-  await expect(engine.listen({ path: missing })).rejects.toThrow(`there is no folder ${join(dir, 'run')}`);
-  await expect(engine.listen({ path: dir })).rejects.toThrow(`there is a folder in the place of the socket`);
+  await expect(engine.listen({ path: missing })).rejects.toThrow(
+    `the directory ${join(dir, 'run')}/ does not exist`,
+  );
+  await expect(engine.listen({ path: dir })).rejects.toThrow(`${dir} already exists and is a directory`);
   await engine.close();
 });

@@ -218,7 +218,7 @@ describe('DEBUG LOADAOF', () => {
     expect([engine.call('GET', 'a'), engine.call('FCALL', 'f', 0)]).toEqual(['1', 1]);
     writeFileSync(path, content);
     engine.call('CONFIG', 'SET', 'appendonly', 'no');
-    expect(() => engine.call('DEBUG', 'LOADAOF')).toThrow('ERR The append-only log is off');
-    expect(() => new Engine().call('DEBUG', 'LOADAOF')).toThrow('ERR The data are in memory only');
+    expect(() => engine.call('DEBUG', 'LOADAOF')).toThrow('ERR The AOF is off');
+    expect(() => new Engine().call('DEBUG', 'LOADAOF')).toThrow('ERR This engine has no data directory');
   });
 });

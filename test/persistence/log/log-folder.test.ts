@@ -45,7 +45,7 @@ describe('a log with a name of its own', () => {
     for (const appendonly of [true, false]) {
       const opened = Engine.open({ dir, appendonly });
       await expect(opened).rejects.toThrow(AofFileError);
-      await expect(opened).rejects.toThrow(/called ours\.aof, and appendfilename is appendonly\.aof: set/);
+      await expect(opened).rejects.toThrow(/named ours\.aof, but appendfilename is appendonly\.aof: set/);
     }
     expect(readdirSync(join(dir, 'appendonlydir'))).toEqual(files);
   });

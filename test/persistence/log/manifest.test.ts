@@ -40,14 +40,14 @@ describe('a manifest', () => {
   });
 
   it.each([
-    ['', 'line 1 is none of a manifest'],
-    ['file a seq 1 type b\n\nfile b seq 1 type i\n', 'line 2 is none of a manifest'],
-    ['file ../a seq 1 type b\n', 'line 1 is none of a manifest'],
-    ['file a seq x type b\n', 'line 1 is none of a manifest'],
-    ['file a seq 1 type z\n', 'line 1 is none of a manifest'],
-    ['file a seq 1 type b\nfile b seq 2 type b\n', 'it has two bases'],
+    ['', 'line 1 is not a valid manifest entry'],
+    ['file a seq 1 type b\n\nfile b seq 1 type i\n', 'line 2 is not a valid manifest entry'],
+    ['file ../a seq 1 type b\n', 'line 1 is not a valid manifest entry'],
+    ['file a seq x type b\n', 'line 1 is not a valid manifest entry'],
+    ['file a seq 1 type z\n', 'line 1 is not a valid manifest entry'],
+    ['file a seq 1 type b\nfile b seq 2 type b\n', 'it lists two base files'],
     ['file a seq 2 type i\nfile b seq 1 type i\n', 'its files are out of order'],
-    ['file a seq 1 type h\n', 'it names no file'],
+    ['file a seq 1 type h\n', 'it lists no files'],
   ])('is refused: %j', (text, problem) => {
     expect(parseManifest(text)).toBe(problem);
   });

@@ -188,10 +188,10 @@ describe('a folder with a log', () => {
     const manifest = readFileSync(logFile('appendonly.aof.manifest'));
     rmSync(logFile('appendonly.aof.manifest'));
     await expect(open()).rejects.toThrow(AofFileError);
-    await expect(open()).rejects.toThrow(/has files of a log .* no appendonly\.aof\.manifest/);
+    await expect(open()).rejects.toThrow(/contains AOF files .* appendonly\.aof\.manifest, .* is missing/);
     writeFileSync(logFile('appendonly.aof.manifest'), manifest);
     rmSync(logFile('appendonly.aof.1.incr.aof'));
-    await expect(open()).rejects.toThrow(/incr\.aof: the manifest names it, and it is not there/);
+    await expect(open()).rejects.toThrow(/incr\.aof: the manifest lists this file, but it is missing/);
   });
 
   it('is cut back where the last write was cut off, and refused where it is damaged', async () => {

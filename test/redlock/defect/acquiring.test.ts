@@ -162,7 +162,9 @@ describe('a split of the votes', () => {
 
 describe('two holders are impossible', () => {
   it('S5d: by a quorum below a majority: it is refused', () => {
-    expect(() => quorumOf(3, {}, 1)).toThrow('a quorum of 1 of 3 lets two hold one lock: 2 is the least');
+    expect(() => quorumOf(3, {}, 1)).toThrow(
+      'a quorum of 1 of 3 would let two clients hold the same lock: it must be at least 2',
+    );
     expect(() => quorumFixture(3).client({ quorum: 1 })).toThrow(RangeError);
   });
 

@@ -101,7 +101,9 @@ function contract(open: () => Guarded): void {
     [undefined as unknown as number],
   ])('refuses %s, which is no token', async (token) => {
     const guarded = open();
-    await expect(guarded.enter(lockOf(token))).rejects.toThrow('a fencing token is a whole number from 0');
+    await expect(guarded.enter(lockOf(token))).rejects.toThrow(
+      'a fencing token must be a non-negative integer',
+    );
     await expect(guarded.write(lockOf(token), 1)).rejects.toThrow(TypeError);
   });
 
@@ -174,7 +176,7 @@ describe('a fence in memory', () => {
     const fence = new MemoryFence();
     fence.enter({ resources: ['b'], token: 5 });
     expect(() => fence.enter({ resources: ['a', 'b'], token: 4 })).toThrow(
-      'the token 4 is stale at b: it has seen 5',
+      'the fencing token 4 is stale for b: a later holder has entered with 5',
     );
     expect(fence.markOf('a')).toBeUndefined();
     fence.forget('b');
@@ -190,7 +192,7 @@ describe('a fence in an embedded Redis', () => {
     const fence = redisFence(engine);
     await fence.enter(lockOf(1));
     const keys = 'stock' as unknown as string[];
-    await expect(fence.eval(lockOf(1), SET, keys, [1])).rejects.toThrow('keys and arguments are arrays');
+    await expect(fence.eval(lockOf(1), SET, keys, [1])).rejects.toThrow('keys and arguments must be arrays');
     expect(engine.call('EXISTS', 's')).toBe(0);
   });
 });
@@ -262,13 +264,17 @@ describe('a fence in SQL', async () => {
   it('says which row a token was stale at', async () => {
     const fence = new SqlFence(() => 0, { column: 'mark' });
     await expect(fence.enter({ token: 7 }, { table: 't', key: { id: 1 } })).rejects.toThrow(
-      'the token 7 is stale at t (id = 1): another has entered since, or it is gone',
+      'the fencing token 7 is stale for t (id = 1): another holder has entered since, or the resource no longer exists',
     );
   });
 
   const row = { table: 't', key: { id: 1 } };
   it.each<[string, () => unknown, string]>([
-    ['no driver', () => new SqlFence(undefined as never), 'a fence needs a function that runs a statement'],
+    [
+      'no driver',
+      () => new SqlFence(undefined as never),
+      'SqlFence needs a function that runs a SQL statement',
+    ],
     [
       'a placeholder nobody knows',
       () => new SqlFence(() => 1, { placeholder: 'x' as 'at' }),
@@ -277,24 +283,24 @@ describe('a fence in SQL', async () => {
     [
       'a column that is more than a name',
       () => new SqlFence(() => 1, { column: 'a = 1 --' }),
-      'is not a name',
+      'is not a valid table or column name',
     ],
     [
       'a table that is more than a name',
       () => sql().enter({ token: 1 }, { ...row, table: 't; x' }),
-      'is not a name',
+      'is not a valid table or column name',
     ],
     ['a row without a key', () => sql().enter({ token: 1 }, { ...row, key: {} }), 'a row needs a key'],
     [
       'a key without a value',
       () => sql().enter({ token: 1 }, { ...row, key: { id: null } }),
-      'NULL equals nothing',
+      'NULL never matches a row',
     ],
     ['an update of nothing', () => sql().update({ token: 1 }, row, {}), 'at least one column'],
     [
       'a driver that counts no rows',
       () => sql(Number.NaN).enter({ token: 1 }, row),
-      'the number of rows is needed',
+      'expected the number of matched rows',
     ],
   ])('refuses %s', async (_, act, message) => {
     await expect(async () => act()).rejects.toThrow(message);

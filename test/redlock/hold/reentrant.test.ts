@@ -67,7 +67,7 @@ describe('a reentrant lock', () => {
     await locks.using(['a', 'b'], AGAIN, async (outer) => {
       expect((await locks.acquire('b', AGAIN)).token).toBe(outer.token);
       await expect(locks.acquire(['b', 'c'], AGAIN)).rejects.toThrow(
-        'this scope holds b without c: ask for all of them together',
+        'the outer call holds b but not c, so this call would wait for itself: lock all of them in the outer call',
       );
       await locks.using('c', AGAIN, async (other) => {
         expect((await locks.acquire('a', AGAIN)).token).toBe(outer.token);
@@ -76,7 +76,7 @@ describe('a reentrant lock', () => {
     });
     await locks.using('r', { ...AGAIN, shared: true }, async (outer) => {
       expect((await locks.acquire('r', { ...AGAIN, shared: true })).token).toBe(outer.token);
-      await expect(locks.acquire('r', AGAIN)).rejects.toThrow('is held by this scope as a reader');
+      await expect(locks.acquire('r', AGAIN)).rejects.toThrow('cannot upgrade the read lock on r');
     });
     await locks.using('p', { ...AGAIN, permits: 2 }, async (outer) => {
       expect((await locks.acquire('p', { ...AGAIN, permits: 2 })).value).toBe(outer.value);

@@ -200,7 +200,7 @@ describe('a batcher', () => {
     await send(limit - 128);
     expect(answers).toEqual([]);
     await send(1);
-    expect(answers).toEqual([new Error(`stalled: ${limit} requests wait for an answer`)]);
+    expect(answers).toEqual([new Error(`stalled: ${limit} requests are waiting for a reply`)]);
     settles[0]?.('ok');
     await send(1);
     expect(answers.slice(1)).toEqual([['ok']]);

@@ -82,7 +82,7 @@ describe('a fair lock', () => {
     ]);
     for (const options of [{ shared: true }, { permits: 2 }])
       await expect(client().acquire('a', { ...FAIR, ...options })).rejects.toThrow(
-        'fair locks are exclusive',
+        'fair cannot be combined with',
       );
   });
 

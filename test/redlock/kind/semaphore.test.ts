@@ -76,7 +76,7 @@ describe('permits', () => {
 
   it('are of one resource', async () => {
     await expect(quorumFixture(1).client().acquire(['a', 'b'], TWO)).rejects.toThrow(
-      'permits need exactly one resource, got 2',
+      'a semaphore (permits) needs exactly one resource, got 2',
     );
   });
 });

@@ -133,7 +133,7 @@ describe('a writer that waits', () => {
 it.each([
   [{ shared: 1 as unknown as boolean }, 'shared must be true or false, got 1'],
   [{ reentrant: 'yes' as unknown as boolean }, 'reentrant must be true or false, got yes'],
-  [{ shared: true, permits: 2 }, 'permits are not shared'],
+  [{ shared: true, permits: 2 }, 'permits cannot be combined with shared'],
   [{ permits: 0 }, 'permits must be from 1 to 128, got 0'],
   [{ permits: 129 }, 'permits must be from 1 to 128, got 129'],
   [{ permits: 1.5 }, 'permits must be a whole number, got 1.5'],

@@ -74,9 +74,14 @@ describe('a quorum', () => {
   });
 
   it.each([
-    [3, {}, 1, 'a quorum of 1 of 3 lets two hold one lock: 2 is the least'],
-    [4, {}, 2, 'a quorum of 2 of 4 lets two hold one lock: 3 is the least'],
-    [5, { dataLoss: 1 }, 3, 'a quorum of 3 of 5 lets two hold one lock: 4 is the least'],
+    [3, {}, 1, 'a quorum of 1 of 3 would let two clients hold the same lock: it must be at least 2'],
+    [4, {}, 2, 'a quorum of 2 of 4 would let two clients hold the same lock: it must be at least 3'],
+    [
+      5,
+      { dataLoss: 1 },
+      3,
+      'a quorum of 3 of 5 would let two clients hold the same lock: it must be at least 4',
+    ],
     [3, {}, 4, 'quorum must be a whole number from 1 to 3, got 4'],
     [0, {}, undefined, 'instances must be a whole number from 1 to 64, got 0'],
     [65, {}, undefined, 'instances must be a whole number from 1 to 64, got 65'],

@@ -167,6 +167,8 @@ describe('an engine', () => {
   });
 
   it('counts nothing unless it is told to', () => {
-    expect(() => new Engine().coverage).toThrow('construct the engine with { coverage: true }');
+    expect(() => new Engine().coverage).toThrow(
+      'coverage is not being recorded: create the engine with { coverage: true }',
+    );
   });
 });

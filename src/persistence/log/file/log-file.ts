@@ -92,7 +92,7 @@ class FileView {
     let filled = kept.length;
     while (filled < wanted) {
       const count = yield* perform(this.#file.read(content, filled, at + filled));
-      if (count === 0) throw new Error('the file has become shorter while it was read');
+      if (count === 0) throw new Error('the file was truncated while it was being read');
       filled += count;
     }
     this.#offset = at;
