@@ -1,13 +1,13 @@
 /**
- * Whether a server has each write on its disk before it answers: then a process that loads its log has lost nothing. The
- * answer is for one run of the server, because the next one may have other settings.
+ * Detects whether a server syncs every write to disk before it replies, in which case a restart from its AOF loses
+ * nothing. The result only applies to one run of the server, because the next run may have different settings.
  */
 import type { Instance } from './instance.ts';
 
-/** Sends one command, without any change. */
+/** Sends one command as is. */
 export type Send = (words: readonly string[]) => Promise<unknown>;
 
-/** The settings with which that is so. */
+/** The settings under which every write is synced before its reply. */
 const SYNCED: Readonly<Record<string, string>> = {
   appendonly: 'yes',
   appendfsync: 'always',
@@ -19,10 +19,13 @@ export function factsOf(send: Send): Required<Pick<Instance, 'syncedRun' | 'info
   return { syncedRun: () => syncedRunOf(send), info: async () => String(await send(['INFO'])) };
 }
 
-/** The run id of such a server; undefined for others, and if this user may not ask. */
+/**
+ * Returns the server's run ID if it syncs every write. Returns undefined if it doesn't, or if this user may not check.
+ */
 export async function syncedRunOf(send: Send): Promise<string | undefined> {
   try {
-    // By one connection: both answers are from one process, or the script that gets the run id finds another one.
+    // Both commands use one connection, so both replies come from the same process. If the server restarted in between,
+    // check.lua notices that the run ID is out of date.
     const [info, answer] = await Promise.all([send(['INFO', 'server']), send(['CONFIG', 'GET', '*append*'])]);
     const settings = settingsIn(answer);
     const isSynced = Object.entries(SYNCED).every(([name, value]) => settings.get(name) === value);
@@ -32,7 +35,7 @@ export async function syncedRunOf(send: Send): Promise<string | undefined> {
   }
 }
 
-/** The reply to CONFIG GET: a list in RESP2, a map in RESP3, which clients convert in different ways. */
+/** Parses the reply to CONFIG GET: an array in RESP2, or a map in RESP3, which each client converts differently. */
 export function settingsIn(answer: unknown): ReadonlyMap<string, string> {
   const words = Array.isArray(answer)
     ? answer

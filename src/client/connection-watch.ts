@@ -1,16 +1,19 @@
 /**
- * Follows the events of a Redis client: why its connection is down (clients queue requests meanwhile, and report the
- * reason only in `error` events), when it has reconnected, and when it has quit.
+ * Watches the events of a Redis client to learn why its connection is down, when it has reconnected, and when it has
+ * quit. Clients queue requests while disconnected, and only report the reason in `error` events.
  */
 import { errorMonitor } from 'node:events';
 import { isError } from '../base/error.ts';
 
-/** An event emitter, as the clients of all libraries are. */
+/** The event emitter interface that all client libraries implement. */
 export interface Emitter {
   on(event: string | symbol, listener: (detail?: unknown) => void): unknown;
 }
 
-/** The events of ioredis and node-redis for a lost connection, and for a new one. Those with `node` are of clusters. */
+/**
+ * The events that ioredis and node-redis emit on losing a connection (LOST) and on regaining it (BACK). Events with
+ * `node` in their name come from cluster clients.
+ */
 const LOST = ['close', 'reconnecting', '-node', 'node-reconnecting', 'client-error'];
 const BACK = ['ready', '+node', 'refresh', 'node-ready', 'topology-change'];
 
@@ -33,14 +36,14 @@ class WeakListeners {
 }
 
 class ConnectionWatch {
-  /** The last error of the connection; undefined again when the client is ready. */
+  /** The connection's last error. It is cleared when the client becomes ready. */
   error: Error | undefined;
   readonly reconnects = new WeakListeners();
   readonly ends = new WeakListeners();
   #isLost = false;
 
   constructor(client: Emitter) {
-    // A monitor is not a listener, so errors that nobody listens to still end the process, or are logged.
+    // `errorMonitor` doesn't count as a listener, so unhandled errors still crash the process or get logged as usual.
     client.on(errorMonitor, (error) => {
       this.error = isError(error) ? withMessage(error) : new Error(String(error));
     });
@@ -62,7 +65,7 @@ class ConnectionWatch {
   }
 }
 
-/** One watch for each client, however many locks use it: Node warns of a leak from eleven listeners on. */
+/** One watch per client, however many Redlock objects use it, because Node warns of a leak above ten listeners. */
 const watches = new WeakMap<object, ConnectionWatch>();
 
 export function watchOf(client: Emitter): ConnectionWatch {
@@ -71,7 +74,7 @@ export function watchOf(client: Emitter): ConnectionWatch {
   return watch;
 }
 
-/** Node tries all addresses of a name, and the error for them together has no message. */
+/** When Node fails to connect to every address of a host, the AggregateError has no message, so use its first error. */
 function withMessage(error: Error): Error {
   const { errors = [] } = error as Partial<AggregateError>;
   const first: unknown = errors[0];

@@ -1,6 +1,8 @@
 /**
- * Makes an Instance from an embedded engine: scripts run synchronously, without a promise or a socket. The engine may
- * come from another copy of this package, so its objects are never checked with `instanceof`.
+ * Adapts an embedded engine to `Instance`. Scripts run synchronously, without a promise or a socket. The engine may
+ * come from another copy of this package, so its objects are never checked with `instanceof`. For the same reason its
+ * core is typed as `object`: the ESM and CommonJS typings each declare their own `Core`, and an application may use
+ * both.
  */
 import { type ByteString, fromText, toText } from '../base/bytes.ts';
 import type { Push, Reply } from '../base/reply.ts';
@@ -34,7 +36,7 @@ export function engineInstance(engine: EmbeddedEngine, name: string): Instance {
   };
 }
 
-/** Runs a script by its digest, and as a whole if the engine does not know it. */
+/** Runs a script by its SHA1, and falls back to its source if the engine hasn't cached it. */
 export function evaluateIn(
   engine: EmbeddedEngine,
   { sha1, source }: Script,
@@ -49,7 +51,7 @@ export function evaluateIn(
   }
 }
 
-/** Lends a session that can wait for a reply, as WAITAOF needs. */
+/** Opens a temporary session that can block, which WAITAOF needs. */
 async function withSession<T>(core: Core, use: (connection: AofConnection) => Promise<T>): Promise<T> {
   let answer = (_: Reply) => {};
   const session = core.clients.open({ ...SYNCHRONOUS_PEER, answer: (reply) => answer(reply) });
@@ -69,7 +71,7 @@ async function withSession<T>(core: Core, use: (connection: AofConnection) => Pr
   }
 }
 
-/** The position of the text in a reply `message channel text`. */
+/** The index of the payload in a pub/sub push `[message, channel, payload]`. */
 const TEXT_OF_MESSAGE = 2;
 
 function subscribe(core: Core, channel: string, onMessage: (message: string) => void): Unsubscribe {
@@ -84,7 +86,7 @@ function subscribe(core: Core, channel: string, onMessage: (message: string) => 
   return () => core.clients.close(session);
 }
 
-/** Of the replies that a subscribed session gets, only messages have `items`. */
+/** Of the replies that a subscribed session receives, only pub/sub messages have `items`. */
 function isPush(reply: Reply): reply is Push {
   return typeof reply === 'object' && reply !== null && 'items' in reply;
 }

@@ -1,7 +1,7 @@
 /**
- * EVALSHA as a command object of ioredis (or iovalkey) that is built here. The client itself would flatten the
- * arguments and encode the request once for each instance, which takes more time than everything else it does for a
- * command. Here the arguments are flat already, and instances that get the same arguments share one encoded text.
+ * Builds EVALSHA command objects for ioredis and iovalkey directly. The client would flatten the arguments and encode
+ * the request once per instance, which takes longer than everything else it does for a command. Here the arguments are
+ * already flat, and instances that get the same arguments share one encoded string.
  */
 
 /** The command class of ioredis 5 and 6 and of iovalkey, which users may instantiate and extend. */
@@ -17,8 +17,8 @@ export interface CommandSender {
 }
 
 /**
- * The command class of a client. Clients do not export it, so it is taken from the command object that the client
- * would send for EVALSHA. Undefined for clients of other libraries.
+ * Finds a client's command class. Clients don't export it, so this captures the command object that the client would
+ * send for EVALSHA. Returns undefined for clients of other libraries.
  */
 export function commandClassOf(client: object): CommandClass | undefined {
   if (!('sendCommand' in client) || !('evalsha' in client) || typeof client.evalsha !== 'function')
@@ -33,14 +33,14 @@ export function commandClassOf(client: object): CommandClass | undefined {
   return typeof found.prototype.toWritable === 'function' ? found : undefined;
 }
 
-/** Makes the command object of EVALSHA with these words. */
+/** Creates an EVALSHA command object. */
 export type MakeEvalsha = (sha1: string, keys: readonly string[], args: readonly string[]) => object;
 
 const NAME = 'evalsha';
 const OPTIONS = { replyEncoding: 'utf8' } as const;
 const NO_WORDS: readonly string[] = [];
 
-/** A request that was encoded before. */
+/** A request together with its RESP encoding, kept for reuse. */
 interface Encoded {
   readonly sha1: string;
   readonly keys: readonly string[];
@@ -52,7 +52,8 @@ interface Encoded {
 const makers = new WeakMap<CommandClass, MakeEvalsha>();
 
 /**
- * Makes the commands for clients with this command class. With a key prefix, the client itself must encode the request.
+ * Returns a factory of EVALSHA commands for clients with this command class. With a key prefix, the client must encode
+ * the request itself.
  */
 export function evalshaMaker(Command: CommandClass, keyPrefix?: string): MakeEvalsha {
   if (keyPrefix) {
@@ -67,14 +68,17 @@ export function evalshaMaker(Command: CommandClass, keyPrefix?: string): MakeEva
   return make;
 }
 
-/** One class for all clients: with a class for each, V8 could not optimise the code that handles commands. */
+/**
+ * Creates one subclass for all clients. With a subclass per client, V8 couldn't optimise the code that handles
+ * commands.
+ */
 function sharingText(Command: CommandClass): MakeEvalsha {
   class Evalsha extends Command {
-    /** Only declared, because V8 would initialise a field in a call of its own. */
+    /** Declared without an initialiser, because V8 would initialise a class field in a separate call. */
     declare readonly text: string;
 
     constructor({ words, text }: Encoded) {
-      // The class would copy the arguments and look at each of them.
+      // Pass no arguments, because the base class would copy and inspect each of them.
       super(NAME, NO_WORDS, OPTIONS);
       this.args = words;
       this.text = text;
@@ -85,7 +89,7 @@ function sharingText(Command: CommandClass): MakeEvalsha {
     }
   }
   let last: Encoded | undefined;
-  // Instances get the same two requests in turn: for locks, and for releases.
+  // Cache the last two requests, because lock and release requests alternate.
   let before: Encoded | undefined;
   return (sha1, keys, args) => {
     if (last === undefined || last.args !== args || last.keys !== keys || last.sha1 !== sha1) {
@@ -97,12 +101,13 @@ function sharingText(Command: CommandClass): MakeEvalsha {
 }
 
 /**
- * Encodes a request as the client does: text that is later written as UTF-8. (The requests of src/wire are bytes.)
+ * Encodes a request as the client does, into a string that is later written as UTF-8. (The encoder in src/wire works on
+ * bytes instead.)
  */
 function encode(sha1: string, keys: readonly string[], args: readonly string[]): Encoded {
   const words = [sha1, String(keys.length), ...keys, ...args];
   let text = textOf(words, false);
-  // In ASCII, each character is one byte. Nearly all requests are, and it takes one look to know.
+  // Nearly all requests are ASCII, where each character is one byte, so try that first and check the total length once.
   if (Buffer.byteLength(text) > text.length) text = textOf(words, true);
   return { sha1, keys, args, words, text };
 }

@@ -2,7 +2,7 @@
 import { fromText } from '../base/bytes.ts';
 import { hashSlotOf } from '../base/cluster/hash-slot.ts';
 
-/** The slot of a key that is a JS string, not a ByteString. */
+/** Returns the hash slot of a key that is an ordinary string, not a ByteString. */
 export function slotOf(key: string): number {
   return hashSlotOf(fromText(key));
 }

@@ -1,6 +1,6 @@
 /**
- * Connections for subscriptions, made with ioredis and iovalkey: a separate client for each, connected to the server
- * that has the channel.
+ * Opens subscriber connections with ioredis and iovalkey. Each is a duplicate of the user's client, connected to the
+ * server that owns the channel.
  */
 
 import { commandClassOf } from './evalsha-command.ts';
@@ -14,7 +14,7 @@ import {
   shardedOr,
 } from './subscriber.ts';
 
-/** The part of a client that is used here; the nodes of a Cluster have it, too. */
+/** The client methods that this file uses. The nodes of a Cluster have them too. */
 export interface DuplicableClient {
   readonly options?: { readonly host?: string; readonly port?: number; readonly keyPrefix?: string };
   duplicate(overrides: object): SubscribingClient;
@@ -39,7 +39,7 @@ interface SubscribingClient {
   sunsubscribe?(channel: string): Promise<unknown>;
 }
 
-/** Switches off the client's own handling of lost connections, and everything else that would change our commands. */
+/** Options for the duplicate: they turn off automatic reconnection, and anything else that would alter our commands. */
 const OVERRIDES = {
   autoResendUnfulfilledCommands: false,
   autoResubscribe: false,
@@ -65,7 +65,7 @@ export function plainSource(client: DuplicableClient): SubscriptionSource {
   };
 }
 
-/** Messages of sharded pub/sub are only received at the master of the channel's slot. */
+/** Subscribes at the master of the channel's slot, because sharded pub/sub messages are delivered within that shard. */
 export function clusterSource(cluster: NodeMap): SubscriptionSource {
   const serverOf = (channel: string) => cluster.slots?.[slotOf(channel)]?.[0] ?? ANY_SERVER;
   return {
@@ -88,10 +88,10 @@ async function open(
 ): Promise<SubscribedConnection> {
   const connection = client.duplicate(OVERRIDES);
   closeOn(signal, () => {
-    // A connection that is gone would wait for its end once more, and keep the process running for 2 s.
+    // Disconnecting a connection that has already ended would start a timer that keeps the process alive for 2 s.
     if (connection.status !== 'end') connection.disconnect();
   });
-  // `moved`: the slot now has another master, which ended the subscription.
+  // `moved` means that the slot has a new master, which cancels the subscription.
   for (const event of ['error', 'close', 'end', 'moved']) connection.on(event, onLost);
   for (const event of ['message', 'smessage'])
     connection.on(event, onMessage as (...words: string[]) => void);
@@ -109,8 +109,8 @@ async function open(
 }
 
 /**
- * True from version 5.3 on. Older clients send SSUBSCRIBE as an ordinary command, and take its messages for invalid
- * replies.
+ * Whether the client supports sharded pub/sub, as ioredis does from 5.3. Older versions send SSUBSCRIBE as an ordinary
+ * command, and mistake its messages for invalid replies.
  */
 function readsShardedMessages(client: object): boolean {
   const Command = commandClassOf(client) as

@@ -1,6 +1,6 @@
 /**
- * Makes an Instance from a client with the interface of ioredis (`evalsha(sha1, n, ...keys, ...args)`): ioredis 5 and
- * 6, also with Sentinel or a Cluster, iovalkey, and any other object with such `eval` and `evalsha` methods.
+ * Adapts a client with the ioredis interface (`evalsha(sha1, n, ...keys, ...args)`) to `Instance`: ioredis 5 and 6
+ * including Sentinel and Cluster, iovalkey, and any other object with the same `eval` and `evalsha` methods.
  */
 
 import { factsOf, type Send } from './appendfsync.ts';
@@ -17,7 +17,7 @@ export interface EvalClient {
   eval(source: string, numberOfKeys: number, ...words: string[]): Promise<unknown>;
 }
 
-/** What ioredis has in addition. */
+/** The additional members of a real ioredis client. */
 interface IoredisClient extends EvalClient, DuplicableClient {
   readonly isCluster?: boolean;
   readonly options?: IoredisOptions;
@@ -43,8 +43,9 @@ interface SentinelAddress {
 }
 
 /**
- * To be called before anything is sent. @param who what needs a newer client
- * @throws TypeError for a client of node-redis 3, which has the same methods, but only supports callbacks
+ * Rejects node-redis 3, which has the same method names but only supports callbacks. Call it before sending anything.
+ * @param who the feature that needs a newer client, for the message
+ * @throws TypeError for a node-redis 3 client
  */
 export function refuseCallbacks(client: object, name: string, who: string): void {
   if ('internal_send_command' in client)
@@ -82,8 +83,9 @@ function diskOf(client: IoredisClient, evaluate: Instance['evaluate']) {
 }
 
 /**
- * EVALSHA, then EVAL if the server does not know the script. Each call does so for itself, also in a pipeline. Uses our
- * own command objects, unless the client does not support them or has options that need its own.
+ * Returns a function that sends EVALSHA, and falls back to EVAL on NOSCRIPT. Each call falls back independently, even
+ * in a pipeline. It uses our own command objects, unless the client doesn't support them or its options require the
+ * client's own.
  */
 function evaluator(client: EvalClient): Instance['evaluate'] {
   const { options } = client as { options?: IoredisOptions };
@@ -113,7 +115,7 @@ function evaluator(client: EvalClient): Instance['evaluate'] {
       .catch((error: unknown) => evalInstead(script, keys, args, error));
 }
 
-/** @throws TypeError for what a client that only supports callbacks returns */
+/** @throws TypeError if the client returned nothing, which means that it only supports callbacks */
 function answered(answer: unknown): unknown {
   if (answer === undefined)
     throw new TypeError('evalsha() returned undefined: locks require a client that returns promises');
@@ -136,8 +138,8 @@ function asNodeMap(client: IoredisClient): NodeMap {
 const DEFAULT_MASTER = 'mymaster';
 
 /**
- * The name of the master with the addresses of its sentinels, which distinguishes groups whose masters have the same
- * name. Undefined for a client without sentinels.
+ * Returns the master's name plus its sentinels' addresses, to tell apart groups whose masters share a name. Returns
+ * undefined for a client without sentinels.
  */
 export function sentinelGroupOf(client: object): string | undefined {
   const { sentinels } = (client as Partial<IoredisClient>).options ?? {};
@@ -149,8 +151,8 @@ export function sentinelGroupOf(client: object): string | undefined {
 }
 
 /**
- * The address that a client connects to, to detect a server that is given twice. Undefined if the client does not
- * show it.
+ * Returns the address that a client connects to, so that a server listed twice can be detected. Returns undefined if
+ * the client doesn't expose it.
  */
 function addressOf(client: EvalClient): string | undefined {
   const { options, isCluster } = client as Partial<IoredisClient>;

@@ -1,6 +1,6 @@
 /**
- * Connections for subscriptions, made with node-redis: a separate client for each, connected to the server that has
- * the channel.
+ * Opens subscriber connections with node-redis. Each is a duplicate of the user's client, connected to the server that
+ * owns the channel.
  */
 import { slotOf } from './hash-slot.ts';
 import {
@@ -19,12 +19,14 @@ export interface SingleClient {
   duplicate(overrides: object): SubscribingClient;
 }
 
-/** A pool of such clients. */
+/** A pool of single-connection clients. */
 export interface ClientPool {
   execute<T>(use: (client: SingleClient) => T): Promise<T>;
 }
 
-/** A cluster. Until 4.5 each node has its client from the start, later versions create it on request. */
+/**
+ * A cluster client. Up to node-redis 4.5, each node has its client from the start; later versions create it on demand.
+ */
 export interface ClientCluster {
   getSlotMaster(slot: number): ClusterNode;
   nodeClient?(node: ClusterNode): SingleClient | Promise<SingleClient>;
@@ -43,12 +45,15 @@ interface SubscribingClient {
   unsubscribe(channel: string): Promise<unknown>;
   sSubscribe?(channel: string, listener: OnMessage): Promise<unknown>;
   sUnsubscribe?(channel: string): Promise<unknown>;
-  /** From 5 on; earlier versions have `disconnect`. */
+  /** Added in node-redis 5. Earlier versions have `disconnect`. */
   destroy?(): unknown;
   disconnect?(): Promise<void>;
 }
 
-/** Switches off the client's own handling of lost connections, and everything else that would change our commands. */
+/**
+ * Options for the duplicate: they turn off anything that would alter our commands. SOCKET_OVERRIDES turns off
+ * reconnection.
+ */
 const OVERRIDES = {
   clientSideCache: undefined,
   commandsQueueMaxLength: undefined,
@@ -77,7 +82,7 @@ export function poolSource(pool: ClientPool, nameOf: NameOf): SubscriptionSource
   };
 }
 
-/** Messages of sharded pub/sub are only received at the master of the channel's slot. */
+/** Subscribes at the master of the channel's slot, because sharded pub/sub messages are delivered within that shard. */
 export function clusterSource(cluster: ClientCluster, nameOf: NameOf): SubscriptionSource {
   const masterOf = (channel: string) => cluster.getSlotMaster(slotOf(channel));
   return {
@@ -95,7 +100,7 @@ export function clusterSource(cluster: ClientCluster, nameOf: NameOf): Subscript
   };
 }
 
-/** The client that asks the sentinels for the current master and connects to it. */
+/** Subscribes through a duplicate of a Sentinel client, which finds the current master and connects to it. */
 export function sentinelSource(
   sentinel: { duplicate(overrides: object): SubscribingClient },
   nameOf: NameOf,
@@ -106,7 +111,7 @@ export function sentinelSource(
     open: async (_, owner) => {
       const duplicate = sentinel.duplicate({ masterPoolSize: 1, replicaPoolSize: 0, reserveClient: false });
       const connection = await open(duplicate, owner, false);
-      // The first of these events comes while it connects.
+      // Listen only now, because the first `topology-change` fires during the initial connect.
       duplicate.on('topology-change', owner.onLost);
       duplicate.on('client-error', owner.onLost);
       return connection;
@@ -123,8 +128,8 @@ async function open(
   { signal, onLost, onMessage }: ConnectionOwner,
   isCluster: boolean,
 ): Promise<SubscribedConnection> {
-  // Close it in a later turn, because the client handles the loss within this call: version 4.0 reconnects once,
-  // whatever its options are.
+  // Close asynchronously, because the client is still handling the disconnect at this point, and version 4.0 reconnects
+  // once regardless of its options.
   const close = async () => {
     await undefined;
     await closeNow(connection);

@@ -1,6 +1,6 @@
 /**
- * Makes an Instance from node-redis (the package `redis`, 4 and later): a single client, a pool, a client with
- * Sentinel, or a cluster.
+ * Adapts node-redis (the `redis` package, version 4 and later) to `Instance`: a single client, a pool, a Sentinel
+ * client or a cluster.
  */
 
 import { factsOf, type Send, syncedRunOf } from './appendfsync.ts';
@@ -37,7 +37,7 @@ interface PlainClient extends NodeRedisClient, SingleClient {
   readonly options?: {
     readonly url?: string;
     readonly socket?: NodeRedisSocket;
-    /** An option of version 4: the commands take callbacks, and `v4` has them with promises. */
+    /** A version 4 option: the client's commands take callbacks, and the promise API is on `v4`. */
     readonly legacyMode?: boolean;
   };
   readonly v4?: NodeRedisClient & { sendCommand(words: string[]): Promise<unknown> };
@@ -57,7 +57,7 @@ interface Pool extends NodeRedisClient {
 
 interface Sentinel extends NodeRedisClient {
   on(event: string, listener: () => void): unknown;
-  /** Gives the caller one connection for the duration of the routine. */
+  /** Reserves one connection while the callback runs. */
   use<T>(routine: (client: SentinelLease) => Promise<T>): Promise<T>;
   duplicate: Parameters<typeof sentinelSource>[0]['duplicate'];
 }
@@ -150,7 +150,7 @@ function subscribing(source: SubscriptionSource): Pick<Instance, 'subscribe' | '
   };
 }
 
-/** Runs scripts on any such client. */
+/** Returns a function that runs scripts on any kind of node-redis client. */
 export function evaluatorOf(client: NodeRedisClient): Evaluate {
   if (isCluster(client) && client.slots === undefined) return routed(client);
   const { options, v4 } = client as PlainClient;
@@ -169,7 +169,7 @@ function evaluator(client: NodeRedisClient): Evaluate {
   };
 }
 
-/** Clusters of 4.0 to 4.5 do not find the keys of a script, so the first key is passed to them separately. */
+/** The cluster clients of node-redis 4.0 to 4.5 can't find a script's keys, so pass the first key for routing. */
 function routed(cluster: Cluster): Evaluate {
   return async ({ sha1, source }, keys, args) => {
     const words = [String(keys.length), ...keys, ...args];
@@ -207,7 +207,7 @@ function isCluster(client: object): client is Cluster {
   return has(client, 'getSlotMaster');
 }
 
-/** Such an object has each command in three spellings, but no events. */
+/** Recognises the result of `legacy()`, which has upper-case command methods but isn't an event emitter. */
 function isCallbackForm(client: object): boolean {
   return has(client, 'EVALSHA') && !has(client, 'on') && !has(client, 'withCommandOptions');
 }

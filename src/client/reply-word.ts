@@ -1,10 +1,10 @@
-/**
- * What clients reply: words and numbers, which each library returns in types of its own, and the error for an unknown
- * script.
- */
+/** Normalises script replies. Each client library returns strings and numbers in its own types. */
 import { isError } from '../base/error.ts';
 
-/** Clients return integers as numbers, as text, or (RESP3, large ones) as bigints, and text also as bytes. */
+/**
+ * Converts a reply to a number. Clients return integers as numbers, strings, bytes or, for large RESP3 integers,
+ * bigints.
+ */
 export function numberOf(value: unknown): number {
   if (typeof value === 'string' && value !== '') return Number(value);
   if (typeof value === 'number') return value;
@@ -18,7 +18,7 @@ export function textOf(value: unknown): string | undefined {
   return value instanceof Uint8Array ? Buffer.from(value).toString('latin1') : undefined;
 }
 
-/** Whether the server does not know a script: clients pass on its code, NOSCRIPT, unchanged. */
+/** Whether the error means that the server hasn't cached the script. All clients pass NOSCRIPT through unchanged. */
 export function isNoScript(error: unknown): boolean {
   return isError(error) && error.message.startsWith('NOSCRIPT');
 }

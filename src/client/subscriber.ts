@@ -1,8 +1,9 @@
 /**
- * The subscriptions of one instance. Each server gets one connection, which is used for nothing else and never
- * reconnects: clients differ in what they subscribe to again after a loss, and none reports whether that succeeded.
+ * Manages the subscriptions of one instance. Each server gets one dedicated connection that never reconnects by itself,
+ * because clients differ in what they resubscribe to, and none reports whether that succeeded.
+ *
  * When a connection is lost, it is closed and its listeners are notified; the next listener opens a new one. A
- * connection is also closed with its last subscription, so that it doesn't keep the process running.
+ * connection is also closed with its last subscription, so that it doesn't keep the process alive.
  */
 
 import type { Unsubscribe } from './instance.ts';
@@ -16,18 +17,18 @@ export interface SubscribedConnection {
 }
 
 export interface ConnectionOwner {
-  /** Aborts when the connection is to be closed, even if it is still being opened. */
+  /** Aborts when the connection must be closed, even if it is still being opened. */
   readonly signal: AbortSignal;
   onMessage(channel: string, message: string): void;
-  /** To be called when the connection is lost. Further calls have no effect. */
+  /** Reports that the connection is lost. Further calls have no effect. */
   onLost(cause?: unknown): void;
 }
 
-/** How to open such connections with a certain client. */
+/** Opens subscriber connections for one particular client. */
 export interface SubscriptionSource {
-  /** The name of a channel at the server: clients with a key prefix do not add it to channels. */
+  /** Returns the channel's name on the server. Clients add their key prefix to keys, but not to channels. */
   nameOf(channel: string): Promise<string>;
-  /** The server that has a channel; only on a cluster are there several. */
+  /** Returns the server that owns a channel. Only a cluster has more than one. */
   serverOf(channel: string): string;
   /** Opens a connection to the server of this channel. */
   open(channel: string, owner: ConnectionOwner): Promise<SubscribedConnection>;
@@ -169,8 +170,8 @@ function forget({ channels }: Connection, name: string, channel: Channel): boole
 }
 
 /**
- * Closes a client when the signal aborts. Errors are ignored: clients complain in different ways if they are closed
- * already.
+ * Closes a client when the signal aborts. Errors are ignored, because each library throws something different if the
+ * client is already closed.
  */
 export function closeOn(signal: AbortSignal, close: () => unknown): void {
   const closeQuietly = async () => close();
@@ -178,10 +179,10 @@ export function closeOn(signal: AbortSignal, close: () => unknown): void {
 }
 
 /**
- * Scripts publish to channels whose names include the client's `keyPrefix`, but subscriptions do not get that prefix,
- * and not every client shows it. So a script returns its key, which includes the prefix. After that, a cluster client
- * also knows its nodes.
- * @param keyAt runs a script that returns its first key
+ * Returns a function that adds the client's `keyPrefix` to channel names. Scripts publish to prefixed channels, but
+ * clients don't prefix subscriptions, and not all of them expose the prefix. So the prefix is discovered by running a
+ * script that returns its key. As a side effect, a cluster client learns its nodes.
+ * @param keyAt runs a script with one key
  */
 export function namesAt(
   keyAt: (script: string, key: string) => Promise<unknown>,

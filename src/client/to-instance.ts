@@ -1,6 +1,6 @@
 /**
- * Makes an Instance from any supported client. Clients are recognised by their methods, so that no client library has
- * to be imported.
+ * Adapts any supported client to `Instance`. Clients are recognised by their methods, so that no client library has to
+ * be imported.
  */
 import { type Emitter, watchOf } from './connection-watch.ts';
 import { type EmbeddedEngine, engineInstance } from './engine.ts';
@@ -38,9 +38,9 @@ export type LockClient =
   | EvaluateFunction;
 
 /**
- * Makes an Instance from a client.
- * @param name used if the client does not show where it connects to
- * @throws TypeError if it is not a supported client
+ * Adapts one client to `Instance`.
+ * @param name the instance's name if the client doesn't expose its address
+ * @throws TypeError if the client isn't supported
  */
 export function toInstance(client: LockClient, name: string): Instance {
   if (typeof client === 'function') return { name, evaluate: client };
@@ -57,9 +57,9 @@ export function toInstance(client: LockClient, name: string): Instance {
 }
 
 /**
- * The instances of a quorum. Sentinel groups whose masters have the same name are distinguished by the addresses of
- * their sentinels.
- * @throws TypeError as `toInstance`
+ * Adapts all clients of a quorum. Sentinel groups whose masters share a name are told apart by their sentinels'
+ * addresses.
+ * @throws TypeError if a client isn't supported
  */
 export function toInstances(clients: readonly LockClient[]): readonly Instance[] {
   const instances = clients.map((client, index) => toInstance(client, `instance-${index + 1}`));
@@ -73,7 +73,7 @@ export function toInstances(clients: readonly LockClient[]): readonly Instance[]
 function watched(client: object, instance: Instance): Instance {
   if (!has(client, 'on')) return instance;
   const watch = watchOf(client as Emitter);
-  // A connection for subscriptions would keep the process running after the client has quit.
+  // Close the subscriber connection when the user's client quits, or it would keep the process alive.
   if (instance.close !== undefined) watch.ends.add(instance.close);
   return {
     ...instance,

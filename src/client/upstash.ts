@@ -1,6 +1,6 @@
 /**
- * Makes an Instance from a client of @upstash/redis or @vercel/kv. Scripts go straight to the client's HTTP layer, because
- * its `eval` parses replies as JSON, which would turn the string '101' into a number.
+ * Adapts a client of @upstash/redis or @vercel/kv to `Instance`. Scripts go straight to the client's HTTP layer,
+ * because its `eval` parses replies as JSON, which would turn the string '101' into a number.
  */
 import type { Instance, Script } from './instance.ts';
 import { isNoScript } from './reply-word.ts';
@@ -30,7 +30,7 @@ export function isUpstash(client: unknown): client is UpstashClient {
   );
 }
 
-/** It has no `subscribe`, so it keeps no connection open, and waiting callers poll. */
+/** The instance has no `subscribe`, so it keeps no connection open, and waiting callers poll. */
 export function upstashInstance(client: UpstashClient, name: string): Instance {
   const { baseUrl = '' } = requesterOf(client);
   return {

@@ -1,8 +1,7 @@
 /**
- * Waits until a server has written to its disk: WAITAOF after the script, on the same connection. The server counts
- * the writes of each connection, so on a new connection WAITAOF has nothing to wait for and returns at once. The
- * result is therefore an error if the connection was lost in between, and also if the server answers before its
- * fsync.
+ * Waits until a script's writes are on the server's disk, by sending WAITAOF after it on the same connection. The
+ * server tracks writes per connection, so on a new connection WAITAOF would return immediately. The call therefore
+ * fails if the connection was lost in between, and also if the server is known to reply before its fsync.
  */
 import { isError } from '../base/error.ts';
 import { type Send, settingsIn } from './appendfsync.ts';
@@ -14,7 +13,7 @@ export interface AofConnection {
   readonly send: Send;
 }
 
-/** What a client must support. */
+/** The capabilities that `waitingForDisk` needs from a client. */
 export interface AofWaiter {
   /**
    * Reserves one connection. With several connections, only the one that wrote can tell whether the writes are on
@@ -25,7 +24,7 @@ export interface AofWaiter {
   readonly onLost: (callback: () => void) => void;
 }
 
-/** `lend` for a client that has one connection. */
+/** Implements `lend` for a client with a single connection. */
 export function lending(connection: AofConnection): AofWaiter['lend'] {
   return (use) => use(connection);
 }
@@ -33,11 +32,13 @@ export function lending(connection: AofConnection): AofWaiter['lend'] {
 const LOCAL_DISK = '1';
 const NO_REPLICAS = '0';
 
-/** Makes `evaluateOnDisk` of an instance. */
+/** Builds an instance's `evaluateOnDisk` method. */
 export function waitingForDisk({ lend, onLost }: AofWaiter): NonNullable<Instance['evaluateOnDisk']> {
   let losses = 0;
   let isWatching = false;
-  /** How many connections had been lost when the current server was last found to be reliable. */
+  /**
+   * The value of `losses` when the server's WAITAOF was last found to be reliable. A reconnect invalidates that check.
+   */
   let trustedAfter: number | undefined;
   return (script, keys, args, { timeoutMs, signal }) => {
     if (!isWatching) onLost(() => void losses++);
@@ -45,8 +46,8 @@ export function waitingForDisk({ lend, onLost }: AofWaiter): NonNullable<Instanc
     return lend(async (connection) => {
       const before = losses;
       const evaluated = connection.evaluate(script, keys, args, signal);
-      // Sent at the same time as the script, so that it costs no time. Repeated until the result is good, because the
-      // setting can be corrected.
+      // The check runs concurrently with the script, so it adds no latency. It is repeated until it passes, because an
+      // operator may fix the setting.
       const objection = trustedAfter === before ? undefined : objectionTo(connection);
       const answer = await evaluated;
       const acknowledged = await waitAof(connection, timeoutMs);
@@ -71,8 +72,8 @@ async function waitAof({ send }: AofConnection, timeoutMs: number): Promise<unkn
 }
 
 /**
- * Why WAITAOF of a server cannot be relied on; undefined if it can. With `appendfsync everysec`, Redis 7.4 and Valkey
- * from 8.0 on (observed with 8.1 and 9.1) answer before the fsync. With `always`, all servers sync before they even answer
+ * Returns an error if the server's WAITAOF is unreliable. With `appendfsync everysec`, Redis 7.4 and Valkey 8.0 or
+ * later (observed with 8.1 and 9.1) reply before the fsync. With `always`, every server syncs before it even replies to
  * the write.
  */
 async function objectionTo({ send }: AofConnection): Promise<Error | undefined> {
@@ -95,8 +96,8 @@ async function objectionTo({ send }: AofConnection): Promise<Error | undefined> 
 }
 
 /**
- * Redis 7.2 waits for the fsync with every policy, and so does Valkey 7.2, which has the same code. Redis 7.4 does
- * not; 8.0 does again. An engine of this package says that it is 7.0, and waits.
+ * Whether this server version's WAITAOF waits for the fsync under every policy. Redis 7.2 and Valkey 7.2 do, Redis 7.4
+ * doesn't, and Redis 8.0 does again. tidelock's own engine reports version 7.0, and waits.
  */
 function waitsForFsync(info: string): boolean {
   const [major = 0, minor = 0] = versionIn(info, 'valkey') ?? versionIn(info, 'redis') ?? [];

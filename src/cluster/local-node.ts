@@ -1,6 +1,6 @@
 /**
- * LocalNode: an engine of this process as a node of a cluster. It gives the rules (src/cluster/gossip) what they need of
- * the engine, and does what they decide.
+ * Makes an engine in this process a cluster node. It feeds the engine's state to the gossip logic (src/cluster/gossip),
+ * and carries out that logic's decisions.
  */
 import type { ByteString } from '../base/bytes.ts';
 import { hashSlotOf } from '../base/cluster/hash-slot.ts';
@@ -33,7 +33,7 @@ import type { Message } from './state/message.ts';
 import { type NodeData, Step } from './state/step.ts';
 import { CLUSTER_HANDLERS } from './subcommand/table.ts';
 
-/** Subcommands that take at most this many words; the arity of their rows has no upper bound. */
+/** The most arguments for subcommands whose arity in the command table has no upper bound. */
 const MAX_WORDS: ReadonlyMap<string, number> = new Map([
   ['failover', 1],
   ['meet', 3],
@@ -106,7 +106,7 @@ export class LocalNode implements Membership, Receiver {
     return this.state.isAlone && this.state.myself.slots.size === 0;
   }
 
-  /** Whether this node is the master of a slot, in its own eyes. */
+  /** Whether this node believes that it is the master of a slot. */
   owns(slot: number): boolean {
     return this.state.owners.of(slot) === this.state.myself;
   }
@@ -176,7 +176,7 @@ export class LocalNode implements Membership, Receiver {
   receive(message: Message): void {
     this.#traffic.count('received', message.type);
     this.perform((step) => receive(step, message));
-    // A master that has started again is followed at once.
+    // If the master has restarted, reconnect to it immediately.
     if (message.header.sender === this.state.myself.master?.id) this.updateRole();
   }
 
@@ -186,7 +186,7 @@ export class LocalNode implements Membership, Receiver {
     this.updateRole();
   }
 
-  /** Follows the master that the node has now, if that can be reached. */
+  /** Connects replication to the node's current master, if that is reachable. */
   updateRole(): void {
     this.role.follow(this.state.myself.master);
   }
@@ -225,12 +225,12 @@ export class LocalNode implements Membership, Receiver {
     });
   }
 
-  /** Leaves the bus, as a process that ends. */
+  /** Disconnects from the cluster bus, as if the process had exited. */
   leave(): void {
     this.#bus.detach(this);
   }
 
-  /** Lets the rules work, then does what they have decided. */
+  /** Runs one step of the cluster logic, then sends its messages and applies its changes. */
   perform<Result>(work: (step: Step) => Result): Result {
     const step = new Step(this.state, this.#data, this.core.world);
     const result = work(step);
@@ -251,7 +251,7 @@ export class LocalNode implements Membership, Receiver {
     return this.core.keyspace.databases[0] as Database;
   }
 
-  /** Slots or roles have changed: keys and clients that belong to other nodes now must go. */
+  /** After a change of slots or roles, deletes the keys and redirects the clients that now belong to other nodes. */
   #settle(lostSlots: readonly number[]): void {
     this.#version = this.state.version;
     const { executor } = this.core;
@@ -262,7 +262,7 @@ export class LocalNode implements Membership, Receiver {
     });
   }
 
-  /** A master stops the writes of its clients until the replica that takes over has them all. */
+  /** During a manual failover, pauses client writes on the master until the replica has caught up. */
   #pause(): void {
     const mustPause = this.state.manualFailover?.replica !== undefined;
     if (mustPause === this.#isPausing) return;
@@ -281,7 +281,10 @@ export class LocalNode implements Membership, Receiver {
   }
 }
 
-/** ASKING holds for one request; `isWhole` is false within a transaction, which counts as one. */
+/**
+ * Clears ASKING, which lasts for one request. `isWhole` is false inside a transaction, which counts as a single
+ * request.
+ */
 function beginRequest(mode: RoutingMode, isWhole: boolean): void {
   if (mode.isAskingOver) mode.isAsking = false;
   mode.isAskingOver = isWhole;
@@ -292,7 +295,10 @@ function mayHaveKeys({ keys }: Request['command']): boolean {
   return keys !== undefined && keys.length > 0;
 }
 
-/** ASKING, READONLY and READWRITE. Callers in the process have no mode: they use the data of the node as they are. */
+/**
+ * Handles ASKING, READONLY and READWRITE. Direct `engine.call` callers have no routing mode, because they are never
+ * redirected.
+ */
 function setMode(mode: RoutingMode | undefined, name: string): Outcome {
   if (mode === undefined) return OK;
   if (name === 'asking') {

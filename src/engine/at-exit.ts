@@ -1,9 +1,9 @@
-/** What an engine must still do when its process ends. */
+/** Lets an engine save its data when the process exits. */
 
 /**
- * Calls `save` when the process ends by itself, by `process.exit()` or by an uncaught error, but not when it is killed.
- * If that returns a problem, it is printed, and the process has failed: nobody else can tell of it any more.
- * Returns a function that takes this back.
+ * Calls `save` when the process exits normally, through `process.exit()` or with an uncaught error, but not when it is
+ * killed. If `save` returns a problem, it is printed and the exit code becomes non-zero, because there is no caller
+ * left to report it to. Returns a function that unregisters `save`.
  */
 export function atExit(save: () => string | undefined): () => void {
   const run = (): void => {
@@ -21,7 +21,7 @@ export function atExit(save: () => string | undefined): () => void {
   };
 }
 
-/** Each engine has a listener of its own: many of them are no leak, of which Node would warn. */
+/** Adjusts the listener limit, so that Node doesn't warn of a leak when many engines each add an exit listener. */
 function moveListenerLimit(by: number): void {
   const limit = process.getMaxListeners();
   if (limit > 0) process.setMaxListeners(limit + by);

@@ -1,4 +1,7 @@
-/** Stands for node-environment.ts where there are no files and sockets, as in a browser: the data are in memory, and nobody connects. */
+/**
+ * Replaces node-environment.ts where there are no files or sockets, as in a browser. Data stays in memory, and no
+ * client can connect.
+ */
 import { ErrorReply } from '../base/reply.ts';
 import type { Core } from '../core/core.ts';
 import type { Persistence, PersistenceFacts } from '../core/port/persistence.ts';
@@ -22,7 +25,7 @@ export const socketless = missing('sockets');
 export const remoteCalls = (): (() => never) => refuseSockets;
 export const atExit = (): (() => void) => () => {};
 
-/** Nothing is kept: commands that would write or read a file say so. */
+/** A stub without persistence. Commands that would read or write a file return an error. */
 export class Snapshots implements Persistence {
   readonly path = undefined;
   readonly lastSaveSeconds = 0;
@@ -64,7 +67,7 @@ export class ReplicationNode {
   }
 }
 
-/** @param counter counts what runs, for `engine.coverage` */
+/** @param counter records what runs, for `engine.coverage` */
 export function scriptRunner(
   core: Core,
   counter: ScriptCounter | undefined,

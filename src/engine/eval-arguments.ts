@@ -1,6 +1,6 @@
 /**
- * The arguments of `engine.eval`, which has two forms: arrays of keys and arguments, or the arguments of the command
- * EVAL, as in other clients. Anything else is refused; a string in place of an array would otherwise be split into
+ * Parses the arguments of `engine.eval`, which has two forms: arrays of keys and arguments, or the EVAL command's own
+ * arguments, as in other clients. Anything else is rejected, because a string in place of an array would be split into
  * characters.
  */
 import type { Word } from './plain-reply.ts';
@@ -12,9 +12,9 @@ export type EvaluationTail = readonly (Word | readonly Word[] | ScriptOptions | 
 const NONE: readonly Word[] = [];
 
 /**
- * The words of the request, in a new array of the exact length. (Spreading would take longer, and `push` would reserve
- * room for 17.)
- * @throws TypeError whose message shows both forms
+ * Builds the command's argument array at its exact length. (Spreading is slower, and `push` would reserve room for 17
+ * elements.)
+ * @throws TypeError with a message that shows both forms
  */
 export function evaluation(
   name: 'EVAL' | 'EVALSHA',
@@ -33,7 +33,7 @@ export function evaluation(
   return words;
 }
 
-/** The options, which exist only in the first form. */
+/** Returns the options, which only the array form accepts. */
 export function optionsOf(tail: EvaluationTail): ScriptOptions | undefined {
   return typeof tail[0] === 'number' ? undefined : (tail[2] as ScriptOptions | undefined);
 }

@@ -1,25 +1,26 @@
 /**
- * Names of fields as text, for objects: JavaScript has no object with bytes as names. Bytes that are no UTF-8 become U+DC80 to
- * U+DCFF, which no valid text has: so two names never become one, and such a name leads to its field again.
+ * Converts binary field names to strings and back, because object keys must be strings. Bytes that aren't valid UTF-8
+ * become the lone surrogates U+DC80 to U+DCFF, as in Python's `surrogateescape`. Valid text never contains those, so
+ * different names stay different, and passing a name back finds its field.
  */
 import { type ByteString, bytes, fromText, toText } from '../base/bytes.ts';
 
-/** What a byte of 0x80 to 0xff is added to. */
+/** Added to a byte from 0x80 to 0xff to get its surrogate. */
 const BASE = 0xdc00;
-/** UTF-8 (RFC 3629), and single bytes where it is violated. */
+/** Matches valid UTF-8 sequences (RFC 3629), or else a single invalid byte. */
 const PARTS =
   /[\x00-\x7f]+|[\xc2-\xdf][\x80-\xbf]|\xe0[\xa0-\xbf][\x80-\xbf]|\xed[\x80-\x9f][\x80-\xbf]|[\xe1-\xec\xee\xef][\x80-\xbf]{2}|\xf0[\x90-\xbf][\x80-\xbf]{2}|\xf4[\x80-\x8f][\x80-\xbf]{2}|[\xf1-\xf3][\x80-\xbf]{3}|[\x80-\xff]/g;
-/** Such characters alone, not as the half of a pair. */
+/** Matches an escaped byte: a lone surrogate that isn't half of a pair. */
 const ESCAPED = /([\udc80-\udcff])/u;
 
-/** The text of a name, also where it is no UTF-8. */
+/** Decodes a field name, escaping any bytes that aren't valid UTF-8. */
 export function nameOf(name: ByteString): string {
   return name.replace(PARTS, (part) =>
     part.length === 1 && part > '\x7f' ? String.fromCharCode(BASE + part.charCodeAt(0)) : toText(bytes(part)),
   );
 }
 
-/** The bytes of a text in which there may be such a name. */
+/** Encodes a string as UTF-8, restoring any bytes that `nameOf` escaped. */
 export function fromName(text: string): ByteString {
   if (!ESCAPED.test(text)) return fromText(text);
   const parts = text.split(ESCAPED);

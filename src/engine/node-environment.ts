@@ -1,6 +1,6 @@
 /**
- * All that an engine has to do with files, sockets, threads and the end of the process: this is the only way to them. A bundle for
- * browsers has browser-environment.ts in its place.
+ * The engine's only access to files, sockets, threads and process exit. Browser bundles replace this file with
+ * browser-environment.ts.
  */
 export { realDisk } from '../persistence/disk/disk.ts';
 export { openFolder } from '../persistence/disk/folder.ts';

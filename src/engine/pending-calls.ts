@@ -1,6 +1,4 @@
-/**
- * Calls that return a promise. Each has a session of its own, so that a script that takes long can run in slices.
- */
+/** Runs asynchronous calls such as `evalAsync`. Each gets its own session, so that a long script can run in slices. */
 import type { ByteString } from '../base/bytes.ts';
 import { ErrorReply, type Reply } from '../base/reply.ts';
 import type { ScriptLimits } from '../base/script-call.ts';
@@ -11,7 +9,7 @@ import { SYNCHRONOUS_PEER } from './plain-reply.ts';
 
 const STOPPED = 'Script stopped by its caller...';
 
-/** The limits of a call, and the signal that ends it. */
+/** A call's limits and abort signal. */
 export interface CallTerms {
   readonly limits: ScriptLimits;
   readonly signal?: AbortSignal | undefined;
@@ -25,10 +23,7 @@ export class PendingCalls {
     this.#core = core;
   }
 
-  /**
-   * Runs one request on a session of its own, in RESP3. If the signal ends it, the promise is rejected with the
-   * signal's reason.
-   */
+  /** Runs one request in RESP3 on a new session. If the signal aborts, the promise rejects with the signal's reason. */
   async run(argv: readonly ByteString[], { limits, signal }: CallTerms): Promise<Reply> {
     signal?.throwIfAborted();
     const call = new PendingCall(this.#core, limits);
@@ -90,7 +85,7 @@ class PendingCall {
     else this.#resolve(problem ?? reply);
   }
 
-  /** Ends the call: if it has not started yet, it is removed; otherwise its script is stopped. */
+  /** Aborts the call. If it hasn't started yet, it is dequeued; otherwise its script is stopped. */
   abort(): void {
     this.isAborted = true;
     if (this.#session.isSuspended) this.#core.executor.slices.stopFor(this.#session, STOPPED);

@@ -1,6 +1,6 @@
 /**
- * Converts the arguments and replies of `engine.call` to and from JS values. Text is encoded as UTF-8 and decoded
- * again; for binary data there are Buffers.
+ * Converts the arguments and replies of `engine.call` between JavaScript values and bytes. Strings are UTF-8; binary
+ * data uses Buffers.
  */
 
 import { type ByteString, bytes, fromBuffer, isAscii, toBuffer, toText } from '../base/bytes.ts';
@@ -63,12 +63,13 @@ export function toPlainText(reply: Reply): Plain<string> {
   if (typeof reply === 'string') return toText(reply);
   if (typeof reply === 'number') return reply;
   if (reply === OK) return 'OK';
-  // Not in a function for both kinds: the stack is most of what an error costs, frame by frame.
+  // Thrown here rather than in a shared helper, because each extra stack frame makes the error more expensive to
+  // create.
   if (reply instanceof ErrorReply) throw new CommandError(reply);
   return convert(reply, toText);
 }
 
-/** As `toPlainText`, with Buffers for bulk strings. */
+/** Like `toPlainText`, but returns Buffers for bulk strings. */
 export function toPlainBuffer(reply: Reply): Plain<Buffer> {
   if (reply instanceof ErrorReply) throw new CommandError(reply);
   return convert(reply, toBuffer);
@@ -91,7 +92,7 @@ function convert<Text>(reply: Reply, decode: (value: ByteString) => Text): Plain
   return null;
 }
 
-/** Without `map`, which needs a new function: V8 takes 60 ns for its first call. */
+/** Avoids `map`, which needs a new closure. V8 takes 60 ns for the first call of each closure. */
 function convertAll<Text>(
   replies: readonly Reply[],
   decode: (value: ByteString) => Text,
@@ -119,7 +120,10 @@ function toObject<Text>(
   return object;
 }
 
-/** Not by a third `decode` for `convert`, where a call with several targets takes a third more for each element of any reply. */
+/**
+ * Decodes a field name. Passing a third `decode` function to `convert` would make that call polymorphic, and slow down
+ * every element of every reply by a third.
+ */
 function toName(name: Reply): string {
   if (typeof name !== 'string') return String(convert(name, toText));
   if (isAscii(name)) return name;
@@ -127,7 +131,7 @@ function toName(name: Reply): string {
   return text.includes('\ufffd') ? nameOf(name) : text;
 }
 
-/** Sets a field, also one with the name `__proto__`, for which an assignment would change the prototype. */
+/** Defines a property directly, because assigning to `__proto__` would change the prototype. */
 function defineField(object: object, name: string, value: unknown): void {
   Object.defineProperty(object, name, { value, writable: true, enumerable: true, configurable: true });
 }

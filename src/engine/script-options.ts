@@ -1,4 +1,4 @@
-/** The options of `engine.eval` and `engine.evalAsync`, and their check. */
+/** The options of `engine.eval` and `engine.evalAsync`, and their validation. */
 import { checkOptions } from '../base/option-name.ts';
 import type { ScriptLimits } from '../base/script-call.ts';
 
@@ -19,7 +19,7 @@ export function readLimits(limits: ScriptLimits): ScriptLimits {
   return checkLimits(limits);
 }
 
-/** Checks the options of `evalAsync`. @throws as `readLimits` */
+/** Checks the options of `evalAsync`. @throws TypeError for an unknown name, RangeError for an invalid value */
 export function readScriptOptions(options: ScriptOptions): ScriptOptions {
   checkOptions(options, OPTIONS, { what: 'a script', aliases: ALIASES });
   checkLimits(options);

@@ -1,6 +1,6 @@
 /**
- * Host: what the servers of a ReplicaSet or a Cluster run on: engines that listen on TCP. The lab has a host of its own,
- * with engines that are used again and a simulated network.
+ * Defines `Host`, which creates the servers of a ReplicaSet or a Cluster. By default they are engines that listen on
+ * TCP. The lab has its own host, with reused engines and a simulated network.
  */
 import type { Core } from '../core/core.ts';
 import type { ServerAddress } from '../core/port/replication.ts';
@@ -8,20 +8,20 @@ import { listen } from '../server/server.ts';
 import { Engine } from './engine.ts';
 import type { EngineOptions } from './option/engine-option.ts';
 
-/** An open address. */
+/** A listening port. */
 export interface Listener {
   readonly port: number;
   close(): Promise<void>;
 }
 
 export interface Host {
-  /** An engine without data. */
+  /** Creates an empty engine. */
   newEngine(options: Pick<EngineOptions, 'world' | 'password' | 'config' | 'compat'>): Engine;
-  /** Lets clients connect to an engine. Port 0 is a free one. */
+  /** Makes an engine listen. Port 0 picks a free port. */
   open(engine: Engine, address: ServerAddress): Promise<Listener>;
-  /** @internal The same for a sentinel, which has no engine. */
+  /** @internal Like `open`, for a sentinel, which has no engine. */
   openCore(core: Core, address: ServerAddress): Promise<Listener>;
-  /** Ends an engine, and the connections of its clients. */
+  /** Stops an engine and closes its clients' connections. */
   close(engine: Engine): Promise<void>;
 }
 

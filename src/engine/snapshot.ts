@@ -1,4 +1,4 @@
-/** The data, the parameters and the scripts of an engine at one moment: for `snapshot`, `restore` and `fork`. */
+/** Copies an engine's data, settings and scripts, for `snapshot`, `restore` and `fork`. */
 import { ErrorReply } from '../base/reply.ts';
 import { Core } from '../core/core.ts';
 import { Config } from '../core/parameter/config.ts';
@@ -29,18 +29,18 @@ export function snapshotOf(original: Core): Snapshot {
   return new Contents(core);
 }
 
-/** What a snapshot has. @throws TypeError for anything else */
+/** Returns the Core that holds a snapshot's data. @throws TypeError if the value isn't a snapshot */
 export function contentsOf(snapshot: Snapshot): Core {
   if (!(snapshot instanceof Contents))
     throw new TypeError('restore() needs a snapshot from engine.snapshot()');
   return snapshot.core;
 }
 
-/** Copies everything. @throws CommandError OOM when there is not enough memory; then nothing has changed */
+/** Copies everything. @throws CommandError OOM if there isn't enough memory, in which case nothing has changed */
 export function copyInto(copy: Core, original: Core): void {
   try {
     copy.copyFrom(original);
-    // Locks take another run id for a restart, and would wait for a grace period.
+    // Keep the run ID, or locks would see a restart and wait for a grace period.
     copy.identity.runId = original.identity.runId;
   } catch (error) {
     throw error instanceof ErrorReply ? new CommandError(error) : error;

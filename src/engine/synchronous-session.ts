@@ -1,10 +1,10 @@
-/** The session of calls inside the process, which get their replies at once. */
+/** The session for synchronous in-process calls. */
 
 import { Session } from '../core/client/session.ts';
 import type { Core } from '../core/core.ts';
 import { SYNCHRONOUS_PEER } from './plain-reply.ts';
 
-/** For synchronous callers, which cannot wait. */
+/** The script terms for synchronous callers: a script must run to completion without being suspended. */
 export const RUN_THROUGH = { maySuspend: false };
 
 /** The session of `call`. It is not registered as a client, so CLIENT LIST does not show it. */

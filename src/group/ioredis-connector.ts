@@ -10,9 +10,9 @@ export type IoredisCluster = [
 ];
 
 interface ConnectableNode extends ClusterAddress {
-  /** The address that it tells to clients. */
+  /** The address that the node announces to clients. */
   readonly announced: { readonly ip: string; readonly port: number };
-  /** Undefined while it does not run. */
+  /** Undefined while the node is down. */
   readonly client: SocketlessOptions | undefined;
 }
 
@@ -29,7 +29,7 @@ export function ioredisCluster(nodes: readonly ConnectableNode[], password: stri
   ];
 }
 
-/** Connects to the node at the address that the client has been told. */
+/** Returns a connector that finds each node by its announced port, or else by its real one. */
 function connectorTo(nodes: readonly ConnectableNode[]): new (address: ClusterAddress) => Connector {
   return ioredisConnector(({ port }) => {
     const node =

@@ -1,6 +1,6 @@
 /**
- * A server that is a node of a cluster and alone in its process, as `cluster-enabled yes` starts one. It gets its slots by
- * CLUSTER ADDSLOTS; other nodes cannot join.
+ * Runs a server as a single-node cluster, as `cluster-enabled yes` does. It gets its slots through CLUSTER ADDSLOTS,
+ * and other nodes can't join it.
  */
 import { type ByteString, bytes } from '../base/bytes.ts';
 import { TICK_MS } from '../cluster/gossip/tick.ts';
@@ -17,13 +17,13 @@ const ID_BYTES = 20;
 
 export interface LoneNodeOptions {
   readonly port: number;
-  /** What `save` has got before, in the format of nodes.conf; undefined at the first start. */
+  /** The text last passed to `save`, in the format of nodes.conf. Undefined on the first start. */
   readonly saved: string | undefined;
   /** Called with the node's id, epochs and slots when they have changed. */
   readonly save: (text: string) => void;
 }
 
-/** Whether a file nodes.conf is that of a node alone. */
+/** Whether a nodes.conf lists at most one node. */
 export function isOfLoneNode(text: string): boolean {
   return text.split('\n').filter((line) => /^[0-9a-f]{40} /.test(line)).length <= 1;
 }
@@ -31,13 +31,13 @@ export function isOfLoneNode(text: string): boolean {
 export function startLoneNode(core: Core, { port, saved, save }: LoneNodeOptions): void {
   const { world } = core;
   const id = /^[0-9a-f]{40}(?= )/m.exec(saved ?? '')?.[0] ?? world.randomName(ID_BYTES);
-  // Clients take an empty address for the one that they have asked.
+  // With an empty IP, clients use the address that they connected to.
   const address = { ip: '', port, busPort: busPortOf(port), hostname: '' };
   const state = loneState({ id: bytes(id) as ByteString, address }, world.nowMs());
   state.isAlone = true;
   if (saved !== undefined) restore(state, saved);
   const node = new LocalNode(core, state, new Bus());
-  // Clients that have come while the data were loaded.
+  // Enable cluster routing for clients that connected while the data was loading.
   for (const session of core.clients.sessions.values()) {
     session.routing ??= newRoutingMode();
     session.refreshGuard();
@@ -59,7 +59,7 @@ export function startLoneNode(core: Core, { port, saved, save }: LoneNodeOptions
   tick();
 }
 
-/** As CLUSTER NODES, and a line with the epochs. */
+/** Formats the state for nodes.conf: a line as in CLUSTER NODES, and a line with the epochs. */
 function describe(state: ClusterState): string {
   const { id, address, configEpoch } = state.myself;
   const slots = rangesOf(state).map(({ first, last }) => (first === last ? `${first}` : `${first}-${last}`));

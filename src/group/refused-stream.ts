@@ -1,6 +1,6 @@
 /**
- * What a client of the process gets where no node runs: a stream that fails as a socket does whose connection is refused.
- * ioredis goes on with another node only after such a failure, not when it gets no stream.
+ * The stream that an in-process client gets for a node that is down. It fails like a socket whose connection is
+ * refused. ioredis only tries another node after such a failure, not when its connector returns no stream.
  */
 import { EventEmitter } from 'node:events';
 import { nextTurn } from '../base/event-loop.ts';

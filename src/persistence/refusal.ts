@@ -1,4 +1,4 @@
-/** Why commands that save or load data are refused. */
+/** The error replies of the persistence commands. */
 import { ErrorReply } from '../base/reply.ts';
 import { inWordsOf } from '../compat/words.ts';
 import type { Core } from '../core/core.ts';

@@ -1,6 +1,6 @@
 /**
- * Snapshots: when an engine's data are written to their file and read from it: at save points, by command, at the
- * end. One is written at a time. An engine without a folder keeps nothing; it can still reload what it has.
+ * Coordinates an engine's persistence: loads the data at startup, and writes snapshots at save points, on command and
+ * at shutdown, one at a time. An engine without a data directory persists nothing, but still supports DEBUG RELOAD.
  */
 
 import { existsSync } from 'node:fs';
@@ -35,14 +35,14 @@ import { writeAtOnce } from './snapshot/dataset-writer.ts';
 import { type Running, SnapshotWriter } from './snapshot/snapshot-writer.ts';
 import { dialectFor } from './value/rdb-version.ts';
 
-/** After a failure the next try by a save point waits so long. */
+/** After a failed snapshot, save points wait this long before retrying. */
 const RETRY_SECONDS = 5;
 
-/** Where the data are kept (undefined: nowhere), and who hears of it. */
+/** The data directory, which is undefined for an in-memory engine, with the disk and the logger to use. */
 export interface SnapshotOptions {
   readonly folder?: string;
   readonly disk: Disk;
-  /** Is told what the server would write into its log. */
+  /** Receives the messages that redis-server would log. */
   readonly log?: (message: string, level?: LogLevel) => void;
 }
 
@@ -51,13 +51,13 @@ export class Snapshots implements Persistence {
   readonly #options: SnapshotOptions;
   readonly #writer: SnapshotWriter;
   #isScheduled = false;
-  /** The last data are being written, or were. */
+  /** Set once `close` has begun the final save. */
   #isEnding = false;
   #isClosed = false;
   readonly #log: (message: string, level?: LogLevel) => void;
-  /** The append-only log, on or off; none in memory. */
+  /** The AOF, which may be on or off. Undefined for an in-memory engine. */
   readonly #appendLog: AppendLog | undefined;
-  /** What the last load has found, for INFO. */
+  /** The key counts of the last load, for INFO. */
   loaded = { keysLoaded: 0, keysExpired: 0 };
 
   constructor(core: Core, options: SnapshotOptions) {
@@ -84,15 +84,16 @@ export class Snapshots implements Persistence {
     return Math.floor(this.#writer.lastSaveMs / 1000);
   }
 
-  /** The file of the snapshots; undefined in memory. */
+  /** The path of the snapshot file, or undefined for an in-memory engine. */
   get path(): string | undefined {
     const { folder } = this.#options;
     return folder === undefined ? undefined : join(folder, toText(bytes(this.#core.config.dbfilename)));
   }
 
   /**
-   * Reads the log, or the file of the snapshots where there is none; `onLoading` comes before. The log then goes on, or
-   * begins, or ends, as `appendonly` says; undefined leaves it as it is. @throws RdbFileError or AofFileError
+   * Calls `onLoading`, then loads the AOF, or the snapshot if there is no AOF. Afterwards, `appendonly` turns the AOF
+   * on or off; if it is undefined, the AOF stays as it was.
+   * @throws RdbFileError or AofFileError
    */
   async load(
     { appendonly, ...options }: LoadOptions & { readonly appendonly?: boolean | undefined },
@@ -181,7 +182,7 @@ export class Snapshots implements Persistence {
     this.#core.cron.isAsleep = true;
   }
 
-  /** Writes a snapshot into any file while commands go on. @throws Error of the disk */
+  /** Writes a snapshot to any path in the background. @throws Error if the disk fails */
   async saveTo(path: string): Promise<void> {
     while (this.#isWalked) await this.#endOfWalk();
     const running = this.#startSave(path);
@@ -300,8 +301,8 @@ export class Snapshots implements Persistence {
   }
 
   /**
-   * Writes what is not written yet, if there are save points, and ends. Writes are refused from then on.
-   * @throws Error that says why the data are not in their folder; then it can be called again
+   * Saves any unsaved changes if there are save points, and closes the AOF. Writes are rejected from then on.
+   * @throws Error if the data couldn't be saved, after which it can be called again
    */
   async close(): Promise<void> {
     this.#isEnding = this.path !== undefined;
@@ -325,12 +326,12 @@ export class Snapshots implements Persistence {
     this.#isClosed = true;
   }
 
-  /** Nothing need be written any more: SHUTDOWN has seen to it, or was told not to. */
+  /** Marks the final save as unnecessary, because SHUTDOWN has done it or was told to skip it. */
   settle(): void {
     this.#isClosed = true;
   }
 
-  /** What is only in memory is written, as the process ends without `close`. Returns why it is lost, if it is. */
+  /** Saves unsaved changes synchronously when the process exits without `close`. Returns a message if they are lost. */
   saveAtExit(): string | undefined {
     const { path } = this;
     const { keyspace, executor } = this.#core;
@@ -350,17 +351,20 @@ export class Snapshots implements Persistence {
     return this.#writer.start(path);
   }
 
-  /** Somebody writes all data in the background: one at a time. */
+  /** Whether a background snapshot or AOF rewrite is running. Only one can run at a time. */
   get #isWalked(): boolean {
     return this.#writer.running !== undefined || this.#appendLog?.isRewriting === true;
   }
 
-  /** There are changes that no snapshot has. */
+  /** Whether there are changes since the last snapshot. */
   get #hasChanged(): boolean {
     return this.#core.stats.unsavedChanges > 0 || this.#isScheduled;
   }
 
-  /** Without save points only a log has the data; one that has just been switched on has no base yet. */
+  /**
+   * Whether to write a snapshot at shutdown: if there are save points, or if the AOF was just turned on and has no base
+   * yet.
+   */
   get #isSavedAtEnd(): boolean {
     const log = this.#appendLog;
     return this.#points().length > 0 || (log?.isOn === true && !log.isWhole);
@@ -378,7 +382,10 @@ export class Snapshots implements Persistence {
     throw this.#writer.failure;
   }
 
-  /** Why a snapshot could not be written. Who removes the folder, as tests do at their end, no longer wants the data. */
+  /**
+   * Whether the snapshot failed because the directory was deleted. That isn't an error: tests delete it when they no
+   * longer want the data.
+   */
   #isFolderGone(): boolean {
     const isGone = (this.#writer.failure as NodeJS.ErrnoException).code === 'ENOENT';
     if (isGone)
@@ -386,7 +393,7 @@ export class Snapshots implements Persistence {
     return isGone;
   }
 
-  /** Everything in the log is on the disk; false if that is not possible. */
+  /** Writes and syncs the AOF. Returns false on failure. */
   #flushLog(): boolean {
     const log = this.#appendLog;
     if (log?.isWhole !== true) return true;
@@ -404,7 +411,10 @@ export class Snapshots implements Persistence {
     await Promise.all([this.#writer.running?.over, this.#appendLog?.endOfRewrite]);
   }
 
-  /** The data go into a snapshot first, so that the folder holds one truth at any moment. @throws ErrorReply */
+  /**
+   * Turns the AOF off. It writes a snapshot first, so that the directory contains the current data at every moment. @throws
+   * ErrorReply
+   */
   #endLog(): void {
     const log = this.#appendLog;
     if (log === undefined || this.path === undefined) return;

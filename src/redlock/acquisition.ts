@@ -1,10 +1,10 @@
 /**
- * One caller's way to a lock, for every kind of lock (kind/):
+ * Acquires a lock for one caller. The steps are the same for every kind of lock (see kind/):
  *
- * 1. Wait for its turn among the callers of this process.
- * 2. Ask the instances in a round. If some have lost data, help them recover, and ask again.
- * 3. If the lock is held, wait for its release or expiry; after any other refusal, back off. Then repeat from 2, until
- *    `waitMs` has passed.
+ * 1. Wait for the caller's turn among the callers in this process.
+ * 2. Ask the instances in a round. If some have lost data, help them recover and ask again.
+ * 3. If the lock is held, wait until it is released or expires; after any other refusal, back off. Then repeat from
+ *    step 2 until `waitMs` has passed.
  */
 import type { LockKind } from './kind/lock-kind.ts';
 import type { Cancellation } from './quorum/cancellation.ts';
@@ -18,11 +18,14 @@ import { retryDelayMs } from './wait/retry.ts';
 import { sleep, wakerOf } from './wait/sleep.ts';
 import { Waiter, type WaiterServices } from './wait/waiter.ts';
 
-/** How many rounds may follow at once because instances have recovered; starting a new quorum takes one. */
+/**
+ * How many times a round is retried immediately because instances have recovered. Starting a new quorum takes one
+ * retry.
+ */
 const MAX_RECOVERIES = 3;
-/** How often a call that doesn't wait repeats a round that it has lost to a rival which may have lost it, too. */
+/** How many times a non-waiting call retries after a split vote, in which no contender may have reached a quorum. */
 const MAX_SPLITS = 3;
-/** A random delay up to this is added to the time in a refusal, so that waiting clients don't all ask at once. */
+/** The most random jitter added to a lock's remaining TTL, so that waiting clients don't all retry at once. */
 const JITTER_MS = 10;
 /** The longest grace period that the default `waitMs` is extended for. */
 const MAX_GRACE_MS = 30_000;
@@ -31,9 +34,9 @@ const MAX_GRACE_MS = 30_000;
 export interface SharedServices extends WaiterServices {
   readonly recovery: Recovery;
   readonly localQueue: LocalQueue;
-  /** A new value for a holder with this label. */
+  /** Returns a new unique lock value for a holder with this label. */
   readonly nextValue: (label: string) => string;
-  /** When the last grace period that kept a caller from its lock ends, by the monotonic clock. */
+  /** The end of the latest grace period that blocked a caller, on the monotonic clock. */
   graceEndsAtMs: number;
 }
 
@@ -41,7 +44,7 @@ export interface AcquisitionTerms {
   readonly resources: readonly string[];
   readonly terms: Terms;
   readonly lockKind: LockKind;
-  /** The caller has its turn already, and has lost one round. */
+  /** Set if the fast path has already taken the caller's turn and lost the first round. */
   readonly begun: { readonly turn: Turn; readonly lost: RoundRunner } | undefined;
 }
 
@@ -51,11 +54,11 @@ export interface Acquired {
   readonly turn: Turn;
   readonly attempts: number;
   readonly waitedMs: number;
-  /** A mutex on one resource that nobody else held or waited for. */
+  /** Whether this is a mutex on one resource that nobody else held or waited for. */
   readonly wasFree: boolean;
 }
 
-/** A single attempt keeps nobody waiting, so it needs no turn. */
+/** A no-op turn for calls that don't wait, and so needn't queue behind other callers. */
 const NO_TURN: Turn = { yieldsToOthers: () => false, leave: () => {} };
 
 export class Acquisition {
@@ -86,8 +89,8 @@ export class Acquisition {
   }
 
   /**
-   * The turn of the caller ends at once if it gets no lock, and otherwise with the lock.
-   * @throws LockUnavailable when the time is over; the signal's reason
+   * Acquires the lock. On failure the caller's turn ends immediately; on success it ends when the lock does.
+   * @throws LockUnavailable if `waitMs` runs out, or the signal's reason if it aborts
    */
   async run(): Promise<Acquired> {
     const { lockKind, begun } = this.#given;
@@ -133,7 +136,7 @@ export class Acquisition {
     const { releaseFeed } = this.#services;
     if (lost === undefined && this.#terms.waitMs > 0 && releaseFeed.isActive) {
       this.#waiter.resume();
-      // Readers don't compete, and fair locks have an order of their own.
+      // Readers don't compete with each other, and fair locks have their own queue, so neither needs to yield.
       const { isFair, isShared } = this.#terms;
       const yieldMs = isFair || isShared ? 0 : releaseFeed.yieldMs(this.#given.lockKind.channels);
       if (yieldMs > 0) await this.#sleep(Math.min(yieldMs, this.#leftMs()), false);
@@ -141,7 +144,7 @@ export class Acquisition {
     for (let first = lost; ; first = undefined) {
       const won = await this.#attempt(first);
       if (won !== undefined) return won;
-      // Rivals can split the votes so that nobody wins. Giving up then would report a free lock as taken.
+      // Contenders can split the votes so that nobody wins. Giving up then would report a free lock as taken.
       const mustRepeat = this.#terms.waitMs === 0 && this.#splits > 0 && this.#splits <= MAX_SPLITS;
       if (mustRepeat) await this.#sleep(this.#backoffMs(), false);
       else if (this.#leftMs() > 0) await this.#awaitRelease();
@@ -151,7 +154,10 @@ export class Acquisition {
     }
   }
 
-  /** Asks without waiting: one round, or more if instances have recovered or a semaphore has other permits to try. */
+  /**
+   * Makes one attempt without waiting. It takes several rounds if instances recover or a semaphore has other permits to
+   * try.
+   */
   async #attempt(lost: RoundRunner | undefined): Promise<RoundRunner | undefined> {
     const { lockKind } = this.#given;
     if (lost === undefined && lockKind.mayAsk !== undefined && !(await this.#isFirstInLine()))
@@ -161,7 +167,7 @@ export class Acquisition {
       if (runner.isWon) return runner;
       this.#noteRefusal(runner);
       this.#cancellation.throwIfCancelled();
-      // The first call of a process is slow: it connects and loads the scripts.
+      // A process's first call may be too slow just because it connects and loads the scripts, so retry it.
       const wasCold = runner.round.isLate && this.attempts === 1 && this.#terms.waitMs === 0;
       const isChanged = wasCold || (await this.#services.recovery.recover(runner.verdicts, this.#firstKey()));
       this.#cancellation.throwIfCancelled();
@@ -173,7 +179,7 @@ export class Acquisition {
     }
   }
 
-  /** Resolves when the round is decided. */
+  /** Runs one round, and resolves when it is won or lost. */
   async #round(): Promise<RoundRunner> {
     const { context, nextValue } = this.#services;
     const { ttlMs, minValidityMs, label, waitMs } = this.#terms;
@@ -215,9 +221,9 @@ export class Acquisition {
     if (graceMs > 0 && graceMs <= MAX_GRACE_MS) this.#services.graceEndsAtMs = this.#nowMs() + graceMs;
   }
 
-  /** For a fair lock. */
+  /** Whether the caller is first in a fair lock's queue. */
   async #isFirstInLine(): Promise<boolean> {
-    // A release that is published from now on may change the position in the queue that is read next.
+    // Rearm first, so that a release published while the position is being read still wakes the caller.
     this.#waiter.rearm();
     const isFirst = (await this.#given.lockKind.mayAsk?.()) !== false;
     this.#cancellation.throwIfCancelled();
@@ -229,7 +235,7 @@ export class Acquisition {
   async #awaitRelease(): Promise<void> {
     const { settings, quorum } = this.#services.context;
     const { longestWaitMs } = this.#given.lockKind;
-    // A caller that is behind others has not asked for the lock, so earlier answers are out of date.
+    // A caller that is behind in a fair queue didn't ask for the lock this time, so the last verdicts are out of date.
     const verdicts = this.#reason === 'behind' ? [] : (this.#last?.verdicts ?? []);
     const heldMs = verdicts.flatMap((one) => (one.kind === 'held' && one.pttlMs >= 0 ? [one.pttlMs] : []));
     const isTaken = this.#reason === 'behind' || verdicts.some(({ kind }) => kind === 'held');
@@ -245,7 +251,10 @@ export class Acquisition {
     await this.#sleep(Math.min(delayMs, this.#leftMs()), !isSplit || this.#waiter.place !== undefined);
   }
 
-  /** After a split vote, the delay depends on the number of splits only: a holder's refusals say nothing about rivals. */
+  /**
+   * After a split vote, the backoff grows with the number of splits only. Attempts that failed because the lock was
+   * held say nothing about how many contenders there are.
+   */
   #backoffMs(): number {
     const { world } = this.#services.context.settings;
     return retryDelayMs(this.#terms.retry, this.#splits || this.attempts, () => world.random());
@@ -257,7 +266,7 @@ export class Acquisition {
     this.#cancellation.throwIfCancelled();
   }
 
-  /** The time that the caller will still wait. By default, it begins after a grace period. */
+  /** Returns the caller's remaining wait. With the default `waitMs`, time spent in a grace period doesn't count. */
   #leftMs(): number {
     const { waitMs, waitsOutGrace } = this.#terms;
     const graceMs = waitsOutGrace ? this.#services.graceEndsAtMs - this.#startMs : 0;
@@ -272,7 +281,7 @@ export class Acquisition {
     return this.#last?.claim.resources[0]?.lock ?? '';
   }
 
-  /** The error with the answers so far: a round may be decided before all instances have answered. */
+  /** Builds the error from the replies so far. A round may be decided before all instances have replied. */
   #unavailable(): LockUnavailable {
     const { context, recovery } = this.#services;
     const evidence = {

@@ -1,8 +1,9 @@
 /**
- * The clock of locks over engines with manual clocks: since the keys expire by those clocks, the locks must, too.
- * Several manual clocks must be advanced together; the one that is furthest ahead counts. If some instances are in
- * real time, manual and real time are added, so that a lock ends early rather than late. Random numbers are always
- * real: two engines with the same seed would give two holders the same name.
+ * The clock for locks on engines with manual clocks. The keys expire by those clocks, so the locks must too.
+ *
+ * Several manual clocks should be advanced together; the most advanced one is used. If some instances run in real time,
+ * elapsed real time is added, so that a lock expires early rather than late. Random numbers are always real, because
+ * two engines with the same seed would give two holders the same value.
  */
 import { RealWorld, type Timer, type TimerOptions, type World } from '../base/world.ts';
 
@@ -12,10 +13,10 @@ interface Followed {
   readonly monotonicMs: number;
 }
 
-/** The race explorer gives its clients the clock and the random numbers of their caller. */
+/** The race explorer attaches each caller's clock and random numbers to its clients under this symbol. */
 const WORLD = Symbol.for('tidelock.world');
 
-/** The world for locks over these clients; undefined if all of them are in real time. */
+/** Returns the World for locks on these clients, or undefined if all of them run in real time. */
 export function worldOfClients(clients: readonly unknown[]): World | undefined {
   const explored = clients.map((client) => (Object(client) as { readonly [WORLD]?: World })[WORLD]);
   if (explored[0] !== undefined) return explored[0];
@@ -96,7 +97,7 @@ class FollowedClock implements World {
 }
 
 /**
- * The world of an engine whose clock can be advanced. Recognised by its methods, because the engine may come from
+ * Returns an engine's World if its clock is manual. It is recognised by its methods, because the engine may come from
  * another copy of the package.
  */
 function manualWorldOf(client: unknown): World | undefined {

@@ -1,4 +1,4 @@
-/** A call for a lock, with its arguments checked, and the kind of lock that follows from them. */
+/** Validates the arguments of a lock call, and chooses the kind of lock from them. */
 import { slotOf } from '../client/hash-slot.ts';
 import { keysOf, type ResourceKeys } from './instance/key.ts';
 import { wantRequest } from './instance/request.ts';
@@ -10,10 +10,10 @@ import type { QuorumContext } from './quorum/quorum-context.ts';
 
 export interface LockRequest {
   readonly resources: readonly string[];
-  /** For a semaphore, those of all its permits. */
+  /** The keys of each resource, or for a semaphore the keys of each permit. */
   readonly keys: readonly ResourceKeys[];
   readonly terms: Terms;
-  /** The caller expects that the lock may be taken. */
+  /** Whether this is a `tryAcquire`, for which a taken lock is not an error. */
   readonly isTry?: boolean;
 }
 
@@ -41,12 +41,12 @@ export function parseRequest(
   return { resources, keys, terms };
 }
 
-/** Whether it is for a mutex on one resource, by a caller that is prepared to wait. */
+/** Whether the request is for an ordinary mutex on one resource, by a caller that is willing to wait. */
 export function isPlainMutex({ terms, keys }: LockRequest): boolean {
   return !terms.isShared && terms.permits === 0 && !terms.isFair && keys.length === 1 && terms.waitMs > 0;
 }
 
-/** @param nextName names a waiter in the queue of a fair lock */
+/** @param nextName returns a unique name for a waiter in a fair lock's queue */
 export function kindOf(context: QuorumContext, request: LockRequest, nextName: () => string): LockKind {
   const { keys, terms, resources } = request;
   const { ttlMs, permits, isShared, waitMs } = terms;
@@ -57,13 +57,13 @@ export function kindOf(context: QuorumContext, request: LockRequest, nextName: (
   const want = (ms: number) => {
     for (const batcher of batchers) batcher.send(wantRequest(keys, ms), () => {});
   };
-  // A grant that a release hands over is not known to be on disk.
+  // With `waitForDisk`, don't use the queue, because a lock that a release hands over isn't known to be on disk.
   const queued = isPlainMutex(request) && !settings.waitForDisk ? keys[0] : undefined;
   const exclusive = new ExclusiveKind(given, waitMs === 0 ? undefined : want, queued);
   return terms.isFair ? new FairKind(context, exclusive, { keys, ttlMs, waiter: nextName() }) : exclusive;
 }
 
-/** @throws RangeError for resources that a cluster stores in different slots */
+/** @throws RangeError if the resources are in different hash slots */
 function assertOneSlot(keys: readonly ResourceKeys[]): void {
   const [first, ...others] = keys;
   if (first === undefined) return;

@@ -1,5 +1,5 @@
 /**
- * Checks the names of options. For an unknown name, the error gives the right one. As in other libraries, a number is
+ * Validates option names. For an unknown name, the error suggests the right one. As in other libraries, a number is
  * accepted as the TTL.
  */
 import { checkOptions } from '../base/option-name.ts';
@@ -46,7 +46,7 @@ const REDLOCK: Names<RedlockOptions> = {
 const BACKOFF: Names<Backoff> = { baseMs: true, capMs: true };
 const TOLERATE: Names<FaultBudget> = { dataLoss: true, amnesia: true };
 
-/** What redlock, redis-semaphore and other libraries call these options. */
+/** Maps the option names of redlock, redis-semaphore and other libraries to ours, for error messages. */
 const ALIASES: Readonly<Record<string, string>> = {
   ttl: 'ttlMs',
   duration: 'ttlMs',
@@ -68,7 +68,7 @@ const ALIASES: Readonly<Record<string, string>> = {
     'using() renews the lock automatically when half of its remaining time has passed',
 };
 
-/** @throws TypeError for an unknown option, with the right name */
+/** @throws TypeError for an unknown option */
 export function checkedRedlockOptions(options: RedlockOptions): RedlockOptions {
   const known = checked(options, REDLOCK, 'Redlock');
   checkOptions(known?.tolerate, Object.keys(TOLERATE), { what: 'tolerate' });
@@ -76,15 +76,15 @@ export function checkedRedlockOptions(options: RedlockOptions): RedlockOptions {
 }
 
 /**
- * The options of a call, given as an object, as a number that is the TTL, or as both.
- * @throws TypeError as `checkedRedlockOptions`
+ * Normalises the options of a call, which may be an object, a TTL, or a TTL followed by an object.
+ * @throws TypeError for an unknown option
  */
 export function lockOptionsOf(given: LockOptions | number = {}, more?: LockOptions): LockOptions {
   if (typeof given !== 'number') return checked(given, LOCK, 'a lock');
   return { ...checked(more ?? {}, LOCK, 'a lock'), ttlMs: given };
 }
 
-/** @throws TypeError for an option that is not one of these */
+/** @throws TypeError for an option that isn't in `names` */
 export function checkedNames<Options extends object>(
   options: Options,
   names: readonly (keyof Options & string)[],
@@ -94,12 +94,12 @@ export function checkedNames<Options extends object>(
   return options;
 }
 
-/** The same for an extension. */
+/** Normalises the options of an extension, which may be an object or a TTL. */
 export function extendOptionsOf(given: ExtendOptions | number = {}): ExtendOptions {
   return typeof given === 'number' ? { ttlMs: given } : checked(given, EXTEND, 'an extension');
 }
 
-/** Most objects have only known names; this is found out without creating an array of their entries. */
+/** Checks the option names. The fast path confirms that all are known without allocating an array. */
 function checked<Options extends object>(options: Options, names: Names<Options>, what: string): Options {
   if (typeof options === 'object' && options !== null) {
     let isKnown = true;

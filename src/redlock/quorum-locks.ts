@@ -47,10 +47,9 @@ export class QuorumLocks {
     onEnd: (held, reason) => {
       const { turn } = held.terms;
       this.#held.delete(held);
-      // By now, instances that were not needed have answered, too.
+      // Check for instances that need recovery again, because those outside the quorum have replied by now.
       this.#recover(held.won);
-      // Otherwise the next caller of this process asks when the release is published, and clients of other processes
-      // that wait for it go first.
+      // If the turn must yield, it ends later in `onNotified`, so that waiters in other processes go first.
       if (reason !== 'released' || !turn.yieldsToOthers()) turn.leave();
     },
     onNotified: ({ terms, claim }, listeners) => {
@@ -62,7 +61,7 @@ export class QuorumLocks {
   #closing: Promise<void> | undefined;
   #claims = 0;
 
-  /** @param without safety measures that are switched off, only for tests of this package */
+  /** @param without safety measures to turn off. Only this package's tests use it */
   constructor(
     instances: readonly Instance[],
     options: RedlockOptions = {},
@@ -97,18 +96,18 @@ export class QuorumLocks {
     return this.context.reporter.counters(this.#held.size);
   }
 
-  /** The lock with this value, if it is held through this object. */
+  /** Returns the lock with this value, if this object holds it. */
   findHeld(value: string): HeldLock | undefined {
     for (const held of this.#held) if (held.value === value) return held;
     return undefined;
   }
 
-  /** @throws LockUnavailable if the lock can't be had in time */
+  /** @throws LockUnavailable if the lock isn't acquired in time */
   acquire(resources: string | readonly string[], options: LockOptions = {}): Promise<Lock> {
     return new Promise((resolve) => this.#acquire(parseRequest(this.context, resources, options), resolve));
   }
 
-  /** One attempt; undefined if someone else has the lock. @throws LockUnavailable for an outage */
+  /** Makes one attempt. Resolves to undefined if someone else holds the lock. @throws LockUnavailable for an outage */
   async tryAcquire(
     resources: string | readonly string[],
     options: LockOptions = {},
@@ -126,7 +125,7 @@ export class QuorumLocks {
     return this.#use(await this.acquire(resources, options), options, callback);
   }
 
-  /** As `using`, but skips the callback if someone else has the lock. */
+  /** Like `using`, but skips the callback if someone else holds the lock. */
   async tryUsing<T>(
     resources: string | readonly string[],
     options: LockOptions,
@@ -147,14 +146,14 @@ export class QuorumLocks {
     return this.#negotiate(request, new AdoptedKind(this.context, request, ticket));
   }
 
-  /** As `adopt`, and then as `using`. */
+  /** Adopts a lock, and then runs a callback under it as `using` does. */
   async usingAdopted<T>(text: string, options: LockOptions, callback: LockCallback<T>): Promise<T> {
     return this.#use(await this.adopt(text, options), {}, callback);
   }
 
   /**
    * Rejects waiting calls and aborts the signals of all locks. Running callbacks keep their locks until they finish or
-   * the time is over; then everything is released.
+   * `timeoutMs` has passed; then everything is released.
    */
   async close(timeoutMs = CLOSE_TIMEOUT_MS): Promise<void> {
     this.#closing ??= this.#shutDown(timeoutMs);
@@ -163,8 +162,8 @@ export class QuorumLocks {
   }
 
   /**
-   * Most locks are mutexes that nobody else holds or waits for, and need one round. They get it without an Acquisition,
-   * and with a single promise, because in a new process each promise costs as much as a message.
+   * Acquires a lock, with a fast path for the common case: an uncontended mutex that needs one round. That path uses no
+   * Acquisition and only one promise, because before V8 has warmed up, each promise costs as much as a network message.
    */
   #acquire(request: LockRequest, resolve: (lock: Lock | Promise<Lock>) => void): void {
     const turn = this.#seemsUncontended(request)
@@ -187,7 +186,7 @@ export class QuorumLocks {
           ),
         );
       } else {
-        // In a microtask, so that the releases of the lost round are sent first.
+        // Continue in a microtask, so that the lost round's releases are sent first.
         const begun = { turn, lost: round };
         resolve(Promise.resolve().then(() => this.#negotiate(request, this.#kindOf(request), begun)));
       }
@@ -277,7 +276,7 @@ export class QuorumLocks {
     return held.release().then(() => Promise.reject(cancellations.closedError));
   }
 
-  /** A handle on the lock of a surrounding `using`, extended if necessary; undefined if there is none. */
+  /** Returns a new handle on the lock of an enclosing `using`, extended if necessary, or undefined if there is none. */
   #reenter({ resources, terms }: LockRequest): Promise<Lock> | undefined {
     const { reentrant, permits, isShared, ttlMs, minValidityMs, signal } = terms;
     const held = reentrant ? this.#scopes?.find({ resources, permits, isShared }) : undefined;
@@ -287,7 +286,7 @@ export class QuorumLocks {
     return held.extend({ ttlMs, minValidityMs, ...(signal !== undefined && { signal }) }).then(() => lock);
   }
 
-  /** Runs a callback under a lock, and releases that. */
+  /** Runs a callback under a lock, renews the lock meanwhile, and releases it afterwards. */
   #use<T>(lock: Lock, options: LockOptions, callback: LockCallback<T>): Promise<T> {
     const { world } = this.context.settings;
     const run = async () => {
@@ -316,7 +315,7 @@ export class QuorumLocks {
     return this.#scopes.run(lock.held, coverage, run);
   }
 
-  /** Releases a grant that an instance has handed to a caller who no longer waits for it. */
+  /** Releases a lock that an instance has handed over to a caller that is no longer waiting. */
   #passOn(keys: ResourceKeys, message: string, instance: number): void {
     const value = parseHandOver(message)?.value;
     if (value === undefined || this.findHeld(value) !== undefined) return;
@@ -324,7 +323,7 @@ export class QuorumLocks {
     this.context.batchers[instance]?.send(request, () => {});
   }
 
-  /** Helps instances that do not vote, without keeping the holder waiting. */
+  /** Starts recovery in the background for instances that couldn't vote. */
   #recover(won: RoundRunner): void {
     if (won.hasRefusal)
       void this.#services.recovery.recover(won.verdicts, won.claim.resources[0]?.lock ?? '');
@@ -342,13 +341,13 @@ export class QuorumLocks {
     await Promise.all([...this.#held].map((held) => held.release()));
     this.#services.releaseFeed.close();
     sharedTimer.fireAll();
-    await Promise.all([endOfTick.over(), endOfTurn.over()]); // Sends the releases that follow from this.
+    await Promise.all([endOfTick.over(), endOfTurn.over()]); // Flushes the releases queued by the steps above.
     await Promise.all(batchers.map((batcher) => batcher.close()));
     sharedTimer.rest();
   }
 }
 
-/** @throws the error, unless it only says that someone else has the lock */
+/** Rethrows the error, unless it only means that someone else holds the lock. */
 function ignoreContention(error: unknown): undefined {
   if (error instanceof LockUnavailable && error.isContention) return undefined;
   throw error;

@@ -1,4 +1,4 @@
-/** Explains an outage beyond the instances' answers: what the quorum is waiting for, and for how long. */
+/** Adds advice to the error for an outage: what the quorum is waiting for, and for how long. */
 import type { Verdict } from './round/error.ts';
 import type { Quorum } from './round/quorum.ts';
 
@@ -16,8 +16,8 @@ export function graceLeftMs(verdicts: readonly Verdict[], quorum: Quorum): numbe
 }
 
 /**
- * Sentences for the error's message.
- * @param missing the instances that a new quorum waits for, each with its error
+ * Returns the sentences to append to the error's message.
+ * @param missing the instances that a new quorum is waiting for, each with its error
  */
 export function adviceOf(
   verdicts: readonly Verdict[],

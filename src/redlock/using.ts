@@ -8,7 +8,7 @@ import { LockLost } from './round/error.ts';
 /** A function that runs while you hold a lock. Watch `lock.signal` to stop if the lock is lost. */
 export type LockCallback<T> = (lock: Lock) => Promise<T> | T;
 
-/** A lock is extended when this share of its remaining time has passed, which leaves time for several more attempts. */
+/** A lock is renewed when this fraction of its remaining time has passed, which leaves time for several retries. */
 const EXTEND_AFTER_SHARE = 0.5;
 const SHORTEST_DELAY_MS = 5;
 /** When its lock is lost, a callback has this long to stop by itself, so that its own error can be reported. */
@@ -18,7 +18,7 @@ const MAX_CAUSES = 16;
 /** How many async frames `isAwaitedByCallback` looks at. */
 const MAX_FRAMES = 200;
 
-/** Extends a lock again and again until it is stopped or the lock is lost. Returns the function that stops it. */
+/** Renews a lock until it is lost or the returned function is called. */
 export function keepAlive(held: HeldLock, world: World): () => void {
   let stopping: AbortController | undefined;
   let timer: Timer | undefined;
@@ -76,7 +76,7 @@ export async function runWhileHeld<T>(lock: Lock, world: World, callback: LockCa
   }
 }
 
-/** A method, because minifiers keep its name, which `isAwaitedByCallback` looks for. */
+/** Defined as a method, because minifiers preserve method names, and `isAwaitedByCallback` looks for this one. */
 const marked = {
   async tidelockCallback<T>(lock: Lock, callback: LockCallback<T>): Promise<T> {
     return await callback(lock);
@@ -87,12 +87,12 @@ const marked = {
 export const runCallback = marked.tidelockCallback;
 
 /**
- * Whether a lock's callback is awaiting the caller, which then must not wait for that callback in turn. V8's async stack
- * trace shows exactly that. AsyncLocalStorage could tell, too, but before Node 24 it slows down every promise of the
- * process. Where an async stack trace is not available, the answer is false, so callers also need a time limit.
+ * Whether a lock's callback is awaiting the current function, which must then not wait for that callback, or both would
+ * deadlock. It checks V8's async stack trace. AsyncLocalStorage could tell too, but before Node 24 it slows down every
+ * promise in the process. Without an async stack trace the result is false, so callers also need a timeout.
  */
 export async function isAwaitedByCallback(): Promise<boolean> {
-  // The trace has the awaiting functions only after they have been suspended.
+  // Yield once, because the async stack trace only shows the awaiting functions after they have been suspended.
   await undefined;
   const limit = Error.stackTraceLimit;
   Error.stackTraceLimit = MAX_FRAMES;

@@ -1,6 +1,6 @@
 /**
- * DiskOffset: up to which offset of the stream an engine has its data in an append-only log on its disk. The log knows
- * only its own bytes, so this notes both at some moments.
+ * Tracks the replication offset up to which an engine's AOF is on disk, for WAITAOF. The AOF only counts its own bytes,
+ * so this class occasionally records both counts together to map one to the other.
  */
 import type { Core } from '../core/core.ts';
 
@@ -8,10 +8,10 @@ const NONE = -1;
 
 export class DiskOffset {
   readonly #core: Core;
-  /** How far the stream is. */
+  /** Returns the current replication offset. */
   readonly #offset: () => number;
   #known = NONE;
-  /** Once so much of the log is on the disk, this offset is. */
+  /** A checkpoint: once `takenBytes` of the AOF are synced, the data up to `offset` is on disk. */
   #next: { readonly takenBytes: number; readonly offset: number } | undefined;
 
   constructor(core: Core, offset: () => number) {
@@ -19,7 +19,7 @@ export class DiskOffset {
     this.#offset = offset;
   }
 
-  /** -1 without a log. */
+  /** The replication offset that is on disk, or -1 if the AOF is off. */
   get value(): number {
     const log = this.#core.logSync.progress();
     if (log === undefined) {

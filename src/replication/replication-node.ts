@@ -1,6 +1,6 @@
 /**
- * ReplicationNode: one engine as a master, a replica, or both. Every Engine has one, as `core.replication`; it costs
- * nothing until it is used. Between engines of one process, whatever needs replicas does this:
+ * The replication state of one engine, which can be a master, a replica or both. Every Engine has one as
+ * `core.replication`, created on first use. To replicate between engines in one process:
  *
  *   const link = replica.core.replication.follow(master.core);   // has the master's data when it returns
  *   link.lag(200); link.cut(); link.heal();
@@ -187,7 +187,7 @@ export class ReplicationNode implements NeighbourReplication<Core>, Owner, Maste
     };
   }
 
-  /** Also to be called when the role has changed, or whether anybody reads the stream. */
+  /** Applies the replication settings. Also call it when the role changes, or the stream is turned on or off. */
   configured(): void {
     const isOfUse = this.isReplica || this.stream.isWriting || this.#needsReplicas;
     this.core.executor.checkRequestsFor('replication', isOfUse);
@@ -212,7 +212,7 @@ export class ReplicationNode implements NeighbourReplication<Core>, Owner, Maste
     this.#source?.logSynced();
   }
 
-  /** Its master wants to know how far it is. */
+  /** Sends this engine's offset to its master. */
   acknowledge(): void {
     this.#source?.acknowledge();
   }
@@ -240,7 +240,7 @@ export class ReplicationNode implements NeighbourReplication<Core>, Owner, Maste
     return this.#follower;
   }
 
-  /** From now on, the data come from there. */
+  /** Makes this engine a replica of the given address, and disconnects its blocked clients. */
   #obey({ host, port }: ServerAddress, connect: () => MasterSource): void {
     this.#source?.end();
     this.stream.stopWriting();

@@ -1,4 +1,4 @@
-/** Acceptor: makes a Connection for each socket of a client, or refuses it. */
+/** Accepts or rejects each client socket, and creates a Connection for it. */
 import type { Socket } from 'node:net';
 import { factsOfSocket } from '../core/client/socket-facts.ts';
 import type { Command } from '../core/command/command.ts';
@@ -83,8 +83,8 @@ export class Acceptor {
 }
 
 /**
- * A socket as a connection uses it. A class and not an object literal: each literal with a getter has a hidden class of
- * its own, and V8 would look each property up anew (5 % of the server's CPU at 16 requests a packet).
+ * Adapts a socket to `Transport`. It is a class because each object literal with a getter has its own hidden class,
+ * which makes V8 look up every property again (5% of the server's CPU at 16 requests per packet).
  */
 class SocketTransport implements Transport {
   readonly addr: string;
@@ -123,7 +123,7 @@ class SocketTransport implements Transport {
     this.#socket.resume();
   }
 
-  /** Not `end`, after which a client could go on to send for ever. */
+  /** Uses `destroySoon`, because after `socket.end()` the client could keep sending forever. */
   end(): void {
     this.#socket.destroySoon();
   }

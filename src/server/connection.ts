@@ -23,20 +23,21 @@ import { noteSizes, type SizedCall } from './message-size.ts';
 import { Prefetch } from './prefetch.ts';
 
 /**
- * When a client has this many unread bytes, nothing more is read from it until it has read them. redis-server goes on without
- * end: many clients write a whole pipeline before they read the first reply, and would wait for ever if it stopped early.
+ * When this many reply bytes are waiting for a client, the server stops reading from it. The limit is high, and
+ * redis-server has none, because many clients write a whole pipeline before they read any reply, and would deadlock if
+ * reading stopped early.
  */
 const MAX_UNREAD_BYTES = 256 * 1024 * 1024;
 /** While a client waits for a reply, this many bytes of further input are read; the rest stays in the socket. */
 const MAX_WAITING_INPUT_BYTES = 1024 * 1024;
 
-/** What a connection needs of a socket, or of its replacement inside the process. */
+/** The interface that a Connection needs from a socket or its in-process replacement. */
 export interface Transport {
-  /** Calls `flush` of the connection at the end of this turn of the event loop, or at once. */
+  /** Calls the connection's `flush`, either immediately or at the end of this event loop turn. */
   flushAtEnd(connection: { flush(): void }): void;
   /** Sends bytes. The buffer may be used again once `pendingBytes` is 0. */
   write(bytes: Buffer, written?: () => void): void;
-  /** Takes replies in place of `write`, for a transport that keeps them: the buffer is never used again. */
+  /** Replaces `write` for a transport that takes ownership of the buffer. The connection never reuses that buffer. */
   adopt?(bytes: Buffer): void;
   /** Bytes written but not yet received by the other side. */
   readonly pendingBytes: number;
@@ -69,11 +70,11 @@ export class Connection implements Peer {
   #paused = false;
   #closing = false;
   #closed = false;
-  /** The other side sends nothing more. */
+  /** Whether the client has closed its sending side. */
   #hasEnded = false;
   readonly #prefetch = new Prefetch();
   readonly #outputWatch = new OutputWatch();
-  /** Looks at the output again when a soft limit has run out. */
+  /** Checks the output buffer again when the soft limit's time has elapsed. */
   #recheck: Timer | undefined;
 
   constructor(core: Core, names: NameTable<Command>, transport: Transport) {
@@ -97,14 +98,14 @@ export class Connection implements Peer {
     this.#transport.flushAtEnd(this);
   }
 
-  /** Who publishes a message has the reply before others have the message, as at redis-server. */
+  /** Defers the flush, so that a publisher gets its reply before subscribers get the message, as in redis-server. */
   #flushAfterSender(): void {
     if (this.#flushAtEnd) return;
     this.#flushAtEnd = true;
     microtask(() => this.#transport.flushAtEnd(this));
   }
 
-  /** Sends the replies of the turn. */
+  /** Sends the replies buffered during this event loop turn. */
   flush(): void {
     this.#flushAtEnd = false;
     this.#flush();
@@ -114,7 +115,7 @@ export class Connection implements Peer {
     this.#leaveIfEnded();
   }
 
-  /** To be called when the other side has received everything written. */
+  /** Called when the transport has sent everything that was written. */
   drained(): void {
     if (this.#transport.pendingBytes > 0) return;
     this.#run();
@@ -122,8 +123,8 @@ export class Connection implements Peer {
   }
 
   /**
-   * To be called as soon as the other side has ended its requests, before anything is read from others: a client that
-   * waits for an element or a message then gets none, as it would be lost. Replies to earlier requests are still sent.
+   * Called when the client closes its sending side, before input from other clients is read. A blocked or subscribed
+   * client then gets no more elements or messages, which would be lost. Replies to earlier requests are still sent.
    */
   ended(): void {
     this.#hasEnded = true;
@@ -139,16 +140,19 @@ export class Connection implements Peer {
     this.#transport.flushAtEnd(this);
   }
 
-  /** Requests run, or will, that redis-server would have answered before it read on: a long script, or a full socket. */
+  /**
+   * Whether requests are still pending that redis-server would have answered before noticing the EOF. They are delayed
+   * by a long script or a full socket.
+   */
   get #hasRequests(): boolean {
     const { dialog, isSuspended, isWaiting, postponed } = this.session;
-    // A debugged script waits for a client that says nothing more.
+    // A debugged script would wait forever for a client that can't send anything more.
     if (dialog !== undefined) return false;
     if (isWaiting) return isSuspended || (postponed !== undefined && this.#core.executor.slices.isActive);
     return this.#decoder.pendingBytes > 0 && leavesTooMuch(this.#transport);
   }
 
-  /** To be called when the connection is gone. */
+  /** Called when the connection is gone. */
   lost(): void {
     if (this.#closed) return;
     this.#closed = true;
@@ -172,7 +176,10 @@ export class Connection implements Peer {
     this.#flushSoon();
   }
 
-  /** The request is the last one that was decoded: while its client waits, there is no other. */
+  /**
+   * Records the sizes for COMMANDLOG. The request is the last one decoded, because no other is decoded while the client
+   * waits.
+   */
   #noteSizes({
     reply,
     transaction,
@@ -240,7 +247,8 @@ export class Connection implements Peer {
       this.#runRequests();
       if (this.session.dialog !== undefined) this.#talk();
     } catch (error) {
-      // The executor handles exceptions in commands. After any other, the position in the input is unknown.
+      // The executor handles exceptions in commands. After any other exception the position in the input is unknown, so
+      // close the connection.
       const isProtocol = error instanceof ProtocolError;
       this.#reply(
         isProtocol
@@ -294,7 +302,7 @@ export class Connection implements Peer {
     if (leftBytes > this.#core.config['client-query-buffer-limit']) this.close({ flush: false });
   }
 
-  /** Passes requests on to the command that talks with the client. */
+  /** Forwards requests to an interactive command, such as the Lua debugger. */
   #talk(): void {
     const decoder = this.#decoder;
     while (this.session.dialog !== undefined && decoder.next()) this.session.dialog.hear(decoder.argv);
@@ -391,7 +399,7 @@ function limitedClassOf({ isReplica, isSubscribed }: Session): LimitedClass {
   return isSubscribed ? 'pubsub' : 'normal';
 }
 
-/** The bytes of a request on the wire. */
+/** Returns the size of a request in RESP. */
 function encodedBytes(argv: readonly ByteString[]): number {
   const headBytes = (count: number): number => String(count).length + 3;
   return argv.reduce((sum, { length }) => sum + headBytes(length) + length + 2, headBytes(argv.length));
@@ -401,12 +409,12 @@ function isPushed(reply: Reply): boolean {
   return reply instanceof Push || (reply instanceof Sequence && reply.replies[0] instanceof Push);
 }
 
-/** Whether a client has left so much unread that none of its requests runs. */
+/** Whether a client has so many unread replies that its requests are paused. */
 function leavesTooMuch({ pendingBytes }: Transport): boolean {
   return pendingBytes > MAX_UNREAD_BYTES;
 }
 
-/** Whether so much has come from a client that waits for a reply that the rest can wait, too. */
+/** Whether a blocked client has sent so much further input that reading should pause. */
 function sendsTooMuch({ isWaiting }: Session, inputBytes: number): boolean {
   return isWaiting && inputBytes > MAX_WAITING_INPUT_BYTES;
 }

@@ -1,7 +1,8 @@
 /**
- * GroupCommit: whose replies wait for the disk together under `appendfsync always`. A client that has been answered mostly
- * asks again at once. If the log were synced without it, half of the clients would always wait while the requests of the
- * others are synced; so the group waits for it, but no longer than a sync takes.
+ * Group commit for `appendfsync always`: decides which replies wait for the same fsync. A client that has just been
+ * answered usually sends its next request immediately. If the AOF were synced without it, half of the clients would
+ * always be waiting for the other half's fsync. So the group waits for such clients, but for no longer than an fsync
+ * takes.
  */
 import type { Core } from '../core/core.ts';
 
@@ -10,22 +11,22 @@ export interface Flushable {
   flush(): void;
 }
 
-/** It does not pay to wait for a disk that is quicker: then clients work while the requests of others are synced. */
+/** If an fsync is faster than this, waiting doesn't pay: clients do their own work while other requests are synced. */
 const QUICK_MS = 0.5;
-/** So many of those who are expected may be late. */
+/** The fraction of expected clients that may be missing when the group closes. */
 const LATE = 1 / 8;
-/** After each wait for nothing, twice as many groups do not wait; at most so many. */
+/** After a wait times out, the next groups skip waiting. Their number doubles each time, up to this limit. */
 const MOST_UNWAITING = 64;
 
 export class GroupCommit {
   readonly #core: Pick<Core, 'logSync' | 'world'>;
-  /** Clients of the last group that have not asked again. */
+  /** The clients of the previous group that haven't sent another request yet. */
   #expected = new Set<Flushable>();
   #expectedCount = 0;
-  /** How many of those who wait have been counted. */
+  /** How many of the waiting connections have already been removed from `#expected`. */
   #counted = 0;
   #untilMs = Number.NaN;
-  /** So many groups will not wait. */
+  /** How many more groups will skip waiting. */
   #unwaiting = 0;
   #nextUnwaiting = 1;
 
@@ -33,7 +34,7 @@ export class GroupCommit {
     this.#core = core;
   }
 
-  /** Whether more clients should join these before all of them are answered. */
+  /** Whether to wait for more clients before syncing and answering these. */
   isIncomplete(waiting: readonly Flushable[]): boolean {
     const { logSync, world } = this.#core;
     const { beforeReplies } = logSync;
@@ -50,7 +51,7 @@ export class GroupCommit {
     return false;
   }
 
-  /** To be called before these are answered. */
+  /** Closes the group. Call it before sending these connections' replies. */
   close(waiting: readonly Flushable[]): void {
     this.#counted = 0;
     this.#untilMs = Number.NaN;

@@ -16,7 +16,7 @@ import { type Runnable, TurnQueue } from './turn-queue.ts';
 
 const queues: WeakMap<Core, TurnQueue> = new WeakMap();
 
-/** The methods of a connector that ioredis calls. */
+/** The connector methods that ioredis calls. */
 interface Connector {
   check(info: unknown): boolean;
   connect(): Promise<unknown>;
@@ -32,15 +32,15 @@ export interface SocketlessOptions {
   readonly Connector: any;
 }
 
-/** How an engine is reached. */
+/** Options for a socketless connection. */
 export interface SocketlessTerms {
   /** Replaces the command table. */
   readonly commands?: CommandsByName;
-  /** Whether new connections are accepted at the moment; without it always. */
+  /** Whether new connections are accepted at the moment. By default they always are. */
   readonly isOpen?: () => boolean;
 }
 
-/** Options with a Connector class for one engine. `duplicate()` of a client keeps them. */
+/** Returns ioredis options with a Connector class for one engine. `duplicate()` preserves them. */
 export function socketless(
   core: Core,
   { commands = core.commands, isOpen }: SocketlessTerms = {},
@@ -77,8 +77,8 @@ export function socketless(
  */
 export class SocketlessStream extends EventEmitter implements Runnable {
   /**
-   * Whether it is still connecting. When it is not, ioredis would wait for process.nextTick, which fake timers may
-   * stop.
+   * Starts as true, because for an already connected stream ioredis would wait for process.nextTick, which fake timers
+   * may stop.
    */
   connecting = true;
   readonly remoteAddress = 'in-process';
@@ -97,7 +97,7 @@ export class SocketlessStream extends EventEmitter implements Runnable {
   #mayKeepAlive = true;
   #ending = false;
 
-  /** @param refusedAt the address of a server that is down: then there is no connection */
+  /** @param refusedAt if set, the connection is refused with an error for this address */
   constructor(core: Core, names: NameTable<Command>, refusedAt?: RefusedAddress) {
     super();
     this.#core = core;
@@ -223,9 +223,9 @@ export class SocketlessStream extends EventEmitter implements Runnable {
   }
 
   /**
-   * Keeps the process running, as a socket would, while the client waits for a reply or for messages. An idle socket
-   * would do so, too; here it does not, so that programs end even if they never close their clients. Neither does a
-   * client that has reconnected after the engine was closed.
+   * Keeps the process alive, as a socket would, while the client waits for a reply or for messages. Unlike a socket, an
+   * idle connection doesn't, so applications exit even if they never close their clients. Nor does a client that has
+   * reconnected after the engine was closed.
    */
   #updateKeepAlive(): void {
     const { session } = this.#connection;

@@ -1,15 +1,18 @@
-/** TcpListener: one port of a server, at one address or several. It can move, and its connections live on. */
+/**
+ * Listens on one TCP port, on one or several addresses. It can move to another port without closing existing
+ * connections.
+ */
 import { createServer, type ListenOptions, type Server as NetServer, type Socket } from 'node:net';
 import type { TlsOptions, Server as TlsServer } from 'node:tls';
 import { formatAddress } from '../core/client/socket-facts.ts';
 
-/** What a listener does with a client, and how many may wait for that. */
+/** How a listener accepts clients. */
 export interface ListenerTerms {
   readonly accept: (socket: Socket) => void;
   readonly backlog: number;
   /** Creates the server for each address, if it isn't a plain TCP or TLS one. It must call `accept` itself. */
   readonly create?: () => NetServer;
-  /** The clients speak TLS. */
+  /** If set, the port accepts only TLS. */
   readonly tls?: TlsOptions | undefined;
 }
 
@@ -18,7 +21,7 @@ interface Place {
   readonly hosts: readonly string[];
 }
 
-/** What `bind` has for all addresses. */
+/** Translates the wildcards of redis.conf's `bind` into addresses. */
 const ALL: Readonly<Record<string, string>> = { '*': '0.0.0.0', '::*': '::' };
 
 export class TcpListener {
@@ -31,18 +34,21 @@ export class TcpListener {
     this.#terms = terms;
   }
 
-  /** 0 while it is closed. */
+  /** The port, or 0 while the listener is closed. */
   get port(): number {
     return this.#nets.length === 0 ? 0 : this.#place.port;
   }
 
-  /** The first address with the port; empty while it is closed. */
+  /** The first address with its port, or an empty string while the listener is closed. */
   get address(): string {
     const [first] = this.#nets;
     return first === undefined ? '' : addressOf(first);
   }
 
-  /** For port 0, all addresses get the free one of the first. @throws Error of node:net; then nothing is open */
+  /**
+   * Listens on all hosts. With port 0, they all use the free port that the first one gets. @throws Error from node:net,
+   * leaving nothing open
+   */
   async open({ port, hosts }: Place): Promise<void> {
     const opened: NetServer[] = [];
     let found = port;
@@ -67,11 +73,14 @@ export class TcpListener {
     if (!this.#keepsProcess) this.unref();
   }
 
-  /** Listens elsewhere, or nowhere for port 0. @throws Error of node:net; then it listens where it did before, if it can */
+  /**
+   * Moves to another port or address. Port 0 stops listening. @throws Error from node:net, after trying to listen at
+   * the old place again
+   */
   async move(place: Place): Promise<void> {
     const before = this.#place;
     const wasOpen = this.#nets.length > 0;
-    // First, as the new addresses may include the old ones.
+    // Close first, because the new addresses may include the old ones.
     for (const net of this.#nets) net.close();
     this.#nets = [];
     if (place.port === 0) return;
@@ -83,7 +92,9 @@ export class TcpListener {
     }
   }
 
-  /** Takes other certificates and so on. @throws Error if they do not fit; then nothing has changed */
+  /**
+   * Replaces the TLS options, such as the certificate. @throws Error if they are invalid, leaving the old ones in place
+   */
   secure(tls: TlsOptions): void {
     for (const net of this.#nets) secure(net as TlsServer, tls);
     this.#terms = { ...this.#terms, tls: { ...this.#terms.tls, ...tls } };
@@ -99,12 +110,12 @@ export class TcpListener {
   }
 }
 
-/** Resolves when it listens. @throws Error of node:net */
+/** Creates a server, and resolves once it is listening. @throws Error from node:net */
 export async function listenAt(place: ListenOptions, terms: ListenerTerms): Promise<NetServer> {
   const { accept, backlog, tls } = terms;
-  // A client that has ended its requests still gets the replies.
+  // `allowHalfOpen` lets a client that has closed its sending side still receive its replies.
   const options = { noDelay: true, allowHalfOpen: true };
-  // Most servers do without TLS, which takes some milliseconds to load.
+  // Import node:tls lazily, because it takes a few milliseconds to load and most servers don't need it.
   const net =
     terms.create?.() ??
     (tls === undefined
@@ -120,12 +131,15 @@ export async function listenAt(place: ListenOptions, terms: ListenerTerms): Prom
   });
 }
 
-/** Resolves when it has no connections any more. */
+/** Closes a server, and resolves once all its connections have ended. */
 export function closed(net: NetServer): Promise<unknown> {
   return new Promise((resolve) => net.close(resolve));
 }
 
-/** Whether clients are asked for certificates is in two properties, which Node reads for each connection. */
+/**
+ * `setSecureContext` ignores the client certificate options, so set those as properties, which Node reads for each
+ * connection.
+ */
 function secure(net: TlsServer, options: TlsOptions): void {
   net.setSecureContext(options);
   const { requestCert, rejectUnauthorized } = options;

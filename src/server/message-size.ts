@@ -1,4 +1,4 @@
-/** Notes large requests and replies of clients for COMMANDLOG. The commands of a transaction count one by one. */
+/** Records large requests and replies for COMMANDLOG. The commands of a transaction are recorded individually. */
 import type { ByteString } from '../base/bytes.ts';
 import type { Reply } from '../base/reply.ts';
 import type { Session, Transaction } from '../core/client/session.ts';
@@ -11,7 +11,7 @@ export interface SizedCall {
   readonly command: Command;
   readonly argv: readonly ByteString[];
   readonly reply: Reply | undefined;
-  /** The transaction that the client was in before. */
+  /** The transaction that the client was in before this command. */
   readonly transaction: Transaction | undefined;
   readonly requestBytes: number;
   readonly replyBytes: number;
@@ -25,7 +25,7 @@ export function noteSizes(core: Core, session: Session, call: SizedCall): void {
   }
   if (transaction === undefined || !Array.isArray(reply)) return;
   const writer = new ReplyWriter({ shortens: core.compat.shortensDoubles });
-  // The head of the array, then the replies: each command counts with all that was written until it was over.
+  // Each command's reply size is cumulative: the array header plus all replies up to and including its own.
   let written = `*${reply.length}\r\n`.length;
   for (const [i, queued] of transaction.queue.entries()) {
     writer.reset();

@@ -1,18 +1,19 @@
 /**
- * PendingWrites: the connections of a server send their replies only after all readable sockets have been read in this turn of
- * the event loop, as redis-server does. A write wakes the client's process if it sleeps, which costs more than the
- * write itself; of several writes in a row, only the first does.
+ * Delays replies until all readable sockets have been read in this event loop turn, as redis-server does. A write wakes
+ * the client's process if it is asleep, which costs more than the write itself. With consecutive writes, only the first
+ * pays that cost.
  */
 import { nextTurn, rest } from '../base/event-loop.ts';
 import type { Core } from '../core/core.ts';
 import { type Flushable, GroupCommit } from './group-commit.ts';
 
 /**
- * Node accepts one client in a turn, redis-server all that there are. So that the first of many that come together does
- * not get a dozen replies before the last has one, replies wait for the others: at most for so many.
+ * Node accepts one client per turn, while redis-server accepts all that are waiting. When many clients connect
+ * together, replies are held back until up to this many have been accepted, so that the first doesn't get a dozen
+ * replies before the last gets one.
  */
 const MOST_AWAITED_CLIENTS = 64;
-/** While it waits for requests, the processor is free for those who will send them. */
+/** How long to sleep while waiting for more requests, which frees the CPU for the clients that will send them. */
 const REST_MS = 0.05;
 
 export class PendingWrites {
@@ -20,7 +21,7 @@ export class PendingWrites {
   readonly #groupCommit: GroupCommit;
   #waiting: Flushable[] = [];
   #isDue = false;
-  /** Clients that came in this turn and in those right before it. */
+  /** How many clients have connected in the current run of consecutive turns. */
   #accepted = 0;
   #acceptedBefore = 0;
 
@@ -62,7 +63,7 @@ export class PendingWrites {
     for (const connection of waiting) connection.flush();
   };
 
-  /** Whether a client came in this turn. */
+  /** Whether a client connected in this turn, so that more may be waiting. */
   #mayMoreCome(): boolean {
     if (this.#accepted === this.#acceptedBefore) this.#accepted = 0;
     this.#acceptedBefore = this.#accepted;

@@ -1,7 +1,7 @@
 /**
- * Finds what the next requests of a pipeline will look up, before the first of them runs. In a large database or
- * collection, each look-up has to wait for memory; those of many requests can wait together (structs/key-table.ts).
- * Nothing changes by it, and nothing depends on it.
+ * Prefetches the keys and elements that the next requests of a pipeline will look up. In a large database or
+ * collection, each look-up is a cache miss, and doing many together overlaps their latency (see structs/key-table.ts).
+ * This is purely an optimisation with no visible effect.
  */
 import { type ByteString, EMPTY } from '../base/bytes.ts';
 import { LARGE_TABLE } from '../core/command/prefetch.ts';
@@ -10,21 +10,21 @@ import { elementsOf } from '../keyspace/value/value.ts';
 
 type Request = readonly ByteString[];
 
-/** Keys or elements that were found, in the order of the requests. */
+/** The prefetched keys or elements, in request order. */
 interface Found {
-  /** Goes on to the next one. */
+  /** Advances to the next request's result. */
   next(): void;
 }
 
 export class Prefetch {
   #found: Found | undefined;
 
-  /** `requests` are the next ones, in order. */
+  /** Prefetches for the upcoming requests, which must be in order. */
   find(db: Database, requests: readonly Request[]): void {
     this.#found = requests.length < 2 ? undefined : findFor(db, requests);
   }
 
-  /** To be called after each request: the next one is in turn. */
+  /** Call it after each request, to advance to the next one. */
   next(): void {
     if (this.#found !== undefined) this.#found.next();
   }
@@ -36,7 +36,7 @@ function findFor(db: Database, requests: readonly Request[]): Found | undefined 
   return db.size < LARGE_TABLE ? undefined : db.findAhead(requests.map(keyOf));
 }
 
-/** All requests are for one key. */
+/** Prefetches elements when the requests all address the same key. */
 function findInCollection(db: Database, key: ByteString, requests: readonly Request[]): Found | undefined {
   const slot = db.findAhead([key]).slots[0] as number;
   const value = slot < 0 ? undefined : db.keyInSlot(slot).value;

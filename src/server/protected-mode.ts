@@ -15,7 +15,7 @@ export function isDenied(config: Config, remoteAddress: string | undefined): boo
   );
 }
 
-/** 127.0.0.0/8 and ::1, also where IPv4 comes over an IPv6 socket. */
+/** Matches 127.0.0.0/8 and ::1, including IPv4-mapped IPv6 addresses. */
 function isLoopback(address: string): boolean {
   return address === '::1' || /^(::ffff:)?127\.\d+\.\d+\.\d+$/i.test(address);
 }

@@ -1,12 +1,12 @@
 /**
- * Reads sockets into one shared buffer, which saves an allocation and a copy for every read (a quarter of the server's
- * CPU at 16 requests a packet). Node has the option `onread` for this only for sockets that connect, not for those
- * that a server accepts. So a new Socket is made around the accepted handle. That handle is private to Node: where it
- * is not as expected, the ordinary 'data' event is used.
+ * Reads sockets into one shared buffer, which saves an allocation and a copy per read (a quarter of the server's CPU at
+ * 16 requests per packet). Node only offers the `onread` option for outgoing sockets, so this wraps the accepted handle
+ * in a new Socket. The handle is private to Node; if it doesn't look as expected, the ordinary 'data' event is used
+ * instead.
  */
 import { Socket } from 'node:net';
 
-/** Bytes `start` to `end` of a buffer that the next read overwrites. */
+/** Receives bytes `start` to `end` of a buffer that the next read overwrites. */
 export type OnRead = (chunk: Buffer, start: number, end: number) => void;
 
 /** Returns the new socket, paused. The old one must not be used any more. */
@@ -19,7 +19,7 @@ export function readInto(accepted: Socket, buffer: Buffer, onRead: OnRead): Sock
     return accepted;
   }
   inner._handle = null;
-  accepted.destroy(); // It has no handle any more; the server must not count it among its connections.
+  accepted.destroy(); // Its handle has been taken away, and the server must stop counting it as a connection.
   const options = {
     handle,
     allowHalfOpen: true,

@@ -1,4 +1,4 @@
-/** Connections to other servers, each for a few requests. */
+/** Sends a few requests to another server over a short-lived connection, as MIGRATE needs. */
 import { connect } from 'node:net';
 import type { Reply } from '../base/reply.ts';
 import type { World } from '../base/world.ts';
@@ -6,7 +6,7 @@ import { type RemoteCall, RemoteFailure } from '../core/port/remote-call.ts';
 import { ReplyDecoder } from '../wire/reply-decoder.ts';
 import { encodeRequest } from '../wire/request.ts';
 
-/** Calls over TCP; the timeout is measured by the clock of `world`. */
+/** Returns a function that makes such calls over TCP. Timeouts use the clock of `world`. */
 export function remoteCalls(world: World): RemoteCall {
   return ({ host, port, timeoutMs }, requests) =>
     new Promise((resolve, reject) => {

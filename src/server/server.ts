@@ -88,8 +88,9 @@ export const DEFAULT_HOST = '127.0.0.1';
 const RETAIN_AFTER_MS = 1_000;
 
 /**
- * Opens a server; resolves when it accepts connections. Its clients may see other `commands` than the engine's own.
- * @throws Error of node:net, such as EADDRINUSE
+ * Starts a server, and resolves once it accepts connections. `commands` replaces the engine's command table for its
+ * clients.
+ * @throws Error from node:net, such as EADDRINUSE
  */
 export async function listen(
   core: Core,
@@ -147,7 +148,10 @@ export async function listen(
   };
 }
 
-/** Makes a server independent of the package's files. Servers in tests are usually gone by then, and skip the work. */
+/**
+ * Soon loads the package's lazy files into memory, so that a running server survives their removal or upgrade. Servers
+ * in tests are usually closed by then, and skip the work.
+ */
 export function retainFilesSoon(): Timer {
   return new RealWorld().setTimer(retainPackageFiles, RETAIN_AFTER_MS);
 }
@@ -180,7 +184,10 @@ function movePort({ log }: Core, tcp: TcpListener): MovePort {
   };
 }
 
-/** Removes the socket of a server that has ended. @throws Error for what the system calls EACCES or EADDRINUSE */
+/**
+ * Removes a leftover socket file. @throws Error if the directory is missing or another kind of file is there, which the
+ * OS would only report as EACCES or EADDRINUSE
+ */
 function makeWay(path: string): void {
   const folder = path.slice(0, path.lastIndexOf('/') + 1) || '.';
   if (!existsSync(folder))

@@ -14,7 +14,7 @@ export interface Runnable {
 }
 
 export class TurnQueue {
-  /** Usually only one connection is ready, and then no array is allocated. */
+  /** The first ready connection. Usually it is the only one, so no array is needed. */
   #first: Runnable | undefined;
   #others: Runnable[] = [];
   /** The ticks that are left before the next turn, or -1 if no turn is scheduled. */
@@ -33,7 +33,7 @@ export class TurnQueue {
     nextTick(this.#runReady);
   }
 
-  /** The turn also runs any work whose tick is held back by fake timers. */
+  /** Schedules the next event loop turn, which also runs any work whose tick is held back by fake timers. */
   #scheduleTurn(): void {
     this.#ticksLeft = MAX_TICKS;
     this.#turnScheduledAtMs = dateNow();

@@ -1,4 +1,4 @@
-/** Claims of slots: of two nodes that claim one, the one with the higher configuration epoch has it. */
+/** Resolves slot ownership. If two nodes claim a slot, the one with the higher config epoch wins. */
 import type { ClusterState } from '../state/cluster-state.ts';
 import { isMaster, type Member } from '../state/member.ts';
 import type { Header } from '../state/message.ts';
@@ -11,8 +11,8 @@ interface Claim {
 }
 
 /**
- * Gives a master the slots that it claims, unless their owner has a newer epoch. If this node, or its master, has lost
- * its last slot to it, this node becomes its replica.
+ * Assigns a master the slots that it claims, unless their current owner has a newer epoch. If this node or its master
+ * loses its last slot that way, this node becomes a replica of the claimant.
  */
 export function applyClaim(step: Step, claimant: Member, claim: Claim): void {
   const { state } = step;
@@ -45,7 +45,9 @@ export function applyClaim(step: Step, claimant: Member, claim: Claim): void {
   else step.lostSlots.push(...lost);
 }
 
-/** The master all of whose slots, and no others, a new master claims: so it is after a failover. */
+/**
+ * Returns the master that the claimant replaces, if the claim is for exactly that master's slots, as after a failover.
+ */
 function predecessorOf(
   { owners, importing }: ClusterState,
   claimant: Member,
@@ -70,7 +72,7 @@ export function follow(step: Step, master: Member): void {
   step.mustAnnounce = true;
 }
 
-/** A node that claims slots with an old epoch is told who has them now. */
+/** If a node claims slots with an outdated epoch, sends it an UPDATE that names their current owner. */
 export function tellNewerOwner(step: Step, header: Header): void {
   const { state } = step;
   for (const slot of claimedSlots(header.slots)) {
@@ -87,7 +89,7 @@ export function tellNewerOwner(step: Step, header: Header): void {
   }
 }
 
-/** Two masters with one epoch: the one with the smaller id takes a new epoch. */
+/** Resolves a config epoch collision between two masters: the one with the smaller ID takes a new epoch. */
 export function resolveSameEpoch(step: Step, other: Member): void {
   const { state } = step;
   const { myself } = state;
@@ -97,7 +99,10 @@ export function resolveSameEpoch(step: Step, other: Member): void {
   step.mustAnnounce = true;
 }
 
-/** Takes the newest epoch without asking for votes, unless this node has it already; returns whether it did. */
+/**
+ * Takes a new config epoch without an election, unless this node already has the highest. Returns whether the epoch
+ * changed.
+ */
 export function takeNewestEpoch(step: Step): boolean {
   const { state } = step;
   const newest = Math.max(

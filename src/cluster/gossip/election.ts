@@ -1,22 +1,23 @@
-/** Elections: a replica whose master has failed, or that CLUSTER FAILOVER was sent to, becomes master. */
+/** Runs the election in which a replica becomes master, after its master has failed or after CLUSTER FAILOVER. */
 import type { ClusterState } from '../state/cluster-state.ts';
 import type { Member } from '../state/member.ts';
 import type { Step } from '../state/step.ts';
 
 /**
- * Before an election a replica waits this long, and as long again at random, so that others hear of the failure. With a
- * short node timeout all these times are shorter than in redis-server: messages within a process take no time.
+ * Before an election, a replica waits this long plus a random delay of up to the same length, so that the others learn
+ * of the failure. With a short node timeout, these delays are shorter than in redis-server, because in-process messages
+ * are instant.
  */
 const MAX_DELAY_MS = 500;
-/** And this long for each replica that has newer data. */
+/** The additional delay for each replica that has newer data. */
 const MAX_RANK_DELAY_MS = 1000;
 const MIN_ELECTION_MS = 400;
-/** An election that failed is tried again after twice its time. */
+/** A failed election is retried after this many election timeouts. */
 const RETRY_TIMES = 2;
-/** How often a master pings its replicas, the server's default; data may be this much older. */
+/** The default `repl-ping-replica-period`. A replica's data may be this much older and still be eligible. */
 const REPLICATION_PING_MS = 10_000;
 
-/** To be called at each tick of a replica. */
+/** Advances a replica's election. Called on every tick. */
 export function runElection(step: Step): void {
   const { state, nowMs } = step;
   const { election, settings, manualFailover } = state;
@@ -61,7 +62,7 @@ function rankDelayMs({ settings }: ClusterState): number {
   return Math.min(MAX_RANK_DELAY_MS, settings.nodeTimeoutMs);
 }
 
-/** Waits longer when it turns out that another replica has newer data. */
+/** Postpones the election if another replica turns out to have newer data. */
 function wait({ state, data }: Step): void {
   const { election } = state;
   const rank = rankOf(state, data.offset);
@@ -85,7 +86,7 @@ function askForVotes(step: Step, isForced: boolean): void {
   step.broadcast({ type: 'auth-req', isForced });
 }
 
-/** Becomes master, with all slots of the former one, and tells everybody. */
+/** Promotes this node to master, takes over its former master's slots, and announces that. */
 export function takeOver(step: Step): void {
   const { state } = step;
   const { myself } = state;

@@ -1,14 +1,19 @@
-/** Failures: who suspects a node, when enough masters do, and when it is taken back. */
+/**
+ * Failure detection: a node is first suspected (PFAIL), is marked as failed (FAIL) when enough masters agree, and is
+ * cleared when it returns.
+ */
 import { isMaster, isSameAddress, type Member } from '../state/member.ts';
 import type { Gossip } from '../state/message.ts';
 import type { Step } from '../state/step.ts';
 
-/** A report that a node fails counts for this many node timeouts. */
+/** A failure report stays valid for this many node timeouts. */
 const REPORT_TIMEOUTS = 2;
-/** So does the failure of a master that still has slots, once it answers again. */
+/**
+ * A failed master that still owns slots stays marked as failed for this many node timeouts, even if it responds again.
+ */
 const FAILED_TIMEOUTS = 2;
 
-/** Learns what another node tells of others. `sender` is undefined for a node that asks to join. */
+/** Processes another node's gossip. `sender` is undefined for a node that is asking to join. */
 export function readGossip(step: Step, sender: Member | undefined, gossip: readonly Gossip[]): void {
   const { state, nowMs } = step;
   for (const entry of gossip) {
@@ -27,7 +32,7 @@ export function readGossip(step: Step, sender: Member | undefined, gossip: reado
   }
 }
 
-/** A node that another member knows is a member, unless it was just told to leave. */
+/** Adds a node learned through gossip, unless CLUSTER FORGET has recently removed it. */
 function admit(step: Step, { id, address, hasNoAddress }: Gossip): void {
   const { state, nowMs } = step;
   const forgottenUntilMs = state.forgotten.get(id) ?? 0;
@@ -49,14 +54,14 @@ function noteReport(
   failIfMostAgree(step, member);
 }
 
-/** The reports that are still valid. */
+/** Drops expired failure reports, and returns how many remain. */
 export function countReports({ state, nowMs }: Step, member: Member): number {
   const oldestMs = nowMs - state.settings.nodeTimeoutMs * REPORT_TIMEOUTS;
   for (const [id, atMs] of member.reports) if (atMs < oldestMs) member.reports.delete(id);
   return member.reports.size;
 }
 
-/** Declares a suspected node failed when most masters suspect it, and tells everybody. */
+/** Marks a suspected node as failed if a majority of masters suspect it, and broadcasts that. */
 export function failIfMostAgree(step: Step, member: Member): void {
   const { state } = step;
   if (member.health !== 'suspected') return;
@@ -67,7 +72,10 @@ export function failIfMostAgree(step: Step, member: Member): void {
   step.broadcast({ type: 'fail', failed: member.id });
 }
 
-/** A node has answered. A master that had failed is taken back only when its slots were not given to another. */
+/**
+ * Clears the failure state of a node that has responded. A failed master that still owns slots is only cleared after a
+ * delay, which gives its replicas time to take over.
+ */
 export function recover({ state, nowMs }: Step, member: Member): void {
   if (member.health === 'suspected') member.health = 'ok';
   if (member.health !== 'failed') return;

@@ -1,14 +1,14 @@
-/** Whether the cluster works: all slots are served, and this node sees most masters. */
+/** Decides whether the cluster state is `ok`: all slots are served, and this node can reach a majority of masters. */
 import { SLOT_COUNT } from '../../base/cluster/hash-slot.ts';
 import { isMaster, type Member } from '../state/member.ts';
 import type { Step } from '../state/step.ts';
 
 /**
- * A master refuses requests for this long after its start, so that it can hear that it was replaced. Unlike in
- * redis-server it is enough when all other masters have answered.
+ * A master rejects requests for this long after starting, so that it can learn whether it was replaced. Unlike in
+ * redis-server, the wait ends early once all other masters have responded.
  */
 const START_MS = 2000;
-/** A master that was in a minority waits for the node timeout within these bounds. */
+/** A master that was in a minority partition waits for the node timeout before it rejoins, clamped to these bounds. */
 const MIN_REJOIN_MS = 500;
 const MAX_REJOIN_MS = 5000;
 

@@ -1,4 +1,4 @@
-/** What a node does with a message of another one. */
+/** Handles the cluster bus messages that a node receives. */
 import { isMaster, isSameAddress, type Member } from '../state/member.ts';
 import type { Body, Message } from '../state/message.ts';
 import type { Step } from '../state/step.ts';
@@ -10,7 +10,7 @@ import { answerVoteRequest, countVote } from './vote.ts';
 type Of<Type extends Body['type']> = Message & { readonly type: Type };
 type Greeting = Extract<Message, { gossip: unknown }>;
 
-/** Works on a message. One of an unknown node is ignored, unless it asks to meet. */
+/** Handles one message. Messages from unknown nodes are ignored, except for MEET and the handshake. */
 export function receive(step: Step, message: Message): void {
   const { state } = step;
   const sender = state.members.get(message.header.sender);
@@ -55,7 +55,7 @@ function isGreeting(message: Message): message is Greeting {
   return 'gossip' in message;
 }
 
-/** Most masters agree that a node has failed. */
+/** Handles a FAIL message, which means that a majority of masters consider a node failed. */
 function noteFailure({ state, nowMs }: Step, { failed: id }: Of<'fail'>): void {
   const failed = state.members.get(id);
   if (failed === undefined || failed === state.myself || failed.health === 'failed') return;
@@ -63,7 +63,7 @@ function noteFailure({ state, nowMs }: Step, { failed: id }: Of<'fail'>): void {
   failed.failedAtMs = nowMs;
 }
 
-/** How long a master stops its clients for a manual failover, ms. */
+/** How long a master pauses its clients for a manual failover. */
 export const MANUAL_FAILOVER_MS = 5000;
 
 function beginManualFailover(step: Step, replica: Member): void {
@@ -113,7 +113,7 @@ function greet(step: Step, sender: Member | undefined, message: Greeting): void 
   readGossip(step, known, message.gossip);
 }
 
-/** Begins to learn the id of the node at an address, unless that is under way. */
+/** Starts a handshake to learn the ID of the node at an address, unless one is already in progress. */
 export function startHandshake(step: Step, address: Member['address'], kind: 'meet' | 'ping'): void {
   if (handshakeAt(step, address) !== undefined) return;
   const member = step.newMember(step.newId(), address);
@@ -128,7 +128,7 @@ function handshakeAt({ state }: Step, { ip, port }: Member['address']): Member |
   return undefined;
 }
 
-/** The node at an address has told its id: it is a new member, or one that is known already. */
+/** Completes a handshake once the node has sent its ID. Returns the node if it is a new member. */
 function endHandshake(
   step: Step,
   sender: Member | undefined,
@@ -164,7 +164,10 @@ function noteRole(step: Step, sender: Member, header: Message['header']): void {
   if (master !== undefined && master !== sender) state.follow(sender, master);
 }
 
-/** Compares the slots that a node, or its master, has in its own eyes with those that it has here. */
+/**
+ * Compares the slots that the sender claims for itself or its master with this node's view, and resolves any
+ * difference.
+ */
 function noteSlots(step: Step, sender: Member, header: Message['header']): void {
   const { state } = step;
   const master = sender.master ?? sender;

@@ -1,13 +1,13 @@
-/** What a replica does beside copying data: it takes its master's place, or goes to a master that has no replica. */
+/** A replica's cluster duties: replacing a failed master, and migrating to a master that has no replicas. */
 import { FIRST_OFFSET, isMaster, type Member } from '../state/member.ts';
 import type { Step } from '../state/step.ts';
 import { follow } from './claim.ts';
 import { runElection } from './election.ts';
 
-/** A master gets a replica of another one when it has been without for this long. */
+/** How long a master must be without replicas before another master's replica migrates to it. */
 const ORPHAN_MS = 5000;
 
-/** To be called at each tick, and whenever a message may let an election go on. */
+/** Called on every tick, and after any message that may let an election proceed. */
 export function actAsReplica(step: Step): void {
   const { manualFailover } = step.state;
   if (manualFailover?.masterOffset !== undefined && !manualFailover.mayStart) {
@@ -18,7 +18,10 @@ export function actAsReplica(step: Step): void {
   if (!isMaster(step.state.myself)) helpOrphan(step);
 }
 
-/** Of all replicas of the masters that have most, the one with the smallest id goes to a master that has none. */
+/**
+ * Replica migration: among the replicas of the masters that have the most, the one with the smallest ID moves to an
+ * orphaned master.
+ */
 function helpOrphan(step: Step): void {
   const { state, nowMs } = step;
   const { myself, settings } = state;

@@ -1,4 +1,4 @@
-/** What a node does ten times a second: pings, failures, elections. */
+/** A node's periodic work, ten times a second: pings, failure detection and elections. */
 import { isMaster, type Member } from '../state/member.ts';
 import type { Step } from '../state/step.ts';
 import { suspectSilent } from './failure.ts';
@@ -6,7 +6,7 @@ import { updateHealth } from './health.ts';
 import { actAsReplica } from './replica.ts';
 
 export const TICK_MS = 100;
-/** Every so many ticks a node is pinged that has been silent for longest. */
+/** Once in this many ticks, the node that has been silent the longest is pinged. */
 const PING_EVERY_TICKS = 10;
 const MIN_HANDSHAKE_MS = 1000;
 
@@ -36,7 +36,7 @@ function ping(step: Step): void {
     const isUnknown = member.handshake !== 'none';
     const isOverdue = isSilent && (isUnknown || !step.data.isThere(member.address));
     const isFailover = member.id === state.manualFailover?.replica;
-    // After its start a node asks all others at once: one of them may have replaced it.
+    // After starting, a node pings all others immediately, because one of them may have replaced it.
     const isUnheard = member.pongReceivedAtMs === 0 && member.pingSentAtMs === 0;
     if (member === quietest || isOverdue || isFailover || isUnheard) step.sendPing(member);
   }

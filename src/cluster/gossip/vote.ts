@@ -1,4 +1,4 @@
-/** Votes: masters elect a replica of a failed master. Each has one vote an epoch. */
+/** Voting: masters elect a replica to replace a failed master. Each master has one vote per epoch. */
 import { isMaster, type Member } from '../state/member.ts';
 import type { Header, Message } from '../state/message.ts';
 import { claimedSlots } from '../state/slot-set.ts';
@@ -24,7 +24,7 @@ export function answerVoteRequest(
   step.send(candidate.address, { type: 'auth-ack' });
 }
 
-/** Whether one of the slots has an owner that is newer than the master that the replica knows. */
+/** Whether any slot that the candidate claims has an owner with a newer config epoch than the candidate's master. */
 function claimsNewerSlot({ state }: Step, header: Header): boolean {
   for (const slot of claimedSlots(header.slots))
     if ((state.owners.of(slot)?.configEpoch ?? 0) > header.configEpoch) return true;

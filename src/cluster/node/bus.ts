@@ -1,6 +1,6 @@
 /**
- * Bus: carries messages between nodes of one process, in the order in which they were sent. A node that speaks with
- * others over sockets needs another implementation of `NodeLinks`, and nothing else.
+ * The cluster bus: delivers messages in order between nodes in one process. Talking to nodes over sockets would only
+ * require another implementation of `NodeLinks`.
  */
 
 import { microtask } from '../../base/event-loop.ts';
@@ -15,36 +15,38 @@ export interface NodeLinks {
   /** Sends a message; it is lost when the other node cannot be reached. */
   send(to: NodeAddress, message: Message): void;
   isConnected(to: NodeAddress): boolean;
-  /** The node announces another address; until all others know that, they use the old one. */
+  /**
+   * Registers a new announced address. The old one keeps working, because others use it until they learn of the change.
+   */
   readdress(address: NodeAddress): void;
 }
 
 export interface Receiver {
   readonly address: NodeAddress;
-  /** Its engine, for replicas in the same process. */
+  /** The node's engine, which replicas in the same process replicate from directly. */
   readonly core: Core;
   receive(message: Message): void;
-  /** The moves of slots that it has taken part in. */
+  /** The slot migrations that the node has taken part in. */
   readonly migrations: { note(migration: SlotMigration): void };
-  /** Makes this replica the master, without the last writes. */
+  /** Promotes this replica to master, dropping the writes of the last `loseLastMs`. */
   takeOver(loseLastMs: number): void;
-  /** Makes it the master of these slots, and tells the others. */
+  /** Makes the node the master of these slots, and announces that. */
   takeSlots(slots: readonly number[]): void;
 }
 
-/** More messages than this without an end are a mistake in the rules. */
+/** Delivering more messages than this in one go indicates an endless loop in the gossip logic. */
 const MAX_MESSAGES = 1_000_000;
 
 export class Bus {
   readonly #receivers = new Map<string, Receiver>();
-  /** The first address of nodes that announce another one, by that. */
+  /** Maps each announced address to the node's original address. */
   readonly #homes = new Map<string, string>();
   readonly #cuts = new CutLinks();
   #queue: { readonly from: string; readonly to: string; readonly message: Message }[] = [];
   #isDelivering = false;
   #isScheduled = false;
 
-  /** Connects a node; returns what it sends with. */
+  /** Connects a node to the bus, and returns its links to the other nodes. */
   attach(receiver: Receiver): NodeLinks {
     const from = this.#keyOf(receiver.address);
     this.#receivers.set(from, receiver);
@@ -73,18 +75,18 @@ export class Bus {
     this.#cuts.heal();
   }
 
-  /** The engine of the node at an address, if it can be reached from another one. */
+  /** Returns the engine of the node at `to`, if it is reachable from `from`. */
   coreAt(to: NodeAddress, from: NodeAddress): Core | undefined {
     return this.receiverAt(to, from)?.core;
   }
 
-  /** The same for the node itself. */
+  /** Returns the node at `to`, if it is reachable from `from`. */
   receiverAt(to: NodeAddress, from: NodeAddress): Receiver | undefined {
     const key = this.#keyOf(to);
     return this.#connects(this.#keyOf(from), key) ? this.#receivers.get(key) : undefined;
   }
 
-  /** Delivers all messages that wait, and those that are sent meanwhile. */
+  /** Delivers all queued messages, including those sent during delivery. */
   deliver(): void {
     if (this.#isDelivering) return;
     this.#isDelivering = true;
@@ -112,7 +114,7 @@ export class Bus {
     return this.#receivers.has(from) && this.#receivers.has(to) && !this.#cuts.isCut(from, to);
   }
 
-  /** Later, because the node may be running the command that made it send. */
+  /** Delivers asynchronously, because the sender may still be running the command that caused the message. */
   #schedule(): void {
     if (this.#isScheduled || this.#isDelivering) return;
     this.#isScheduled = true;

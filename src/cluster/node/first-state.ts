@@ -1,4 +1,4 @@
-/** The state of a cluster that is ready from the start: every node knows all others, and who has which slots. */
+/** Builds the initial state of a ready-made cluster, in which every node already knows all others and their slots. */
 import { SLOT_COUNT } from '../../base/cluster/hash-slot.ts';
 import { ClusterState } from '../state/cluster-state.ts';
 import { FIRST_OFFSET, type Member, type NodeAddress, type NodeId, newMember } from '../state/member.ts';
@@ -6,17 +6,17 @@ import { FIRST_OFFSET, type Member, type NodeAddress, type NodeId, newMember } f
 export interface PlannedNode {
   readonly id: NodeId;
   readonly address: NodeAddress;
-  /** The index of its master among the nodes; undefined for a master. */
+  /** The index of the node's master, or undefined if the node is a master. */
   readonly master: number | undefined;
 }
 
-/** A state, and its members in the order of the plan. */
+/** One node's state, with its members in the same order as the planned nodes. */
 interface View {
   readonly state: ClusterState;
   readonly members: readonly Member[];
 }
 
-/** The states of the nodes, in their order. The slots are divided evenly among the masters. */
+/** Returns one state per node, in the same order. The slots are divided evenly among the masters. */
 export function firstStates(nodes: readonly PlannedNode[], nowMs: number): readonly ClusterState[] {
   let first: View | undefined;
   return nodes.map((_, own) => {
@@ -63,7 +63,7 @@ function shareSlots({ state, members }: View): void {
   state.isOk = masters.length > 0;
 }
 
-/** The same in another state. That of each slot is copied as a whole, so that many nodes start in little time. */
+/** Copies the slot assignment into another node's view. It is copied in bulk, so that large clusters start quickly. */
 function copySlots(from: View, { state, members }: View): void {
   state.owners.copyFrom(from.state.owners, from.members, members);
   for (const [index, member] of members.entries()) {

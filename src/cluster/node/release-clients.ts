@@ -1,4 +1,7 @@
-/** Clients that wait for a key, or listen on a shard channel, whose slot this node no longer serves. */
+/**
+ * Handles clients that are blocked on a key, or subscribed to a shard channel, in a slot that this node no longer
+ * serves.
+ */
 import { type ByteString, bytes } from '../../base/bytes.ts';
 import { hashSlotOf } from '../../base/cluster/hash-slot.ts';
 import { type ErrorReply, Push } from '../../base/reply.ts';
@@ -9,7 +12,7 @@ import type { ClusterState } from '../state/cluster-state.ts';
 
 const SUNSUBSCRIBE = bytes('sunsubscribe');
 
-/** Sends waiting clients to the node that has their slot now, and ends subscriptions to its channels. */
+/** Redirects blocked clients to their slot's new owner, and cancels subscriptions to that slot's channels. */
 export function releaseClients(core: Core, state: ClusterState): void {
   for (const session of [...core.clients.sessions.values()]) {
     const error = session.waiter === undefined ? undefined : refusalOfWait(state, session);

@@ -1,6 +1,6 @@
 /**
- * Role: makes an engine the master or the replica that its node is in the cluster. A master that has restarted, or that
- * can be reached again, is followed again.
+ * Keeps an engine's replication in line with its node's role in the cluster. A replica reconnects when its master has
+ * restarted or becomes reachable again.
  */
 import type { Core } from '../../core/core.ts';
 import type { ReplicaLink } from '../../core/port/replication.ts';
@@ -23,30 +23,30 @@ export class Role {
     this.#lastContactMs = core.world.nowMs();
   }
 
-  /** How much of the replication stream this node has; 0 for a replica without data. */
+  /** The node's replication offset. It is 0 for a replica that has no data yet. */
   get offset(): number {
     const offset = this.#core.replication.get()?.offset ?? 0;
     if (this.#core.replication.get()?.isReplica !== true) return offset;
     return this.#link === undefined ? 0 : Math.max(FIRST_OFFSET, offset);
   }
 
-  /** How long ago a replica heard from its master, ms. */
+  /** The time since a disconnected replica last heard from its master, or 0 while it is connected. */
   get ageMs(): number {
     return this.#link?.isUp === false ? this.#core.world.nowMs() - this.#lastContactMs : 0;
   }
 
-  /** Applies what has arrived from the master. Until then, a test can still decide that it was lost. */
+  /** Applies the writes received from the master. Until they are applied, a test can still simulate their loss. */
   catchUp(): void {
     this.#core.replication.get()?.settle();
   }
 
-  /** What its master writes arrives this much later. */
+  /** Delays replication from the master by `ms`. */
   lag(ms: number): void {
     this.#link?.lag(ms);
     this.#lagMs = ms;
   }
 
-  /** To be called when the node may have another master than before, and now and then. */
+  /** Updates the replication link. Called periodically, and whenever the node's master may have changed. */
   follow(master: Member | undefined): void {
     if (master === undefined) {
       this.promote();
@@ -59,7 +59,7 @@ export class Role {
     if (this.#link?.isUp === true) this.#lastContactMs = this.#core.world.nowMs();
   }
 
-  /** Makes the engine a master; `loseLastMs` as in Replication. */
+  /** Promotes the engine to master, dropping the writes of the last `loseLastMs`. */
   promote(loseLastMs = 0): void {
     this.#core.replication.get()?.promote({ loseLastMs });
     this.#master = undefined;

@@ -1,4 +1,7 @@
-/** The settings `cluster-*` of an engine, as the rules read them: CONFIG SET acts at once. */
+/**
+ * Exposes an engine's `cluster-*` settings to the gossip logic. They are getters, so that CONFIG SET takes effect
+ * immediately.
+ */
 import type { Config } from '../../core/parameter/config.ts';
 import type { ClusterSettings } from '../state/cluster-state.ts';
 import type { NodeAddress } from '../state/member.ts';
@@ -32,7 +35,10 @@ export function settingsOf(config: Config): ClusterSettings {
   };
 }
 
-/** What a node that listens at `home` tells of itself. */
+/**
+ * Returns the address that a node announces: its listening address `home`, overridden by the `cluster-announce-*`
+ * settings.
+ */
 export function announcedAddress(config: Config, home: NodeAddress): NodeAddress {
   return {
     ip: config['cluster-announce-ip'] || home.ip,

@@ -1,29 +1,28 @@
 /**
- * SlotKeys: which keys of a node are in a slot. The index is made when it is first asked for, and then told of new keys.
- * Keys that are gone stay in it until somebody looks at their slot, or most of it is such keys, so that deletions cost
- * nothing.
+ * An index of a node's keys by hash slot. It is built on first use, and then updated as keys are added. Deleted keys
+ * stay in it until their slot is read or they make up most of the index, so deletions cost nothing.
  */
 import { type ByteString, bytes } from '../../base/bytes.ts';
 import { hashSlotOf, SLOT_COUNT } from '../../base/cluster/hash-slot.ts';
 import type { World } from '../../base/world.ts';
 import type { Database } from '../../keyspace/database.ts';
 
-/** Letters of `mark`, in bytes. */
+/** The length of `mark`, in random bytes. */
 const MARK_BYTES = 3;
 
-/** So many keys may be gone, besides as many as there are, before they are taken out. */
+/** The index is compacted when its deleted keys outnumber the live ones by this many. */
 const SPARE_KEYS = 10_000;
 
 export class SlotKeys {
   readonly #db: Database;
   readonly #world: Pick<World, 'randomName'>;
   readonly #names = new Map<number, string>();
-  /** The keys of each slot, the newest last. A key that was deleted and added again is there twice. */
+  /** The keys of each slot, newest last. A key that was deleted and added again appears twice. */
   #slots: (ByteString[] | undefined)[] | undefined;
-  /** How many keys the index has, those that are gone included. */
+  /** The number of entries in the index, including deleted keys. */
   #length = 0;
 
-  /** Changes when keys get other indexes. */
+  /** Changes whenever keys move to other positions in the index, which invalidates scan cursors. */
   mark: string;
 
   constructor(db: Database, world: Pick<World, 'randomName'>) {
@@ -33,8 +32,8 @@ export class SlotKeys {
   }
 
   /**
-   * Up to `count` keys of a slot from an index on, the oldest first. Keys keep their indexes while they exist, so none of
-   * them is missed.
+   * Returns up to `count` keys of a slot, oldest first, starting at `index`. Keys keep their positions while `mark` is
+   * unchanged, so a scan misses none.
    */
   from(
     slot: number,
@@ -51,7 +50,7 @@ export class SlotKeys {
     return at < all.length ? { keys: [...found], next: at } : { keys: [...found] };
   }
 
-  /** A short name that is in a slot: the first of 0 to 9, a to z, 10, 11 and so on. */
+  /** Returns a short string that hashes to the slot: the first base-36 number that does. */
   nameIn(slot: number): string {
     const known = this.#names.get(slot);
     if (known !== undefined) return known;
@@ -62,7 +61,10 @@ export class SlotKeys {
     return name;
   }
 
-  /** Up to `count` keys of a slot, the newest first; those that were there before the index come last, in no order. */
+  /**
+   * Returns up to `count` keys of a slot, newest first. Keys that existed before the index was built come last, in
+   * arbitrary order.
+   */
   newest(slot: number, count: number): readonly ByteString[] {
     const keys = this.#live(slot);
     const found = new Set<ByteString>();
@@ -83,7 +85,7 @@ export class SlotKeys {
     return used;
   }
 
-  /** To be called for each new key. */
+  /** Must be called for each new key. */
   added(key: ByteString): void {
     if (this.#slots === undefined) return;
     add(this.#slots, key);
@@ -91,13 +93,13 @@ export class SlotKeys {
     if (this.#length > 2 * this.#db.size + SPARE_KEYS) this.#removeGone(this.#slots);
   }
 
-  /** To be called when all data were replaced. */
+  /** Must be called when the whole dataset has been replaced. */
   replaced(): void {
     this.#slots = undefined;
     this.mark = this.#world.randomName(MARK_BYTES);
   }
 
-  /** The keys of a slot; the last one is there. */
+  /** Returns a slot's keys, after dropping deleted keys from the end, so that the last one exists. */
   #live(slot: number): ByteString[] {
     const keys = this.#index()[slot] ?? [];
     while (keys.length > 0 && this.#db.peek(keys.at(-1) as ByteString) === undefined) {

@@ -1,6 +1,6 @@
 /**
- * SlotMigrations: the moves of slots of CLUSTER MIGRATESLOTS. A move begins in the next turn, and is over in the same turn: no
- * client ever finds a slot half-way.
+ * Runs the slot migrations of CLUSTER MIGRATESLOTS. A migration starts in the next event loop turn and finishes in that
+ * same turn, so no client ever sees a half-migrated slot.
  */
 import { type ByteString, bytes } from '../../base/bytes.ts';
 import { ErrorReply, type Reply } from '../../base/reply.ts';
@@ -10,12 +10,12 @@ import type { Member, NodeAddress } from '../state/member.ts';
 import type { SlotMigration } from '../state/slot-migration.ts';
 import type { Bus } from './bus.ts';
 
-/** The oldest of more than these are forgotten. */
+/** How many migrations are remembered. Older ones are dropped. */
 const KEPT = 1000;
 const NAME_BYTES = 20;
 const NOT_REACHED = 'The target node is unreachable, or is not a primary';
 
-/** The node whose moves these are. */
+/** The node that runs the migrations. */
 export interface Mover {
   readonly core: Core;
   readonly address: NodeAddress;
@@ -25,7 +25,7 @@ export interface Mover {
 export class SlotMigrations {
   readonly #mover: Mover;
   readonly #bus: Bus;
-  /** The newest first. */
+  /** The remembered migrations, newest first. */
   #known: readonly SlotMigration[] = [];
 
   constructor(mover: Mover, bus: Bus) {
@@ -37,7 +37,7 @@ export class SlotMigrations {
     return this.#known;
   }
 
-  /** Whether a slot is about to go. */
+  /** Whether a migration of this slot is pending. */
   isMoving(slot: number): boolean {
     return this.#known.some(({ state, slots }) => state === 'waiting-to-snapshot' && slots.includes(slot));
   }
@@ -64,19 +64,19 @@ export class SlotMigrations {
     world.defer(() => this.#whenFree(() => this.#move(migration, target)));
   }
 
-  /** Ends the moves that have not begun; false when there is none. */
+  /** Cancels the pending migrations. Returns false if there are none. */
   cancel(): boolean {
     const waiting = this.#known.filter(({ state }) => state === 'waiting-to-snapshot');
     for (const migration of waiting) this.#end(migration, 'cancelled');
     return waiting.length > 0;
   }
 
-  /** Keeps a move that this node takes part in. */
+  /** Remembers a migration that this node takes part in. */
   note(migration: SlotMigration): void {
     this.#known = [migration, ...this.#known].slice(0, KEPT);
   }
 
-  /** A script that runs in slices must be over. */
+  /** Runs `work` once no script is running in slices. */
   #whenFree(work: () => void): void {
     this.#mover.core.executor.slices.whenFree(work);
   }
@@ -100,7 +100,7 @@ export class SlotMigrations {
     target.takeSlots(migration.slots);
     const ended = this.#end(migration, 'success');
     target.migrations.note({ ...ended, operation: 'IMPORT' });
-    // This node hears of the new owner now, and removes the keys.
+    // Deliver now, so that this node learns of the new owner and deletes the keys.
     this.#bus.deliver();
   }
 
@@ -121,7 +121,7 @@ function copyKeys(keys: readonly ByteString[], from: Core, to: Core): void {
   }
 }
 
-/** Calls commands on the data of a node, whoever has their slots. */
+/** Returns a function that runs commands on a node's data, regardless of who owns the slots. */
 function callerOf(core: Core): (name: string, ...words: readonly string[]) => Reply {
   const session = synchronousSession(core);
   return (name, ...words) => {

@@ -11,7 +11,7 @@ export class Traffic {
     counts.set(type, (counts.get(type) ?? 0) + 1);
   }
 
-  /** The lines of CLUSTER INFO: one for each type, then the sum. */
+  /** Returns the CLUSTER INFO fields: one per message type, then the total. */
   fields(direction: Direction): Readonly<Record<string, number>> {
     const counts = [...this.#counts[direction]];
     return {

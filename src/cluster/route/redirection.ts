@@ -1,7 +1,4 @@
-/**
- * Routing: which node serves a request, judged by its keys as redis-server does, and the error that sends a client to
- * another node.
- */
+/** Routes a request by its keys as redis-server does, and builds the MOVED and ASK redirections. */
 import type { ByteString } from '../../base/bytes.ts';
 import { hashSlotOf } from '../../base/cluster/hash-slot.ts';
 import { ErrorReply } from '../../base/reply.ts';
@@ -20,7 +17,7 @@ export const DOWN_FOR_WRITES = new ErrorReply(
 );
 const TRY_AGAIN = new ErrorReply('TRYAGAIN Multiple keys request during rehashing of slot');
 
-/** A command with its words. */
+/** A command with its arguments. */
 export interface Request {
   readonly command: Command;
   readonly argv: readonly ByteString[];
@@ -31,12 +28,15 @@ export interface Client {
   readonly isAsking: boolean;
 }
 
-/** Where a request goes: it is refused, or served here; `slot` is -1 when it has no keys. */
+/**
+ * The result of routing: an error or redirection, or the slot in which this node serves the request. `slot` is -1 if
+ * there are no keys.
+ */
 export type Route = ErrorReply | { readonly slot: number };
 
 const NO_KEYS: Route = { slot: -1 };
 
-/** The slot that all keys of some requests have in common, and how many of them are here. */
+/** The slot that all keys of the requests share, and how many of those keys exist on this node. */
 interface KeysInSlot {
   readonly slot: number;
   readonly hasSeveral: boolean;
@@ -44,7 +44,7 @@ interface KeysInSlot {
   readonly present: number;
 }
 
-/** Judges a request, or all requests of a transaction together. `db` is where keys are looked up. */
+/** Routes one request, or all requests of a transaction together. `db` is used to check which keys exist. */
 export function routeOf(
   state: ClusterState,
   db: Database,
@@ -73,7 +73,10 @@ export function routeOf(
     : redirection(state, `MOVED ${slot}`, owner);
 }
 
-/** Undefined when there are no keys. The first key decides whether its slot is served at all. */
+/**
+ * Finds the slot of the requests' keys, or returns undefined if they have none. Only the first key is checked for an
+ * unserved slot.
+ */
 function keysOf(
   state: ClusterState,
   db: Database,
@@ -115,7 +118,7 @@ function isServedByReplica({ isReadonly }: Client, requests: readonly Request[])
   return isReadonly || requests.some(({ command }) => isShardPubSub(command));
 }
 
-/** SPUBLISH, SSUBSCRIBE and SUNSUBSCRIBE: their keys are channels. */
+/** Whether the command is SPUBLISH, SSUBSCRIBE or SUNSUBSCRIBE, whose keys are channels. */
 function isShardPubSub(command: Command): boolean {
   return has(command, FLAGS.pubsub) && command.keys !== undefined;
 }
@@ -124,7 +127,7 @@ function has(command: Command, flag: number): boolean {
   return (command.mask & flag) !== 0;
 }
 
-/** `MOVED 866 127.0.0.1:7001` */
+/** Builds a redirection error, such as `MOVED 866 127.0.0.1:7001`. */
 export function redirection(
   state: ClusterState,
   why: `MOVED ${number}` | `ASK ${number}`,

@@ -1,11 +1,11 @@
-/** Commands and options that a node of a cluster refuses, because it has only database 0 and not all keys. */
+/** Commands and options that a cluster node rejects, because it has only database 0 and only some of the keys. */
 import type { ByteString } from '../../base/bytes.ts';
 import { hashSlotOf } from '../../base/cluster/hash-slot.ts';
 import { slotOfPattern } from '../../base/cluster/pattern-slot.ts';
 import { ErrorReply } from '../../base/reply.ts';
 import { isWord } from '../../core/command/argument.ts';
 
-/** What versions of the server do differently here (compat/difference.ts). */
+/** The behaviours that differ between server versions (see compat/difference.ts). */
 export interface RefusalRules {
   readonly sortsWithinSlot: boolean;
   readonly limitsCopyInCluster: boolean;
@@ -53,7 +53,7 @@ const JUDGES: ReadonlyMap<string, Judge> = new Map<string, Judge>([
   ['failover', () => FAILOVER],
 ]);
 
-/** Why a node refuses a command, whatever its keys. */
+/** Returns the error if a cluster node rejects this command regardless of its keys' slots. */
 export function refusalInCluster(
   name: string,
   argv: readonly ByteString[],
@@ -62,12 +62,12 @@ export function refusalInCluster(
   return JUDGES.get(name)?.(argv, compat);
 }
 
-/** A word that is no number is left to the command, which has an error for it. */
+/** Whether the argument is a non-zero integer. Anything else is left for the command itself to reject. */
 function isOtherDatabase(word: ByteString | undefined): boolean {
   return word !== undefined && /^-?[1-9]\d*$/.test(word);
 }
 
-/** Elements are sorted by keys that may be on other nodes, or such keys are returned. */
+/** Rejects SORT with a BY or GET pattern that could refer to keys on other nodes. */
 function refusalOfSort(
   argv: readonly ByteString[],
   { sortsWithinSlot }: RefusalRules,

@@ -1,4 +1,4 @@
-/** Commands that a script calls on a node of a cluster: it may use only keys that this node has. */
+/** Checks the commands that a script calls on a cluster node. A script may only use keys that this node serves. */
 import { ErrorReply } from '../../base/reply.ts';
 import type { RoutingMode } from '../../core/client/routing-mode.ts';
 import type { ScriptRequest } from '../../core/port/membership.ts';
@@ -21,7 +21,7 @@ interface CallRules extends RefusalRules {
   readonly tellsNoSlotsInScripts: boolean;
 }
 
-/** Keys in several slots, in one that no node has, or on another node. */
+/** Chooses the error for keys that span several slots, are in an unserved slot, or are on another node. */
 function notHere(route: ErrorReply, name: string, compat: CallRules): ErrorReply {
   if (compat.tellsNoSlotsInScripts) return NOT_LOCAL_IN_FEWER_WORDS;
   if (!compat.tellsSlotsInScripts) return NOT_LOCAL;
@@ -32,7 +32,10 @@ function notHere(route: ErrorReply, name: string, compat: CallRules): ErrorReply
   );
 }
 
-/** Why a script's command is refused; `mode` is that of its client, and keeps the slot that the script works in. */
+/**
+ * Returns the error if a script may not run this command. `mode` belongs to the calling client, and remembers the
+ * script's slot.
+ */
 export function refusalOfCall(
   state: ClusterState,
   db: Database,

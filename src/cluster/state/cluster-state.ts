@@ -1,25 +1,25 @@
 /**
- * ClusterState: the cluster as one node sees it: the members, who has which slot, the epochs, and whether the whole
- * works. It is changed by messages, by time and by commands (the other files of this folder), which know no socket.
+ * One node's view of the cluster: members, slot owners, epochs and overall health. Messages, ticks and commands change
+ * it through code that does no I/O.
  */
 import { isMaster, type Member, type NodeAddress, type NodeId } from './member.ts';
 import { SlotOwners } from './slot-owners.ts';
 import { SlotSet } from './slot-set.ts';
 
-/** The server's parameters `cluster-*` that decide about failures. */
+/** The `cluster-*` settings that govern failure handling and redirections. */
 export interface ClusterSettings {
-  /** After this time without an answer a node is suspected to fail. */
+  /** How long a node may be unresponsive before it is suspected. */
   nodeTimeoutMs: number;
-  /** Without this, requests for the slots that work are served while others are lost. */
+  /** If false, the available slots are still served while others are down. */
   requiresFullCoverage: boolean;
   allowsReadsWhenDown: boolean;
   allowsShardPubSubWhenDown: boolean;
-  /** How many node timeouts old the data of a replica may be for its election; 0: any age. */
+  /** How old a replica's data may be for it to be elected, in node timeouts. With 0, any age is allowed. */
   replicaValidityFactor: number;
   allowsReplicaMigration: boolean;
-  /** What of a node clients are told first, and sent to. */
+  /** Which form of a node's address appears in redirections and CLUSTER SLOTS. */
   preferredEndpoint: 'ip' | 'hostname' | 'unknown-endpoint';
-  /** A master keeps this many replicas when another one goes to a master that has none. */
+  /** How many replicas a master must keep when one of them migrates to an orphaned master. */
   migrationBarrier: number;
 }
 
@@ -36,49 +36,52 @@ const DEFAULT_SETTINGS: ClusterSettings = {
 
 /** A replica's attempt to become master. */
 export interface Election {
-  /** When it asks for votes; 0 before the first election. */
+  /** When the replica will ask for votes, or 0 before the first election. */
   startsAtMs: number;
   hasAsked: boolean;
-  /** The epoch for which it asked. */
+  /** The epoch in which the replica asked for votes. */
   epoch: number;
   readonly votes: Set<NodeId>;
   /** How many replicas of the same master have newer data. */
   rank: number;
 }
 
-/** A change of master that CLUSTER FAILOVER asked for. */
+/** A failover requested with CLUSTER FAILOVER. */
 export interface ManualFailover {
   readonly endsAtMs: number;
-  /** On the replica: the offset at which the master stopped its clients. */
+  /** On the replica: the offset at which the master paused its clients. */
   masterOffset: number | undefined;
   /** On the master: the replica that takes over. */
   readonly replica: NodeId | undefined;
-  /** On the replica: it need not wait any longer. */
+  /** On the replica: whether the election may start, because the replica has caught up or FORCE was given. */
   mayStart: boolean;
 }
 
 export class ClusterState {
   readonly myself: Member;
-  /** Where it listens, whatever it announces. */
+  /** The address on which the node really listens, whatever it announces. */
   readonly home: NodeAddress;
   readonly members = new Map<NodeId, Member>();
   /** The master of each slot. */
   readonly owners = new SlotOwners();
-  /** Slots whose owner no longer claims them, while nobody else does. */
+  /** Slots that their owner no longer claims, and that no other node has claimed yet. */
   readonly unclaimed = new Set<number>();
-  /** Slots that this node gives away, with their new node, and those that it gets, with their old one. */
+  /** `migrating` maps outgoing slots to their target node, and `importing` maps incoming slots to their source node. */
   readonly migrating = new Map<number, NodeId>();
   readonly importing = new Map<number, NodeId>();
-  /** Nodes that FORGET has removed, and until when others cannot bring them back. */
+  /** Nodes removed by CLUSTER FORGET, with the time until which gossip can't add them again. */
   readonly forgotten = new Map<NodeId, number>();
   settings: ClusterSettings = { ...DEFAULT_SETTINGS };
   currentEpoch = 0;
   /** The epoch of the last election in which this node voted. */
   lastVoteEpoch = 0;
   isOk = false;
-  /** No other node can join. Before it has slots, it serves all keys, as a server outside of a cluster. */
+  /**
+   * Whether this is a single-node cluster that no other node can join. Until it has slots, it serves all keys like a
+   * standalone server.
+   */
   isAlone = false;
-  /** Masters that have slots. */
+  /** The number of masters that own slots. */
   size = 1;
   startedAtMs: number;
   /** When this node last saw only a minority of the masters. */
@@ -86,7 +89,7 @@ export class ClusterState {
   ticks = 0;
   election: Election = { startsAtMs: 0, hasAsked: false, epoch: 0, votes: new Set(), rank: 0 };
   manualFailover: ManualFailover | undefined;
-  /** Grows with each change of slots or roles. */
+  /** Incremented on every change of slots or roles. */
   version = 0;
 
   constructor(myself: Member, nowMs: number) {
@@ -96,7 +99,7 @@ export class ClusterState {
     this.startedAtMs = nowMs;
   }
 
-  /** After a restart: what was only in memory is lost, the members and slots are known. */
+  /** Simulates a restart: clears the volatile state, and keeps the members and slots, as nodes.conf would. */
   restart(nowMs: number): void {
     this.startedAtMs = nowMs;
     this.isOk = false;
@@ -111,12 +114,12 @@ export class ClusterState {
     this.version++;
   }
 
-  /** The master of this node's data: itself, or the one that it is a replica of. */
+  /** This node if it is a master, otherwise its master. */
   get myMaster(): Member {
     return this.myself.master ?? this.myself;
   }
 
-  /** Gives a slot to a node, or to nobody. */
+  /** Assigns a slot to a node, or unassigns it. */
   assign(slot: number, owner: Member | undefined): void {
     const before = this.owners.of(slot);
     if (before === owner) return;
@@ -135,7 +138,7 @@ export class ClusterState {
     this.version++;
   }
 
-  /** Makes a node a replica, or with undefined a master. */
+  /** Makes a node a replica of `master`, or a master if that is undefined. */
   follow(member: Member, master: Member | undefined): void {
     if (member.master === master) return;
     member.master = master;
@@ -148,7 +151,7 @@ export class ClusterState {
     return [...this.members.values()].filter((member) => member.master === master);
   }
 
-  /** Removes a node with all that is known of it. */
+  /** Removes a node, its slots and all references to it. */
   remove(member: Member): void {
     this.#dropSlots(member);
     this.members.delete(member.id);
@@ -159,7 +162,7 @@ export class ClusterState {
     this.version++;
   }
 
-  /** Counts the masters that have slots, of which an election and a failure need most. */
+  /** The majority of masters with slots that is needed to win an election or to mark a node as failed. */
   get quorum(): number {
     return Math.floor(this.size / 2) + 1;
   }

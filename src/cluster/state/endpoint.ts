@@ -1,8 +1,13 @@
-/** Endpoint: where clients are told that a node is, by `cluster-preferred-endpoint-type` of the node that tells them. */
+/**
+ * Chooses the address that clients are given for a node, according to the answering node's
+ * `cluster-preferred-endpoint-type`.
+ */
 import type { ClusterState } from './cluster-state.ts';
 import type { Member } from './member.ts';
 
-/** Empty for the host that the client has asked, and `?` for a node without the host name that is wanted. */
+/**
+ * An empty string tells the client to reuse the host that it connected to. `?` means that the node has no host name.
+ */
 export function endpointOf({ settings }: Pick<ClusterState, 'settings'>, { address }: Member): string {
   switch (settings.preferredEndpoint) {
     case 'ip':

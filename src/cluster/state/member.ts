@@ -1,11 +1,11 @@
-/** Member: what one node of a cluster knows about another one, or about itself. */
+/** Defines `Member`: what a cluster node knows about another node, or about itself. */
 import type { ByteString } from '../../base/bytes.ts';
 import { SlotSet } from './slot-set.ts';
 
 /** 40 hexadecimal digits. */
 export type NodeId = ByteString;
 
-/** Where a node listens: for clients, and for other nodes. */
+/** A node's address, with one port for clients and one for the cluster bus. */
 export interface NodeAddress {
   readonly ip: string;
   readonly port: number;
@@ -16,53 +16,59 @@ export interface NodeAddress {
 export interface Member {
   id: NodeId;
   address: NodeAddress;
-  /** The node that it is a replica of; undefined for a master. */
+  /** The node's master, or undefined if it is a master itself. */
   master: Member | undefined;
   readonly slots: SlotSet;
   configEpoch: number;
-  /** Its master, its replicas and it have the same one, which stays when one of them takes over. */
+  /** Shared by a master and its replicas. It stays the same across a failover. */
   shardId: ByteString;
-  /** How much of the replication stream it has. */
+  /** The node's replication offset. */
   offset: number;
-  /** `suspected`: it does not answer this node (the server's `fail?`). `failed`: most masters agree. */
+  /**
+   * `suspected` (PFAIL) means that the node doesn't respond to this one. `failed` (FAIL) means that a majority of
+   * masters agree.
+   */
   health: 'ok' | 'suspected' | 'failed';
   failedAtMs: number;
-  /** Its id is not known yet: it has been told to join, or has asked to. `meet`: it must be told with the next ping. */
+  /** Not `none` while the node's real ID is still unknown. It is the type of message to send to the node next. */
   handshake: 'none' | 'meet' | 'ping';
-  /** It had another id than expected at its address, so it cannot be reached. */
+  /** Set if another node's ID was found at this node's address, so that it can't be reached. */
   hasNoAddress: boolean;
-  /** A replica that never becomes a master by itself. */
+  /** Set for a replica that never starts an automatic failover. */
   noFailover: boolean;
   createdAtMs: number;
-  /** When the ping was sent that it has not answered; 0 when there is none. */
+  /** When the oldest unanswered ping was sent, or 0 if there is none. */
   pingSentAtMs: number;
   pongReceivedAtMs: number;
   dataReceivedAtMs: number;
-  /** When this node last voted for one of its replicas. */
+  /** When we last voted for one of this member's replicas. */
   votedAtMs: number;
-  /** Since when it has slots, but no replica that works; 0 while it has one. */
+  /** Since when this master has had slots but no working replica, or 0 if it has one. */
   orphanedAtMs: number;
-  /** Which masters say that it fails, and when they last said so. */
+  /** The masters that report this node as failing, with the time of each one's last report. */
   readonly reports: Map<NodeId, number>;
 }
 
-/** How far the port for other nodes is from the port for clients. */
+/** The offset from the client port to the cluster bus port. */
 const BUS_PORT_OFFSET = 10_000;
 const MAX_PORT = 65_535;
 
 /**
- * The port for other nodes, unless it is given. Free ports are often so high that redis-server could not use them for a
- * node; here nothing listens on this port, so that it may also be a lower one.
+ * Returns the default cluster bus port. Ephemeral ports are often too high to add the offset, which redis-server would
+ * reject. Nothing listens on the bus port here, so the offset is subtracted instead.
  */
 export function busPortOf(port: number): number {
   const isHigh = port + BUS_PORT_OFFSET > MAX_PORT;
   return isHigh && port <= MAX_PORT ? port - BUS_PORT_OFFSET : port + BUS_PORT_OFFSET;
 }
 
-/** How far a replica with data is at least, so that clients are told of it although its master has not sent anything yet. */
+/**
+ * The lowest offset reported for a synced replica. Replicas at offset 0 are hidden from clients, and the master may not
+ * have sent anything yet.
+ */
 export const FIRST_OFFSET = 1;
 
-/** The shard that a node makes by itself: its own id from behind. */
+/** Derives a new node's shard ID by reversing its node ID. */
 function firstShardOf(id: NodeId): ByteString {
   return [...id].reverse().join('') as ByteString;
 }

@@ -1,31 +1,31 @@
 /**
- * Messages between the nodes of a cluster, with the fields that redis-server's binary protocol has. Whoever sends them
- * over a socket needs only to write them as bytes.
+ * The cluster bus messages. They have the same fields as redis-server's binary protocol, so sending them over a socket
+ * would only require encoding them.
  */
 import type { ByteString } from '../../base/bytes.ts';
 import type { Member, NodeAddress, NodeId } from './member.ts';
 import type { SlotClaim } from './slot-set.ts';
 
-/** What a node says about itself in every message. */
+/** The sender's own state, included in every message. */
 export interface Header {
   readonly sender: NodeId;
   readonly address: NodeAddress;
   readonly currentEpoch: number;
-  /** Of itself, or of its master. */
+  /** The sender's config epoch, or its master's if the sender is a replica. */
   readonly configEpoch: number;
-  /** How much of the replication stream it has sent, or received. */
+  /** The sender's replication offset. */
   readonly offset: number;
-  /** Its slots, or its master's. */
+  /** The sender's slots, or its master's if the sender is a replica. */
   readonly slots: SlotClaim;
-  /** The id of its master; undefined for a master. */
+  /** The ID of the sender's master, or undefined if the sender is a master. */
   readonly master: NodeId | undefined;
   readonly shardId: ByteString;
   readonly noFailover: boolean;
-  /** A master has stopped its clients for a manual failover. */
+  /** Whether the sender is a master that has paused its clients for a manual failover. */
   readonly isPaused: boolean;
 }
 
-/** What a node says about another one. */
+/** The sender's view of one other node. */
 export interface Gossip {
   readonly id: NodeId;
   readonly address: NodeAddress;
@@ -38,10 +38,10 @@ export type Body =
   | { readonly type: 'ping' | 'pong' | 'meet'; readonly gossip: readonly Gossip[] }
   | { readonly type: 'fail'; readonly failed: NodeId }
   | { readonly type: 'publish' | 'publishshard'; readonly channel: ByteString; readonly message: ByteString }
-  /** A replica asks for a vote; `isForced` where its master works. */
+  /** A replica's request for a vote. `isForced` is set for a manual failover, where the master hasn't failed. */
   | { readonly type: 'auth-req'; readonly isForced: boolean }
   | { readonly type: 'auth-ack' | 'mfstart' }
-  /** Who has slots that the receiver claimed with an older epoch. */
+  /** Names the current owner of slots that the receiver claimed with an outdated epoch. */
   | {
       readonly type: 'update';
       readonly owner: NodeId;

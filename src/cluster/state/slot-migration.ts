@@ -1,4 +1,4 @@
-/** SlotMigration: what a node knows of a move of slots from one master to another. */
+/** A node's record of one slot migration between two masters. */
 import type { NodeId } from './member.ts';
 
 export interface SlotMigration {

@@ -1,11 +1,11 @@
 /**
- * SlotOwners: the master of each slot, as one small number a slot. So a cluster of many nodes, each with a view of its own,
- * starts in no time, and a replica that takes over all slots of its master changes one entry.
+ * Maps each slot to its master, stored as a 16-bit member number per slot. Every node has its own copy, so this keeps
+ * large clusters quick to start, and a failover only changes one entry in the member table.
  */
 import { SLOT_COUNT } from '../../base/cluster/hash-slot.ts';
 import type { Member } from './member.ts';
 
-/** The number of nobody. */
+/** The member number of an unassigned slot. */
 const NOBODY = 0;
 
 export class SlotOwners {
@@ -27,7 +27,7 @@ export class SlotOwners {
     this.#members[this.#numberOf(from)] = to;
   }
 
-  /** Takes all slots from a member. */
+  /** Unassigns all slots of a member. */
   drop(member: Member): void {
     const number = this.#members.indexOf(member);
     if (number === -1) return;
@@ -36,7 +36,7 @@ export class SlotOwners {
     this.#free(member);
   }
 
-  /** Takes over the numbers of another view; `members` are the same ones in this view, in the order of `others`. */
+  /** Copies another node's view. `members[i]` is this view's object for the same node as `others[i]`. */
   copyFrom(other: SlotOwners, others: readonly Member[], members: readonly Member[]): void {
     this.#numbers = other.#numbers.slice();
     this.#members = other.#members.map((member) => member && members[others.indexOf(member)]);

@@ -1,14 +1,14 @@
-/** SlotSet: the slots that a node has, as a bitmap of 2048 bytes: slot 0 is the lowest bit of the first byte. */
+/** A set of hash slots, stored as a 2,048-byte bitmap. Slot 0 is the lowest bit of the first byte. */
 import { SLOT_COUNT } from '../../base/cluster/hash-slot.ts';
 
 const BITS_OF_A_BYTE = 8;
 
-/** A bitmap that is sent to others and never changes. */
+/** An immutable slot bitmap, as sent to other nodes. */
 export type SlotClaim = Readonly<Uint8Array>;
 
 export class SlotSet {
   #bits = new Uint8Array(SLOT_COUNT / BITS_OF_A_BYTE);
-  /** The bitmap has been given away: the next change needs a copy. */
+  /** Copy-on-write flag: the bitmap has been shared, so the next change must copy it first. */
   #isShared = false;
   #size = 0;
 
@@ -20,7 +20,7 @@ export class SlotSet {
     return isClaimed(this.#bits, slot);
   }
 
-  /** Makes it equal to another set. */
+  /** Replaces the contents with those of another set. */
   copyFrom(other: SlotSet): void {
     this.#bits = other.claim() as Uint8Array<ArrayBuffer>;
     this.#isShared = true;
@@ -35,13 +35,13 @@ export class SlotSet {
     if (this.has(slot)) this.#flip(slot, -1);
   }
 
-  /** The bitmap as it is now. */
+  /** Returns an immutable snapshot of the bitmap. */
   claim(): SlotClaim {
     this.#isShared = true;
     return this.#bits;
   }
 
-  /** Whether another node says the same of these slots. */
+  /** Whether a claim contains exactly these slots. */
   equals(claim: SlotClaim): boolean {
     return claim === this.#bits || Buffer.compare(claim as Uint8Array, this.#bits) === 0;
   }

@@ -1,25 +1,29 @@
 /**
- * Step: one message, tick or command that a node works on. The rules read the state, the time and the node's data from
- * it, and leave here what is to be done: messages to send, messages to publish, keys to delete. They do no I/O.
+ * The context for handling one message, tick or command on a node. The cluster logic reads the state, the time and the
+ * node's data from it, and records its output in it: messages to send, messages to publish and slots to clear. That
+ * logic does no I/O itself.
  */
 import type { ByteString } from '../../base/bytes.ts';
 import type { ClusterState } from './cluster-state.ts';
 import { type Member, type NodeAddress, type NodeId, newMember } from './member.ts';
 import type { Body, Gossip, Message } from './message.ts';
 
-/** What the rules must know of the node's data. */
+/** The information that the cluster logic needs about the node's data. */
 export interface NodeData {
-  /** How much of the replication stream it has sent, or received. */
+  /** The node's replication offset. */
   readonly offset: number;
   /** How long ago a replica heard from its master, ms; 0 while they are connected. */
   readonly ageMs: number;
-  /** Whether a node surely runs and can be reached, so that it need not be asked. Sockets cannot tell this. */
+  /**
+   * Whether a node is known to be running and reachable, so that it needn't be pinged. Only the in-process bus can know
+   * this.
+   */
   isThere(address: NodeAddress): boolean;
   newestKeys(slot: number, count: number): readonly ByteString[];
   countKeys(slot: number): number;
   /** The slots in which this node has keys. */
   slotsInUse(): ReadonlySet<number>;
-  /** A replica applies what has arrived, so that `offset` says how far it can be. */
+  /** Makes a replica apply the writes that it has received, so that `offset` is up to date. */
   catchUp(): void;
 }
 
@@ -29,7 +33,7 @@ export interface Envelope {
 }
 
 const ID_BYTES = 20;
-/** Up to this many members are named in a message; of more, some at random. */
+/** Gossip includes all members up to this many. In a larger cluster, it includes a random sample of about this size. */
 const FEW_MEMBERS = 30;
 
 export class Step {
@@ -43,9 +47,9 @@ export class Step {
     readonly message: ByteString;
     readonly isShard: boolean;
   }[] = [];
-  /** Slots that this node has lost, whose keys it still has. */
+  /** Slots that this node has lost, and whose keys it must delete. */
   readonly lostSlots: number[] = [];
-  /** Something has changed that every other node should know at once. */
+  /** Set when a change must be broadcast to all other nodes immediately. */
   mustAnnounce = false;
 
   constructor(state: ClusterState, data: NodeData, world: StepWorld) {
@@ -83,14 +87,16 @@ export class Step {
     this.send(to.address, { type: to.handshake === 'meet' ? 'meet' : 'ping', gossip: this.gossip() });
   }
 
-  /** The members beside this node whose ids and addresses are known. */
+  /** Returns the other members whose IDs and addresses are known. */
   others(): readonly Member[] {
     return [...this.state.members.values()].filter(
       (member) => member !== this.state.myself && member.handshake === 'none' && !member.hasNoAddress,
     );
   }
 
-  /** What this node tells of others. In a small cluster it tells of all, so that news travel in one message. */
+  /**
+   * Builds the gossip about other nodes. In a small cluster it covers all of them, so that news spreads in one message.
+   */
   gossip(): readonly Gossip[] {
     const others = this.others();
     const chance = FEW_MEMBERS / others.length;

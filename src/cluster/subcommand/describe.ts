@@ -13,7 +13,7 @@ interface SlotRange {
   readonly owner: Member;
 }
 
-/** The slots that have an owner, in order, each run of one owner as a range. */
+/** Returns the assigned slots in order, merging consecutive slots of the same owner into ranges. */
 export function rangesOf({ owners }: ClusterState): readonly SlotRange[] {
   const ranges: SlotRange[] = [];
   for (let first = 0; first < SLOT_COUNT; ) {
@@ -39,7 +39,7 @@ export const slots: ClusterHandler = (request) => {
   ]);
 };
 
-/** A node as CLUSTER SLOTS has it: endpoint, port, id, and what else clients may know of its address. */
+/** Describes a node for CLUSTER SLOTS: endpoint, port, ID, and a map of its other addresses. */
 function describeForClient(state: ClusterState, member: Member): Reply {
   const { id, address } = member;
   const { preferredEndpoint } = state.settings;
@@ -103,7 +103,7 @@ export const replicas: ClusterHandler = (request) => {
   return state.replicasOf(master).map((replica) => bytes(describeNode(request, replica, [])));
 };
 
-/** `id ip:port@bus-port[,hostname] flags master ping pong epoch link slots` */
+/** Formats one line of CLUSTER NODES: `id ip:port@bus-port[,hostname] flags master ping pong epoch link slots`. */
 function describeNode(request: ClusterRequest, member: Member, ranges: readonly SlotRange[]): string {
   const { state } = request.step;
   const { ip, port, busPort, hostname } = member.address;
@@ -177,7 +177,7 @@ export const info: ClusterHandler = ({ step, traffic }) => {
   );
 };
 
-/** Two links with each node: one that this node opened, and one that the other did. */
+/** Reports two links per node, one outgoing and one incoming, as redis-server has. */
 export const links: ClusterHandler = ({ step, isConnected }) =>
   step
     .others()

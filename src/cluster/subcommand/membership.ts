@@ -1,4 +1,7 @@
-/** MEET, FORGET, REPLICATE, FAILOVER, RESET and the epochs: who belongs to the cluster, and as what. */
+/**
+ * The CLUSTER subcommands that change membership, roles and epochs: MEET, FORGET, REPLICATE, FAILOVER, RESET,
+ * SET-CONFIG-EPOCH and BUMPEPOCH.
+ */
 import type { ByteString } from '../../base/bytes.ts';
 import { SLOT_COUNT } from '../../base/cluster/hash-slot.ts';
 import { SYNTAX } from '../../base/error-reply.ts';
@@ -32,7 +35,7 @@ const ALONE = error(
 );
 
 const MAX_PORT = 65_535;
-/** For this long a node that was told to leave cannot come back by what others tell. */
+/** How long gossip can't add a node again after CLUSTER FORGET. */
 const FORGOTTEN_MS = 60_000;
 
 export const meet: ClusterHandler = ({ step, words }) => {

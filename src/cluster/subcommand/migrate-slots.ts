@@ -1,4 +1,4 @@
-/** MIGRATESLOTS of Valkey 9 and what belongs to it: slots go to other masters in one piece. */
+/** Valkey 9's CLUSTER MIGRATESLOTS and related subcommands, which migrate slots atomically. */
 import { type ByteString, bytes } from '../../base/bytes.ts';
 import { SYNTAX, untilNul } from '../../base/error-reply.ts';
 import { ErrorReply, MapReply, OK, type Reply } from '../../base/reply.ts';
@@ -44,7 +44,7 @@ export const migrateSlots: ClusterHandler = ({ step: { state }, words, migration
   return OK;
 };
 
-/** `SLOTSRANGE first last … NODE id`, once or several times. @throws ErrorReply */
+/** Parses one or more groups of `SLOTSRANGE first last … NODE id`. @throws ErrorReply if they are invalid */
 function readGroups(state: ClusterState, words: readonly ByteString[]): readonly Group[] {
   const groups: Group[] = [];
   const before: Range[] = [];
@@ -67,7 +67,7 @@ function readGroups(state: ClusterState, words: readonly ByteString[]): readonly
   return groups;
 }
 
-/** A word up to the first NUL, as C reads it: valkey-cli 9.1.2 sends one behind SLOTSRANGE. */
+/** Truncates an argument at its first NUL, as C would. valkey-cli 9.1.2 sends a NUL after SLOTSRANGE. */
 function withoutRest(word: ByteString | undefined): ByteString | undefined {
   return word && bytes(untilNul(word));
 }
@@ -123,7 +123,7 @@ function described(migration: SlotMigration): Reply {
   );
 }
 
-/** Servers send it to each other; here the nodes of a cluster need no such requests. */
+/** CLUSTER SYNCSLOTS is internal to Valkey's migration protocol, which in-process nodes don't need. */
 export const syncSlots: ClusterHandler = () => {
   throw SYNTAX;
 };

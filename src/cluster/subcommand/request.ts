@@ -1,4 +1,4 @@
-/** What the handlers of CLUSTER work with. */
+/** The context that CLUSTER subcommand handlers receive. */
 import type { ByteString } from '../../base/bytes.ts';
 import type { Reply } from '../../base/reply.ts';
 import type { Core } from '../../core/core.ts';
@@ -13,12 +13,12 @@ export interface ClusterRequest {
   readonly core: Core;
   readonly keys: SlotKeys;
   readonly migrations: SlotMigrations;
-  /** The words after the subcommand. */
+  /** The arguments after the subcommand. */
   readonly words: readonly ByteString[];
   readonly traffic: Traffic;
-  /** Whether messages reach a node. */
+  /** Whether the node at this address is reachable. */
   isConnected(address: NodeAddress): boolean;
 }
 
-/** @throws ErrorReply */
+/** Handles one subcommand. @throws ErrorReply if the request is invalid */
 export type ClusterHandler = (request: ClusterRequest) => Reply;

@@ -1,4 +1,4 @@
-/** CLUSTER SLOT-STATS and FLUSHSLOT of Valkey: what is in the slots of a node. */
+/** Valkey's CLUSTER SLOT-STATS and CLUSTER FLUSHSLOT, which count and delete the keys in a node's slots. */
 import { type ByteString, bytes } from '../../base/bytes.ts';
 import { SLOT_COUNT } from '../../base/cluster/hash-slot.ts';
 import { SYNTAX } from '../../base/error-reply.ts';
@@ -16,7 +16,7 @@ const BAD_LIMIT = new ErrorReply(
   `ERR Limit has to lie in between 1 and ${SLOT_COUNT} (maximum number of slots).`,
 );
 
-/** The number of keys is all that Valkey tells, too, unless `cluster-slot-stats-enabled` is set. */
+/** Reports only the key count, as Valkey does unless `cluster-slot-stats-enabled` is set. */
 export const slotStats: ClusterHandler = ({ step, words }) => {
   const { owners, myMaster } = step.state;
   const [first, ...others] = words;

@@ -1,4 +1,4 @@
-/** ADDSLOTS, DELSLOTS, FLUSHSLOTS and SETSLOT: who has which slot. */
+/** The CLUSTER subcommands that assign slots: ADDSLOTS, DELSLOTS, FLUSHSLOTS and SETSLOT. */
 import type { ByteString } from '../../base/bytes.ts';
 import { SLOT_COUNT } from '../../base/cluster/hash-slot.ts';
 import { wrongArity } from '../../base/error-reply.ts';
@@ -45,7 +45,10 @@ const deleting =
     return OK;
   };
 
-/** Nothing is changed unless all can be. @throws ErrorReply for the first slot that has a problem or is named twice */
+/**
+ * Validates all slots before any is changed. @throws ErrorReply for the first slot that has a problem or is listed
+ * twice
+ */
 function checkEach(slots: readonly number[], problemOf: (slot: number) => string | false): void {
   const seen = new Set<number>();
   for (const slot of slots) {
@@ -134,12 +137,15 @@ function giveTo({ step }: ClusterRequest, slot: number, id: ByteString): void {
   recover(step);
 }
 
-/** `redis-cli --cluster fix` takes a slot away, gives it back and moves keys at once: a tick in between must not stop it. */
+/**
+ * Recomputes the cluster state immediately. `redis-cli --cluster fix` unassigns a slot, reassigns it and moves keys
+ * straight away, so it would fail if a tick in between left the cluster marked as down.
+ */
 function recover(step: Step): void {
   if (!step.state.isOk) updateHealth(step);
 }
 
-/** The new owner takes a new epoch, so that the others believe it. */
+/** Gives the new owner a new config epoch, so that the other nodes accept its claim. */
 function announceImport(step: Step): void {
   takeNewestEpoch(step);
   step.mustAnnounce = true;

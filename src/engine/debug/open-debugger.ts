@@ -1,4 +1,4 @@
-/** Makes a ScriptDebugger for a script, or for a function of a library, on the data of an engine. */
+/** Creates a ScriptDebugger for a script or a library function, using an engine's data. */
 import type { ByteString } from '../../base/bytes.ts';
 import { ErrorReply } from '../../base/reply.ts';
 import { keysWrittenBy } from '../../core/command/written-key.ts';
@@ -13,18 +13,18 @@ export interface DebuggedScript {
   readonly source: ByteString;
   readonly keys: readonly ByteString[];
   readonly args: readonly ByteString[];
-  /** The function to be called, if the source is a library. */
+  /** The function to call, if the source is a library. */
   readonly functionName?: ByteString;
-  /** Default: a caller that may do everything, in database 0. */
+  /** By default, the caller is an unrestricted user in database 0. */
   readonly terms?: ScriptTerms;
-  /** The state of math.random. Default: that of a new server. */
+  /** The state of math.random. By default, it is that of a new server. */
   readonly random?: NonNullable<Invocation['random']>;
 }
 
 /**
- * The engine must have a manual clock; it is not changed.
- * @param print gets what the script writes with redis.debug and redis.log
- * @throws ErrorReply when the source does not compile
+ * Opens the debugger. The engine must have a manual clock, and is never modified.
+ * @param print receives the output of redis.debug and redis.log
+ * @throws ErrorReply if the source doesn't compile
  */
 export function openDebugger(
   engine: Engine,
@@ -44,7 +44,7 @@ export function openDebugger(
   return new ScriptDebugger(program, data, (argv, key) => writes(engine.core, argv, key), print);
 }
 
-/** The flags of a script or function. Its source is loaded into an engine of its own. */
+/** Returns the flags that a script or function declares, by loading its source into a throwaway engine. */
 function declaredFlags(source: ByteString, functionName: ByteString | undefined): readonly string[] {
   const { core } = new Engine();
   try {
@@ -67,7 +67,10 @@ function loadLibrary({ scripts }: Core, source: ByteString, functionName: ByteSt
   return [...found.flags];
 }
 
-/** Whether a command writes: a certain key, or anything. One without keys, such as FLUSHALL, may write all of them. */
+/**
+ * Whether a command writes to `key`, or to anything if no key is given. A command without keys, such as FLUSHALL, may
+ * write to all of them.
+ */
 function writes({ commands }: Core, argv: readonly ByteString[], key?: ByteString): boolean {
   const keys = keysWrittenBy(commands, argv);
   return keys === 'any' || (key === undefined ? keys.length > 0 : keys.includes(key));

@@ -1,4 +1,4 @@
-/** Opens a call that another process has handed over (handed-call.ts), on a copy of the data of its engine. */
+/** Debugs a script call that another process has handed over (see handed-call.ts), on a copy of that engine's data. */
 import { fromBuffer } from '../../base/bytes.ts';
 import { loadInto } from '../../persistence/load/load.ts';
 import type { ScriptDebugger } from '../../script/debugger/script-debugger.ts';
@@ -8,14 +8,14 @@ import type { CallOutcome, HandedCall } from '../script/handed-call.ts';
 import { openDebugger } from './open-debugger.ts';
 
 export interface OpenedCall {
-  /** Before its first line. */
+  /** The debugger, paused before the script's first line. */
   readonly script: ScriptDebugger;
   close(): Promise<void>;
 }
 
 /**
- * @param data the path of an RDB file
- * @param print gets what the script writes with redis.debug and redis.log
+ * @param data the path of an RDB file with the engine's data
+ * @param print receives the output of redis.debug and redis.log
  */
 export async function openHandedCall(
   call: HandedCall,
@@ -45,7 +45,7 @@ export async function openHandedCall(
   }
 }
 
-/** What has come of a script that is over. */
+/** Returns the reply and effects of a script that has finished. */
 export function outcomeOf({ reply = null, effects }: ScriptDebugger): CallOutcome {
   const writer = new ReplyWriter();
   writer.write(reply, 3);

@@ -1,6 +1,6 @@
 /**
- * OriginalData: the data as they were before a script, which are restored after each run. Only the keys that the script has
- * written are copied, so that it runs as often on large data as on small ones.
+ * Keeps an engine's data from before a script ran, and restores it after each run. Only the keys that the script wrote
+ * are copied back, so repeated runs are as fast on a large dataset as on a small one.
  */
 import type { ByteString } from '../../base/bytes.ts';
 import { keysWrittenBy } from '../../core/command/written-key.ts';
@@ -12,10 +12,10 @@ export class OriginalData {
   readonly #core: Core;
   readonly #original: Core;
   readonly #written = new Set<ByteString>();
-  /** A command has changed more than certain keys, such as FLUSHALL. */
+  /** Whether a command such as FLUSHALL has written to an unknown set of keys. */
   #isAnyWritten = false;
 
-  /** The data that the engine has now. */
+  /** Remembers the engine's current data. */
   constructor(engine: Engine) {
     this.#core = engine.core;
     this.#original = engine.fork().core;
@@ -37,7 +37,7 @@ export class OriginalData {
     this.#isAnyWritten = false;
   }
 
-  /** In all databases, because a script can select others. */
+  /** Restores the key in all databases, because a script can SELECT another one. */
   #restoreKey(key: ByteString): void {
     const { fieldExpiry, keyspace } = this.#core;
     const { databases } = keyspace;

@@ -1,6 +1,6 @@
 /**
- * ScriptData: the data that a debugged script works on: a copy of those of an engine, which is never changed. A new copy
- * begins with the same time and random numbers, so the same commands have the same replies.
+ * The data that a debugged script works on: a copy of an engine, so that the original is never modified. Each new copy
+ * starts with the same time and random numbers, so the same commands get the same replies.
  */
 import type { ByteString } from '../../base/bytes.ts';
 import type { Reply } from '../../base/reply.ts';
@@ -14,12 +14,12 @@ import type { HostCommand, ScriptHost } from '../../script/host.ts';
 import type { Engine } from '../engine.ts';
 import { SYNCHRONOUS_PEER } from '../plain-reply.ts';
 
-/** Who has called the script, and how. */
+/** The user, database and mode with which the script was called. */
 export interface ScriptTerms {
   readonly mode: ScriptMode;
-  /** The number of its database. Default 0. */
+  /** The database index. Default 0. */
   readonly db?: number | undefined;
-  /** The name of a user of the engine. Default: one without limits. */
+  /** The name of an ACL user. By default, the script runs unrestricted. */
   readonly user?: ByteString | undefined;
 }
 
@@ -31,7 +31,10 @@ export class ScriptData implements DebugData {
   host: ScriptHost;
   effects: readonly Effect[] = [];
 
-  /** @param original must have a manual clock @param print gets the texts of redis.log */
+  /**
+   * @param original must have a manual clock
+   * @param print receives the output of redis.log
+   */
   constructor(original: Engine, terms: ScriptTerms, print: (text: string) => void) {
     this.#original = original;
     this.#terms = terms;
@@ -54,7 +57,7 @@ export class ScriptData implements DebugData {
   }
 }
 
-/** Runs commands as those of a script, each as a unit of its own, because the script may wait between them. */
+/** Runs a debugged script's commands. Each is a separate execution unit, because the script may pause between them. */
 class UnitHost implements ScriptHost {
   readonly #core: Core;
   readonly #caller: ScriptCaller;
@@ -100,7 +103,7 @@ class UnitHost implements ScriptHost {
     return this.#caller.mayCall(argv);
   }
 
-  /** All effects are wanted here: there are no replicas. */
+  /** Ignores redis.set_repl: there are no replicas here, and the debugger needs all effects. */
   setReplication(): void {}
 
   log(_level: number, message: ByteString): void {
@@ -111,7 +114,7 @@ class UnitHost implements ScriptHost {
     return this.#caller.random();
   }
 
-  /** Real time, although that of the data stands still: it limits what is typed. */
+  /** Uses real time although the data's clock is frozen, so that expressions typed into the debugger can time out. */
   monotonicMs(): number {
     return this.#clock.monotonicMs();
   }

@@ -1,4 +1,4 @@
-/** The option `config`: settings of the server, for an engine in the process. */
+/** Applies the engine's `config` option. */
 import { type ByteString, fromText, toText } from '../../base/bytes.ts';
 import { nearestName } from '../../base/option-name.ts';
 import type { Core } from '../../core/core.ts';
@@ -16,7 +16,7 @@ export type ConfigOption = Readonly<Record<string, string | number | boolean>>;
 
 const OPEN = 'pass it to Engine.open()';
 const LISTEN = 'pass it to engine.listen()';
-/** Settings that an engine gets in another way. */
+/** Settings that `config` doesn't accept, each with a hint on how to set it instead. */
 const ELSEWHERE: ReadonlyMap<string, string> = new Map([
   ['databases', "pass it as an engine option, next to 'config'"],
   ['dir', OPEN],
@@ -30,10 +30,16 @@ const ELSEWHERE: ReadonlyMap<string, string> = new Map([
   ['replicaof', "call engine.call('REPLICAOF', host, port)"],
 ]);
 
-/** Settings that hold from the start, which an engine can have because it reads its files later. */
+/**
+ * Settings that redis-server only accepts at startup. `config` can set them, because the engine opens its files
+ * afterwards.
+ */
 const AT_START: ReadonlySet<string> = new Set(['appenddirname', 'appendfilename']);
 
-/** Sets what CONFIG SET can set, and a few more. @throws TypeError for an unknown name or an invalid value */
+/**
+ * Applies any setting that CONFIG SET accepts, plus those in AT_START. @throws TypeError for an unknown name or an
+ * invalid value
+ */
 export function applyConfig(core: Core, config: ConfigOption): void {
   for (const [name, value] of Object.entries(config)) {
     const parameter = findParameterOf(core, name);
@@ -45,13 +51,13 @@ export function applyConfig(core: Core, config: ConfigOption): void {
   }
 }
 
-/** Sets parameters of an engine that is being opened, from their text. @throws TypeError for an invalid value */
+/** Sets parameters from strings while an engine is being opened. @throws TypeError for an invalid value */
 export function setParameters(core: Core, texts: Readonly<Record<string, string>>): void {
   for (const [name, text] of Object.entries(texts))
     setParameter(core, findParameter(name) as Parameter, { text: fromText(text), atStart: true });
 }
 
-/** What to say of an option that is a setting of the server, by the names that were given. */
+/** Returns an error hint for each option name that is really a server setting, and so belongs in `config`. */
 export function settingHints(names: readonly string[]): Readonly<Record<string, string>> {
   const hints: Record<string, string> = {};
   for (const name of names) {
@@ -82,7 +88,7 @@ function suggestion(core: Core, name: string): string {
   return nearest === undefined ? '' : `: did you mean '${nearest}'?`;
 }
 
-/** `maxmemoryPolicy` and `maxmemory-policy` are one name. */
+/** Normalises a name, so that `maxmemoryPolicy` matches `maxmemory-policy`. */
 function plain(name: string): string {
   return name.replace(/[^a-z0-9]/gi, '').toLowerCase();
 }

@@ -1,12 +1,15 @@
-/** Whether the scripts of an engine are counted: for itself, or for `tidelock coverage`, which has started the process. */
+/**
+ * Decides whether an engine records script coverage: for its own `coverage` option, or for a parent `tidelock coverage`
+ * process.
+ */
 import { counterFor } from '../../script/coverage/coverage-folder.ts';
 import type { ScriptCounter } from '../../script/coverage/script-counter.ts';
 import type { VmOptions } from '../../script/sandbox.ts';
 
-/** The folder where processes write what their scripts ran. */
+/** The environment variable that names the directory for coverage data. */
 export const COVERAGE_FOLDER = 'TIDELOCK_COVERAGE';
 
-/** Options for the scripts of an engine; `own` is its own counter, if it has one. */
+/** Returns the VM options that record coverage. `own` is the engine's own counter, if it has one. */
 export function coverageOptions(own: ScriptCounter | undefined): VmOptions | undefined {
   const folder = process.env[COVERAGE_FOLDER] ?? '';
   const shared = folder === '' ? undefined : counterFor(folder);

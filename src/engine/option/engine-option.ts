@@ -83,7 +83,7 @@ const COMPAT_NAMES = optionNames<Compat>({ keptEvalScripts: true });
 
 const LISTEN = 'pass it to engine.listen()';
 const OPEN = 'to persist data to disk, use Engine.open({ dir })';
-/** Names from the server's configuration, from ioredis and from its mock. */
+/** Hints for option names that users may know from redis.conf, ioredis or ioredis-mock. */
 const ALIASES = {
   port: LISTEN,
   host: LISTEN,
@@ -119,7 +119,7 @@ function checkCompat(compat: EngineOptions['compat']): void {
     throw new RangeError(`compat must be one of ${COMPAT_SERVERS.join(', ')}, got ${JSON.stringify(compat)}`);
 }
 
-/** What the engine does where versions differ. */
+/** Resolves the `compat` option into the behaviours that differ between server versions. */
 export function behaviourFor({ compat }: EngineOptions): Behaviour {
   return typeof compat === 'string' ? behaviourOf(compat) : { ...REDIS_7_0, ...compat };
 }
@@ -141,7 +141,7 @@ export function advanceClock(world: World, ms: number): void {
   world.advance(ms);
 }
 
-/** Not with `instanceof`, because the world may be of another copy of this package. */
+/** Avoids `instanceof`, because the world may come from another copy of this package. */
 function isManual(world: World): world is ManualWorld {
   return 'advance' in world;
 }

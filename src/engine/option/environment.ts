@@ -1,10 +1,10 @@
-/** How the embedded servers of tests behave, if the environment says so. */
+/** Reads the environment variables that configure the embedded servers in tests. */
 import type { CompatServer } from '../../compat/compat.ts';
 import { process } from '../../platform/node.ts';
 import type { TargetName } from '../../portable/target/row.ts';
 import type { EngineOptions } from './engine-option.ts';
 
-/** `TIDELOCK_COMPAT=valkey-9.1` and `TIDELOCK_LIKE=dragonfly` as options of an engine, which checks them. */
+/** Turns `TIDELOCK_COMPAT` and `TIDELOCK_LIKE` into engine options. The engine validates them. */
 export function optionsOfTests(): Pick<EngineOptions, 'compat' | 'like'> {
   const { TIDELOCK_COMPAT: compat = '', TIDELOCK_LIKE: like = '' } = process.env;
   return {

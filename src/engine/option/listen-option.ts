@@ -1,4 +1,4 @@
-/** The arguments of `engine.listen`: options, or a port and a host, as for Node's servers. */
+/** Parses the arguments of `engine.listen`: an options object, or a port and a host as in node:net. */
 import { checkOptions, optionNames } from '../../base/option-name.ts';
 import type { ListenOptions } from '../../server/server.ts';
 
@@ -10,10 +10,10 @@ const NAMES = optionNames<ListenOptions>({
   tls: true,
   http: true,
 });
-/** Names from the server's configuration, and from Node's. */
+/** Maps option names from redis.conf and Node to ours, for error messages. */
 const ALIASES = { bind: 'host', address: 'host', hostname: 'host', unixsocket: 'path', socket: 'path' };
 
-/** Reads the arguments. @throws TypeError for an unknown option, or anything else */
+/** @throws TypeError for an unknown option or invalid arguments */
 export function readListenOptions([first = {}, host]: readonly [
   (ListenOptions | number)?,
   string?,

@@ -44,7 +44,7 @@ const NAMES = [
 
 const SAVE = "'' or pairs of seconds and changes, such as '3600 1 300 100'";
 
-/** Checks names and types. @throws TypeError that says what was expected */
+/** Validates option names and types. @throws TypeError with a message that says what was expected */
 export function checkOpenOptions(options: StorageOptions): void {
   const what = 'Engine.open';
   if (options === undefined || typeof options === 'string')
@@ -60,7 +60,10 @@ export function checkOpenOptions(options: StorageOptions): void {
     throw wrong('dbfilename', 'a file name without a path', dbfilename);
 }
 
-/** Names that are misspelt are left to `checkOptions`, which knows the right ones. */
+/**
+ * Returns the unknown names, except for known options in the wrong case, for which `checkOptions` suggests the
+ * spelling.
+ */
 function unknownOf(options: StorageOptions): readonly string[] {
   return Object.keys(options).filter((name) => !NAMES.includes(name.toLowerCase()));
 }

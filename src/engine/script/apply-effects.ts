@@ -1,11 +1,11 @@
-/** Makes the changes that a script has made elsewhere, on a copy of the data. */
+/** Applies the writes of a script that ran elsewhere, on a copy of the data. */
 import { ErrorReply } from '../../base/reply.ts';
 import type { Argv, Command } from '../../core/command/command.ts';
 import type { Effect } from '../../core/command/effect.ts';
 import { resolveSubcommand } from '../../core/command/request.ts';
 import type { Core } from '../../core/core.ts';
 
-/** To be called while a request runs, whose changes they become. Returns the error if one fails. */
+/** Applies the effects as part of the request that is currently running. Returns the first error, if any. */
 export function applyEffects(core: Core, effects: readonly Effect[]): ErrorReply | undefined {
   const { ctx } = core.executor;
   for (const { db, argv } of effects) {

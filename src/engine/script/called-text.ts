@@ -1,4 +1,6 @@
-/** Which script or function is called, and how: for tools that judge calls by their texts and keys. */
+/**
+ * Looks up the source, flags and declared keys of a script or function call, for tools that check calls against them.
+ */
 import { type ByteString, EMPTY } from '../../base/bytes.ts';
 import type { Core } from '../../core/core.ts';
 import { functionNamed } from '../../core/port/function-runner.ts';
@@ -15,7 +17,7 @@ interface Called<Kept extends Text> {
   readonly call: ScriptCall;
 }
 
-/** @param keep makes what is remembered of a text, once for each script */
+/** @param keep creates the value to cache for a source. It is called once per script */
 export function callReader<Kept extends Text>(
   { scripts }: Core,
   keep: (source: ByteString, flags: readonly string[]) => Kept,

@@ -1,6 +1,6 @@
 /**
- * CopyDialog: a script that is debugged on a copy of the data, as redis-server does in a forked process: others can work
- * meanwhile, and what the script writes is lost. The copy is an engine of its own, whose only client is a twin of the real
+ * Debugs a script on a copy of the data, as SCRIPT DEBUG YES does in a forked redis-server. Other clients keep working,
+ * and the script's writes are discarded. The copy is a separate engine whose only client, the *twin*, mirrors the real
  * one.
  */
 import type { ByteString } from '../../base/bytes.ts';
@@ -17,7 +17,7 @@ import { endDebugging } from './ldb-dialog.ts';
 
 type MakeScripts = (core: Core) => ScriptRunner;
 
-/** Runs the request on a copy. Its client waits for it; in a transaction, all clients do. */
+/** Runs the request on a copy. Only its client waits, except in a transaction, where all clients do. */
 export function debugOnCopy(core: Core, argv: Argv, makeScripts: MakeScripts): Outcome {
   const { executor, world } = core;
   const { client, mayBlock } = executor.ctx;
@@ -80,13 +80,13 @@ class CopyDialog implements Dialog {
     client.dialog = this;
   }
 
-  /** What the twin is told goes to the client. */
+  /** Returns a peer that forwards the twin's messages to the real client. */
   #relay(): Peer {
     const { peer } = this.#client;
     return {
       push: (reply) => peer.push(reply),
       answer: (reply) => this.#isOver(reply),
-      // The client is closed when it has its reply.
+      // The real client is closed later, once it has its reply.
       close: () => {},
       describe: () => peer.describe(),
     };
@@ -120,7 +120,7 @@ class CopyDialog implements Dialog {
 
 const ignored = (): void => undefined;
 
-/** What happens to the copy, and not to the original. */
+/** Replication methods that are no-ops on the copy, so that they don't affect the original. */
 const OWN_OF_COPY: Partial<Replication> = {
   beforeRequest: ignored,
   settle: ignored,
@@ -130,7 +130,8 @@ const OWN_OF_COPY: Partial<Replication> = {
 };
 
 /**
- * Gives a copy the role of its original: a replica refuses writes, too. To be called when the copy has its data.
+ * Gives the copy the original's replication role, so that a replica's copy rejects writes too. Call it after copying
+ * the data.
  */
 function takeRole(copy: Core, { replication: { used: original } }: Core): void {
   if (original === undefined) return;

@@ -1,7 +1,9 @@
 /**
- * HandedCall: the call of a script or function that an engine hands to `tidelock debug`, which has started the process
- * (script/debugger/call-folder.ts). It has all that the debugger needs to run it on a copy. What comes back are the reply and the
- * effects, which the engine applies: so its clients, replicas and logs get what the user has seen, also if he has changed something.
+ * Hands a script or function call from an engine to the parent `tidelock debug` process (see
+ * script/debugger/call-folder.ts). A HandedCall contains everything that the debugger needs to run the call on a copy.
+ *
+ * The debugger returns the reply and the effects, which the engine applies. So clients, replicas and the AOF get
+ * exactly what the user saw, including any changes made while debugging.
  */
 import { type ByteString, EMPTY } from '../../base/bytes.ts';
 import type { Reply } from '../../base/reply.ts';
@@ -23,30 +25,30 @@ export interface HandedCall {
   readonly source: ByteString;
   readonly keys: readonly ByteString[];
   readonly args: readonly ByteString[];
-  /** The caller may not write. */
+  /** Whether the call is read-only. */
   readonly isReadonly: boolean;
   readonly random: CalledScript['random']['state'];
-  /** The id of the process that waits. */
+  /** The PID of the waiting process. */
   readonly process: number;
   readonly nowMs: number;
   readonly db: number;
-  /** The caller's user with its rules, if they limit it. */
+  /** The caller's ACL user and its rules, if that user is restricted. */
   readonly user?: { readonly name: ByteString; readonly rules: string };
   readonly config: Partial<Config>;
-  /** Undefined: as Redis 7.0, with the commands of newer versions. */
+  /** If undefined, the engine behaves like Redis 7.0, plus the commands of newer versions. */
   readonly compat?: CompatServer;
 }
 
 export interface CallOutcome {
-  /** In RESP3, one character a byte. */
+  /** The reply, encoded as RESP3. */
   readonly reply: ByteString;
   readonly effects: readonly Effect[];
 }
 
-/** What is no matter of a copy. */
+/** Settings that are reset, because they must not carry over to the debugger's copy. */
 const OWN_SETTINGS: Partial<Config> = { appendonly: false, dir: '', requirepass: '', masterauth: '' };
 
-/** Lets the debugger run the calls that it wants. */
+/** Returns a hook that hands the calls that the debugger asks for over to it. */
 export function handsCallsTo(path: string, core: Core): NonNullable<RunnerOptions['takeOver']> {
   const folder = new CallFolder(path);
   return (call) => {

@@ -1,6 +1,6 @@
 /**
- * LdbDialog: the conversation of a client with the debugger of its script, as redis-server has it: each command is answered
- * with an array of lines, and the script's own reply follows the line `<endsession>`. Then the connection is closed.
+ * The session between a client and the Lua debugger (LDB), using redis-server's protocol. Each command is answered with
+ * an array of lines. The script's own reply follows the line `<endsession>`, and then the connection is closed.
  */
 import { type ByteString, bytes } from '../../base/bytes.ts';
 import { ErrorReply, type Reply, Status } from '../../base/reply.ts';
@@ -10,10 +10,15 @@ import type { ScriptCaller } from '../../core/run/script-caller.ts';
 import { Ldb } from '../../script/debugger/ldb/ldb.ts';
 import { type Invocation, scriptProgram } from '../../script/debugger/program.ts';
 
-/** A script without a stop for longer than `busy-reply-threshold` is stopped; this is the limit where that is 0. */
+/**
+ * A script that runs for longer than `busy-reply-threshold` without pausing is stopped. This limit applies if that
+ * setting is 0.
+ */
 const DEFAULT_LIMIT_MS = 5000;
 
-/** Debugs a script on the data themselves. `begin` throws an ErrorReply if the script cannot run. */
+/**
+ * Debugs a script on the real data, as SCRIPT DEBUG SYNC does. `begin` throws an ErrorReply if the script can't run.
+ */
 export function debugHere(caller: ScriptCaller, begin: () => Invocation): Outcome {
   const { config, world, client } = caller.ctx;
   let invocation: Invocation;
@@ -50,7 +55,7 @@ export class LdbDialog implements Dialog {
     client.dialog = this;
   }
 
-  /** The command that the conversation is a part of. */
+  /** Wraps the debugging session as a command that stays unfinished until the script ends. */
   command(script: Omit<RunningScript, 'stop'>, isOver: () => void): UnfinishedCommand {
     const stop = (message: string): void => {
       this.#ending = message;
@@ -86,7 +91,7 @@ export class LdbDialog implements Dialog {
     resume?.();
   }
 
-  /** Carries out a command of the client, and answers it. Returns the reply of the script when that is over. */
+  /** Executes one debugger command and answers it. Returns the script's reply once the script has finished. */
   #exchange(): Reply | undefined {
     const ldb = this.#ldb;
     const words = this.#inbox.shift();
@@ -103,17 +108,17 @@ export class LdbDialog implements Dialog {
   }
 }
 
-/** Each line break becomes a space. */
+/** Converts a line to a status reply, replacing line breaks with spaces. */
 const asStatus = (line: string): Status => new Status(bytes(line.replace(/[\r\n]/g, ' ')));
 
-/** The last lines; the reply of the script follows them. */
+/** Sends the final lines and `<endsession>`. The script's reply follows them. */
 export function endSession(client: Session, lines: readonly string[] = []): void {
   client.dialog = undefined;
   client.peer.push([...lines, '<endsession>'].map(asStatus));
   endDebugging(client);
 }
 
-/** The client gets the reply of the script, and nothing after it. The rest of a transaction runs without a debugger. */
+/** Closes the connection after the script's reply. The rest of a transaction runs without the debugger. */
 export function endDebugging(client: Session): void {
   client.debugging = undefined;
   client.hasLastReply = true;

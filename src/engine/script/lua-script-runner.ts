@@ -1,6 +1,6 @@
 /**
- * The ScriptRunner that runs Lua: connects the engine (core/port/script-runner.ts says what it needs) with the Lua side
- * (script/host.ts says what that needs), which know nothing of each other.
+ * The ScriptRunner for Lua. It connects the engine (see core/port/script-runner.ts) with the Lua side (see
+ * script/host.ts), so that neither depends on the other.
  */
 import { type ByteString, EMPTY } from '../../base/bytes.ts';
 import { OUT_OF_MEMORY } from '../../base/error-reply.ts';
@@ -32,7 +32,7 @@ const NOT_READ_ONLY = new ErrorReply('ERR Can not execute a script with write fl
 const READ_ONLY: ScriptMode = { readonly: true };
 const NO_CLUSTER = new ErrorReply("ERR Can not run script on cluster, 'no-cluster' flag is set.");
 
-/** A script or function that is about to run: all checks are done. */
+/** A script or function that has passed all checks and is about to run. */
 export interface CalledScript {
   readonly kind: RunningScript['kind'];
   /** The SHA1 of a script, or the name of a function. */
@@ -44,11 +44,14 @@ export interface CalledScript {
 }
 
 export interface RunnerOptions extends VmOptions {
-  /** May run a call in another way, and returns its reply then; undefined leaves it to the runner. */
+  /**
+   * A hook that can handle a call instead of the runner, by returning its reply. If it returns undefined, the call runs
+   * normally.
+   */
   readonly takeOver?: (call: CalledScript) => { readonly reply: Reply } | undefined;
 }
 
-/** The scripts and functions of an engine. */
+/** Creates the runner for an engine's scripts and functions. */
 export function luaScriptRunner(core: Core, given?: RunnerOptions): ScriptRunner {
   const options = { acceptsKeyLocking: () => acceptsKeyLocking(core), ...given };
   const { ctx } = core.executor;
@@ -60,7 +63,7 @@ export function luaScriptRunner(core: Core, given?: RunnerOptions): ScriptRunner
 
   function run(script: Script, words: ScriptWords, mode: ScriptMode): Outcome {
     const { terms } = ctx.session;
-    // Another client may have put it into the cache.
+    // Check the flag again, because an Upstash client may have put the script into the cache.
     if (script.locksKeys && !options.acceptsKeyLocking()) return unexpectedFlag('allow-key-locking');
     const refusal = enter(caller, script, words, mode);
     if (refusal !== undefined) return refusal;
@@ -138,8 +141,8 @@ function enter(
 }
 
 /**
- * Why a script does not begin at a replica, or at a master without replicas, according to its flags. In a cluster a
- * replica sends the client to its master.
+ * Returns the error if the script's flags don't allow it to run on a replica, or on a master with too few replicas. In
+ * a cluster, a replica redirects the client to its master.
  */
 function refusalByRole(
   { cluster, executor: { mayRefuse }, replication: { used: replication } }: Server,
@@ -153,7 +156,7 @@ function refusalByRole(
   return (isRouted ? cluster?.movedTo(routing.slot) : undefined) ?? refusal;
 }
 
-/** The same before the debugger begins. A script that does not compile is its matter. */
+/** Applies `refusalByRole` before a debugging session. Compile errors are left for the debugger to report. */
 function refusalBefore({ server, session }: Context, find: () => Script): ErrorReply | undefined {
   if (!server.executor.mayRefuse) return undefined;
   try {
@@ -182,7 +185,7 @@ function declaresWrites(
   return fn && !fn.flags.has('no-writes');
 }
 
-/** Whether a script has declared to write; undefined where it has declared nothing, or cannot be run. */
+/** Whether a script declares that it writes. Undefined if it declares no flags, or can't be loaded. */
 function declarationOf(find: () => Script): boolean | undefined {
   try {
     const { isReadonly, mayWrite } = find();
@@ -200,7 +203,7 @@ function leave(caller: ScriptCaller, argv: readonly ByteString[]): void {
   if (ctx.scriptSinceMs !== undefined) ctx.server.observer.scriptTook(ctx, argv, ctx.scriptSinceMs);
 }
 
-/** The same mode, with the limit that a cluster sets. */
+/** Restricts the script to one hash slot on a cluster, unless its flags allow more. */
 function inSlots({ cluster }: Server, allowed: Script['inCluster'], mode: ScriptMode): ScriptMode {
   return cluster !== undefined && allowed === 'one slot' ? { ...mode, staysInSlot: true } : mode;
 }
@@ -263,7 +266,10 @@ function sizeOf(libraries: Iterable<FunctionLibrary>): { libraries: number; byte
   return { libraries: count, bytes: size };
 }
 
-/** A command whose script takes long. The script's session stays in the context until the script is over. */
+/**
+ * Wraps a long-running script as a command that runs in slices. The script's session stays in the context until it
+ * finishes.
+ */
 function unfinished(
   caller: ScriptCaller,
   { kind, name, run }: Pick<RunningScript, 'kind' | 'name'> & { readonly run: SlicedRun },

@@ -5,7 +5,7 @@ import type { ScriptRunner } from '../../core/port/script-runner.ts';
 import type { ScriptProfiler } from '../../script/profile/script-profiler.ts';
 import { luaScriptRunner, type RunnerOptions } from './lua-script-runner.ts';
 
-/** @param options those of the runner without a profiler */
+/** @param options the runner's other options, to which the profiler is added */
 export function profiledScripts(core: Core, profiler: ScriptProfiler, options?: RunnerOptions): ScriptRunner {
   const runner = luaScriptRunner(core, {
     ...options,
@@ -21,7 +21,7 @@ export function profiledScripts(core: Core, profiler: ScriptProfiler, options?: 
     profiler.count();
     return inSlices(profiler.time(run));
   };
-  /** Only the slices are timed, not what others do between them. */
+  /** Times only the script's slices, not the work that runs between them. */
   const inSlices = (outcome: Outcome): Outcome => {
     if (!(outcome instanceof UnfinishedCommand)) return outcome;
     const step = (): Outcome | undefined => profiler.time(outcome.step);

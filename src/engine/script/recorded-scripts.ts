@@ -1,4 +1,4 @@
-/** A ScriptRunner that tells a UseRecorder of all calls of scripts, and of their commands. */
+/** A ScriptRunner that reports every script call and its commands to a UseRecorder. */
 import type { ByteString } from '../../base/bytes.ts';
 import type { Core } from '../../core/core.ts';
 import type { ScriptRunner } from '../../core/port/script-runner.ts';
@@ -7,7 +7,7 @@ import { withCall } from '../../script/host.ts';
 import { callReader } from './called-text.ts';
 import { luaScriptRunner, type RunnerOptions } from './lua-script-runner.ts';
 
-/** @param options those of the runner without a recorder */
+/** @param options the runner's other options, to which the recorder is added */
 export function recordedScripts(core: Core, recorder: UseRecorder, options?: RunnerOptions): ScriptRunner {
   const read = callReader(core, (source, flags) => recorder.scriptOf(source, flags));
   let called: ReturnType<typeof read>;

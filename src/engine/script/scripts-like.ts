@@ -1,6 +1,6 @@
 /**
- * The option `like`: scripts get the errors of a service or another server, where it would refuse what they do. What fails there on
- * some nodes only always fails here.
+ * Implements the `like` option: scripts get the errors that a managed service or another server would return. Anything
+ * that fails on only some of that service's nodes always fails here.
  */
 import { type ByteString, bytes } from '../../base/bytes.ts';
 import { ErrorReply, type Reply, Verbatim } from '../../base/reply.ts';
@@ -15,7 +15,10 @@ import { removeMembers, type VmOptions } from '../../script/sandbox.ts';
 import { callReader } from './called-text.ts';
 import type { RunnerOptions } from './lua-script-runner.ts';
 
-/** @param options those for scripts as they are. @throws RangeError for a name that is none */
+/**
+ * @param options the runner's other options
+ * @throws RangeError if `name` isn't a known target
+ */
 export function scriptsLike(name: string, core: Core, options?: VmOptions): RunnerOptions {
   const target = targetNamed(name);
   if (target === undefined) throw new RangeError(unknownTarget(name));
@@ -64,7 +67,7 @@ function refusalOf(target: Target, doing: Doing): ErrorReply | undefined {
   );
 }
 
-/** The members of `redis` that the target does not have. */
+/** Returns the members of Lua's `redis` table that the target lacks. */
 function missingIn({ members = [] }: Target): readonly string[] {
   return members.flatMap(([names, { verdict }]) => (verdict === 'fails' ? names.split(' ') : []));
 }

@@ -1,4 +1,7 @@
-/** Runs the scripts of an engine with the tools that watch them, as environment variables and options say. */
+/**
+ * Creates an engine's script runner, with the coverage, profiling, debugging or portability hooks that options and
+ * environment variables ask for.
+ */
 import type { Core } from '../../core/core.ts';
 import type { ScriptRunner } from '../../core/port/script-runner.ts';
 import { recorderFor } from '../../portable/record/use-folder.ts';
@@ -12,20 +15,16 @@ import { profiledScripts } from './profiled-scripts.ts';
 import { recordedScripts } from './recorded-scripts.ts';
 import { scriptsLike } from './scripts-like.ts';
 
-/** The folder where processes write where their scripts spent their time. */
+/** The environment variable that names the directory for profiles. */
 export const PROFILE_FOLDER = 'TIDELOCK_PROFILE';
 
-/** The folder where processes hand the calls of their scripts to a debugger. */
+/** The environment variable that names the directory through which script calls are handed to a debugger. */
 export const CALL_FOLDER = 'TIDELOCK_DEBUG';
 
-/** The folder where processes write what their scripts do that not every server allows. */
+/** The environment variable that names the directory for recordings of non-portable script behaviour. */
 export const USE_FOLDER = 'TIDELOCK_PORTABLE';
 
-/**
- * What runs the scripts of an engine, with the tools that watch them.
- * @param counter that of its own coverage
- * @param like a service or another server whose errors scripts get
- */
+/** @param counter the engine's own coverage counter, if it has one */
 export function scriptRunner(
   core: Core,
   counter: ScriptCounter | undefined,

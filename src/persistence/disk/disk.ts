@@ -1,4 +1,7 @@
-/** Disk: what persistence does with files, as a port; and the real one. A simulated one can lose what was not synced. */
+/**
+ * The file operations that persistence needs, and their real implementation. Tests use a simulated disk that can lose
+ * unsynced data.
+ */
 import {
   closeSync,
   constants,
@@ -17,44 +20,44 @@ import type { Operation } from './operation.ts';
 
 /** A file that is open for writing. */
 export interface OpenFile {
-  /** Writes all of the bytes after those before. */
+  /** Appends all of the bytes. */
   write(bytes: Uint8Array): Operation<void>;
-  /** Is done when everything written is on the disk. */
+  /** Completes when everything written so far is on disk. */
   sync(): Operation<void>;
   close(): Operation<void>;
 }
 
-/** A file that grows at its end while the event loop stands: what follows relies on it. */
+/** A file with synchronous appends, for the AOF, where a write must be complete before its reply is sent. */
 export interface GrowingFile {
-  /** Writes all of the bytes. When it throws, a part of them may be there. */
+  /** Appends all of the bytes. If it throws, some of them may have been written. */
   write(bytes: Uint8Array): void;
-  /** Cuts the file. */
+  /** Truncates the file, and continues writing from there. */
   truncate(size: number): void;
-  /** Is done when everything written is on the disk. */
+  /** Completes when everything written so far is on disk. */
   sync(): Operation<void>;
   close(): void;
 }
 
 export interface Disk {
-  /** Opens a file to write behind its first `size` bytes, and cuts away what follows them; creates it if need be. */
+  /** Opens a file for appending after truncating it to `size` bytes. Creates the file if necessary. */
   grow(path: string, size: number): Operation<GrowingFile>;
-  /** Creates a folder if it is not there. */
+  /** Creates a directory unless it exists. */
   createFolder(path: string): Operation<void>;
-  /** Removes a folder with all that is in it, if it is there. */
+  /** Removes a directory and its contents, if it exists. */
   removeFolder(path: string): Operation<void>;
-  /** Creates a file; one of that name is replaced. */
+  /** Creates a file, replacing any existing one. */
   create(path: string): Operation<OpenFile>;
-  /** Gives a file another name, in the place of one that has it, in one step. */
+  /** Renames a file atomically, replacing any existing file with the new name. */
   rename(from: string, to: string): Operation<void>;
-  /** Is done when the names in a folder are on the disk. */
+  /** Completes when the directory's entries are on disk. */
   syncFolder(path: string): Operation<void>;
-  /** Removes a file if it is there. */
+  /** Removes a file if it exists. */
   remove(path: string): Operation<void>;
 }
 
 /**
- * What is said of a folder that cannot be synced, and need not be: by network drives, shared folders of virtual machines and
- * some FUSE file systems. redis-server ignores it, too (`fsyncFileDir` in util.c).
+ * The error codes of file systems that can't fsync a directory and don't need to: network drives, shared folders of
+ * virtual machines, and some FUSE file systems. redis-server ignores such errors too (`fsyncFileDir` in util.c).
  */
 const UNSYNCED_FOLDERS: ReadonlySet<string> = new Set([
   ...['EBADF', 'EINVAL', 'EISDIR', 'ENOSYS', 'ENOTSUP', 'EOPNOTSUPP', 'EPERM'],
@@ -87,12 +90,12 @@ class RealFile implements OpenFile {
     return { now: () => closeSync(this.#fd), later: () => this.#file.close() };
   }
 
-  /** Of a file that was opened at once. */
+  /** The descriptor, for a file that was opened synchronously. */
   get #fd(): number {
     return this.#handle as number;
   }
 
-  /** Of a file that was opened later. */
+  /** The handle, for a file that was opened asynchronously. */
   get #file(): files.FileHandle {
     return this.#handle as files.FileHandle;
   }
@@ -146,7 +149,7 @@ function growNow(path: string, size: number): GrowingFile {
   return file;
 }
 
-/** What takes no time worth speaking of is done at once either way. */
+/** Wraps an operation that is fast enough to run synchronously in both modes. */
 function quick<Result>(act: () => Result): Operation<Result> {
   return { now: act, later: async () => act() };
 }

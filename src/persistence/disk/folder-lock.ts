@@ -104,7 +104,7 @@ async function createLock(folder: string, id: string, world: World): Promise<Fol
   };
 }
 
-/** The live owners of other lock files. Files of dead owners are removed. */
+/** Returns the live owners of other lock files, and removes the lock files of dead owners. */
 async function findRivals(folder: string, ownId: string, world: World): Promise<{ mayGiveWay: boolean }[]> {
   const rivals = [];
   for (const name of await readdir(folder)) {

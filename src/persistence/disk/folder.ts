@@ -1,4 +1,4 @@
-/** Opens the folder in which an engine's data live: creates it, becomes its owner, and removes what a crash has left. */
+/** Opens an engine's data directory: creates it, locks it, and removes temporary files left by a crash. */
 import { constants, existsSync } from 'node:fs';
 import { access, mkdir, readdir, rm, stat } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
@@ -10,7 +10,7 @@ export interface OwnedFolder {
   readonly lock: FolderLock;
 }
 
-/** @throws DirectoryInUse, or Error of the disk */
+/** @throws DirectoryInUse, or an Error if the directory can't be created or written */
 export async function openFolder(dir: string): Promise<OwnedFolder> {
   const path = resolve(dir);
   try {
@@ -26,7 +26,7 @@ export async function openFolder(dir: string): Promise<OwnedFolder> {
   return { path, lock };
 }
 
-/** Not by `mkdir` with `recursive`: that never ends below /proc. */
+/** Creates a directory and its parents. `mkdir` with `recursive` isn't used, because it loops forever below /proc. */
 async function createFolder(path: string): Promise<void> {
   if (existsSync(path)) return;
   await createFolder(dirname(path));

@@ -1,4 +1,4 @@
-/** InputFile: a file that is read piece by piece, at once or while the event loop goes on. */
+/** A file that is read in chunks, either synchronously or asynchronously. */
 import { closeSync, fstatSync, openSync, read, readSync } from 'node:fs';
 import type { Operation } from './operation.ts';
 
@@ -12,7 +12,10 @@ export class InputFile {
     this.size = fstatSync(this.#fd).size;
   }
 
-  /** Reads from `position` on into `target`, from `start` to its end. Returns how many bytes there were, 0 at the end. */
+  /**
+   * Reads from file offset `position` into `target`, starting at index `start`. Returns the number of bytes read, which
+   * is 0 at EOF.
+   */
   read(target: Buffer, start: number, position: number): Operation<number> {
     const length = target.length - start;
     return {

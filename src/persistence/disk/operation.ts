@@ -1,6 +1,7 @@
 /**
- * Operation: one act on the disk that can be done at once or while the event loop goes on. A procedure yields operations
- * and gets their results; so SAVE and BGSAVE are one procedure, and a test can stop it after any of them.
+ * An Operation is one disk access that can run either synchronously or asynchronously. A Procedure is a generator that
+ * yields operations and receives their results. So SAVE and BGSAVE share one implementation, and a test can simulate a
+ * crash after any operation.
  */
 
 export interface Operation<Result> {
@@ -8,15 +9,15 @@ export interface Operation<Result> {
   later(): Promise<Result>;
 }
 
-/** A procedure on the disk. */
+/** A sequence of disk operations. */
 export type Procedure<Result> = Generator<Operation<unknown>, Result, unknown>;
 
-/** Yields one operation and gives its result a type. */
+/** Yields one operation, and returns its result with the right type. */
 export function* perform<Result>(operation: Operation<Result>): Procedure<Result> {
   return (yield operation) as Result;
 }
 
-/** Does everything at once, while the event loop stands. */
+/** Runs a procedure synchronously, blocking the event loop. */
 export function runNow<Result>(procedure: Procedure<Result>): Result {
   let step = procedure.next();
   while (!step.done) {
@@ -33,7 +34,7 @@ export function runNow<Result>(procedure: Procedure<Result>): Result {
   return step.value;
 }
 
-/** Does one operation after another, the event loop having its turn meanwhile. */
+/** Runs a procedure asynchronously, one operation at a time. */
 export async function runLater<Result>(procedure: Procedure<Result>): Promise<Result> {
   let step = procedure.next();
   while (!step.done) {

@@ -1,17 +1,17 @@
 /**
- * Writes a snapshot into a file so that a crash at any moment leaves either the old file or the new one, whole: into a
- * temporary file beside it, which is synced, and takes the name then.
+ * Writes a file atomically, so that a crash leaves either the old file or the new one intact. It writes a temporary
+ * file in the same directory, syncs it, and renames it.
  */
 import { dirname, join } from 'node:path';
 import type { Disk, OpenFile } from './disk.ts';
 import { type Procedure, perform } from './operation.ts';
 
-/** Written so much, a file is synced, so that the last sync does not take long. */
+/** The file is synced after this many bytes, so that the final sync is quick. */
 const SYNC_EVERY_BYTES = 8 * 2 ** 20;
-/** By this the temporary files are known that a crash has left. */
+/** Matches the temporary files that a crash may have left. */
 export const TEMPORARY = /^temp-tidelock-[0-9a-f]+\.rdb$/;
 
-/** What is written: pieces until there are no more. */
+/** A source of chunks to write. `next` returns undefined after the last one. */
 export interface Pieces {
   next(): Buffer | undefined;
 }
@@ -19,11 +19,11 @@ export interface Pieces {
 export interface SaveTarget {
   readonly disk: Disk;
   readonly path: string;
-  /** A name that nobody else has, in hex. */
+  /** A unique hex string for the temporary file's name. */
   readonly name: string;
 }
 
-/** Returns how many bytes the file has. @throws Error of the disk; the old file is as it was */
+/** Returns the size of the new file. @throws Error if the disk fails, leaving the old file unchanged */
 export function* saveFile(pieces: Pieces, { disk, path, name }: SaveTarget): Procedure<number> {
   const folder = dirname(path);
   const temporary = join(folder, `temp-tidelock-${name}.rdb`);

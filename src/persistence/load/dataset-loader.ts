@@ -1,6 +1,6 @@
 /**
- * DatasetLoader: takes what a parser finds in a file into databases of its own, and gives them to the engine when
- * the file has been read whole. Until then the engine's data are as they were, whatever the file turns out to be.
+ * Loads parsed RDB contents into separate databases, and swaps them into the engine once the whole file has been read.
+ * So a damaged file leaves the engine's data unchanged.
  */
 import type { ByteString } from '../../base/bytes.ts';
 import { ErrorReply } from '../../base/reply.ts';
@@ -29,7 +29,7 @@ export interface LoadReport {
   readonly persistedFields: number;
 }
 
-/** The content cannot be taken, although the file is a good one. */
+/** The file is valid, but this engine can't load its contents. */
 export class UnfitContent extends Error {
   override readonly name = 'UnfitContent';
 }
@@ -46,20 +46,23 @@ export class DatasetLoader implements RdbVisitor {
   readonly #modules = new Set<string>();
   readonly #nowMs: number;
   #database: Database;
-  /** Keys that the database does not have yet. */
+  /** Keys waiting to be inserted into the database. */
   #batch = new KeyBatch();
   #keysLoaded = 0;
   #keysExpired = 0;
   /** Hashes with fields that expire. */
   readonly #expiringHashes: { readonly index: number; readonly key: ByteString }[] = [];
-  /** In the base of a log nothing has expired: its commands say what has. */
+  /**
+   * Whether to load expired keys too. An AOF's base needs them, because the AOF's later commands decide what has
+   * expired.
+   */
   readonly #keepsExpired: boolean;
-  /** What the file says of the stream of writes that the data belong to. */
+  /** The file's `repl-*` auxiliary fields, which give its replication ID and offset. */
   readonly #notes = new Map<string, string>();
-  /** Keys that were left out. */
+  /** The expired keys that were skipped, to be reported to replicas. */
   readonly #expired: { readonly index: number; readonly key: ByteString }[] = [];
 
-  /** Fields that have expired are left out, except where keys that have expired are kept. */
+  /** The context for building values. Its clock makes expired hash fields be skipped, unless `keepsExpired` is set. */
   readonly #home: ValueHome;
 
   constructor(core: Core, options: { readonly keepsExpired?: boolean } = {}) {
@@ -130,7 +133,7 @@ export class DatasetLoader implements RdbVisitor {
     this.#keysLoaded++;
   }
 
-  /** Up to where the data belong to a stream of writes; undefined where the file does not say it. */
+  /** The replication ID and offset of the data, or undefined if the file doesn't record them. */
   get place(): StreamPlace | undefined {
     const id = this.#notes.get('repl-id');
     const offset = Number(this.#notes.get('repl-offset') ?? -1);
@@ -138,7 +141,10 @@ export class DatasetLoader implements RdbVisitor {
     return id?.length === 40 && offset >= 0 && db >= 0 ? { id, offset, db } : undefined;
   }
 
-  /** Goes on with that stream, once the data are the engine's. Replicas are told which keys have expired meanwhile. */
+  /**
+   * Resumes replication from the file's offset. Call it after `finish`. Replicas get a deletion for each key that was
+   * skipped as expired.
+   */
   resumeStream(): void {
     const { place } = this;
     if (place === undefined) return;
@@ -153,7 +159,7 @@ export class DatasetLoader implements RdbVisitor {
     });
   }
 
-  /** True when a key that was loaded is there already. */
+  /** Whether any loaded key already exists in the engine. */
   get isOverlapping(): boolean {
     return this.#databases.some((db) => {
       const there = this.#core.keyspace.databases[db.index] as Database;
@@ -162,7 +168,7 @@ export class DatasetLoader implements RdbVisitor {
     });
   }
 
-  /** Gives the engine what was loaded, in the place of its own data; with `keepsData`, over them. */
+  /** Replaces the engine's data with the loaded data. With `keepsData`, it merges the loaded data in instead. */
   finish(options: { readonly keepsData?: boolean } = {}): LoadReport {
     const core = this.#core;
     this.#loadLibraries(options.keepsData ? 'replace' : 'flush');
@@ -202,7 +208,7 @@ export class DatasetLoader implements RdbVisitor {
     throw new UnfitContent(`it has the key ${twice} twice in database ${this.#database.index}`);
   }
 
-  /** All of them or none: what does not load here leaves the functions as they were. */
+  /** Loads the function libraries atomically. If one fails, the existing functions stay unchanged. */
   #loadLibraries(policy: 'replace' | 'flush'): void {
     const scripts = this.#libraries.length === 0 ? this.#core.scripts.used : this.#core.scripts.get();
     const functions = scripts?.functions;
@@ -216,7 +222,7 @@ export class DatasetLoader implements RdbVisitor {
   }
 }
 
-/** Adds the keys of a database that was loaded; they replace keys of the same name. */
+/** Copies the keys of a loaded database into `db`, overwriting keys with the same name. */
 function merge(db: Database, loaded: Database): void {
   for (const [key, value] of loaded.entries()) {
     db.replace(key, value);
@@ -225,7 +231,7 @@ function merge(db: Database, loaded: Database): void {
   }
 }
 
-/** Nobody waits for keys that are being loaded, and nothing expires meanwhile. */
+/** Returns a host without notifications or expiry, for databases that are still being loaded. */
 function silentHost({ keyspace: { useRule } }: Core, nowMs: number): DatabaseHost<Database> {
   const nothing = (): void => {};
   return {
@@ -244,7 +250,7 @@ function silentHost({ keyspace: { useRule } }: Core, nowMs: number): DatabaseHos
   };
 }
 
-/** Collects keys for a database, which takes many at once in less time. */
+/** Collects keys for a bulk insert, which is faster than adding them one by one. */
 class KeyBatch implements NewKeys {
   readonly keys: ByteString[] = [];
   readonly values: Value[] = [];

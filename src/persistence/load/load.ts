@@ -1,4 +1,4 @@
-/** Loads one RDB file, or its bytes, into an engine. */
+/** Loads an RDB file or buffer into an engine. */
 import type { Core } from '../../core/core.ts';
 import { DatasetLoader, type LoadReport } from './dataset-loader.ts';
 import { type ReadOptions, readRdbBytes, readRdbFile } from './rdb-input.ts';
@@ -9,9 +9,9 @@ export interface LoadOptions extends ReadOptions {
   readonly onLoaded?: (report: LoadReport) => void;
 }
 
-/** Puts the data of the engine's own file in their place, and goes on with the stream of writes that they belong to. */
+/** Loads the engine's own snapshot file, and resumes replication from the offset that it records. */
 export async function loadOwn(core: Core, path: string, options: LoadOptions): Promise<LoadReport> {
-  // Only its master decides what has expired.
+  // A replica keeps expired keys, because only its master decides what has expired.
   const loader = new DatasetLoader(core, { keepsExpired: core.config.replicaof !== '' });
   await readRdbFile(path, loader, options);
   const report = loader.finish();
@@ -20,7 +20,7 @@ export async function loadOwn(core: Core, path: string, options: LoadOptions): P
   return report;
 }
 
-/** Puts what a file holds in the place of the engine's data. @throws RdbFileError, and nothing has changed */
+/** Replaces the engine's data with the file's contents. @throws RdbFileError, leaving the data unchanged */
 export async function loadInto(
   core: Core,
   source: string | Uint8Array,

@@ -1,4 +1,4 @@
-/** LoadingLog: tells the log what is being loaded, how far that is while it takes long, and how long it took. */
+/** Logs the size of the data being loaded, the progress of a long load, and the total time. */
 import type { World } from '../../base/world.ts';
 import type { ReadOptions } from './rdb-input.ts';
 
@@ -30,7 +30,7 @@ export class LoadingLog {
     this.#toldMs = nowMs;
   }
 
-  /** `source`: as redis-server calls it. Nothing is told where nothing was loaded. */
+  /** Logs the total time, unless nothing was loaded. `source` uses redis-server's wording. */
   end(source: 'disk' | 'append only file'): void {
     if (this.#toldMs === undefined) return;
     const seconds = (this.#world.monotonicMs() - this.#startMs) / 1000;

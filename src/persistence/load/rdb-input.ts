@@ -1,6 +1,6 @@
 /**
- * Feeds an RDB to a parser: a file piece by piece, so that the event loop has its turn between two pieces, or
- * bytes that are there already. What gzip has compressed is read as it is.
+ * Feeds an RDB file or buffer to a parser in chunks, yielding to the event loop between them. Gzipped input is
+ * decompressed transparently.
  */
 
 import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
@@ -14,7 +14,7 @@ import { RdbFileError } from '../../rdb/file/rdb-file-error.ts';
 import { RdbDamage } from '../../rdb/rdb-damage.ts';
 import { UnfitContent } from './dataset-loader.ts';
 
-/** Some milliseconds of work each. */
+/** The chunk size. Parsing one chunk takes a few milliseconds. */
 const PIECE_BYTES = 256 * 1024;
 
 /** Options for reading an RDB file. */
@@ -23,7 +23,7 @@ export interface ReadOptions extends Pick<RdbParserOptions, 'skipModules' | 'che
   readonly onProgress?: (progress: { readonly bytes: number; readonly totalBytes: number }) => void;
 }
 
-/** Reads a file, and hands back the parser that has read it. @throws RdbFileError */
+/** Reads a file, and returns the finished parser. @throws RdbFileError */
 export async function readRdbFile(
   path: string,
   visitor: RdbVisitor,
@@ -45,7 +45,7 @@ export async function readRdbFile(
   });
 }
 
-/** Reads bytes that are there already, piece by piece all the same. @throws RdbFileError */
+/** Reads a buffer, still in chunks so as not to block the event loop. @throws RdbFileError */
 export async function readRdbBytes(
   content: Uint8Array,
   visitor: RdbVisitor,
@@ -60,7 +60,7 @@ export async function readRdbBytes(
   });
 }
 
-/** Reads a file at once, while everything else stands still (DEBUG RELOAD). @throws RdbFileError */
+/** Reads a file synchronously, for DEBUG RELOAD. @throws RdbFileError */
 export function readRdbFileNow(path: string, visitor: RdbVisitor, options: ReadOptions = {}): RdbParser {
   try {
     const file = openSync(path, 'r');
@@ -82,7 +82,7 @@ export function readRdbFileNow(path: string, visitor: RdbVisitor, options: ReadO
   }
 }
 
-/** Reads bytes at once. @throws RdbFileError */
+/** Reads a buffer synchronously. @throws RdbFileError */
 export function readRdbBytesNow(content: Buffer, visitor: RdbVisitor): RdbParser {
   try {
     const parser = new RdbParser(visitor, { size: content.length });
@@ -102,7 +102,9 @@ async function named(file: string, read: () => Promise<RdbParser>): Promise<RdbP
   }
 }
 
-/** What is wrong with the file, told with its name; what is wrong here goes on as it is. */
+/**
+ * Wraps an error about the file in an RdbFileError that names it. Other errors, such as bugs, are returned unchanged.
+ */
 export function failureOf(file: string, error: unknown): unknown {
   if (!isError(error)) return error;
   const isOfFile = error instanceof RdbDamage || error instanceof UnfitContent || 'code' in error;
@@ -144,7 +146,10 @@ async function* slicesOf(content: Uint8Array): AsyncGenerator<Buffer> {
   }
 }
 
-/** Whoever reads no further ends the whole chain. The decompressor is fetched when it is needed, for it takes time. */
+/**
+ * Decompresses a stream. If the consumer stops early, the whole pipeline is destroyed. node:zlib is imported lazily,
+ * because it is slow to load.
+ */
 async function* gunzipped(pieces: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
   const { createGunzip } = await import('node:zlib');
   const gunzip = createGunzip();

@@ -1,8 +1,11 @@
-/** Empties an engine for data that are about to be loaded, and keeps its own until they are. */
+/** Empties an engine before a load, and keeps its old data in case the load fails. */
 import type { Core } from '../../core/core.ts';
 import { DatasetLoader } from './dataset-loader.ts';
 
-/** Returns what brings the data back. Nothing expires until then: it must be called in the same turn. */
+/**
+ * Returns a function that restores the old data. Call it in the same event loop turn, because that data doesn't expire
+ * meanwhile.
+ */
 export function setAside(core: Core): () => void {
   const libraries = [...(core.scripts.used?.functions.libraries() ?? [])];
   const loader = new DatasetLoader(core);

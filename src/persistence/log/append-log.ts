@@ -1,6 +1,6 @@
 /**
- * AppendLog: the append-only log of an engine: a base with all data at one moment, and files with every write since. The
- * manifest says what counts, and is replaced in one step; so a crash at any moment leaves the old log or the new one.
+ * An engine's AOF: a base file with a snapshot of all data, plus incremental files with every write since. The manifest
+ * lists the valid files and is replaced atomically, so a crash at any moment leaves either the old AOF or the new one.
  *
  * It is long because loading, rewriting and recovering from disk errors all change the manifest, which needs one owner.
  */
@@ -29,18 +29,18 @@ const IS_OFF = new ErrorReply('ERR The AOF is off: turn it on with CONFIG SET ap
 const RETRY_MS = 1000;
 
 export interface AppendLogOptions {
-  /** Where the data are kept; the log has a folder in it. */
+  /** The data directory. The AOF lives in a subdirectory. */
   readonly folder: string;
   readonly disk: Disk;
-  /** Is told what the server would write into its log. */
+  /** Receives the messages that redis-server would log. */
   readonly log: (message: string, level?: LogLevel) => void;
-  /** A snapshot is being written, and the data can be walked only once at a time. */
+  /** Whether a snapshot is being written. Only one walk over the data can run at a time. */
   readonly isSaving: () => boolean;
-  /** `refusal` has changed. */
+  /** Called when `refusal` has changed. */
   readonly onRefusal: () => void;
 }
 
-/** A base that is being written. */
+/** An AOF rewrite in progress. */
 interface Rewrite {
   readonly startedAtMs: number;
   over: Promise<boolean>;
@@ -56,12 +56,15 @@ export class AppendLog {
   #stopListening: (() => void) | undefined;
   #rewrite: Rewrite | undefined;
   #isScheduled = false;
-  /** Nobody knows what of the file is on the disk: only a new base tells what counts. */
+  /**
+   * Set when it is unknown which writes reached the disk, as after a failed fsync. Only a rewrite can recover from
+   * that.
+   */
   #isLost = false;
   #losses = 0;
-  /** The log that was loaded is one of the versions before 7.0, in a file of its own. */
+  /** Whether the loaded AOF is a single file from before Redis 7.0. */
   #isSingle = false;
-  /** Bytes of the files before the one that is written. */
+  /** The total size of the files before the current incremental file. */
   #settledBytes = 0;
   readonly #growth: LogGrowth;
   #rewrites = 0;
@@ -86,12 +89,12 @@ export class AppendLog {
     return this.#stopListening !== undefined;
   }
 
-  /** It is on, and has all data: the next start can load it. */
+  /** Whether the AOF is on and contains all data, so that the next start can load it. */
   get isWhole(): boolean {
     return this.isOn && this.#manifest !== undefined;
   }
 
-  /** Is done when no rewrite runs any more. */
+  /** Resolves when the running rewrite has finished. Undefined if none is running. */
   get endOfRewrite(): Promise<unknown> | undefined {
     return this.#rewrite?.over;
   }
@@ -100,12 +103,15 @@ export class AppendLog {
     return this.#rewrite !== undefined;
   }
 
-  /** Why writes are refused, if they are. */
+  /** The error with which writes are rejected, if the AOF can't be written. */
   get refusal(): ErrorReply | undefined {
     return this.#writer.refusal;
   }
 
-  /** Reads the log; undefined where there is none. @throws AofFileError or RdbFileError, and the files are as they were */
+  /**
+   * Loads the AOF. Returns undefined if there is none. @throws AofFileError or RdbFileError, leaving the files
+   * unchanged
+   */
   async load(options: ReadOptions): Promise<LogReport | undefined> {
     const manifest = await this.#folder.read();
     if (manifest === undefined && !this.#folder.hasSingle) return undefined;
@@ -128,8 +134,8 @@ export class AppendLog {
   }
 
   /**
-   * Puts what the files hold in the place of the data (DEBUG LOADAOF). @throws ErrorReply, AofFileError or RdbFileError;
-   * then the data are as they were
+   * Replaces the data with the contents of the AOF, for DEBUG LOADAOF.
+   * @throws ErrorReply, AofFileError or RdbFileError, leaving the data unchanged
    */
   reload(): LogReport {
     if (!this.isOn) throw IS_OFF;
@@ -151,12 +157,12 @@ export class AppendLog {
     }
   }
 
-  /** Goes on with the log that was loaded, or begins one with the data that are there. @throws Error of the disk */
+  /** Continues the loaded AOF, or creates one from the current data. @throws Error if the disk fails */
   async start(report: LogReport | undefined): Promise<void> {
     await this.#folder.removeLeftovers(this.#manifest);
     this.#listen();
     if (this.#manifest !== undefined) return this.#continue(this.#manifest, report?.cut);
-    // Until it is over, no other one may begin.
+    // Register it as a rewrite, so that no other one starts meanwhile.
     this.#rewrite = { startedAtMs: this.#core.world.nowMs(), over: Promise.resolve(true), isAborted: false };
     try {
       await this.#writeBase(this.#rewrite);
@@ -165,21 +171,23 @@ export class AppendLog {
     }
   }
 
-  /** Begins a log while commands go on. It counts once its base is written, which is tried until it succeeds. */
+  /**
+   * Turns the AOF on in the background. It becomes valid once its base is written, which is retried until it succeeds.
+   */
   turnOn(): void {
     if (this.isOn) return;
     this.#listen();
     this.#begin();
   }
 
-  /** @throws ErrorReply while a base is being written */
+  /** @throws ErrorReply if a rewrite is in progress */
   checkFree(): void {
     if (this.isRewriting) throw IN_PROGRESS;
   }
 
   /**
-   * Ends the log and removes it: its data are kept elsewhere. The manifest ends first, for without it the other files do
-   * not count.
+   * Turns the AOF off and deletes it. The caller must have saved the data elsewhere. The manifest is invalidated first,
+   * so that a crash can't leave a partial AOF that looks valid.
    */
   turnOff(): void {
     this.abandon();
@@ -194,8 +202,9 @@ export class AppendLog {
   }
 
   /**
-   * Writes a new base while commands go on; `schedules` lets it wait until that is possible. Where the log is off, redis-server
-   * writes a base that it never reads; here nothing is written then. @throws ErrorReply
+   * Starts a background rewrite, or with `schedules`, schedules one for later. If the AOF is off, redis-server writes a
+   * base that it never reads, whereas this writes nothing.
+   * @throws ErrorReply if a rewrite is already in progress
    */
   rewriteInBackground({ schedules }: { readonly schedules: boolean }): 'started' | 'scheduled' {
     if (!this.isOn) return 'started';
@@ -208,43 +217,43 @@ export class AppendLog {
     return 'started';
   }
 
-  /** Begins a rewrite where one is due. */
+  /** Starts a rewrite if one is due. */
   tick(): void {
     if (!this.isOn || this.isRewriting || this.#options.isSaving()) return;
     const isWanted = this.#isScheduled || this.#manifest === undefined || this.#isLost;
     if (isWanted || this.#growth.isTooLarge(this.#size)) this.#begin();
   }
 
-  /** The data are others than before, and no command says how they came. */
+  /** Writes the whole dataset to the AOF, because it was replaced without commands, as by `restore` or a full sync. */
   dataReplaced(): void {
     if (!this.isOn) return;
     try {
       this.#writer.take(replacementOf(this.#core));
     } catch (error) {
-      // A value is too large for one command. A new base is written in pieces, so it has no such limit.
+      // A value is too large for one command. Force a rewrite, which writes values in chunks.
       this.#failed(error as Error, true);
     }
   }
 
-  /** Everything is on the disk when it returns. @throws Error of the disk */
+  /** Writes and syncs everything. @throws Error if the disk fails */
   flush(): void {
     if (this.isOn) this.#writer.flush();
   }
 
-  /** Ends a rewrite; what was written so far goes on to count. */
+  /** Aborts a running rewrite. The existing AOF stays valid. */
   async abortRewrite(): Promise<void> {
     if (this.#rewrite === undefined) return;
     this.#rewrite.isAborted = true;
     await this.#rewrite.over;
   }
 
-  /** Writes what could not be written so far. False if that is still not possible. */
+  /** Retries any pending writes. Returns false if they still fail. */
   writeRest(): boolean {
     if (!this.#isLost) this.#writer.recover();
     return (this.#writer.commit() ?? this.refusal) === undefined;
   }
 
-  /** Everything is on the disk when it is done. @throws Error of the disk; then it can be called again */
+  /** Syncs everything and closes the AOF. @throws Error if the disk fails, after which it can be called again */
   async close(): Promise<void> {
     await this.abortRewrite();
     await this.#writer.syncing;
@@ -258,7 +267,7 @@ export class AppendLog {
     this.abandon();
   }
 
-  /** Writes no more, not even what waits. */
+  /** Stops writing, and discards pending writes. */
   abandon(): void {
     this.#stop();
     this.#writer.abandon();
@@ -364,7 +373,10 @@ export class AppendLog {
     return false;
   }
 
-  /** Writes go into a new file from the moment on that the new base shows; then the manifest names these two alone. */
+  /**
+   * Rewrites the AOF. New writes go to a new incremental file from the moment that the new base captures. Once the base
+   * is written, the manifest lists only these two files.
+   */
   async #writeBase(rewrite: Rewrite): Promise<void> {
     const { disk, folder } = this.#options;
     const core = this.#core;
@@ -391,7 +403,8 @@ export class AppendLog {
       this.#settledBytes += size;
     } else {
       this.#writer.begin(file, 0);
-      // A rewrite that failed may have left the same file, and writes went into it until now: they are in the base.
+      // A failed rewrite may have left a file with this name, which has received writes until now. The new base
+      // includes those writes.
       file.truncate(0);
     }
     const form = hasPreamble ? new RdbForm(core, { isLogBase: true }) : new CommandForm(core);
@@ -421,7 +434,7 @@ export class AppendLog {
     await this.#folder.removeLeftovers(this.#manifest).catch(() => {}); // The next start tries again.
   }
 
-  /** Removes files that no longer count. One that stays is removed at the next start. */
+  /** Deletes obsolete files. Any that can't be deleted now are deleted at the next start. */
   async #forget(manifest: Manifest): Promise<void> {
     if (manifest.history.length === 0 || this.#core.config['aof-disable-auto-gc']) return;
     const { disk, log } = this.#options;
@@ -438,7 +451,7 @@ export class AppendLog {
     this.#manifest = manifest;
   }
 
-  /** Puts a manifest in the place of the one before, in one step. */
+  /** Replaces the manifest atomically. */
   #write(text: string): Procedure<number> {
     const pieces = [Buffer.from(text, 'latin1')];
     return saveFile({ next: () => pieces.shift() }, this.#target(this.#folder.manifestPath));
@@ -448,7 +461,7 @@ export class AppendLog {
     return { disk: this.#options.disk, path, name: this.#core.world.randomName(4) };
   }
 
-  /** Of all files. */
+  /** The total size of all AOF files. */
   get #size(): number {
     return this.#settledBytes + this.#writer.size;
   }

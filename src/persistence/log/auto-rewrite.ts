@@ -1,4 +1,7 @@
-/** When a log is written anew because it has grown, as `auto-aof-rewrite-percentage` and `auto-aof-rewrite-min-size` say. */
+/**
+ * Decides when the AOF has grown enough to be rewritten, according to `auto-aof-rewrite-percentage` and
+ * `auto-aof-rewrite-min-size`.
+ */
 import type { Core } from '../../core/core.ts';
 
 /** From the third failure on, the next attempt waits 1, 2, 4 … minutes, and at most an hour. */
@@ -7,9 +10,9 @@ const LONGEST_WAIT_MINUTES = 60;
 
 export class LogGrowth {
   readonly #core: Core;
-  /** Bytes of all files when the log was last written anew; after a start, those of the base. */
+  /** The AOF's total size after the last rewrite. After a restart, it is the size of the base. */
   sizeAfterRewrite = 0;
-  /** Since the last rewrite that succeeded. */
+  /** The number of failures since the last successful rewrite. */
   failures = 0;
   #retryAtMs = 0;
 

@@ -1,4 +1,4 @@
-/** Looks whether the files of a log are whole without running them, and cuts away what cannot be read on. */
+/** Checks whether an AOF's files are intact without replaying them, and repairs them by truncating at the damage. */
 import { copyFile, open, rename, stat } from 'node:fs/promises';
 import { realDisk } from '../disk/disk.ts';
 import { runLater } from '../disk/operation.ts';
@@ -8,14 +8,14 @@ import { beginsWithRdb, readPreamble } from './load-log.ts';
 import type { LogFolder } from './log-folder.ts';
 import { formatManifest } from './manifest.ts';
 
-/** What is to be said of one file. */
+/** The result of checking one file. */
 export interface CheckedFile extends LogFileEnd {
   readonly path: string;
-  /** Commands that are whole; those of a transaction are counted one by one. */
+  /** The number of intact commands. Those in a transaction are counted individually. */
   readonly commands: number;
 }
 
-/** @throws RdbFileError when the RDB at its beginning cannot be read */
+/** @throws RdbFileError if the file's RDB preamble can't be read */
 export async function checkLogFile(path: string): Promise<CheckedFile> {
   let commands = 0;
   const nothing = { key: () => {} };
@@ -24,7 +24,7 @@ export async function checkLogFile(path: string): Promise<CheckedFile> {
   return { path, commands, ...end };
 }
 
-/** Every file up to the first that is not whole: what follows that cannot count. */
+/** Checks the files in order, and stops after the first damaged one, because later files can't be used without it. */
 export async function checkLog(paths: readonly string[]): Promise<readonly CheckedFile[]> {
   const files: CheckedFile[] = [];
   for (const path of paths) {
@@ -35,12 +35,12 @@ export async function checkLog(paths: readonly string[]): Promise<readonly Check
   return files;
 }
 
-/** Where what was taken out of a log is kept. */
+/** Returns the path of a damaged file's backup. */
 function aside(path: string): string {
   return `${path}.damaged`;
 }
 
-/** Cuts a file to what is whole, and keeps a copy of what it was. Returns the path of the copy. */
+/** Backs up a file and truncates it to its intact part. Returns the path of the backup. */
 export async function repairFile({ path, wholeBytes }: CheckedFile): Promise<string> {
   await copyFile(path, aside(path));
   const file = await open(path, 'r+');
@@ -54,8 +54,9 @@ export async function repairFile({ path, wholeBytes }: CheckedFile): Promise<str
 }
 
 /**
- * Makes a log end where `broken` can no longer be read. Files after it no longer belong to it: they keep their content
- * under another name. Returns what was put aside. @throws AofFileError or Error of the disk
+ * Truncates the AOF at the damage in `broken`. Later files are removed from the manifest and renamed. Returns the paths
+ * of the backups.
+ * @throws AofFileError, or an Error if the disk fails
  */
 export async function repairLog(
   folder: LogFolder,

@@ -1,4 +1,7 @@
-/** Loads a log: the base, and the commands written since. What a crash has cut off at the end is left out, and told. */
+/**
+ * Loads an AOF: its base, then the commands written since. A last write that a crash has truncated is skipped and
+ * reported.
+ */
 import { closeSync, openSync, readSync, statSync } from 'node:fs';
 import type { ByteString } from '../../base/bytes.ts';
 import { ErrorReply } from '../../base/reply.ts';
@@ -20,23 +23,23 @@ const NO_ROOM =
   'its data does not fit into the Node.js heap (raise the limit with node --max-old-space-size)';
 
 export interface LogFiles {
-  /** In order; the first may be, or begin with, an RDB. */
+  /** The files in order. The first may be an RDB file, or begin with an RDB preamble. */
   readonly paths: readonly string[];
-  /** What repairs them, for messages. */
+  /** The shell command that repairs the files, for error messages. */
   readonly repair: string;
-  /** They were complete a moment ago, so no crash has cut the last write off. Default false. */
+  /** Whether the files are known to be complete, so that a truncated write counts as corruption. Default false. */
   readonly isComplete?: boolean;
 }
 
-/** What came of loading a log. */
+/** The result of loading an AOF. */
 export interface LogReport extends LoadReport {
-  /** What commands were answered that did not run, as they had when they were written. */
+  /** The errors of commands that failed during replay, although they succeeded when they were written. */
   readonly failures: readonly string[];
-  /** Where the last write was cut off: the file, and how much of it is whole. */
+  /** If the last write was truncated: the file, and how many of its bytes are intact. */
   readonly cut: { readonly path: string; readonly wholeBytes: number; readonly size: number } | undefined;
 }
 
-/** @throws AofFileError or RdbFileError; nothing on the disk was changed */
+/** @throws AofFileError or RdbFileError, leaving the files unchanged */
 export function* loadLog(core: Core, files: LogFiles, options: ReadOptions = {}): Procedure<LogReport> {
   const sizes = files.paths.map((path) => statSync(path).size);
   const totalBytes = sizes.reduce((sum, size) => sum + size, 0);
@@ -91,7 +94,7 @@ function cutOf(path: string, offset: number, repair: string): AofFileError {
   );
 }
 
-/** Runs the commands of a log, outside of any client. */
+/** Replays AOF commands in a session that has no client. */
 class Replay {
   path = '';
   readonly failures: string[] = [];
@@ -140,10 +143,13 @@ export function beginsWithRdb(path: string): boolean {
 }
 
 const BEGINS_RDB = /^(REDIS|VALKEY)/;
-/** How a command (`*3`) or a comment (`#TS:`) begins; other texts may begin with the same character. */
+/**
+ * Matches the start of a command (`*3`) or an annotation (`#TS:`). The first character alone would match other text
+ * files too.
+ */
 const BEGINS_LOG = /^(\*\d|#[A-Z]{2})/;
 
-/** A file of commands, which may begin with an RDB; one that is an RDB and nothing else is none. */
+/** Whether a file is an AOF. A file that starts like an RDB only counts if its name ends in `.aof`. */
 export function isLogFile(path: string): boolean {
   const beginning = beginningOf(path);
   return BEGINS_LOG.test(beginning) || (BEGINS_RDB.test(beginning) && /\.aof$/.test(path));
@@ -159,7 +165,7 @@ function beginningOf(path: string): string {
   }
 }
 
-/** Reads the RDB at the beginning of a file, and returns where it ends. @throws RdbFileError */
+/** Reads a file's RDB preamble, and returns the offset at which it ends. @throws RdbFileError */
 export function* readPreamble(
   path: string,
   visitor: ConstructorParameters<typeof RdbParser>[0],

@@ -1,4 +1,4 @@
-/** The folder of a log, named and laid out as by redis-server 7.0, and the single file of the versions before. */
+/** Locates an AOF's files: a directory laid out as in Redis 7.0, or the single file of earlier versions. */
 import { existsSync, readdirSync, statSync } from 'node:fs';
 import { readFile, rm } from 'node:fs/promises';
 import { basename, dirname, join, resolve } from 'node:path';
@@ -8,7 +8,7 @@ import { AofFileError } from './file/aof-file-error.ts';
 import type { LogFiles } from './load-log.ts';
 import { isUnfinished, type LogPart, type Manifest, parseManifest, partsOf } from './manifest.ts';
 
-/** The parameters that say how a log and its folder are called, in bytes. */
+/** The settings that name the AOF and its directory, as byte strings. */
 export interface LogNames {
   readonly appenddirname: string;
   readonly appendfilename: string;
@@ -18,9 +18,9 @@ const REDIS_7_0: LogNames = { appenddirname: 'appendonlydir', appendfilename: 'a
 const MANIFEST = '.manifest';
 const PART_SUFFIX = /\.\d+\.(base\.(rdb|aof)|incr\.aof)$/;
 
-/** Only one log may be in a folder: the folder goes when the log ends. */
+/** The directory of one AOF. It must not contain another AOF, because it is deleted when the AOF is turned off. */
 export class LogFolder {
-  /** The folder of the data, which has one owner. */
+  /** The data directory that contains the AOF's directory. */
   readonly dataFolder: string;
   readonly #names: LogNames;
 
@@ -29,7 +29,7 @@ export class LogFolder {
     this.#names = names;
   }
 
-  /** The log in a folder of data, or in a folder that is one of a log itself, whatever its name. */
+  /** Finds the AOF in a directory, which may be a data directory or the AOF's own directory under any name. */
   static in(folder: string): LogFolder {
     const path = resolve(folder);
     const [name] = logsIn(path);
@@ -42,7 +42,7 @@ export class LogFolder {
     return new LogFolder(path, { ...REDIS_7_0, appendfilename: fromText(appendfilename) });
   }
 
-  /** The folder of the log. */
+  /** The path of the AOF's directory. */
   get path(): string {
     return join(this.dataFolder, storedName(this.dataFolder, this.#names.appenddirname));
   }
@@ -51,12 +51,12 @@ export class LogFolder {
     return this.file(`${this.#name}${MANIFEST}`);
   }
 
-  /** The whole log of a version before 7.0. */
+  /** The path of a single-file AOF from before Redis 7.0. */
   get singlePath(): string {
     return join(this.dataFolder, toText(bytes(this.#names.appendfilename)));
   }
 
-  /** The files that count, in order; of the log of a version before 7.0 the one. @throws AofFileError */
+  /** Returns the AOF's files in order, or its single file if it predates Redis 7.0. @throws AofFileError */
   async paths(): Promise<readonly string[]> {
     const manifest = await this.read();
     if (manifest !== undefined) return partsOf(manifest).map(({ name }) => this.file(name));
@@ -67,21 +67,24 @@ export class LogFolder {
     return join(this.path, name);
   }
 
-  /** The next file of a log: a base, which is an RDB or has commands, or one for the writes after it. */
+  /** Names the AOF's next file: a base in RDB or command format, or an incremental file. */
   partAfter(manifest: Manifest | undefined, kind: 'base.rdb' | 'base.aof' | 'incr.aof'): LogPart {
     const used = manifest === undefined ? [] : [...partsOf(manifest), ...manifest.history];
     const sequence = Math.max(0, ...used.map((part) => part.sequence)) + 1;
     return { name: `${this.#name}.${sequence}.${kind}`, sequence };
   }
 
-  /** What is loaded; without a manifest, the single file of a version before 7.0. */
+  /** Returns the files to load. Without a manifest, that is the single file from before Redis 7.0. */
   filesOf(manifest: Manifest | undefined): LogFiles {
     const paths =
       manifest === undefined ? [this.singlePath] : partsOf(manifest).map(({ name }) => this.file(name));
     return { paths, repair: `tidelock check --fix ${manifest === undefined ? this.singlePath : this.path}` };
   }
 
-  /** What belongs to the log; undefined where there is none. @throws AofFileError where nobody can know that */
+  /**
+   * Reads the manifest. Returns undefined if there is no AOF. @throws AofFileError if it is unclear which files belong
+   * to the AOF
+   */
   async read(): Promise<Manifest | undefined> {
     const appendfilename = this.#name;
     const other = logsIn(this.path).find((name) => name !== appendfilename);
@@ -113,18 +116,21 @@ export class LogFolder {
     return found;
   }
 
-  /** How the files of the log begin. */
+  /** The common prefix of the AOF's file names. */
   get #name(): string {
     return storedName(this.path, this.#names.appendfilename, MANIFEST);
   }
 
-  /** A manifest of an older version may hold a name that nobody can read, but for its end. */
+  /**
+   * Older versions could write a garbled name into the manifest. If no such file exists, rebuild the name from its
+   * suffix.
+   */
   #storedPart(name: string): string {
     const [end = ''] = /\.\d+\.\w+\.\w+$/.exec(name) ?? [];
     return existsSync(this.file(name)) || end === '' ? name : `${this.#name}${end}`;
   }
 
-  /** There is a log of a version before 7.0. */
+  /** Whether there is a single-file AOF from before Redis 7.0. */
   get hasSingle(): boolean {
     return existsSync(this.singlePath) && !isFolder(this.singlePath);
   }
@@ -148,7 +154,10 @@ export class LogFolder {
   }
 }
 
-/** A name out of its bytes. Older versions took each byte for a letter, and what is there under such a name stays. */
+/**
+ * Decodes a file name as UTF-8. Older versions decoded it as Latin-1, so that spelling is kept if only such a file
+ * exists.
+ */
 function storedName(folder: string, name: string, end = ''): string {
   const text = toText(bytes(name));
   const isOld =
@@ -160,7 +169,7 @@ function isFolder(path: string): boolean {
   return statSync(path, { throwIfNoEntry: false })?.isDirectory() === true;
 }
 
-/** The names of the logs that have a manifest in a folder. */
+/** Returns the names of the AOFs that have a manifest in this directory. */
 function logsIn(folder: string): readonly string[] {
   if (!isFolder(folder)) return [];
   return readdirSync(folder)

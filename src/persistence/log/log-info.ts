@@ -1,4 +1,4 @@
-/** What INFO tells of the log where there is none. */
+/** The AOF fields of INFO when the AOF is off. */
 import type { PersistenceFacts } from '../../core/port/persistence.ts';
 
 export const NO_LOG: PersistenceFacts = {

@@ -1,7 +1,6 @@
 /**
- * LogWriter: writes what units change into the file of the log before their replies leave, all of a turn of the event
- * loop at once, and has it on the disk as `appendfsync` says. What cannot be written is kept and tried again; until that
- * succeeds, writes are refused.
+ * Writes changes to the AOF before their replies are sent, in one batch per event loop turn, and syncs according to
+ * `appendfsync`. If a write fails, the batch is kept and retried, and write commands are rejected until it succeeds.
  */
 import { ErrorReply } from '../../base/reply.ts';
 import type { Timer } from '../../base/world.ts';
@@ -13,19 +12,22 @@ import { Batch } from './file/batch.ts';
 
 const SYNC_EVERY_MS = 1000;
 const RETRY_MS = 1000;
-/** So much is written without waiting for the end of the turn. */
+/** A batch of this size is written immediately, without waiting for the end of the turn. */
 const LARGE_BATCH_BYTES = 4 * 2 ** 20;
-/** Reasons in the words of redis-server, where Node has others. */
+/** redis-server's wording for the errors that Node describes differently. */
 const REASONS: Readonly<Record<string, string>> = {
   EIO: 'Input/output error',
   EDQUOT: 'Disk quota exceeded',
 };
 
-/** What becomes known of the disk. */
+/** The callbacks through which the writer talks to its owner. */
 export interface LogEvents {
-  /** Whether all data are being written, which keeps the disk busy. */
+  /** Whether a snapshot or a rewrite is keeping the disk busy. */
   isDiskBusy(): boolean;
-  /** With `isLost` nobody knows what of the file is on the disk: only a new base can help. */
+  /**
+   * Called when a write or an fsync fails. `isLost` means that the file's state on disk is unknown, so only a rewrite
+   * can recover.
+   */
   failed(error: Error, isLost: boolean): void;
   recovered(): void;
 }
@@ -35,20 +37,20 @@ export class LogWriter {
   readonly #events: LogEvents;
   readonly #batch = new Batch();
   #file: GrowingFile | undefined;
-  /** The file up to the end of the last whole batch, and how much of that is on the disk. */
+  /** The file's size up to the last complete batch. `#syncedBytes` is how much of that has been synced. */
   #size = 0;
   #syncedBytes = 0;
-  /** How much was taken before the beginning of this file. */
+  /** How many bytes were accepted before this file began. */
   #before = 0;
-  /** What was there before this file is on the disk, too. */
+  /** Whether the base and all earlier files are on disk. */
   #hasBase = false;
-  /** Behind `#size` there is a part of a batch. */
+  /** Whether a failed write has left a partial batch after `#size`. */
   #hasRemains = false;
   #syncing: Promise<void> | undefined;
   #syncTimer: Timer | undefined;
   #retryTimer: Timer | undefined;
   #isDeferred = false;
-  /** Why writes are refused. */
+  /** The error with which writes are rejected, while the AOF can't be written. */
   refusal: ErrorReply | undefined;
 
   constructor(core: Core, events: LogEvents) {
@@ -63,7 +65,7 @@ export class LogWriter {
     return { takenBytes: this.#takenBytes, syncedBytes };
   }
 
-  /** Bytes of all files, with those that wait to be written. */
+  /** The total bytes accepted across all files, including those not yet written. */
   get #takenBytes(): number {
     return this.#before + this.#size + this.#batch.length;
   }
@@ -72,17 +74,20 @@ export class LogWriter {
     return this.#size;
   }
 
-  /** Bytes that wait to be written. */
+  /** The bytes not yet written. */
   get pendingBytes(): number {
     return this.#batch.length;
   }
 
-  /** Is done when nothing is being synced in the background. */
+  /** Resolves when the background fsync has finished. Undefined if none is running. */
   get syncing(): Promise<void> | undefined {
     return this.#syncing;
   }
 
-  /** Writes behind the first `size` bytes of a file from now on; what waited for the file before is forgotten. */
+  /**
+   * Switches to appending to `file`, which already has `size` bytes. Anything still pending for the previous file is
+   * discarded.
+   */
   begin(file: GrowingFile, size: number): void {
     const taken = this.#takenBytes;
     this.#leave();
@@ -97,14 +102,17 @@ export class LogWriter {
     this.#retryTimer?.cancel();
   }
 
-  /** Writes are taken again: what was lost is in a new base. */
+  /**
+   * Accepts writes again, and retries the pending batch. After a failed fsync, the caller must have written a new base
+   * first.
+   */
   recover(): void {
     if (this.refusal === undefined) return;
     this.refusal = undefined;
     if (this.commit() === undefined) this.#events.recovered();
   }
 
-  /** Goes on in another file, once all that belongs into this one is on the disk. @throws Error of the disk */
+  /** Syncs the current file, then switches to a new one. @throws Error if the disk fails */
   continueIn(file: GrowingFile): void {
     this.flush();
     const hasBase = this.#hasBase;
@@ -112,13 +120,13 @@ export class LogWriter {
     this.#hasBase = hasBase;
   }
 
-  /** The base to which this file belongs is on the disk. */
+  /** Records that the base for the current file is on disk. */
   baseWritten(): void {
     this.#hasBase = true;
     this.#core.replication.used?.logSynced();
   }
 
-  /** Writes everything, and has it on the disk. @throws Error of the disk */
+  /** Writes and syncs everything. @throws Error if the disk fails */
   flush(): void {
     const refusal = this.commit() ?? this.refusal;
     if (refusal !== undefined) throw new Error(refusal.text);
@@ -132,7 +140,10 @@ export class LogWriter {
     this.#syncedBytes = this.#size;
   }
 
-  /** Ends the file, all of which is on the disk then. @throws Error of the disk, and nothing has changed */
+  /**
+   * Syncs the file, and appends a note that all of it is on disk. @throws Error if the sync fails, after which it can
+   * be called again
+   */
   close(): void {
     this.flush();
     const file = this.#file;
@@ -142,12 +153,12 @@ export class LogWriter {
       this.#write(file);
       file.sync().now();
     } catch {
-      // The line that says so is no data: a full disk may have no room for it.
+      // The note isn't data, so it doesn't matter if a full disk has no room for it.
       if (this.#hasRemains) this.#cutRemains();
     }
   }
 
-  /** Writes no more, not even what waits. */
+  /** Stops writing, and discards the pending batch. */
   abandon(): void {
     this.#leave();
     this.#batch.clear();
@@ -156,7 +167,7 @@ export class LogWriter {
     this.refusal = undefined;
   }
 
-  /** Takes what one unit has written. */
+  /** Adds the effects of one command, script or transaction to the batch. */
   readonly take = (group: EffectGroup): void => {
     if (this.#file === undefined) return;
     const batch = this.#batch;
@@ -170,7 +181,7 @@ export class LogWriter {
     else if (wasEmpty && !batch.isEmpty && this.refusal === undefined) this.#announce();
   };
 
-  /** Writes what waits. Returns why that is not possible, if so. */
+  /** Writes the pending batch. Returns the error reply if that fails. */
   readonly commit = (): ErrorReply | undefined => {
     this.#core.logSync.beforeReplies = undefined;
     const file = this.#file;
@@ -197,12 +208,14 @@ export class LogWriter {
     return undefined;
   };
 
-  /** The disk is left to a snapshot or a rewrite for now, as `no-appendfsync-on-rewrite` wants. */
+  /**
+   * Whether to skip the fsync for now, because `no-appendfsync-on-rewrite` is set and a snapshot or rewrite is running.
+   */
   get #spares(): boolean {
     return this.#core.config['no-appendfsync-on-rewrite'] && this.#events.isDiskBusy();
   }
 
-  /** Before the next replies leave, or in the next turn if there are none. */
+  /** Schedules a commit before the next replies are sent, or in the next turn if there are none. */
   #announce(): void {
     this.#core.logSync.beforeReplies = this.commit;
     if (this.#isDeferred) return;
@@ -225,7 +238,10 @@ export class LogWriter {
     this.#batch.clear();
   }
 
-  /** Replies that have not left confirm what is not kept: whoever waits for one loses the connection instead. */
+  /**
+   * Fails the batch. Buffered replies would confirm writes that weren't persisted, so those clients are disconnected
+   * instead.
+   */
   #refuse(error: Error, isLost: boolean): ErrorReply {
     const refusal = this.#fail(error, isLost);
     for (const session of [...this.#core.clients.sessions.values()]) session.peer.revoke?.();
@@ -241,7 +257,10 @@ export class LogWriter {
     return this.refusal;
   }
 
-  /** At once, so that a crash finds nothing to cut; else before the next write. */
+  /**
+   * Truncates a partial batch now, so that a crash doesn't leave it behind. If that fails, it is retried before the
+   * next write.
+   */
   #cutRemains(): void {
     try {
       this.#file?.truncate(this.#size);
@@ -280,7 +299,7 @@ export class LogWriter {
       .then(() => over(), over);
   }
 
-  /** The file is closed once nobody syncs it any more. */
+  /** Lets go of the current file, and closes it once any background fsync has finished. */
   #leave(): void {
     const file = this.#file;
     this.#file = undefined;
@@ -292,7 +311,7 @@ export class LogWriter {
   }
 }
 
-/** `No space left on device`, as the server's system says it. */
+/** Formats an error as C's strerror would, such as `No space left on device`. */
 function reasonOf(error: Error): string {
   const { code } = error as NodeJS.ErrnoException;
   const text = /^[A-Z0-9]+: (.*?)(, \w+.*)?$/.exec(error.message)?.[1] ?? error.message;

@@ -1,4 +1,4 @@
-/** The manifest of a log: which files belong to it, in the form of redis-server 7.0. */
+/** The AOF manifest, which lists the AOF's files in the format of Redis 7.0. */
 import { bytes, fromText, toText } from '../../base/bytes.ts';
 import { quoteWord, splitQuotedWords } from '../../base/quoted-words.ts';
 
@@ -8,19 +8,19 @@ export interface LogPart {
 }
 
 export interface Manifest {
-  /** All data at one moment; undefined for a log that began empty. */
+  /** The snapshot that the AOF starts from, or undefined if it started empty. */
   readonly base: LogPart | undefined;
-  /** What was written since, in order. */
+  /** The incremental files with the writes since the base, in order. */
   readonly increments: readonly LogPart[];
   /** Files that are no longer needed. */
   readonly history: readonly LogPart[];
 }
 
-/** Stands alone in a manifest while the first base is being written: there is no log yet. */
+/** The only line of the manifest while the first base is being written. It means that there is no valid AOF yet. */
 const UNFINISHED = '# tidelock: the first base is not written yet';
 export const UNFINISHED_MANIFEST = `${UNFINISHED}\n`;
 
-/** Ends a folder of logs: what stands there instead of the files. */
+/** Whether the manifest is the placeholder for an AOF that is being created or removed. */
 export function isUnfinished(text: string): boolean {
   return text.trim() === UNFINISHED;
 }
@@ -32,20 +32,26 @@ export function formatManifest({ base, increments, history }: Manifest): string 
   return [...bases.map(line('b')), ...history.map(line('h')), ...increments.map(line('i'))].join('');
 }
 
-/** As `aofInfoFormat` (aof.c), which forgets the single quote, so that redis-server cannot read such a name again. */
+/**
+ * Quotes a name like `aofInfoFormat` in aof.c, but also if it contains a single quote. redis-server forgets that case,
+ * and then can't read its own manifest.
+ */
 function formatName(name: string): string {
   return /[^!-~]|["'\\]/.test(name) ? quoteWord(fromText(name)) : name;
 }
 
-/** The files that count, in order. */
+/** Returns the files to load, in order. */
 export function partsOf({ base, increments }: Manifest): readonly LogPart[] {
   return base === undefined ? increments : [base, ...increments];
 }
 
-/** How this package used to write names with spaces and quotes, and redis-server those with a single quote. */
+/**
+ * Matches a line with an unquoted name. Older tidelock versions wrote names with spaces and quotes that way, and
+ * redis-server does so for names with a single quote.
+ */
 const UNQUOTED = /^file ([^"].*\.\d+\.(?:base\.(?:rdb|aof)|incr\.aof)) seq (\d+) type ([bhi])$/;
 
-/** @returns what is wrong with it, as text */
+/** @returns the manifest, or a string that says what is wrong with it */
 export function parseManifest(text: string): Manifest | string {
   let base: LogPart | undefined;
   const increments: LogPart[] = [];

@@ -1,6 +1,7 @@
 /**
- * A log that is older than the snapshot beside it. redis-server leaves one behind when its log is switched off: it goes on
- * with snapshots, and the files of the log stay as they were. This package never does, so its own snapshots are no sign.
+ * Detects an AOF that is older than the snapshot next to it. redis-server leaves one behind when the AOF is turned off,
+ * because it keeps writing snapshots without deleting the AOF. tidelock never does that, so its own snapshots don't
+ * mark an AOF as outdated.
  */
 import { existsSync, statSync } from 'node:fs';
 import { open } from 'node:fs/promises';
@@ -10,14 +11,14 @@ import { OWN_NOTE } from '../../rdb/rdb-format.ts';
 import type { Disk } from '../disk/disk.ts';
 import { LogFolder, type LogNames } from './log-folder.ts';
 
-/** What a snapshot says of itself stands before its data. */
+/** How much of a snapshot to read for its auxiliary fields, which come before the data. */
 const HEAD_BYTES = 4096;
-/** Time zones differ by multiples of it. */
+/** All time zone offsets are multiples of this. */
 const ZONE_STEP_SECONDS = 15 * 60;
-/** The times in a ZIP archive are even seconds. */
+/** ZIP archives store times with a resolution of two seconds. */
 const ZIP_SECONDS = 2;
 
-/** Whether a snapshot was begun after the last write into the log. @throws AofFileError */
+/** Whether the snapshot was started after the last write to the AOF. @throws AofFileError */
 export async function isOutdated(log: LogFolder, snapshot: string): Promise<boolean> {
   if (!existsSync(snapshot)) return false;
   const paths = await log.paths();
@@ -25,13 +26,15 @@ export async function isOutdated(log: LogFolder, snapshot: string): Promise<bool
   const notes = await notesOf(snapshot);
   const lastWriteSeconds = Math.max(...paths.map(writtenSeconds)) - clockError(notes, snapshot);
   if (notes.has(OWN_NOTE) || begunSeconds(notes) <= lastWriteSeconds) return false;
-  // Some tools that copy or unpack files give them a time of long ago. The base of the log shows that.
+  // Some copy and archive tools reset modification times. If even the AOF's base seems newer than its last write, the
+  // times can't be trusted.
   return begunSeconds(await notesOf(paths[0] as string)) <= lastWriteSeconds;
 }
 
 /**
- * By how many seconds the files seem older than they are. ZIP archives have local times, which are read as those of another
- * zone; then the snapshot seems to have been written before it was begun.
+ * Estimates the error of the files' modification times, in seconds. ZIP archives store local times, so unpacking them
+ * in another time zone shifts them. The sign of that is a snapshot that seems to have been written before it was
+ * started.
  */
 function clockError(notes: ReadonlyMap<string, string>, snapshot: string): number {
   const aheadSeconds = writtenSeconds(snapshot) - begunSeconds(notes);
@@ -43,18 +46,18 @@ function writtenSeconds(path: string): number {
   return statSync(path).mtimeMs / 1000;
 }
 
-/** When a file was begun, as it says of itself; 0 if it does not. */
+/** Returns the creation time that an RDB file records in `ctime`, or 0 if it has none. */
 function begunSeconds(notes: ReadonlyMap<string, string>): number {
   return Number(notes.get('ctime') ?? 0);
 }
 
-/** A log that is older than the snapshot. */
+/** An AOF that is older than the snapshot. */
 export interface OutdatedLog {
-  /** Gives it another name, so that it counts no more. To be called when the snapshot has been loaded. */
+  /** Renames the AOF so that it is no longer used. Call it after the snapshot has been loaded. */
   setAside(): Promise<void>;
 }
 
-/** Undefined if the log is not outdated, or there is none. @throws AofFileError */
+/** Returns undefined if there is no AOF, or it isn't outdated. @throws AofFileError */
 export async function findOutdated(
   { folder, disk, log }: { folder?: string; disk: Disk; log?: (message: string) => void },
   snapshot: string | undefined,
@@ -80,7 +83,7 @@ function unusedName(path: string): string {
   return name;
 }
 
-/** None if the file cannot be read: whoever loads it says why. */
+/** Reads an RDB file's auxiliary fields. Parse errors are ignored here, because loading the file reports them. */
 async function notesOf(snapshot: string): Promise<ReadonlyMap<string, string>> {
   const notes = new Map<string, string>();
   const file = await open(snapshot, 'r');
@@ -92,7 +95,7 @@ async function notesOf(snapshot: string): Promise<ReadonlyMap<string, string>> {
     });
     parser.push(buffer.subarray(0, bytesRead));
   } catch {
-    // What stands before the damage counts.
+    // Keep the fields read before the damage.
   } finally {
     await file.close();
   }

@@ -1,4 +1,4 @@
-/** All data as one group of effects: for a log, when the data were replaced and no command says how. */
+/** Expresses the whole dataset as one group of effects, for the AOF, after the data was replaced without commands. */
 import { type ByteString, bytes } from '../../base/bytes.ts';
 import type { Effect } from '../../core/command/effect.ts';
 import type { Core } from '../../core/core.ts';

@@ -1,20 +1,23 @@
-/** DatasetForm: how a DatasetWriter writes: as an RDB file, or as the commands that make the data. */
+/** The output format of a DatasetWriter: an RDB file, or the commands that recreate the data. */
 import type { WalkedKey } from '../../keyspace/key-walk.ts';
 import type { Crc64 } from '../../rdb/crc64.ts';
 
-/** A form collects bytes until they are taken. */
+/** A form buffers its output until `take` is called. */
 export interface DatasetForm extends PieceSource {
-  /** Must be updated with each piece, in order, if it is there. */
+  /** The checksum of the whole file, if the format has one. The caller must update it with each chunk, in order. */
   readonly sum: Crc64 | undefined;
-  /** True when there is enough for a piece. */
+  /** Whether enough output is buffered for one chunk. */
   isFull(): boolean;
-  /** Writes what comes before all keys. */
+  /** Writes the header, which precedes all keys. */
   begin(): void;
-  /** Writes a key of the database `index` in one go. */
+  /** Writes one key of database `index` in a single step. */
   key(index: number, found: WalkedKey): void;
-  /** Begins to write a large value; undefined, and nothing is written, if that is only possible in one go. */
+  /**
+   * Starts writing a large value incrementally. Returns undefined, without writing anything, if the value doesn't
+   * support that.
+   */
   large(index: number, found: WalkedKey): LargeValue | undefined;
-  /** Writes what comes after all keys. */
+  /** Writes the trailer, which follows all keys. */
   end(): void;
 }
 
@@ -23,10 +26,10 @@ export interface PieceSource {
   take(): Buffer | undefined;
 }
 
-/** A value that takes too long to be written in one go. It is written as it was when it was begun. */
+/** A value that is too large to write in one step. The output reflects the value as it was when writing began. */
 export interface LargeValue extends PieceSource {
-  /** Writes about as much as one piece; false when the value is complete. */
+  /** Writes about one chunk. Returns false when the value is complete. */
   step(): boolean;
-  /** Leaves the value alone; to be called at the end, and may be called before. */
+  /** Releases the value. It must be called at the end, and may be called earlier to abort. */
   end(): void;
 }

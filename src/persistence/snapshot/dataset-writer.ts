@@ -1,7 +1,7 @@
 /**
- * DatasetWriter: writes all data as they are at the moment of its making, piece by piece, while commands go on. Who
- * changes a key that has not been written yet has it written first. The order of keys in a file is free, so what comes
- * early stands where it comes.
+ * Writes a point-in-time copy of the dataset in chunks, without forking, while commands keep running. Before a command
+ * modifies a key that hasn't been written yet, that key is written first. This works because the keys in a file can be
+ * in any order.
  */
 import type { Core } from '../../core/core.ts';
 import { KeyWalk, type WalkedKey } from '../../keyspace/key-walk.ts';
@@ -10,18 +10,18 @@ import type { DatasetForm, LargeValue, PieceSource } from './dataset-form.ts';
 import { isLarge } from './large-rdb-value.ts';
 import { RdbForm } from './rdb-form.ts';
 
-/** At most so many bytes are handed out at once. */
+/** The largest chunk that `next` returns. */
 const MOST_BYTES = 256 * 1024;
 
 export interface DatasetWriterOptions {
   /**
-   * Everything is written before anybody can change it: then large values are written in the encodings of the
-   * server, too. Default false.
+   * Set if the caller writes everything synchronously, so that nothing can change meanwhile. Large values then use
+   * redis-server's encodings too. Default false.
    */
   readonly atOnce?: boolean;
-  /** Default: an RDB file. */
+  /** The output format. By default, it is RDB. */
   readonly form?: DatasetForm;
-  /** That of the RDB file. Default: the engine's own. */
+  /** The RDB version to write. By default, it is that of the server that the engine emulates. */
   readonly dialect?: RdbDialect;
 }
 
@@ -30,16 +30,16 @@ export class DatasetWriter {
   readonly #form: DatasetForm;
   readonly #walks: readonly KeyWalk[];
   readonly #isFull = (): boolean => this.#form.isFull();
-  /** Large values whose turn has come, or whose change has made it come. */
+  /** Large values waiting to be written, because the walk has reached them or a command was about to change them. */
   readonly #large: LargeValue[] = [];
-  /** The large value that is being written: until it is whole, nothing else may follow. */
+  /** The large value being written. Nothing else may be written until it is complete. */
   #open: LargeValue | undefined;
-  /** Bytes that are ready, with how many of them have been handed out. */
+  /** The output that is ready. `#handedOut` is how much of it `next` has returned. */
   #ready: Buffer | undefined;
   #handedOut = 0;
   #current = 0;
   #isWritten = false;
-  /** Keys at the beginning, and those written so far. */
+  /** The number of keys at the start. */
   readonly keyCount: number;
   keysWritten = 0;
 
@@ -53,12 +53,12 @@ export class DatasetWriter {
       .filter((db) => db.size > 0)
       .map((db) => {
         const visit = (found: WalkedKey): void => this.#key(db.index, found);
-        // A walk that is over before anything can change need not be told of changes.
+        // A synchronous walk finishes before anything can change, so it needn't register for changes.
         return atOnce ? new KeyWalk(db, visit) : db.startWalk(visit);
       });
   }
 
-  /** The next piece of the file, good for ever; undefined after the last. */
+  /** Returns the next chunk, or undefined after the last one. The chunk is never overwritten. */
   next(): Buffer | undefined {
     while (this.#ready === undefined) {
       if (this.#isWritten) return undefined;
@@ -71,7 +71,7 @@ export class DatasetWriter {
     return piece;
   }
 
-  /** Leaves the data alone: to be called at the end, however it comes. */
+  /** Releases the data. It must be called at the end, even after a failure. */
   end(): void {
     this.#isWritten = true;
     this.#open?.end();
@@ -111,7 +111,7 @@ export class DatasetWriter {
   }
 }
 
-/** All data as an RDB file in memory. */
+/** Serialises all data synchronously into an RDB buffer. */
 export function writeAtOnce(core: Core): Buffer {
   const writer = new DatasetWriter(core, { atOnce: true });
   const pieces: Buffer[] = [];

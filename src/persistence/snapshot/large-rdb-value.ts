@@ -1,6 +1,6 @@
 /**
- * LargeRdbValue: a value that takes too long to be written in one go. It is written bit by bit, as it was when its turn
- * came or when somebody wanted to change it, whichever was first; it may change meanwhile.
+ * Writes a large value to an RDB file incrementally. The output reflects the value when the walk reached it or a
+ * command was about to change it, whichever came first. The value may keep changing meanwhile.
  */
 import { type ByteString, bytes } from '../../base/bytes.ts';
 import type { Config } from '../../core/parameter/config.ts';
@@ -24,35 +24,35 @@ import { ValueWriter } from '../value/value-writer.ts';
 import { type TypedStream, writeChunk, writeStreamRest } from '../value/write-stream.ts';
 import { VectorSetWriter } from '../value/write-vectors.ts';
 
-/** Members, fields, elements or entries from which on a collection is large. */
+/** A collection with at least this many elements counts as large. */
 const MANY = 1000;
-/** Bytes from which on a string is. */
+/** A string with at least this many bytes counts as large. */
 const LONG = 2 ** 20;
-/** Bytes of a long string that are written at once. */
+/** How many bytes of a long string are written per step. */
 const PIECE = 2 ** 17;
 
-/** A walk over the content, and how to leave it before its end. */
+/** An incremental walk over a value's contents. `end` releases the value, even before the walk is complete. */
 interface Content extends GradualWalk {
   readonly end: () => void;
 }
 
-/** What a value needs of the file around it. */
+/** The context that a large value needs from the enclosing file. */
 export interface FileTerms {
   readonly config: Config;
   readonly dialect: RdbDialect;
-  /** A writer of the same kind as its own. */
+  /** The file's writer, whose settings the value's own writer copies. */
   readonly like: RdbWriter;
-  /** Writes to which database the key belongs. */
+  /** Writes the opcode that selects the key's database. */
   readonly select: (to: RdbWriter) => void;
   readonly use: UseFacts | undefined;
 }
 
 export class LargeRdbValue {
-  /** What has been written and not been taken. */
+  /** Buffers the output until it is taken. */
   readonly writer: RdbWriter;
   readonly #content: Content;
 
-  /** Undefined where the value is so held that it is written in one go all the same. */
+  /** Returns undefined if the value's encoding can only be written in one step. */
   static begin({ key, value, expiresAtMs }: WalkedKey, terms: FileTerms): LargeRdbValue | undefined {
     const { config, dialect, like, select, use } = terms;
     const writer = like.sibling();
@@ -75,20 +75,20 @@ export class LargeRdbValue {
     this.#content = content;
   }
 
-  /** Writes on until `isFull` says that it is enough; false when the value is whole. */
+  /** Writes until `isFull` returns true. Returns false when the value is complete. */
   step(isFull: () => boolean): boolean {
     const isMore = this.#content.step(isFull);
     if (!isMore) this.#content.end();
     return isMore;
   }
 
-  /** Leaves the value alone. */
+  /** Releases the value. */
   end(): void {
     this.#content.end();
   }
 }
 
-/** Whether a value would take long. */
+/** Whether a value is too large to write in one step. */
 export function isLarge(value: Value): boolean {
   if (typeof value !== 'object') return typeof value === 'string' && value.length >= LONG;
   if (value instanceof StringBuffer) return value.length >= LONG;
@@ -98,7 +98,10 @@ export function isLarge(value: Value): boolean {
 
 type Begin = (type: number, count?: number) => void;
 
-/** Begins the value with its type and its count; undefined, and nothing is written, where it cannot be walked. */
+/**
+ * Writes the value's type and length, and returns a walk over its contents. Returns undefined, without writing
+ * anything, if it can't be walked.
+ */
 function contentOf(value: Value, writer: RdbWriter, begin: Begin): Content | undefined {
   if (typeof value !== 'object' || value instanceof StringBuffer) {
     const text = textOf(value);
@@ -119,7 +122,7 @@ function contentOf(value: Value, writer: RdbWriter, begin: Begin): Content | und
   return tableContent(value as HashValue | SetValue | ZSetValue, writer, begin);
 }
 
-/** A copy is written: of a million elements it takes a fraction of a second. */
+/** Writes a clone of the vector set. Cloning a million elements takes a fraction of a second. */
 function vectorContent(value: VectorSet, writer: RdbWriter): Content {
   const elements = new VectorSetWriter(writer, value.clone());
   return {
@@ -161,7 +164,10 @@ function withEnd(walk: GradualWalk, end: () => void): Content {
   return { step: (isFull) => walk.step(isFull), end };
 }
 
-/** Text never changes. It is not compressed: that would take as long as the rest of the file. */
+/**
+ * Strings are immutable, so no copy is needed. The string isn't compressed, because that would take as long as the rest
+ * of the file.
+ */
 function textContent(text: ByteString, writer: RdbWriter): Content {
   let at = 0;
   return {
@@ -173,7 +179,7 @@ function textContent(text: ByteString, writer: RdbWriter): Content {
   };
 }
 
-/** Counters and groups are written at once, behind the entries that are still to come. */
+/** Serialises the stream's counters and consumer groups now, and appends them after the entries. */
 function streamContent(typed: TypedStream, writer: RdbWriter, begin: Begin): Content {
   const { log } = typed.stream;
   begin(typed.type, log.chunkCount);

@@ -1,4 +1,4 @@
-/** RdbForm: writes data as an RDB file. */
+/** Writes the dataset in RDB format. */
 import { bytes } from '../../base/bytes.ts';
 import type { Core } from '../../core/core.ts';
 import type { WalkedKey } from '../../keyspace/key-walk.ts';
@@ -12,13 +12,15 @@ import { ValueWriter } from '../value/value-writer.ts';
 import type { DatasetForm, LargeValue } from './dataset-form.ts';
 import { LargeRdbValue } from './large-rdb-value.ts';
 
-/** A piece is about a millisecond of work. */
+/** The chunk size. Writing one chunk takes about a millisecond. */
 const PIECE_BYTES = 64 * 1024;
-/** The members of a large collection are scattered in memory, and take three times as long. */
+/**
+ * The chunk size for large collections, whose members are scattered in memory and take three times as long to write.
+ */
 const LARGE_PIECE_BYTES = 20 * 1024;
 const NO_DATABASE = -1;
 
-/** An RDB file with the functions alone, or with nothing. */
+/** Returns an RDB file without keys, which contains only the function libraries or nothing at all. */
 export function writeWithoutKeys(core: Core, options: RdbFormOptions): Buffer {
   const form = new RdbForm(core, options);
   form.begin();
@@ -27,11 +29,11 @@ export function writeWithoutKeys(core: Core, options: RdbFormOptions): Buffer {
 }
 
 export interface RdbFormOptions {
-  /** The file is the base of an append-only log. Default false. */
+  /** Whether the file is the base of an AOF. Default false. */
   readonly isLogBase?: boolean;
-  /** Default: the functions and all keys. */
+  /** Limits the contents. By default, the file contains the function libraries and all keys. */
   readonly contents?: 'functions' | 'nothing' | undefined;
-  /** Default: that of the engine. */
+  /** The RDB version to write. By default, it is that of the server that the engine emulates. */
   readonly dialect?: RdbDialect | undefined;
 }
 
@@ -43,7 +45,7 @@ export class RdbForm implements DatasetForm {
   readonly #contents: RdbFormOptions['contents'];
   readonly #keepsUse: boolean;
   readonly #values: ValueWriter;
-  /** The database that the keys written last belong to. */
+  /** The database that is currently selected in the output. */
   #database = NO_DATABASE;
 
   constructor(core: Core, { isLogBase = false, contents, dialect = dialectOf(core) }: RdbFormOptions = {}) {
@@ -61,7 +63,10 @@ export class RdbForm implements DatasetForm {
     return this.#values.writer.size >= PIECE_BYTES;
   }
 
-  /** A large value may follow, which belongs to another database: each piece selects its own. */
+  /**
+   * Each chunk selects its database again, because a large value from another database may be written between two
+   * chunks.
+   */
   take(): Buffer | undefined {
     const { writer } = this.#values;
     this.#database = NO_DATABASE;

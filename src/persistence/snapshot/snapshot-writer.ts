@@ -1,4 +1,4 @@
-/** SnapshotWriter: writes one snapshot at a time, at once or while commands go on, and remembers how the last one went. */
+/** Writes one snapshot at a time, synchronously or in the background, and remembers the result of the last one. */
 import type { Core } from '../../core/core.ts';
 import type { LogLevel } from '../../core/parameter/log.ts';
 import type { PersistenceFacts } from '../../core/port/persistence.ts';
@@ -11,7 +11,7 @@ import { DatasetWriter, type DatasetWriterOptions } from './dataset-writer.ts';
 export interface Running {
   readonly writer: DatasetWriter;
   readonly startedAtMs: number;
-  /** How many there were since the last snapshot when it began. */
+  /** The number of unsaved changes when the snapshot began. */
   readonly changes: number;
   over: Promise<boolean>;
   isAborted: boolean;
@@ -20,9 +20,9 @@ export interface Running {
 export interface SnapshotWriterOptions {
   readonly disk: Disk;
   readonly log: (message: string, level?: LogLevel) => void;
-  /** Whether a file is that of the engine. Others are copies, with which no change counts as saved. */
+  /** Whether a path is the engine's own snapshot file. Writing any other file doesn't mark changes as saved. */
   readonly isOwn: (path: string) => boolean;
-  /** One has succeeded or failed. */
+  /** Called when a snapshot has succeeded or failed. */
   readonly ended: () => void;
 }
 
@@ -33,7 +33,7 @@ export class SnapshotWriter {
   lastSaveMs: number;
   lastTryMs = 0;
   hasFailed = false;
-  /** Why the last one that failed did. */
+  /** The error of the last failed snapshot. */
   failure: unknown;
   #lastSeconds = -1;
   #saves = 0;
@@ -44,7 +44,7 @@ export class SnapshotWriter {
     this.lastSaveMs = core.identity.startedAtMs;
   }
 
-  /** Writes the file of the engine at once. False if that fails. */
+  /** Writes the engine's snapshot file synchronously. Returns false on failure. */
   saveNow(path: string): boolean {
     const writer = new DatasetWriter(this.#core, { atOnce: true });
     try {
@@ -60,7 +60,7 @@ export class SnapshotWriter {
     }
   }
 
-  /** Writes any file while commands go on. */
+  /** Starts writing a snapshot to any path in the background. */
   start(path: string): Running {
     this.lastTryMs = this.#core.world.nowMs();
     const running = this.begin();
@@ -77,7 +77,10 @@ export class SnapshotWriter {
     return running;
   }
 
-  /** The data as they are now will be written, by the caller; `leave` is for the end. */
+  /**
+   * Starts a snapshot of the current data, whose chunks the caller writes itself. The caller must call `leave` at the
+   * end.
+   */
   begin(options?: DatasetWriterOptions): Running {
     return (this.running = {
       writer: new DatasetWriter(this.#core, options),
@@ -95,7 +98,7 @@ export class SnapshotWriter {
     this.#core.cron.isAsleep = true;
   }
 
-  /** Ends a snapshot that is being written; its file is removed by and by. */
+  /** Aborts the running snapshot. Its temporary file is removed asynchronously. */
   abort(): void {
     if (this.running === undefined) return;
     this.running.isAborted = true;

@@ -1,6 +1,6 @@
 /**
- * Makes the engine's values of what an RDB holds, in the encodings that redis-server 7.0 gives them when it
- * loads: what came packed stays so unless it is too long, anything else is judged by the size of its parts too.
+ * Builds engine values from parsed RDB values, with the encodings that Redis 7.0 chooses on load. A value that was
+ * stored packed stays packed unless it has too many elements. For other values, the size of the elements matters too.
  */
 import type { ByteString } from '../../base/bytes.ts';
 import { parseInt64 } from '../../base/number/number.ts';
@@ -17,7 +17,7 @@ import type { MadeValue } from './made-value.ts';
 import { streamOf } from './stream-from-rdb.ts';
 import { vectorSetOf } from './vectors-from-rdb.ts';
 
-/** What values need of the engine that will hold them. */
+/** The engine state that is needed to build values. */
 export interface ValueHome {
   readonly config: Config;
   readonly fieldNames: StringPool;
@@ -52,7 +52,7 @@ function orTwice(value: Value | undefined, problem: string): MadeValue {
   return value === undefined ? { problem } : { value };
 }
 
-/** A few members that are integers all make an intset, unless they came as a listpack, which holds others too. */
+/** A small set of integers becomes an intset, unless it was stored as a listpack. */
 function setOf({ members, isPacked }: RdbSet, config: Config): SetValue | undefined {
   const mostListed = config['set-max-listpack-entries'];
   if (isPacked) return SetValue.fromMembers(members, members.length <= mostListed ? 'listpack' : 'hashtable');
@@ -77,7 +77,10 @@ interface Entries {
   readonly scores: readonly number[];
 }
 
-/** Files have the entries in order, the least first or the greatest; others are sorted. */
+/**
+ * Returns the entries in ascending order. Files normally store them ascending or descending, so sorting is only a
+ * fallback.
+ */
 function inOrder(members: readonly ByteString[], scores: readonly number[]): Entries {
   if (isAscending(members, scores)) return { members, scores };
   const reversed = { members: members.toReversed(), scores: scores.toReversed() };
@@ -121,7 +124,7 @@ function setExpiries(hash: HashValue, { pairs, fieldExpiresAtMs = [] }: RdbHash)
   }
 }
 
-/** The pairs without the fields whose time has passed. */
+/** Returns the field-value pairs, without the fields that have expired. */
 function livePairs({ pairs, fieldExpiresAtMs }: RdbHash, nowMs: number): ByteString[] {
   if (fieldExpiresAtMs === undefined) return pairs as ByteString[];
   return pairs.filter((_, at) => {

@@ -1,5 +1,5 @@
-/** What comes of making a value: it, or why there can be none. */
+/** The result of building a value from an RDB: the value, or the problem with it. */
 import type { Value } from '../../keyspace/value/value.ts';
 
-/** `'empty'` for a collection of nothing, which no key can hold. */
+/** `'empty'` stands for an empty collection, which Redis never stores under a key. */
 export type MadeValue = { readonly value: Value } | { readonly problem: string } | 'empty';

@@ -1,4 +1,4 @@
-/** DUMP and RESTORE: one value as a payload that redis-server takes and gives. */
+/** Serialises single values for DUMP and RESTORE, in redis-server's payload format. */
 import type { Core } from '../../core/core.ts';
 import type { Serializer } from '../../core/port/serializer.ts';
 import { FOOTER_LENGTH, type OpenPayload, openPayload, sealPayload } from '../../rdb/dump-payload.ts';
@@ -10,7 +10,7 @@ import { valueFrom } from './from-rdb.ts';
 import { dialectOf } from './rdb-version.ts';
 import { ValueWriter } from './value-writer.ts';
 
-/** Gives an engine DUMP and RESTORE; what they need is made when the first comes. */
+/** Creates an engine's serializer. Its writers are created on first use. */
 export function joinPayloads(core: Core): Serializer {
   const writers = new Map<boolean, ValueWriter>();
 

@@ -1,4 +1,4 @@
-/** Which version of the RDB format an engine writes: that of the server that it behaves like. */
+/** Chooses the RDB version that an engine writes, which is that of the server it emulates. */
 import type { CompatServer } from '../../compat/compat.ts';
 import type { Core } from '../../core/core.ts';
 import {
@@ -21,7 +21,7 @@ export function dialectOf({ compat }: Core): RdbDialect {
   return compat.release === undefined ? REDIS_7_0_AND_NEWER : DIALECTS[compat.server];
 }
 
-/** The dialect for a replica: Valkey says which version it is, Redis does not. */
+/** Chooses the RDB version for a replica. Valkey replicas report their version, but Redis replicas don't. */
 export function dialectFor(core: Core, valkeyVersion: number | undefined): RdbDialect {
   if (valkeyVersion !== undefined) return valkeyVersion < 9 ? VALKEY_8 : VALKEY_9;
   const own = dialectOf(core);

@@ -1,4 +1,4 @@
-/** Makes a stream of what an RDB holds of one. */
+/** Builds a stream from its parsed RDB form. */
 import type { Config } from '../../core/parameter/config.ts';
 import { ConsumerGroup } from '../../keyspace/value/stream/group.ts';
 import { Stream } from '../../keyspace/value/stream/stream.ts';
@@ -7,7 +7,7 @@ import { StreamChunk } from '../../structs/stream-chunk.ts';
 import { compareStreamIds, MIN_STREAM_ID, type StreamId } from '../../structs/stream-id.ts';
 import type { MadeValue } from './made-value.ts';
 
-/** The server's mark for a group that does not know how many entries it has read. */
+/** redis-server's value for a consumer group whose `entries-read` is unknown. */
 const UNKNOWN = 2n ** 64n - 1n;
 
 export function streamOf(rdb: RdbStream, config: Config): MadeValue {

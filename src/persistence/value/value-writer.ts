@@ -1,6 +1,6 @@
 /**
- * ValueWriter: writes keys and values as the server of its dialect writes them, type by type and encoding by encoding,
- * so that equal data give equal bytes wherever the server's own order is a matter of the data.
+ * Writes keys and values in RDB format, with the same types and encodings as the emulated server. Equal data gives
+ * identical bytes, except where that server's order depends on its hash tables.
  */
 import type { ByteString } from '../../base/bytes.ts';
 import { formatG } from '../../base/number/number.ts';
@@ -25,7 +25,7 @@ import { writeList } from './write-list.ts';
 import { writeStream } from './write-stream.ts';
 import { VectorSetWriter } from './write-vectors.ts';
 
-/** Scores that are integers between these are held as integers in a listpack (double2ll of the server). */
+/** Integer scores below this magnitude are stored as integers in a listpack (`double2ll` in redis-server). */
 const INTEGER_SCORES = 2 ** 52;
 
 export class ValueWriter {
@@ -40,7 +40,7 @@ export class ValueWriter {
     this.#dialect = dialect;
   }
 
-  /** A key with its value; `expiresAtMs` is ms since the epoch. */
+  /** Writes a key with its value and metadata. `expiresAtMs` is in milliseconds since the epoch. */
   entry(key: ByteString, value: Value, expiresAtMs: number | undefined, use?: UseFacts): void {
     const { writer } = this;
     this.facts(expiresAtMs, use);
@@ -49,7 +49,7 @@ export class ValueWriter {
     this.content(value);
   }
 
-  /** What stands before a key and its type. */
+  /** Writes the metadata that precedes a key: its expiry time and its LRU or LFU state. */
   facts(expiresAtMs: number | undefined, use?: UseFacts): void {
     const { writer } = this;
     if (expiresAtMs !== undefined) {
@@ -66,13 +66,13 @@ export class ValueWriter {
     }
   }
 
-  /** A value behind its type, as DUMP gives it. */
+  /** Writes a value preceded by its type byte, as in a DUMP payload. */
   typed(value: Value): void {
     this.writer.byte(typeOf(value, this.#dialect));
     this.content(value);
   }
 
-  /** A value without its type. */
+  /** Writes a value without its type byte. */
   content(value: Value): void {
     if (typeof value !== 'object' || value instanceof StringBuffer) this.writer.string(textOf(value));
     else if (value instanceof HashValue) this.#hash(value);
@@ -121,7 +121,7 @@ export class ValueWriter {
     else this.#expiringTable(value);
   }
 
-  /** As Redis 7.4 writes it: the times count from the first of them, and 0 is for a field that does not expire. */
+  /** Writes a hash with field TTLs as Redis 7.4 does. Times are relative to the earliest expiry, and 0 means no TTL. */
   #expiringTable(value: HashValue): void {
     const { writer } = this;
     const { firstExpiryMs, size } = value;
@@ -136,7 +136,7 @@ export class ValueWriter {
     }
   }
 
-  /** What expires first comes first, and what does not expire comes last, with the time 0. */
+  /** Writes the fields in order of expiry. Fields without a TTL come last, with time 0. */
   #packedExpiringHash(value: HashValue): void {
     const fields = value.fields();
     const timeOf = (field: ByteString): number => value.expiryOf(field) ?? Number.POSITIVE_INFINITY;
@@ -179,7 +179,10 @@ export class ValueWriter {
     for (const member of value.members()) writer.string(member);
   }
 
-  /** A table goes from the greatest down: so the server, which adds each at the head, need not search. */
+  /**
+   * A skiplist is written from the highest score down, so that redis-server can insert each member at the head without
+   * searching.
+   */
   #zset(value: ZSetValue): void {
     const { writer } = this;
     const listpack = this.#listpack;
@@ -203,7 +206,7 @@ export class ValueWriter {
   }
 }
 
-/** The type by which a server of this dialect will read a value. */
+/** Returns the RDB type byte for a value in this dialect. */
 function typeOf(value: Value, dialect: RdbDialect): number {
   if (typeof value !== 'object') return TYPE.string;
   switch (value.type) {

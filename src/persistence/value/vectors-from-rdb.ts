@@ -1,15 +1,15 @@
-/** Makes a vector set of what an RDB holds. Links that only one side has are left out. */
+/** Builds a vector set from its parsed RDB form. Links that aren't mutual are dropped. */
 
 import type { RdbVectorSet } from '../../rdb/value/rdb-value.ts';
 import { type Precision, rowBytes } from '../../vector/search/rows.ts';
 import { VectorSet } from '../../vector/vector-set.ts';
 import type { MadeValue } from './made-value.ts';
 
-/** Greater numbers would take memory for links that no server makes. */
+/** Sanity limits. No server writes larger values, and accepting them would allocate too much memory. */
 const MOST_LINKS = 4096;
 const MOST_HEIGHT = 64;
 
-/** `id` is the number of the new set in its engine. */
+/** `id` is the new set's unique number within its engine. */
 export function vectorSetOf(rdb: RdbVectorSet, id: number): MadeValue {
   const problem = problemOf(rdb);
   if (problem !== undefined) return { problem };

@@ -1,21 +1,25 @@
-/** Writes a list as nodes, each a listpack, cut where the server cuts when elements come at the tail. */
+/**
+ * Writes a list as a quicklist of listpack nodes, split where redis-server would split them after a series of RPUSH.
+ */
 import type { ByteString } from '../../base/bytes.ts';
 import type { ListValue } from '../../keyspace/value/list.ts';
 import type { ListpackWriter } from '../../rdb/packed/listpack-writer.ts';
 import { NODE } from '../../rdb/rdb-format.ts';
 import type { RdbWriter } from '../../rdb/rdb-writer.ts';
 
-/** What the server adds to an element's length when it asks whether a node has room. */
+/** The overhead that redis-server adds to an element's length when it checks whether a node has room. */
 const OVERHEAD = 8;
-/** No node of several elements grows past this, whatever `list-max-listpack-size` says. */
+/**
+ * The size limit of a node when `list-max-listpack-size` is an element count. A single larger element may exceed it.
+ */
 const SAFE_BYTES = 8192;
-/** Bytes of a node by the negative values of that parameter, -1 first. */
+/** The node size limits for negative values of `list-max-listpack-size`, starting with -1. */
 const BYTES: readonly number[] = [4096, 8192, 16384, 32768, 65536];
 
 export interface NodeTerms {
-  /** `list-max-listpack-size` */
+  /** The value of `list-max-listpack-size`. */
   readonly fill: number;
-  /** An element that fills a node alone is written as it is, not as a listpack. */
+  /** Whether an element larger than a node is written as a plain node instead of a listpack. */
   readonly hasPlainNodes: boolean;
 }
 

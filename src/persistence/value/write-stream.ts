@@ -1,6 +1,6 @@
 /**
- * Writes a stream, node by node. What was deleted is written too, as an entry without content: the nodes are then
- * as full as before, and are trimmed alike.
+ * Writes a stream node by node. Deleted entries are written as empty tombstones, so that the loaded nodes are as full
+ * as before and approximate trimming gives the same results.
  */
 import { EMPTY } from '../../base/bytes.ts';
 import type { ConsumerGroup } from '../../keyspace/value/stream/group.ts';
@@ -16,12 +16,12 @@ import type { StreamId, Uint64 } from '../../structs/stream-id.ts';
 const DELETED = 1;
 const SAME_FIELDS = 2;
 const ID_BYTES = 16;
-/** The mark of a group that does not know how many entries it has read. */
+/** The value for a consumer group whose `entries-read` is unknown. */
 const UNKNOWN = 2n ** 64n - 1n;
-/** The time of a consumer that has got no entry yet. */
+/** The active time of a consumer that hasn't received any entry yet. */
 const NEVER = -1;
 
-/** A stream, and the type that says in which format it is written. */
+/** A stream with the RDB type to write it as. */
 export interface TypedStream {
   readonly stream: Stream;
   readonly type: RdbDialect['stream'];
@@ -34,7 +34,7 @@ export function writeStream(to: RdbWriter, listpack: ListpackWriter, typed: Type
   writeStreamRest(to, typed);
 }
 
-/** A node: the id of its first entry, and the entries. */
+/** Writes one node: the ID of its first entry, then the entries as a listpack. */
 export function writeChunk(to: RdbWriter, listpack: ListpackWriter, chunk: StreamChunk): void {
   const first = chunk.idAt(0);
   to.length(ID_BYTES);
@@ -73,14 +73,14 @@ function hasNames(fields: readonly string[], names: readonly string[]): boolean 
   return fields.length === names.length * 2 && names.every((name, at) => fields[at * 2] === name);
 }
 
-/** The signed difference of two halves of 64 bits. */
+/** Returns the signed 64-bit difference between two parts of stream IDs. */
 function distance(to: Uint64, from: Uint64): Uint64 {
   if (typeof to === 'number' && typeof from === 'number') return to - from;
   const wide = BigInt.asIntN(64, BigInt(to) - BigInt(from));
   return wide >= Number.MIN_SAFE_INTEGER && wide <= Number.MAX_SAFE_INTEGER ? Number(wide) : wide;
 }
 
-/** What follows the nodes: the counters, and the groups. */
+/** Writes the counters and consumer groups, which follow the nodes. */
 export function writeStreamRest(to: RdbWriter, { stream, type }: TypedStream): void {
   to.length(stream.size);
   writeWideId(to, stream.lastId);

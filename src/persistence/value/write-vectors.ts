@@ -1,6 +1,6 @@
 /**
- * Writes a vector set, element by element, with its links: so redis-server 8 need not build its graph anew. In the first form of
- * the format, which all versions read.
+ * Writes a vector set one element at a time, including its graph links, so that Redis 8 needn't rebuild the graph. It
+ * uses the first version of the format, which every Redis 8 can read.
  */
 
 import type { RdbWriter } from '../../rdb/rdb-writer.ts';
@@ -10,10 +10,10 @@ import type { VectorSet } from '../../vector/vector-set.ts';
 export class VectorSetWriter {
   readonly #writer: RdbWriter;
   readonly #set: VectorSet;
-  /** The places of elements that are still to be written; the server has the newest first. */
+  /** The positions of the elements still to be written. They are written newest first, as redis-server does. */
   readonly #places: number[];
 
-  /** Writes what stands before the elements. */
+  /** Writes the header, which precedes the elements. */
   constructor(writer: RdbWriter, set: VectorSet) {
     this.#writer = writer;
     this.#set = set;
@@ -31,7 +31,7 @@ export class VectorSetWriter {
     writer.binary(new Uint8Array(projection.matrix.buffer));
   }
 
-  /** Writes the next element; false if there is none, and the end has been written. */
+  /** Writes the next element. After the last one, it writes the end marker and returns false. */
   next(): boolean {
     const place = this.#places.pop();
     if (place === undefined) this.#writer.byte(ITEM.end);
@@ -70,7 +70,7 @@ export class VectorSetWriter {
   }
 }
 
-/** The four bytes of a float as an integer. */
+/** Reinterprets the bits of a 32-bit float as an integer. */
 function floatWord(value: number): number {
   return new Uint32Array(new Float32Array([value]).buffer)[0] as number;
 }

@@ -172,7 +172,7 @@ export class SqlFence {
   }
 }
 
-/** A statement under construction: its text and its parameters. */
+/** Accumulates a statement's SQL and parameters. */
 class Statement {
   readonly params: SqlValue[] = [];
   sql = '';

@@ -1,19 +1,20 @@
 /**
- * Hints: the highest fencing counters that this client has seen. They are sent with each request, and the token that
- * is granted is larger than the hint. So instances whose counters differ usually grant the same token, and a second
- * round trip is rarely needed. Any hint is safe for the locks themselves.
+ * Token hints: the highest fencing counters that this client has seen. Each request carries a hint, and the granted
+ * token is larger than it. So instances with different counters usually grant the same token, and a second round trip
+ * is rarely needed. Mutual exclusion holds for any hint.
  *
- * The first hint comes from the clock, in ms: counters begin at the clocks of the servers and count locks, so a time that
- * is later than the beginning of the quorum is usually above all of them.
+ * The first hint comes from the clock, in ms. Counters start at the servers' clock time and grow by one per lock, so a
+ * time well after the quorum started usually exceeds all of them.
  */
 import type { World } from '../../base/world.ts';
 
 /**
- * The first hint is so much behind the clock. After a loss of all data, tokens continue from the clocks of the servers; they
- * only increase if no client has raised them above that, even one whose own clock is ahead by a time zone.
+ * How far the first hint is set behind the clock. After losing all data, servers restart their tokens from their
+ * clocks. Tokens only keep increasing if no client has pushed them past that time, even a client whose clock is off by
+ * a time zone.
  */
 const WRONG_CLOCK_MS = 86_400_000;
-/** How many resources have a hint of their own; for all others, the highest counter of all is used. */
+/** How many resources have their own hint. All others use the highest counter seen for any resource. */
 const MAX_REMEMBERED = 1_024;
 
 interface Hint {
@@ -30,7 +31,7 @@ export class Hints {
     this.#world = world;
   }
 
-  /** The hint for a lock on these resources. */
+  /** Returns the hint for a lock on these resources. */
   of(resources: readonly string[]): number {
     if (this.#highest === 0) this.#highest = this.#world.nowMs() - WRONG_CLOCK_MS;
     let hint = 0;
@@ -51,7 +52,7 @@ export class Hints {
     }
   }
 
-  /** Replaces the oldest entry that has not been used since it was last considered (a clock algorithm). */
+  /** Adds a hint. If the table is full, it first evicts one with the CLOCK (second chance) algorithm. */
   #remember(resource: string, token: number): void {
     if (this.#byResource.size >= MAX_REMEMBERED) this.#forgetOne();
     this.#byResource.set(resource, { token, isInUse: false });

@@ -1,11 +1,10 @@
 /**
- * Ending: when and why a lock ended. Its error is the reason of the lock's signal, and what whoever goes on to use the lock gets.
- * HeldLock watches the deadline.
+ * Records when and why a lock stopped being held. The resulting LockLost is the reason of the lock's signal, and is
+ * thrown by any later use of the lock. HeldLock is the class that watches the deadline.
  */
 import { LockLost, type LossReason, type Verdict } from '../round/error.ts';
 import type { Moment } from '../round/validity.ts';
 
-/** When and why a lock ended. */
 export class Ending {
   readonly reason: LossReason;
   readonly verdicts: readonly Verdict[];
@@ -25,7 +24,7 @@ export class Ending {
     this.#resources = resources;
   }
 
-  /** Created only when it is needed: an error with its stack trace took a third of the time of acquire and release. */
+  /** Created lazily, because capturing the error's stack trace took a third of the time of an acquire and release. */
   get loss(): LockLost {
     const { reason, verdicts, at, detail } = this;
     this.#loss ??= new LockLost({ resources: this.#resources, reason, verdicts, atMs: at.wallMs, detail });
@@ -33,7 +32,7 @@ export class Ending {
   }
 }
 
-/** Made only for locks that are asked for their signal. @param ending of a lock that has ended before */
+/** Creates the controller of `lock.signal` on first use. If the lock has already ended, it is aborted immediately. */
 export function newSignal(ending: Ending | undefined): AbortController {
   const controller = new AbortController();
   if (ending !== undefined) controller.abort(ending.loss);

@@ -1,6 +1,6 @@
 /**
- * HeldLock: a lock that is held. It knows its deadline, notifies the holder when that is reached, and can be
- * extended. Users get a `Lock`, a handle on it; a lock that is re-entered has several.
+ * The state of a held lock: it tracks the deadline, notifies the holder when that passes, and performs extensions.
+ * Users get a `Lock`, which is a handle on it. A re-entered lock has several handles.
  */
 import type { Timer } from '../../base/world.ts';
 import { type Claim, extendRequest, joinRequest } from '../instance/request.ts';
@@ -30,12 +30,15 @@ import { formatTicket } from './ticket.ts';
 /** The deadline is checked at least this often, because a timer does not notice when the wall clock jumps. */
 const CHECK_EVERY_MS = 1_000;
 /**
- * After this time, the lock is also brought to the instances that did not take part in its round. Most short locks
- * are released before.
+ * After this delay, the lock is copied to the instances that didn't take part in its round. Most short locks are
+ * released before then.
  */
 const JOIN_REMAINING_AFTER_MS = 10;
 
-/** How many rounds an extension may take, because instances that are needed may only just have got the lock. */
+/**
+ * The most rounds for one extension. Retries help when an instance needed for the quorum has only just received the
+ * lock.
+ */
 const MAX_EXTENSION_TRIES = 3;
 
 /** Options for {@link Lock.extend} and {@link Lock.transfer}. */
@@ -54,26 +57,26 @@ export interface ExtendOptions {
   readonly signal?: AbortSignal;
 }
 
-/** The terms of a HeldLock, besides its round. */
+/** The inputs of a HeldLock, other than the round that won it. */
 export interface HeldLockTerms {
   /** The names that the caller used. */
   readonly resources: readonly string[];
-  /** The channels that are listened to while it is waited for. */
+  /** The channels on which waiters for this lock listen. */
   readonly channels: readonly string[];
-  /** The turn of its caller among those of this process. */
+  /** The caller's turn in this process's LocalQueue. */
   readonly turn: Turn;
   readonly owner: HeldLockOwner;
-  /** A mutex on one resource that its first round has won. */
+  /** Whether this is a mutex on one resource that was won in the first round. */
   readonly wasFree: boolean;
-  /** Extensions don't go beyond this time after the grant, ms. */
+  /** Extensions can't keep the lock for longer than this after the grant. */
   readonly maxHoldMs: number;
 }
 
-/** Hears what happens to the locks that it has given out. */
+/** Receives notifications about the locks that it created. */
 export interface HeldLockOwner {
   /** Called once when the lock is no longer held. */
   onEnd(heldLock: HeldLock, reason: LossReason): void;
-  /** Called when its release has been published, with the number of subscribers; 0 if that is not known. */
+  /** Called once the release has been published, with the number of subscribers, or 0 if that is unknown. */
   onNotified(heldLock: HeldLock, listeners: number): void;
 }
 
@@ -83,23 +86,23 @@ export class HeldLock implements Timed {
   readonly value: string;
   readonly token: number;
   readonly terms: HeldLockTerms;
-  /** The round that granted it. */
+  /** The round that acquired the lock. */
   readonly won: RoundRunner;
   readonly claim: Claim;
-  /** When its timer is set. Most locks are released before. */
+  /** When `onDue` starts the deadline timer and background work. Most locks are released before then. */
   readonly dueAtMs: number;
   readonly #context: QuorumContext;
-  /** Whether it has been handed to another process, which holds it now. */
+  /** Whether the lock has been transferred to another process. */
   isTransferred = false;
   #runner: RoundRunner;
   #reassertion: Reassertion | undefined;
   #onEnd: (() => void)[] | undefined;
-  /** The instances without the lock have been asked to join, so any of them may have it now. */
+  /** Whether every instance has been asked to store the lock, so that any of them may have it now. */
   #hasAskedAll = false;
   #lease: Lease;
   #ending: Ending | undefined;
   #signal: AbortController | undefined;
-  /** Fires for the deadline. */
+  /** The timer that checks the deadline. */
   #timer: Timer | undefined;
   #hasJoinedRemaining = false;
   #releasing: Promise<Release> | undefined;
@@ -130,8 +133,8 @@ export class HeldLock implements Timed {
   }
 
   /**
-   * The remaining time by the less favourable of both clocks, without the allowance for drift, ms; 0 if the lock has
-   * ended.
+   * The remaining time after allowing for drift, by whichever of the wall clock and the monotonic clock leaves less. It
+   * is 0 once the lock has ended.
    */
   get remainingMs(): number {
     this.#checkDeadline();
@@ -143,7 +146,7 @@ export class HeldLock implements Timed {
     return this.remainingMs > 0;
   }
 
-  /** The wall clock. */
+  /** The current wall-clock time. */
   get nowMs(): number {
     return this.#context.settings.world.nowMs();
   }
@@ -157,12 +160,12 @@ export class HeldLock implements Timed {
     return this.#runner.verdicts;
   }
 
-  /** Whether a lock with this TTL, if acquired now, would end later. */
+  /** Whether this lock has less time left than a new lock with this TTL would have. */
   lessThan(ttlMs: number): boolean {
     return this.remainingMs < ttlMs - driftOf(this.#context, ttlMs);
   }
 
-  /** Returns if the lock is held. @throws LockLost if it is not */
+  /** @throws LockLost if the lock is no longer held */
   ensureValid(): void {
     this.#checkDeadline();
     if (this.#ending !== undefined) throw this.#ending.loss;
@@ -192,13 +195,13 @@ export class HeldLock implements Timed {
     this.#signal.abort(new Ending(this.resources, { reason: 'released', verdicts: [], at, detail }).loss);
   }
 
-  /** Confirms the lock now, which reclaims it on a server that has lost it. */
+  /** Confirms the lock now, which reclaims it on any server that has lost it. */
   reassert(): void {
     if (this.#checkDeadline() || !this.#context.safeguards.reasserts) return;
     this.#reassertionOf().send();
   }
 
-  /** Extends the lock, ends it here, and leaves it on the servers. Resolves to the ticket with which it can be adopted. */
+  /** Extends the lock, then gives it up locally while leaving it on the servers. Resolves to the ticket for `adopt`. */
   async transfer(options: ExtendOptions): Promise<string> {
     if (this.claim.mode === 'shared') throw new RangeError("a shared lock can't be transferred");
     await this.extend(options);
@@ -217,7 +220,7 @@ export class HeldLock implements Timed {
     this.#end('lost', verdicts);
   }
 
-  /** Repeated if an instance whose vote was needed did not have the lock yet. */
+  /** Extends the lock. The round is retried if an instance needed for the quorum didn't have the lock yet. */
   async extend(options: ExtendOptions): Promise<number> {
     this.ensureValid();
     const { settings, renewals } = this.#context;
@@ -233,7 +236,8 @@ export class HeldLock implements Timed {
       const runner = this.#extension({ ttlMs, minValidityMs, cancellation });
       await this.#runExtension(runner);
       const { round } = runner;
-      // Instances may have let it reclaim the lock, which only proves something while the old lease lasts.
+      // Instances may have granted the extension by letting us reclaim the lock, which is only safe while the old lease
+      // is still valid.
       if (!this.#checkDeadline() && round.phase === 'won') {
         const leftMs = this.#take(runner);
         reportExtension(this.#context, this, { runner, outcome: 'extended' });
@@ -270,7 +274,9 @@ export class HeldLock implements Timed {
     return this.#context.reporter.span(span, () => runner.run());
   }
 
-  /** Its release has been published. @param listeners the number of subscribers; 0 if that is not known */
+  /**
+   * Reports that the release has been published. @param listeners the number of subscribers, or 0 if that is unknown
+   */
   notified(listeners: number): void {
     this.terms.owner.onNotified(this, listeners);
   }
@@ -279,7 +285,7 @@ export class HeldLock implements Timed {
   release(): Promise<Release> {
     if (this.#releasing === undefined) {
       const at = momentOf(this.#context.settings.world);
-      // The requests are sent first: the instances work while the lock ends here.
+      // Send the requests first, so that the instances work while the lock is being ended locally.
       this.#releasing = this.#context.reporter.isHeard('release')
         ? reportRelease(this.#context, this, {
             at,
@@ -311,7 +317,7 @@ export class HeldLock implements Timed {
     });
   }
 
-  /** The longer lease is kept, because two extensions may finish in the wrong order. */
+  /** Applies a successful extension. The longer lease wins, because two extensions may finish out of order. */
   #take(runner: RoundRunner): number {
     this.#runner = runner;
     if (this.#leftOf(runner.lease) > this.#leftMs()) {
@@ -341,7 +347,7 @@ export class HeldLock implements Timed {
     });
   }
 
-  /** Asks instances without the lock to join, so that it is held by more than a bare majority. */
+  /** Copies the lock to instances that don't have it, so that more than a bare majority holds it. */
   #joinMissing(missing: readonly number[]): void {
     if (this.#ending !== undefined) return;
     const ttlMs = this.#ttlLeftMs();
@@ -355,12 +361,14 @@ export class HeldLock implements Timed {
       });
   }
 
-  /** An instance has the lock's key, perhaps written after the release. */
+  /**
+   * Called when an instance has stored the lock. If that happened after the release, the lock is released there again.
+   */
   #onPlaced(instance: number): void {
     if (this.#releasing !== undefined && !this.isTransferred) this.won.pendingReleases.releaseLate(instance);
   }
 
-  /** The time after which the instances may forget the lock. */
+  /** Returns the time until the lock's keys may expire on the instances. */
   #ttlLeftMs(): number {
     return Math.floor(
       this.#lease.ttlMs - elapsedMs(this.#lease.since, momentOf(this.#context.settings.world)),
@@ -380,7 +388,10 @@ export class HeldLock implements Timed {
     return this.#reassertion;
   }
 
-  /** The lock is held for longer than most: it is brought to all instances, watched and confirmed. */
+  /**
+   * Called for a lock that is held longer than most: copies it to all instances, starts the deadline timer and
+   * schedules confirmations.
+   */
   onDue(): void {
     this.#joinRemaining();
     if (this.#timer === undefined) this.#onTimer();
@@ -397,14 +408,14 @@ export class HeldLock implements Timed {
     if (!this.#checkDeadline()) this.#watch();
   }
 
-  /** Once: asks the instances that were not needed to win the round to join. */
+  /** Copies the lock to the instances that weren't needed to win the round. Only the first call has an effect. */
   #joinRemaining(): void {
     if (this.#hasJoinedRemaining) return;
     this.#hasJoinedRemaining = true;
     this.#joinMissing(missingOf(this.won.round));
   }
 
-  /** Ends the lock if its time is over. Returns whether it has ended. */
+  /** Ends the lock if its deadline has passed. Returns whether the lock has ended, for any reason. */
   #checkDeadline(): boolean {
     if (this.#ending === undefined && this.#leftMs() < LEAST_VALIDITY_MS) this.#end('expired');
     return this.#ending !== undefined;

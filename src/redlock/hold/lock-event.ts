@@ -1,4 +1,4 @@
-/** Reports what happens to a held lock to the counters, the diagnostics channels and telemetry. */
+/** Reports a held lock's extensions, loss and release to the counters, diagnostics channels and telemetry. */
 import type { QuorumContext } from '../quorum/quorum-context.ts';
 import type { RoundRunner } from '../quorum/round-runner.ts';
 import { elapsedMs, type Moment, momentOf } from '../round/validity.ts';

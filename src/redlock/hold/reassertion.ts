@@ -1,7 +1,7 @@
 /**
- * Confirms a held lock in the background, without extending it or keeping the process running. On a server in its grace
- * period this reclaims the lock, so that a lock with a longer TTL than that period survives data loss. It is also how a
- * holder learns that its lock was removed. No answer changes nothing: the holder goes on trusting its TTL.
+ * Confirms a held lock in the background, without extending it or keeping the process alive. On a server in its grace
+ * period this reclaims the lock, so that a lock whose TTL exceeds that period survives data loss. It is also how a
+ * holder learns that its lock was removed. If no reply arrives, the holder keeps relying on its TTL.
  */
 import type { Timer } from '../../base/world.ts';
 import type { Request } from '../instance/request.ts';
@@ -15,11 +15,11 @@ const CHANCES_IN_GRACE = 4;
 /** An instance that has left this many requests unanswered is skipped, so that they don't pile up in its client. */
 const MAX_UNANSWERED = 8;
 
-/** The lock that is confirmed. */
+/** The lock to confirm. */
 export interface ReassertedLock {
   request(): Request;
   isHeld(): boolean;
-  /** The instance has the lock's key. */
+  /** Called when an instance confirms that it has the lock. */
   onPlaced(instance: number): void;
   onLost(verdicts: readonly Verdict[]): void;
 }
@@ -63,7 +63,7 @@ export class Reassertion {
         this.#unanswered[index] = 0;
         verdicts[index] = { instance: batcher.instance.name, ...vote };
         if (vote.kind === 'granted') this.#lock.onPlaced(index);
-        // As long as no rival can get a quorum, the lock still excludes others.
+        // The lock is only lost once a quorum lacks it. Until then, no other client can acquire it.
         if (verdicts.filter(({ kind }) => kind === 'lost').length >= quorum.votes)
           this.#lock.onLost(verdicts);
       });

@@ -1,12 +1,12 @@
 /**
- * Scopes of re-entrant locks: which locks are held around the running code, also after an `await`. `using` with
- * `reentrant: true` opens a scope. If its routine asks for the same lock again, it finds the held one and enters it
- * with the same token, instead of waiting for itself.
+ * Tracks which reentrant locks the running code holds, using AsyncLocalStorage so that it works across `await`. `using`
+ * with `reentrant: true` opens a scope. If its callback asks for the same lock again, it re-enters the held lock with
+ * the same token, instead of waiting for itself.
  */
 import { AsyncLocalStorage } from 'node:async_hooks';
 import type { HeldLock } from './held-lock.ts';
 
-/** What one lock covers. */
+/** The resources that a lock covers, and its kind. */
 export interface Coverage {
   readonly resources: readonly string[];
   /** Permits of a semaphore; 0 for a mutex. */
@@ -24,9 +24,9 @@ export class Scopes {
   readonly #storage = new AsyncLocalStorage<Scope>();
 
   /**
-   * Finds the lock of a surrounding scope that covers the request.
-   * @throws RangeError if a scope covers only a part of it, or holds as a reader what is requested as a writer: the
-   * caller would wait for itself
+   * Finds the lock of an enclosing scope that covers the request.
+   * @throws RangeError if a scope covers only part of the request, or holds a read lock where a write lock is
+   * requested, because the caller would wait for itself
    */
   find(wanted: Coverage): HeldLock | undefined {
     for (let scope = this.#storage.getStore(); scope !== undefined; scope = scope.outer) {
@@ -44,7 +44,7 @@ export class Scopes {
     return undefined;
   }
 
-  /** Runs a routine in a new scope with this lock. */
+  /** Runs a callback in a new scope that holds this lock. */
   run<T>(heldLock: HeldLock, coverage: Coverage, routine: () => Promise<T>): Promise<T> {
     return this.#storage.run({ heldLock, coverage, outer: this.#storage.getStore() }, routine);
   }

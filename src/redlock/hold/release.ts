@@ -1,8 +1,10 @@
 /**
- * Releases a lock at every instance that was asked for it, whether it is believed to hold the lock or not. Never
- * rejects. Each instance hands the lock to the first waiter in its queue. If there is none, one of the instances, the
- * notifier, publishes the release to other waiting clients; notifications from the
- * others would only repeat it. If the notifier did not hold the lock, or does not answer, the others publish it.
+ * Releases a lock on every instance that was asked for it, whether or not that instance is believed to hold it. Never
+ * rejects.
+ *
+ * Each instance hands the lock to the first waiter in its queue. If there is none, a single instance, the *notifier*,
+ * publishes the release to other waiting clients, which avoids duplicate messages. If the notifier didn't hold the lock
+ * or doesn't reply, the other instances publish it instead.
  */
 
 import { type Claim, type Request, releaseRequest, unlockRequest } from '../instance/request.ts';
@@ -24,49 +26,47 @@ export interface Release {
 /** How long the notifier has to answer. */
 const NOTIFIER_TIMEOUT_MS = 10;
 
-/** The lock that is released. */
+/** The lock being released. */
 export interface EndedLock {
   readonly claim: Claim;
-  /** Called with the number of clients that the notifier has reached. */
+  /** Called with the number of subscribers that received the notifier's message. */
   notified(listeners: number): void;
 }
 
-/** What is released, and how. */
+/** The parameters of one release. */
 export interface ReleaseTerms {
   readonly lock: EndedLock;
   readonly ttlMs: number;
   /** The instances that were asked for the lock; the others cannot hold it. */
   readonly asked: readonly number[];
-  /** One of them, which holds the lock as far as is known. */
+  /** The instance that publishes the release. It is one that is believed to hold the lock. */
   readonly notifier: number;
-  /** Undefined if none of the instances can still grant the claim. */
+  /** Tracks the releases in case a grant arrives late. Undefined if no instance can still grant the claim. */
   readonly pendingReleases: PendingReleases | undefined;
-  /** An exclusive lock on one resource that was free when it was requested, and has only been held for a moment. */
+  /** Whether this is an exclusive lock on one resource that was free when requested and has only been held briefly. */
   readonly isUncontended: boolean;
-  /** False for a lock that has expired or was lost: its result is not worth waiting for. */
+  /** False if the lock has expired or was lost, in which case slow replies aren't worth waiting for. */
   readonly isValid: boolean;
   /** When the release begins, by the monotonic clock. */
   readonly nowMs: number;
 }
 
-/**
- * Resolves when a quorum has released the lock, when that has become impossible, or when the instances' time is over.
- */
+/** Resolves when a quorum has released the lock, when that has become impossible, or on timeout. */
 export function releaseClaim(context: QuorumContext, terms: ReleaseTerms): Promise<Release> {
   return new Promise((resolve) => new ClaimRelease(context, terms, resolve).send());
 }
 
 class ClaimRelease implements Timed {
-  /** First the time of the notifier, then that of all instances. */
+  /** The next timeout: first the notifier's, then the one for all instances. */
   dueAtMs: number;
   readonly #context: QuorumContext;
   readonly #terms: ReleaseTerms;
   readonly #resolve: (release: Release) => void;
-  /** What each instance has answered. */
+  /** The reply of each instance, by index. */
   readonly #answers: unknown[] = [];
   readonly #endMs: number;
   readonly #resources: number;
-  /** How many more instances must have released all resources, so that a quorum has held them. */
+  /** How many more instances must confirm the release before `wasHeld` is true. */
   #missing: number;
   #others: number;
   #isDecided = false;
@@ -83,7 +83,9 @@ class ClaimRelease implements Timed {
     this.dueAtMs = Math.min(terms.nowMs + NOTIFIER_TIMEOUT_MS, this.#endMs);
   }
 
-  /** The notifier comes last, so that the clients that it wakes find the lock free at the others. */
+  /**
+   * Sends to the notifier last, so that the clients that it wakes find the lock already free on the other instances.
+   */
   send(): void {
     const { lock, notifier, ttlMs, isUncontended } = this.#terms;
     const requestOf = isUncontended ? unlockRequest : releaseRequest;
@@ -95,7 +97,7 @@ class ClaimRelease implements Timed {
     this.#context.sharedTimer.add(this);
   }
 
-  /** The time of the notifier is over, or that of all instances. */
+  /** Handles the notifier's timeout, or the timeout for all instances. */
   onDue(): void {
     if (!this.#hasNotified) {
       this.#hasNotified = true;
@@ -111,7 +113,10 @@ class ClaimRelease implements Timed {
     }
   }
 
-  /** Slow answers are waited for, unless the clients of so many instances know that they are disconnected. */
+  /**
+   * Returns the final deadline. Slow replies are waited for, unless too many clients are known to be disconnected for a
+   * quorum to reply.
+   */
   #patientEndMs(): number {
     const { batchers, settings } = this.#context;
     const { asked, nowMs, ttlMs, isValid } = this.#terms;
@@ -123,7 +128,9 @@ class ClaimRelease implements Timed {
     return expected.length < this.#missing ? this.#endMs : nowMs + Math.min(patienceOf(settings, 0), ttlMs);
   }
 
-  /** Most answers: an instance has released all resources, which does not decide it yet. */
+  /**
+   * Handles a reply, with a fast path for the usual case: a successful release that doesn't complete the quorum yet.
+   */
   readonly #hear = (answer: unknown, index: number): void => {
     if (answer === this.#resources && this.#missing > 1) {
       this.#missing--;
@@ -163,7 +170,7 @@ class ClaimRelease implements Timed {
     this.#resolve({ wasHeld: this.#missing === 0, verdicts });
   }
 
-  /** The notifier has failed: the others publish the release. */
+  /** Has the other instances publish the release, because the notifier has failed. */
   #notifyAgain(): void {
     this.#sendToOthers(releaseRequest(this.#terms.lock.claim, 'always', 0), () => {});
   }

@@ -11,7 +11,7 @@ export interface Ticket {
   readonly value: string;
   readonly token: number;
   readonly ttlMs: number;
-  /** The permit of a semaphore. */
+  /** The permit's number, for a semaphore. */
   readonly slot?: number | undefined;
 }
 
@@ -20,7 +20,7 @@ export function formatTicket(ticket: Ticket): string {
   return `${VERSION}.${body}.${checksumOf(body)}`;
 }
 
-/** @throws TypeError for a string that is not an intact ticket, or is one for locks with another prefix */
+/** @throws TypeError if the string isn't an intact ticket, or the ticket is for a different prefix */
 export function parseTicket(text: string, prefix: string): Ticket {
   const [version, body = '', checksum, ...rest] = typeof text === 'string' ? text.split('.') : [];
   if (version !== VERSION) throw new TypeError('adopt() needs the string that lock.transfer() returned');

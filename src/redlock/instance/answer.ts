@@ -1,20 +1,24 @@
 /**
- * Answers of the scripts: one line for each request, with a word and its numbers (`held 500 1795706613003`), or the token
- * that is granted. A flat text costs a server half as much as nested arrays, because it builds those from blocks of 16 KiB.
- * If all requests get what they propose, the reply is only their number, because clients make a buffer for each text.
+ * Parses script replies. A reply has one line per request: either the granted token, or a keyword followed by numbers
+ * (`held 500 1795706613003`).
+ *
+ * A flat string costs the server half as much as nested arrays, which it builds from 16 KiB blocks. If every request
+ * gets the result that it proposed, the reply is just the number of requests, because clients allocate a buffer for
+ * each string.
  */
 import { textOf } from '../../client/reply-word.ts';
 
-/** A number, or a word and its numbers. */
+/** The answer to one request: a number, or a keyword followed by its fields. */
 export type Answer = number | readonly string[];
 
-/** The message after this word is one value, even if it contains spaces. */
+/** The error message after this keyword is a single field, even if it contains spaces. */
 const BROKEN = 'broken ';
 const NUMBER = /^\d+$/;
 
 /**
- * The answer to each request; undefined for a reply of another form.
- * @param usual what each request proposes. Some clients return integers as text or as bigint
+ * Splits a reply into one answer per request. Returns undefined if the reply is malformed. Integers may arrive as
+ * strings or bigints, depending on the client.
+ * @param usual the result that each request proposed
  */
 export function answersOf(reply: unknown, usual: readonly number[]): readonly Answer[] | undefined {
   const text = typeof reply === 'number' || typeof reply === 'bigint' ? String(reply) : textOf(reply);

@@ -1,28 +1,34 @@
-/** The keys and arguments of a call: those that every call of the script begins with, then those of its requests. */
+/**
+ * Builds the keys and arguments of a script call: a *head* that is the same for every call of the script, followed by
+ * the batched requests.
+ */
 import { witnessKey } from './key.ts';
 import type { CallWords, Request } from './request.ts';
 import type { Sign } from './restart-check.ts';
 import type { ScriptName } from './script.ts';
 
-/** The beginning of every call of a script, before the requests. */
+/** The keys and arguments that begin every call of a script, and how to treat its reply. */
 export interface CallHead {
-  /** The keys that come first: none, the record of the instance, or the record and its witness. */
+  /** The leading keys: none, the instance's record, or the record and its witness key. */
   readonly keys?: 'record' | 'witness';
   readonly args: readonly string[];
-  /** An answer shows that the instance takes part in rounds again. */
+  /** Whether a reply shows that the instance is usable for rounds again. */
   readonly isVote?: boolean;
   /** The answer is only valid if it comes from the server process that the client has checked. */
   readonly needsCheck?: boolean;
-  /** How long the instance may take to get the writes on disk, ms; the answer only counts after that. Default: no wait. */
+  /** If set, the reply only counts once the writes are on disk, and this is the timeout for that. */
   readonly onDiskWithinMs?: number | undefined;
 }
 
 export type CallHeads = Readonly<Record<Exclude<ScriptName, 'check'>, CallHead>>;
 
-/** Instances with the same sign share their heads, and so the words of a call. */
+/**
+ * Returns the heads for a restart sign. Instances with the same sign share their heads, and therefore their encoded
+ * calls.
+ */
 export type HeadsBySign = (sign: Sign) => CallHeads;
 
-/** @param record the key of the instance's record; not used if the script does not need it */
+/** @param record the key of the instance's record, which is ignored if the script doesn't need it */
 export function wordsOf(request: Request, head: CallHead, record: string): CallWords {
   const { keys } = request;
   return {
@@ -33,11 +39,11 @@ export function wordsOf(request: Request, head: CallHead, record: string): CallW
   };
 }
 
-/** Joins a batch of requests once for all instances of a quorum that get it. */
+/** Concatenates a batch of requests, and caches the result for the other instances that get the same batch. */
 export class Joiner {
   readonly #last = new Map<ScriptName, readonly [parts: readonly Part[], whole: Request]>();
 
-  /** Several requests for one script as one. */
+  /** Merges several requests for one script into a single request. */
   join(parts: readonly Part[]): Request {
     const { script } = (parts[0] as Part).request;
     const last = this.#last.get(script);

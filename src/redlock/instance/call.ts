@@ -1,4 +1,4 @@
-/** One call of a script at an instance, whose reply comes directly or by a promise, and whose failure is an Error. */
+/** Runs one script call on an instance. The reply may be synchronous or a promise, and any failure becomes an Error. */
 import { isError } from '../../base/error.ts';
 import type { Instance, Script } from '../../client/instance.ts';
 
@@ -11,7 +11,7 @@ export interface Call {
 
 type Settle = (reply: unknown) => void;
 
-/** Calls back once, with the reply or the error. Returns whether that will be later. */
+/** Calls `settle` once with the reply or the error. Returns true if that will happen asynchronously. */
 export function evaluate(instance: Instance, { script, keys, args, signal }: Call, settle: Settle): boolean {
   let reply: unknown;
   try {
@@ -28,14 +28,14 @@ export function evaluate(instance: Instance, { script, keys, args, signal }: Cal
   return false;
 }
 
-/** The same, but the reply only counts when what the script wrote is on the instance's disk. */
+/** Like `evaluate`, but settles only once the script's writes are on the instance's disk. */
 export function evaluateOnDisk(instance: Instance, call: Call, timeoutMs: number, settle: Settle): void {
   const { script, keys, args, signal } = call;
   const onDisk = () => instance.evaluateOnDisk?.(script, keys, args, { timeoutMs, signal });
   evaluate({ name: instance.name, evaluate: onDisk }, call, settle);
 }
 
-/** What an instance has thrown, as an Error. */
+/** Converts any thrown value to an Error. */
 export function toError(thrown: unknown): Error {
   return isError(thrown) ? thrown : new Error(String(thrown));
 }

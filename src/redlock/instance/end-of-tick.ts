@@ -1,13 +1,13 @@
 /**
- * The end of a tick, which the instances of a quorum share: everything that they have to send goes out in one
- * callback of the event loop, not in one for each.
+ * Runs callbacks at the end of the current tick. The instances of a quorum share one EndOfTick, so that all their
+ * requests are sent from a single scheduled callback.
  */
 import { nextTick } from '../../base/event-loop.ts';
 
 export class EndOfTick {
   readonly #schedule: (callback: () => void) => void;
   #due: (() => void)[] = [];
-  /** How many ticks have ended in which there was something to do. */
+  /** How many times the callbacks have run. It identifies the current tick. */
   count = 0;
   readonly #run = () => {
     this.count++;
@@ -20,7 +20,7 @@ export class EndOfTick {
     this.#schedule = schedule;
   }
 
-  /** Whether something is to be done at the end of this tick. */
+  /** Whether any callback is scheduled. */
   get isAwaited(): boolean {
     return this.#due.length > 0;
   }
@@ -31,7 +31,7 @@ export class EndOfTick {
     this.#due.push(callback);
   }
 
-  /** Resolves after the end of this tick, when everything that was added so far is done. */
+  /** Resolves after all callbacks added so far have run. */
   over(): Promise<void> {
     return new Promise((resolve) => this.add(resolve));
   }

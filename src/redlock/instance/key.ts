@@ -1,7 +1,7 @@
 /**
- * Names of keys. Each resource has a lock, a counter, a queue of waiters and, after a release, a tombstone for each value. Each instance
- * has one record. All keys of a resource share a hash tag and so a slot. On a cluster there is one record for each
- * slot, because a script may only use one slot.
+ * Key names. Each resource has a lock, a fencing counter, a queue of waiters, and tombstones for released values. Each
+ * instance has one *record*, the hash in which check.lua tracks restarts. All keys of a resource share a hash tag, and
+ * so a slot. A cluster has one record per slot, because a script may only use one slot.
  */
 import { hashTagOf, SLOT_COUNT } from '../../base/cluster/hash-slot.ts';
 import { slotOf } from '../../client/hash-slot.ts';
@@ -12,7 +12,7 @@ export interface ResourceKeys {
   readonly lock: string;
   readonly counter: string;
   readonly queue: string;
-  /** The key of a tombstone is this followed by the value without its label. */
+  /** The prefix of the tombstone keys. The lock value, without its label, is appended. */
   readonly tombstone: string;
 }
 
@@ -32,7 +32,7 @@ export function keysOf(prefix: string, resource: string): ResourceKeys {
   };
 }
 
-/** The name, and for a semaphore the permit, of the lock with this key; undefined for any other key. */
+/** Extracts the resource name, and a semaphore's permit, from a lock key. Returns undefined for any other key. */
 export function parseLockKey(prefix: string, key: string): { name: string; slot?: number } | undefined {
   const [, slot, rest = ''] = /^(?:permit:(\d+):)?(.*)$/s.exec(key.slice(prefix.length)) ?? [];
   const start = slot === undefined ? prefix : `${prefix}permit:${slot}:`;
@@ -42,20 +42,22 @@ export function parseLockKey(prefix: string, key: string): { name: string; slot?
   return name === undefined ? undefined : { name, ...(slot !== undefined && { slot: Number(slot) }) };
 }
 
-/** The record of an instance; on a cluster, `tag` selects the slot. */
+/** Returns the key of an instance's record. On a cluster, `tag` selects the slot. */
 export function recordKey(prefix: string, tag?: string): string {
   return tag === undefined ? `${prefix}record` : `${prefix}record:{${tag}}`;
 }
 
-/** The key that shows whether the data of a record has been loaded or copied (part/witness.lua). */
+/** Returns the witness key, which reveals whether the data has been reloaded or copied (see part/witness.lua). */
 export function witnessKey(record: string): string {
   return `${record}:memory`;
 }
 
-/** The records of a cluster's slots. The tag of each is the smallest number that hashes to its slot. */
+/**
+ * The record keys of a cluster, one per slot. Each uses as its hash tag the smallest number that hashes to that slot.
+ */
 export class SlotRecords {
   readonly #prefix: string;
-  /** Tags plus one; 0 for a slot that no number so far hashes to. */
+  /** Each slot's tag plus one, or 0 if no tag has been found for it yet. */
   readonly #tags = new Int32Array(SLOT_COUNT);
   #nextTag = 0;
 
@@ -63,7 +65,7 @@ export class SlotRecords {
     this.#prefix = prefix;
   }
 
-  /** The record that may be used in the same call as `key`. */
+  /** Returns the record in the same hash slot as `key`. */
   beside(key: string): string {
     return this.#of(slotOf(key));
   }
@@ -72,7 +74,7 @@ export class SlotRecords {
     for (let slot = 0; slot < SLOT_COUNT; slot++) yield this.#of(slot);
   }
 
-  /** The numbers below 110,000 reach every slot. */
+  /** Searches for the slot's tag. The loop ends, because the numbers below 110,000 cover every slot. */
   #of(slot: number): string {
     while (this.#tags[slot] === 0) this.#tags[slotOf(String(this.#nextTag++))] ||= this.#nextTag;
     return recordKey(this.#prefix, String((this.#tags[slot] ?? 0) - 1));
@@ -80,8 +82,8 @@ export class SlotRecords {
 }
 
 /**
- * Braces with nothing between them are not a tag, so a resource that begins with the closing brace gets a tag in
- * front.
+ * A resource that begins with `}` can't be wrapped in braces, because `{}` isn't a hash tag. It gets the fixed tag
+ * `{-}` instead.
  */
 function nameWithBraces(resource: string): string {
   if (hashTagOf(resource) !== undefined) return `:${resource}`;

@@ -1,11 +1,11 @@
 /**
- * Repeats the releases that one instance has failed, so that a short outage doesn't leave a lock in place for its whole
- * TTL. The timer doesn't keep the process running.
+ * Retries the releases that failed on one instance, so that a short outage doesn't leave a lock in place for its whole
+ * TTL. The timer doesn't keep the process alive.
  */
 import type { Timer, World } from '../../base/world.ts';
 import type { Request } from './request.ts';
 
-/** More are dropped. The oldest are kept: they are of locks that were granted before the outage. */
+/** The most releases to retry. Later ones are dropped, because the oldest belong to locks granted before the outage. */
 const MAX_RETRIES = 1_024;
 const FIRST_DELAY_MS = 50;
 const MAX_DELAY_MS = 1_000;
@@ -36,7 +36,7 @@ export class ReleaseRetries {
     this.#timer ??= this.#world.setTimer(() => this.flush(), delayMs);
   }
 
-  /** Tries all of them now. */
+  /** Retries all waiting releases now. */
   flush(): void {
     this.#timer?.cancel();
     this.#timer = undefined;

@@ -17,23 +17,23 @@ import type { CallWords, Request } from './request.ts';
 import { isUnchecked, RestartCheck, type RestartPolicy } from './restart-check.ts';
 import type { Scripts } from './script.ts';
 
-/** Requests in one call: at most about 128 × 10 µs of the server's time. */
+/** The most requests in one script call. Each takes about 10 µs of the server's time. */
 const MAX_REQUESTS_IN_CALL = 128;
 /** How many requests may be unanswered, which allows for a burst; each takes about 3 KiB. */
 const MAX_UNANSWERED = 8_192;
-/** The same for an instance that has not answered for a while: less than 1 MiB in the client's queue. */
+/** The lower limit for an instance that has gone silent. It keeps the client's queue below 1 MiB. */
 const MAX_UNANSWERED_WHEN_SILENT = 256;
 const SILENT_AFTER_MS = 250;
 /**
- * From this many unanswered requests on, the time of the last answer is stored. For fewer, reading the clock is
- * avoided.
+ * The time of the last reply is only recorded with at least this many unanswered requests, to avoid reading the clock
+ * in the usual case.
  */
 const NOTED_FROM = 128;
 /** How often a call is repeated after its record was checked: the server may have restarted once more in between. */
 const MAX_CHECKS = 3;
 /** The settings of a server with `appendfsync always` are read again after this many calls, in case they have changed. */
 const REREAD_EVERY_CALLS = 4_096;
-/** The errors of sharded servers for keys in different hash slots. */
+/** Matches the errors that sharded servers return for keys in different hash slots. */
 const CROSS_SLOT = /CROSSSLOT|(same|several|different) (hash )?slots?/i;
 
 export interface BatcherOptions {
@@ -44,22 +44,22 @@ export interface BatcherOptions {
   readonly onReconnect?: () => void;
   readonly prefix: string;
   readonly world: World;
-  /** The number of the instance in its quorum, which listeners are told. Default 0. */
+  /** The instance's index in its quorum, which is passed to listeners. Default 0. */
   readonly index?: number;
-  /** Shared by all instances of a quorum. Default: a separate one. */
+  /** Shared by all instances of a quorum. By default, the batcher creates its own. */
   readonly endOfTick?: EndOfTick;
-  /** The same for the end of a turn of the event loop. */
+  /** Like `endOfTick`, but fires at the end of the event loop's turn. */
   readonly endOfTurn?: EndOfTick;
   readonly joiner?: Joiner;
 }
 
 /**
- * An instance that is believed to be down is included in the first requests again after this time, in addition to a
- * quorum of others.
+ * How often a suspected instance is probed, by including it in a round's first requests in addition to a quorum of
+ * others.
  */
 const PROBE_EVERY_MS = 250;
 
-/** Gets the answer, and the number of the instance. */
+/** Receives the answer and the instance's index. */
 export type Listener = (answer: unknown, instance: number) => void;
 
 interface Queued {
@@ -69,7 +69,10 @@ interface Queued {
 
 export class RequestBatcher {
   readonly instance: Instance;
-  /** Whether the instance did not answer or vote when it was last asked. Only set here; read for every round. */
+  /**
+   * Whether the instance timed out or was unable to vote when last asked. Every round reads it; only this class sets
+   * it.
+   */
   isSuspected = false;
   readonly #options: BatcherOptions;
   readonly #index: number;
@@ -81,7 +84,10 @@ export class RequestBatcher {
   /** Set on a cluster, and behind a proxy that has refused keys in several slots. */
   #slotRecords: SlotRecords | undefined;
   #heads: CallHeads;
-  /** Whether calls can skip the end of the tick: they use one record, which is checked, and don't wait for the disk. */
+  /**
+   * Whether a lone request can be sent immediately. That requires a single, already checked record, and no waiting for
+   * the disk.
+   */
   #isDirect = false;
   #calls = 0;
   readonly #endOfTick: EndOfTick;
@@ -95,14 +101,14 @@ export class RequestBatcher {
     else this.#sendGroups(batch);
   };
   #waiting: Queued[] = [];
-  /** Several requests were sent together the last time, so more are expected. */
+  /** Whether the last batch had several requests, in which case more are expected. */
   #isLoaded = false;
   #unanswered = 0;
-  /** Whether the instance has answered by a promise, as remote ones do. */
+  /** Whether the instance replies asynchronously, as remote servers do. */
   #answersLater = false;
   /**
-   * The request that was sent when nothing else was under way, as those of most locks are. There is never more than one,
-   * so its answer needs no functions of its own.
+   * The request that was sent while nothing else was in flight, as most are. There is at most one, so its reply
+   * handlers can be reused instead of allocating closures.
    */
   #alone: Queued | undefined;
   readonly #hearAlone = (reply: unknown) => {
@@ -113,7 +119,7 @@ export class RequestBatcher {
     } else this.#receive([alone], this.#record, reply, 0);
   };
   readonly #failAlone = (error: unknown) => this.#hearAlone(toError(error));
-  /** A field, because the instance only holds it weakly. */
+  /** Stored in a field, because the instance only holds this listener weakly. */
   readonly #onReconnect = () => {
     if (this.#signal.aborted) return;
     this.#isDirect = false;
@@ -121,7 +127,7 @@ export class RequestBatcher {
     this.#releaseRetries.flush();
     this.#options.onReconnect?.();
   };
-  /** When the last answer came, or when the number of unanswered requests made it necessary to store a time. */
+  /** When the last reply arrived, or when the number of unanswered requests reached NOTED_FROM. */
   #heardAtMs = 0;
   #suspectedAtMs = 0;
 
@@ -144,10 +150,11 @@ export class RequestBatcher {
   }
 
   /**
-   * Sends a request: at once if the instance has nothing else to do, so that it works while the caller goes on. Otherwise it
-   * is sent together with the others of this turn of the event loop, in which the answers of all instances are read; if the
-   * instance answers without a promise, as an engine does, with the others of this tick. The listener is called once, and
-   * never before this returns.
+   * Sends a request. If the instance is idle, the request goes out immediately. Otherwise it is batched until the end
+   * of this event loop turn, by when the replies of all instances have been read. For a synchronous instance, such as
+   * an engine, it is batched until the end of this tick.
+   *
+   * The listener is called exactly once, and never synchronously.
    */
   send(request: Request, listener: Listener): void {
     const isBusy = this.#unanswered > 0 || this.#waiting.length > 0 || this.#isLoaded;
@@ -170,12 +177,12 @@ export class RequestBatcher {
     Promise.resolve(reply).then(this.#hearAlone, this.#failAlone);
   }
 
-  /** As `send`, with a promise. */
+  /** Like `send`, but returns a promise. */
   ask(request: Request): Promise<unknown> {
     return new Promise((resolve) => this.send(request, resolve));
   }
 
-  /** Listens to a channel; undefined if the instance does not support it, or refuses. */
+  /** Subscribes to a channel. Resolves to undefined if the instance doesn't support or allow that. */
   async subscribe(
     channel: string,
     onMessage: (message: string) => void,
@@ -184,21 +191,22 @@ export class RequestBatcher {
     try {
       return await this.instance.subscribe?.(channel, onMessage, onLost);
     } catch {
-      // Without a subscription, waiting callers use the expiry times in refusals: slower, but not an error.
+      // Without a subscription, waiting callers retry when the lock should have expired. That is slower, but still
+      // correct.
       return undefined;
     }
   }
 
   /**
-   * To be called if the instance did not answer in time, or cannot vote. The other instances are asked first until it
-   * answers again.
+   * Marks the instance as suspected, because it timed out or can't vote. Rounds prefer the other instances until it
+   * replies again.
    */
   suspect(): void {
     this.isSuspected = true;
     this.#suspectedAtMs = this.#options.world.monotonicMs();
   }
 
-  /** Whether it is time to try a suspected instance again; once in a while true. */
+  /** Whether it is time to probe a suspected instance. Returns true at most once per PROBE_EVERY_MS. */
   isToBeProbed(): boolean {
     const nowMs = this.#options.world.monotonicMs();
     if (nowMs - this.#suspectedAtMs < PROBE_EVERY_MS) return false;
@@ -206,7 +214,7 @@ export class RequestBatcher {
     return true;
   }
 
-  /** The record for `key`: that of the instance, or on a cluster that of the slot. */
+  /** Returns the record to use with `key`: the instance's only record, or on a cluster the one in the key's slot. */
   recordBeside(key: string): string {
     return this.#slotRecords === undefined ? this.#record : this.#slotRecords.beside(key);
   }
@@ -252,7 +260,7 @@ export class RequestBatcher {
     else evaluateOnDisk(this.instance, call, head.onDiskWithinMs, receive);
   }
 
-  /** With a record for each slot, the words differ between instances; otherwise all instances get the same arrays. */
+  /** Builds a call's keys and arguments. All instances share the same arrays, except those with one record per slot. */
   #wordsOf(request: Request, record: string): CallWords {
     const head = this.#heads[request.script];
     if (this.#slotRecords !== undefined) return wordsOf(request, head, record);
@@ -273,7 +281,7 @@ export class RequestBatcher {
       if (head.needsCheck === true)
         this.#isDirect =
           record === this.#record && head.onDiskWithinMs === undefined && !this.#restartCheck.isSynced;
-      // An instance that may not vote still answers releases.
+      // Only a reply to a vote clears the suspicion, because an instance that can't vote still answers releases.
       if (head.isVote === true) this.isSuspected = false;
       this.#settle(batch, reply);
     }
@@ -285,7 +293,10 @@ export class RequestBatcher {
     else this.#receive(batch, record, error, checks);
   }
 
-  /** The server is a sharded one behind a single address, so from now on each slot has its own record. */
+  /**
+   * Handles a CROSSSLOT error, which reveals a sharded server behind a single address. From now on, each slot has its
+   * own record.
+   */
   #resendBySlot(batch: readonly Queued[]): void {
     this.#slotRecords ??= new SlotRecords(this.#options.prefix);
     this.#isDirect = false;
@@ -300,8 +311,8 @@ export class RequestBatcher {
   }
 
   /**
-   * Each request gets its answer. An error goes to all of them, and so does a reply of another form (in an array, which
-   * is never a valid vote).
+   * Passes each request its answer. An error goes to all requests. So does a malformed reply, wrapped in an array so
+   * that it can't be mistaken for a vote.
    */
   #deliver(batch: readonly Queued[], reply: unknown): void {
     if (reply === batch.length) {
@@ -325,7 +336,7 @@ export class RequestBatcher {
     this.#heardAtMs = this.#options.world.monotonicMs();
   }
 
-  /** Whether so many requests are more than the instance is expected to answer. */
+  /** Whether this many unanswered requests mean that the instance has stalled. */
   #isFull(unanswered: number): boolean {
     if (unanswered > MAX_UNANSWERED) return true;
     return this.#options.world.monotonicMs() - this.#heardAtMs > SILENT_AFTER_MS;

@@ -1,9 +1,9 @@
 /**
- * Requests: what one lock asks of one instance, as keys and arguments of a script. Requests for the same script are
- * sent in one call with common first arguments (request-batcher.ts).
+ * Builds requests: the script keys and arguments for one operation of one lock on one instance. Requests for the same
+ * script are batched into one call with a common head (see request-batcher.ts).
  *
- * The code that every lock goes through has loops with an index, here and in other files: until V8 has optimised a function,
- * which takes about a thousand locks, `for…of` is several times slower.
+ * Hot paths here and in other files use indexed loops. Until V8 has optimised a function, which takes about a thousand
+ * locks, `for…of` is several times slower.
  */
 import type { ResourceKeys } from './key.ts';
 import type { ScriptName } from './script.ts';
@@ -12,11 +12,11 @@ export interface Request {
   readonly script: Exclude<ScriptName, 'check'>;
   readonly keys: readonly string[];
   readonly args: readonly string[];
-  /** The answer if it gets what it proposes: the token, or how many resources are released. Default 1. */
+  /** The answer if the request succeeds as proposed: the token, or the number of resources released. Default 1. */
   readonly usual?: number;
   /**
-   * Its call if it is sent alone, once that is known: the same arrays for all instances, so that clients encode them only
-   * once.
+   * Caches the full call for when the request is sent unbatched. All instances get the same arrays, so that clients
+   * encode them only once.
    */
   alone?: CallWords | undefined;
   /** A release that fails is repeated for this long, ms. */
@@ -27,7 +27,7 @@ export interface Request {
 
 /** All keys and arguments of one call. */
 export interface CallWords {
-  /** The head that they begin with; compared by identity. */
+  /** The CallHead that the call begins with. It is compared by identity. */
   readonly head: object;
   readonly keys: readonly string[];
   readonly args: readonly string[];
@@ -38,13 +38,15 @@ export interface Claim {
   readonly resources: readonly ResourceKeys[];
   /** A unique name, `@`, and the holder's label. */
   readonly value: string;
-  /** Default exclusive. Readers share a lock; extending and releasing it is the same in both modes. */
+  /** Undefined for an exclusive lock. Releasing works the same way in both modes. */
   readonly mode?: 'shared';
   /** For a semaphore: the number of its permit, from 0. */
   readonly slot?: number;
 }
 
-/** @param hint the highest known counter: a grant exceeds it, so that all instances grant the same token */
+/**
+ * @param hint the highest known fencing counter. The token will exceed it, so that all instances grant the same token
+ */
 export function acquireRequest(claim: Claim, ttlMs: number, hint: number): Request {
   return {
     script: 'acquire',
@@ -64,7 +66,9 @@ export function shareRequest(claim: Claim, ttlMs: number, hint: number, token = 
   };
 }
 
-/** Tells an instance that a writer is waiting, so that it admits no new readers for this time; 0 cancels that. */
+/**
+ * Tells an instance that a writer is waiting, so that it admits no new readers for `ms`. With 0, it admits them again.
+ */
 export function wantRequest(resources: readonly ResourceKeys[], ms: number): Request {
   return {
     script: 'want',
@@ -78,7 +82,9 @@ export function lookRequest(resources: readonly ResourceKeys[]): Request {
   return { script: 'look', keys: resources.map(({ lock }) => lock), args: [String(resources.length)] };
 }
 
-/** @param ticket 0 for a new one, −1 to leave the queues with the lock, −2 to leave them without it */
+/**
+ * @param ticket the waiter's ticket: 0 to get a new one, -1 to leave the queues with the lock, -2 to leave without it
+ */
 export function queueRequest(
   queues: readonly { readonly queue: string; readonly alive: string }[],
   waiter: string,
@@ -109,7 +115,10 @@ export function raiseRequest(claim: Claim, token: number): Request {
   };
 }
 
-/** @param action `assert` confirms the lock without extending it; its TTL is the time that the lock has left */
+/**
+ * With the action `assert`, the request confirms the lock without extending it, and `ttlMs` is the lock's remaining
+ * time.
+ */
 export function extendRequest(
   claim: Claim,
   {
@@ -127,14 +136,16 @@ export function extendRequest(
 
 /** A client's place in the queue of a lock. */
 export interface Place {
-  /** Orders the waiters, at all instances alike. */
+  /** Orders the waiters in the same way on every instance. */
   readonly ticket: number;
   readonly client: string;
   /** The value of the client's previous request, which this one replaces. */
   readonly previous: string;
 }
 
-/** As `acquireRequest`, for one resource; if it is refused, it stays in the queue. A TTL of 0 leaves the queue. */
+/**
+ * Like `acquireRequest` for one resource, but a refused request stays in the lock's queue. A TTL of 0 leaves the queue.
+ */
 export function waitRequest(claim: Claim, ttlMs: number, hint: number, place: Place): Request {
   return {
     script: 'wait',
@@ -143,7 +154,7 @@ export function waitRequest(claim: Claim, ttlMs: number, hint: number, place: Pl
   };
 }
 
-/** Takes a lock over from the holder that has transferred it. A TTL of 0 gives it back. */
+/** Takes over a transferred lock. A TTL of 0 undoes the adoption. */
 export function adoptRequest(
   claim: Claim,
   { ttlMs, tombstoneMs }: { readonly ttlMs: number; readonly tombstoneMs: number },
@@ -167,8 +178,11 @@ export function scheduleRequest(key: string, periodMs: number, action: 'read' | 
 }
 
 /**
- * Who is told of a release: nobody, for a claim that did not become a lock; the first waiter in the queue; also the
- * subscribers of the lock's channel; or these even if the instance did not hold the lock.
+ * Who is notified of a release:
+ * - `nobody`: for a claim that never became a lock
+ * - `queue`: the first waiter in the queue
+ * - `if-held`: also the subscribers of the lock's channel, if the instance held the lock
+ * - `always`: also those subscribers, even if it didn't
  */
 export type Audience = 'nobody' | 'queue' | 'if-held' | 'always';
 
@@ -179,7 +193,7 @@ const AUDIENCE_WORDS: Readonly<Record<Audience, string>> = {
   always: '3',
 };
 
-/** @param ttlMs of the lock: a release that fails is repeated for this long */
+/** @param ttlMs the lock's TTL. A failed release is retried for this long */
 export function releaseRequest(claim: Claim, audience: Audience, ttlMs: number): Request {
   return {
     script: 'release',
@@ -191,7 +205,7 @@ export function releaseRequest(claim: Claim, audience: Audience, ttlMs: number):
   };
 }
 
-/** As `releaseRequest`, for an exclusive lock on one resource that probably has no waiters. */
+/** A cheaper `releaseRequest` for an exclusive lock on one resource that probably has no waiters. */
 export function unlockRequest(claim: Claim, audience: Audience, ttlMs: number): Request {
   const { lock, queue } = claim.resources[0] as ResourceKeys;
   return {

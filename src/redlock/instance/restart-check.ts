@@ -1,7 +1,7 @@
 /**
- * The client's side of check.lua, for one instance: runs it when a record is first used, after a reconnect, and when a
- * script answers `unchecked`. It remembers which server process it saw, because only a client can tell an empty restart
- * from a new server.
+ * Runs check.lua on one instance: when a record is first used, after a reconnect, and when a script replies
+ * `unchecked`. It remembers which server process it last saw, because only a client can tell a server that restarted
+ * empty from a new one.
  */
 import { isError } from '../../base/error.ts';
 import type { World } from '../../base/world.ts';
@@ -19,9 +19,9 @@ export interface RestartPolicy {
   /** `disk`: stored data is never out of date. `run-id`: every call compares the server's id. */
   readonly mode: 'record' | 'run-id' | 'disk' | 'nothing';
   readonly graceMs: number;
-  /** How long a replaced master may go on accepting writes, ms. */
+  /** How long a replaced master may keep accepting writes. */
   readonly overlapMs: number;
-  /** The quorum has no other instance. */
+  /** Whether this is the quorum's only instance. */
   readonly isAlone: boolean;
 }
 
@@ -30,7 +30,7 @@ export interface RestartCheckTools {
   readonly policy: RestartPolicy;
   readonly world: World;
   readonly signal: AbortSignal;
-  /** The records of all hash slots; undefined if the instance has a single record. */
+  /** Returns the records of all hash slots, or undefined if the instance has a single record. */
   readonly allRecords: () => Iterable<string> | undefined;
 }
 
@@ -48,7 +48,7 @@ interface CheckResult extends Omit<Seen, 'reconnects'> {
   readonly needsFacts: boolean;
   readonly signs: string;
   readonly hasBegun: boolean;
-  /** Empty unless the server evicts keys. */
+  /** The server's `maxmemory-policy` if it can evict keys, otherwise empty. */
   readonly policy: string;
 }
 
@@ -58,15 +58,26 @@ interface Running {
   readonly reconnects: number;
 }
 
-/** The client's own INFO, and the run id of a server with `appendfsync always`. */
+/**
+ * What the client looks up outside of scripts: the INFO reply, and the run ID of a server with `appendfsync always`.
+ */
 type Facts = readonly [info: string, syncedRun: string];
 
 const NO_FACTS: Facts = ['', ''];
-/** Facts are looked up again if the server restarts in between. A check without any is never sent back. */
+/**
+ * Facts are looked up again if the server restarts meanwhile. The last attempt sends none, which check.lua always
+ * accepts.
+ */
 const MAX_LOOK_UPS = 3;
-/** Requests join a check that began less than this long ago. An older one may never be answered. */
+/**
+ * A request shares a running check only if that began less than this long ago, because an older one may never be
+ * answered.
+ */
 const JOIN_WITHIN_MS = 500;
-/** After a reconnect, this many of a cluster's records are checked at once, and the others at their next use. */
+/**
+ * After a reconnect, this many of a cluster's records are checked immediately. The others are checked on their next
+ * use.
+ */
 const MAX_PROBED_RECORDS = 64;
 const SWEEP_CONCURRENCY = 64;
 const MIN_SWEEP_INTERVAL_MS = 30_000;
@@ -74,7 +85,7 @@ const INITIAL_SIGNS = { record: 'witness', 'run-id': 'id', disk: 'record', nothi
 
 export class RestartCheck {
   sign: Sign;
-  /** Whether the server has `appendfsync always`, as far as this client has asked. */
+  /** Whether the server had `appendfsync always` when this client last looked. */
   isSynced = false;
   readonly #instance: Instance;
   readonly #tools: RestartCheckTools;
@@ -93,7 +104,10 @@ export class RestartCheck {
     this.sign = INITIAL_SIGNS[tools.policy.mode];
   }
 
-  /** Sends the first check of a record. Requests don't wait for it: it only tells this client which server it has. */
+  /**
+   * Starts the first check of a record. Requests don't wait for it, because it only tells this client which server
+   * process it is talking to.
+   */
   use(record: string): void {
     if (this.#used.has(record) || this.sign === 'nothing') return;
     this.#used.add(record);
@@ -106,14 +120,20 @@ export class RestartCheck {
     return (this.#seen.get(record)?.reconnects ?? this.#reconnects) < this.#reconnects;
   }
 
-  /** Starts the grace period now, if there is to be one, and not at the next lock request. */
+  /**
+   * Checks the records right after a reconnect, so that any grace period starts now instead of at the next lock
+   * request.
+   */
   onReconnect(records: readonly string[] = [...this.#used].slice(-MAX_PROBED_RECORDS)): void {
     this.#reconnects++;
     this.#reconnectedAtMs = this.#tools.world.monotonicMs();
     if (this.sign !== 'nothing') for (const record of records) void this.check(record);
   }
 
-  /** Resolves to the error if the check fails. Never rejects. @param rereads asks for the server's settings again */
+  /**
+   * Checks a record. Resolves to the error if that fails, and never rejects. @param rereads whether to read the
+   * server's settings again
+   */
   check(record: string, rereads = false): Promise<Error | undefined> {
     const nowMs = this.#tools.world.monotonicMs();
     const running = this.#running.get(record);
@@ -134,7 +154,7 @@ export class RestartCheck {
       rereads ? await this.#lookUpFacts() : canAsk ? undefined : NO_FACTS,
     );
     for (let lookUps = 1; !isError(result) && result.needsFacts && lookUps <= MAX_LOOK_UPS; lookUps++) {
-      // A lock may be granted meanwhile, so the client must already know which server it has.
+      // A lock may be granted during the look-up, so record the server's identity now.
       if (!this.#seen.has(record)) this.#seen.set(record, { ...result, reconnects });
       result = await this.#send(record, lookUps < MAX_LOOK_UPS ? await this.#lookUpFacts() : NO_FACTS);
     }
@@ -163,7 +183,7 @@ export class RestartCheck {
   }
 
   async #lookUpFacts(): Promise<Facts> {
-    // A user without these permissions has no facts to offer, which check.lua allows for.
+    // If the user may not call INFO or CONFIG, the facts stay empty, which check.lua accepts.
     const [info, syncedRun] = await Promise.all([
       this.#instance.info?.().catch(() => undefined),
       this.#instance.syncedRun?.().catch(() => undefined),
@@ -196,8 +216,8 @@ export class RestartCheck {
   }
 
   /**
-   * A cluster has a record for each hash slot. When one starts a grace period, this starts those of all others, which
-   * would otherwise begin at each slot's next lock, perhaps hours later. Stops at the first error.
+   * Checks the records of all hash slots of a cluster. When one slot starts a grace period, this starts it for all
+   * others, where it would otherwise only begin at the next lock, perhaps hours later. Stops at the first error.
    */
   async #sweep(): Promise<void> {
     const nowMs = this.#tools.world.monotonicMs();

@@ -1,4 +1,4 @@
-/** The scripts of the locks, with their digests. */
+/** The Lua scripts of the locks, with their SHA1 digests. */
 import { createHash } from 'node:crypto';
 import type { Script } from '../../client/instance.ts';
 import acquire from '../lua/acquire-v2.lua';
@@ -43,21 +43,23 @@ export type ScriptName = keyof typeof SOURCES;
 
 export type Scripts = Readonly<Record<ScriptName, Script>>;
 
-/** Version 0.1 published these names with other arguments, and lua/redlock keeps frozen copies under them. */
+/**
+ * These scripts have a `-v2` suffix. Version 0.1 published the plain names with different arguments, and lua/redlock
+ * keeps frozen copies of those.
+ */
 const SECOND_VERSIONS: readonly ScriptName[] = ['acquire', 'extend', 'release', 'share'];
 
-/** A script with the digest of its text. */
+/** Creates a Script, computing the digest of its source. */
 export function scriptOf(name: ScriptName, source: string): Script {
   const sha1 = createHash('sha1').update(source).digest('hex');
   return { name: SECOND_VERSIONS.includes(name) ? `${name}-v2` : name, source, sha1 };
 }
 
-/** Digests are computed once for each process: some services create their locks for each request. */
+/** Digests are computed once per process, because some services create a Redlock for every request. */
 const SCRIPTS = Object.fromEntries(
   Object.entries(SOURCES).map(([name, source]) => [name, scriptOf(name as ScriptName, source)]),
 ) as Scripts;
 
-/** All scripts, digests included. */
 export function loadScripts(): Scripts {
   return SCRIPTS;
 }

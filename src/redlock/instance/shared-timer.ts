@@ -1,35 +1,35 @@
 /**
- * One timer for all time-outs of a quorum. Most requests are answered long before, so nothing is set or cleared for
- * them: as long as anything waits, the timer wakes from time to time and looks what is due.
+ * One timer for all timeouts of a quorum. Most requests are answered long before they time out, so no timer is set or
+ * cleared per request. Instead, while anything is waiting, the timer fires periodically and checks what is due.
  */
 import type { Timer, World } from '../../base/world.ts';
 
 const KEEPS_ALIVE = { keepsAlive: true };
-/** How much too early a timer may fire, according to the clock that is read here. */
+/** How early a timer may fire, as measured by the monotonic clock. */
 export const TIMER_GRAIN_MS = 1;
 /**
- * The longest time between two looks. A timer that nothing waits for any more is not cancelled, and keeps the process
- * running for as long as this at most.
+ * The longest time between two checks. The timer isn't cancelled when nothing waits any more, so it can keep the
+ * process alive for up to this long.
  */
 const LONGEST_SLEEP_MS = 20;
 /**
- * If the timer fires later than this, the process was busy, and answers may have arrived that were not read yet. They are
- * read first: an event loop runs its timers before it reads.
+ * If the timer fires later than this, the process was busy, and replies may be waiting unread, because the event loop
+ * runs timers before I/O. The check is then deferred until they have been read.
  */
 const BUSY_MS = 1;
 
-/** Something that has a limited time. */
+/** An operation with a timeout. */
 export interface Timed {
-  /** When its time is over, by the monotonic clock. */
+  /** When the timeout expires, on the monotonic clock. */
   readonly dueAtMs: number;
-  /** Called once, when its time is over. */
+  /** Called once, when the timeout expires. */
   onDue(): void;
-  /** Ends it because the locks are closed, if that is possible. */
+  /** Cancels the operation because the Redlock is closing. */
   cancel?(): void;
 }
 
 export class SharedTimer {
-  /** Set by `fireAll`: nothing may wait any longer. */
+  /** Set by `fireAll`. From then on, operations must not extend their timeouts. */
   isClosing = false;
   readonly #world: World;
   readonly #waiting = new Set<Timed>();
@@ -41,7 +41,7 @@ export class SharedTimer {
     this.#world = world;
   }
 
-  /** Waits for the time of `timed`, and keeps the process running until then. */
+  /** Schedules `timed`, and keeps the process alive until it is due. */
   add(timed: Timed): void {
     this.#waiting.add(timed);
     if (timed.dueAtMs < this.#wakesAtMs) this.#wakeAt(timed.dueAtMs);
@@ -51,12 +51,12 @@ export class SharedTimer {
     this.#waiting.delete(timed);
   }
 
-  /** Cancels what can be cancelled. */
+  /** Cancels all operations that support it. */
   cancelAll(): void {
     for (const timed of [...this.#waiting]) timed.cancel?.();
   }
 
-  /** The time of everything that waits is over now. */
+  /** Times out all waiting operations now. */
   fireAll(): void {
     this.isClosing = true;
     const waiting = [...this.#waiting];
@@ -82,7 +82,7 @@ export class SharedTimer {
   #wake(): void {
     this.#timer = undefined;
     const isBusy = this.#world.monotonicMs() > this.#wakesAtMs + BUSY_MS;
-    // Until everything is looked at, no earlier time is set.
+    // Stops `add` from setting a timer until the check has finished.
     this.#wakesAtMs = Number.NEGATIVE_INFINITY;
     if (isBusy) this.#world.defer(() => this.#look());
     else this.#look();
@@ -92,13 +92,14 @@ export class SharedTimer {
     try {
       this.#fireDue(this.#world.monotonicMs() + TIMER_GRAIN_MS);
     } finally {
-      // Also if the listener of a user has thrown: nobody else would ever be called again.
+      // Reschedule even if a user's listener has thrown, or no timeout would ever fire again.
       this.#wakeForNext();
     }
   }
 
   #fireDue(nowMs: number): void {
-    // Something that adds itself again waits for the next turn. Under a manual clock, this loop would never end otherwise.
+    // An operation that adds itself again must wait for the next check. Otherwise this loop would never end under a
+    // manual clock.
     const fired = new Set<Timed>();
     for (const timed of this.#waiting) {
       if (timed.dueAtMs > nowMs || fired.has(timed)) continue;

@@ -10,7 +10,7 @@ export function warnOfEviction(instance: string, policy: string): void {
   );
 }
 
-/** @param hasId the client's own INFO identifies the server, although scripts can't */
+/** @param hasId whether the client's own INFO identifies the server, although scripts can't */
 export function warnOfUnknownServer(instance: string, hasId: boolean): void {
   const when = hasId ? 'when a client connects or reconnects' : 'by a lost connection';
   warnOnce(

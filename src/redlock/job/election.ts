@@ -20,7 +20,10 @@ export interface ElectOptions extends Pick<LockOptions, 'ttlMs' | 'label' | 'max
   readonly onError?: (error: unknown) => void;
 }
 
-/** A campaign is interrupted this often, to report an outage. A process that waits keeps its place no longer than this. */
+/**
+ * Each wait for the leadership times out after this long and starts over, so that an outage gets reported. The process
+ * loses its place in the queue at that point.
+ */
 const CAMPAIGN_MS = 10_000;
 /** After its callback has thrown, a process lets the others go first for this long. */
 const PAUSE_AFTER_ERROR_MS = 1_000;
@@ -116,7 +119,8 @@ export class Election {
           () => undefined,
           (error: unknown) => (cancellation.isCancelled || isExpected(error) ? undefined : { error }),
         );
-      // `using` stops waiting soon after a loss, but two terms of one process must not overlap.
+      // `using` stops waiting for the callback soon after a loss. Wait for it here, so that two terms of one process
+      // never overlap.
       const failure = (await term) ?? outage;
       this.#lock = undefined;
       if (failure === undefined) continue;
@@ -125,7 +129,10 @@ export class Election {
     }
   }
 
-  /** One term. A callback that returns stays the leader; one that throws steps down. Never rejects. */
+  /**
+   * Runs one term as the leader. If the callback returns, the term lasts until the signal aborts; if it throws, the
+   * term ends. Never rejects.
+   */
   async #lead(lock: Lock, callback: LockCallback<unknown>): Promise<{ readonly error: unknown } | undefined> {
     const { signal } = lock;
     if (this.#resigning.signal.aborted) return undefined;
@@ -146,7 +153,7 @@ function isExpected(error: unknown): boolean {
   return error instanceof LockLost || (error instanceof LockUnavailable && error.isContention);
 }
 
-/** Whether a callback has only passed on that its signal was aborted. */
+/** Whether the callback's error is merely the result of its signal aborting. */
 function isAbort(error: unknown): boolean {
   return error instanceof LockLost || (error as Partial<Error> | undefined)?.name === 'AbortError';
 }

@@ -1,4 +1,4 @@
-/** Looks at locks from outside: who holds one, and the removal of that holder. */
+/** Implements `inspect` and `forceRelease`, which operate on locks that the caller doesn't hold. */
 import { numberOf, textOf } from '../../client/reply-word.ts';
 import { keysOf, type ResourceKeys } from '../instance/key.ts';
 import { peekRequest, releaseRequest } from '../instance/request.ts';
@@ -75,7 +75,7 @@ export async function forceRelease(
   return counts.includes(1);
 }
 
-/** The label in a holder's value. */
+/** Extracts and decodes the label from a lock value. */
 export function labelIn(value: string): string {
   const at = value.indexOf('@');
   const encoded = at < 0 ? '' : value.slice(at + 1);
@@ -92,7 +92,7 @@ function resourceKeysOf({ context }: QuorumLocks, name: string, { slot }: Inspec
   return permitKeysOf(prefix, resource, whole('slot', slot, 0, MAX_PERMITS - 1));
 }
 
-/** The holder that has a quorum, or may have one with the instances that did not answer. */
+/** Finds the holder that has a quorum, or could have one counting the instances that didn't reply. */
 async function findHolder(
   { context }: QuorumLocks,
   keys: ResourceKeys,

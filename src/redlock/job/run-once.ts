@@ -1,6 +1,7 @@
 /**
  * Runs a periodic job on one process per period. The job's lock keeps runs from overlapping, and makes reading and
- * advancing the schedule (schedule.lua) one step. Any two quorums share an instance, so the next holder sees the advance.
+ * advancing the schedule (schedule.lua) atomic. Any two quorums share an instance, so the next holder sees the new
+ * schedule.
  */
 import { textOf } from '../../client/reply-word.ts';
 import { keysOf } from '../instance/key.ts';
@@ -48,7 +49,7 @@ function askSchedule(
     action: `${action} the schedule of`,
     request: scheduleRequest(key, periodMs, action),
     read: (answer) => ['due', 'early'].find((word) => Array.isArray(answer) && textOf(answer[0]) === word),
-    // An instance that has lost its data says `due`, so the others get their chance to answer.
+    // An instance that has lost its data replies `due`, so stop waiting for the others only after an `early`.
     isEnough: (answers) => action === 'read' && answers.includes('early'),
   });
 }

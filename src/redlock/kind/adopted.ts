@@ -1,6 +1,6 @@
 /**
- * A lock that its holder has transferred. Adopting it is an ordinary round, in which an instance votes for the adopter
- * only if the sender's value still holds the lock there. Each instance can do that once, so only one adopter gets a quorum.
+ * Adopts a transferred lock. This is an ordinary round, except that an instance only votes for the adopter if the
+ * sender's value still holds the lock there. Each instance can do that once, so only one adopter gets a quorum.
  */
 import type { Ticket } from '../hold/ticket.ts';
 import type { ResourceKeys } from '../instance/key.ts';
@@ -12,12 +12,17 @@ import { readersOf } from '../round/quorum.ts';
 import { type Ask, type LockKind, MAX_SILENCE_MS } from './lock-kind.ts';
 import { permitKeysOf } from './semaphore.ts';
 
-/** How often a round is repeated that rival adopters may all have lost and undone. */
+/**
+ * How many times to retry after a split vote, in which all competing adopters may have lost and undone their grants.
+ */
 const MAX_SPLITS = 3;
 
 export class AdoptedKind implements LockKind {
   readonly channels: readonly string[];
-  /** Empty: the callers of this process that wait for the lock are waiting for the adopter. */
+  /**
+   * Empty, so that the adopter skips the local queue. The callers in that queue can't get the lock before the adopter
+   * is done.
+   */
   readonly queues: readonly string[] = [];
   readonly keepsTurn = false;
   readonly longestWaitMs = MAX_SILENCE_MS;
@@ -51,7 +56,7 @@ export class AdoptedKind implements LockKind {
     };
   }
 
-  /** @throws LockLost if the sender's value can't have a quorum any more */
+  /** @throws LockLost if the sender's value can no longer reach a quorum */
   refused(verdicts: readonly Verdict[]): boolean {
     const { quorum, settings } = this.#context;
     if (verdicts.filter(({ kind }) => kind === 'lost').length < readersOf(quorum)) return false;

@@ -1,13 +1,11 @@
 /**
- * Fair locks: the callers wait in a queue at every instance, in the order of their tickets, and only the first one
- * asks for the lock. Tickets are those of Lamport's bakery algorithm: a waiter takes the largest ticket that a quorum
- * of instances gave it. A client that comes later has at least one instance in common with that quorum. There it gets
- * a larger ticket, and finds the earlier waiter in front until that one has the lock, has given up, or has not
- * renewed its place for `PLACE_TTL_MS`.
+ * Fair locks. Callers wait in a queue on every instance, ordered by ticket, and only the first one asks for the lock.
+ * Tickets follow Lamport's bakery algorithm: a waiter takes the largest ticket that a quorum gave it. A later client
+ * shares at least one instance with that quorum. There it gets a larger ticket, and finds the earlier waiter ahead of
+ * it until that waiter gets the lock, gives up, or fails to renew its place for `PLACE_TTL_MS`.
  *
- * So a waiter is never overtaken by clients that came after its ticket was final. It can only be overtaken by those
- * that took their tickets at the same time, and by those that do not ask for fairness. The queues only decide the
- * order; the locks are safe whatever the queues contain.
+ * So a waiter is never overtaken by clients that arrive after its ticket is final, only by those that took their
+ * tickets concurrently or don't use `fair`. The queues only decide the order; mutual exclusion doesn't depend on them.
  */
 
 import { numberOf, textOf } from '../../client/reply-word.ts';
@@ -21,7 +19,10 @@ import type { Ask, LockKind } from './lock-kind.ts';
 const PLACE_TTL_MS = 2_000;
 /** A waiter renews its place at least this often. */
 const RENEW_MS = 500;
-/** Tickets by which a waiter leaves the queue: with the lock, whose release will wake the next one, or without it. */
+/**
+ * Special tickets for leaving the queue. LEAVE: the waiter has the lock, and its release will wake the next waiter.
+ * GIVE_UP: the script must wake the next waiter now.
+ */
 const LEAVE = -1;
 const GIVE_UP = -2;
 
@@ -31,7 +32,7 @@ export interface QueueKeys {
   readonly alive: string;
 }
 
-/** They share the hash slot of the resource. */
+/** Returns the keys of a resource's queue, which are in the same hash slot as its lock. */
 export function queueKeysOf(prefix: string, { resource }: ResourceKeys): QueueKeys {
   return {
     queue: keysOf(`${prefix}line:`, resource).lock,
@@ -39,7 +40,7 @@ export function queueKeysOf(prefix: string, { resource }: ResourceKeys): QueueKe
   };
 }
 
-/** What one instance answers about a waiter. */
+/** A waiter's position on one instance: how many are ahead of it, and its ticket. */
 interface Place {
   readonly before: number;
   readonly ticket: number;
@@ -47,7 +48,7 @@ interface Place {
 
 export class FairKind implements LockKind {
   readonly channels: readonly string[];
-  /** Empty: callers of the same process also wait in the queues of the instances. */
+  /** Empty, because callers in this process use the queues in Redis like everyone else. */
   readonly queues: readonly string[] = [];
   readonly keepsTurn = true;
   readonly longestWaitMs = RENEW_MS;
@@ -107,7 +108,8 @@ export class FairKind implements LockKind {
   }
 
   /**
-   * Takes or renews the place at all instances. Resolves to the places at a quorum, or at fewer if the time is over.
+   * Takes or renews the caller's place on all instances. Resolves to the positions from a quorum, or from fewer on
+   * timeout.
    */
   #takePlaces(): Promise<readonly Place[]> {
     return askAll(this.#context, {
@@ -120,8 +122,8 @@ export class FairKind implements LockKind {
 }
 
 /**
- * If a quorum agrees, that is enough. Otherwise the remaining instances are waited for: one that is out of date must
- * not make the caller wait.
+ * Whether a quorum agrees on whether the caller is first. If not, the remaining instances are waited for, so that one
+ * stale instance doesn't hold the caller back.
  */
 function isDecided(places: readonly Place[], votes: number): boolean {
   const first = places.filter(({ before }) => before === 0).length;

@@ -1,6 +1,6 @@
 /**
- * The kinds of locks: what differs between them while they are acquired. An Acquisition makes the rounds and waits
- * (redlock/acquisition.ts). The kind decides what each round requests, and what else is done after a refusal.
+ * Defines what differs between the kinds of locks during acquisition. An Acquisition runs the rounds and waits (see
+ * redlock/acquisition.ts). The LockKind decides what each round requests, and what to do after a refusal.
  */
 
 import type { ResourceKeys } from '../instance/key.ts';
@@ -11,50 +11,49 @@ import type { Verdict } from '../round/error.ts';
 export interface Ask {
   readonly claim: Claim;
   readonly request: Request;
-  /** Gives a grant back if the round is lost. Default: a release. */
+  /** Undoes a grant if the round is lost. By default, the grant is released. */
   readonly undo?: Request;
 }
 
-/** How locks of one kind are requested; created for each acquisition. */
+/** The strategy for requesting one kind of lock. Each acquisition creates its own. */
 export interface LockKind {
-  /** Channels with releases that may change the result of the next round. */
+  /** The channels on which a release may change the result of the next round. */
   readonly channels: readonly string[];
   /** Names of the queues in this process in which the caller waits for its turn. */
   readonly queues: readonly string[];
   /**
-   * True if the next caller in this process may only try when this lock has ended; false if it may as soon as this
-   * one has its lock.
+   * If true, the next caller in this process must wait until this lock has ended. If false, it may try as soon as this
+   * lock is acquired.
    */
   readonly keepsTurn: boolean;
-  /** The resource whose queue at the instances the caller joins while it waits, if it can. */
+  /**
+   * The resource whose queue in Redis the caller joins while waiting. Undefined for kinds that don't use that queue.
+   */
   readonly queued?: ResourceKeys | undefined;
-  /** For kinds that have an order of their own: whether it is this caller's turn. */
+  /** Resolves to whether it is this caller's turn. Only kinds with their own ordering implement it. */
   mayAsk?(): Promise<boolean>;
-  /** The request of the next round. @param value identifies the holder */
+  /** Builds the request for the next round. @param value identifies the holder */
   ask(value: string): Ask;
   /**
-   * Called after a lost round. Returns true if another one should follow immediately, which happens only a limited
-   * number of times in a row.
+   * Called after a lost round. Returns true to retry immediately, which it must only do a bounded number of times in a
+   * row.
    */
   refused(verdicts: readonly Verdict[]): Promise<boolean> | boolean;
-  /** The longest wait before the next round, whatever the refusals say, ms. */
+  /** The longest wait before the next round, however long the lock's remaining TTL is. */
   readonly longestWaitMs: number;
-  /** The acquisition has ended, with or without a lock. */
+  /** Called when the acquisition has finished, with or without a lock. */
   over(isAcquired: boolean): void;
 }
 
-/** What every kind is created with. */
+/** The constructor arguments that all kinds share. */
 export interface LockKindTerms {
   readonly keys: readonly ResourceKeys[];
   readonly ttlMs: number;
-  /** The highest known counter at the time of the call. */
+  /** Returns the highest fencing counter known at the moment. */
   readonly hint: () => number;
 }
 
-/**
- * A waiting caller tries again after this time at the latest, because a subscription may have failed without any
- * sign.
- */
+/** A waiting caller retries at least this often, because a subscription can fail silently. */
 export const MAX_SILENCE_MS = 1_000;
 
 /** A mutex. It is also the writer's side of a read/write lock. */
@@ -68,7 +67,9 @@ export class ExclusiveKind implements LockKind {
   readonly #want: ((ms: number) => void) | undefined;
   #hasWanted = false;
 
-  /** @param want asks all instances to admit no new readers for this time; undefined for callers that do not wait */
+  /**
+   * @param want asks all instances to admit no new readers for the given time. Undefined for callers that don't wait
+   */
   constructor(terms: LockKindTerms, want: ((ms: number) => void) | undefined, queued?: ResourceKeys) {
     this.queued = queued;
     this.#terms = terms;
@@ -83,7 +84,7 @@ export class ExclusiveKind implements LockKind {
     return { claim, request: acquireRequest(claim, ttlMs, hint()) };
   }
 
-  /** New readers could keep a writer out for ever, so it asks the instances to admit no more of them. */
+  /** Asks the instances to admit no new readers, which could otherwise starve the writer. */
   refused(verdicts: readonly Verdict[]): boolean {
     const readersMs = verdicts.flatMap((one) =>
       one.kind === 'held' && one.by === 'readers' ? [one.pttlMs] : [],
@@ -95,13 +96,13 @@ export class ExclusiveKind implements LockKind {
     return false;
   }
 
-  /** A writer that gives up lets readers in again. One that gets its lock has overwritten the mark. */
+  /** Lets readers in again if the writer gives up. If it got the lock, that has already overwritten its marker. */
   over(isAcquired: boolean): void {
     if (this.#hasWanted && !isAcquired) this.#want?.(0);
   }
 }
 
-/** Added to the time of the last reader: the random delay of the writer's next round, and its way to the instance. */
+/** Added to the last reader's remaining time, to cover the jitter and network delay of the writer's next round. */
 const WANT_GRACE_MS = 100;
 
 /** The reader's side of a read/write lock. */

@@ -1,11 +1,10 @@
 /**
- * Permits: a semaphore with k permits is k slots, each of which is a mutex with a majority. So it is safe for any k,
- * works while a minority of instances is down, and has separate fencing tokens for each slot. (Counting the holders
- * at each instance instead would need quorums of more than n·k/(k+1): all three of three instances even for two
- * permits.)
+ * A semaphore with k permits is k slots, each an ordinary mutex that needs a majority. So it is safe for any k, works
+ * while a minority of instances is down, and has separate fencing tokens for each slot. (Counting holders on each
+ * instance instead would need quorums larger than n·k/(k+1), which is three of three instances even for two permits.)
  *
- * An acquisition first tries a random slot. If that is refused, it reads the state of all slots in one round trip and
- * tries those that are free at a majority. If there are none, it waits for the release of any slot.
+ * An acquisition first tries a random slot. If that is refused, it reads all slots in one round trip, and tries those
+ * that are free on a majority. If none is free, it waits for any slot to be released.
  */
 import type { World } from '../../base/world.ts';
 import { numberOf, textOf } from '../../client/reply-word.ts';
@@ -15,7 +14,7 @@ import { askAll } from '../quorum/ask-all.ts';
 import type { QuorumContext } from '../quorum/quorum-context.ts';
 import { type Ask, type LockKind, type LockKindTerms, MAX_SILENCE_MS } from './lock-kind.ts';
 
-/** How often the slots are read in one attempt. Each time, other clients may just have taken those that were free. */
+/** How many times the slots are read in one attempt. Other clients may take the free slots after each read. */
 const MAX_LOOKS = 3;
 
 /** The keys of all slots of a semaphore, which share one hash slot. */
@@ -38,7 +37,7 @@ export class PermitKind implements LockKind {
   #looks = 0;
   #soonestMs = MAX_SILENCE_MS;
 
-  /** @param terms `keys` are those of the slots */
+  /** @param terms its `keys` are the keys of the semaphore's slots */
   constructor(context: QuorumContext, terms: LockKindTerms) {
     this.#context = context;
     this.#terms = terms;
@@ -74,7 +73,7 @@ export class PermitKind implements LockKind {
 
   over(): void {}
 
-  /** Finds the slots that are free at a majority, and when the first of the others will be. */
+  /** Finds the slots that are free on a majority, and the time until the first of the others will be. */
   async #look(): Promise<void> {
     const { quorum } = this.#context;
     const { keys } = this.#terms;
@@ -95,9 +94,7 @@ export class PermitKind implements LockKind {
   }
 }
 
-/**
- * When a slot will be free at `votes` of the instances that answered, ms. Locks without an expiry are not counted.
- */
+/** Returns the time until a slot is free on `votes` of the instances that replied. Locks without a TTL are ignored. */
 function soonest(left: readonly number[], votes: number): number {
   const ends = left.filter((ms) => ms >= 0).sort((a, b) => a - b);
   return ends[votes - 1] ?? MAX_SILENCE_MS;

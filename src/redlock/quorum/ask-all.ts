@@ -1,6 +1,6 @@
 /**
- * Sends one request to all instances, outside of the rounds, and collects the answers until they are enough or the
- * time is over.
+ * Sends one request to all instances outside of a round, and collects the answers until there are enough or the request
+ * times out.
  */
 import type { Request } from '../instance/request.ts';
 import { LockUnavailable } from '../round/error.ts';
@@ -9,20 +9,20 @@ import { instanceTimeoutOf, patienceOf } from './option.ts';
 import type { QuorumContext } from './quorum-context.ts';
 import { verdictOf } from './round-runner.ts';
 
-/** The request, and when the answers are enough. */
+/** A request for all instances, with the rule for when to stop waiting. */
 export interface Question<Answer> {
   readonly request: Request;
-  /** The TTL of the lock that the request is about; the time limit depends on it. */
+  /** The TTL of the lock concerned, from which the timeout is derived. */
   readonly ttlMs: number;
-  /** Undefined if the answer is not valid. */
+  /** Parses an answer. Returns undefined if it is invalid. */
   readonly read: (answer: unknown, instance: number) => Answer | undefined;
-  /** Whether the remaining instances need not be waited for. */
+  /** Whether these answers suffice, so that the remaining instances needn't be waited for. */
   readonly isEnough: (answers: readonly Answer[]) => boolean;
 }
 
 /**
- * Never rejects: the result only has the answers that came in time. Slow instances are waited for only while there are
- * fewer answers than a quorum.
+ * Resolves to the answers that arrived in time, and never rejects. Slow instances are only waited for while fewer than
+ * a quorum have answered.
  */
 export function askAll<Answer>(
   { batchers, settings, quorum }: QuorumContext,
@@ -57,11 +57,14 @@ export interface QuorumQuestion<Answer> extends Pick<Question<Answer>, 'request'
   readonly resource: string;
   /** The verb for the error's message. */
   readonly action: string;
-  /** Whether a quorum's answers settle the matter. Default: all instances are waited for, unless they are slow. */
+  /**
+   * Whether a quorum's answers already decide the result. By default, all instances are waited for unless they are
+   * slow.
+   */
   readonly isEnough?: (answers: readonly Answer[]) => boolean;
 }
 
-/** As `askAll`. @throws LockUnavailable, with the cause, if there are fewer valid answers than a quorum */
+/** Like `askAll`, but requires a quorum. @throws LockUnavailable if there are too few valid answers */
 export async function askQuorum<Answer>(
   context: QuorumContext,
   { resource, action, request, read, isEnough }: QuorumQuestion<Answer>,
@@ -98,6 +101,6 @@ export async function askQuorum<Answer>(
 }
 
 const ANSWERED: Vote = { kind: 'granted', token: 0 };
-/** Messages leave such an instance out: it is not at fault. */
+/** Used for instances that answered correctly, so that the error message doesn't list them as failing. */
 const UNANSWERED = { kind: 'unanswered' } as const;
 const KEEPS_ALIVE = { keepsAlive: true };

@@ -1,6 +1,6 @@
 /**
- * Cancels calls when the caller's signal aborts or the locks are closed. Each signal gets only one listener, however
- * many locks wait with it, because Node warns of a leak from eleven on.
+ * Cancels calls when the caller's signal aborts or the Redlock is closed. Each signal gets only one listener, however
+ * many calls use it, because Node warns of a leak above ten listeners.
  */
 
 /** Whether and why one call is cancelled. */
@@ -16,7 +16,7 @@ export class Cancellations {
   readonly #callbacks = new Set<() => void>();
   readonly #bySignal = new WeakMap<AbortSignal, Set<() => void>>();
   readonly #withoutSignal: Cancellation = new CancellationOfCall(this, undefined);
-  /** Only set here. */
+  /** Read by others, but only set by `close`. */
   isClosed = false;
 
   get closedError(): Error {
@@ -32,7 +32,7 @@ export class Cancellations {
     return signal === undefined ? this.#withoutSignal : new CancellationOfCall(this, signal);
   }
 
-  /** Cancels everything. */
+  /** Cancels all calls. */
   close(): void {
     this.isClosed = true;
     const callbacks = [...this.#callbacks];
@@ -40,7 +40,7 @@ export class Cancellations {
     for (const callback of callbacks) callback();
   }
 
-  /** Calls back once when everything is cancelled, or this signal aborts; returns what removes the callback. */
+  /** Calls back once on `close` or when the signal aborts. Returns a function that removes the callback. */
   listen(signal: AbortSignal | undefined, callback: () => void): () => void {
     this.#callbacks.add(callback);
     const forget = signal === undefined ? undefined : this.#listen(signal, callback);
@@ -63,7 +63,7 @@ export class Cancellations {
   }
 }
 
-/** A class, because V8 is slow with all fields of an object literal that has a getter. */
+/** Implemented as a class, because a getter in an object literal makes V8 access all of its fields slowly. */
 class CancellationOfCall implements Cancellation {
   readonly #all: Cancellations;
   readonly #signal: AbortSignal | undefined;

@@ -1,8 +1,8 @@
 /**
- * Which instances a round asks first, and which it keeps as spares. All clients begin at an instance that depends on
- * the resource's name. So clients that compete for one lock meet at the same instance and do not split the votes,
- * while different locks are spread over all instances. Locks that begin in the same turn of the event loop ask the same
- * instances, so that these can be asked for all of them in one message.
+ * Chooses which instances a round asks first, and which it keeps as spares. Every client starts at an instance
+ * determined by the resource's name. So contenders for one lock meet at the same instances and don't split the votes,
+ * while different locks are spread across all instances. Locks requested in the same event loop turn ask the same
+ * instances, so that their requests can be batched.
  */
 import type { EndOfTick } from '../instance/end-of-tick.ts';
 import type { RequestBatcher } from '../instance/request-batcher.ts';
@@ -17,7 +17,7 @@ export class FirstAsked {
   readonly #everyone: readonly number[];
   readonly #hasSpares: boolean;
   #asked: readonly number[] = [];
-  /** The turn in which they were asked. */
+  /** The event loop turn for which `#asked` was chosen. */
   #turn = -1;
 
   constructor(
@@ -31,7 +31,7 @@ export class FirstAsked {
     this.#hasSpares = hasSpares;
   }
 
-  /** The instances that a round asks at once: all if those that are expected to answer are fewer than a quorum. */
+  /** Returns the instances to ask first. If fewer than a quorum are expected to reply, it returns all of them. */
   of(resource: string): readonly number[] {
     if (!this.#hasSpares) return this.#everyone;
     if (this.#turn !== this.#endOfTurn.count || !this.#endOfTurn.isAwaited)
@@ -40,7 +40,7 @@ export class FirstAsked {
     return this.#asked;
   }
 
-  /** The same, whatever other locks begin in this turn: waiters must queue at the same instances. */
+  /** Like `of`, but independent of other locks in this turn, because all waiters must queue on the same instances. */
   ofQueue(resource: string): readonly number[] {
     return this.#hasSpares ? this.#from(hashOf(resource) % this.#batchers.length) : this.#everyone;
   }
@@ -52,7 +52,7 @@ export class FirstAsked {
     for (let step = 0; step < this.#batchers.length; step++) {
       const index = (first + step) % this.#batchers.length;
       const batcher = this.#batchers[index] as RequestBatcher;
-      // One that is to be probed is asked in addition to a quorum.
+      // A suspected instance doesn't count towards the quorum, but is included when it is due for a probe.
       if (batcher.isSuspected) {
         if (batcher.isToBeProbed()) asked.push(index);
       } else if (counted < votes) {

@@ -209,9 +209,9 @@ export interface Settings {
   readonly maxTtlMs: number;
   /** The longest TTL that survives data loss without its holder's help, ms. */
   readonly protectedTtlMs: number;
-  /** False if the user has chosen `waitMs`. */
+  /** Whether a grace period extends `waitMs`. False if the user has set `waitMs`. */
   readonly waitsOutGrace: boolean;
-  /** The label as it is stored. */
+  /** The label, percent-encoded as it is stored in Redis. */
   readonly label: string;
   readonly maxHoldMs: number;
   readonly tombstoneMs: number;
@@ -235,35 +235,40 @@ export interface Terms {
   readonly isFair: boolean;
   /** Whether a grace period extends `waitMs`. */
   readonly waitsOutGrace: boolean;
-  /** The label as it is stored. */
+  /** The label, percent-encoded as it is stored in Redis. */
   readonly label: string;
-  /** Infinite without a limit. */
+  /** `Infinity` if there is no limit. */
   readonly maxHoldMs: number;
 }
 
-/** The most permits of one semaphore: each is a key and, while clients wait, a channel. */
+/** The most permits for one semaphore. Each permit needs a key, and a channel while clients wait. */
 export const MAX_PERMITS = 128;
-/** The most resources of one lock. */
+/** The most resources in one lock. */
 export const MAX_RESOURCES = 256;
-/** The most characters of a resource's name. */
+/** The longest resource name, in characters. */
 export const MAX_RESOURCE_LENGTH = 1_024;
 export const SHORTEST_TTL_MS = 5;
 const DEFAULT_TTL_MS = 10_000;
 const MAX_LABEL_LENGTH = 200;
 /** Even a call that is short of time waits this long for an answer that it needs, unless its TTL is shorter. */
 const MIN_PATIENCE_MS = 1_000;
-/** The same for a call without a time limit of its own, such as `tryAcquire`. */
+/**
+ * The longest wait for a needed answer. It applies in full to calls without their own time limit, such as `tryAcquire`.
+ */
 const MAX_PATIENCE_MS = 10_000;
-/** More than a year is probably a mistake of units. */
+/** The upper limit for all durations. More than a year is probably a mix-up of units. */
 export const LONGEST_MS = 366 * 86_400_000;
 const INSTANCE_TIMEOUT_CAP_MS = 200;
 const INSTANCE_SHARE_OF_TTL = 0.1;
-/** With `everysec`, an fsync comes within a second; a slow disk may take longer for it. */
+/**
+ * The instance timeout with `waitForDisk`. With `everysec`, an fsync starts within a second, and a slow disk may need
+ * more time to finish it.
+ */
 const DISK_TIMEOUT_CAP_MS = 2_000;
 const DISK_SHARE_OF_TTL = 0.25;
 const RESTART_SIGNS: readonly string[] = ['record', 'run-id', 'disk', 'nothing'];
 
-/** @throws RangeError for a number out of bounds, TypeError for another type */
+/** Validates the Redlock's options and fills in defaults. @throws RangeError or TypeError for an invalid value */
 export function settingsOf(options: RedlockOptions): Settings {
   const maxTtlMs = whole('maxTtlMs', options.maxTtlMs ?? LONGEST_MS, SHORTEST_TTL_MS, LONGEST_MS);
   const restart = options.restart ?? 'record';
@@ -294,7 +299,7 @@ export function settingsOf(options: RedlockOptions): Settings {
   };
 }
 
-/** @throws RangeError, TypeError as `settingsOf` */
+/** Validates one lock's options and fills in defaults. @throws RangeError or TypeError for an invalid value */
 export function termsOf(settings: Settings, options: LockOptions): Terms {
   const { shared, permits, reentrant, fair } = options;
   const isMutex =
@@ -302,7 +307,7 @@ export function termsOf(settings: Settings, options: LockOptions): Terms {
   const kind = isMutex ? MUTEX : kindOf(options);
   const maxHoldMs = options.maxHoldMs === undefined ? settings.maxHoldMs : maxHoldOf(options.maxHoldMs);
   const wantedMs = options.ttlMs ?? settings.ttlMs;
-  // The settings have been checked.
+  // The default TTL was already validated with the settings.
   const ttlMs = Math.min(wantedMs === settings.ttlMs ? wantedMs : ttlOf(settings, wantedMs), maxHoldMs);
   const waitMs = options.waitMs ?? settings.waitMs;
   return {
@@ -348,8 +353,8 @@ export function ttlOf(settings: Settings, ttlMs: number): number {
 }
 
 /**
- * Returns the least validity, if a lock with this TTL can have it: a longer one would never be granted.
- * @throws RangeError
+ * Validates `minValidityMs` against the TTL.
+ * @throws RangeError if a lock with this TTL could never be valid for that long
  */
 export function minValidityOf(settings: Settings, ttlMs: number, given = settings.minValidityMs): number {
   if (given === 0) return given;
@@ -361,7 +366,7 @@ export function minValidityOf(settings: Settings, ttlMs: number, given = setting
   );
 }
 
-/** @throws TypeError for what is no AbortSignal, such as its controller */
+/** @throws TypeError if the value isn't an AbortSignal, for example if it is the AbortController */
 export function signalOf(signal: AbortSignal): AbortSignal {
   if (typeof signal?.throwIfAborted === 'function') return signal;
   const isController = typeof (signal as Partial<AbortController> | null)?.abort === 'function';
@@ -387,8 +392,8 @@ export function resourcesOf(given: string | readonly string[]): readonly string[
 }
 
 /**
- * How long to wait for an answer that is needed, ms.
- * @param leftMs the time that the caller has left. Default: it has no limit of its own
+ * Returns how long to wait for an answer that is still needed for a quorum.
+ * @param leftMs the caller's remaining wait. Omit it if the caller has no time limit
  */
 export function patienceOf(settings: Settings, leftMs = MAX_PATIENCE_MS): number {
   const leastMs = Math.max(MIN_PATIENCE_MS, instanceTimeoutOf(settings, settings.maxTtlMs));
@@ -439,7 +444,7 @@ function real(name: string, value: number, least: number, most: number): number 
   return value;
 }
 
-/** A text that looks like a number is seen to be one. */
+/** Formats a value for an error message. Strings are quoted, so that '10' can be told from 10. */
 function shown(value: unknown): string {
   return typeof value === 'string' ? `'${value}'` : String(value);
 }

@@ -1,6 +1,6 @@
 /**
- * The releases of one claim that have not been answered yet, by instance. An instance that grants the claim too late
- * is sent another release, unless one that was sent after the request is still on its way and succeeds.
+ * Tracks the unanswered releases of one claim, per instance. If an instance grants the claim too late, it is sent
+ * another release, unless a release sent after the request is still in flight and succeeds.
  */
 import { type Claim, type Request, releaseRequest } from '../instance/request.ts';
 import type { Timed } from '../instance/shared-timer.ts';
@@ -9,7 +9,7 @@ import { instanceTimeoutOf } from './option.ts';
 import type { QuorumContext } from './quorum-context.ts';
 
 export class PendingReleases {
-  /** A request for the claim was sent twice, and its copy may arrive after a release. */
+  /** Whether the request was sent twice, so that the duplicate may arrive after a release. */
   expectsCopies = false;
   readonly #context: QuorumContext;
   readonly #claim: Claim;
@@ -20,7 +20,7 @@ export class PendingReleases {
   /** Instances that granted the claim while a release was on its way: if that release fails, another one is sent. */
   readonly #retries: (Timed | undefined)[] = [];
 
-  /** @param undo gives an unused grant back, if that is not a release */
+  /** @param undo the request that undoes an unused grant, if that isn't a plain release */
   constructor(context: QuorumContext, claim: Claim, ttlMs: number, undo?: Request) {
     this.#undo = undo;
     this.#context = context;
@@ -34,13 +34,13 @@ export class PendingReleases {
     this.#context.batchers[instance]?.send(request, (answer) => {
       this.#underWay[instance] = undefined;
       if (this.#retries[instance] !== undefined) this.#endRetry(instance, answer);
-      // A release only leaves a tombstone where it finds no lock.
+      // A release that found the lock leaves no tombstone, so send a second one to block the duplicate request.
       else if (this.expectsCopies && (releasedIn(answer) ?? 0) > 0) this.releaseUnused(instance);
       listener?.(answer, instance);
     });
   }
 
-  /** The instance has granted the claim while this release was on its way. */
+  /** Handles the reply to a release that was in flight when the instance granted the claim. */
   #endRetry(instance: number, answer: unknown): void {
     this.#context.sharedTimer.delete(this.#retries[instance] as Timed);
     this.#retries[instance] = undefined;

@@ -1,6 +1,4 @@
-/**
- * The state that the locks of one quorum share: settings, the size of the quorum, the connections to the instances, and hints.
- */
+/** The state that all locks of one Redlock share: settings, quorum size, instance connections and token hints. */
 
 import type { Instance } from '../../client/instance.ts';
 import { Hints } from '../fence/token-hint.ts';
@@ -17,9 +15,7 @@ import { FirstAsked } from './first-asked.ts';
 import { type RedlockOptions, type Settings, settingsOf } from './option.ts';
 import { assertDisks, headsOf, OVERLAP_MS, policyOf } from './restart.ts';
 
-/**
- * The safety measures of rounds and scripts. Each can be switched off, only for tests that show that it is needed.
- */
+/** The safety measures of rounds and scripts. Tests turn them off one by one to show that each is needed. */
 export interface Safeguards {
   /** A round that took too long is lost. */
   readonly validity: boolean;
@@ -27,13 +23,13 @@ export interface Safeguards {
   readonly drift: boolean;
   /** A lost round is released at every instance, not only at those that granted it. */
   readonly releaseOnAll: boolean;
-  /** How long a replaced master may go on accepting writes, ms. */
+  /** How long a replaced master may keep accepting writes. */
   readonly overlapMs: number;
   /** The longest TTL that survives data loss without its holder's help, ms. The lab scales it down with its TTLs. */
   readonly protectedTtlMs: number;
   /** Holders confirm their locks in the background, and reclaim them during a grace period. */
   readonly reasserts: boolean;
-  /** The scripts themselves. */
+  /** The Lua scripts, which tests can replace with broken versions. */
   readonly scripts: Scripts;
 }
 
@@ -49,13 +45,13 @@ export interface QuorumContext {
   readonly endOfTurn: EndOfTick;
   /** Cancels acquisitions. */
   readonly cancellations: Cancellations;
-  /** Cancels extensions, which go on while `close` waits for callbacks. */
+  /** Cancels extensions. It is separate because extensions continue while `close` waits for callbacks. */
   readonly renewals: Cancellations;
   readonly sharedTimer: SharedTimer;
   readonly hints: Hints;
   readonly reporter: EventReporter;
   readonly safeguards: Safeguards;
-  /** The grace period after data loss: the longest protected lock, measured by the slowest clock. */
+  /** The length of the grace period: the longest protected TTL, plus the allowance for clock drift. */
   readonly quarantineMs: number;
 }
 
@@ -125,7 +121,7 @@ export function driftOf(context: QuorumContext, ttlMs: number): number {
   return context.safeguards.drift ? driftMs(ttlMs, context.settings.clockRateBound) : 0;
 }
 
-/** An instance that is given twice would have two votes but only one memory. */
+/** Rejects a server that is listed twice. It would cast two votes, and lose both in a single failure. */
 function assertDistinct(instances: readonly Instance[]): void {
   const names = new Set<string>();
   for (const { name } of instances) {

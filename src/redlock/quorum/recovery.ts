@@ -1,21 +1,21 @@
 /**
- * Recovery: how an instance that has lost its data comes to vote again, and how a new quorum starts. (check.lua handles
- * what one instance can know by itself: it starts grace periods, and starts a quorum of one.)
+ * Starts a new quorum, and lets an instance that has lost its data rejoin one. (check.lua handles what a single
+ * instance can decide alone: it starts grace periods, and starts a quorum of one.) There are four cases:
  *
- * - All instances answer, and none has a record: the quorum is new, and votes at once. (If all instances have lost
- *   their data, it looks the same: their locks are gone without a trace. Tokens then continue from the servers'
- *   clocks.) Answers from different times are not enough to know this, because an instance may have started, voted
- *   and lost its data in between. So each reading leaves a mark where there is no record, and a second reading must
- *   find all marks of the first: then there was a time at which no instance had a record. An instance only starts
- *   while its mark is there, and stores the marks of all instances in its record.
- * - Other instances have a record, and one of those contains the mark of this one: it has not changed since that
- *   time, and the client that started the others died or failed before it reached this one. So it starts, too.
- * - Other instances have a record, and none contains its mark: it has lost its data. It waits for a grace
- *   period. Then it takes the largest counter of n − q + 1 others, at least one of which was in any
- *   earlier quorum. The counters are read after the wait, because until then a lock may still be confirmed at the
+ * - All instances reply, and none has a record. The quorum is new, and can vote immediately. (Losing the data of all
+ *   instances looks the same. Their locks are gone, and tokens continue from the servers' clocks.) Replies from
+ *   different moments don't prove this, because an instance may have started, voted and lost its data in between. So
+ *   each read leaves a mark where there is no record, and a second read must find all marks of the first. That proves
+ *   that there was a moment when no instance had a record. An instance only starts while its mark is still there, and
+ *   stores the marks of all instances in its record.
+ * - Other instances have records, and one of those contains this instance's mark. The instance hasn't changed since
+ *   that moment, and the client that started the others failed before reaching it. So it starts too.
+ * - Other instances have records, and none contains this instance's mark. The instance has lost its data, and waits for
+ *   a grace period. Then it takes the largest counter of n − q + 1 other instances, at least one of which was in any
+ *   earlier quorum. The counters are read after the wait, because until then a lock may still be confirmed on the
  *   others.
- * - All have restarted at once and none votes: after all waits, the largest counter of all instances and the clock
- *   are used. This is a fallback, which the proof does not cover.
+ * - All instances have restarted together, and none can vote. After all grace periods, they use the largest of all
+ *   counters and the clock. This is a fallback that the safety proof doesn't cover.
  */
 import { isError } from '../../base/error.ts';
 import type { Timer } from '../../base/world.ts';
@@ -27,9 +27,9 @@ import { type Quorum, readersOf } from '../round/quorum.ts';
 import { instanceTimeoutOf, patienceOf } from './option.ts';
 import type { QuorumContext } from './quorum-context.ts';
 
-/** How long to wait, on average, before the instances are read again if the last reading changed nothing. */
+/** The average pause before the records are read again, if the last read changed nothing. */
 const CHECK_EVERY_MS = 250;
-/** Makes the marks of each reading unique. */
+/** The size of the nonce that makes each read's marks unique. */
 const NONCE_BYTES = 9;
 
 /** The state of an instance's record. */
@@ -38,27 +38,27 @@ export type RecordState =
   | { readonly kind: 'amnesiac'; readonly nowMs: number; readonly mark: string }
   | { readonly kind: 'quarantined'; readonly high: number }
   | { readonly kind: 'unrecovered'; readonly untilMs: number; readonly high: number }
-  /** It has not answered, or with this error. */
+  /** The instance didn't reply, or replied with `error`. */
   | { readonly kind: 'silent'; readonly error?: string };
 
-/** One step of one instance's record. */
+/** A state change to apply to one instance's record (see admit.lua). */
 export type RecoveryStep = { readonly instance: number } & (
   | { readonly step: 'bootstrap'; readonly reach: number; readonly marks: readonly string[] }
   | { readonly step: 'quarantine'; readonly ms: number }
   | { readonly step: 'recover'; readonly reach: number; readonly untilMs: number }
 );
 
-/** What is known besides the states. */
+/** The inputs of `planRecovery`, other than the current states. */
 export interface RecoveryView {
   readonly quorum: Quorum;
-  /** The last answers before this reading. */
+  /** The states from the previous read. */
   readonly earlier?: readonly RecordState[];
   readonly quarantineMs: number;
-  /** When the quarantine of an instance ended, if that was known before the states were read. */
+  /** Returns when an instance's grace period ended, if that was known before the states were read. */
   readonly endedMs: (instance: number) => number | undefined;
 }
 
-/** The steps that follow from the states of all instances. */
+/** Decides the recovery steps from the states of all instances. */
 export function planRecovery(states: readonly RecordState[], view: RecoveryView): readonly RecoveryStep[] {
   if (states.every(isAmnesiac)) return bootstrap(states, view.earlier ?? []);
   const hasRecord = states.some(({ kind }) => kind !== 'amnesiac' && kind !== 'silent');
@@ -80,9 +80,9 @@ function isAmnesiac(state: RecordState): state is Amnesiac {
 }
 
 /**
- * All instances start with the same counter, so that their first tokens agree: the latest time of their clocks. It
- * must not be later, or a quorum that loses all its data soon afterwards would start again below tokens that it has
- * granted.
+ * Plans the start of a new quorum. All instances get the same counter, so that their first tokens agree: the latest
+ * time on any of their clocks. A later value would be unsafe, because a quorum that soon lost all its data would
+ * restart below tokens that it had granted.
  */
 function bootstrap(states: readonly Amnesiac[], earlier: readonly RecordState[]): readonly RecoveryStep[] {
   if (!isSteady(states, earlier)) return [];
@@ -91,7 +91,7 @@ function bootstrap(states: readonly Amnesiac[], earlier: readonly RecordState[])
   return marks.map((_, instance) => ({ instance, step: 'bootstrap', reach, marks }));
 }
 
-/** Whether each instance still has the mark of the earlier reading. */
+/** Whether each instance still has the mark from the previous read. */
 function isSteady(states: readonly Amnesiac[], earlier: readonly RecordState[]): boolean {
   return states.every(({ mark }, instance) => {
     const before = earlier[instance];
@@ -99,7 +99,7 @@ function isSteady(states: readonly Amnesiac[], earlier: readonly RecordState[]):
   });
 }
 
-/** Starts an instance together with the others, because their start included its mark. */
+/** Starts an instance late, if the other instances' records show that its mark was part of their bootstrap. */
 function bootstrapWith(
   states: readonly RecordState[],
   instance: number,
@@ -124,7 +124,7 @@ function recoveredHigh(states: readonly RecordState[], view: RecoveryView): numb
   return known.length === states.length ? Math.max(...known) : undefined;
 }
 
-/** What is known about one record: an instance has one, a cluster one for each slot. */
+/** The client's knowledge of one record across all instances. A cluster has one record per slot. */
 interface KnownRecord {
   /** The last answer of each instance. */
   seen: readonly RecordState[];
@@ -142,9 +142,9 @@ export class Recovery {
   }
 
   /**
-   * Handles the instances that do not vote. Resolves to true if some of them vote now, so that another round should
-   * follow. Never rejects.
-   * @param key the key of a lock: on a cluster it selects the record of its slot
+   * Tries to recover the instances that can't vote. Resolves to true if some can vote now, so that the round is worth
+   * retrying. Never rejects.
+   * @param key the key of a lock, which on a cluster selects the record of its slot
    */
   recover(votes: readonly Verdict[], key: string): Promise<boolean> {
     const { settings, batchers } = this.#context;
@@ -159,8 +159,9 @@ export class Recovery {
   }
 
   /**
-   * The instances that a new quorum waits for, with the error of each; none if the quorum has begun.
-   * @param key as for `recover`
+   * Lists the instances that a new quorum is still waiting for, each with its error. It is empty once the quorum has
+   * started.
+   * @param key the key of a lock, which on a cluster selects the record of its slot
    */
   missing(key: string): readonly string[] {
     const { batchers, settings } = this.#context;
@@ -204,12 +205,12 @@ export class Recovery {
       },
     });
     await Promise.all(steps.map((step) => this.#ask(step.instance, key, 'admit', wordsOf(step))));
-    // Another client may have started the instance since.
+    // Another client may have started the instance meanwhile.
     const hasBegun = states.some(
       ({ kind }, instance) => kind === 'voting' && earlier[instance]?.kind === 'amnesiac',
     );
     const helps = hasBegun || steps.some(({ step }) => step !== 'quarantine');
-    // A random pause: with a fixed one, an instance that is down periodically could be down at every reading.
+    // The pause is random, so that an instance that is down periodically can't be down at every read.
     const pauseMs = CHECK_EVERY_MS * (0.5 + settings.world.random());
     known.notBeforeMs = helps ? 0 : settings.world.monotonicMs() + pauseMs;
     return helps;
@@ -226,7 +227,8 @@ export class Recovery {
       states[i] = state;
       if (state.kind === 'voting') onRecord();
     });
-    // A new quorum needs every answer. Once an instance is known to vote, slow ones are no longer waited for.
+    // A new quorum needs every reply. But once any instance is known to vote, the quorum isn't new, so stop waiting for
+    // slow ones.
     let timer: Timer | undefined;
     await new Promise<unknown>((resolve) => {
       const afterMs = instanceTimeoutOf(settings, settings.maxTtlMs);

@@ -5,7 +5,7 @@ import type { RestartPolicy, Sign } from '../instance/restart-check.ts';
 import { driftMs } from '../round/validity.ts';
 import { instanceTimeoutOf, type Settings } from './option.ts';
 
-/** How long a replaced master may go on accepting writes. After SENTINEL FAILOVER, we measured 11 s. */
+/** How long a replaced master may keep accepting writes. After SENTINEL FAILOVER, we measured 11 s. */
 export const OVERLAP_MS = 15_000;
 
 export function policyOf(
@@ -14,7 +14,7 @@ export function policyOf(
 ): RestartPolicy {
   const { protectedTtlMs, overlapMs, isAlone } = given;
   return {
-    // Votes that are on disk outlast a restart.
+    // With `waitForDisk`, grants survive a restart, so only the loss of all data needs detecting.
     mode: waitForDisk && restart === 'record' ? 'disk' : restart,
     graceMs: Math.ceil(protectedTtlMs + driftMs(protectedTtlMs, clockRateBound)),
     overlapMs,

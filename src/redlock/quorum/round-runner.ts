@@ -1,10 +1,10 @@
 /**
- * Runs one round: passes answers, time-outs and the caller's signal to the reducer (round/), and sends the requests
- * that it asks for. Continues to listen after the round is decided, because grants may arrive late and must be
- * released.
+ * Drives one round: feeds replies, timeouts and cancellation to the reducer (see round/), and sends the requests that
+ * the reducer asks for. It keeps listening after the round is decided, because late grants must be released.
  *
- * The instance timeout decides when to ask the other instances and when to repeat a request. It ends a round only if
- * waiting can't help or holds others up; otherwise a slow answer counts until the caller's patience or the lease runs out.
+ * The instance timeout decides when to ask the spare instances and when to resend a request. It only ends a round if
+ * waiting can't help or would block others. Otherwise a slow reply counts until the caller's patience or the lease runs
+ * out.
  */
 
 import type { Instance } from '../../client/instance.ts';
@@ -30,7 +30,7 @@ import { instanceTimeoutOf } from './option.ts';
 import { PendingReleases } from './pending-releases.ts';
 import { driftOf, type QuorumContext } from './quorum-context.ts';
 
-/** What a round asks for. */
+/** The parameters of one round. */
 export interface RoundTerms {
   readonly claim: Claim;
   readonly request: Request;
@@ -38,19 +38,19 @@ export interface RoundTerms {
   readonly minValidityMs: number;
   /** True for an acquisition: if it is lost, its grants are released. False for an extension, which keeps them. */
   readonly givesBack: boolean;
-  /** Undefined if the caller has no signal: then only the end of all locks cancels the round. */
+  /** Undefined if the caller has no signal, in which case only `close` cancels the round. */
   readonly cancellation: Cancellation | undefined;
-  /** The instances that are asked at once. The others are asked later, if they are still needed. */
+  /** The instances to ask first. The others are asked later, if they are still needed. */
   readonly asked: readonly number[];
   /** How long to wait for answers that are still needed, ms. */
   readonly patienceMs: number;
   /** The start of the lease, if that is before this round. */
   readonly since?: Moment;
-  /** Gives a grant back if the round is lost. Default: a release. */
+  /** Undoes a grant if the round is lost. By default, the grant is released. */
   readonly undo?: Request | undefined;
 }
 
-/** A request without an answer is repeated after this many instance timeouts, and then after twice as many each time. */
+/** An unanswered request is resent after this many instance timeouts. The threshold then doubles each time. */
 const FIRST_REPEAT_AFTER_TIMEOUTS = 3;
 
 export class RoundRunner implements Timed {
@@ -60,27 +60,36 @@ export class RoundRunner implements Timed {
   readonly #context: QuorumContext;
   readonly #terms: RoundTerms;
   readonly #budgetMs: number;
-  /** The instances that have granted the claim with `#token`, as long as nothing else has been answered. */
+  /**
+   * The instances that have granted the claim with `#token`. Only the fast path, before the reducer takes over, adds to
+   * it.
+   */
   readonly #granted: number[] = [];
   /** How long it took to decide the round. */
   tookMs = 0;
-  /** When the spares are asked, or when the time of those that were asked is over. */
+  /** The next timeout: when to ask the spares, or when the instances already asked are overdue. */
   dueAtMs = 0;
   #timeouts = 0;
   #repeatAtTimeout = FIRST_REPEAT_AFTER_TIMEOUTS;
-  /** Instances that had not answered when others refused the round. They only need a release if they don't refuse, too. */
+  /**
+   * Instances that hadn't replied when the round was lost to a holder. They only need a release if they don't refuse
+   * too.
+   */
   #undecided: Set<number> | undefined;
-  /** The token that is proposed, and from the first grant on that of the grants. */
+  /** The proposed token, or after the first grant, the token that was granted. */
   #token: number;
-  /** How many more grants win the round; 0 if more than a count of them is needed to know that. */
+  /** How many more grants win the round on the fast path, or 0 if the fast path doesn't apply. */
   #missing: number;
   #isOver = false;
-  /** Undefined as long as it is enough to count the grants. */
+  /** The reducer's state. It is undefined while the fast path is only counting grants. */
   #round: Round | undefined;
   #pendingReleases: PendingReleases | undefined;
   #onDecided: (() => void) | undefined;
   #forgetSignal: (() => void) | undefined;
-  /** Most answers: another grant of the token that the round proposes, which does not decide it yet. */
+  /**
+   * Handles a reply, with a fast path for the usual case: a grant of the expected token that doesn't complete the
+   * quorum yet.
+   */
   readonly #hear = (answer: unknown, instance: number) => {
     if (answer === this.#token && this.#missing > 1) {
       this.#missing--;
@@ -106,8 +115,9 @@ export class RoundRunner implements Timed {
   }
 
   /**
-   * The round as the reducer sees it. In most rounds a quorum grants with one token, and counting that takes a tenth of
-   * the functions. So the reducer gets the votes only when something else happens, or when somebody wants to know more.
+   * The reducer's state, created lazily. In most rounds a quorum grants the same token, and counting the grants takes a
+   * tenth as many function calls. So the reducer only gets the votes when something else happens, or when a caller
+   * needs the details.
    */
   get round(): Round {
     this.#missing = 0;
@@ -115,7 +125,7 @@ export class RoundRunner implements Timed {
     return this.#round;
   }
 
-  /** Whether the round is won, and its lock is not over. */
+  /** Whether the round was won and its lock hasn't ended yet. */
   get isWon(): boolean {
     if (this.#round !== undefined) return this.#round.phase === 'won';
     return this.#granted.length >= this.#context.quorum.votes && !this.#isOver;
@@ -132,10 +142,10 @@ export class RoundRunner implements Timed {
     return this.#round === undefined ? this.#terms.asked : askedOf(this.#round);
   }
 
-  /** The instance that publishes the release of a won lock: one that certainly held it. */
+  /** The instance that will publish the lock's release. It is one that is known to have held the lock. */
   get notifier(): number {
     if (this.#round !== undefined) return notifierOf(this.#round);
-    // The same for all locks that were asked for together, so that their releases are the same messages, too.
+    // Choose the same instance for all locks that were requested together, so that their releases are batched too.
     const last = this.#terms.asked.at(-1) ?? 0;
     return this.#granted.includes(last) ? last : (this.#granted[0] ?? 0);
   }
@@ -156,7 +166,10 @@ export class RoundRunner implements Timed {
     return this.#pendingReleases;
   }
 
-  /** Whether every instance that was asked has answered `held`, once. No release of the claim has been sent then. */
+  /**
+   * Whether every instance that was asked replied `held` to a request sent only once. In that case, no release of the
+   * claim has been sent.
+   */
   get isCleanRefusal(): boolean {
     if (this.#pendingReleases !== undefined) return false;
     return this.round.states.every((state) => state.kind === 'spare' || isHeld(state));
@@ -174,12 +187,15 @@ export class RoundRunner implements Timed {
     );
   }
 
-  /** Asks the instances; resolves when the round is won or lost, which no instance can prevent. */
+  /**
+   * Asks the instances, and resolves when the round is won or lost. Timeouts ensure that this happens even if instances
+   * hang.
+   */
   run(): Promise<void> {
     return new Promise((resolve) => this.start(resolve));
   }
 
-  /** The same, with a callback. If the round is lost, it comes before the releases are sent. */
+  /** Like `run`, but with a callback. If the round is lost, the callback runs before the releases are sent. */
   start(onDecided: () => void): void {
     const { cancellation, asked, request } = this.#terms;
     const { batchers, quorum } = this.#context;
@@ -189,14 +205,16 @@ export class RoundRunner implements Timed {
     this.#awaitAnswers(this.lease.since.monotonicMs, asked.length < quorum.instances);
   }
 
-  /** Decides the round with answers that have come without a request: grants that a release has handed over. */
+  /** Decides the round from votes that arrived without a request, because a release handed the lock over. */
   replay(answers: readonly (readonly [instance: number, vote: Vote])[]): void {
     for (const [instance, vote] of answers)
       if (vote.kind === 'granted') this.#hear(vote.token, instance);
       else this.#take('vote', instance, vote);
   }
 
-  /** The locks are being closed. Extensions go on, because callbacks that are still running keep their locks. */
+  /**
+   * Cancels the round because the Redlock is closing. Extensions continue, because running callbacks keep their locks.
+   */
   cancel(): void {
     if (this.#terms.givesBack) this.#cancel();
   }
@@ -206,7 +224,7 @@ export class RoundRunner implements Timed {
     this.#releaseUndecided();
   }
 
-  /** Instances that have not answered by now are not among the first to be asked next time. */
+  /** Handles a timeout. Instances that haven't replied yet become suspected, so later rounds don't ask them first. */
   onDue(): void {
     const { states, phase } = this.round;
     states.forEach(({ kind }, index) => {
@@ -218,7 +236,10 @@ export class RoundRunner implements Timed {
     else this.#dispatch({ kind: 'time-out', afterMs: Math.round(this.#elapsedMs()), elapsedMs: 0 });
   }
 
-  /** False if a client knows why its instance is silent, or if this round and a rival keep each other from a quorum. */
+  /**
+   * Returns false if the missing instances are known to be disconnected, or if this round and a contender are keeping
+   * each other from a quorum.
+   */
   #isWorthWaiting(): boolean {
     const { batchers, quorum, sharedTimer } = this.#context;
     const { states } = this.round;
@@ -237,7 +258,7 @@ export class RoundRunner implements Timed {
     if (++this.#timeouts < this.#repeatAtTimeout) return;
     this.#repeatAtTimeout *= 2;
     this.pendingReleases.expectsCopies = true;
-    // The request or its answer may have been lost. The scripts give a second copy the same answer.
+    // The request or its reply may have been lost. Resending is safe, because the scripts are idempotent.
     this.round.states.forEach(({ kind }, instance) => {
       if (kind === 'raising') this.#raise(instance, this.round.token);
       else if (kind === 'asked') this.#context.batchers[instance]?.send(this.#terms.request, this.#hear);
@@ -262,7 +283,7 @@ export class RoundRunner implements Timed {
     }));
   }
 
-  /** The lock that this round has won is over: grants that still arrive are released. */
+  /** Called when the lock that this round won has ended. Grants that arrive from now on are released. */
   over(): void {
     this.#missing = 0;
     this.#isOver = true;
@@ -307,7 +328,7 @@ export class RoundRunner implements Timed {
     this.#onDecided?.();
   }
 
-  /** Gives the reducer the votes that were only counted. */
+  /** Creates the reducer's state from the grants that the fast path has counted. */
   #replay(): Round {
     const { safeguards, quorum } = this.#context;
     const { givesBack, asked } = this.#terms;
@@ -377,7 +398,10 @@ export class RoundRunner implements Timed {
     );
   }
 
-  /** Releases the claim of a lost round, except where it was refused: a refusal writes nothing. */
+  /**
+   * Releases the claim of a lost round on one instance, unless that instance refused it, because a refusal writes
+   * nothing.
+   */
   #giveBack(instance: number): void {
     const { states } = this.round;
     const state = states[instance];
@@ -400,8 +424,8 @@ export class RoundRunner implements Timed {
   }
 
   /**
-   * There is one time-out for all instances that were asked. If there are spares, it only begins when they are asked,
-   * too. The second round trip gets the same time again.
+   * Schedules one timeout for all instances asked so far. If there are spares, it first waits only until they are due
+   * to be asked. A second round trip gets a full timeout again.
    */
   #awaitAnswers(sinceMs: number, hasSpares: boolean): void {
     const { settings, sharedTimer } = this.#context;
@@ -427,7 +451,9 @@ function isSilent(kind: InstanceState['kind']): boolean {
   return kind === 'asked' || kind === 'raising';
 }
 
-/** The answer of an instance; if it is none, with what is wrong with the connection. */
+/**
+ * Turns an instance's vote into a Verdict. If the instance failed or didn't reply, the connection's error is attached.
+ */
 export function verdictOf(instance: Instance, vote: Vote | { readonly kind: 'unanswered' }): Verdict {
   const isMissing = vote.kind === 'timed-out' || vote.kind === 'down' || vote.kind === 'unanswered';
   const connectionError = isMissing ? instance.connectionError?.() : undefined;

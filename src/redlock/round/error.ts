@@ -150,7 +150,10 @@ interface Refusal {
   readonly action?: string;
 }
 
-/** Whether a holder was seen, and enough instances work that the lock could have been granted without it. */
+/**
+ * Whether the failure is contention: a holder was seen, and enough instances are working that the lock could otherwise
+ * have been granted.
+ */
 export function isContended({ reason, verdicts, quorum }: Omit<Refusal, 'resources'>): boolean {
   if (reason === 'queued' || reason === 'behind') return true;
   return verdicts.some(({ kind }) => kind === 'held') && verdicts.filter(isWorking).length >= quorum;
@@ -171,7 +174,7 @@ function describe(refusal: Refusal, isContention: boolean): string {
   if (reason === 'behind') return `${lock} is held or awaited by other callers that came first`;
   const held = verdicts.find((verdict) => verdict.kind === 'held');
   if (isContention && held !== undefined) return `${lock} is taken by another client (${describeVote(held)})`;
-  // An instance that the round didn't wait for is not at fault.
+  // Leave out instances that the round simply didn't wait for.
   const known = verdicts.filter(({ kind, connectionError }) => kind !== 'unanswered' || connectionError);
   const said = known.map((verdict) => `${verdict.instance}: ${describeVerdict(verdict)}`).join('; ');
   if (reason === 'too-late')

@@ -1,4 +1,4 @@
-/** Reads the answers of release-v2.lua, as vote.ts does for votes. */
+/** Parses the replies of release-v2.lua. */
 import { isError } from '../../base/error.ts';
 import { textOf } from '../../client/reply-word.ts';
 
@@ -14,14 +14,14 @@ export type ReleaseVerdict = { readonly instance: string } & (
   | { readonly kind: 'unanswered' }
 );
 
-/** How many resources were still held, from one answer of release-v2.lua; undefined if it has failed. */
+/** Returns how many resources an instance released, or undefined if the release failed. */
 export function releasedIn(answer: unknown): number | undefined {
   if (typeof answer === 'number') return answer;
   return Array.isArray(answer) && answer[0] === 'released' ? Number(answer[1]) : undefined;
 }
 
 /**
- * Reads such an answer.
+ * Converts an instance's reply into a ReleaseVerdict.
  * @param resources how many resources the lock has
  */
 export function readRelease(instance: string, answer: unknown, resources: number): ReleaseVerdict {
@@ -32,7 +32,7 @@ export function readRelease(instance: string, answer: unknown, resources: number
   return { instance, kind: 'down', cause: new Error(text ?? 'unexpected answer') };
 }
 
-/** How many clients received the published release, from the same answer. */
+/** Returns how many subscribers received the published release. */
 export function listenersOf(answer: unknown): number {
   return Array.isArray(answer) && answer[0] === 'released' ? Number(answer[2] ?? 0) : 0;
 }

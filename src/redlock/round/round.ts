@@ -1,33 +1,36 @@
 /**
  * One round as a pure reducer: (round, event) → (round, effects). It uses no clock, instance or promise: events carry
- * the time that has passed, and effects say what to send. So every order of votes, losses, duplicates and late
- * answers is a list of events, and the tests go through them.
+ * the elapsed time, and effects say what to send. So any sequence of votes, lost messages, duplicates and late replies
+ * is just a list of events, which the tests enumerate.
  *
- * A quorum of instances is asked first. The others (spares) are asked a little later, or as soon as the first ones
- * cannot decide the round. So three of five decide most rounds, and a lock that is released before the spares are
- * asked costs them nothing.
+ * A quorum of instances is asked first. The others, the *spares*, are asked a little later, or as soon as the first
+ * ones can't decide the round. So three of five instances decide most rounds, and a short lock never reaches the
+ * spares.
  *
- * The invariant: a won round has q *confirmed* instances. Each holds our value, and had a counter of at least our
- * token while it did. The token is the largest of the grants that were counted. A later holder shares at least one of
- * the q instances, gets a larger token there, and takes the largest that it gets. So tokens have the same order as
- * the holders, and this does not depend on any clock. (If an instance answers with a larger token after the token was
- * fixed, the state is `surplus`: it holds our value, but is never counted.)
+ * Invariant: a won round has q *confirmed* instances. Each holds our value, and had a counter of at least our token
+ * while it did. The token is the largest among the counted grants. A later holder shares at least one of these q
+ * instances, gets a larger token there, and uses the largest that it gets. So tokens are ordered like the holders,
+ * regardless of any clock. (An instance that grants a larger token after ours was fixed is `surplus`: it holds our
+ * value, but is never counted.)
  */
 import type { Vote } from './vote.ts';
 
-/** What is known about one instance in the round. */
+/** The state of one instance within the round. */
 export type InstanceState =
   /** Not asked yet. */
   | { readonly kind: 'spare' }
   | { readonly kind: 'asked' }
-  /** Granted, with a smaller token or before a quorum has granted. */
+  /** Granted before the round's token was fixed. */
   | { readonly kind: 'granted'; readonly token: number }
   /** Asked to raise its counter to the token of the round. */
   | { readonly kind: 'raising' }
   | { readonly kind: 'confirmed' }
   /** Granted with a larger token after the token of the round was fixed. */
   | { readonly kind: 'surplus' }
-  /** Refused, failed, or did not answer in time. Its answer may still come, unless it was that of a raise. */
+  /**
+   * Refused, failed or timed out. After a timeout its vote may still arrive, unless `hasAnswered` shows that only its
+   * raise timed out.
+   */
   | { readonly kind: 'against'; readonly vote: Vote; readonly hasAnswered?: true };
 
 /** The rules by which a round is decided. */
@@ -35,7 +38,7 @@ export interface RoundRule {
   readonly instances: number;
   /** How many confirmed instances win the round. */
   readonly votes: number;
-  /** The round must be won within this time: the TTL without the allowance for drift and the least validity. */
+  /** The round must be won within this time: the TTL minus the drift allowance and the minimum validity. */
   readonly budgetMs: number;
   /** Where a lost round is released: at all instances, at those that granted it, or nowhere (an extension). */
   readonly givesBack: 'all' | 'granted' | 'nothing';
@@ -47,7 +50,7 @@ export interface Round {
   /** The fencing token; 0 until a quorum has granted. */
   readonly token: number;
   readonly states: readonly InstanceState[];
-  /** The round was lost because its time was over. */
+  /** Whether the round was lost because it exceeded `budgetMs`. */
   readonly isLate: boolean;
 }
 
@@ -66,14 +69,14 @@ export type RoundEvent =
   | { readonly kind: 'ask-spares' }
   /** The caller no longer wants the lock. */
   | { readonly kind: 'cancel' }
-  /** The lock that this round has won is over, and its holder releases it. Grants that arrive now are late. */
+  /** The lock that this round won has ended, and its holder releases it. Grants that arrive from now on are late. */
   | { readonly kind: 'over' };
 
 export type RoundEffect =
   | { readonly kind: 'ask'; readonly instance: number }
   | { readonly kind: 'raise'; readonly instance: number; readonly token: number }
   | { readonly kind: 'release'; readonly instance: number }
-  /** The round is decided; sent once. */
+  /** The round is won or lost. This effect occurs once. */
   | { readonly kind: 'decide' };
 
 export type Step = readonly [Round, readonly RoundEffect[]];
@@ -86,7 +89,7 @@ const RAISING: InstanceState = { kind: 'raising' };
 const CONFIRMED: InstanceState = { kind: 'confirmed' };
 const SURPLUS: InstanceState = { kind: 'surplus' };
 
-/** A round in which all instances but the spares have just been asked. */
+/** Returns the initial state, in which all instances except the spares have just been asked. */
 export function openRound(rule: RoundRule, spares: readonly number[] = []): Round {
   const states = new Array<InstanceState>(rule.instances).fill(ASKED);
   for (const spare of spares) states[spare] = SPARE;
@@ -121,7 +124,7 @@ export function askedOf(round: Round): readonly number[] {
   return indexesOf(round.states, ({ kind }) => kind !== 'spare');
 }
 
-/** The instance that publishes the release of a won lock: one that certainly held it. */
+/** Chooses the instance that will publish the lock's release. It is one that is known to have held the lock. */
 export function notifierOf({ states, token }: Round): number {
   const first = token % states.length;
   for (let step = 0; step < states.length; step++) {
@@ -134,7 +137,7 @@ export function notifierOf({ states, token }: Round): number {
 function takeVote(round: Round, instance: number, vote: Vote, elapsedMs: number): Step {
   const state = round.states[instance];
   if (state === undefined) return [round, NONE];
-  // The second answer to a request that was sent twice can still be a grant that nobody wants.
+  // If a request was sent twice, the second reply may be a grant that needs releasing.
   if (!awaits(state))
     return [round, round.phase === 'lost' && vote.kind === 'granted' ? giveBackLate(round, instance) : NONE];
   if (vote.kind !== 'granted') return judge(withState(round, instance, { kind: 'against', vote }), elapsedMs);
@@ -173,7 +176,7 @@ function timeOut(round: Round, afterMs: number, elapsedMs: number): Step {
   return judge(withStates(round, states), elapsedMs);
 }
 
-/** Decides the round if the answers allow it. If its time is over, it can only be lost. */
+/** Decides the round if the votes so far allow it. Once its time budget is spent, it can only be lost. */
 function judge(round: Round, elapsedMs: number): Step {
   if (!isOpen(round)) return [round, NONE];
   if (elapsedMs >= round.rule.budgetMs) return lose(round, true);
@@ -191,12 +194,15 @@ function judgeVoting(round: Round): Step {
     else if (state.kind === 'spare') spare++;
   }
   if (granted + asked + spare < votes) return lose(round, false);
-  // A single refusal does not make the spares necessary: if a quorum refuses, they cannot help.
+  // Ask the spares only after all others have replied, because if a quorum refuses, the spares can't help.
   if (granted < votes) return asked === 0 ? askSpares(round) : [round, NONE];
   return fixToken(round, token);
 }
 
-/** A quorum has granted: the instances with smaller tokens are asked to raise their counters to the largest. */
+/**
+ * Fixes the round's token once a quorum has granted. Instances with smaller tokens are asked to raise their counters to
+ * it.
+ */
 function fixToken(round: Round, token: number): Step {
   const states = round.states.slice();
   const raises: RoundEffect[] = [];
@@ -279,8 +285,8 @@ function withState(round: Round, instance: number, state: InstanceState): Round 
 }
 
 /**
- * Copies property by property, here and in `inPhase`: a spread with overwritten properties takes V8 twenty times as
- * long.
+ * Copies the round property by property, as `inPhase` does, because a spread that overwrites properties is twenty times
+ * slower in V8.
  */
 function withStates({ rule, phase, token, isLate }: Round, states: readonly InstanceState[]): Round {
   return { rule, phase, token, states, isLate };

@@ -1,7 +1,4 @@
-/**
- * Votes: what one instance answered in a round, with the cause. The replies of the scripts are only read here. A
- * reply of an unexpected form is also a vote (`down`), never an exception.
- */
+/** Parses script replies into votes. A malformed reply becomes a `down` vote, never an exception. */
 
 import { isError } from '../../base/error.ts';
 import { numberOf, textOf } from '../../client/reply-word.ts';
@@ -20,7 +17,7 @@ export type Vote =
       readonly pttlMs: number;
       readonly token: number;
       readonly by?: 'readers' | 'waiting-writer';
-      /** @internal The holder's release will ignore the queue of waiters. */
+      /** @internal Set if the holder runs version 0.1, whose release ignores the queue of waiters. */
       readonly ignoresQueue?: true;
     }
   /** The request was delayed, and arrived after its own release. */
@@ -57,13 +54,16 @@ const QUARANTINE_CAUSES: Readonly<Record<QuarantineReason, string>> = {
   unsure: 'may have restarted or failed over',
 };
 
-/** Counters are exact up to this value. */
+/** The largest fencing token that a double represents exactly. */
 export const MAX_TOKEN = Number.MAX_SAFE_INTEGER;
 
 const GARBAGE_LENGTH = 80;
 const EXTENDED: Vote = { kind: 'granted', token: 0 };
 
-/** Reads one answer of extend-v2.lua. An extension is a grant with the token 0; a grant is not a valid answer here. */
+/**
+ * Parses one answer of extend-v2.lua. A successful extension becomes a grant with token 0. An actual grant is invalid
+ * here.
+ */
 export function readExtension(answer: unknown): Vote {
   if (Array.isArray(answer) && textOf(answer[0]) === 'extended') return EXTENDED;
   const vote = readVote(answer);
@@ -99,7 +99,7 @@ export function readVote(answer: unknown): Vote {
   }
 }
 
-/** The instance has lost its data or cannot be reached, which will not change within a moment. */
+/** Whether the instance is unreachable or has lost data, neither of which is likely to change in the next moment. */
 export function cannotVote({ kind }: Vote): boolean {
   return kind === 'down' || kind === 'amnesiac' || kind === 'quarantined' || kind === 'unrecovered';
 }

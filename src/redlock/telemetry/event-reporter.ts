@@ -74,14 +74,13 @@ export class EventReporter {
     };
   }
 
-  /** The current counts. */
   counters(held: number): LockCounters {
     return { ...this.#counts, held };
   }
 
   /**
-   * Whether somebody listens to these events. They are then reported in the async context of the caller, which takes more
-   * promises.
+   * Whether anyone listens to this kind of event. If so, it must be reported in the caller's async context, which costs
+   * extra promises.
    */
   isHeard(kind: Kind): boolean {
     return this.hasSpans || this.#channels[kind].hasSubscribers;

@@ -101,7 +101,7 @@ async function within<T>(open: TelemetrySpan, span: LockSpan<T>, run: () => Prom
   }
 }
 
-/** Turns events into measurements. */
+/** Creates the metrics, and returns a function that records each event in them. */
 function measurer(meter: TelemetryMeter): (event: LockEvent) => void {
   const count = (name: string, description: string) =>
     meter.createCounter(`redlock.${name}`, { description, unit: '{count}' });

@@ -1,19 +1,18 @@
 /**
- * The queue of callers in this process that want the same resource. Only one of them at a time asks the instances. So
- * a release does not make all of them ask at once, they do not split the votes among themselves, and they get the
- * lock in the order in which they came. The queue only decides the order; the instances make the lock safe.
+ * Queues the callers in this process that want the same resource, so that only one at a time asks the instances. This
+ * avoids a thundering herd after a release, keeps them from splitting the votes, and serves them in order of arrival.
+ * The queue only decides the order; the instances ensure mutual exclusion.
  *
- * A caller that wants several resources gets its turn at all of them together. If it kept one turn while it waited
- * for another, there could be a deadlock. (So callers that want fewer resources may overtake it, as other processes
- * may.)
+ * A caller that wants several resources gets its turn for all of them at once, because holding one while waiting for
+ * another could deadlock. Callers that want fewer resources may therefore overtake it, as other processes may.
  *
- * Clients in other processes wait, too, and callers in this process are always faster. So a lock is passed on within
- * the process only as often as callers were waiting when it got the lock, and then other processes go first once.
+ * Local callers always react faster than other processes. To avoid starving those, the lock is passed on locally only
+ * as many times as there were waiters when this process got it. Then the process yields once.
  */
 
-/** A turn at all requested resources. */
+/** A caller's exclusive right to ask for its resources. */
 export interface Turn {
-  /** Whether other processes go first before the next caller of this process gets its turn. */
+  /** Whether other processes should go first before the next local caller gets its turn. */
   yieldsToOthers(): boolean;
   /** Ends the turn; calling it again has no effect. */
   leave(): void;
@@ -34,7 +33,7 @@ export class LocalQueue {
     return new Set([...this.#taken, ...this.#waiting.keys()]).size;
   }
 
-  /** Takes a turn at all resources if none of them is taken. */
+  /** Takes a turn immediately if all resources are free. Otherwise returns undefined. */
   enterNow(resources: readonly string[]): Turn | undefined {
     return this.#taken.size === 0 || this.#isFree(resources) ? this.#take(resources, undefined) : undefined;
   }
@@ -57,13 +56,16 @@ export class LocalQueue {
     });
   }
 
-  /** @param handovers how many more turns may follow in this process; undefined for the first turn */
+  /** @param handovers how many more local turns may follow before yielding. Undefined for the first turn of a series */
   #take(resources: readonly string[], handovers: number | undefined): Turn {
     for (let i = 0; i < resources.length; i++) this.#taken.add(resources[i] as string);
     return new TakenTurn(this, resources, handovers);
   }
 
-  /** Ends a turn, and gives the resources to the next callers. @param handovers how many turns may still follow */
+  /**
+   * Ends a turn and passes its resources to the next callers. @param handovers how many more local turns may follow
+   * before yielding
+   */
   giveBack(resources: readonly string[], handovers: number): void {
     for (let i = 0; i < resources.length; i++) this.#taken.delete(resources[i] as string);
     if (this.#waiting.size === 0) return;
@@ -86,7 +88,7 @@ export class LocalQueue {
     return true;
   }
 
-  /** The most callers that wait for any of these resources; usually nobody does. */
+  /** Returns the length of the longest queue among these resources, which is usually 0. */
   countWaiting(resources: readonly string[]): number {
     if (this.#waiting.size === 0) return 0;
     let most = 0;
@@ -125,7 +127,7 @@ class TakenTurn implements Turn {
     this.#queue.giveBack(this.#resources, this.#mayFollow());
   }
 
-  /** How many more turns may follow in this process. */
+  /** Returns how many more local turns may follow before this process yields. */
   #mayFollow(): number {
     return this.#handovers ?? this.#queue.countWaiting(this.#resources);
   }

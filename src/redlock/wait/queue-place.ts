@@ -1,11 +1,11 @@
 /**
- * A caller's place in the queue of a mutex at the instances (wait.lua). A release grants the lock to the first waiter and
- * tells it so (part/hand-over.lua), which takes two network hops instead of four and wakes nobody else.
+ * A caller's place in a mutex's queue in Redis (see wait.lua). A release grants the lock directly to the first waiter
+ * and notifies only that waiter (see part/hand-over.lua), which takes two network hops instead of four.
  *
- * Such messages are votes on the caller's last request. They make a lock if a quorum has the same token and every
- * instance had refused that request, so that no release of its value can be under way. In any other case (a lost message,
- * instances that chose different waiters) the caller asks again with a new value, which takes over whatever the previous
- * one was granted.
+ * These hand-over messages count as votes on the caller's last request. They form a lock if a quorum carries the same
+ * token and every instance had refused that request, so that no release of its value can be in flight. In any other
+ * case, such as a lost message or instances that chose different waiters, the caller asks again with a new value, which
+ * takes over whatever the previous value was granted.
  */
 import type { Timer } from '../../base/world.ts';
 import type { ResourceKeys } from '../instance/key.ts';
@@ -15,28 +15,28 @@ import { RoundRunner, type RoundTerms } from '../quorum/round-runner.ts';
 import { CLOCK_GRAIN_MS, type Moment, momentOf } from '../round/validity.ts';
 import type { Vote } from '../round/vote.ts';
 
-/** After the first grant, the others have this long to arrive before the caller asks for them. */
+/** After the first hand-over message, the caller waits this long for the others before it asks again. */
 const GRANTS_WITHIN_MS = 20;
 
-/** The head start of waiters that can't join the queue. */
+/** The head start given to waiters that can't join the queue, such as readers. */
 const OTHERS_FIRST_MS = 5;
 
-/** A message of part/hand-over.lua. */
+/** A hand-over message from part/hand-over.lua. */
 export interface HandOver {
   readonly value: string;
   readonly token: number;
-  /** From the arrival of the request to the grant, by the instance's clock. */
+  /** The time from the request's arrival to the grant, on the instance's clock. */
   readonly waitedMs: number;
 }
 
-/** Undefined for an invitation to ask. */
+/** Parses a hand-over message. Returns undefined for a message that only invites the caller to retry. */
 export function parseHandOver(message: string): HandOver | undefined {
   const [value = '', token, waitedMs] = message.split(' ');
   const handOver = { value, token: Number(token), waitedMs: Number(waitedMs) };
   return Number.isSafeInteger(handOver.token) && handOver.waitedMs >= 0 ? handOver : undefined;
 }
 
-/** The channel on which the instances tell one client about one lock. */
+/** Returns a client's *inbox*: the channel on which instances send it messages about one lock. */
 export function inboxOf({ lock }: ResourceKeys, client: string): string {
   return `${lock}:to:${client}`;
 }
@@ -47,7 +47,7 @@ export interface QueuePlaceTerms {
   readonly ttlMs: number;
   /** Ends the caller's wait. */
   readonly wake: () => void;
-  /** Releases a grant that nobody waits for. */
+  /** Releases a grant that no caller is waiting for. */
   readonly onStray: (message: string, instance: number) => void;
 }
 
@@ -67,7 +67,10 @@ export class QueuePlace {
     this.#ticket = context.settings.world.nowMicros();
   }
 
-  /** A round that takes or renews the place. It asks the instances where the last request is queued, too. */
+  /**
+   * Creates a round that takes or renews the place in the queue. It includes the instances where the previous request
+   * is queued.
+   */
   round(terms: Omit<RoundTerms, 'request' | 'asked'>): RoundRunner {
     const { firstAsked, hints } = this.#context;
     const { keys, ttlMs } = this.#terms;
@@ -93,7 +96,7 @@ export class QueuePlace {
       onStray(message, instance);
   }
 
-  /** The won round, if the grants that have arrived make a lock. */
+  /** Returns a won round if the hand-over messages received so far form a lock. */
   takeLock(): RoundRunner | undefined {
     const last = this.#last;
     const grants = [...this.#grants];
@@ -119,7 +122,7 @@ export class QueuePlace {
     return runner.isWon ? runner : undefined;
   }
 
-  /** Leaves the queues. A caller without the lock passes on whatever it has been granted meanwhile. */
+  /** Leaves the queues. If the caller didn't get the lock, it releases anything it was granted meanwhile. */
   leave(isAcquired: boolean): void {
     const runner = this.#last?.runner;
     const instances = new Set([...this.#queuedAt(), ...(isAcquired ? [] : this.#grants.keys())]);
@@ -133,7 +136,10 @@ export class QueuePlace {
     }
   }
 
-  /** Where the last request may not have arrived, it has not taken over what the one before it was granted. */
+  /**
+   * Releases the previous value on instances that may have missed the last request, and so may still hold a grant for
+   * it.
+   */
   #releasePrevious(): void {
     const runner = this.#last?.runner;
     if (runner === undefined || this.#previous === '-' || (runner.isWon && !runner.mayGrantLate)) return;
@@ -167,7 +173,10 @@ export class QueuePlace {
     return asked.filter((instance) => ['held', 'unanswered'].includes(verdicts[instance]?.kind ?? ''));
   }
 
-  /** The earliest time at which the grants can have been made: the request can't have arrived before it was sent. */
+  /**
+   * Returns the earliest time at which the grants can have been made: when the request was sent, plus its wait in the
+   * queue.
+   */
   #leaseStart(sent: Moment, waitedMs: number): Moment {
     const { clockRateBound, world } = this.#context.settings;
     const leastMs = Math.max(0, waitedMs * (1 - 2 * clockRateBound) - CLOCK_GRAIN_MS);

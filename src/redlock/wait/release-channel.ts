@@ -1,20 +1,19 @@
 /**
- * ReleaseChannel: one channel on which releases are published, at all instances. While there are listeners, a failed
- * or lost subscription is repeated. Messages may have been missed in the meantime, so the listeners are told to
- * check.
+ * A subscription to one release channel on all instances. A failed or lost subscription is retried, and the listeners
+ * are then told to check the lock, because they may have missed a message.
  */
 import type { Timer } from '../../base/world.ts';
 import type { Unsubscribe } from '../../client/instance.ts';
 import type { RequestBatcher } from '../instance/request-batcher.ts';
 import type { QuorumContext } from '../quorum/quorum-context.ts';
 
-/** Delays between attempts to subscribe at one instance: doubled each time up to the longest, half of each random. */
+/** The backoff for resubscribing to one instance. It doubles up to the limit, and half of each delay is random. */
 const FIRST_RETRY_MS = 100;
 const LONGEST_RETRY_MS = 5_000;
 
 export interface ChannelListener {
   hear(message: string, instance: number): void;
-  /** A release may have been published that was not received. */
+  /** Called when a release may have been published without being received. */
   missed(): void;
 }
 
@@ -27,7 +26,7 @@ export class ReleaseChannel {
   readonly #stops = new Set<Unsubscribe>();
   readonly #retries = new Set<Timer>();
   readonly #afterwards: ChannelListener['hear'] | undefined;
-  /** How many listeners it has had. */
+  /** How many listeners have ever been added. */
   uses = 0;
   #isClosed = false;
 
@@ -85,7 +84,7 @@ export class ReleaseChannel {
     );
     if (this.#isClosed) return unsubscribe?.();
     if (unsubscribe === undefined || isLost) return this.#retry(batcher, failures + 1);
-    // A new function, because an instance may return the same one twice.
+    // Wrap it in a new function, because `#stops` is a set and instances may return the same function twice.
     stop = () => unsubscribe();
     this.#stops.add(stop);
     if (failures > 0) for (const listener of this.#listeners) listener.missed();

@@ -11,14 +11,17 @@ import { sleep, wakerOf } from './sleep.ts';
 const KEEP_OPEN_MS = 5_000;
 /** How long this process lets others go first after it has released a lock that they wait for. Allows for one round. */
 const YIELD_MS = 3;
-/** For how many locks that is remembered. */
+/** The most locks for which a recent contended release is remembered. */
 const MAX_CONTENDED = 256;
 
 /** One caller's subscription to some channels. */
 export interface Subscription {
-  /** Whether a quorum has confirmed it, so that messages can be expected to arrive. */
+  /** Whether a quorum has confirmed the subscription, so that messages can be expected to arrive. */
   readonly hearsQuorum: boolean;
-  /** Resolves when a quorum has confirmed it, or can't be expected to. @param ttlMs of the lock that is waited for */
+  /**
+   * Resolves once the subscription attempts have finished or timed out. @param ttlMs the TTL of the awaited lock, from
+   * which the timeout is derived
+   */
   ready(ttlMs: number): Promise<void>;
   close(): void;
 }
@@ -34,7 +37,7 @@ export class ReleaseFeed {
     this.#context = context;
   }
 
-  /** False as long as nobody has had to wait, which is all that an uncontended lock needs to know. */
+  /** False until some caller has had to wait. Uncontended locks check only this. */
   get isActive(): boolean {
     return this.#channels.size > 0 || this.#contended.size > 0;
   }
@@ -44,7 +47,9 @@ export class ReleaseFeed {
     return (this.#channels.get(name)?.confirmed ?? 0) >= this.#context.quorum.votes;
   }
 
-  /** How much longer this process lets other processes go first; zero or less if it may ask. */
+  /**
+   * Returns how much longer this process should let other processes go first. Zero or less means that it may ask now.
+   */
   yieldMs([name = '']: readonly string[]): number {
     const atMs = this.#contended.get(name);
     return atMs === undefined ? 0 : atMs + YIELD_MS - this.#context.settings.world.monotonicMs();
@@ -82,9 +87,9 @@ export class ReleaseFeed {
   }
 
   /**
-   * Notes a release by this process.
-   * @param awaited the channels on which callers wait for such a lock
-   * @param listeners how many subscribers were told, including this process
+   * Records a release by this process, so that it yields if other processes are waiting.
+   * @param awaited the channels on which callers wait for this lock
+   * @param listeners how many subscribers received the release, including this process
    */
   noteOwnRelease(
     awaited: readonly string[],
@@ -110,7 +115,10 @@ export class ReleaseFeed {
     return channel;
   }
 
-  /** One timer serves many callers: when it fires, it looks whether the channel has been used since. */
+  /**
+   * Closes an idle channel after a delay. The timer isn't reset on each use; when it fires, it checks whether the
+   * channel was used meanwhile.
+   */
   #closeLater(name: string): void {
     const channel = this.#channels.get(name);
     if (channel === undefined || channel.hasListeners || this.#closeTimers.has(name)) return;

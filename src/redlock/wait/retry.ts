@@ -1,9 +1,9 @@
-/** Delays between rounds: exponential with full jitter, or a function of the caller. */
+/** Delays between rounds: exponential backoff with full jitter, or the user's own function. */
 import type { Backoff, RetryDelay } from '../quorum/option.ts';
 
 const BASE_MS = 5;
 const CAP_MS = 1_000;
-/** 2^30 times any base is beyond any cap. */
+/** Limits the exponent. After 30 doublings, the delay has long since reached its cap. */
 const MAX_DOUBLINGS = 30;
 
 /** The delay after round number `attempt` (from 1), ms; 0 if the caller's function returns an invalid value. */

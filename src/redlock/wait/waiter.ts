@@ -1,6 +1,7 @@
 /**
- * Everything that can end one caller's wait for a lock: a grant or an invitation in its inbox, if it has a place in the
- * lock's queue, and a release on the lock's own channel, which wakes all other kinds of waiters at once.
+ * Listens for whatever can end one caller's wait for a lock. A caller in the lock's queue gets a hand-over or an
+ * invitation to retry in its inbox. All other kinds of waiters are woken together by a release on the lock's own
+ * channel.
  */
 import { microtask } from '../../base/event-loop.ts';
 import type { ResourceKeys } from '../instance/key.ts';
@@ -16,7 +17,7 @@ export interface WaiterServices {
   readonly releaseFeed: ReleaseFeed;
   /** Identifies this Redlock object in the queues. */
   readonly client: string;
-  /** Releases a grant that nobody waits for. */
+  /** Releases a grant that no caller is waiting for. */
   readonly onStray: (keys: ResourceKeys, message: string, instance: number) => void;
 }
 
@@ -34,7 +35,10 @@ export class Waiter implements Waker {
   #place: QueuePlace | undefined;
   #inbox: Subscription | undefined;
   #broadcasts: Subscription | undefined;
-  /** Several instances may publish the same release. */
+  /**
+   * The value of the last release seen. It filters out duplicates, because several instances may publish the same
+   * release.
+   */
   #lastRelease = '';
   #isWoken = false;
   #wake: (() => void) | undefined;
@@ -55,7 +59,7 @@ export class Waiter implements Waker {
     return (this.#broadcasts ?? this.#inbox)?.hearsQuorum === true;
   }
 
-  /** Joins a subscription that earlier callers have left open, so that the first request already waits. */
+  /** Reuses a subscription that earlier callers left open, so that even the first request can join the queue. */
   resume(): void {
     const { releaseFeed, client } = this.#services;
     const { queued, channels } = this.#terms;
@@ -65,8 +69,8 @@ export class Waiter implements Waker {
   }
 
   /**
-   * Subscribes to what will announce the release, given these refusals.
-   * @returns true if a subscription is new. The caller must then ask again, because it may have missed the release
+   * Subscribes to the channels that will announce the release, depending on who holds the lock.
+   * @returns true if a subscription is new. The caller must then retry, because it may have missed the release
    */
   async listen(verdicts: readonly Verdict[]): Promise<boolean> {
     const { queued, ttlMs } = this.#terms;

@@ -1,18 +1,18 @@
-/** Acknowledgements: the clients that wait, with WAIT or WAITAOF, until their writes are in enough places. */
+/** Tracks the clients that are blocked in WAIT or WAITAOF until enough replicas or disks have their writes. */
 import type { Reply } from '../../base/reply.ts';
 import type { Session } from '../../core/client/session.ts';
 import { Block, type Outcome } from '../../core/command/outcome.ts';
 import type { Executor } from '../../core/run/executor.ts';
 
-/** Where the writes are now. */
+/** How far a client's writes have been replicated. */
 export interface Progress {
-  /** As the command answers it. */
+  /** The reply that the command would give now. */
   readonly reply: Reply;
   readonly isEnough: boolean;
 }
 
 export interface Wish {
-  /** 0 waits for ever. */
+  /** With 0, the client waits forever. */
   readonly timeoutMs: number;
   readonly look: () => Progress;
 }
@@ -34,7 +34,10 @@ export class Acknowledgements {
     return this.#pending.length > 0;
   }
 
-  /** The reply, or a wait for it. `request` asks the replicas how far they are. */
+  /**
+   * Returns the reply immediately if the condition is met, and otherwise blocks the client. `request` asks the replicas
+   * for their offsets.
+   */
   wait(session: Session, wish: Wish, request: () => void): Outcome {
     const { timeoutMs, look } = wish;
     const now = look();
@@ -50,7 +53,7 @@ export class Acknowledgements {
     return block;
   }
 
-  /** To be called when a replica has told how far it is, or the engine's own disk has more. */
+  /** Unblocks the clients whose condition is now met. Called after a replica's acknowledgement or a local fsync. */
   check(): void {
     if (this.#pending.length === 0) return;
     this.#pending = this.#stillWaiting();
@@ -60,7 +63,7 @@ export class Acknowledgements {
     }
   }
 
-  /** Without those that have had their answer, or have gone. */
+  /** Filters out clients that have been answered or have disconnected. */
   #stillWaiting(): readonly PendingWait[] {
     return this.#pending.filter(({ session, block }) => session.waiter?.block === block);
   }

@@ -1,6 +1,6 @@
 /**
- * ConnectedReplicas: the replicas of one engine, in the process and outside of it: how they get the data, what they have
- * acknowledged, and the clients that wait for that.
+ * Manages an engine's replicas, both in-process and remote: their synchronisation, their acknowledged offsets, and the
+ * clients that wait for those.
  */
 import { type ByteString, bytes, toLower } from '../../base/bytes.ts';
 import { SYNTAX } from '../../base/error-reply.ts';
@@ -24,20 +24,20 @@ const NOT_SYNCHRONIZED = new ErrorReply("NOMASTERLINK Can't SYNC while not conne
 const FAILOVER_OF_OTHERS = new ErrorReply('ERR PSYNC FAILOVER replid must match my replid.');
 const PING = [bytes('PING')];
 const ASK = [bytes('REPLCONF'), bytes('GETACK'), bytes('*')];
-/** How often replicas on connections are looked after. */
+/** How often remote replicas are checked for timeouts and due pings. */
 const CARE_MS = 1000;
 
 /** The engine that the replicas belong to. */
 export interface Owner extends Origin, Pick<Retiring, 'isReplica' | 'offset' | 'handOver' | 'promote'> {
-  /** It has no master, or the data of its master. */
+  /** Whether the engine is a master, or a replica that is in sync with its master. */
   readonly isSynchronized: boolean;
-  /** To be called when the stream begins or ends to be written. */
+  /** Called when the replication stream is turned on or off. */
   configured(): void;
-  /** Its master wants to know how far it is. */
+  /** Sends this engine's offset to its own master. */
   acknowledge(): void;
 }
 
-/** What a replica says about itself with REPLCONF. */
+/** Handlers for the options that a replica sends with REPLCONF. */
 const SETTINGS: Readonly<Record<string, (replica: RemoteReplica, value: ByteString) => void>> = {
   'listening-port': (replica, value) => void (replica.announcedPort = integerArg(value)),
   'ip-address': (replica, value) => void (replica.announcedHost = value),
@@ -63,7 +63,7 @@ const SETTINGS: Readonly<Record<string, (replica: RemoteReplica, value: ByteStri
 export class ConnectedReplicas implements Replicas {
   readonly #owner: Owner;
   readonly #links = new Set<LocalLink>();
-  /** Also clients that have said something about themselves and are no replicas yet. */
+  /** The remote replicas, including clients that have sent REPLCONF but not PSYNC yet. */
   readonly #remotes = new Map<Session, RemoteReplica>();
   readonly #acknowledgements: Acknowledgements;
   readonly #failover: Failover;
@@ -101,7 +101,7 @@ export class ConnectedReplicas implements Replicas {
     return this.#failover.state;
   }
 
-  /** All that have the data, or are about to get them. */
+  /** All replicas that are online or synchronising. */
   get all(): readonly ReplicaFacts[] {
     const local = [...this.#links].map(
       ({ replica, lagMs }): ReplicaFacts => ({
@@ -115,7 +115,7 @@ export class ConnectedReplicas implements Replicas {
     return [...local, ...this.#attached()];
   }
 
-  /** How many are near enough for `min-replicas-to-write`. */
+  /** Counts the replicas whose lag is low enough for `min-replicas-to-write`. */
   countGood(): number {
     const most = this.#owner.core.config['min-replicas-max-lag'];
     return this.all.filter(({ state, lagSeconds }) => state === 'online' && lagSeconds <= most).length;
@@ -128,7 +128,7 @@ export class ConnectedReplicas implements Replicas {
     });
   }
 
-  /** What was written after that point; undefined where a replica needs all data. From now on, the stream is kept. */
+  /** Returns the backlog after `point`, or undefined if the replica needs a full sync. It also turns the backlog on. */
   continuationOf(point: Continuation | undefined): Buffer | undefined {
     const { stream, isReplica } = this.#owner;
     const missing = stream.since(point);
@@ -139,7 +139,9 @@ export class ConnectedReplicas implements Replicas {
     return missing;
   }
 
-  /** They were there before this engine has started, and will be again: the stream is written for them. */
+  /**
+   * Turns the replication stream on after a restart, so that former replicas can resync partially when they reconnect.
+   */
   expect(): void {
     this.#owner.stream.write();
     this.#owner.configured();
@@ -159,7 +161,7 @@ export class ConnectedReplicas implements Replicas {
     this.#careLater();
   }
 
-  /** The data have another history now, or an id that the replicas do not know: every one must ask again. */
+  /** Disconnects all replicas so that they resync, because the data or the replication ID has changed. */
   disconnect(): void {
     for (const { session } of this.#attached()) session.peer.close({ flush: false });
     for (const link of [...this.#links]) link.reconnect();
@@ -171,7 +173,7 @@ export class ConnectedReplicas implements Replicas {
     this.#farewell.check();
   }
 
-  /** The same, while replies are on their way. */
+  /** Checks the waiting clients in a later turn, for callers that may be in the middle of sending replies. */
   acknowledgedSoon(): void {
     if (this.#acknowledgements.hasPending) this.#owner.core.world.defer(() => this.#acknowledgements.check());
   }
@@ -312,7 +314,10 @@ export class ConnectedReplicas implements Replicas {
     );
   }
 
-  /** Looks after the replicas each second, or when the backlog has served its time; a closed engine does nothing. */
+  /**
+   * Schedules the next check of the remote replicas. If there are no replicas, it schedules freeing the backlog after
+   * `repl-backlog-ttl`.
+   */
   #careLater(): void {
     const { core, stream } = this.#owner;
     this.#care?.cancel();
@@ -324,7 +329,10 @@ export class ConnectedReplicas implements Replicas {
       this.#care = core.world.setTimer(() => this.#endStream(), this.#leftAtMs + ttlMs - core.world.nowMs());
   }
 
-  /** Nobody has read it for long. */
+  /**
+   * Turns off the replication stream and frees the backlog, because no replica has been connected for
+   * `repl-backlog-ttl`.
+   */
   #endStream(): void {
     const { stream, isReplica } = this.#owner;
     if (isReplica) return;

@@ -1,6 +1,6 @@
 /**
- * Failover: FAILOVER makes a replica the master and this engine its replica, without a lost write: writes are held back
- * until the replica has everything.
+ * Implements FAILOVER, which swaps the roles of this engine and a replica without losing writes. Writes are paused
+ * until the replica has caught up.
  */
 import { ErrorReply } from '../../base/reply.ts';
 import type { Timer } from '../../base/world.ts';
@@ -18,25 +18,25 @@ const FORCE_NEEDS = new ErrorReply(
 const NO_SUCH_REPLICA = new ErrorReply('ERR FAILOVER target HOST and PORT is not a replica.');
 const NOT_ONLINE = new ErrorReply('ERR FAILOVER target replica is not online.');
 
-/** Without a timeout, writes are held back for so long at most. */
+/** The longest write pause, used if FAILOVER has no timeout. */
 const LONGEST_PAUSE_MS = 2 ** 31 - 1;
 
-/** What a failover needs of the engine that hands over. */
+/** The interface of the master that steps down. */
 export interface Retiring {
   readonly core: Core;
   readonly isReplica: boolean;
   readonly offset: number;
   readonly replicas: readonly ReplicaFacts[];
-  /** Asks the replicas how far they are. */
+  /** Asks the replicas for their offsets. */
   requestAcknowledgements(): void;
-  /** Makes the replica a master and follows it; `answered` is told whether it has agreed. */
+  /** Promotes the replica and becomes its replica. `answered` is called with whether the replica accepted. */
   handOver(to: ServerAddress, answered: (hasAgreed: boolean) => void): void;
-  /** Is master again: the replica has not agreed. */
+  /** Becomes a master again, because the failover was aborted. */
   promote(): void;
 }
 
 export class Failover {
-  /** The server's words in INFO. */
+  /** The value of `master_failover_state` in INFO. */
   state: 'no-failover' | 'waiting-for-sync' | 'failover-in-progress' = 'no-failover';
   readonly #node: Retiring;
   #target: ServerAddress | undefined;
@@ -46,7 +46,7 @@ export class Failover {
     this.#node = node;
   }
 
-  /** @throws ErrorReply where that is not possible */
+  /** @throws ErrorReply if a failover isn't possible */
   start({ target, timeoutMs, isForced }: FailoverOptions): void {
     const { core, replicas } = this.#node;
     if (this.state !== 'no-failover') throw RUNNING;
@@ -71,7 +71,7 @@ export class Failover {
     });
   }
 
-  /** To be called when a replica has told how far it is. */
+  /** Hands over if a suitable replica has caught up. Called after each acknowledgement. */
   check(): void {
     if (this.state !== 'waiting-for-sync') return;
     const { replicas, offset } = this.#node;
@@ -84,7 +84,7 @@ export class Failover {
     if (ready !== undefined) this.#handOver(ready.address);
   }
 
-  /** FAILOVER ABORT. @throws ErrorReply where none is under way */
+  /** Aborts the failover, as FAILOVER ABORT does. @throws ErrorReply if none is in progress */
   abort(reason: string): void {
     if (this.state === 'no-failover') throw NOT_RUNNING;
     this.#node.core.log.write('notice', `Aborting failover: ${reason}`);

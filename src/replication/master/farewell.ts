@@ -1,9 +1,9 @@
-/** Farewell: a master that is about to end holds writes back until its replicas have everything. */
+/** Delays a master's shutdown, with writes paused, until its replicas have caught up. */
 import type { Retiring } from './failover.ts';
 
 export class Farewell {
   readonly #node: Retiring;
-  /** What every replica must have. */
+  /** The offset that every replica must reach. */
   #offset = 0;
   #end: ((isReady: boolean) => void) | undefined;
   #over: Promise<boolean> | undefined;
@@ -13,8 +13,9 @@ export class Farewell {
   }
 
   /**
-   * Resolves when all replicas have everything, or `shutdown-timeout` is over; with false if the master stays after all.
-   * Undefined where nobody lacks anything. With `isNow` it waits only if another end does, as redis-server.
+   * Resolves to true when all replicas have caught up or `shutdown-timeout` has passed, or to false if the shutdown is
+   * aborted. Returns undefined if there is nothing to wait for. With `isNow`, it only waits if another shutdown is
+   * already waiting, as in redis-server.
    */
   begin({ isNow }: { readonly isNow: boolean }): Promise<boolean> | undefined {
     if (this.#over !== undefined) return this.#over;
@@ -37,12 +38,12 @@ export class Farewell {
     return this.#over;
   }
 
-  /** To be called when a replica has told how far it is, or has left. */
+  /** Called when a replica has acknowledged an offset or disconnected. */
   check(): void {
     if (this.#end !== undefined && this.#isReady) this.#end(true);
   }
 
-  /** The master stays; false where it was not about to end. */
+  /** Aborts the shutdown. Returns false if none was in progress. */
   stay(): boolean {
     const wasLeaving = this.#end !== undefined;
     this.#end?.(false);

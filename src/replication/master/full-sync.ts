@@ -1,11 +1,11 @@
-/** FullSync: sends one snapshot of all data to every replica that waits for one, and again while there are more. */
+/** Runs full syncs: sends one snapshot to all replicas that are waiting for one, and repeats while more are waiting. */
 import type { Core } from '../../core/core.ts';
 import { writeWithoutKeys } from '../../persistence/snapshot/rdb-form.ts';
 import { dialectFor } from '../../persistence/value/rdb-version.ts';
 import type { ReplicationStream } from '../stream/replication-stream.ts';
 import type { RemoteReplica } from './remote-replica.ts';
 
-/** The engine whose data are sent. */
+/** The engine whose data is sent. */
 export interface Origin {
   readonly core: Core;
   readonly stream: ReplicationStream;
@@ -44,7 +44,7 @@ export class FullSync {
     replica.endSnapshot();
   }
 
-  /** To all that wait for a snapshot of this kind. */
+  /** Sends one snapshot to all waiting replicas that need this RDB version. */
   async #sendOnce(valkeyVersion: number | undefined): Promise<void> {
     const { core, stream } = this.#origin;
     let replicas: readonly RemoteReplica[] = [];

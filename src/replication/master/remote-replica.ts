@@ -1,6 +1,6 @@
 /**
- * RemoteReplica: a replica on a connection, as its master sees it. It first gets all data, unless it has most of them, and
- * then the stream of writes.
+ * The master's view of a replica that is connected over a socket. The replica first gets a snapshot, unless it can
+ * resync partially, and then the replication stream.
  */
 
 import type { Session } from '../../core/client/session.ts';
@@ -10,33 +10,39 @@ import type { ReplicaFacts } from '../state/info.ts';
 
 export class RemoteReplica {
   readonly session: Session;
-  /** `handshake` until PSYNC, then the server's words. */
+  /** `handshake` until PSYNC arrives, then the state that INFO reports. */
   state: 'handshake' | ReplicaFacts['state'] = 'handshake';
   offset = 0;
   diskOffset = -1;
   acknowledgedAtMs = 0;
   announcedPort = 0;
   announcedHost = '';
-  /** It can read a snapshot whose length is not known before. */
+  /**
+   * Whether the replica accepts a snapshot that ends with an EOF marker instead of starting with its length (`capa
+   * eof`).
+   */
   readsToMark = false;
-  /** It takes the id of a history that has another one now. */
+  /** Whether the replica accepts a new replication ID in a partial resync (`capa psync2`). */
   knowsNewIds = false;
-  /** It has sent SYNC, not PSYNC, and says nothing more. */
+  /** Whether the replica used the old SYNC command, and so never sends acknowledgements. */
   isSilent = false;
-  /** It wants a snapshot and nothing else, as `redis-cli --rdb` does. */
+  /** Whether the client only wants a snapshot, as `redis-cli --rdb` does. */
   wantsSnapshotOnly = false;
-  /** The version of Valkey that it runs; undefined: it is a Redis, which does not say it. */
+  /** The replica's Valkey version. Undefined for Redis, which doesn't report its version. */
   valkeyVersion: number | undefined;
-  /** It wants a snapshot without keys: with the functions alone, or nothing; undefined: with all. */
+  /** Set if the client wants a snapshot without keys, containing only the functions or nothing at all. */
   filter: 'functions' | 'nothing' | undefined;
   readonly #core: Core;
-  /** What was written since the beginning of the snapshot, and so is not in it. */
+  /** The writes since the snapshot began, which are sent after it. */
   #held: Buffer[] = [];
   #heldBytes = 0;
-  /** The snapshot, where its length must be said first. */
+  /** The buffered snapshot, for a replica that needs its length in advance. */
   #snapshot: Buffer[] = [];
   #mark = '';
-  /** It must say that it has read the snapshot before more is sent, because it looks for the mark at the end of what it reads. */
+  /**
+   * Whether to wait for an ACK before sending the stream. The replica only looks for the EOF marker at the end of each
+   * read, so nothing may follow the marker until then.
+   */
   #mustAnswer = false;
 
   constructor(core: Core, session: Session) {
@@ -49,7 +55,7 @@ export class RemoteReplica {
     return { host: this.announcedHost || host, port: this.announcedPort || Number(port) };
   }
 
-  /** Since it last said how far it is; it says nothing before it has loaded its snapshot. */
+  /** The seconds since the replica's last acknowledgement. It is 0 until the replica is online. */
   get lagSeconds(): number {
     if (this.state !== 'online') return 0;
     return Math.floor((this.#core.world.nowMs() - this.acknowledgedAtMs) / 1000);
@@ -60,7 +66,7 @@ export class RemoteReplica {
     this.session.peer.send?.(typeof bytes === 'string' ? Buffer.from(bytes) : bytes, sent);
   }
 
-  /** Takes a part of the stream. */
+  /** Sends part of the replication stream, or buffers it while the snapshot is being sent. */
   take(bytes: Buffer): void {
     if (this.state === 'online') this.send(bytes);
     if (this.state !== 'send_bulk') return;
@@ -70,14 +76,14 @@ export class RemoteReplica {
     if (hardBytes > 0 && this.#heldBytes > hardBytes) this.session.peer.close({ flush: false });
   }
 
-  /** It goes on where it was, with what it has missed. */
+  /** Accepts a partial resync, and sends the missing part of the backlog. */
   continue(id: string, missing: Buffer): void {
     this.send(this.knowsNewIds ? `+CONTINUE ${id}\r\n` : '+CONTINUE\r\n');
     this.send(missing);
     this.#goOnline();
   }
 
-  /** A snapshot begins that shows the data at this point of their history. */
+  /** Starts a full sync with a snapshot at this replication ID and offset. */
   beginSnapshot({ id, offset }: { readonly id: string; readonly offset: number }, mark: string): void {
     this.state = 'send_bulk';
     if (!this.isSilent) this.send(`+FULLRESYNC ${id} ${offset}\r\n`);
@@ -85,7 +91,7 @@ export class RemoteReplica {
     if (this.#mark !== '') this.send(`$EOF:${mark}\r\n`);
   }
 
-  /** Takes the next piece of the snapshot; resolves when it has left. */
+  /** Sends or buffers the next chunk of the snapshot. Resolves when the caller may continue. */
   takePiece(piece: Buffer): Promise<void> {
     if (this.#mark !== '') return new Promise((resolve) => this.send(piece, resolve));
     this.#snapshot.push(piece);
@@ -104,7 +110,7 @@ export class RemoteReplica {
     else this.#mustAnswer = true;
   }
 
-  /** REPLCONF ACK */
+  /** Handles REPLCONF ACK. */
   acknowledge(offset: number, diskOffset: number): void {
     this.offset = Math.max(this.offset, offset);
     this.diskOffset = Math.max(this.diskOffset, diskOffset);

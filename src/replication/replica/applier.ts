@@ -1,4 +1,4 @@
-/** Applier: runs on a replica what its master has written. */
+/** Applies a master's writes on a replica. */
 import { bytes } from '../../base/bytes.ts';
 import type { ErrorReply } from '../../base/reply.ts';
 import { type Peer, type QueuedCommand, Session, SILENT_PEER } from '../../core/client/session.ts';
@@ -15,7 +15,7 @@ const NO_ROOM =
 export class Applier {
   readonly #core: Core;
   #session: Session;
-  /** The database that the master has named last. */
+  /** The database that the master selected last. */
   #selected = ANY_DATABASE;
 
   constructor(core: Core) {
@@ -27,7 +27,7 @@ export class Applier {
     return this.#session;
   }
 
-  /** The master has another connection; the database that it has selected stays. */
+  /** Starts a session for a new connection to the master. The selected database carries over. */
   connected(peer: Peer): void {
     this.#session = this.#newSession(this.#core.clients.newId(), peer, this.#session.db);
   }
@@ -48,8 +48,9 @@ export class Applier {
   }
 
   /**
-   * Runs one unit. A command that fails here, unlike at the master, is told to the log: the data differ from now on.
-   * @throws Error where there is no room for the data, before anything has run
+   * Applies one command or transaction. A command that fails here is logged, because the replica now differs from its
+   * master.
+   * @throws Error if there isn't enough memory, before anything is applied
    */
   apply(group: EffectGroup): void {
     const { memory, executor } = this.#core;
@@ -72,7 +73,10 @@ export class Applier {
     else executor.apply(this.#session, unit, this.#failed);
   }
 
-  /** A unit needs no MULTI and EXEC to run as a whole, but they are counted and shown, as the master has sent them. */
+  /**
+   * The commands already run atomically. MULTI and EXEC are only counted in the statistics and shown in MONITOR,
+   * because the master sent them.
+   */
   #applyTransaction(unit: QueuedCommand[]): void {
     const { executor } = this.#core;
     if (unit[0]?.command.name === 'select') executor.apply(this.#session, unit.splice(0, 1), this.#failed);

@@ -1,4 +1,7 @@
-/** Follower: an engine as the replica of a master, wherever that is: it takes over the data, and then each write. */
+/**
+ * The replica side of an engine, whether its master is in-process or remote. It takes over the master's data, and then
+ * applies each write.
+ */
 
 import type { Peer, Session } from '../../core/client/session.ts';
 import type { EffectGroup } from '../../core/command/effect.ts';
@@ -12,7 +15,7 @@ export class Follower {
   readonly core: Core;
   readonly #stream: ReplicationStream;
   readonly #applier: Applier;
-  /** Replicas of this one must ask again where they can go on. */
+  /** Makes this engine's own replicas resync. */
   readonly #disconnectReplicas: () => void;
 
   constructor(core: Core, stream: ReplicationStream, disconnectReplicas: () => void) {
@@ -26,7 +29,7 @@ export class Follower {
     return this.#stream.offset;
   }
 
-  /** Where it could go on; undefined where it has no history. */
+  /** The replication ID and offset for a partial resync, or undefined if a full sync is needed. */
   get continuation(): Continuation | undefined {
     return this.#stream.end;
   }
@@ -36,44 +39,47 @@ export class Follower {
     return this.#applier.database;
   }
 
-  /** The client that its master is. */
+  /** The session in which the master's commands run. */
   get session(): Session {
     return this.#applier.session;
   }
 
-  /** Its master sends its writes from now on, by this connection. */
+  /** Records the connection over which the master now sends its writes. */
   connected(peer: Peer): void {
     this.#applier.connected(peer);
   }
 
-  /** Its data were loaded, and belong to a stream up to there: it can go on with it. */
+  /** Restores the replication ID and offset from a loaded snapshot, so that a partial resync is possible. */
   resume(place: StreamPlace): void {
     this.#stream.adopt(place);
     this.#applier.database = place.db;
   }
 
-  /** Applies a unit and passes it on. @throws Error where there is no room for the data */
+  /**
+   * Applies one unit of the stream, and relays it to this engine's own replicas. @throws Error if there isn't enough
+   * memory
+   */
   receive(unit: StreamUnit): void {
     this.#applier.apply(unit.group);
     this.#stream.feed.relay(unit);
   }
 
-  /** Its data were replaced by those of a master. */
+  /** Takes on the master's replication ID and offset after a full sync. */
   adopt(point: Continuation): void {
     this.#stream.adopt(point);
     this.core.persistence.get()?.dataReplaced();
     this.#disconnectReplicas();
   }
 
-  /** Its master has another id than before, and the same data. */
+  /** Takes on the master's new replication ID after a partial resync. */
   rename(id: string): void {
     this.#stream.branch(id);
     this.#disconnectReplicas();
   }
 
   /**
-   * Somebody waits for such a change without asking for it: subscribers, blocked clients, monitors, clients that cache keys,
-   * or replicas of this one, to which it passes everything on.
+   * Whether these writes must be applied promptly, because someone would notice them without sending a request:
+   * subscribers, blocked clients, monitors, clients with tracking on, or this engine's own replicas.
    */
   isObserved(group: EffectGroup): boolean {
     const { waiting, pubsub, keyspace, observer, tracking } = this.core;

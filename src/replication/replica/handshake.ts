@@ -1,4 +1,4 @@
-/** The handshake of a replica with its master, until the master says from where on it sends the stream. */
+/** A replica's handshake with its master, from PING to the reply to PSYNC. */
 import { bytes, fromText } from '../../base/bytes.ts';
 import type { Core } from '../../core/core.ts';
 import { encodeRequest } from '../../wire/request.ts';
@@ -6,15 +6,18 @@ import { addressOf } from '../state/info.ts';
 import type { Continuation } from '../stream/replication-stream.ts';
 import type { SocketInput } from './socket-input.ts';
 
-/** The master cannot answer now; it may later. */
+/** Matches the errors of a master that can't sync now, but may later. */
 const NOT_NOW = /^-(NOMASTERLINK|LOADING)/;
-/** Errors of PING that come from a master that is there. */
+/** Matches the errors to PING that still show that the master is alive. */
 const ALIVE = /^-(NOAUTH|NOPERM|ERR operation not permitted)/;
 
-/** Valkey sends its snapshots as this version of it reads them. Redis does not know the question, and sends its own. */
+/**
+ * The version that we report with REPLCONF. Valkey picks an RDB format that this version can read. Redis rejects the
+ * option, and sends its own format.
+ */
 const READS_LIKE = '9.1.0';
 
-/** How the master answers: the replica goes on, or it gets all data first. */
+/** The master's reply to PSYNC: a partial resync or a full sync. */
 export type SyncAnswer =
   | { readonly kind: 'continue'; readonly id: string | undefined }
   | { readonly kind: 'full'; readonly id: string | undefined; readonly offset: number };
@@ -22,13 +25,13 @@ export type SyncAnswer =
 export interface HandshakeOptions {
   readonly input: SocketInput;
   readonly send: (request: string) => void;
-  /** Where the replica wants to go on. */
+  /** The replication ID and offset from which the replica wants to continue. */
   readonly from: Continuation | undefined;
-  /** The master is a replica so far, and is to become master first. */
+  /** Whether the other server is still a replica, and must first promote itself (PSYNC FAILOVER). */
   readonly isFailover: boolean;
 }
 
-/** @throws Error that says what the master has refused */
+/** @throws Error if the master rejects a step of the handshake */
 export async function shakeHands(core: Core, options: HandshakeOptions): Promise<SyncAnswer> {
   const { input, send, from, isFailover } = options;
   const ask = (...words: readonly (string | number)[]): Promise<string> => {

@@ -1,7 +1,7 @@
 /**
- * LocalLink: connects a replica with a master in the same process. What the master writes waits here until somebody
- * asks the replica for something, or until there is much of it: so a test can still decide, when it fails the master, that
- * the last writes had not arrived yet.
+ * Connects a replica to a master in the same process. The master's writes are queued here until the replica gets a
+ * request or the queue grows large. So when a test fails the master, it can still decide that the last writes never
+ * arrived.
  */
 import type { Timer } from '../../base/world.ts';
 import { SILENT_PEER } from '../../core/client/session.ts';
@@ -13,27 +13,27 @@ import type { Continuation, ReplicationStream } from '../stream/replication-stre
 import { StreamReader } from '../stream/stream-reader.ts';
 import type { Follower } from './follower.ts';
 
-/** So much may have arrived and not be applied. */
+/** When the queue exceeds either of these limits, the writes are applied. */
 const MAX_WAITING_UNITS = 10_000;
 const MAX_WAITING_BYTES = 4 * 1024 * 1024;
-/** So much may be under way; then the replica is disconnected, as one that reads too slowly. */
+/** If simulated lag holds back more than this, the replica is disconnected like one that reads too slowly. */
 const MAX_LATE_BYTES = 256 * 1024 * 1024;
 
-/** What a link needs of the master. */
+/** The master's side of a link. */
 export interface MasterEnd {
   readonly core: Core;
   readonly replicas: {
-    /** What was written after that point; undefined where the replica needs all data. */
+    /** Returns the backlog after `point`, or undefined if the replica needs a full sync. */
     continuationOf(point: Continuation | undefined): Buffer | undefined;
     join(link: LocalLink): void;
     leave(link: LocalLink): void;
-    /** A replica has applied something. */
+    /** Called when a replica has applied more writes. */
     acknowledged(): void;
-    /** The same, while something else may be going on. */
+    /** Like `acknowledged`, but deferred, so that it is safe to call while a command is running. */
     acknowledgedSoon(): void;
   };
   readonly stream: ReplicationStream;
-  /** Applies what it has got from a master of its own. */
+  /** Applies the writes that the master has received from its own master. */
   settle(): void;
 }
 
@@ -46,13 +46,13 @@ export class LocalLink implements ReplicaLink<Core>, MasterSource, LocalFollower
   #lagMs = 0;
   #state: LinkState = 'connect';
   #isEnded = false;
-  /** It cannot take what the master has, and stays disconnected. */
+  /** Set if the replica couldn't apply the master's writes. It then stays disconnected. */
   #isUnable = false;
   #isApplying = false;
   #isDelivering = false;
   #timer: Timer | undefined;
   downSinceMs: number;
-  /** The same by the master's monotonic clock, which says how old a write is. */
+  /** When the link went down, on the master's monotonic clock, which also timestamps the writes. */
   #downAtMs: number;
 
   constructor(replica: Follower, master: MasterEnd, address: ServerAddress) {
@@ -164,20 +164,23 @@ export class LocalLink implements ReplicaLink<Core>, MasterSource, LocalFollower
     this.heal();
   }
 
-  /** The master asks each time that it wants to know. */
+  /** Does nothing, because an in-process master reads the replica's offset directly. */
   acknowledge(): void {}
 
   logSynced(): void {
     if (this.isUp) this.master.replicas.acknowledgedSoon();
   }
 
-  /** The master wants to know how far the replica is: it applies what has arrived, and the rest when that comes. */
+  /** Applies the writes that have arrived, and schedules the rest, so that the master sees an up-to-date offset. */
   requestAcknowledgement(): void {
     this.settle();
     this.#deliverSoon();
   }
 
-  /** Servers that follow each other have nobody's data to follow: one of these links stays down until one server leads. */
+  /**
+   * Whether connecting would make servers replicate each other in a cycle. The link then stays down until one of them
+   * becomes a master.
+   */
   get #isInRing(): boolean {
     let above = this.master.core;
     while (above !== this.replica.core) {
@@ -212,7 +215,7 @@ export class LocalLink implements ReplicaLink<Core>, MasterSource, LocalFollower
       if (from?.id !== id) replica.rename(id);
       this.#keep([...new StreamReader().read(missing, this.#nowMs)]);
     }
-    // A monitor of the replica shows where a write comes from.
+    // MONITOR on the replica shows the master's address for replicated writes.
     const addr = `${this.address.host}:${this.address.port}`;
     replica.connected({ ...SILENT_PEER, describe: () => ({ ...SILENT_PEER.describe(), addr }) });
     this.#state = 'connected';
@@ -221,7 +224,10 @@ export class LocalLink implements ReplicaLink<Core>, MasterSource, LocalFollower
     replica.core.log.write('notice', `MASTER <-> REPLICA sync: Finished with success, got ${kind}`);
   }
 
-  /** For those who wait without asking the replica: its subscribers and blocked clients, and WAIT at the master. */
+  /**
+   * Schedules delivery of the queued writes, for clients that wait without sending the replica a request: its
+   * subscribers and blocked clients, and WAIT on the master.
+   */
   #deliverSoon(): void {
     const [next] = this.#waiting;
     if (next === undefined || this.#isDelivering) return;

@@ -7,11 +7,14 @@ import type { ServerAddress } from '../../core/port/replication.ts';
 
 export interface OpeningSocket {
   readonly socket: Socket;
-  /** The event that says that it is open. */
+  /** The event that signals that the socket is connected. */
   readonly openEvent: 'connect' | 'secureConnect';
 }
 
-/** As redis-server, it asks who has signed the master's certificate, but not for which name. @throws Error of the disk */
+/**
+ * Like redis-server, this verifies who signed the master's certificate, but not its host name. @throws Error if a
+ * certificate or key file can't be read
+ */
 export function openSocket(config: Config, { host, port }: ServerAddress): OpeningSocket {
   const localAddress = config['bind-source-addr'];
   const place = { host, port, ...(localAddress !== '' && { localAddress }) };

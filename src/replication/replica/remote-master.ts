@@ -1,6 +1,6 @@
 /**
- * RemoteMaster: the connection of a replica to a master over TCP. It connects again whenever it is lost, and the replica
- * goes on where it was if the master still has what it has missed.
+ * A replica's TCP connection to its master. It reconnects whenever the connection is lost, with a partial resync if the
+ * master's backlog allows it.
  */
 import type { Socket } from 'node:net';
 import { bytes } from '../../base/bytes.ts';
@@ -17,13 +17,13 @@ import { openSocket } from './open-socket.ts';
 import { receiveSnapshot } from './snapshot-transfer.ts';
 import { SocketInput } from './socket-input.ts';
 
-/** How long it waits before it connects again, and how often it tells the master how far it is. */
+/** The delay before reconnecting, and the interval between acknowledgements. */
 const BEAT_MS = 1000;
 
 export interface RemoteMasterOptions {
-  /** The other side is a replica of this engine, and becomes its master now. */
+  /** Set for FAILOVER: the other server is currently this engine's replica, and must become its master. */
   readonly isFailover?: boolean;
-  /** Is told once whether the master has let this engine go on with it. */
+  /** Called once, with whether the first sync succeeded. */
   readonly onAnswer?: (hasContinued: boolean) => void;
 }
 
@@ -38,7 +38,7 @@ export class RemoteMaster implements MasterSource {
   #socket: Socket | undefined;
   #timer: Timer | undefined;
   #isEnded = false;
-  /** The master has been told that not all is on the disk yet. */
+  /** Whether the last acknowledgement reported unsynced data, so that another is due after the next fsync. */
   #owesDisk = false;
 
   constructor(follower: Follower, address: ServerAddress, options: RemoteMasterOptions = {}) {
@@ -49,7 +49,7 @@ export class RemoteMaster implements MasterSource {
     follower.core.world.defer(() => this.#connect());
   }
 
-  /** Everything that has arrived is applied already. */
+  /** Does nothing, because writes from a socket are applied as they arrive. */
   settle(): void {}
 
   end(): number {
@@ -63,7 +63,7 @@ export class RemoteMaster implements MasterSource {
     this.#socket?.destroy();
   }
 
-  /** Tells the master how far this replica is. */
+  /** Sends the replica's offset to the master. */
   acknowledge(): void {
     if (this.state !== 'connected') return;
     const { offset, core } = this.#follower;
@@ -174,7 +174,7 @@ export class RemoteMaster implements MasterSource {
     onAnswer?.(hasContinued);
   }
 
-  /** Each second while the connection is there. */
+  /** Sends an acknowledgement and checks for a timeout, once a second while connected. */
   #beat(): void {
     const { world, config, log } = this.#follower.core;
     this.#timer?.cancel();

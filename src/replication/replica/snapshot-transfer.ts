@@ -1,4 +1,4 @@
-/** Reads the snapshot with which a full synchronisation begins. The replica's data are as they were until it is whole. */
+/** Receives the snapshot of a full sync. The replica's data is unchanged until the snapshot is complete. */
 import type { Core } from '../../core/core.ts';
 import { DatasetLoader } from '../../persistence/load/dataset-loader.ts';
 import { RdbParser } from '../../rdb/file/file-parser.ts';
@@ -7,7 +7,7 @@ import type { SocketInput } from './socket-input.ts';
 
 const MARK_LENGTH = 40;
 
-/** Returns what puts the new data in the place of the old. @throws RdbDamage or UnfitContent */
+/** Returns a function that replaces the replica's data with the snapshot. @throws RdbDamage or UnfitContent */
 export async function receiveSnapshot(
   core: Core,
   input: SocketInput,

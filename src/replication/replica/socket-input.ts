@@ -1,4 +1,4 @@
-/** SocketInput: what comes from a socket, read line by line or piece by piece, and at last as a flow. */
+/** Reads a socket by lines or chunks during the handshake, and then switches to streaming. */
 import type { Socket } from 'node:net';
 
 const LF = 10;
@@ -27,7 +27,7 @@ export class SocketInput {
     socket.on('close', () => this.#finish(new Error('the connection was closed')));
   }
 
-  /** The next piece, as it came. @throws Error when the connection ends */
+  /** Returns the next chunk as it was received. @throws Error if the connection ends */
   async piece(): Promise<Buffer> {
     for (;;) {
       const piece = this.#pieces.shift();
@@ -40,12 +40,12 @@ export class SocketInput {
     }
   }
 
-  /** Gives back what was read too much. */
+  /** Puts back bytes that were read but not consumed. */
   unread(piece: Buffer): void {
     if (piece.length > 0) this.#pieces.unshift(piece);
   }
 
-  /** The next line that is not empty, without its end: empty ones only say that the other side is alive. */
+  /** Returns the next non-empty line, without its line ending. Empty lines are only keepalives. */
   async line(): Promise<string> {
     let text = '';
     for (;;) {
@@ -73,7 +73,7 @@ export class SocketInput {
     return Buffer.concat(taken);
   }
 
-  /** From now on, everything goes there at once. */
+  /** Switches to streaming: all buffered and future input goes straight to `flow`. */
   flowTo(flow: (piece: Buffer) => void): void {
     this.#flow = flow;
     const pieces = this.#pieces;

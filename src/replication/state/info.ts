@@ -1,4 +1,4 @@
-/** What INFO replication says, with the server's names and in its order. */
+/** The fields of INFO replication, with redis-server's names and order. */
 import type { Core } from '../../core/core.ts';
 import type { ReplicationFacts, ServerAddress } from '../../core/port/replication.ts';
 import type { MasterSource } from './master-source.ts';
@@ -7,15 +7,15 @@ import type { MasterSource } from './master-source.ts';
 export interface ReplicaFacts {
   readonly address: ServerAddress;
   readonly state: 'wait_bgsave' | 'send_bulk' | 'online';
-  /** Up to where it has acknowledged the stream. */
+  /** The offset that the replica has acknowledged. */
   readonly offset: number;
-  /** Up to where it has that in a log on its disk; -1 without one. */
+  /** The offset up to which the replica's AOF is on disk, or -1 if it has no AOF. */
   readonly diskOffset: number;
-  /** Seconds since it last did. */
+  /** The seconds since the replica's last acknowledgement. */
   readonly lagSeconds: number;
 }
 
-/** Where clients reach an engine, as its configuration says. */
+/** Returns the address at which clients can reach an engine, according to its configuration. */
 export function addressOf({ config }: Pick<Core, 'config'>): ServerAddress {
   const [bound = ''] = config.bind.split(' ');
   const isAny = bound === '' || bound === '0.0.0.0' || bound === '::' || bound === '*';
@@ -25,7 +25,7 @@ export function addressOf({ config }: Pick<Core, 'config'>): ServerAddress {
   };
 }
 
-/** The fields of a replica about its master. */
+/** Returns the fields that a replica reports about its master. */
 export function factsOfSource(core: Core, source: MasterSource, offset: number): ReplicationFacts {
   const { config, world } = core;
   const isUp = source.state === 'connected';
@@ -46,7 +46,7 @@ export function factsOfSource(core: Core, source: MasterSource, offset: number):
   };
 }
 
-/** The fields that are there while all data are being sent. */
+/** Returns the fields that only appear during a full sync. */
 function factsOfTransfer(
   { transfer, lastContactMs }: MasterSource,
   secondsSince: (atMs: number) => number,

@@ -1,10 +1,10 @@
-/** MasterSource: where a replica gets its data from: another engine of the process, or a server over a socket. */
+/** A replica's link to its master, which is either an engine in the same process or a remote server. */
 import type { ServerAddress } from '../../core/port/replication.ts';
 
-/** The server's words in ROLE. */
+/** The link states, as ROLE reports them. */
 export type LinkState = 'connect' | 'connecting' | 'handshake' | 'sync' | 'connected';
 
-/** How far a transfer has come; the total is unknown while the master writes the snapshot. */
+/** The progress of a full sync. The total is unknown if the master streams its snapshot. */
 export interface TransferProgress {
   readonly totalBytes: number | undefined;
   readBytes: number;
@@ -17,16 +17,19 @@ export interface MasterSource {
   readonly lastContactMs: number;
   /** When the connection was lost, or the first attempt began, ms since the epoch. */
   readonly downSinceMs: number;
-  /** The snapshot that is under way. */
+  /** The progress of the full sync, while one is running. */
   readonly transfer?: TransferProgress | undefined;
-  /** Applies what has arrived by now, or what had arrived `agoMs` before. */
+  /** Applies the writes that have arrived, or only those that had arrived `agoMs` ago. */
   settle(agoMs?: number): void;
-  /** Tells the master how far the replica is. */
+  /** Sends the replica's offset to the master. */
   acknowledge(): void;
-  /** The replica has more of its data on its disk. */
+  /** Called after the replica has synced its AOF. */
   logSynced(): void;
-  /** Connects anew, because the replica's data are no longer those of the master. */
+  /** Reconnects, because the replica's data no longer matches the master's. */
   reconnect(): void;
-  /** Ends the connection for ever, after that. Returns how many units are lost that had arrived later. */
+  /**
+   * Applies the writes that had arrived `agoMs` ago, and closes the link permanently. Returns how many later units were
+   * dropped.
+   */
   end(agoMs?: number): number;
 }

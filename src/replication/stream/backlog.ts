@@ -1,12 +1,12 @@
-/** Backlog: the last bytes of the replication stream, for replicas that were away for a while. */
+/** The replication backlog: a ring buffer with the latest bytes of the stream, for partial resyncs. */
 
 const FIRST_CAPACITY = 16 * 1024;
 
 export class Backlog {
   #ring: Buffer;
-  /** Where the next byte goes. */
+  /** The index at which the next byte is written. */
   #next = 0;
-  /** How many bytes are there. */
+  /** The number of bytes stored. */
   length = 0;
   #limit: number;
 
@@ -19,7 +19,7 @@ export class Backlog {
     return this.#limit;
   }
 
-  /** Changes the size; the latest bytes stay. */
+  /** Changes the size limit, keeping the latest bytes. */
   resize(limit: number): void {
     this.#limit = limit;
     this.#move(Math.min(limit, Math.max(this.length, FIRST_CAPACITY)));

@@ -1,17 +1,20 @@
 /**
- * Feed: writes the replication stream of an engine. A master writes its effects into it; a replica passes on what its
- * master wrote, byte for byte. Replicas in the same process get the commands themselves, others the bytes.
+ * Produces an engine's replication stream. A master writes its effects into it, and a replica relays its master's
+ * stream byte for byte. In-process replicas get the parsed commands, and remote replicas get the bytes.
  */
 import type { World } from '../../base/world.ts';
 import type { EffectGroup } from '../../core/command/effect.ts';
 import { ANY_DATABASE, CommandStream } from '../../wire/command-stream.ts';
 import type { History } from './history.ts';
 
-/** One unit of the stream. */
+/** One command or transaction in the replication stream. */
 export interface StreamUnit {
   readonly group: EffectGroup;
   readonly bytes: Buffer;
-  /** When the master wrote it, by its monotonic clock, so that a lag does not depend on a wall clock that is set. */
+  /**
+   * When the master wrote the unit. It uses the monotonic clock, so that changing the wall clock doesn't affect
+   * simulated lag.
+   */
   readonly atMs: number;
 }
 
@@ -20,7 +23,7 @@ export interface LocalFollower {
   take(unit: StreamUnit): void;
 }
 
-/** Bytes are kept together until the end of the turn of the event loop, or until there are this many. */
+/** Output is buffered until the end of the event loop turn, or until it reaches this size. */
 const FLUSH_BYTES = 64 * 1024;
 
 export class Feed {
@@ -28,7 +31,7 @@ export class Feed {
   readonly #world: World;
   readonly #commands = new CommandStream('replicas');
   readonly #followers = new Set<LocalFollower>();
-  /** Gets the bytes for replicas outside of the process; undefined without any. */
+  /** Sends bytes to the remote replicas. Undefined if there are none. */
   #send: ((bytes: Buffer) => void) | undefined;
   #isScheduled = false;
 
@@ -41,12 +44,12 @@ export class Feed {
     return this.#history.offset + this.#commands.writer.length;
   }
 
-  /** The database that a reader has selected now; 0 where it has selected none. */
+  /** The database that is currently selected in the stream, or 0 if none is. */
   get database(): number {
     return Math.max(0, this.#commands.database);
   }
 
-  /** Whether any replica reads it. */
+  /** Whether any replica is reading the stream. */
   get isRead(): boolean {
     return this.#followers.size > 0 || this.#send !== undefined;
   }
@@ -59,19 +62,19 @@ export class Feed {
     this.#followers.delete(follower);
   }
 
-  /** `send` gets all bytes from now on, beginning with a SELECT. */
+  /** Sets the function that receives all further bytes for remote replicas. */
   sendTo(send: ((bytes: Buffer) => void) | undefined): void {
     this.flush();
     this.#send = send;
   }
 
-  /** A replica with all data begins to read here, and has selected no database yet. */
+  /** Marks the point where a freshly synced replica starts reading. The next command is preceded by a SELECT. */
   beginReading(): void {
     this.flush();
     this.#commands.forgetDatabase();
   }
 
-  /** Writes what a unit of this engine has changed. */
+  /** Writes the effects of one command, script or transaction. */
   write(group: EffectGroup, atMs: number): void {
     const count = this.#commands.count(group);
     if (count === 0) return;
@@ -90,7 +93,7 @@ export class Feed {
     this.write([{ db: ANY_DATABASE, argv }], atMs);
   }
 
-  /** Passes on what the master has written. */
+  /** Relays a unit from this engine's master. */
   relay(unit: StreamUnit): void {
     this.#commands.writer.raw(unit.bytes);
     this.#tell(unit);

@@ -1,15 +1,15 @@
 /**
- * History: which stream of writes the data of an engine come from, and how far. Two engines with the same id have the
- * same data at the same offset. A replica that becomes a master begins a history of its own, but knows up to where it is
- * the same as the old one, so that the others can go on with it.
+ * An engine's replication IDs, offset and backlog. Two engines with the same ID have the same data at the same offset.
+ * A promoted replica takes a new ID, but remembers the old one and the offset at which they diverge, so that the other
+ * replicas can resync partially (PSYNC2).
  */
 import { NO_ID } from '../../core/port/history-facts.ts';
 import { Backlog } from './backlog.ts';
 
 export class History {
-  /** Where the data come from before `secondOffset`. */
+  /** The previous replication ID (`master_replid2`), which is valid before `secondOffset`. */
   secondId = NO_ID;
-  /** The first offset that the second id is not valid for; -1 without one. */
+  /** The first offset for which `secondId` is invalid, or -1 if there is no second ID. */
   secondOffset = -1;
   /** Bytes written so far. */
   offset = 0;
@@ -18,7 +18,7 @@ export class History {
   readonly #newId: () => string;
   #id: string | undefined;
 
-  /** Both give 40 hex digits: the id that the data have until they belong to another history, and new ones. */
+  /** `firstId` returns the engine's initial replication ID, and `newId` a random one. Both are 40 hex digits. */
   constructor(firstId: () => string, newId: () => string) {
     this.#firstId = firstId;
     this.#newId = newId;
@@ -28,7 +28,7 @@ export class History {
     return (this.#id ??= this.#firstId());
   }
 
-  /** Begins to keep what is written. Nobody can go on with what was before. */
+  /** Creates the backlog, with a new replication ID, because earlier writes weren't recorded. */
   begin(limit: number): void {
     if (this.backlog !== undefined) return;
     this.restart();
@@ -44,7 +44,7 @@ export class History {
     this.backlog?.append(bytes);
   }
 
-  /** What was written after `offset`, if that is a part of this history and still there. */
+  /** Returns the bytes after `offset`, if the ID is known and the backlog still contains them. */
   since(id: string, offset: number): Buffer | undefined {
     const isKnown = id === this.id || (id === this.secondId && offset < this.secondOffset);
     const missing = this.offset - offset;
@@ -53,19 +53,19 @@ export class History {
     return this.backlog.last(missing);
   }
 
-  /** From here on the data are changed under another id. */
+  /** Switches to a new replication ID, and keeps the old one as `secondId`. */
   branch(id = this.#newId()): void {
     this.secondId = this.id;
     this.secondOffset = this.offset + 1;
     this.#id = id;
   }
 
-  /** The data are others now, and nobody can go on with what was before. */
+  /** Starts an unrelated history after the data was replaced, so that all replicas need a full sync. */
   restart(): void {
     this.adopt(this.#newId(), this.offset);
   }
 
-  /** The data are those of another history now. */
+  /** Takes on another server's replication ID and offset, and clears the backlog. */
   adopt(id: string, offset: number): void {
     this.#id = id;
     this.offset = offset;

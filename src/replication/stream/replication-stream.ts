@@ -1,12 +1,12 @@
 /**
- * ReplicationStream: what the replicas of an engine read, and the history that it belongs to. A master writes its effects
- * into it; a replica passes on what its master wrote.
+ * An engine's replication stream, together with its IDs and backlog. A master writes its effects into it, and a replica
+ * relays its master's stream.
  */
 import type { Core } from '../../core/core.ts';
 import { Feed } from './feed.ts';
 import { History } from './history.ts';
 
-/** A point in a history. */
+/** A position in a replication stream: a replication ID and an offset. */
 export interface Continuation {
   readonly id: string;
   readonly offset: number;
@@ -16,7 +16,7 @@ export class ReplicationStream {
   readonly history: History;
   readonly feed: Feed;
   readonly #core: Core;
-  /** Ends the writing of effects; undefined while nobody reads them. */
+  /** Unsubscribes from the engine's effects. Undefined while the stream is off. */
   #stopWriting: (() => void) | undefined;
 
   constructor(core: Core) {
@@ -36,24 +36,24 @@ export class ReplicationStream {
     return this.#stopWriting !== undefined;
   }
 
-  /** Where a replica could go on with a master; undefined where the engine has no history. */
+  /** The stream's current position, or undefined if there is no backlog. */
   get end(): Continuation | undefined {
     this.feed.flush();
     return this.history.backlog === undefined ? undefined : this.history;
   }
 
-  /** What was written after that point; undefined where a replica needs all data. */
+  /** Returns the backlog after `point`, or undefined if the replica needs a full sync. */
   since(point: Continuation | undefined): Buffer | undefined {
     this.feed.flush();
     return point === undefined ? undefined : this.history.since(point.id, point.offset);
   }
 
-  /** Begins to keep what is written, if it is not kept yet. */
+  /** Creates the backlog unless it exists. */
   keep(): void {
     this.history.begin(this.#core.config['repl-backlog-size']);
   }
 
-  /** Begins to write the effects of this engine, which is a master. */
+  /** Starts writing this engine's effects to the stream. Only a master does this. */
   write(): void {
     if (this.isWriting) return;
     const core = this.#core;
@@ -69,20 +69,20 @@ export class ReplicationStream {
     this.#stopWriting = undefined;
   }
 
-  /** From here on, the data are changed under another id: that of the master, or a new one. */
+  /** Switches to the given replication ID or a new random one, and keeps the old one as the second ID. */
   branch(id?: string): void {
     this.feed.beginReading();
     this.history.branch(id);
   }
 
-  /** The data are those of a master now. */
+  /** Takes on a master's replication ID and offset. */
   adopt({ id, offset }: Continuation): void {
     this.feed.flush();
     this.keep();
     this.history.adopt(id, offset);
   }
 
-  /** The data are others now, and nobody can go on with what was before. */
+  /** Starts an unrelated history after the data was replaced, so that all replicas need a full sync. */
   restart(): void {
     this.feed.beginReading();
     this.history.restart();

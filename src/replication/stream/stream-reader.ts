@@ -1,4 +1,4 @@
-/** StreamReader: the units of a replication stream, out of bytes that may end anywhere. */
+/** Parses a replication stream into units, from chunks that may end anywhere. */
 import { type ByteString, toUpper } from '../../base/bytes.ts';
 import type { Effect } from '../../core/command/effect.ts';
 import { ANY_DATABASE } from '../../wire/command-stream.ts';
@@ -10,7 +10,7 @@ const NO_NAMES = new NameTable<never>(new Map());
 
 export class StreamReader {
   readonly #decoder = new RequestDecoder(NO_NAMES);
-  /** The beginning of a unit that is not complete. */
+  /** The bytes of an incomplete unit from earlier chunks. */
   #begun: Buffer[] = [];
   #group: Effect[] = [];
   #database = ANY_DATABASE;
@@ -21,8 +21,8 @@ export class StreamReader {
   }
 
   /**
-   * Reads on, and returns the units that are complete. The bytes must not change later.
-   * @throws ProtocolError where they are no commands
+   * Consumes a chunk, and yields the units that are complete. The caller must not modify the chunk afterwards.
+   * @throws ProtocolError if the input isn't valid RESP
    */
   *read(bytes: Buffer, atMs: number): IterableIterator<StreamUnit> {
     const decoder = this.#decoder;
@@ -47,7 +47,10 @@ export class StreamReader {
     return whole;
   }
 
-  /** Returns true at the end of a unit; a SELECT belongs to what follows. */
+  /**
+   * Adds a command to the current unit, and returns true if that completes it. A SELECT belongs to the unit that
+   * follows.
+   */
   #take(argv: readonly ByteString[]): boolean {
     const name = toUpper(argv[0] as ByteString);
     if (name === 'SELECT') {

@@ -1,6 +1,6 @@
 /**
- * CommandForm: writes data as the commands that make them, in batches with checksums: the base of a log where
- * `aof-use-rdb-preamble` is off.
+ * Writes the dataset as commands, in checksummed batches. This is the format of an AOF's base if `aof-use-rdb-preamble`
+ * is off.
  */
 import { type ByteString, bytes } from '../../../base/bytes.ts';
 import type { Core } from '../../../core/core.ts';
@@ -20,17 +20,17 @@ import { ItemCommands, type WriteCommand } from './item-commands.ts';
 import { LongText } from './long-text.ts';
 import { commandsAfterEntries, writeEntries, writeStream } from './stream-commands.ts';
 
-/** A piece is about a millisecond of work. */
+/** The chunk size. Writing one chunk takes about a millisecond. */
 const PIECE_BYTES = 64 * 1024;
 
 type Collection = ListValue | SetValue | HashValue | ZSetValue;
 
 export class CommandForm implements DatasetForm {
-  /** Each batch has its own. */
+  /** There is no checksum for the whole file, because each batch has its own. */
   readonly sum = undefined;
   readonly #core: Core;
   readonly #batch = new Batch();
-  /** By database. */
+  /** One writer per database. */
   readonly #writers: readonly WriteCommand[];
   readonly isFull = (): boolean => this.#batch.length >= PIECE_BYTES;
 
@@ -43,7 +43,10 @@ export class CommandForm implements DatasetForm {
     );
   }
 
-  /** A long text may follow, which belongs to another database: each piece selects its own. */
+  /**
+   * Each chunk starts with its own SELECT, because a long string from another database may be written between two
+   * chunks.
+   */
   take(): Buffer | undefined {
     const batch = this.#batch;
     batch.forgetDatabase();
@@ -92,7 +95,7 @@ export class CommandForm implements DatasetForm {
     };
   }
 
-  /** Nothing follows the keys. */
+  /** This format has no trailer. */
   end(): void {}
 }
 
@@ -111,7 +114,7 @@ function writeCollection(write: WriteCommand, key: ByteString, value: Collection
   if (value instanceof HashValue && value.expires) writeFieldExpiries(write, key, value);
 }
 
-/** As Redis 7.4 writes them. */
+/** Writes the TTLs of hash fields as Redis 7.4 does. */
 function writeFieldExpiries(write: WriteCommand, key: ByteString, value: HashValue): void {
   for (const field of value.fields()) {
     const atMs = value.expiryOf(field);
@@ -119,12 +122,12 @@ function writeFieldExpiries(write: WriteCommand, key: ByteString, value: HashVal
   }
 }
 
-/** A walk over the content, and how to leave it before its end. */
+/** An incremental walk over a value's elements. `end` releases the value, even before the walk is complete. */
 interface ContentWalk extends GradualWalk {
   readonly end: () => void;
 }
 
-/** Undefined where the value cannot be walked. */
+/** Returns undefined if the value's encoding doesn't support an incremental walk. */
 function walkCollection(write: WriteCommand, key: ByteString, value: Collection): ContentWalk | undefined {
   const items = new ItemCommands(write, key, value);
   const walk = startWalk(value, items);
@@ -145,7 +148,7 @@ function startWalk(value: Collection, items: ItemCommands): GradualWalk | undefi
   return value instanceof HashValue ? value.startWalk(items.pair) : value.startWalk(items.scored);
 }
 
-/** The counters and the groups are taken at once, and written after the entries. */
+/** Writes a stream incrementally. Its counters and consumer groups are captured now, and written after the entries. */
 function walkStream(write: WriteCommand, key: ByteString, stream: Stream): ContentWalk {
   const chunks = stream.log.freeze();
   const rest = [...commandsAfterEntries(key, stream)];

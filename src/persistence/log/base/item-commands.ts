@@ -1,4 +1,4 @@
-/** ItemCommands: adds the items of a collection to its key, several in one command, as redis-server does in a log. */
+/** Writes a collection as commands that each add several items, as redis-server does in an AOF rewrite. */
 import { type ByteString, bytes } from '../../../base/bytes.ts';
 import { formatG } from '../../../base/number/number.ts';
 import { ListValue } from '../../../keyspace/value/list.ts';
@@ -8,11 +8,11 @@ import { ZSetValue } from '../../../keyspace/value/zset.ts';
 
 export type WriteCommand = (argv: readonly ByteString[]) => void;
 
-/** Items in a command of redis-server's. */
+/** The most items per command, as in redis-server. */
 const MOST_ITEMS = 64;
-/** With so many bytes a command ends before that, so that none takes long. */
+/** A command is also ended once it has this many bytes, so that none takes long to write. */
 const MOST_BYTES = 64 * 1024;
-/** `RPUSH key`, and so on. */
+/** The number of arguments before the items: the command name and the key. */
 const HEAD_WORDS = 2;
 
 export class ItemCommands {
@@ -22,7 +22,7 @@ export class ItemCommands {
   #words: ByteString[];
   #bytes = 0;
 
-  /** For a list, a set, a sorted set or a hash. */
+  /** `value` must be a list, a set, a sorted set or a hash. */
   constructor(write: WriteCommand, key: ByteString, value: Value) {
     const isSingle = value instanceof ListValue || value instanceof SetValue;
     this.#write = write;
@@ -48,7 +48,7 @@ export class ItemCommands {
     this.pair(formatG(score, 17), member);
   };
 
-  /** Writes what has not been written yet. */
+  /** Writes the pending items. */
   end(): void {
     if (this.#words.length > HEAD_WORDS) this.#write(this.#words);
     this.#words = [...this.#head];

@@ -1,6 +1,6 @@
 /**
- * LongText: a string that is too long to be written in one go. It is a batch of its own: the text is read twice, because
- * the checksum stands before it.
+ * Writes a very long string to an AOF base in chunks, as a batch of its own. The string is read twice, because the
+ * checksum precedes it.
  */
 import { type ByteString, bytes } from '../../../base/bytes.ts';
 import { Crc64 } from '../../../rdb/crc64.ts';
@@ -13,7 +13,7 @@ const PIECE_BYTES = 128 * 1024;
 export interface LongTextPlace {
   readonly database: number;
   readonly key: ByteString;
-  /** The command that sets its expiry, if it has one. */
+  /** The command that sets the key's TTL, if it has one. */
   readonly expiry: readonly ByteString[] | undefined;
 }
 
@@ -63,6 +63,6 @@ export class LongText implements LargeValue {
     return ready;
   }
 
-  /** The text cannot change: nothing is held. */
+  /** Strings are immutable, so there is nothing to release. */
   end(): void {}
 }

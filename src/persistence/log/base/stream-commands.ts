@@ -1,6 +1,6 @@
 /**
- * The commands that make a stream, as redis-server writes them into a log. Entries that were deleted are only counted; what
- * is pending of them is lost, as there.
+ * Writes the commands that recreate a stream, as redis-server does in an AOF rewrite. Deleted entries are only counted,
+ * and their pending-list entries are lost, as in redis-server.
  */
 import { type ByteString, bytes } from '../../../base/bytes.ts';
 import type { ConsumerGroup } from '../../../keyspace/value/stream/group.ts';
@@ -21,7 +21,7 @@ export function writeEntries(write: WriteCommand, key: ByteString, chunk: Stream
   chunk.visit(0, chunk.length, (id, fields) => write([bytes('XADD'), key, formatStreamId(id), ...fields]));
 }
 
-/** The counters and the groups. */
+/** Yields the commands that restore the stream's counters and consumer groups. */
 export function* commandsAfterEntries(key: ByteString, stream: Stream): Iterable<Argv> {
   if (stream.size === 0) yield argvOf('XADD', key, 'MAXLEN', '0', '0-1', 'x', 'y');
   const counters = ['ENTRIESADDED', String(stream.entriesAdded)];

@@ -1,24 +1,27 @@
 /**
- * Batch: what is written of a log at once, being everything that one turn of the event loop has changed. It begins with
- * a line that has its length and checksum; redis-server skips lines that begin with `#`. So a write that was cut off is
- * known from damage, and commands that redis-server has appended, which have no such line, are read all the same.
+ * A batch is one write to the AOF, containing all changes of one event loop turn. It starts with a line that gives its
+ * length and checksum, which redis-server skips because it begins with `#`. This distinguishes a truncated write from
+ * corruption. Commands that redis-server has appended have no such line, and can still be read.
  */
 import type { EffectGroup } from '../../../core/command/effect.ts';
 import { CommandStream } from '../../../wire/command-stream.ts';
 import { checksumOf } from './checksum.ts';
 
 export const SUM_HEAD = '#SUM:';
-/** `#SUM:`, the length and the checksum of what follows in eight hex digits each, CR LF. */
+/** Matches a batch header: `#SUM:`, then the length and checksum of the batch as eight hex digits each. */
 export const SUM_LINE = /^#SUM:([0-9a-f]{8}):([0-9a-f]{8})\r\n$/;
 export const SUM_LINE_LENGTH = 24;
-/** Up to here the file was on the disk when the batch was written: what is wrong before that was not cut off. */
+/**
+ * Matches the note that says how many bytes were synced when the batch was written. An error before that offset is
+ * corruption, not a truncated write.
+ */
 export const SYNCED_LINE = /^#SYNCED:(\d+)\r\n/;
 
-/** What a log says beside its commands. */
+/** The annotations that an AOF can contain besides commands. */
 export interface BatchNotes {
   /** When the commands were run, seconds since the epoch. */
   readonly seconds?: number | undefined;
-  /** Up to here the file is on the disk. */
+  /** How many bytes of the file have been synced to disk. */
   readonly syncedBytes?: number;
 }
 
@@ -36,12 +39,15 @@ export class Batch {
     return this.#writer.length === SUM_LINE_LENGTH;
   }
 
-  /** Bytes so far. */
+  /** The batch's size in bytes, or 0 if it is empty. */
   get length(): number {
     return this.isEmpty ? 0 : this.#writer.length;
   }
 
-  /** Adds what one unit has written. Several effects are all repeated or none. */
+  /**
+   * Adds the effects of one command, script or transaction. Several effects are wrapped so that they are replayed
+   * atomically.
+   */
   add(group: EffectGroup, { seconds, syncedBytes }: BatchNotes = {}): void {
     const count = this.#commands.count(group);
     if (count === 0) return;
@@ -51,20 +57,20 @@ export class Batch {
     this.#commands.add(group, count);
   }
 
-  /** Says when the commands that follow were run, in seconds since the epoch. */
+  /** Writes a timestamp annotation for the following commands, in seconds since the epoch. */
   time(seconds: number): void {
     this.#toldSeconds = seconds;
     this.#writer.text(`#TS:${seconds}\r\n`);
   }
 
-  /** Says up to where the file is on the disk; only the beginning of a batch says so. */
+  /** Writes a note of how many bytes have been synced. It is only written at the start of a batch. */
   synced(size: number): void {
     if (!this.isEmpty || size === this.#toldSynced) return;
     this.#toldSynced = size;
     this.#writer.text(`#SYNCED:${size}\r\n`);
   }
 
-  /** The bytes to write, good until the next `add` or `clear`. */
+  /** Fills in the header, and returns the bytes to write. They are valid until the next `add` or `clear`. */
   seal(): Buffer {
     const whole = this.#writer.view();
     const content = whole.subarray(SUM_LINE_LENGTH);
@@ -72,24 +78,24 @@ export class Batch {
     return whole;
   }
 
-  /** What was sealed has been written. */
+  /** Empties the batch after it has been written. */
   clear(): void {
     this.#writer.clear();
   }
 
-  /** Another file follows, in which no database has been selected yet. */
+  /** Resets the state for a new file, in which no database has been selected yet. */
   beginFile(): void {
     this.forgetDatabase();
     this.#toldSynced = 0;
   }
 
-  /** The next command selects its database again: others may come before it. */
+  /** Makes the next command start with a SELECT, because other commands may be written before it. */
   forgetDatabase(): void {
     this.#commands.forgetDatabase();
   }
 }
 
-/** The line before `length` bytes with this checksum. */
+/** Formats the header of a batch with this length and checksum. */
 export function sumLine(length: number, sum: number): string {
   return `#SUM:${hex(length)}:${hex(sum)}\r\n`;
 }

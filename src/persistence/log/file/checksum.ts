@@ -1,16 +1,16 @@
-/** The checksum of a batch: CRC-32, which Node computes itself since 20.15, and which costs a log next to nothing. */
+/** The checksum of a batch: CRC-32. Node 20.15 and later compute it natively, so it costs almost nothing. */
 import * as zlib from 'node:zlib';
 import { Crc64 } from '../../../rdb/crc64.ts';
 
 export const checksumOf: (content: Uint8Array) => number =
   (zlib as Partial<typeof zlib>).crc32 ?? makeChecksum();
 
-/** Whether the content is what was written. Batches of the first version have the lowest 32 bits of the sum of an RDB. */
+/** Verifies a checksum. Batches written by the first version used the low 32 bits of the RDB's CRC-64 instead. */
 export function hasChecksum(content: Uint8Array, sum: number): boolean {
   return checksumOf(content) === sum || new Crc64().update(content).digest().readUInt32LE(0) === sum;
 }
 
-/** The same for older versions of Node. */
+/** Returns a JavaScript CRC-32 for older versions of Node. */
 export function makeChecksum(): (content: Uint8Array) => number {
   const table = Int32Array.from({ length: 256 }, (_, byte) => {
     let sum = byte;

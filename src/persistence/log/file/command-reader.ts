@@ -1,21 +1,21 @@
-/** CommandReader: the commands and notes of a log, one after another, out of bytes that may end anywhere. */
+/** Parses the commands and `#` annotations of an AOF from a buffer that may end anywhere. */
 import { type ByteString, bytes } from '../../../base/bytes.ts';
 
 const LF = 10;
 const STAR = 42;
 const DOLLAR = 36;
 const NOTE = 35;
-/** redis-server reads heads and notes into as much. */
+/** The longest header or annotation line, which is the size of redis-server's line buffer. */
 const LONGEST_LINE = 1024;
 
-/** `cut`: the bytes end inside of something, of which `missing` more bytes are known to follow. */
+/** `cut` means that the buffer ends in the middle of an item, and at least `missing` more bytes are needed. */
 export type Found = 'command' | 'note' | 'cut' | 'end' | 'malformed';
 
 export class CommandReader {
   readonly #bytes: Buffer;
-  /** Up to here everything was read. */
+  /** The offset up to which the buffer has been parsed. */
   at: number;
-  /** The command found last. */
+  /** The last command that was parsed. */
   argv: ByteString[] = [];
   missing = 1;
   #end = 0;
@@ -25,7 +25,7 @@ export class CommandReader {
     this.at = at;
   }
 
-  /** What comes next. After `cut` and `malformed` it stands where it stood. */
+  /** Parses the next item. After `cut` or `malformed`, `at` is unchanged. */
   next(): Found {
     if (this.at >= this.#bytes.length) return 'end';
     const first = this.#bytes[this.at];
@@ -58,7 +58,7 @@ export class CommandReader {
     return 'command';
   }
 
-  /** A type, digits, CR LF. */
+  /** Parses a RESP header: the type byte, digits and CRLF. */
   #number(type: number): number | 'cut' | 'malformed' {
     const content = this.#bytes;
     let at = this.#end;

@@ -1,6 +1,6 @@
 /**
- * Where a log cannot be read on: was the last write cut off, which is what a crash does, or is something damaged that was
- * there? Only the first may be cut away without asking.
+ * Decides why an AOF can't be read past some offset: either a crash truncated the last write, or existing data is
+ * corrupt. Only a truncated write may be discarded automatically.
  */
 
 import type { ByteString } from '../../../base/bytes.ts';
@@ -8,13 +8,19 @@ import { isSumLine, SUM_HEAD, SUM_LINE, SUM_LINE_LENGTH, SYNCED_LINE } from './b
 import { hasChecksum } from './checksum.ts';
 import { CommandReader } from './command-reader.ts';
 
-/** What a disk writes at once, or leaves empty. */
+/** The disk sector size. After a power loss, each sector is either fully written or all zeros. */
 const SECTOR_BYTES = 512;
-/** Summed so many times as long as it is, the rest of a file is given up: somebody has made it so. */
+/**
+ * The search for an intact batch gives up after checksumming this many times the remaining length. Only a crafted file
+ * needs more.
+ */
 const MOST_SUMS = 8;
 const MORE_COMMANDS = /\r\n\*\d{1,7}\r\n\$\d/;
 
-/** @param rest the file from where it cannot be read, `offset`, to its end */
+/**
+ * Whether the unreadable part of a file is just a truncated write. @param rest the file's contents from `offset` to the
+ * end
+ */
 export function wasCutOff(rest: Buffer, offset: number): boolean {
   const content = withoutZeros(rest);
   if (content.length === 0) return true;
@@ -24,7 +30,7 @@ export function wasCutOff(rest: Buffer, offset: number): boolean {
   )
     return true;
   const next = findBatch(rest, 1);
-  // Of what was not synced a power loss may take any sector, and leave a later one.
+  // A power loss can drop any unsynced sector while keeping a later one.
   if (next !== undefined)
     return holdsEmptySector(rest.subarray(0, next), offset) && !isSynced(rest, next, offset);
   const sum = SUM_LINE.exec(rest.subarray(0, SUM_LINE_LENGTH).latin1Slice());
@@ -33,19 +39,20 @@ export function wasCutOff(rest: Buffer, offset: number): boolean {
   return end >= content.length || holdsEmptySector(rest, offset);
 }
 
-/** What is known where a batch is not what its sum says. */
+/** A batch whose checksum doesn't match. */
 export interface BrokenBatch {
-  /** What follows its first line, to the end of the file or beyond the end of the batch. */
+  /** The bytes after the batch's header, up to the end of the file or some way past the end of the batch. */
   readonly content: Buffer;
-  /** How long the batch was. */
+  /** The length given in the batch's header. */
   readonly length: number;
-  /** The database of the commands before it. */
+  /** The database that was selected before the batch. */
   readonly selected: ByteString | undefined;
 }
 
 /**
- * Whether the whole commands of a broken batch count. redis-server keeps those of a write that was cut off, and goes on
- * behind them: its commands stand where the rest was, or another batch of ours, which came later still.
+ * Whether the intact commands of a broken batch should be replayed. That is so if redis-server has loaded the file
+ * after a truncated write: it keeps those commands and appends after them. The rest of the batch is then replaced by
+ * redis-server's commands, or by a later batch of ours.
  */
 export function wasContinued({ content, length, selected }: BrokenBatch): boolean {
   const reader = new CommandReader(content);
@@ -55,9 +62,10 @@ export function wasContinued({ content, length, selected }: BrokenBatch): boolea
     const found = reader.next();
     if (found === 'malformed') return false;
     if (found === 'cut' && content.length > length) return !holdsCommands(content.subarray(reader.at));
-    // The file ends before the batch does, so that nothing says whether these commands are as they were.
+    // The file ends inside the batch, so the checksum can't verify these commands.
     if (found !== 'command' && found !== 'note') return !holdsEmptySector(content, 0);
-    // It selects its database when it begins to write; here only the first batch after a start does so, behind a note.
+    // redis-server starts its writes with a SELECT. We only repeat a SELECT in the first batch after a restart, and
+    // there it follows an annotation.
     if (found === 'command' && !isNoted && isSelect(reader.argv) && reader.argv[1] === selected) return true;
     isNoted = found === 'note';
   }
@@ -68,7 +76,10 @@ export function isSelect(argv: readonly ByteString[]): boolean {
   return argv.length === 2 && (argv[0] as string).toUpperCase() === 'SELECT';
 }
 
-/** A command, or a transaction, that ends with the file. One that holds others has a wrong length. */
+/**
+ * Whether the file ends in the middle of a command or transaction. If further commands follow inside it, its length is
+ * corrupt instead.
+ */
 function isCutCommand(content: Buffer): boolean {
   const reader = new CommandReader(content);
   let found = reader.next();
@@ -86,7 +97,7 @@ function withoutZeros(content: Buffer): Buffer {
   return content.subarray(0, end);
 }
 
-/** Where the next whole batch begins. */
+/** Returns the offset of the next intact batch, if there is one. */
 function findBatch(content: Buffer, from: number): number | undefined {
   let budget = MOST_SUMS * content.length;
   for (let at = content.indexOf(SUM_HEAD, from); at >= 0; at = content.indexOf(SUM_HEAD, at + 1)) {
@@ -109,7 +120,7 @@ function isWhole(content: Buffer, at: number, end: number): boolean {
   return hasChecksum(content.subarray(at + SUM_LINE_LENGTH, end), Number.parseInt(sum?.[2] ?? '', 16));
 }
 
-/** A later batch says that the file was on the disk beyond `offset`. */
+/** Whether a later batch records that the file had been synced past `offset`. */
 function isSynced(content: Buffer, first: number, offset: number): boolean {
   for (let at: number | undefined = first; at !== undefined; ) {
     const start = at + SUM_LINE_LENGTH;

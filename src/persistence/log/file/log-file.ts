@@ -1,6 +1,6 @@
 /**
- * Reads one file of a log from end to end, group after group, piece by piece, so that the event loop has its turn. What
- * it hands on was whole: a batch has its checksum, and of commands without one (redis-server's) transactions end.
+ * Reads one AOF file in chunks, yielding to the event loop between them. It only passes on intact commands: those in a
+ * batch with a valid checksum, and, for redis-server's commands without a checksum, complete commands and transactions.
  */
 import type { ByteString } from '../../../base/bytes.ts';
 import { InputFile } from '../../disk/input-file.ts';
@@ -11,33 +11,33 @@ import { CommandReader } from './command-reader.ts';
 import { isSelect, wasContinued, wasCutOff } from './damage.ts';
 
 const PIECE_BYTES = 1024 * 1024;
-/** A longer rest was not cut off by one crash: somebody should look at it. */
+/** An unreadable tail longer than this can't result from one crash, so it is treated as corruption. */
 const LONGEST_REST = 256 * 1024 * 1024;
-/** A command that begins in a broken batch and ends behind it is taken for one only up to this length. */
+/** The longest command that is recognised if it starts inside a broken batch and extends past its end. */
 const LONGEST_COMMAND = 16 * 1024 * 1024;
 const NOTE = 35;
 
-/** Commands that belong together. */
+/** A single command, or the commands of one transaction. */
 export type CommandGroup = readonly (readonly ByteString[])[];
 
 export interface LogFileOptions {
-  /** Where the commands begin: behind an RDB, if there is one. Default 0. */
+  /** The offset of the first command, which is after the RDB preamble if there is one. Default 0. */
   readonly start?: number;
-  /** It is the base of a log: nobody goes on with it, so whatever is not as it was is damage. */
+  /** Whether the file is an AOF's base. Nothing is ever appended to a base, so any checksum mismatch is corruption. */
   readonly isBase?: boolean;
-  /** Is told how many bytes have been read. */
+  /** Called with the number of bytes read so far. */
   readonly onRead?: (bytes: number) => void;
 }
 
-/** How far a file is whole, and what is wrong behind that. */
+/** How much of a file is intact, and what is wrong with the rest. */
 export interface LogFileEnd {
   readonly size: number;
   readonly wholeBytes: number;
-  /** `cut`: the last write was cut off. `damaged`: what was there has changed. */
+  /** `whole`: the file is intact. `cut`: the last write was truncated. `damaged`: existing data is corrupt. */
   readonly state: 'whole' | 'cut' | 'damaged';
 }
 
-/** Gives every whole group to `visit`. @throws Error of the disk, or of `visit` */
+/** Passes every intact command group to `visit`. @throws Error if the disk fails or `visit` throws */
 export function* readLogFile(
   path: string,
   visit: (group: CommandGroup) => void,
@@ -59,7 +59,7 @@ export function* readLogFile(
   }
 }
 
-/** The part of a file that is in memory. */
+/** A sliding window over a file. */
 class FileView {
   readonly size: number;
   readonly #file: InputFile;
@@ -73,7 +73,7 @@ class FileView {
     this.#onRead = onRead;
   }
 
-  /** Bytes in memory from `at` on. */
+  /** Returns how many bytes are buffered from offset `at` on. */
   lengthFrom(at: number): number {
     return this.#offset + this.#content.length - at;
   }
@@ -82,7 +82,7 @@ class FileView {
     return this.#content.subarray(at - this.#offset, at - this.#offset + length);
   }
 
-  /** Brings at least `length` bytes from `at` on into memory, or those that there are. */
+  /** Buffers at least `length` bytes from offset `at`, or up to the end of the file. */
   *show(at: number, length: number): Procedure<void> {
     const wanted = Math.min(Math.max(length, PIECE_BYTES), this.size - at);
     const kept = this.lengthFrom(at) > 0 ? this.from(at) : Buffer.alloc(0);
@@ -101,7 +101,7 @@ class FileView {
   }
 }
 
-/** Where the last whole group ends, and whether the file ends inside of the batch that it belongs to. */
+/** The end of the last intact command group, and whether the file ends inside that group's batch. */
 interface GroupsEnd {
   readonly wholeBytes: number;
   readonly endsInBatch: boolean;
@@ -150,7 +150,7 @@ function* readGroups(
   return { wholeBytes: at, endsInBatch: brokenUntil >= view.size };
 }
 
-/** Commands without a checksum, up to a batch or to what is not whole. */
+/** Reads commands that have no checksum, until the next batch or the first incomplete command. */
 function* readUnsummed(
   view: FileView,
   start: number,
@@ -165,7 +165,10 @@ function* readUnsummed(
   }
 }
 
-/** Reads what is whole, and returns how many bytes that is. A batch ends it, for its checksum must be seen first. */
+/**
+ * Visits the complete command groups, and returns how many bytes they take. Stops at a batch header, because that
+ * batch's checksum must be verified first.
+ */
 function readWhole(content: Buffer, visit: (group: CommandGroup) => void): number {
   const reader = new CommandReader(content);
   let whole = 0;
