@@ -65,7 +65,9 @@ describe.skipIf(!clusterAvailable)('a cluster of six (needs redis-server and red
     const lock = await locks.acquire(['{user:1}:cart', '{user:1}:purse']);
     expect(await locks.tryAcquire('{user:1}:cart')).toBeUndefined();
     expect((await lock.release()).wasHeld).toBe(true);
-    await expect(locks.acquire(['user:1', 'user:2'])).rejects.toThrow(/different hash slots.*one \{tag\}/);
+    await expect(locks.acquire(['user:1', 'user:2'])).rejects.toThrow(
+      /different hash slots.*the same \{hash tag\}/,
+    );
   });
 
   it('gives every kind of lock in the slot of its resource, and guards what lies beside it', async () => {
