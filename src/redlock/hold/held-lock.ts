@@ -1,6 +1,8 @@
 /**
  * The state of a held lock: it tracks the deadline, notifies the holder when that passes, and performs extensions.
  * Users get a `Lock`, which is a handle on it. A re-entered lock has several handles.
+ *
+ * It is long because extensions, transfers and the release all race with the deadline, which needs one owner.
  */
 import type { Timer } from '../../base/world.ts';
 import { type Claim, extendRequest, joinRequest } from '../instance/request.ts';
