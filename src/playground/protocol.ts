@@ -73,8 +73,15 @@ export interface Key {
   readonly hiddenParts: number;
 }
 
+/** The contents of the Data panel. */
+export interface KeyList {
+  readonly keys: readonly Key[];
+  /** The number of further keys that aren't listed. */
+  readonly hiddenKeys: number;
+}
+
 /** A moment of the run: before a line, or after the last one. */
-export interface Moment {
+export interface Moment extends KeyList {
   /** From 1; the last one is the end of the script. */
   readonly step: number;
   /** The line that comes next; undefined at the end. */
@@ -84,8 +91,6 @@ export interface Moment {
   readonly variables: readonly { readonly name: string; readonly text: string }[];
   /** How many commands were called before. */
   readonly commandCount: number;
-  readonly keys: readonly Key[];
-  readonly hiddenKeys: number;
 }
 
 /** A run of the script from its start to its end, or to where it was stopped. */
@@ -162,13 +167,15 @@ export type ToWorker =
   | { readonly kind: 'type'; readonly client: number; readonly line: string }
   /** A client sends the script of the page. */
   | { readonly kind: 'eval'; readonly client: number; readonly input: Input }
-  /** The clients go. The next ones begin with the data that are shown then. */
-  | { readonly kind: 'leave' }
   | { readonly kind: 'ask'; readonly number: number; readonly question: Question };
 
 export type FromWorker =
   | { readonly kind: 'ready' }
   | { readonly kind: 'heard'; readonly client: number; readonly text: string; readonly isWaiting: boolean }
+  /** The console's clients have changed the data, or time has passed for them. */
+  | { readonly kind: 'data'; readonly data: KeyList }
+  /** The console's clients were disconnected and their changes dropped, because another run or step is shown. */
+  | { readonly kind: 'reset' }
   | { readonly kind: 'answer'; readonly number: number; readonly answer: Proposals | Explanation | undefined }
   | { readonly kind: 'begun'; readonly id: number }
   | { readonly kind: 'ran'; readonly id: number; readonly run: Run; readonly moment: Moment }

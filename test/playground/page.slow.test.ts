@@ -10,6 +10,7 @@ import { buildPlayground } from '../../build/playground.ts';
 import { type PageServer, servePage } from '../../src/cli/play/page-server.ts';
 import { answerFor } from '../../src/cli/play/play.ts';
 import { EXAMPLES } from '../../src/playground/example/all.ts';
+import { openLink } from '../../src/playground/page/address.ts';
 import { Workbench } from '../../src/playground/worker/workbench.ts';
 import { chromiumPath, launchChromium } from '../support/lab/browser.ts';
 
@@ -48,7 +49,7 @@ describe.skipIf(chromiumPath === undefined)('the page', () => {
     page.on('pageerror', ({ message }) => complaints.push(message));
   });
   afterAll(() => browser.close());
-  /** One page for all tests, because it takes a second to load: an example begins anew. */
+  /** One page for all tests, because it takes a second to load: choosing an example resets it. */
   beforeEach(async () => {
     complaints = [];
     if (!page.url().startsWith(server.url)) await page.goto(server.url);
@@ -62,6 +63,12 @@ describe.skipIf(chromiumPath === undefined)('the page', () => {
     await page.locator('.cm-content').fill(script);
   }
 
+  async function say(client: number, line: string): Promise<void> {
+    const prompt = page.getByLabel(`Command for client ${client}`);
+    await prompt.fill(line);
+    await prompt.press('Enter');
+  }
+
   it('runs a script as it is typed, and goes back with keys', async () => {
     await page.fill('#data', 'SET n 1');
     await page.fill('#keys', 'n');
@@ -70,7 +77,7 @@ describe.skipIf(chromiumPath === undefined)('the page', () => {
     expect(await page.locator('#keys-now').textContent()).toMatch(/n\s*changed\s*~\s*"1"\s*"2"/);
     await page.keyboard.press('F9');
     await page.keyboard.press('F9');
-    await page.getByText('Before line 2').waitFor();
+    await page.getByText('Variables before line 2').waitFor();
     expect(await page.locator('#now').textContent()).toMatch(/old\s*"1"/);
     expect(await page.locator('.cm-next').textContent()).toBe("redis.call('INCR', KEYS[1])");
     expect(await page.locator('#keys-now').textContent()).not.toMatch(/changed/);
@@ -120,11 +127,11 @@ describe.skipIf(chromiumPath === undefined)('the page', () => {
   it('lives on when a script does not end', async () => {
     await write('while true do end');
     await page.getByRole('button', { name: 'Stop' }).click();
-    await page.getByText('You have stopped the script here.').waitFor();
+    await page.getByText('You stopped the script here.').waitFor();
     // This one waits inside of a builtin, where only the end of its worker helps.
     await write("return string.rep('x', 1e8):find(('.-'):rep(20) .. 'b')");
     await page.getByRole('button', { name: 'Stop' }).click();
-    await page.getByText('did not let itself be interrupted').waitFor();
+    await page.getByText('so it was terminated').waitFor();
     await write('return 42');
     await page.getByText('(integer) 42').waitFor();
   });
@@ -134,11 +141,11 @@ describe.skipIf(chromiumPath === undefined)('the page', () => {
     await write("local n = redis.call('INCR', 'n')\nreturn n");
     await page.getByText('(integer) 2').waitFor();
     await page.keyboard.press('F9');
-    await page.getByText('Before line 2').waitFor();
+    await page.getByText('Variables before line 2').waitFor();
     await page.waitForURL(/#1\..{100}/);
     const other = await (await browser.newContext()).newPage();
     await other.goto(page.url());
-    await other.getByText('Before line 2').waitFor();
+    await other.getByText('Variables before line 2').waitFor();
     for (const part of ['main', 'footer'])
       expect(await other.locator(part).textContent()).toBe(await page.locator(part).textContent());
     await other.context().close();
@@ -170,14 +177,14 @@ describe.skipIf(chromiumPath === undefined)('the page', () => {
       await page.selectOption('#example', id);
       await page.locator('#now', { hasText: reply }).waitFor();
       await page.keyboard.press('F9');
-      await page.getByText(/^Before line \d+$/).waitFor();
+      await page.getByText(/^Variables before line \d+$/).waitFor();
     }
   });
 
   it('says that a link is broken, and opens an example', async () => {
     await page.goto(`${server.url}#1.abc`);
     await page.getByText('This link is broken').waitFor();
-    await page.getByText('the end · step').waitFor();
+    await page.getByText('finished · step').waitFor();
   });
 
   it('opens a new link although it writes its own address at the same moment', async () => {
@@ -188,16 +195,86 @@ describe.skipIf(chromiumPath === undefined)('the page', () => {
   });
 
   it('has clients that wait for each other', async () => {
-    await page.getByRole('button', { name: 'Another client' }).click();
-    const say = async (client: number, line: string): Promise<void> => {
-      const prompt = page.getByLabel(`Command of client ${client}`);
-      await prompt.fill(line);
-      await prompt.press('Enter');
-    };
+    await page.getByRole('button', { name: 'Add client' }).click();
     await say(1, 'BLPOP jobs 0');
-    await page.getByText('waits…').waitFor();
+    await page.getByText('blocked…').waitFor();
     await say(2, 'RPUSH jobs mail');
-    await page.getByLabel('What client 1 got').getByText('"mail"').waitFor();
+    await page.getByLabel('Output of client 1').getByText('"mail"').waitFor();
+  });
+
+  it('shows the same data in the console and in the Data panel', async () => {
+    const [data, output] = [page.locator('#keys-now'), page.getByLabel('Output of client 1')];
+    await say(1, 'SET greeting hello');
+    await data.getByText('"hello"').waitFor();
+    await page.fill('#data', 'SET stock:tea 100');
+    await data.getByText('"98"').waitFor();
+    expect(await data.textContent()).not.toContain('hello');
+    await output.getByText('were reset').waitFor();
+    await say(1, 'GET stock:tea');
+    await output.getByText('"98"').waitFor();
+    await page.locator('.commands button').first().click();
+    await page.getByText('Variables before line 1').waitFor();
+    await say(1, 'GET stock:tea');
+    await output.getByText('"100"').waitFor();
+  });
+
+  it('keeps your script when you choose an example, in the menu and behind Back', async () => {
+    const mine = page.locator('#now', { hasText: '"mine"' });
+    await page.fill('#args', 'mine');
+    await write('return ARGV[1]');
+    await mine.waitFor();
+    await expect
+      .poll(async () => (await openLink(new URL(page.url()).hash, [])).saved?.script)
+      .toBe('return ARGV[1]');
+    const draft = await page.inputValue('#example');
+    for (const goBack of [() => page.goBack(), () => page.selectOption('#example', draft)]) {
+      await page.selectOption('#example', 'vote');
+      await page.locator('#now', { hasText: 'VOTED' }).waitFor();
+      await expect
+        .poll(async () => (await openLink(new URL(page.url()).hash, [])).saved?.example)
+        .toBe('vote');
+      await goBack();
+      await mine.waitFor();
+      expect(await page.inputValue('#example')).toBe(draft);
+    }
+  });
+
+  it('shows a lesson while you work on its example, but not above your own script', async () => {
+    await write(EXAMPLES[0]?.script.replace('KEYS[1]))', 'KEYS[1]) or 0)') ?? '');
+    await page.fill('#keys', 'stock:milk sales');
+    await page.locator('#now', { hasText: 'only 0 left' }).waitFor();
+    expect(await page.isVisible('#lesson')).toBe(true);
+    await write('return 1');
+    await page.locator('#lesson').waitFor({ state: 'hidden' });
+  });
+
+  it('lists a warning once, although it applies to two places in a line', async () => {
+    await write("return {redis.call('GET', KEYS[1]) + 1, redis.call('GET', KEYS[2]) + 1}");
+    await expect.poll(() => page.locator('.cm-lintRange-warning').count()).toBe(2);
+    expect(await page.locator('#findings li').count()).toBe(1);
+  });
+
+  it.each([
+    ['a phone', { width: 375, height: 667 }, ['#now']],
+    ['a small laptop', { width: 1366, height: 700 }, ['#now', '#clients input', '#keys', '#data']],
+  ])('shows the reply after Run on %s', async (_device, viewport, selectors) => {
+    const small = await browser.newPage({ viewport });
+    await small.goto(server.url);
+    await small.locator('#now', { hasText: '(integer) 3' }).waitFor();
+    await small.click('#run');
+    const bar = await small.locator('footer').boundingBox();
+    for (const selector of selectors) {
+      const { y = -1, height = 0 } = (await small.locator(selector).boundingBox()) ?? {};
+      expect(y, selector).toBeGreaterThanOrEqual(0);
+      expect(y + height, selector).toBeLessThanOrEqual(bar?.y ?? 0);
+    }
+    expect(await small.evaluate('document.documentElement.scrollWidth')).toBe(viewport.width);
+    await small.close();
+  });
+
+  it('pauses an infinite loop by itself, and says why', async () => {
+    await write('while true do end');
+    await page.getByText('It may contain an infinite loop.').waitFor();
   });
 
   it('saves the files of a project, and sees what others change in them', async () => {
@@ -230,10 +307,10 @@ describe.skipIf(chromiumPath === undefined)('the page', () => {
     await page
       .locator('#data-errors', { hasText: 'line 1: ERR sockets are not available outside Node.js' })
       .waitFor();
-    await page.getByLabel('Command of client 1').fill('MIGRATE 127.0.0.1 1 stock:tea 0 10');
-    await page.getByLabel('Command of client 1').press('Enter');
+    await page.getByLabel('Command for client 1').fill('MIGRATE 127.0.0.1 1 stock:tea 0 10');
+    await page.getByLabel('Command for client 1').press('Enter');
     await page
-      .getByLabel('What client 1 got')
+      .getByLabel('Output of client 1')
       .getByText(/sockets are not available|NOKEY/)
       .waitFor();
     await write("return redis.call('MIGRATE', '127.0.0.1', 1, 'a', 0, 10)");

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { Input, Moment } from '../../src/playground/protocol.ts';
+import type { Input, KeyList } from '../../src/playground/protocol.ts';
 import { Assistant } from '../../src/playground/worker/assistant.ts';
 import { ClientRoom } from '../../src/playground/worker/client.ts';
 import { Workbench } from '../../src/playground/worker/workbench.ts';
@@ -8,7 +8,7 @@ const INPUT: Input = { script: '', functionName: '', keys: '', args: '', data: '
 const always = async (): Promise<boolean> => true;
 
 /** The keys with what has changed in them, in the order of the page. */
-function keysOf({ keys }: Moment): unknown {
+function keysOf({ keys }: KeyList): unknown {
   return keys.map(({ name, change, parts }) => [
     name,
     change,
@@ -94,7 +94,7 @@ describe('a run of the page', () => {
     [
       'a command for the data that fails',
       { script: 'return 1', data: '# a remark\nSET a\nSET b "' },
-      { dataErrors: [/^line 2: ERR wrong number/, /^line 3: a quote/] },
+      { dataErrors: [/^line 2: ERR wrong number/, /^line 3: missing closing quote/] },
     ],
     [
       'a library without the name of a function',
@@ -128,7 +128,7 @@ describe('a run of the page', () => {
       { ...INPUT, script: 'local n = 0\nwhile true do n = n + 1 end' },
       async () => false,
     );
-    expect(run).toMatchObject({ stopped: /^You have stopped/ });
+    expect(run).toMatchObject({ stopped: /^You stopped/ });
     expect(workbench.goTo(run.steps)).toMatchObject({ line: 2, variables: [{ name: 'n' }] });
   });
 
@@ -155,9 +155,10 @@ describe('clients of the page', () => {
     await workbench.run(input, always);
     workbench.goTo(2);
     const heard: string[] = [];
-    const room = new ClientRoom(workbench.engineNow(), (client, text, isWaiting) =>
-      heard.push(`${client} ${isWaiting ? 'waits' : text}`),
-    );
+    const room = new ClientRoom(workbench.forkForConsole(), {
+      heard: (client, text, isWaiting) => heard.push(`${client} ${isWaiting ? 'waits' : text}`),
+      changed: () => {},
+    });
     room.type(1, 'BLPOP jobs 0');
     room.type(2, 'GET n');
     room.run(2, input);
@@ -176,6 +177,51 @@ describe('clients of the page', () => {
       '1 1) "message"\n2) "news"\n3) "hi"',
       '2 (integer) 1',
       '2 Invalid argument(s)',
+    ]);
+  });
+
+  /** Types commands after a script that increments `n`, and returns the output and the last state of the Data panel. */
+  async function type(...lines: readonly string[]): Promise<{ output: string[]; data: KeyList }> {
+    const workbench = new Workbench();
+    await workbench.run({ ...INPUT, script: "redis.call('INCR', 'n')", data: 'MSET n 1 old 1' }, always);
+    const seen = { output: [] as string[], data: { keys: [], hiddenKeys: 0 } as KeyList };
+    const room = new ClientRoom(workbench.forkForConsole(), {
+      heard: (_client, text) => seen.output.push(text),
+      changed: (data) => {
+        seen.data = data;
+      },
+    });
+    for (const line of lines) room.type(1, line);
+    room.close();
+    return seen;
+  }
+
+  it("show their changes in the Data panel, together with the script's", async () => {
+    const { data } = await type('SET added x', 'DEL old', 'SET brief x', 'DEL brief');
+    expect(keysOf(data)).toEqual([
+      ['added', 'new', [['"x"', 'new']]],
+      ['n', 'changed', [['"2"', 'changed']]],
+      ['old', 'gone', [['"1"', 'gone']]],
+    ]);
+  });
+
+  it('see a TTL count down without the key being marked as changed, until it expires', async () => {
+    const workbench = new Workbench();
+    await workbench.run({ ...INPUT, script: 'return 1', data: 'SET a 1 EX 10' }, always);
+    const { engine, listKeys } = workbench.forkForConsole();
+    engine.clock.advance(2_050);
+    expect(listKeys().keys.map(({ ttlMs, change }) => [ttlMs, change])).toEqual([[8_000, undefined]]);
+    engine.clock.advance(8_000);
+    expect(listKeys().keys).toMatchObject([{ name: 'a', change: 'gone' }]);
+  });
+
+  it('answer help', async () => {
+    const { output } = await type('help', 'HELP get', 'help config get', 'help nonsense');
+    expect(output).toEqual([
+      expect.stringMatching(/^Type a Redis command/),
+      expect.stringMatching(/^GET key\n\w/),
+      expect.stringMatching(/^CONFIG GET parameter/),
+      'There is no command called nonsense.',
     ]);
   });
 });
@@ -214,7 +260,7 @@ describe('the help for a script', () => {
     });
     expect(assistant.explain(text, 22)).toMatchObject({
       code: 'INCR key',
-      text: expect.stringMatching(/\nReplies in Lua: number/),
+      text: expect.stringMatching(/\nReturn type in Lua: number/),
     });
   });
 

@@ -1,13 +1,13 @@
-/** Example: a cart in JSON. */
+/** The "Shopping cart in JSON" example. */
 import type { Example } from './example.ts';
 
 export const cart: Example = {
   id: 'cart',
-  title: 'A cart in JSON',
+  title: 'Shopping cart in JSON',
   lesson:
-    'Removes a product from a cart that is stored as a list in JSON. What is stored when the last one is gone?',
+    'This script removes a product from a cart that is stored as a JSON array. What is stored after the last product is removed?',
   mistake:
-    "An empty table could be a list or an object, and cjson writes {}: programs that expect a list fail. Store '[]' where the table is empty, or use a list of Redis.",
+    "cjson encodes an empty table as {}, which breaks any code that expects an array. Store '[]' when the table is empty, or use a Redis list.",
   script: `local cart = cjson.decode(redis.call('GET', KEYS[1]) or '[]')
 
 for index = #cart, 1, -1 do

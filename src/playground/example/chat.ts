@@ -1,11 +1,12 @@
-/** Example: the last messages. */
+/** The "Recent chat messages" example. */
 import type { Example } from './example.ts';
 
 export const chat: Example = {
   id: 'chat',
-  title: 'The last messages',
-  lesson: 'Adds a message to a chat that keeps the last three. Count them.',
-  mistake: 'The end of a range belongs to it: 0 to 3 are four. LTRIM needs ARGV[2] - 1.',
+  title: 'Recent chat messages',
+  lesson:
+    'This script adds a message to a chat and should keep only the latest three. How many does it keep?',
+  mistake: 'Ranges in Redis include both ends, so 0 to 3 keeps four messages. Pass ARGV[2] - 1 to LTRIM.',
   script: `redis.call('LPUSH', KEYS[1], ARGV[1])
 redis.call('LTRIM', KEYS[1], 0, ARGV[2])
 return redis.call('LRANGE', KEYS[1], 0, -1)`,

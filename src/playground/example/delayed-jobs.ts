@@ -1,13 +1,13 @@
-/** Example: delayed jobs. */
+/** The "Delayed jobs" example. */
 import type { Example } from './example.ts';
 
 export const delayedJobs: Example = {
   id: 'delayed-jobs',
   title: 'Delayed jobs',
   lesson:
-    'Moves up to two jobs whose time has come to the queue. Three of them are due at 100: where is the third?',
+    'This script moves up to two due jobs to the queue. At time 100, three jobs are due. Where did the third one go?',
   mistake:
-    'The second command removes all jobs that are due, also those that LIMIT has left. Remove what was moved, each with ZREM.',
+    'ZREMRANGEBYSCORE removes every job that is due, including those that LIMIT skipped. Use ZREM to remove only the jobs that you moved.',
   script: `local due = redis.call('ZRANGEBYSCORE', KEYS[1], 0, ARGV[1], 'LIMIT', 0, 2)
 
 for _, job in ipairs(due) do
@@ -15,7 +15,7 @@ for _, job in ipairs(due) do
 end
 redis.call('ZREMRANGEBYSCORE', KEYS[1], 0, ARGV[1])
 return due`,
-  keys: 'later queue',
+  keys: 'delayed queue',
   args: '100',
-  data: 'ZADD later 80 mail 90 invoice 95 backup 300 report',
+  data: 'ZADD delayed 80 mail 90 invoice 95 backup 300 report',
 };

@@ -1,13 +1,13 @@
-/** Example: a lock with a fence. */
+/** The "Lock with fencing token" example. */
 import type { Example } from './example.ts';
 
 export const fence: Example = {
   id: 'fence',
-  title: 'A lock with a fence',
+  title: 'Lock with fencing token',
   lesson:
-    'Takes a lock, and returns a number that grows with each holder: storage can refuse a late holder by it. What is the number after both keys have expired?',
+    'This script acquires a lock and returns a fencing token: a number that increases with each holder, so that a database can reject a stale one. Which token comes next after both keys expire?',
   mistake:
-    'The counter expires with the lock, so the next holder gets 1 again, and an old holder with 8 seems to be newer. A fence must never go back: leave out its PX.',
+    'The counter expires with the lock, so the next holder gets token 1, and a stale holder with token 8 looks newer. A fencing token must never decrease: remove PX from the second SET.',
   script: `if redis.call('EXISTS', KEYS[1]) == 1 then
   return false
 end

@@ -1,12 +1,13 @@
-/** Example: keep the best score. */
+/** The "Leaderboard" example. */
 import type { Example } from './example.ts';
 
 export const leaderboard: Example = {
   id: 'leaderboard',
-  title: 'Keep the best score',
-  lesson: 'Writes a score only if it is better than the old one. Ada had 1000 points: are 900 better?',
+  title: 'Leaderboard',
+  lesson:
+    "This script should save a score only if it beats the player's best. Ada has 1000 points. Why does 900 replace that?",
   mistake:
-    "Arguments and replies are strings, and '900' > '1000' compares letters. Convert both with tonumber, or leave it to the server: ZADD key GT score member.",
+    "ARGV and the reply of ZSCORE are strings, and in alphabetical order '900' comes after '1000'. Convert both with tonumber, or let Redis compare them: ZADD key GT score member.",
   script: `local best = redis.call('ZSCORE', KEYS[1], ARGV[1])
 
 if not best or ARGV[2] > best then

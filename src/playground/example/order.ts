@@ -1,13 +1,13 @@
-/** Example: reserve an order. */
+/** The "Reserve an order" example. */
 import type { Example } from './example.ts';
 
 export const order: Example = {
   id: 'order',
   title: 'Reserve an order',
   lesson:
-    'Reserves each product of an order, or refuses the order. Go back from the end: what have the pears left behind?',
+    'This script should reserve every product in an order, or none of them. The pears are sold out. What happened to the apples?',
   mistake:
-    'Nothing is taken back when a script ends with an error: the apples stay reserved. First check all products, then write.',
+    "Redis doesn't roll back a script that returns an error, so the apples stay reserved. Check all products first, then write.",
   script: `for index, product in ipairs(KEYS) do
   local free = tonumber(redis.call('HGET', product, 'free') or 0)
   if free < tonumber(ARGV[index]) then

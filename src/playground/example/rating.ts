@@ -1,12 +1,13 @@
-/** Example: average rating. */
+/** The "Average rating" example. */
 import type { Example } from './example.ts';
 
 export const rating: Example = {
   id: 'rating',
   title: 'Average rating',
-  lesson: 'Adds a rating of 1 to 5 stars, and returns the average. Is it 4, with 5, 5 and 4?',
+  lesson:
+    'This script adds a rating of 1 to 5 stars and returns the average. The ratings are now 5, 5 and 4. Why is the average 4?',
   mistake:
-    "Numbers become integers on their way to the client: 4.67 is cut to 4. Return text instead: string.format('%.2f', total / count).",
+    "Redis truncates a returned Lua number to an integer, so 4.67 becomes 4. Return a string instead: string.format('%.2f', total / count).",
   script: `local count = redis.call('HINCRBY', KEYS[1], 'count', 1)
 local total = redis.call('HINCRBY', KEYS[1], 'total', ARGV[1])
 return total / count`,

@@ -1,13 +1,13 @@
-/** Example: read a session. */
+/** The "Read a session" example. */
 import type { Example } from './example.ts';
 
 export const session: Example = {
   id: 'session',
   title: 'Read a session',
   lesson:
-    'Prolongs a session, and returns its user, language and role. This one has no language: where is the role?',
+    'This script renews a session and returns its user, language and role. This session has no language. Why is the role missing from the reply?',
   mistake:
-    'A table ends at its first nil, so the reply does, too. Here the missing language was made nil; leave it false, as HGET returned it, and the client gets a nil in its place.',
+    'Redis cuts off a returned array at its first nil, and "or nil" turns the missing language into one. Keep the false that HGET returns: the client then gets (nil) in that position.',
   script: `local function field(name)
   return redis.call('HGET', KEYS[1], name) or nil
 end

@@ -1,13 +1,13 @@
-/** Example: sell from stock. */
+/** The "Sell from stock" example. */
 import type { Example } from './example.ts';
 
 export const stock: Example = {
   id: 'stock',
   title: 'Sell from stock',
   lesson:
-    'Sells some pieces if there are enough. Change anything: it runs at once, and the bar at the bottom goes back through it. What happens with a product that was never in stock, such as stock:tea2?',
+    "This script sells items if enough are in stock, and logs the sale. What happens with a product that doesn't exist? Change stock:tea to stock:milk in KEYS.",
   mistake:
-    "GET replies with nil for a missing key, which is false in a script, and tonumber(false) is nil: nothing can be compared with it. Write: tonumber(redis.call('GET', KEYS[1]) or 0).",
+    "GET returns false for a missing key, and tonumber(false) is nil, so the comparison on line 4 throws. Default to 0: tonumber(redis.call('GET', KEYS[1]) or 0).",
   script: `local stock = tonumber(redis.call('GET', KEYS[1]))
 local wanted = tonumber(ARGV[1])
 

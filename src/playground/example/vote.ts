@@ -1,14 +1,14 @@
-/** Example: vote once. */
+/** The "One vote per user" example. */
 import type { Example } from './example.ts';
 
 export const vote: Example = {
   id: 'vote',
-  title: 'Vote once',
-  lesson: 'Everybody has one vote. Carol has not voted yet: why may she not?',
+  title: 'One vote per user',
+  lesson: "This script allows each user one vote. Carol hasn't voted yet, so why is she rejected?",
   mistake:
-    'SISMEMBER replies with 0 or 1, and in Lua 0 is true. Compare it: == 1. The check under the script says the same.',
+    'SISMEMBER returns 0 or 1, and Lua treats 0 as true. Compare the result with == 1. The lint warning below the script has a button that does it for you.',
   script: `if redis.call('SISMEMBER', KEYS[1], ARGV[1]) then
-  return redis.error_reply('VOTED ' .. ARGV[1] .. ' has voted')
+  return redis.error_reply('VOTED ' .. ARGV[1] .. ' has already voted')
 end
 
 redis.call('SADD', KEYS[1], ARGV[1])

@@ -28,8 +28,8 @@ const LINK = /^#(\d{1,9})\.([\w-]+)$/;
 /** A link that would unpack to more is none of ours. */
 const MOST_CHARACTERS = 20_000_000;
 
-const BROKEN = 'This link is broken: a part of it may be missing.';
-const NEWER = 'This link is from a newer version of this page: what is not known here was left out.';
+const BROKEN = 'This link is broken. Check that you copied all of it.';
+const NEWER = 'This link is from a newer version of the playground, so some of its settings were ignored.';
 
 export function isLink(text: string): boolean {
   return LINK.test(text);
@@ -51,7 +51,11 @@ export async function openLink(link: string, servers: readonly string[]): Promis
   const found = await unpack(text).catch(() => undefined);
   const saved = savedFrom(found, servers);
   if (saved === undefined)
-    return { problem: isNewer ? 'This link is from a newer version of this page.' : BROKEN };
+    return {
+      problem: isNewer
+        ? 'This link is from a newer version of the playground. Update tidelock to open it.'
+        : BROKEN,
+    };
   const isLess = found?.server !== undefined && found.server !== saved.server;
   return { saved, ...((isNewer || isLess) && { problem: NEWER }) };
 }
@@ -97,7 +101,7 @@ async function throughStream(
   for (let next = await reader.read(); !next.done; next = await reader.read()) {
     chunks.push(next.value);
     length += next.value.length;
-    if (length > MOST_CHARACTERS) throw new RangeError('the link unpacks to too much');
+    if (length > MOST_CHARACTERS) throw new RangeError('the link is too large after decompression');
   }
   const whole = new Uint8Array(length);
   let at = 0;

@@ -8,6 +8,8 @@ const MOST_LINES = 200;
 /** A longer reply is shown in part. */
 const MOST_CHARACTERS = 20_000;
 
+const RESET_NOTE = 'The script ran or moved to another step, so the data and this connection were reset.';
+
 interface Client {
   readonly lines: HTMLElement;
   readonly state: HTMLElement;
@@ -24,16 +26,22 @@ export class ClientPanel {
     this.#engine = engine;
     this.#input = input;
     found('another', HTMLButtonElement).addEventListener('click', () => this.#add().focus());
-    found('anew', HTMLButtonElement).addEventListener('click', () => this.begin());
-    this.begin();
+    this.clear();
   }
 
-  /** With one client, and the data that are shown. */
-  begin(): void {
-    this.#engine.send({ kind: 'leave' });
+  /** Goes back to a single client with no output. */
+  clear(): void {
     this.#clients.length = 0;
     this.#place.replaceChildren();
     this.#add();
+  }
+
+  /** Tells the visitor that earlier commands no longer apply. */
+  disconnected(): void {
+    for (const { lines, state } of this.#clients) {
+      state.textContent = '';
+      if (lines.lastElementChild?.matches(':not(em)')) print(lines, 'em', RESET_NOTE);
+    }
   }
 
   /** Lets the first client type some commands. */
@@ -50,7 +58,7 @@ export class ClientPanel {
   heard(client: number, text: string, isWaiting: boolean): void {
     const there = this.#clients[client - 1];
     if (there === undefined) return;
-    there.state.textContent = isWaiting ? 'waits…' : '';
+    there.state.textContent = isWaiting ? 'blocked…' : '';
     if (text !== '') print(there.lines, 'pre', text.slice(0, MOST_CHARACTERS));
   }
 
@@ -59,26 +67,31 @@ export class ClientPanel {
     const lines = element('div', {
       class: 'lines',
       role: 'log',
-      'aria-label': `What client ${number} got`,
+      'aria-label': `Output of client ${number}`,
       tabindex: 0,
     });
     const state = element('span', { class: 'quiet' });
     const hint = element('p', { class: 'hint' });
     const prompt = element('input', {
-      'aria-label': `Command of client ${number}`,
-      placeholder: number === 1 ? 'any command, such as KEYS *' : 'a command',
+      'aria-label': `Command for client ${number}`,
+      placeholder: number === 1 ? 'Try KEYS * or help' : 'Redis command',
       autocomplete: 'off',
       autocapitalize: 'off',
       spellcheck: 'false',
     });
-    const script = element('button', { type: 'button' }, 'Run the script');
+    const script = element(
+      'button',
+      { type: 'button', title: 'Run the script once more, from this client' },
+      'Send script',
+    );
     script.addEventListener('click', () => {
-      print(lines, 'p', '> the script');
+      print(lines, 'p', '> (the script in the editor)');
       this.#engine.send({ kind: 'eval', client: number, input: this.#input() });
     });
     this.#listen(prompt, hint, (line) => this.#say(number, line));
-    const head = element('header', {}, element('h3', {}, `Client ${number} `), state, script);
-    this.#place.append(element('section', {}, head, lines, prompt, hint));
+    const head = element('div', { class: 'client-name' }, element('h3', {}, `Client ${number} `), state);
+    const row = element('div', { class: 'prompt' }, prompt, script);
+    this.#place.append(element('section', {}, head, lines, row, hint));
     this.#clients.push({ lines, state });
     return prompt;
   }
@@ -127,7 +140,7 @@ export class ClientPanel {
   }
 }
 
-function print(lines: HTMLElement, kind: 'p' | 'pre', text: string): void {
+function print(lines: HTMLElement, kind: 'p' | 'pre' | 'em', text: string): void {
   lines.append(element(kind, {}, text));
   while (lines.childElementCount > MOST_LINES) lines.firstElementChild?.remove();
   lines.scrollTop = lines.scrollHeight;

@@ -19,6 +19,7 @@ const theme = EditorView.theme({
   '.cm-gutters': { backgroundColor: 'transparent', color: 'var(--dim)', border: 'none', paddingLeft: '8px' },
   '.cm-lineNumbers .cm-gutterElement': { cursor: 'pointer' },
   '.cm-line': { padding: '0 16px 0 10px' },
+  '.cm-placeholder': { color: 'var(--dim)' },
   '.cm-next': {
     backgroundColor: 'color-mix(in srgb, var(--c0) 16%, transparent)',
     boxShadow: 'inset 3px 0 var(--c0)',

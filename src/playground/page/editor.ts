@@ -5,7 +5,7 @@ import { bracketMatching, StreamLanguage } from '@codemirror/language';
 import { lua } from '@codemirror/legacy-modes/mode/lua';
 import { setDiagnostics } from '@codemirror/lint';
 import { EditorState, type Extension } from '@codemirror/state';
-import { EditorView, keymap, lineNumbers } from '@codemirror/view';
+import { EditorView, keymap, lineNumbers, placeholder } from '@codemirror/view';
 import type { Finding, Timing } from '../protocol.ts';
 import { type Ask, change, diagnosticOf, type Edits, editorHelp, placeOf } from './editor-help.ts';
 import { LOOK } from './editor-theme.ts';
@@ -41,6 +41,7 @@ function extensionsFor({ changed, ask, seek }: EditorUser): Extension {
   return [
     lineNumbers({ domEventHandlers: { click: (view, { from }) => seekFrom(view, from) } }),
     history(),
+    placeholder("Type a Lua script, such as: return redis.call('PING')"),
     bracketMatching(),
     closeBrackets(),
     StreamLanguage.define(lua),
@@ -54,7 +55,7 @@ function extensionsFor({ changed, ask, seek }: EditorUser): Extension {
       indentWithTab,
     ]),
     EditorView.contentAttributes.of({
-      'aria-label': 'Script in Lua. Escape and then Tab leaves it.',
+      'aria-label': 'Lua script. To leave the editor, press Escape and then Tab.',
       spellcheck: 'false',
     }),
     EditorView.updateListener.of(({ docChanged }) => {

@@ -62,7 +62,9 @@ export class FileBar {
   /** The text in the editor may be another one now. */
   edited(): void {
     this.#save.disabled = this.#isReadOnly || !this.#isEdited;
-    this.#save.title = this.#isReadOnly ? 'It is made of several files, or not plain UTF-8' : 'Ctrl+S';
+    this.#save.title = this.#isReadOnly
+      ? "This script can't be saved: it includes other files, has mixed line endings or isn't plain UTF-8"
+      : 'Ctrl+S';
   }
 
   get #isEdited(): boolean {
@@ -110,8 +112,7 @@ export class FileBar {
     if (answer?.status !== 200 || this.#path !== path || this.#version !== version) return;
     const wasEdited = this.#isEdited;
     await this.#read(answer);
-    if (wasEdited)
-      this.#user.notice(`${path} was changed elsewhere, too: if you save, yours takes its place.`);
+    if (wasEdited) this.#user.notice(`${path} has changed on disk. Saving will overwrite those changes.`);
     else this.#user.opened({ ...this.#user.input(), script: this.#text });
     this.edited();
   }

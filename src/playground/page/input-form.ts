@@ -63,8 +63,13 @@ export class InputForm {
   show(findings: readonly Finding[]): void {
     this.#editor.show(findings);
     found('findings', HTMLElement).replaceChildren(
-      ...findings.map(({ line, column, severity, message, cure }) => {
-        const button = element('button', { type: 'button' }, element('b', {}, `line ${line}`), ` ${message}`);
+      ...withoutRepeats(findings).map(({ line, column, severity, message, cure }) => {
+        const button = element(
+          'button',
+          { type: 'button' },
+          element('b', {}, `Line ${line}:`),
+          ` ${message}`,
+        );
         button.addEventListener('click', () => this.#editor.select(line, column));
         return element('li', { class: severity }, button, cure && this.#cureButton(cure));
       }),
@@ -76,4 +81,12 @@ export class InputForm {
     button.addEventListener('click', () => this.#editor.change(cure.edits));
     return button;
   }
+}
+
+/** The editor underlines every occurrence, but the list shows a message only once per line. */
+function withoutRepeats(findings: readonly Finding[]): readonly Finding[] {
+  return findings.filter(
+    (finding) =>
+      findings.find(({ line, message }) => line === finding.line && message === finding.message) === finding,
+  );
 }

@@ -13,8 +13,8 @@ const times = StateField.define<DecorationSet>({
       const shown = effect.value.filter(({ line, share }) => share >= LEAST_SHARE && line <= state.doc.lines);
       return Decoration.set(
         shown.map(({ line, share }) => {
-          const percent = `${Math.round(100 * share)} %`;
-          const attributes = { 'data-time': percent, style: `--share: ${percent.replace(' ', '')}` };
+          const percent = `${Math.round(100 * share)}%`;
+          const attributes = { 'data-time': percent, style: `--share: ${percent}` };
           return Decoration.line({ class: 'cm-time', attributes }).range(state.doc.line(line).from);
         }),
         true,

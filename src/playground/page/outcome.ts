@@ -1,14 +1,31 @@
 /** Draws what has come of a script at one moment: its reply or variables, its commands, and the data. */
-import type { Command, Key, Moment, Part, Run } from '../protocol.ts';
-import { element } from './element.ts';
+import type { Command, Key, KeyList, Moment, Part, Run } from '../protocol.ts';
+import { element, found } from './element.ts';
 
 /** A longer reply is shown in part, so that the page stays quick; it can be copied as a whole. */
 const MOST_OF_REPLY = 20_000;
+const MAX_PREVIEW_LENGTH = 200;
+const HIGHLIGHT_MS = 800;
 
 /** The reply at the end of the script, before that the variables at its line. */
 export function nowView(run: Run, moment: Moment): readonly Node[] {
   if (moment.line !== undefined) return [...stoppedView(run, moment), variablesView(moment)];
   return [replyView(run)];
+}
+
+/** On a narrow screen the reply is below the editor, so the bottom bar repeats the start of it. */
+export function showPreview({ reply = '', isError }: Run, { line }: Moment): void {
+  const preview = found('preview', HTMLElement);
+  preview.dataset.reply = line === undefined ? reply.slice(0, MAX_PREVIEW_LENGTH) : '';
+  preview.classList.toggle('error', isError);
+}
+
+/** Scrolls the reply into view and highlights it, so that Run has a visible effect even if the reply is the same. */
+export function revealReply(): void {
+  const section = found('result', HTMLElement);
+  // In a frame, `start` would also scroll the surrounding page.
+  section.scrollIntoView({ block: window.parent === window ? 'start' : 'nearest' });
+  section.animate({ backgroundColor: ['var(--soft)', 'transparent'] }, HIGHLIGHT_MS);
 }
 
 function stoppedView({ stopped, steps }: Run, { step }: Moment): readonly Node[] {
@@ -28,15 +45,16 @@ function variablesView({ variables }: Moment): Node {
 function replyView({ reply = '', isError }: Run): Node {
   const shown = element('pre', { class: isError ? 'reply error' : 'reply' }, reply.slice(0, MOST_OF_REPLY));
   if (reply.length <= MOST_OF_REPLY) return shown;
-  const copy = element('button', { type: 'button' }, 'Copy all of it');
+  const copy = element('button', { type: 'button' }, 'Copy the full reply');
   copy.addEventListener('click', () => void navigator.clipboard.writeText(reply));
-  const size = `${reply.length.toLocaleString('en')} characters, of which you see the first. `;
+  const size = `Showing the first ${MOST_OF_REPLY.toLocaleString('en')} of ${reply.length.toLocaleString('en')} characters. `;
   return element('div', {}, shown, element('p', { class: 'quiet' }, size, copy));
 }
 
 /** @param go goes to the moment after a command */
 export function commandsView(run: Run, moment: Moment, go: (step: number) => void): readonly Node[] {
-  if (run.commandCount === 0) return [element('p', { class: 'quiet' }, 'The script calls no commands.')];
+  if (run.commandCount === 0)
+    return [element('p', { class: 'quiet' }, "The script didn't call any Redis commands.")];
   const items = run.commands.map((command, index) => commandView(command, index < moment.commandCount, go));
   const hidden = run.commandCount - run.commands.length;
   return [
@@ -49,13 +67,13 @@ function commandView(command: Command, isDone: boolean, go: (step: number) => vo
   const { line, words, reply, isWrite, effect, step } = command;
   const button = element(
     'button',
-    { type: 'button', title: `Go to line ${line}, where it is called` },
+    { type: 'button', title: `Go to this call, on line ${line}` },
     element('span', { class: 'line' }, `${line}`),
     element(
       'span',
       { class: isWrite ? 'words write' : 'words' },
       words,
-      effect === undefined ? undefined : element('small', {}, `changes: ${effect}`),
+      effect === undefined ? undefined : element('small', {}, `replicated as ${effect}`),
     ),
     element('span', { class: 'answer' }, reply),
   );
@@ -66,25 +84,19 @@ function commandView(command: Command, isDone: boolean, go: (step: number) => vo
 const SIGNS = { new: '+', gone: '−', changed: '~' } as const;
 const WORDS = { new: 'new', gone: 'deleted', changed: 'changed' } as const;
 
-export function dataView({ keys, hiddenKeys }: Moment): readonly Node[] {
-  if (keys.length === 0) return [element('p', { class: 'quiet' }, 'There are no keys.')];
+export function dataView({ keys, hiddenKeys }: KeyList): readonly Node[] {
+  if (keys.length === 0) return [element('p', { class: 'quiet' }, 'The database is empty.')];
   return [
     element('ul', { class: 'keys' }, ...keys.map(keyView)),
     ...(hiddenKeys > 0
-      ? [
-          element(
-            'p',
-            { class: 'quiet' },
-            `and ${hiddenKeys.toLocaleString('en')} more keys, which have not changed`,
-          ),
-        ]
+      ? [element('p', { class: 'quiet' }, `and ${hiddenKeys.toLocaleString('en')} more keys`)]
       : []),
   ];
 }
 
 function keyView({ name, type, size, ttlMs, change, parts, hiddenParts }: Key): Node {
   const facts = [
-    ...(type === 'string' ? [] : [`${type}, ${size.toLocaleString('en')}`]),
+    ...(type === 'string' ? [] : [sizeText(type, size)]),
     ...(ttlMs === undefined ? [] : [`expires in ${durationText(ttlMs)}`]),
     ...(change === undefined ? [] : [WORDS[change]]),
   ];
@@ -97,6 +109,20 @@ function keyView({ name, type, size, ttlMs, change, parts, hiddenParts }: Key): 
       ? element('p', { class: 'quiet' }, `and ${hiddenParts.toLocaleString('en')} more`)
       : undefined,
   );
+}
+
+const ITEM_NAMES: Readonly<Record<string, readonly [one: string, many: string]>> = {
+  list: ['element', 'elements'],
+  hash: ['field', 'fields'],
+  set: ['member', 'members'],
+  zset: ['member', 'members'],
+  stream: ['entry', 'entries'],
+};
+
+/** For example, `hash, 2 fields`. */
+function sizeText(type: string, size: number): string {
+  const name = ITEM_NAMES[type]?.[size === 1 ? 0 : 1];
+  return name === undefined ? type : `${type}, ${size.toLocaleString('en')} ${name}`;
 }
 
 /** Of a new or deleted key, the parts need no signs of their own. */

@@ -4,15 +4,16 @@
  */
 
 import { EXAMPLES } from '../example/all.ts';
-import type { FromWorker, Input, Moment, Project, Run, Timing } from '../protocol.ts';
+import type { FromWorker, Input, KeyList, Moment, Project, Run, Timing } from '../protocol.ts';
 import { linkOf, openLink } from './address.ts';
 import { ClientPanel } from './client-panel.ts';
 import { element, found } from './element.ts';
 import { EngineClient } from './engine-client.ts';
 import { FileBar } from './file-bar.ts';
 import { InputForm } from './input-form.ts';
-import { commandsView, dataView, nowView } from './outcome.ts';
+import { commandsView, dataView, nowView, revealReply, showPreview } from './outcome.ts';
 import { savedPage } from './saved-page.ts';
+import { ScriptMenu } from './script-menu.ts';
 import { Timeline } from './timeline.ts';
 
 /** How long the user has to rest before the script runs. */
@@ -36,7 +37,7 @@ export class Playground {
     replaced: () => this.#showEnded(),
   });
   readonly #clients = new ClientPanel(this.#client, () => this.#form.input);
-  readonly #examples = found('example', HTMLSelectElement);
+  readonly #menu = new ScriptMenu((input) => this.#switchTo(input));
   #rest: number | undefined;
   #run: Run | undefined;
   /** The moment that a link wants to be shown. */
@@ -49,10 +50,10 @@ export class Playground {
   #files: FileBar | undefined;
 
   async start(): Promise<void> {
-    this.#examples.append(...EXAMPLES.map(({ id, title }) => element('option', { value: id }, title)));
-    this.#examples.addEventListener('change', () => this.openExample(this.#examples.value));
     // The event comes later than the change: by then, `location` may have the link of the last run again.
     window.addEventListener('hashchange', ({ newURL }) => void this.openAddress(new URL(newURL).hash));
+    found('run', HTMLButtonElement).addEventListener('click', revealReply);
+    found('reset', HTMLButtonElement).addEventListener('click', () => this.#resetConsole());
     found('time', HTMLButtonElement).addEventListener('click', () => this.#client.time(this.#form.input));
     found('download', HTMLButtonElement).addEventListener('click', () => void this.#download());
     found('share', HTMLButtonElement).addEventListener('click', () => void this.#share());
@@ -61,7 +62,7 @@ export class Playground {
     if (kept !== undefined && location.hash === '') history.replaceState(null, '', kept);
     if (location.search === '?project') await this.#openProject();
     else if (location.hash.length > 1) await this.openAddress(location.hash);
-    else this.openExample(EXAMPLES[0]?.id);
+    else this.#open(this.#menu.choose(EXAMPLES[0]?.id));
   }
 
   run(): void {
@@ -69,26 +70,28 @@ export class Playground {
     this.#client.run(this.#form.input);
   }
 
-  openExample(id: string | undefined): void {
-    const example = EXAMPLES.find((each) => each.id === id);
+  #open(input: Partial<Input>): void {
     this.#notice('');
-    this.#teach(id);
-    this.#form.open(example ?? {});
-    this.#clients.begin();
+    this.#form.open(input);
+    this.#clients.clear();
     this.run();
+  }
+
+  /** Opens an entry of the menu in a new history entry, so that the browser's Back button returns to the previous script. */
+  #switchTo(input: Partial<Input>): void {
+    history.pushState(null, '', location.href);
+    this.#open(input);
   }
 
   /** Opens what the address holds; if that is nothing, the first example. */
   async openAddress(hash: string): Promise<void> {
     const { saved, problem = '' } = await openLink(hash, this.#form.servers);
-    if (saved === undefined) this.openExample(EXAMPLES[0]?.id);
+    if (saved === undefined) this.#open(this.#menu.choose(EXAMPLES[0]?.id));
     else {
-      this.#teach(saved.example);
-      this.#form.open(saved);
+      this.#open(saved);
+      this.#menu.adopt(this.#form.input, saved.example);
       this.#wanted = saved.step;
       this.#typed = saved.typed;
-      this.#clients.begin();
-      this.run();
     }
     this.#notice(problem);
   }
@@ -98,13 +101,15 @@ export class Playground {
     const { files, dataset, input } = (await (await fetch('project')).json()) as Project;
     if (dataset !== undefined) this.#client.load(dataset);
     const { saved } = await openLink(location.hash, this.#form.servers);
-    this.#teach(undefined);
     this.#wanted = saved?.step;
     const opened = (given: Partial<Input>): void => {
       this.#form.open(given);
       this.run();
     };
-    if (files.length === 0) return opened({ ...input, ...saved });
+    if (files.length === 0) {
+      opened({ ...input, ...saved });
+      return this.#menu.record(this.#form.input);
+    }
     const user = { input: () => this.#form.input, opened, notice: (text: string) => this.#notice(text) };
     this.#files = new FileBar(user, files);
     const known = files.find((path) => path === saved?.file);
@@ -112,7 +117,8 @@ export class Playground {
   }
 
   #runSoon(): void {
-    this.#files?.edited();
+    if (this.#files === undefined) this.#menu.record(this.#form.input);
+    else this.#files.edited();
     if (this.#isPassing) this.#notice('');
     clearTimeout(this.#rest);
     this.#rest = setTimeout(() => this.run(), REST_MS);
@@ -125,6 +131,12 @@ export class Playground {
         break;
       case 'heard':
         this.#clients.heard(message.client, message.text, message.isWaiting);
+        break;
+      case 'data':
+        this.#showData(message.data, true);
+        break;
+      case 'reset':
+        this.#clients.disconnected();
         break;
       case 'begun':
         this.#timeline.isRunning = true;
@@ -155,8 +167,8 @@ export class Playground {
     this.#form.time(timing?.lines ?? []);
     this.#remark(
       timing === undefined
-        ? 'A script without an end cannot be timed.'
-        : `Each line has its share of the time of ${timing.runs.toLocaleString('en')} runs.`,
+        ? 'Only a script that runs to completion can be profiled.'
+        : `The editor shows each line's share of the run time, measured over ${timing.runs.toLocaleString('en')} runs.`,
     );
   }
 
@@ -175,30 +187,33 @@ export class Playground {
     this.#shown = line === undefined ? undefined : step;
     this.#timeline.at(moment);
     this.#form.mark(line);
-    found('now-title', HTMLElement).textContent = line === undefined ? 'Reply' : `Before line ${line}`;
+    found('now-title', HTMLElement).textContent =
+      line === undefined ? 'Reply' : `Variables before line ${line}`;
     found('now', HTMLElement).replaceChildren(...nowView(run, moment));
-    found('keys-now', HTMLElement).replaceChildren(...dataView(moment));
+    showPreview(run, moment);
+    this.#showData(moment, false);
     found('commands', HTMLElement).replaceChildren(
       ...commandsView(run, moment, (step) => this.#client.go(step)),
     );
     void this.#keepInAddress();
   }
 
-  /** The worker had to be ended. */
-  #showEnded(): void {
-    this.#clients.begin();
-    this.#timeline.isRunning = false;
-    const text = 'The script did not let itself be interrupted: it was ended.';
-    found('now', HTMLElement).replaceChildren(element('p', { class: 'notice' }, text));
+  #showData(data: KeyList, isLive: boolean): void {
+    found('keys-now', HTMLElement).replaceChildren(...dataView(data));
+    found('live', HTMLElement).hidden = !isLive;
   }
 
-  #teach(id: string | undefined): void {
-    const example = EXAMPLES.find((each) => each.id === id);
-    this.#examples.value = example?.id ?? '';
-    found('lesson', HTMLElement).hidden = example === undefined;
-    found('question', HTMLElement).textContent = example?.lesson ?? '';
-    found('mistake', HTMLElement).textContent = example?.mistake ?? '';
-    found('answer', HTMLDetailsElement).open = false;
+  #resetConsole(): void {
+    this.#clients.clear();
+    this.run();
+  }
+
+  /** The worker had to be ended. */
+  #showEnded(): void {
+    this.#clients.clear();
+    this.#timeline.isRunning = false;
+    const text = "The script couldn't be paused, so it was terminated.";
+    found('now', HTMLElement).replaceChildren(element('p', { class: 'notice' }, text));
   }
 
   #notice(text: string): void {
@@ -223,7 +238,7 @@ export class Playground {
     return linkOf({
       ...this.#form.input,
       step: this.#shown,
-      example: this.#examples.value || undefined,
+      example: this.#menu.lessonId,
       file: this.#files?.path,
     });
   }
@@ -241,12 +256,12 @@ export class Playground {
     const isLocal = ['', '127.0.0.1', 'localhost'].includes(location.hostname);
     const text = isLocal ? `npx tidelock play '${link}'` : new URL(link, location.href).href;
     const what = isLocal
-      ? 'a command that opens this, with all that you see'
-      : 'a link that holds all that you see';
+      ? 'a command that opens this script, with its arguments and setup commands'
+      : 'a link to this script, with its arguments and setup commands';
     const isCopied = await navigator.clipboard.writeText(text).then(
       () => true,
       () => false,
     );
-    this.#remark(isCopied ? `Copied: ${what}.` : text);
+    this.#remark(isCopied ? `Copied ${what}.` : text);
   }
 }

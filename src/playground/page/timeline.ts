@@ -59,7 +59,7 @@ export class Timeline {
     this.#back.disabled = step <= 1;
     this.#forward.disabled = step >= this.#steps;
     const within = functionName === undefined ? '' : ` in ${functionName}`;
-    const where = line === undefined ? 'the end' : `line ${line}${within}`;
+    const where = line === undefined ? 'finished' : `line ${line}${within}`;
     const text = `${where} · step ${step.toLocaleString('en')} of ${this.#steps.toLocaleString('en')}`;
     this.#place.textContent = this.#steps === 0 ? 'not run' : text;
     this.#slider.setAttribute('aria-valuetext', this.#place.textContent);

@@ -53,7 +53,7 @@ export class Assistant {
     const words = request?.words.map((each) => each.text) ?? [];
     const command = word?.text === undefined ? undefined : commandOf(words);
     if (command === undefined || word === undefined) return undefined;
-    const reply = `Replies in Lua: ${replyText(command, words)}`;
+    const reply = `Return type in Lua: ${replyText(command, words)}`;
     return { start: word.start, end: word.end, code: usageOf(command), text: `${command.summary}\n${reply}` };
   }
 

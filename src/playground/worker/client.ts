@@ -1,8 +1,8 @@
 /**
- * ClientRoom: several clients of one engine, which begins with the data that the page shows. They can wait, subscribe and get in
- * each other's way, as those of a server. Its clock follows the real one.
+ * The console's clients. They share one engine, which starts as a copy of the data in the Data panel, and from then on
+ * the panel shows this engine. Clients can block and subscribe as on a real server, so the clock follows real time.
  */
-import { type ByteString, fromText } from '../../base/bytes.ts';
+import { type ByteString, fromText, toText } from '../../base/bytes.ts';
 import { startTimeout } from '../../base/event-loop.ts';
 import { splitQuotedWords } from '../../base/quoted-words.ts';
 import { type Reply, Sequence } from '../../base/reply.ts';
@@ -10,27 +10,43 @@ import { RealWorld } from '../../base/world.ts';
 import { type Session, SILENT_PEER } from '../../core/client/session.ts';
 import type { Engine } from '../../engine/engine.ts';
 import { asReceived, formatReply } from '../../wire/reply-text.ts';
-import type { Input } from '../protocol.ts';
+import type { Input, KeyList } from '../protocol.ts';
+import { helpText } from './help.ts';
 import { requestsOf } from './request.ts';
+import type { ConsoleData } from './workbench.ts';
 
-/** What a client has got; it may wait for more. */
-export type Heard = (client: number, text: string, isWaiting: boolean) => void;
+export interface RoomListener {
+  /** A client has received a reply, or is blocked and waiting for one. */
+  heard(client: number, text: string, isWaiting: boolean): void;
+  /** The Data panel needs to be redrawn. */
+  changed(data: KeyList): void;
+}
 
 /** How often the clock of the engine moves, ms. */
 const TICK_MS = 50;
+/** How often TTLs in the Data panel are updated. */
+const REFRESH_MS = 1000;
 
 export class ClientRoom {
   readonly #engine: Engine;
-  readonly #heard: Heard;
+  readonly #data: ConsoleData;
+  readonly #listener: RoomListener;
   readonly #sessions = new Map<number, Session>();
   readonly #clock = new RealWorld();
   #lastMs = this.#clock.monotonicMs();
+  #refreshedAtMs = this.#lastMs;
+  /** Whether the Data panel is out of date: there was a write, or it shows a TTL. */
+  #isStale = true;
   #isOpen = true;
 
-  /** @param engine has a manual clock, and belongs to the room from now on */
-  constructor(engine: Engine, heard: Heard) {
-    this.#engine = engine;
-    this.#heard = heard;
+  /** @param data its engine has a manual clock, and is closed with the room */
+  constructor(data: ConsoleData, listener: RoomListener) {
+    this.#engine = data.engine;
+    this.#data = data;
+    this.#listener = listener;
+    this.#engine.on('effect', () => {
+      this.#isStale = true;
+    });
     this.#tick();
   }
 
@@ -38,6 +54,8 @@ export class ClientRoom {
   type(client: number, line: string): void {
     const words = splitQuotedWords(fromText(line));
     if (words === undefined) this.#heard(client, 'Invalid argument(s)', false);
+    else if (words[0]?.toLowerCase() === 'help')
+      this.#heard(client, helpText(words.slice(1).map(toText)), false);
     else if (words.length > 0) this.#send(client, words);
   }
 
@@ -57,6 +75,19 @@ export class ClientRoom {
       // The command needs what a browser does not have, such as a socket.
       this.#heard(client, `(error) ${(error as Error).message}`, false);
     }
+    this.#refresh();
+  }
+
+  #heard(client: number, text: string, isWaiting: boolean): void {
+    if (this.#isOpen) this.#listener.heard(client, text, isWaiting);
+  }
+
+  #refresh(): void {
+    this.#refreshedAtMs = this.#lastMs;
+    if (!this.#isStale) return;
+    const data = this.#data.listKeys();
+    this.#isStale = data.keys.some(({ ttlMs }) => ttlMs !== undefined);
+    this.#listener.changed(data);
   }
 
   close(): void {
@@ -91,6 +122,7 @@ export class ClientRoom {
   #tick(): void {
     if (!this.#isOpen) return;
     this.#advance();
+    if (this.#lastMs - this.#refreshedAtMs >= REFRESH_MS) this.#refresh();
     startTimeout(() => this.#tick(), TICK_MS);
   }
 

@@ -35,13 +35,15 @@ class PageWorker {
     check: ({ id, input: { script, server } }) =>
       this.#send({ kind: 'checked', id, findings: this.#assistant.findingsIn(script, server) }),
     go: ({ id, step }) => {
-      if (id === this.#current && !this.#isRunning)
-        this.#send({ kind: 'moment', id, moment: this.#workbench.goTo(step) });
+      if (id !== this.#current || this.#isRunning) return;
+      this.#closeRoom();
+      this.#send({ kind: 'moment', id, moment: this.#workbench.goTo(step) });
     },
     time: ({ id, input }) => this.#send({ kind: 'timed', id, timing: this.#workbench.time(input) }),
     seek: ({ id, line }) => {
-      if (id === this.#current && !this.#isRunning)
-        this.#send({ kind: 'moment', id, moment: this.#workbench.seek(line) });
+      if (id !== this.#current || this.#isRunning) return;
+      this.#closeRoom();
+      this.#send({ kind: 'moment', id, moment: this.#workbench.seek(line) });
     },
     stop: () => {
       this.#isStopped = true;
@@ -49,10 +51,6 @@ class PageWorker {
     ask: ({ number, question }) => this.#send({ kind: 'answer', number, answer: this.#answerTo(question) }),
     type: ({ client, line }) => this.#openRoom().type(client, line),
     eval: ({ client, input }) => this.#openRoom().run(client, input),
-    leave: () => {
-      this.#room?.close();
-      this.#room = undefined;
-    },
   };
 
   hear(message: ToWorker): void {
@@ -64,6 +62,7 @@ class PageWorker {
     this.#current = id;
     this.#isStopped = false;
     this.#isRunning = true;
+    this.#closeRoom();
     this.#send({ kind: 'begun', id });
     const run = await this.#workbench.run(input, async () => {
       await new Promise<void>((resolve) => nextTurn(resolve));
@@ -71,6 +70,7 @@ class PageWorker {
     });
     if (this.#current !== id) return;
     this.#isRunning = false;
+    this.#closeRoom();
     this.#send({ kind: 'ran', id, run, moment: this.#workbench.goTo(run.steps) });
   }
 
@@ -82,10 +82,19 @@ class PageWorker {
   }
 
   #openRoom(): ClientRoom {
-    this.#room ??= new ClientRoom(this.#workbench.engineNow(), (client, text, isWaiting) =>
-      this.#send({ kind: 'heard', client, text, isWaiting }),
-    );
+    this.#room ??= new ClientRoom(this.#workbench.forkForConsole(), {
+      heard: (client, text, isWaiting) => this.#send({ kind: 'heard', client, text, isWaiting }),
+      changed: (data) => this.#send({ kind: 'data', data }),
+    });
     return this.#room;
+  }
+
+  /** The Data panel is about to show another state, so the console has to start from that state too. */
+  #closeRoom(): void {
+    if (this.#room === undefined) return;
+    this.#room.close();
+    this.#room = undefined;
+    this.#send({ kind: 'reset' });
   }
 }
 

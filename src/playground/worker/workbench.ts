@@ -7,6 +7,7 @@ import { splitQuotedWords } from '../../base/quoted-words.ts';
 import { ErrorReply, type Reply } from '../../base/reply.ts';
 import { RealWorld } from '../../base/world.ts';
 import type { CompatServer } from '../../compat/compat.ts';
+import type { Effect } from '../../core/command/effect.ts';
 import { keysWrittenBy } from '../../core/command/written-key.ts';
 import { openDebugger } from '../../engine/debug/open-debugger.ts';
 import { OriginalData } from '../../engine/debug/original-data.ts';
@@ -17,7 +18,7 @@ import { applyEffects } from '../../engine/script/apply-effects.ts';
 import { ScriptDebugger } from '../../script/debugger/script-debugger.ts';
 import { isLibrary } from '../../script/shebang.ts';
 import { asReceived, formatReply } from '../../wire/reply-text.ts';
-import type { Command, Dataset, Input, Key, Moment, Run, Timing } from '../protocol.ts';
+import type { Command, Dataset, Input, Key, KeyList, Moment, Run, Timing } from '../protocol.ts';
 import { compareKey, firstChanges } from './difference.ts';
 import { type Read, type ReadKey, readKey } from './key-reader.ts';
 import { LineClock, timedScripts } from './profiler.ts';
@@ -52,6 +53,14 @@ interface Opened {
   steps: number;
   /** It came to its end. */
   isWhole: boolean;
+}
+
+/** The console's copy of the data. */
+export interface ConsoleData {
+  /** Has a manual clock. */
+  readonly engine: Engine;
+  /** Lists the engine's keys, compared with their state before the script. */
+  listKeys(): KeyList;
 }
 
 export class Workbench {
@@ -172,30 +181,29 @@ export class Workbench {
     return { runs, lines: clock.shares };
   }
 
-  /** A copy of the data at the moment that is shown. Its clock is manual. */
-  engineNow(): Engine {
-    const engine = (this.#data as Data).engine.fork();
+  /** Copies the data at the current step, for the console. */
+  forkForConsole(): ConsoleData {
+    const data = this.#data as Data;
+    const engine = data.engine.fork();
     const effects = this.#opened?.script.effects ?? [];
     engine.core.executor.background(() => void applyEffects(engine.core, effects));
-    return engine;
+    const written = writtenKeys(effects, data);
+    engine.on('effect', (group) => {
+      for (const key of writtenKeys(group, data)) written.add(key);
+    });
+    const startMs = engine.clock.nowMs();
+    return { engine, listKeys: () => consoleKeys(data, engine, written, engine.clock.nowMs() - startMs) };
   }
 
-  /** The data as the script has made them so far. */
-  #keys(script: ScriptDebugger | undefined): Pick<Moment, 'keys' | 'hiddenKeys'> {
+  /** Lists the keys as the script has left them so far. */
+  #keys(script: ScriptDebugger | undefined): KeyList {
     const data = this.#data as Data;
-    const written = script === undefined ? new Set<ByteString>() : writtenKeys(script, data);
-    const names = [...new Set([...data.names, ...written])].sort();
-    const chosen = firstChanges(
-      names.map((name) => ({ name, change: written.has(name) || undefined })),
-      MOST_KEYS,
-    );
-    const keys = chosen.flatMap(({ name, change }): Key | [] => {
+    const written = writtenKeys(script?.effects ?? [], data);
+    return listKeys([...data.names, ...written], written, (name) => {
       const before = known(data, name);
-      const now =
-        change && script ? readKey((...argv) => asReceived(script.read(argv as ByteString[])), name) : before;
-      return compareKey(shown(toText(name)), before, now) ?? [];
+      if (script === undefined || !written.has(name)) return [before, before];
+      return [before, readKey((...argv) => asReceived(script.read(argv as ByteString[])), name)];
     });
-    return { keys, hiddenKeys: names.length - chosen.length };
   }
 
   /** The data are made anew only when their commands change. */
@@ -210,12 +218,51 @@ export class Workbench {
     });
     if (this.#dataset !== undefined) restore(engine, this.#dataset);
     const errors = fill(engine, data);
-    const { host } = new ScriptData(engine, { mode: { readonly: true } }, () => {});
-    const read: Read = (...argv) => asReceived(host.call(argv as ByteString[], 2));
+    const read = readerOf(engine);
     const names = read('KEYS', '*') as readonly ByteString[];
     this.#data = { source, engine, errors, read, names, known: new Map() };
     return this.#data;
   }
+}
+
+/** Reads from a copy of the engine, so that the reads don't show up in its statistics or in MONITOR. */
+function readerOf(engine: Engine): Read {
+  const { host } = new ScriptData(engine, { mode: { readonly: true } }, () => {});
+  return (...argv) => asReceived(host.call(argv as ByteString[], 2));
+}
+
+/** Lists up to {@link MOST_KEYS} keys by name. If there are more, written keys take priority. */
+function listKeys(
+  all: readonly ByteString[],
+  written: ReadonlySet<ByteString>,
+  versionsOf: (name: ByteString) => readonly [before: ReadKey | undefined, now: ReadKey | undefined],
+): KeyList {
+  const names = [...new Set(all)].sort();
+  const chosen = firstChanges(
+    names.map((name) => ({ name, change: written.has(name) || undefined })),
+    MOST_KEYS,
+  );
+  const keys = chosen.flatMap(
+    ({ name }): Key | [] => compareKey(shown(toText(name)), ...versionsOf(name)) ?? [],
+  );
+  return { keys, hiddenKeys: names.length - chosen.length };
+}
+
+/** Lists the console's keys. A TTL that is only counting down is not a change, and is rounded up to whole seconds. */
+function consoleKeys(
+  data: Data,
+  engine: Engine,
+  written: ReadonlySet<ByteString>,
+  elapsedMs: number,
+): KeyList {
+  const read = readerOf(engine);
+  const aged = (key: ReadKey | undefined, byMs: number): ReadKey | undefined =>
+    key?.ttlMs === undefined ? key : { ...key, ttlMs: Math.ceil((key.ttlMs - byMs) / 1000) * 1000 };
+  const names = [...data.names, ...(read('KEYS', '*') as readonly ByteString[])];
+  return listKeys(names, written, (name) => [
+    aged(known(data, name), elapsedMs),
+    aged(readKey(read, name), 0),
+  ]);
 }
 
 /** Sends requests as one client. What they reply does not matter: a script that fails takes its time, too. */
@@ -244,7 +291,7 @@ function fill(engine: Engine, text: string): readonly string[] {
 
 function failureOf(engine: Engine, line: string): string | undefined {
   const [name, ...args] = splitQuotedWords(fromText(line)) ?? [];
-  if (name === undefined) return 'a quote is not closed';
+  if (name === undefined) return 'missing closing quote';
   try {
     engine.call(name, ...args.map(toBuffer));
     return undefined;
@@ -258,8 +305,8 @@ function open(input: Input, engine: Engine, print: (text: string) => void): Scri
   const source = fromText(input.script);
   const keys = splitQuotedWords(fromText(input.keys));
   const args = splitQuotedWords(fromText(input.args));
-  if (keys === undefined) return new ErrorReply('a quote in KEYS is not closed');
-  if (args === undefined) return new ErrorReply('a quote in ARGV is not closed');
+  if (keys === undefined) return new ErrorReply('missing closing quote in KEYS');
+  if (args === undefined) return new ErrorReply('missing closing quote in ARGV');
   const functionName = isLibrary(source) ? { functionName: fromText(input.functionName) } : undefined;
   try {
     return openDebugger(engine, { source, keys, args, ...functionName }, print);
@@ -275,10 +322,12 @@ async function runToEnd(script: ScriptDebugger, goesOn: () => Promise<boolean>):
   const slices = script.forward(Number.POSITIVE_INFINITY);
   let slice = slices.next();
   while (slice.done !== true) {
-    if (!(await goesOn())) return 'You have stopped the script here.';
+    if (!(await goesOn())) return 'You stopped the script here.';
     slice = slices.next();
   }
-  return slice.value && `The script is stopped here: ${slice.value}`;
+  return (
+    slice.value && 'The script was paused here because it ran for too long. It may contain an infinite loop.'
+  );
 }
 
 function commandsOf(script: ScriptDebugger): readonly Command[] {
@@ -291,9 +340,9 @@ function commandsOf(script: ScriptDebugger): readonly Command[] {
 }
 
 /** The keys that a script has written so far; all that there are, if it has written with a command that names none. */
-function writtenKeys(script: ScriptDebugger, { engine, names }: Data): ReadonlySet<ByteString> {
+function writtenKeys(effects: readonly Effect[], { engine, names }: Data): Set<ByteString> {
   const written = new Set<ByteString>();
-  for (const { argv } of script.effects) {
+  for (const { argv } of effects) {
     const keys = keysWrittenBy(engine.core.commands, argv);
     for (const key of keys === 'any' ? names : keys) written.add(key);
   }

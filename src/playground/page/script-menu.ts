@@ -1,0 +1,88 @@
+/**
+ * The menu of scripts, and the lesson above the editor. As soon as the visitor edits something, it becomes a draft with
+ * its own menu entry, so choosing an example never destroys their work. Drafts last until the page is reloaded.
+ */
+import { EXAMPLES } from '../example/all.ts';
+import type { Example } from '../example/example.ts';
+import { isBasedOn, isSameSource, type Source } from '../example/resemblance.ts';
+import type { Input } from '../protocol.ts';
+import { element, found } from './element.ts';
+
+interface Draft {
+  readonly option: HTMLOptionElement;
+  /** The example that the draft started from, if any. */
+  readonly origin: Example | undefined;
+  input: Input;
+}
+
+const EMPTY: Source = { script: '', keys: '', args: '', data: '' };
+
+export class ScriptMenu {
+  readonly #select = found('example', HTMLSelectElement);
+  readonly #group = element('optgroup', { label: 'Your scripts' });
+  readonly #drafts: Draft[] = [];
+  /** The draft in the editor; undefined while an example or the empty script is unchanged. */
+  #draft: Draft | undefined;
+  #origin: Example | undefined;
+  #lesson: Example | undefined;
+
+  /** @param open is called with the entry that the visitor has chosen */
+  constructor(open: (input: Partial<Input>) => void) {
+    const examples = EXAMPLES.map(({ id, title }) => element('option', { value: id }, title));
+    this.#select.append(element('optgroup', { label: 'Examples: find the bug' }, ...examples));
+    this.#select.addEventListener('change', () => open(this.choose(this.#select.value)));
+  }
+
+  /** The id of the example whose lesson is shown. */
+  get lessonId(): string | undefined {
+    return this.#lesson?.id;
+  }
+
+  /** Selects an example or a draft, and returns its input. An unknown id selects the empty script. */
+  choose(id: string | undefined): Partial<Input> {
+    this.#draft = this.#drafts.find(({ option }) => option.value === id);
+    this.#origin = this.#draft?.origin ?? EXAMPLES.find((each) => each.id === id);
+    const input = this.#draft?.input ?? this.#origin ?? EMPTY;
+    this.#show(input.script);
+    return input;
+  }
+
+  /** Selects the entry for the input of a link, and adds one if there is none. */
+  adopt(input: Input, exampleId: string | undefined): void {
+    const known = this.#drafts.find((draft) => isSameSource(draft.input, input));
+    this.choose(known?.option.value ?? exampleId);
+    this.record(input);
+  }
+
+  /** Saves the visitor's input in the current draft. The first edit creates the draft. */
+  record(input: Input): void {
+    if (this.#draft !== undefined) this.#draft.input = input;
+    else if (!isSameSource(input, this.#origin ?? EMPTY)) this.#draft = this.#addDraft(input);
+    this.#show(input.script);
+  }
+
+  #addDraft(input: Input): Draft {
+    const option = element('option', { value: `draft-${this.#drafts.length + 1}` });
+    const draft = { option, origin: this.#origin, input };
+    this.#drafts.push(draft);
+    this.#group.append(option);
+    this.#select.prepend(this.#group);
+    return draft;
+  }
+
+  #show(script: string): void {
+    const lesson = this.#origin !== undefined && isBasedOn(script, this.#origin) ? this.#origin : undefined;
+    if (this.#draft !== undefined) {
+      const number = this.#drafts.indexOf(this.#draft) + 1;
+      const name = number === 1 ? 'Your script' : `Your script ${number}`;
+      this.#draft.option.textContent = lesson === undefined ? name : `${name} (${lesson.title})`;
+    }
+    this.#select.value = this.#draft?.option.value ?? this.#origin?.id ?? '';
+    if (lesson === this.#lesson) return;
+    this.#lesson = lesson;
+    found('lesson', HTMLElement).hidden = lesson === undefined;
+    found('question', HTMLElement).textContent = lesson?.lesson ?? '';
+    found('mistake', HTMLElement).textContent = lesson?.mistake ?? '';
+    found('answer', HTMLDetailsElement).open = false;
+  }
+}
