@@ -8,7 +8,8 @@ const MOST_LINES = 200;
 /** A longer reply is shown in part. */
 const MOST_CHARACTERS = 20_000;
 
-const RESET_NOTE = 'The script ran or moved to another step, so the data and this connection were reset.';
+const RESET_NOTE =
+  'The data and this connection were reset to match the script. To keep a key, create it under Setup.';
 
 interface Client {
   readonly lines: HTMLElement;
@@ -93,6 +94,8 @@ export class ClientPanel {
     const row = element('div', { class: 'prompt' }, prompt, script);
     this.#place.append(element('section', {}, head, lines, row, hint));
     this.#clients.push({ lines, state });
+    // The other clients have become narrower, which moves their last lines out of view.
+    for (const client of this.#clients) client.lines.scrollTop = client.lines.scrollHeight;
     return prompt;
   }
 

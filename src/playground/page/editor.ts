@@ -41,6 +41,7 @@ function extensionsFor({ changed, ask, seek }: EditorUser): Extension {
   return [
     lineNumbers({ domEventHandlers: { click: (view, { from }) => seekFrom(view, from) } }),
     history(),
+    EditorView.lineWrapping,
     placeholder("Type a Lua script, such as: return redis.call('PING')"),
     bracketMatching(),
     closeBrackets(),

@@ -2,11 +2,11 @@
 import { commandOf } from '../../lint/editor/command.ts';
 import { usageOf } from '../../lint/finding/usage.ts';
 
-const OVERVIEW = `Type a Redis command, as you would in redis-cli:
-  KEYS *          lists all keys
-  SET name ada    changes the data shown above
-  help SET        describes a command
-Press ↑ and ↓ for earlier commands, and → to complete a command's name.`;
+const OVERVIEW = `Type a Redis command, as in redis-cli:
+  KEYS *        list all keys
+  SET name ada  write a key
+  help SET      describe a command
+↑ and ↓ recall commands, → completes.`;
 
 /** @param topic the words after `help` */
 export function helpText(topic: readonly string[]): string {
