@@ -3,13 +3,16 @@ import type { Lane, Mark, Scene } from './scene/mark.ts';
 
 /** The width of a run in units, independent of its duration and of zooming. */
 export const UNITS = 1000;
-export const GUTTER = 132;
-export const WIDTH = 1200;
-export const RIGHT = 34;
+export const GUTTER = 140;
+export const WIDTH = 880;
+export const RIGHT = 24;
+/** Space left of the text, and around a standalone picture. */
+export const MARGIN = 12;
 /** Space above the lanes, for the numbers of violations and the axis. */
-export const TOP = 46;
+export const TOP = 48;
 const BOTTOM = 10;
-const GROUP_GAP = 12;
+/** Space above each group of lanes, for its heading. */
+export const GROUP_GAP = 22;
 const SKEW_HEIGHT = 16;
 
 const HEIGHTS: Readonly<Record<Lane['kind'], number>> = { client: 40, link: 15, instance: 26 };
@@ -33,7 +36,7 @@ export function layOut(scene: Scene): Layout {
   let top = TOP;
   let last: Lane['kind'] | undefined;
   const lanes = scene.lanes.map((lane) => {
-    if (last !== undefined && last !== lane.kind) top += GROUP_GAP;
+    if (last !== lane.kind) top += GROUP_GAP;
     last = lane.kind;
     const bare = HEIGHTS[lane.kind];
     const height = bare + (lane.skew.length > 0 ? SKEW_HEIGHT : 0);

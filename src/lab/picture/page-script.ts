@@ -9,7 +9,7 @@ export const PAGE_SCRIPT = `'use strict';
 (() => {
 const tip = document.getElementById('tip');
 let active;
-const runs = JSON.parse(document.getElementById('facts').textContent).map(({ suffix, marks, bands, lanes, untilUs, gutter, right, units, base }) => {
+const runs = JSON.parse(document.getElementById('facts').textContent).map(({ suffix, marks, bands, lanes, untilUs, gutter, right, units, base, maxBadges, badgeSpacing }) => {
 const $ = (id) => document.getElementById(id + suffix);
 const svg = $('picture'), plot = $('plot'), detail = $('detail'), cursor = $('cursor'), section = $('run');
 const moved = [...$('words').querySelectorAll('[data-x]')].map((node) => ({
@@ -21,22 +21,33 @@ let from = 0, to = units, chosen = -1, band = -1, width = base;
 const NEAREST = units / 1e7;
 const scale = () => (width - gutter - right) / (to - from);
 const toX = (unit) => gutter + (unit - from) * scale();
-const seconds = (us, step) => (us / 1e6).toFixed(step >= 1000 ? 3 : 6) + ' s';
 
 function ticks() {
   const [a, b] = [from / units * untilUs, to / units * untilUs];
-  const rough = Math.max(1, (b - a) / (width < 700 ? 5 : 10)), power = 10 ** Math.floor(Math.log10(rough));
+  const rough = Math.max(1, (b - a) / Math.min(10, (width - gutter - right) / 70)), power = 10 ** Math.floor(Math.log10(rough));
   const step = power * [1, 2, 5, 10].find((factor) => factor * power >= rough);
   const axis = $('axis'), bottom = svg.viewBox.baseVal.height;
   axis.replaceChildren();
   for (let at = Math.ceil(a / step) * step; at <= b; at += step) {
     const x = toX(at / untilUs * units);
     const line = document.createElementNS(svg.namespaceURI, 'line'), text = document.createElementNS(svg.namespaceURI, 'text');
-    for (const [name, value] of [['class', 'tick'], ['x1', x], ['x2', x], ['y1', 40], ['y2', bottom]]) line.setAttribute(name, value);
-    text.setAttribute('class', 'when'); text.setAttribute('x', x); text.setAttribute('y', 34);
-    text.textContent = seconds(at, step);
+    for (const [name, value] of [['class', 'tick'], ['x1', x], ['x2', x], ['y1', 48], ['y2', bottom]]) line.setAttribute(name, value);
+    text.setAttribute('class', 'when'); text.setAttribute('x', x); text.setAttribute('y', 42);
+    text.textContent = at / 1e6 + ' s';
     axis.append(line, text);
   }
+}
+function placeBadges() {
+  const all = [...$('badges').children];
+  for (const badge of all) badge.setAttribute('display', 'none');
+  const shown = all.map((badge) => ({ badge, x: +badge.dataset.x })).filter(({ x }) => x >= from && x <= to).slice(0, maxBadges);
+  let previous = -Infinity;
+  shown.sort((a, b) => a.x - b.x).forEach(({ badge, x }, rank) => {
+    previous = Math.min(Math.max(toX(x), previous + badgeSpacing), width - 12 - (shown.length - 1 - rank) * badgeSpacing);
+    badge.removeAttribute('display');
+    badge.setAttribute('transform', 'translate(' + previous + ' 0)');
+    badge.firstElementChild.setAttribute('x2', toX(x) - previous);
+  });
 }
 let queued = false;
 function draw() {
@@ -47,12 +58,13 @@ function draw() {
     const k = scale();
     plot.setAttribute('transform', 'translate(' + (gutter - from * k) + ' 0) scale(' + k + ' 1)');
     for (const { node, x, room, letters } of moved) {
-      const shown = room < 0 ? x >= from && x <= to : room * k > letters * 6.2 + 8 && x + room >= from && x <= to;
+      const shown = room < 0 ? x >= from && x <= to : room * k > letters * 6.6 + 8 && x + room >= from && x <= to;
       if (shown) {
         node.removeAttribute('display');
         node.setAttribute('transform', 'translate(' + (room < 0 ? toX(x) : Math.max(toX(x), gutter)) + ' 0)');
       } else node.setAttribute('display', 'none');
     }
+    placeBadges();
     ticks();
     mark();
   });
@@ -68,7 +80,7 @@ function zoom(factor, centre = (from + to) / 2) {
 }
 function fit() {
   const box = svg.parentElement.clientWidth;
-  width = Math.max(640, box);
+  width = Math.max(300, box);
   const height = svg.viewBox.baseVal.height;
   svg.setAttribute('viewBox', '0 0 ' + width + ' ' + height);
   svg.setAttribute('width', width);
@@ -89,8 +101,7 @@ function choose(number) {
   if (number === undefined || number < 0) return;
   chosen = number;
   const [, a, b, text] = marks[number];
-  const us = Math.round(a / units * untilUs);
-  detail.textContent = seconds(us, us % 1000 === 0 ? 1000 : 1) + '  ' + text;
+  detail.textContent = (a / units * untilUs / 1e6).toFixed(3) + ' s: ' + text;
   if (b < from || a > to) view(a - (to - from) / 2, a + (to - from) / 2); else draw();
 }
 function showBand(number) {

@@ -6,6 +6,7 @@
 import type { JudgedViolation, Verdict } from '../check/judge.ts';
 import { bySeverity } from '../check/severity.ts';
 import type { History } from '../history/history.ts';
+import { headlineOf } from '../story/headline.ts';
 import { escapeJson, escapeMarkup } from './escape.ts';
 import { PAGE_SCRIPT } from './page-script.ts';
 import { PAGE_STYLE } from './page-style.ts';
@@ -34,7 +35,7 @@ export function renderPage(history: History, verdict: Verdict, options: ReportOp
 export function renderReport(runs: readonly JudgedRun[], options: ReportOptions = {}): string {
   const sections = sectionsOf(runs);
   const [first] = sections;
-  if (first === undefined) throw new RangeError('a report shows at least one run');
+  if (first === undefined) throw new RangeError('renderReport needs at least one run');
   const name = escapeMarkup(first.scene.title);
   const isOne = sections.length === 1;
   const title = isOne ? `${name}, seed ${first.scene.seed}` : name;
@@ -53,9 +54,8 @@ ${PAGE_STYLE}
 ${DRAWING}</style>
 </head>
 <body>
-<button id="theme" aria-label="Light or dark">◐</button>
+<button id="theme" aria-label="Switch between the light and dark theme">◐</button>
 ${body}
-${LEGEND}
 <div id="tip" hidden></div>
 <script type="application/json" id="facts">${escapeJson(sections.map(factsOf))}</script>
 <script>${PAGE_SCRIPT}</script>
@@ -86,27 +86,22 @@ function mostSevereOf({ judged }: JudgedRun): JudgedViolation | undefined {
 
 /** A list with one line for each promise and run: what was found, and a link to it. */
 function contents(sections: readonly RunSection[]): string {
-  const lines = sections.flatMap(({ judged, suffix }, place) => {
+  const lines = sections.flatMap(({ history, judged, suffix }, place) => {
     const promises = new Map<string, JudgedViolation[]>();
     for (const violation of judged.violations.toSorted(bySeverity)) {
       const kind = `${violation.promise} ${violation.verdict}`;
       promises.set(kind, [...(promises.get(kind) ?? []), violation]);
     }
-    return [...promises.values()].map((found) => ({ found, suffix, place }));
+    return [...promises.values()].map((found) => ({ found, history, suffix, place }));
   });
   const items = lines
     .sort((one, other) => bySeverity(one.found[0] as JudgedViolation, other.found[0] as JudgedViolation))
-    .map(({ found, suffix, place }) => {
-      const { promise, verdict, sentence } = found[0] as JudgedViolation;
-      const more = found.length > 1 ? `, and ${count(found.length - 1, 'more violation')}` : '';
-      return `<li class="${verdict}"><a href="#run${suffix}"><strong>${promise}</strong> ${escapeMarkup(sentence)}</a> <small>run ${place + 1}, ${verdict} the assumptions${more}</small></li>`;
+    .map(({ found, history, suffix, place }) => {
+      const first = found[0] as JudgedViolation;
+      const { promise, verdict } = first;
+      const cause = verdict === 'inside' ? 'a bug' : 'an assumption was broken first';
+      const more = found.length > 1 ? ` (and ${count(found.length - 1, 'similar violation')})` : '';
+      return `<li class="${verdict}"><a href="#run${suffix}"><strong>${promise}</strong> ${escapeMarkup(headlineOf(first, history.events))}</a> <small>Run ${place + 1}: ${cause}${more}</small></li>`;
     });
   return `<nav aria-label="Findings"><ol class="findings">${items.join('')}</ol></nav>`;
 }
-
-const LEGEND = `<details class="legend"><summary>Legend</summary><ul>
-<li><i class="k wait c0"></i>a client waits<li><i class="k claim c0"></i>the library says that it holds the lock<li><i class="k real"></i>its keys exist at a majority
-<li><i class="k work"></i>it works under the lock<li><i class="k key c1"></i>a key at an instance, in its owner's colour<li><i class="k pause"></i>a process is paused
-<li><i class="k down"></i>an instance is down<li><i class="k cut"></i>a link is cut<li><i class="k delay"></i>a link or an instance is slow
-<li><i class="k band"></i>a violation<li><b>▼</b> notified that the lock is over<li><b>✕</b> refused, failed or killed<li><b>■</b> a write<li><b>◆</b> a fault
-<li>a slanted line: a message, down to the instance or up from it<li>an orange line: how far a clock is ahead of true time</ul></details>`;

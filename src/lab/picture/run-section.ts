@@ -1,13 +1,18 @@
 /** The section of a report about one run: its facts, violations, picture and story. */
 import type { Verdict } from '../check/judge.ts';
 import type { History } from '../history/history.ts';
-import { formatInstant } from '../history/instant.ts';
+import { formatSeconds } from '../story/duration.ts';
 import { type ReplayCommand, replayCommand } from '../story/replay-command.ts';
 import { tellStory } from '../story/story.ts';
+import { BADGE_SPACING } from './badge.ts';
 import { escapeMarkup } from './escape.ts';
 import { across, GUTTER, layOut, RIGHT, UNITS, WIDTH } from './layout.ts';
-import type { Band, Scene } from './scene/mark.ts';
+import { legendOf, SAMPLE_HEIGHT, SAMPLE_WIDTH } from './legend.ts';
+import { type Band, describeBand, type Scene } from './scene/mark.ts';
 import { draw } from './timeline.ts';
+
+/** This many badges fit side by side on a phone. */
+const MAX_BADGES = 12;
 
 /** A run with its verdict. */
 export interface JudgedRun {
@@ -38,22 +43,29 @@ ${story(history, judged)}
 </section>`;
 }
 
-function head({ history: { header }, scene }: RunSection, heading: string, options: ReportOptions): string {
-  const { bands } = scene;
-  const inside = bands.filter((band) => band.verdict === 'inside').length;
+function head(
+  { history: { header }, judged, scene }: RunSection,
+  heading: string,
+  options: ReportOptions,
+): string {
+  const all = judged.violations.length;
+  const inside = judged.violations.filter(({ verdict }) => verdict === 'inside').length;
   const [tone, verdict] =
-    bands.length === 0
-      ? ['kept', 'Every promise was kept']
+    all === 0
+      ? ['kept', 'No guarantee was violated']
       : inside > 0
-        ? ['inside', `${count(inside, 'violation')} inside the declared assumptions: a bug`]
-        : ['outside', `${count(bands.length, 'violation')}, all outside the declared assumptions`];
+        ? ['inside', `Bug: ${count(inside, 'violation')} although all assumptions held`]
+        : ['outside', `${count(all, 'violation')}, but only after an assumption was broken`];
   const { replayCommand: say = replayCommand } = options;
-  const replay = scene.replay === '' ? '' : `<code class="replay">${escapeMarkup(say(header.replay))}</code>`;
+  const replay =
+    scene.replay === ''
+      ? ''
+      : `<details class="replay"><summary>To reproduce this run</summary><code>${escapeMarkup(say(header.replay))}</code></details>`;
   const facts = [
     `seed ${scene.seed}`,
     count(header.clients.length, 'client'),
-    count(header.instances.length, 'instance'),
-    formatInstant(scene.untilUs),
+    count(header.instances.length, 'Redis server'),
+    `${formatSeconds(scene.untilUs)} of simulated time`,
   ];
   return `<header><div>${heading}<p>${facts.join(' · ')}</p></div>
 <p class="verdict ${tone}">${verdict}</p>${replay}</header>`;
@@ -71,33 +83,47 @@ function violations({ bands }: Scene): string {
 
 function violation(band: Band, index: number): string {
   const why =
-    band.verdict === 'inside' ? 'All declared assumptions held.' : band.broken.map(escapeMarkup).join(' ');
-  return `<li><button class="${band.verdict}" data-band="${index}"><b>${index + 1}</b><span><strong>${escapeMarkup(band.sentence)}</strong><small>${escapeMarkup(band.promise)} · ${band.verdict} the assumptions. ${why}</small></span></button></li>`;
+    band.verdict === 'inside'
+      ? ''
+      : ` · An assumption was broken first: ${band.broken.map(escapeMarkup).join(' ')}`;
+  return `<li><button class="${band.verdict}" data-band="${index}"><b>${index + 1}</b><span><strong>${escapeMarkup(describeBand(band))}</strong><small>At ${formatSeconds(band.fromUs)} · guarantee: ${escapeMarkup(band.promise)}${why}</small></span></button></li>`;
 }
 
 function figure(scene: Scene, suffix: string): string {
   const { height } = layOut(scene);
-  const left = scene.leftOut > 0 ? `<p class="left">${scene.leftOut} marks are left out.</p>` : '';
+  const left =
+    scene.leftOut > 0
+      ? `<p class="left">This run is too long to draw in full: ${scene.leftOut} events are missing.</p>`
+      : '';
   return `<figure>
 <div class="bar" role="toolbar" aria-label="View">
-<button data-key="+" title="Zoom in (+)">+</button><button data-key="-" title="Zoom out (-)">−</button><button data-key="0" title="The whole run (0)">all</button>
+<button data-key="+" title="Zoom in (+)">+</button><button data-key="-" title="Zoom out (-)">−</button><button data-key="0" title="Show the whole run (0)">Whole run</button>
 <button data-key="[" title="Earlier ([)">←</button><button data-key="]" title="Later (])">→</button>
-<button data-key="n" title="The next violation (n)">next violation</button>
-<span class="keys">Focus the picture, then <kbd>←</kbd><kbd>→</kbd> in a lane, <kbd>↑</kbd><kbd>↓</kbd> between lanes, <kbd>Enter</kbd> zooms; shift and wheel, or drag</span>
+<button data-key="n" title="Zoom to the next violation (n)">Next violation</button>
+<span class="keys">Drag to pan, <kbd>Shift</kbd> + scroll to zoom. Arrow keys select, <kbd>Enter</kbd> zooms in.</span>
 </div>
-<div class="scroll"><svg id="picture${suffix}" class="picture" xmlns="http://www.w3.org/2000/svg" viewBox="0 0 ${WIDTH} ${height}" width="${WIDTH}" role="application" tabindex="0" aria-label="Timeline of clients, links and instances" aria-describedby="detail${suffix}">
-${draw(scene, suffix)}
+<div class="scroll"><svg id="picture${suffix}" class="picture" xmlns="http://www.w3.org/2000/svg" viewBox="0 0 ${WIDTH} ${height}" width="${WIDTH}" role="application" tabindex="0" aria-label="Timeline of clients, network and Redis servers" aria-describedby="detail${suffix}">
+${draw(scene, { suffix, maxBadges: MAX_BADGES })}
 <rect id="cursor${suffix}" class="cursor" display="none" rx="3"/></svg></div>
-<p id="detail${suffix}" class="detail" role="status" aria-live="polite">Point at anything, or choose it with the arrow keys.</p>${left}
+<p id="detail${suffix}" class="detail" role="status" aria-live="polite">Hover over or tap any bar or symbol to see what it means.</p>${left}
+${legend(scene)}
 </figure>`;
+}
+
+function legend(scene: Scene): string {
+  const items = legendOf(scene).map(
+    ({ sample, text }) =>
+      `<li><svg width="${SAMPLE_WIDTH}" height="${SAMPLE_HEIGHT}" aria-hidden="true">${sample}</svg>${escapeMarkup(text)}</li>`,
+  );
+  return `<ul class="legend" aria-label="Legend">${items.join('')}</ul>`;
 }
 
 function story(history: History, verdict: Verdict): string {
   const lines = tellStory(history, verdict).map(
     ({ kind, atUs, text }) =>
-      `<li class="${kind}"><time>${formatInstant(atUs)}</time><span>${escapeMarkup(text)}</span></li>`,
+      `<li class="${kind}"><time>${formatSeconds(atUs)}</time><span>${escapeMarkup(text)}</span></li>`,
   );
-  return `<details class="story"><summary>The story</summary><ol>${lines.join('')}</ol></details>`;
+  return `<details class="story"><summary>All events, in order</summary><ol>${lines.join('')}</ol></details>`;
 }
 
 /** The data for the page's script: for each mark its lane, position and sentence, in order of time within a lane. */
@@ -114,7 +140,7 @@ export function factsOf({ scene, suffix }: RunSection): unknown {
     bands: scene.bands.map((band) => [
       across(scene, band.fromUs),
       across(scene, band.untilUs),
-      band.sentence,
+      band.headline,
     ]),
     lanes: layOut(scene).lanes.map(({ top, height }) => [top, height]),
     untilUs: scene.untilUs,
@@ -122,5 +148,7 @@ export function factsOf({ scene, suffix }: RunSection): unknown {
     right: RIGHT,
     units: UNITS,
     base: WIDTH,
+    maxBadges: MAX_BADGES,
+    badgeSpacing: BADGE_SPACING,
   };
 }

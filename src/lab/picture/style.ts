@@ -23,6 +23,7 @@ export const DRAWING = `${clients}
 svg{font:12px/1.3 system-ui,sans-serif;background:var(--bg)}
 svg text{fill:var(--fg)}
 .lane{fill:var(--alt)}.link.lane{fill:none}
+.group{fill:var(--dim);font-size:10px;font-weight:600;letter-spacing:.06em;text-transform:uppercase}
 .name{font-weight:600}.link.name{font-weight:400;font-size:10.5px;fill:var(--dim)}
 .tick{stroke:var(--line)}.when{fill:var(--dim);font-size:11px;text-anchor:middle}
 .m{vector-effect:non-scaling-stroke;stroke-width:1}
@@ -38,13 +39,20 @@ svg text{fill:var(--fg)}
 .msg.lost{stroke:var(--bad);stroke-dasharray:2 2;stroke-opacity:1}
 .skew{fill:none;vector-effect:non-scaling-stroke;stroke:var(--warn);stroke-width:1.5}
 .zero{stroke:var(--line);vector-effect:non-scaling-stroke}
-.band{fill:var(--bad);fill-opacity:.09;stroke:var(--bad);stroke-opacity:.55;stroke-dasharray:4 3}
+.bands{opacity:.08}.band{fill:var(--bad);stroke:var(--bad);stroke-width:3}
 .outside.band{fill:var(--warn);stroke:var(--warn)}
-.clash{fill:var(--bad);fill-opacity:.42;stroke:var(--bad);stroke-width:1.5}
+.clash{fill:var(--bad);fill-opacity:.1;stroke:var(--bad);stroke-width:2.5}
 .outside.clash{fill:var(--warn);stroke:var(--warn)}
+.overlap{fill:var(--bad);font-size:13px;font-weight:700}.overlap.outside{fill:var(--warn)}
 .point{fill:var(--fg);stroke:var(--bg);stroke-width:1}.fault{fill:var(--warn);stroke:var(--bg);stroke-width:1}
-.in{fill:var(--on);font-size:11px;pointer-events:none}.in.plain{fill:var(--fg)}
-.no circle{fill:var(--bad)}.no.outside circle{fill:var(--warn)}
+.in{fill:var(--on);font-size:11px;pointer-events:none}.in.plain{fill:var(--fg);font-size:10px}
+.no{color:var(--bad)}.no.outside{color:var(--warn)}.no circle{fill:currentColor}.no line{stroke:currentColor}
 .no text{fill:var(--on);font-weight:700;font-size:11px;text-anchor:middle}
-.say{fill:var(--bad);font-weight:600}.say.outside{fill:var(--warn)}
 .ahead{fill:var(--warn);font-size:10px}`;
+
+/** The CSS of a standalone picture. If it is shown at about half its size or less, details give way to larger text. */
+export const SMALL_DRAWING = `.heading{font-size:14px;font-weight:600}.say{font-size:13px}.faults{fill:var(--dim)}.small{display:none}
+@media(max-width:560px){
+.small{display:inline}.wide,.no,.in,.ahead,.link.name,.when:nth-of-type(even){display:none}
+.name{font-size:23px}.when{font-size:21px}.group{font-size:17px;letter-spacing:0}.overlap{font-size:24px}.clash{stroke-width:2}
+}`;

@@ -3,14 +3,17 @@
  * page can zoom by changing one transform. Texts and symbols are in another group, and are moved but not stretched.
  * All messages of a link are one path.
  */
-import { formatInstant, formatLength } from '../history/instant.ts';
+import { formatLength } from '../history/instant.ts';
+import { spreadOut } from './badge.ts';
 import { escapeMarkup } from './escape.ts';
 import {
   across,
   barOf,
+  GROUP_GAP,
   GUTTER,
   type Layout,
   layOut,
+  MARGIN,
   type PlacedLane,
   RIGHT,
   TOP,
@@ -18,7 +21,7 @@ import {
   UNITS,
   WIDTH,
 } from './layout.ts';
-import type { Mark, Scene, SkewPoint } from './scene/mark.ts';
+import type { Band, Lane, Mark, Scene, SkewPoint } from './scene/mark.ts';
 import { COLOURS } from './style.ts';
 
 /** Pixels per unit before zooming. */
@@ -26,33 +29,41 @@ const SCALE = (WIDTH - GUTTER - RIGHT) / UNITS;
 /** The most violations that get a number; the page lists all of them. */
 const MAX_NUMBERS = 50;
 /** The approximate width of a letter in a label. */
-const LETTER = 6.2;
+const LETTER = 6.6;
+/** The y coordinate of the line below the badges, where their pointers end. */
+const BADGE_BOTTOM = 28;
 
-/**
- * The content of the `<svg>` element, without its style. @param suffix for the ids, if a page has several pictures
- */
-export function draw(scene: Scene, suffix = ''): string {
+export interface DrawOptions {
+  /** Appended to the ids, if a page has several pictures. */
+  readonly suffix?: string;
+  /** The number of badges to show at first. */
+  readonly maxBadges: number;
+}
+
+/** Returns the content of the `<svg>` element, without its style. */
+export function draw(scene: Scene, { suffix = '', maxBadges }: DrawOptions): string {
   const layout = layOut(scene);
+  const occurrences = scene.bands.flatMap((band) => [
+    band,
+    ...band.repeats.map((span) => ({ ...band, ...span })),
+  ]);
   return [
-    `<g id="lanes${suffix}">${layout.lanes.map(drawLane).join('')}</g>`,
+    `<g id="lanes${suffix}">${layout.lanes.map(drawLane).join('')}${drawHeadings(layout)}</g>`,
     `<g id="axis${suffix}">${drawAxis(scene, layout)}</g>`,
     `<clipPath id="clip${suffix}"><rect x="${GUTTER}" y="0" width="${WIDTH - GUTTER - RIGHT}" height="${layout.height}"/></clipPath>`,
     `<g clip-path="url(#clip${suffix})"><g id="plot${suffix}" transform="translate(${GUTTER} 0) scale(${SCALE} 1)">`,
-    scene.bands.map((band) => drawBand(scene, layout, band)).join(''),
+    `<g class="bands">${occurrences.map((band) => drawBand(scene, layout, band)).join('')}</g>`,
     ORDER.flatMap((kind) => scene.marks.filter((mark) => mark.kind === kind))
       .map((mark) => drawBar(scene, layout, mark))
       .join(''),
     drawMessages(scene, layout),
     layout.lanes.map((placed) => drawSkew(scene, placed)).join(''),
-    scene.bands.map((band) => drawClash(scene, layout, band)).join(''),
+    occurrences.map((band) => drawClash(scene, layout, band)).join(''),
     `</g><g id="words${suffix}">`,
     scene.marks.map((mark) => drawWord(scene, layout, mark)).join(''),
     scene.marks.map((mark) => drawPoint(scene, layout, mark)).join(''),
-    scene.bands
-      .slice(0, MAX_NUMBERS)
-      .map((band, index) => drawNumber(scene, band, index))
-      .join(''),
-    '</g></g>',
+    drawOverlapLabel(scene),
+    `</g></g><g id="badges${suffix}">${drawBadges(scene, maxBadges)}</g>`,
   ].join('\n');
 }
 
@@ -75,19 +86,32 @@ function drawLane({ lane, top, height, skewTop }: PlacedLane): string {
   const colour = lane.client < 0 ? '' : ` c${lane.client % COLOURS}`;
   const swatch =
     lane.kind === 'client'
-      ? `<rect class="claim${colour}" x="8" y="${top + 12}" width="4" height="${skewTop - top - 22}"/>`
+      ? `<rect class="claim${colour}" x="${MARGIN - 8}" y="${top + 12}" width="4" height="${skewTop - top - 22}"/>`
       : '';
   const skew =
     lane.skew.length > 0
-      ? `<text class="ahead" x="18" y="${skewTop + 11}">clock ${escapeMarkup(skewWord(farthest(lane.skew)))}</text>`
+      ? `<text class="ahead" x="${MARGIN}" y="${skewTop + 11}">clock ${escapeMarkup(skewWord(farthest(lane.skew)))}</text>`
       : '';
   return (
     `<rect class="lane ${lane.kind}" x="0" y="${top}" width="${WIDTH}" height="${height}"/>${swatch}` +
-    `<text class="name ${lane.kind}" x="18" y="${y}">${fullName(lane.name)}${escapeMarkup(short(lane.name))}</text>${skew}`
+    `<text class="name ${lane.kind}" x="${MARGIN}" y="${y}">${fullName(lane.name)}${escapeMarkup(short(lane.name))}</text>${skew}`
   );
 }
 
-const LONGEST_NAME = 17;
+const HEADINGS: Readonly<Record<Lane['kind'], string>> = {
+  client: 'Clients',
+  link: 'Network',
+  instance: 'Redis servers',
+};
+
+function drawHeadings({ lanes }: Layout): string {
+  return lanes
+    .filter(({ lane }, index) => lanes[index - 1]?.lane.kind !== lane.kind)
+    .map(({ lane, top }) => `<text class="group" x="${MARGIN}" y="${top - 5}">${HEADINGS[lane.kind]}</text>`)
+    .join('');
+}
+
+const LONGEST_NAME = 20;
 /** Of a longer name both ends are shown, because similar names often differ at the end. */
 const HALF_NAME = 8;
 
@@ -103,8 +127,8 @@ function fullName(name: string): string {
 function drawAxis(scene: Scene, { height }: Layout): string {
   return ticks(0, scene.untilUs)
     .map((us) => {
-      const x = round(GUTTER + across(scene, us) * SCALE);
-      return `<line class="tick" x1="${x}" x2="${x}" y1="${TOP - 6}" y2="${height}"/><text class="when" x="${x}" y="${TOP - 12}">${formatInstant(us)}</text>`;
+      const x = toPixels(across(scene, us));
+      return `<line class="tick" x1="${x}" x2="${x}" y1="${TOP}" y2="${height}"/><text class="when" x="${x}" y="${TOP - 6}">${us / 1e6} s</text>`;
     })
     .join('');
 }
@@ -122,17 +146,32 @@ function extent(scene: Scene, { fromUs, untilUs }: { fromUs: number; untilUs: nu
   return `x="${x}" width="${round(across(scene, untilUs) - x)}"`;
 }
 
-function drawBand(scene: Scene, { height }: Layout, band: Scene['bands'][number]): string {
+function drawBand(scene: Scene, { height }: Layout, band: Band): string {
   return `<rect class="m band ${band.verdict}" ${extent(scene, band)} y="${TOP}" height="${height - TOP}"/>`;
 }
 
-function drawClash(scene: Scene, { lanes }: Layout, band: Scene['bands'][number]): string {
-  return band.lanes
+/** Frames an overlap in the lane of each holder. The frame keeps its thickness, so even a brief overlap is visible. */
+function drawClash(scene: Scene, { lanes }: Layout, band: Band): string {
+  if (!band.isOverlap) return '';
+  const frames = band.lanes.flatMap((lane) => lanes[lane] ?? []);
+  return frames
     .map(
-      (lane) =>
-        `<rect class="m clash ${band.verdict}" ${extent(scene, band)} y="${(lanes[lane]?.top ?? 0) + 3}" height="22"/>`,
+      ({ top, skewTop }) =>
+        `<rect class="m clash ${band.verdict}" ${extent(scene, band)} y="${top}" height="${skewTop - top + 2}"/>`,
     )
     .join('');
+}
+
+/** Labels the most severe overlap, right above the clients. */
+function drawOverlapLabel(scene: Scene): string {
+  const band = scene.bands.find(({ isOverlap }) => isOverlap);
+  if (band === undefined) return '';
+  const x = middleOf(scene, band);
+  const words = band.promise === 'permits' ? 'too many holders' : 'two holders';
+  // The arrow stays above the overlap, and the words go to the side that has more room.
+  const [anchor, dx, label] =
+    x > UNITS / 2 ? ['end', '.4em', `${words} ▼`] : ['start', '-.4em', `▼ ${words}`];
+  return `<g data-x="${x}" transform="translate(${toPixels(x)} 0)"><text class="overlap ${band.verdict}" text-anchor="${anchor}" dx="${dx}" y="${TOP + GROUP_GAP - 5}">${label}</text></g>`;
 }
 
 /** One path for each link and result, because the browser then handles a thousand messages like one element. */
@@ -167,37 +206,64 @@ function drawSkew(scene: Scene, { lane, skewTop }: PlacedLane): string {
 /** A label is only shown if it fits into its bar; `data-w` lets the page check that again at each zoom. */
 function drawWord(scene: Scene, { lanes }: Layout, mark: Mark): string {
   const placed = lanes[mark.lane];
-  if (mark.label === undefined || mark.untilUs === mark.fromUs || placed?.lane.kind === 'link') return '';
+  if (mark.label === undefined || mark.untilUs === mark.fromUs) return '';
   const [top, height] = barOf(mark.kind, placed?.lane.kind ?? 'client');
   const x = across(scene, mark.fromUs);
   const room = round(across(scene, mark.untilUs) - x);
-  const label = short(mark.label);
+  const { label } = mark;
   const fits = room * SCALE > label.length * LETTER + 8;
   const tone = ['claim', 'key', 'down'].includes(mark.kind) ? 'in' : 'in plain';
-  const y = (placed?.top ?? 0) + top + Math.min(height, 18) - 5;
-  return `<g data-x="${x}" data-w="${room}" data-n="${label.length}" transform="translate(${round(GUTTER + x * SCALE)} 0)"${fits ? '' : ' display="none"'}><text class="${tone}" x="5" y="${y}">${escapeMarkup(label)}</text></g>`;
+  const y = (placed?.top ?? 0) + top + Math.min(height, 18) / 2 + (mark.kind === 'claim' ? 2 : 4);
+  return `<g data-x="${x}" data-w="${room}" data-n="${label.length}" transform="translate(${toPixels(x)} 0)"${fits ? '' : ' display="none"'}><text class="${tone}" x="5" y="${y}">${escapeMarkup(label)}</text></g>`;
 }
 
-const GLYPHS: Readonly<Record<string, string>> = {
+/** The outlines of the symbols for events without a duration. */
+export const GLYPHS = {
   told: 'M-5 -6L5 -6L0 4Z',
   write: 'M-3 -3H3V3H-3Z',
   refused: 'M-4 -4L0 -1L4 -4L5 -3L1 0L5 3L4 4L0 1L-4 4L-5 3L-1 0L-5 -3Z',
   kill: 'M-6 -6L0 -2L6 -6L7 -4L2 0L7 4L6 6L0 2L-6 6L-7 4L-2 0L-7 -4Z',
-};
-const DIAMOND = 'M0 -5L5 0L0 5L-5 0Z';
+  other: 'M0 -5L5 0L0 5L-5 0Z',
+} as const;
+
+export function glyphOf({ label }: Mark): keyof typeof GLYPHS {
+  if (label === 'failed') return 'refused';
+  return label === 'told' || label === 'write' || label === 'refused' || label === 'kill' ? label : 'other';
+}
 
 function drawPoint(scene: Scene, { lanes }: Layout, mark: Mark): string {
   const placed = lanes[mark.lane];
   if (placed === undefined || (mark.kind !== 'point' && mark.kind !== 'fault')) return '';
   const x = across(scene, mark.fromUs);
-  const glyph = GLYPHS[mark.label === 'failed' ? 'refused' : (mark.label ?? '')] ?? DIAMOND;
   const y = placed.top + Math.min(placed.height / 2, 14);
-  return `<g data-x="${x}" transform="translate(${round(GUTTER + x * SCALE)} 0)"><path class="${mark.kind}" transform="translate(0 ${y})" d="${glyph}"/></g>`;
+  return `<g data-x="${x}" transform="translate(${toPixels(x)} 0)"><path class="${mark.kind}" transform="translate(0 ${y})" d="${GLYPHS[glyphOf(mark)]}"/></g>`;
 }
 
-function drawNumber(scene: Scene, band: Scene['bands'][number], index: number): string {
-  const x = across(scene, (band.fromUs + band.untilUs) / 2);
-  return `<g class="no ${band.verdict}" data-x="${x}" transform="translate(${round(GUTTER + x * SCALE)} 0)"><circle cx="0" cy="12" r="9"/><text x="0" y="16">${index + 1}</text></g>`;
+/** Draws the badges side by side, each with a pointer to the start of its violation. The page reveals hidden ones on zoom. */
+function drawBadges(scene: Scene, maxBadges: number): string {
+  const bands = scene.bands.slice(0, MAX_NUMBERS);
+  const starts = bands.map(({ fromUs }) => across(scene, fromUs));
+  const spread = spreadOut(starts.slice(0, maxBadges).map(toPixels), WIDTH - MARGIN);
+  const badges = bands.map(({ verdict }, index) => {
+    const start = starts[index] ?? 0;
+    const x = round(spread[index] ?? 0);
+    const pointer = `<line x1="0" y1="20" x2="${round(toPixels(start) - x)}" y2="${BADGE_BOTTOM}"/>`;
+    return `<g class="no ${verdict}" data-x="${start}" transform="translate(${x} 0)"${index < maxBadges ? '' : ' display="none"'}>${pointer}${drawBadge(index)}</g>`;
+  });
+  return badges.join('');
+}
+
+/** Draws the number of a violation in a circle. */
+export function drawBadge(index: number): string {
+  return `<circle cx="0" cy="12" r="9"/><text x="0" y="16">${index + 1}</text>`;
+}
+
+function middleOf(scene: Scene, { fromUs, untilUs }: Band): number {
+  return across(scene, (fromUs + untilUs) / 2);
+}
+
+function toPixels(units: number): number {
+  return round(GUTTER + units * SCALE);
 }
 
 function round(value: number): number {

@@ -1,99 +1,113 @@
 /** Describes each event in a sentence. Messages are described, too, for the picture; stories omit them. */
 import type { EventKind, EventOf, LabEvent } from '../history/event.ts';
-import { formatInstant, formatLength } from '../history/instant.ts';
+import { formatLength } from '../history/instant.ts';
+import { formatSeconds } from './duration.ts';
+import { capitalize, displayName } from './name.ts';
 
 type Sentences = { readonly [Kind in EventKind]: (event: EventOf<Kind>) => string };
 
 const CUTS = {
-  to: (client: string, instance: string) => `Nothing that ${client} sends reaches ${instance}.`,
-  from: (client: string, instance: string) => `Nothing that ${instance} sends reaches ${client}.`,
-  both: (client: string, instance: string) => `${client} and ${instance} are cut off from each other.`,
+  to: (client: string, instance: string) => `The network drops all messages from ${client} to ${instance}.`,
+  from: (client: string, instance: string) => `The network drops all messages from ${instance} to ${client}.`,
+  both: (client: string, instance: string) => `The network between ${client} and ${instance} is cut.`,
 };
 const CAUSES = {
-  deadline: 'its deadline has come',
-  lost: 'it was lost',
-  failed: 'it could not be kept',
+  deadline: 'has expired',
+  lost: 'was lost',
+  failed: "couldn't be renewed",
 } as const;
 const MEMORIES = {
-  kept: 'with all it knew',
-  stale: 'as it stood a while before',
-  empty: 'with nothing',
+  kept: 'with all its data',
+  stale: 'without its latest writes',
+  empty: 'with no data',
 } as const;
+
+const withFullStop = (text: string): string => (text.endsWith('.') ? text : `${text}.`);
 
 const finding =
   (words: string) =>
   ({ client, text }: { client: string; text: string }): string =>
-    `The library of ${client} ${words}: ${text}.`;
+    `${client}'s library ${words}: ${withFullStop(text)}`;
 
+const withToken = (token: number | undefined): string =>
+  token === undefined ? '' : ` with fencing token ${token}`;
+
+/** The events that these functions get already have display names in place of ids. */
 const SENTENCES: Sentences = {
-  acquire: ({ client, resource, resources = [resource], ttlUs, mode, limit }) =>
-    `${client} asks for ${resources.join(' and ')}${mode === 'shared' ? ' to read' : ''}${limit > 1 ? `, one of ${limit} permits,` : ''} for ${formatLength(ttlUs)}.`,
-  extend: ({ client, ttlUs }) => `${client} asks for another ${formatLength(ttlUs)}.`,
-  release: ({ client }) => `${client} releases.`,
-  abort: ({ client }) => `${client} aborts its call.`,
+  acquire: ({ client, resource, resources = [resource], ttlUs, mode, limit }) => {
+    const lock = limit > 1 ? `one of ${limit} permits` : mode === 'shared' ? 'a read lock' : 'the lock';
+    return `${client} requests ${lock} on ${resources.map(displayName).join(' and ')}, with a TTL of ${formatLength(ttlUs)}.`;
+  },
+  extend: ({ client, ttlUs }) => `${client} asks to extend its lock, with a TTL of ${formatLength(ttlUs)}.`,
+  release: ({ client }) => `${client} releases its lock.`,
+  abort: ({ client }) => `${client} cancels its call.`,
   granted: ({ client, untilUs, token }) =>
-    `${client} is granted it${untilUs === undefined ? '' : ` until ${formatInstant(untilUs)}`}${token === undefined ? '' : `, with token ${token}`}.`,
-  refused: ({ client, error }) => `${client} is refused: ${error}.`,
-  failed: ({ client, error }) => `The call of ${client} fails: ${error}.`,
-  settled: ({ client }) => `The release of ${client} is done.`,
-  told: ({ client, cause }) => `${client} is told that its lock is over: ${CAUSES[cause]}.`,
+    `${client} is granted the lock${untilUs === undefined ? '' : ` until ${formatSeconds(untilUs)}`}${withToken(token)}.`,
+  refused: ({ client, error }) => `${client} is refused: ${withFullStop(error)}`,
+  failed: ({ client, error }) => `${client}'s call fails: ${withFullStop(error)}`,
+  settled: ({ client }) => `${client}'s release completes.`,
+  told: ({ client, cause }) => `${client} is told that its lock ${CAUSES[cause]}.`,
   asked: ({ client, held }) =>
-    `${client} asks its library and hears that it ${held ? 'still holds' : 'no longer holds'} the lock.`,
-  enter: ({ client }) => `${client} begins its work under the lock.`,
-  leave: ({ client }) => `${client} ends its work.`,
+    `${client} checks its lock, and the library says that it ${held ? 'is still' : 'is no longer'} held.`,
+  enter: ({ client }) => `${client} starts working under the lock.`,
+  leave: ({ client }) => `${client} finishes its work.`,
   write: ({ client, resource, read, value, accepted, token }) =>
-    `${client}, having read ${read}, writes ${value} to ${resource}${token === undefined ? '' : ` with token ${token}`}: ${accepted ? 'accepted' : 'rejected'}.`,
-  pause: ({ client }) => `The process of ${client} is paused.`,
-  suspend: ({ client }) => `The machine of ${client} is suspended.`,
-  resume: ({ client }) => `${client} runs again.`,
+    `${client} writes ${value} to ${resource}${withToken(token)}, after reading ${read}. The write is ${accepted ? 'accepted' : 'rejected'}.`,
+  pause: ({ client }) => `${client}'s process is paused.`,
+  suspend: ({ client }) => `${client}'s machine is suspended.`,
+  resume: ({ client }) => `${client} resumes.`,
   kill: ({ client }) => `${client} is killed.`,
-  restart: ({ client }) => `${client} starts again.`,
+  restart: ({ client }) => `${client} restarts.`,
   'clock-step': ({ node, byUs }) =>
-    `The clock of ${node} steps ${byUs < 0 ? 'back' : 'forward'} by ${formatLength(Math.abs(byUs))}.`,
-  'clock-rate': ({ node, rate }) => `The clock of ${node} runs at ${rate} of true time.`,
-  'key-granted': ({ instance, key, owner }) => `${instance} grants ${key} to ${clientOf(owner)}.`,
-  'key-extended': ({ instance, key, owner }) => `${instance} prolongs ${key} for ${clientOf(owner)}.`,
-  'key-released': ({ instance, key, owner }) =>
-    `${instance} lets go of ${key}, which was ${clientOf(owner)}'s.`,
-  'key-expired': ({ instance, key, owner }) =>
-    `At ${instance}, the key of ${clientOf(owner)} for ${key} expires.`,
-  'key-evicted': ({ instance, key, owner }) => `${instance} evicts the key of ${clientOf(owner)} for ${key}.`,
+    `${node}'s clock jumps ${byUs < 0 ? 'back' : 'forward'} by ${formatLength(Math.abs(byUs))}.`,
+  'clock-rate': ({ node, rate }) => `${node}'s clock now runs at ${rate} times normal speed.`,
+  'key-granted': (event) => `${event.instance} sets ${keyName(event)}.`,
+  'key-extended': (event) => `${event.instance} extends ${keyName(event)}.`,
+  'key-released': (event) => `${event.instance} deletes ${keyName(event)}.`,
+  'key-expired': (event) => `${keyName(event)} expires on ${event.instance}.`,
+  'key-evicted': (event) => `${event.instance} evicts ${keyName(event)}.`,
   crash: ({ instance }) => `${instance} crashes.`,
   slow: ({ instance, forUs }) => `${instance} is busy for ${formatLength(forUs)}.`,
   lag: ({ instance, byUs }) =>
     byUs === 0
-      ? `The replicas of ${instance} get its writes at once again.`
-      : `What ${instance} writes reaches its replicas ${formatLength(byUs)} later.`,
+      ? `${instance}'s replicas no longer lag.`
+      : `${instance}'s replicas now lag by ${formatLength(byUs)}.`,
   isolated: ({ instance }) =>
-    `The master of ${instance} is cut off from its replicas and sentinels, but not from clients.`,
-  rejoined: ({ instance }) => `The servers of ${instance} reach each other again.`,
-  back: ({ instance, memory }) => `${instance} is back ${MEMORIES[memory]}.`,
+    `${instance} is cut off from its replicas and sentinels, but clients can still reach it.`,
+  rejoined: ({ instance }) => `${instance} can reach its replicas and sentinels again.`,
+  back: ({ instance, memory }) => `${instance} restarts ${MEMORIES[memory]}.`,
   flush: ({ instance }) => `${instance} is flushed.`,
-  failover: ({ instance, memory }) => `A replica takes the place of ${instance}, ${MEMORIES[memory]}.`,
+  failover: ({ instance, memory }) => `${instance} fails over to a replica, ${MEMORIES[memory]}.`,
   partition: ({ client, instance, way }) => CUTS[way](client, instance),
-  heal: ({ client, instance }) => `The link between ${client} and ${instance} is whole again.`,
+  heal: ({ client, instance }) => `The network between ${client} and ${instance} recovers.`,
   reset: ({ client, instance }) => `The connection between ${client} and ${instance} is reset.`,
   delay: ({ client, instance, byUs }) =>
-    `Messages between ${client} and ${instance} take ${formatLength(byUs)} more.`,
+    `Messages between ${client} and ${instance} are ${byUs === 0 ? 'no longer delayed' : `delayed by ${formatLength(byUs)}`}.`,
   unsubscribe: ({ client, instance, forUs }) =>
-    `${instance} forgets what ${client} has subscribed to, and refuses subscriptions for ${formatLength(forUs)}.`,
-  sent: (event) => message(event, 'sends'),
-  delivered: ({ client, instance, way, text }) =>
-    way === 'to' ? `${instance} hears from ${client}: ${text}` : `${client} hears from ${instance}: ${text}`,
-  lost: (event) => `Lost on its way: ${message(event, 'sends')}`,
-  'leaked-timer': finding('leaves a timer behind'),
-  'unhandled-rejection': finding('leaves a rejection unhandled'),
+    `${instance} drops ${client}'s subscriptions, and refuses new ones for ${formatLength(forUs)}.`,
+  sent: (event) => message(event, 'is sent'),
+  delivered: (event) => message(event, 'arrives'),
+  lost: (event) => message(event, 'is lost'),
+  'leaked-timer': finding('leaks a timer'),
+  'unhandled-rejection': finding('causes an unhandled rejection'),
   'real-time': finding('uses real time'),
-  'busy-loop': finding('does not end its turn'),
-  threw: finding('throws an error that nothing catches'),
-  'lost-error': finding("hides the routine's own error"),
-  healed: () => 'From here on nothing fails any more.',
+  'busy-loop': finding('blocks the event loop'),
+  threw: finding('throws an uncaught error'),
+  'lost-error': finding("swallows the callback's error"),
+  healed: () => 'All faults are over.',
   end: () => 'The run ends.',
 };
 
-/** The event in one sentence. */
+/** Describes an event in plain words. */
 export function sentenceOf(event: LabEvent): string {
-  return (SENTENCES[event.kind] as (event: LabEvent) => string)(event);
+  const named = {
+    ...event,
+    ...('client' in event && { client: displayName(event.client) }),
+    ...('instance' in event && { instance: displayName(event.instance) }),
+    ...('node' in event && { node: displayName(event.node) }),
+    ...('resource' in event && { resource: displayName(event.resource) }),
+  };
+  return capitalize((SENTENCES[event.kind] as (event: LabEvent) => string)(named));
 }
 
 /** Whether an event concerns a message. */
@@ -107,8 +121,14 @@ export function clientOf(owner: string): string {
   return slash < 0 ? owner : owner.slice(0, slash);
 }
 
-function message({ client, instance, way, text }: EventOf<'sent' | 'lost'>, verb: string): string {
-  return way === 'to'
-    ? `${client} ${verb} to ${instance}: ${text}`
-    : `${instance} ${verb} to ${client}: ${text}`;
+function keyName({ key, owner }: { readonly key: string; readonly owner: string }): string {
+  return `${displayName(clientOf(owner))}'s key for ${displayName(key)}`;
+}
+
+function message(
+  { client, instance, way, text }: EventOf<'sent' | 'delivered' | 'lost'>,
+  fate: string,
+): string {
+  const [from, to] = way === 'to' ? [client, instance] : [instance, client];
+  return `A message from ${from} to ${to} ${fate}: ${text}`;
 }

@@ -6,7 +6,8 @@
 import type { JudgedViolation, Verdict } from '../check/judge.ts';
 import type { LabEvent } from '../history/event.ts';
 import type { History } from '../history/history.ts';
-import { formatInstant } from '../history/instant.ts';
+import { formatSeconds } from './duration.ts';
+import { spellOutNames } from './name.ts';
 import { isMessage, sentenceOf } from './sentence.ts';
 
 /** The most lines of a story, by default. */
@@ -46,15 +47,17 @@ export function tellStory(
 /** The story as text for a terminal. */
 export function writeStory(lines: readonly StoryLine[]): string {
   return lines
-    .map(({ kind, atUs, text }) => `${formatInstant(atUs).padStart(12)}  ${SIGNS[kind]} ${text}\n`)
+    .map(({ kind, atUs, text }) => `${formatSeconds(atUs).padStart(12)}  ${SIGNS[kind]} ${text}\n`)
     .join('');
 }
 
 /** A violation with its label: a bug of the library, or the assumption that was broken before. */
-export function explainViolation({ sentence, verdict, broken }: JudgedViolation): string {
-  if (verdict === 'inside') return `${sentence} All declared assumptions held: a bug.`;
+export function explainViolation({ sentence, resource, verdict, broken }: JudgedViolation): string {
+  const what = spellOutNames(sentence, resource);
+  if (verdict === 'inside') return `${what} This is a bug: all assumptions held.`;
   const names = [...new Set(broken.map((breach) => breach.assumption))].join(', ');
-  return `${sentence} Outside the assumptions (${names}): ${broken.map((breach) => breach.sentence).join(' ')}`;
+  const causes = broken.map((breach) => spellOutNames(breach.sentence, resource));
+  return `${what} An assumption was broken first (${names}): ${causes.join(' ')}`;
 }
 
 const SIGNS = { event: ' ', violation: '!', omission: '…' } as const;
@@ -64,7 +67,8 @@ function violationLine(violation: JudgedViolation): StoryLine {
 }
 
 function pushOmission(lines: StoryLine[], count: number, atUs: number): void {
-  if (count > 0) lines.push({ kind: 'omission', atUs, text: `${count} events left out` });
+  if (count > 0)
+    lines.push({ kind: 'omission', atUs, text: `${count} ${count === 1 ? 'event' : 'events'} omitted` });
 }
 
 /**

@@ -8,8 +8,9 @@ import type { Span } from '../check/facts/span.ts';
 import type { JudgedViolation, Verdict } from '../check/judge.ts';
 import { bySeverity } from '../check/severity.ts';
 import type { History } from '../history/history.ts';
-import { formatInstant, formatLength } from '../history/instant.ts';
-import { lengthOf } from './duration.ts';
+import { formatLength } from '../history/instant.ts';
+import { formatSeconds, lengthOf } from './duration.ts';
+import { displayName } from './name.ts';
 import { type ReplayCommand, replayCommand } from './replay-command.ts';
 import { clientOf } from './sentence.ts';
 import { clean, explainViolation } from './story.ts';
@@ -46,24 +47,25 @@ export function writeTimeline(history: History, verdict: Verdict, options: Timel
     ...header.instances.map((name) => row(name, scale.paint(instancePaint(facts, name)))),
   ];
   const broken = row(
-    'broken',
+    'violation',
     scale.paint(verdict.violations.map((violation) => ({ ...spanOf(violation), sign: '!' }))),
   );
   const hidden = rows.length > MAX_ROWS ? [`… ${rows.length - MAX_ROWS} more rows`] : [];
   return [
-    `${clean(header.library)}, seed ${header.seed}: ${formatInstant(0)} to ${formatInstant(endUs)}, a column is ${formatLength(Math.ceil(endUs / columns))}`,
+    `${clean(header.library)}, seed ${header.seed}: ${formatSeconds(endUs)} of simulated time, ${formatLength(Math.ceil(endUs / columns))} per column`,
     ...rows.slice(0, MAX_ROWS),
     ...hidden,
     ...(verdict.violations.length > 0 ? [broken] : []),
     LEGEND,
     ...told(verdict),
-    ...(header.replay === '' ? [] : [`replay: ${clean(say(header.replay))}`]),
+    ...(header.replay === '' ? [] : [`To reproduce: ${clean(say(header.replay))}`]),
     '',
   ].join('\n');
 }
 
 const LEGEND =
-  '· waits  █ holds the lock, says its library  ▓ two holders  ░ paused  ▼ notified  × down, killed  digits: owner of the key';
+  'Clients: · waiting  █ holds the lock  ▓ two holders  ░ paused  ▼ told it lost the lock  × killed\n' +
+  "Servers: 1 has client 1's key  2 has client 2's key, and so on  × down";
 
 function told({ violations }: Verdict): readonly string[] {
   const mostSevere = violations.toSorted(bySeverity);
@@ -72,7 +74,7 @@ function told({ violations }: Verdict): readonly string[] {
 }
 
 function row(name: string, lane: string): string {
-  const short = clean(name);
+  const short = clean(displayName(name));
   const cut = short.length > MAX_NAME ? `${short.slice(0, MAX_NAME - 1)}…` : short;
   return `${cut.padStart(MAX_NAME)} │${lane}│`;
 }

@@ -50,7 +50,7 @@ describe.skipIf(chromiumPath === undefined)('a page in a browser (needs chromium
     const before = await widthOf('.clash');
     await page.keyboard.press('n');
     await expect.poll(() => widthOf('.clash')).toBeGreaterThan(before * 1.5);
-    expect(await detail()).toContain('two holders for 2.45 s');
+    expect(await detail()).toContain('both hold the lock on orders for 2.45 s');
     expect(await page.getAttribute('[aria-current=true]', 'data-band')).toBe('0');
   });
 
@@ -63,7 +63,7 @@ describe.skipIf(chromiumPath === undefined)('a page in a browser (needs chromium
     const second = await detail();
     expect(second).not.toBe(first);
     for (let lane = 0; lane < 20; lane++) await page.keyboard.press('ArrowDown');
-    expect(await detail()).toContain('i3');
+    expect(await detail()).toContain('server 3');
     await page.keyboard.press('Enter');
     expect(problems).toEqual([]);
   });
@@ -76,7 +76,7 @@ describe.skipIf(chromiumPath === undefined)('a page in a browser (needs chromium
       .first()
       .hover({ position: { x: 20, y: 8 } });
     await page.waitForFunction("document.querySelector('#tip').textContent !== ''");
-    expect(await page.textContent('#tip')).toContain('The key of a for orders at i1');
+    expect(await page.textContent('#tip')).toContain("a's key for orders is set on server 1");
   });
 
   it.each(['light', 'dark'] as const)(
@@ -90,6 +90,21 @@ describe.skipIf(chromiumPath === undefined)('a page in a browser (needs chromium
       expect(contrast(ink, ground)).toBeGreaterThan(7);
     },
   );
+
+  it('fits on a phone, with badges that do not cover each other', async () => {
+    await page.setViewportSize({ width: 375, height: 667 });
+    await expect.poll(() => widthOf('#picture')).toBeLessThan(375);
+    const lefts = (): Promise<number[]> =>
+      page.$$eval('#badges circle', (all) =>
+        all.map((node) => node.getBoundingClientRect().left).sort((a, b) => a - b),
+      );
+    await expect.poll(async () => (await lefts()).at(-1)).toBeLessThan(375 - 18);
+    const found = await lefts();
+    expect(found.length).toBeGreaterThan(1);
+    for (const [index, left] of found.slice(1).entries())
+      expect(left - (found[index] ?? 0)).toBeGreaterThan(18);
+    await page.setViewportSize({ width: 1400, height: 1000 });
+  });
 
   it('opens 10,000 events', async () => {
     const started = performance.now();

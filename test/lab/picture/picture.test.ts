@@ -2,8 +2,10 @@
 import { describe, expect, it } from 'vitest';
 import { judge } from '../../../src/lab/check/judge.ts';
 import type { LabEvent } from '../../../src/lab/history/event.ts';
+import { BADGE_SPACING, spreadOut } from '../../../src/lab/picture/badge.ts';
 import { escapeJson, escapeMarkup } from '../../../src/lab/picture/escape.ts';
 import { ticks } from '../../../src/lab/picture/layout.ts';
+import { legendOf } from '../../../src/lab/picture/legend.ts';
 import { renderPage } from '../../../src/lab/picture/page.ts';
 import { buildScene } from '../../../src/lab/picture/scene/scene.ts';
 import { skewOf } from '../../../src/lab/picture/scene/skew.ts';
@@ -25,15 +27,15 @@ describe('a scene', () => {
       'a',
       'b',
       'c',
-      'a → i1',
-      'a → i2',
-      'a → i3',
-      'b → i1',
-      'b → i2',
-      'b → i3',
-      'i1',
-      'i2',
-      'i3',
+      'a ↔ server 1',
+      'a ↔ server 2',
+      'a ↔ server 3',
+      'b ↔ server 1',
+      'b ↔ server 2',
+      'b ↔ server 3',
+      'server 1',
+      'server 2',
+      'server 3',
     ]));
 
   it('shows what is claimed beside what really stands', () => {
@@ -50,9 +52,9 @@ describe('a scene', () => {
   });
 
   it('shows lives of keys, instances that are down and links that are cut', () => {
-    expect(marksOf('i2')).toEqual(expect.arrayContaining(['key 180-15180', 'down 12000-13000']));
-    expect(marksOf('a → i3')).toContain('cut 6000-20000');
-    expect(marksOf('b → i1').filter((mark) => mark.startsWith('message'))).toHaveLength(4);
+    expect(marksOf('server 2')).toEqual(expect.arrayContaining(['key 180-15180', 'down 12000-13000']));
+    expect(marksOf('a ↔ server 3')).toContain('cut 6000-20000');
+    expect(marksOf('b ↔ server 1').filter((mark) => mark.startsWith('message'))).toHaveLength(4);
   });
 
   it('lays a band over the two holders, from the second grant until the first is told', () =>
@@ -68,6 +70,53 @@ describe('a scene', () => {
       fromUs: 10_500_000,
       untilUs: 10_500_000,
     }));
+});
+
+describe('a picture', () => {
+  const [overlap] = verdict.violations.filter(({ promise }) => promise === 'exclusion');
+  if (overlap === undefined) throw new Error('the example has no overlap');
+  const textOf = (violations: typeof verdict.violations): string =>
+    renderSvg(buildScene(run, { ...verdict, violations }))
+      .replace(/<style>[^]*<\/style>/, '')
+      .replace(/<[^>]*>/g, ' ');
+
+  it('labels the overlap, and describes it without ids or microseconds', () => {
+    const text = textOf([{ ...overlap, locks: ['c2/1', 'c1/1'], resource: 'r1', atUs: 15_600_123 }]);
+    expect(text).toContain('Client 1 and client 2 both hold the lock on resource 1 for 2.45 s.');
+    expect(text).toContain('two holders');
+    expect(text).not.toMatch(/\b[cir]\d\b|\.\d{4}|µs/);
+  });
+
+  it('lists a repeated violation once, and draws every occurrence', () => {
+    const violations = [0, 1, 2].map((index) => ({ ...overlap, atUs: index, untilUs: index + 1 }));
+    expect(textOf(violations).match(/for less than 1 ms\. This happens 3 times\./g)).toHaveLength(1);
+    expect(buildScene(run, { ...verdict, violations }).bands).toMatchObject([{ repeats: { length: 2 } }]);
+  });
+
+  it('has a legend of only the things that it shows', () => {
+    const texts = legendOf(scene).map(({ text }) => text);
+    expect(texts).toEqual(
+      expect.arrayContaining(['Overlap: too many holders', 'Server is down', 'Client is paused']),
+    );
+    expect(legendOf({ ...scene, bands: [], marks: [], lanes: [] })).toEqual([]);
+    for (const markup of [renderSvg(scene), renderPage(run, verdict)])
+      expect(markup).toContain('Server is down');
+  });
+
+  it.each([
+    [
+      [300, 100],
+      [300, 100],
+    ],
+    [
+      [105, 100, 100],
+      [100 + 2 * BADGE_SPACING, 100, 100 + BADGE_SPACING],
+    ],
+    [
+      [499, 500],
+      [500 - BADGE_SPACING, 500],
+    ],
+  ])('moves badges at %j apart, to %j', (wanted, placed) => expect(spreadOut(wanted, 500)).toEqual(placed));
 });
 
 describe('the skew of a clock', () => {

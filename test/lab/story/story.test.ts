@@ -17,30 +17,37 @@ describe('a sentence', () => {
   it.each<[LabEvent, string]>([
     [
       { ...call, kind: 'acquire', resource: 'r', ttlUs: 10_000_000, mode: 'exclusive', limit: 1 },
-      'a asks for r for 10 s.',
+      'a requests the lock on r, with a TTL of 10 s.',
     ],
     [
       { ...call, kind: 'acquire', resource: 'r', ttlUs: 500, mode: 'shared', limit: 3 },
-      'a asks for r to read, one of 3 permits, for 500 µs.',
+      'a requests one of 3 permits on r, with a TTL of 500 µs.',
     ],
-    [{ ...call, kind: 'granted' }, 'a is granted it.'],
+    [{ ...call, kind: 'granted' }, 'a is granted the lock.'],
     [
-      { ...call, kind: 'granted', untilUs: 1_500, token: 7 },
-      'a is granted it until 0.001500 s, with token 7.',
+      { ...call, kind: 'granted', untilUs: 1_700, token: 7 },
+      'a is granted the lock until 0.002 s with fencing token 7.',
     ],
-    [{ at: 0, kind: 'clock-step', node: 'i1', byUs: -2_000 }, 'The clock of i1 steps back by 2 ms.'],
-    [{ ...link, kind: 'partition', way: 'to' }, 'Nothing that a sends reaches i1.'],
-    [{ ...link, kind: 'partition', way: 'from' }, 'Nothing that i1 sends reaches a.'],
-    [{ ...link, kind: 'partition', way: 'both' }, 'a and i1 are cut off from each other.'],
-    [{ at: 0, kind: 'back', instance: 'i1', memory: 'empty', lost: ['r'] }, 'i1 is back with nothing.'],
+    [{ at: 0, kind: 'clock-step', node: 'i1', byUs: -2_000 }, "Server 1's clock jumps back by 2 ms."],
+    [{ ...link, kind: 'partition', way: 'to' }, 'The network drops all messages from a to server 1.'],
+    [{ ...link, kind: 'partition', way: 'from' }, 'The network drops all messages from server 1 to a.'],
+    [{ ...link, kind: 'partition', way: 'both' }, 'The network between a and server 1 is cut.'],
+    [
+      { at: 0, kind: 'back', instance: 'i1', memory: 'empty', lost: ['r'] },
+      'Server 1 restarts with no data.',
+    ],
     [
       { at: 0, kind: 'key-expired', instance: 'i1', key: 'r', owner: 'a/b/1' },
-      'At i1, the key of a/b for r expires.',
+      "a/b's key for r expires on server 1.",
     ],
-    [{ ...link, kind: 'lost', message: 1, way: 'from', text: 'OK' }, 'Lost on its way: i1 sends to a: OK'],
     [
-      { at: 0, kind: 'leaked-timer', client: 'a', text: '50 ms' },
-      'The library of a leaves a timer behind: 50 ms.',
+      { ...link, kind: 'lost', message: 1, way: 'from', text: 'OK' },
+      'A message from server 1 to a is lost: OK',
+    ],
+    [{ at: 0, kind: 'leaked-timer', client: 'a', text: '50 ms' }, "a's library leaks a timer: 50 ms."],
+    [
+      { at: 0, kind: 'refused', client: 'c2', op: 1, error: 'r1 is taken.' },
+      'Client 2 is refused: r1 is taken.',
     ],
   ])('says %o', (event, sentence) => expect(sentenceOf(event)).toBe(sentence));
 });
@@ -49,9 +56,9 @@ describe('a story', () => {
   it('tells each violation where it happens, with whose fault it is', () => {
     const text = writeStory(tellStory(run, verdict));
     const lines = text.split('\n');
-    const grant = lines.findIndex((line) => line.includes('b is granted it'));
+    const grant = lines.findIndex((line) => line.includes('b is granted the lock'));
     const clash = lines.findIndex((line) => line.includes('two holders for 2.45 s'));
-    const told = lines.findIndex((line) => line.includes('a is told that its lock is over'));
+    const told = lines.findIndex((line) => line.includes('a is told that its lock '));
     expect(grant).toBeGreaterThan(0);
     expect(clash).toBeGreaterThan(grant);
     expect(told).toBeGreaterThan(clash);
@@ -64,7 +71,15 @@ describe('a story', () => {
     const broken = [{ assumption: 'pauseUs', atUs: 1, untilUs: 2, sentence: 'a stood still.' }] as const;
     if (violation === undefined) throw new Error('the example is broken');
     expect(explainViolation({ ...violation, verdict: 'outside', broken })).toMatch(
-      /Outside the assumptions \(pauseUs\): a stood still\.$/,
+      /An assumption was broken first \(pauseUs\): a stood still\.$/,
+    );
+  });
+
+  it("spells out the ids in a checker's sentence, except for keys that a library mentions", () => {
+    const [violation] = verdict.violations;
+    if (violation === undefined) throw new Error('the example is broken');
+    expect(explainViolation({ ...violation, resource: 'r1', sentence: 'c1 has r1 on i2: no r7.' })).toMatch(
+      /^Client 1 has resource 1 on server 2: no r7\./,
     );
   });
 
@@ -85,7 +100,7 @@ describe('a story', () => {
 
   it('takes control characters out of what a library says', () => {
     const wild = twoHolders({ error: 'no\u001b[2J\u0007 quorum\u2028x' });
-    expect(writeStory(tellStory(wild, judge(wild)))).toContain('The call of a fails: no [2J  quorum x.');
+    expect(writeStory(tellStory(wild, judge(wild)))).toContain("a's call fails: no [2J  quorum x.");
   });
 });
 
@@ -93,14 +108,14 @@ describe('a timeline for a terminal', () => {
   it('draws who waits, holds and is told, whose keys stand, and what is broken', () => {
     const lines = writeTimeline(run, verdict, { columns: 40 }).split('\n');
     expect(lines.slice(0, 8)).toEqual([
-      'redlock-universal 0.8.5, seed 7: 0.000 s to 20.000 s, a column is 500 ms',
+      'redlock-universal 0.8.5, seed 7: 20.000 s of simulated time, 500 ms per column',
       '               a │███████████████████████████████▓▓▓▓▓▼   │',
       '               b │    ···························▓▓▓▓▓▓█  │',
       '               c │              ░░░                       │',
-      '              i1 │aaaaaaaaaaaaaaaaaaaaaaaaaaaaaabbbbbbbbb │',
-      '              i2 │aaaaaaaaaaaaaaaaaaaaaaaa××aaaabbbbbbbbb │',
-      '              i3 │aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaabbbbbbbb │',
-      '          broken │                              !!!!!!!   │',
+      '        server 1 │aaaaaaaaaaaaaaaaaaaaaaaaaaaaaabbbbbbbbb │',
+      '        server 2 │aaaaaaaaaaaaaaaaaaaaaaaa××aaaabbbbbbbbb │',
+      '        server 3 │aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaabbbbbbbb │',
+      '       violation │                              !!!!!!!   │',
     ]);
   });
 

@@ -6,7 +6,9 @@ import type { Hold } from '../../check/facts/claim.ts';
 import { livesOf, standingTogether } from '../../check/facts/key-life.ts';
 import type { RunFacts } from '../../check/facts/run-facts.ts';
 import type { LabEvent } from '../../history/event.ts';
-import { formatInstant, formatLength } from '../../history/instant.ts';
+import { formatLength } from '../../history/instant.ts';
+import { formatSeconds } from '../../story/duration.ts';
+import { capitalize, displayName } from '../../story/name.ts';
 import { sentenceOf } from '../../story/sentence.ts';
 import type { LaneIndex, Mark } from './mark.ts';
 import { spansBetween } from './span-between.ts';
@@ -49,25 +51,31 @@ function waits({ events, endAt }: RunFacts, index: LaneIndex): readonly Mark[] {
   return spans.flatMap(({ opened, fromUs, untilUs }) => {
     const place = opened.kind === 'acquire' ? at(index, opened.client) : undefined;
     if (place === undefined || opened.kind !== 'acquire') return [];
-    const text = `${opened.client} waits for ${opened.resource}: ${formatLength(untilUs - fromUs)}.`;
+    const text = capitalize(
+      `${displayName(opened.client)} waits ${formatLength(untilUs - fromUs)} for the lock on ${displayName(opened.resource)}.`,
+    );
     return [{ kind: 'wait', ...place, fromUs, untilUs, text } as const];
   });
 }
 
 function holdMarks(facts: RunFacts, hold: Hold, index: LaneIndex): readonly Mark[] {
-  const { client, resource } = hold.asked;
-  const place = at(index, client);
+  const [client, resource] = [hold.asked.client, hold.asked.resource].map(displayName);
+  const place = at(index, hold.asked.client);
   if (place === undefined) return [];
   const quorum = Math.floor(facts.header.instances.length / 2) + 1;
-  const token = hold.granted.token === undefined ? '' : `, token ${hold.granted.token}`;
-  const label = resource + (hold.granted.token === undefined ? '' : ` #${hold.granted.token}`);
+  const token = hold.granted.token === undefined ? '' : `, with fencing token ${hold.granted.token}`;
+  const label = `holds ${resource}`;
   const claims = hold.claims.map(({ fromUs, untilUs }): Mark => {
-    const text = `${client} holds ${resource}, says its library, from ${formatInstant(fromUs)} to ${formatInstant(untilUs)}${token}.`;
+    const text = capitalize(
+      `${client} believes it holds ${resource} from ${formatSeconds(fromUs)} to ${formatSeconds(Math.min(untilUs, facts.endAt))}${token}.`,
+    );
     return { kind: 'claim', ...place, fromUs, untilUs: Math.min(untilUs, facts.endAt), text, label };
   });
   const real = standingTogether(livesOf(facts.keys, hold), quorum).map((span): Mark => {
     const untilUs = Math.min(span.untilUs, facts.endAt);
-    const text = `The keys of ${client} for ${resource} exist at a majority from ${formatInstant(span.fromUs)} to ${formatInstant(untilUs)}.`;
+    const text = capitalize(
+      `${client}'s key for ${resource} exists on a majority of servers from ${formatSeconds(span.fromUs)} to ${formatSeconds(untilUs)}.`,
+    );
     return { kind: 'real', ...place, fromUs: span.fromUs, untilUs, text };
   });
   return [...claims, ...real];
@@ -81,7 +89,9 @@ function works({ events, endAt }: RunFacts, index: LaneIndex): readonly Mark[] {
   return spans.flatMap(({ opened, fromUs, untilUs }) => {
     const place = opened.kind === 'enter' ? at(index, opened.client) : undefined;
     if (place === undefined || opened.kind !== 'enter') return [];
-    const text = `${opened.client} works under the lock for ${formatLength(untilUs - fromUs)}.`;
+    const text = capitalize(
+      `${displayName(opened.client)} works under the lock for ${formatLength(untilUs - fromUs)}.`,
+    );
     return [{ kind: 'work', ...place, fromUs, untilUs, text } as const];
   });
 }
@@ -92,7 +102,7 @@ function pauses({ pauses: byClient, endAt }: RunFacts, index: LaneIndex): readon
     if (place === undefined) return [];
     return spans.map(({ fromUs, untilUs: end }): Mark => {
       const untilUs = Math.min(end, endAt);
-      const text = `${client} is paused for ${formatLength(untilUs - fromUs)}.`;
+      const text = capitalize(`${displayName(client)} is paused for ${formatLength(untilUs - fromUs)}.`);
       return { kind: 'pause', ...place, fromUs, untilUs, text, label: 'paused' };
     });
   });

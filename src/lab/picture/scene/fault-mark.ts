@@ -30,7 +30,7 @@ const LASTING: readonly (Pairing & { readonly kind: MarkKind; readonly label: st
   },
   {
     kind: 'delay',
-    label: 'lag',
+    label: 'replica lag',
     opens: (event) => (event.kind === 'lag' && event.byUs > 0 ? event.instance : undefined),
     closes: (event) => (event.kind === 'lag' ? event.instance : undefined),
   },

@@ -1,7 +1,8 @@
 /** Marks in the lane of an instance: the lifetime of each key, in the colour of its owner. */
 import type { KeyLife } from '../../check/facts/key-life.ts';
 import type { RunFacts } from '../../check/facts/run-facts.ts';
-import { formatInstant } from '../../history/instant.ts';
+import { formatSeconds } from '../../story/duration.ts';
+import { capitalize, displayName } from '../../story/name.ts';
 import { clientOf } from '../../story/sentence.ts';
 import type { LaneIndex, Mark } from './mark.ts';
 
@@ -12,7 +13,7 @@ const ENDS: Readonly<Record<KeyLife['end'], string>> = {
   back: 'is lost in a restart',
   flush: 'is flushed',
   failover: 'is lost in a failover',
-  open: 'still stands',
+  open: 'still exists',
 };
 
 export function keyMarks({ keys, endAt }: RunFacts, index: LaneIndex): readonly Mark[] {
@@ -21,9 +22,10 @@ export function keyMarks({ keys, endAt }: RunFacts, index: LaneIndex): readonly 
     if (lane === undefined) return [];
     const untilUs = Math.min(life.untilUs, endAt);
     const owner = clientOf(life.owner);
-    const text =
-      `The key of ${owner} for ${life.key} at ${life.instance} stands from ${formatInstant(life.fromUs)} and ` +
-      `${ENDS[life.end]} at ${formatInstant(untilUs)}.`;
+    const text = capitalize(
+      `${displayName(owner)}'s key for ${displayName(life.key)} is set on ${displayName(life.instance)} at ` +
+        `${formatSeconds(life.fromUs)} and ${ENDS[life.end]} at ${formatSeconds(untilUs)}.`,
+    );
     return [
       {
         kind: 'key',
@@ -32,7 +34,7 @@ export function keyMarks({ keys, endAt }: RunFacts, index: LaneIndex): readonly 
         fromUs: life.fromUs,
         untilUs,
         text,
-        label: owner,
+        label: `${displayName(owner)}'s key`,
       } as const,
     ];
   });

@@ -56,7 +56,12 @@ export interface Mark extends Span {
 export interface Band extends Span {
   readonly lanes: readonly number[];
   readonly promise: string;
-  readonly sentence: string;
+  /** A short summary, without exact times. */
+  readonly headline: string;
+  /** Whether several clients hold a lock that they must not share. */
+  readonly isOverlap: boolean;
+  /** Later violations of the same guarantee by the same clients. They are drawn, but not listed separately. */
+  readonly repeats: readonly Span[];
   readonly verdict: 'inside' | 'outside';
   /** Why it is outside the assumptions, in sentences; empty if it is inside. */
   readonly broken: readonly string[];
@@ -84,4 +89,9 @@ export interface LaneIndex {
   readonly link: ReadonlyMap<string, number>;
   /** The number of a client, which selects its colour. */
   numberOf(client: string): number;
+}
+
+/** Returns a band's headline, and how often the violation occurs if that is more than once. */
+export function describeBand({ headline, repeats }: Band): string {
+  return repeats.length === 0 ? headline : `${headline} This happens ${repeats.length + 1} times.`;
 }

@@ -4,6 +4,7 @@
  */
 import type { EventOf, LabEvent } from '../../history/event.ts';
 import { formatLength } from '../../history/instant.ts';
+import { displayName } from '../../story/name.ts';
 import type { LaneIndex, Mark } from './mark.ts';
 
 type Message = EventOf<'sent' | 'delivered' | 'lost'>;
@@ -29,8 +30,8 @@ function mark(sent: Message, came: Message, index: LaneIndex): readonly Mark[] {
   const { client, instance, way } = sent;
   const isLost = came.kind === 'lost';
   const [from, to] = way === 'to' ? [client, instance] : [instance, client];
-  const fate = isLost ? 'never came' : `took ${formatLength(came.at - sent.at)}`;
-  const text = `${from} → ${to}, ${fate}: ${sent.text}`;
+  const fate = isLost ? 'lost' : `took ${formatLength(came.at - sent.at)}`;
+  const text = `${displayName(from)} → ${displayName(to)}, ${fate}: ${sent.text}`;
   const span = { fromUs: sent.at, untilUs: came.at };
   return [{ kind: 'message', lane, client: index.numberOf(client), ...span, text, way, isLost }];
 }

@@ -1,10 +1,12 @@
 /** Builds the scene of a run from its history and verdict: the lanes, their marks, and the violations. */
 
-import { readFacts } from '../../check/facts/run-facts.ts';
+import { type RunFacts, readFacts } from '../../check/facts/run-facts.ts';
 import type { JudgedViolation, Verdict } from '../../check/judge.ts';
 import { bySeverity } from '../../check/severity.ts';
 import type { History } from '../../history/history.ts';
 import { lengthOf } from '../../story/duration.ts';
+import { headlineOf } from '../../story/headline.ts';
+import { displayName, spellOutNames } from '../../story/name.ts';
 import { clientOf } from '../../story/sentence.ts';
 import { clientMarks } from './client-mark.ts';
 import { faultMarks } from './fault-mark.ts';
@@ -15,6 +17,8 @@ import { skewOf } from './skew.ts';
 
 /** The most marks that are drawn: with more, a picture is unreadable and the browser slow. */
 const MAX_MARKS = 50_000;
+
+const OVERLAPS: ReadonlySet<string> = new Set(['exclusion', 'readers-writers', 'permits']);
 
 /** Builds the scene of a run. */
 export function buildScene(history: History, verdict: Verdict): Scene {
@@ -36,7 +40,7 @@ export function buildScene(history: History, verdict: Verdict): Scene {
     seed: header.seed,
     lanes,
     marks: marks.slice(0, MAX_MARKS),
-    bands: verdict.violations.toSorted(bySeverity).map((violation) => band(violation, index, untilUs)),
+    bands: bandsOf(verdict, facts, index),
     untilUs,
     leftOut: Math.max(0, marks.length - MAX_MARKS),
   };
@@ -49,16 +53,26 @@ function layLanes(history: History): { lanes: readonly Lane[]; index: LaneIndex 
     lanes.push({ ...lane, skew: node === undefined ? [] : skewOf(events, node) }) - 1;
   const numbers = new Map(header.clients.map((name, number) => [name, number]));
   const client = new Map(
-    header.clients.map((name, number) => [name, put({ kind: 'client', name, client: number }, name)]),
+    header.clients.map((name, number) => [
+      name,
+      put({ kind: 'client', name: displayName(name), client: number }, name),
+    ]),
   );
   const link = new Map(
     linksOf(history).map(([from, to]) => [
       `${from} ${to}`,
-      put({ kind: 'link', name: `${from} → ${to}`, client: numbers.get(from) ?? -1 }),
+      put({
+        kind: 'link',
+        name: `${displayName(from)} ↔ ${displayName(to)}`,
+        client: numbers.get(from) ?? -1,
+      }),
     ]),
   );
   const instance = new Map(
-    header.instances.map((name) => [name, put({ kind: 'instance', name, client: -1 }, name)]),
+    header.instances.map((name) => [
+      name,
+      put({ kind: 'instance', name: displayName(name), client: -1 }, name),
+    ]),
   );
   return { lanes, index: { client, instance, link, numberOf: (name) => numbers.get(name) ?? -1 } };
 }
@@ -75,7 +89,25 @@ function linksOf({ header, events }: History): readonly (readonly [string, strin
     .filter(([client, instance]) => used.has(`${client} ${instance}`));
 }
 
-function band(violation: JudgedViolation, index: LaneIndex, endUs: number): Band {
+/** Makes one band for each violation, except that repeats are added to the band of the first occurrence. */
+function bandsOf({ violations }: Verdict, facts: RunFacts, index: LaneIndex): readonly Band[] {
+  const bands = new Map<string, Band>();
+  for (const violation of violations.toSorted(bySeverity)) {
+    const next = band(violation, index, facts);
+    // Without clients or a resource, only the headline tells two violations apart.
+    const subject = violation.resource ?? next.headline;
+    const key = JSON.stringify([next.promise, next.verdict, next.lanes.toSorted(), subject]);
+    const first = bands.get(key);
+    const { fromUs, untilUs } = next;
+    bands.set(
+      key,
+      first === undefined ? next : { ...first, repeats: [...first.repeats, { fromUs, untilUs }] },
+    );
+  }
+  return [...bands.values()];
+}
+
+function band(violation: JudgedViolation, index: LaneIndex, { events, endAt: endUs }: RunFacts): Band {
   const clients = new Set(violation.locks.map(clientOf));
   const fromUs = Math.min(violation.atUs, endUs);
   return {
@@ -83,8 +115,10 @@ function band(violation: JudgedViolation, index: LaneIndex, endUs: number): Band
     untilUs: Math.max(fromUs, Math.min(violation.untilUs, endUs)),
     lanes: [...clients].flatMap((client) => index.client.get(client) ?? []),
     promise: violation.promise,
-    sentence: violation.sentence,
+    headline: headlineOf(violation, events),
+    repeats: [],
+    isOverlap: OVERLAPS.has(violation.promise),
     verdict: violation.verdict,
-    broken: violation.broken.map((breach) => breach.sentence),
+    broken: violation.broken.map((breach) => spellOutNames(breach.sentence)),
   };
 }
