@@ -36,7 +36,7 @@ describe('tidelock lab run', () => {
     expect(stdout).toMatch(/^redlock@5 at the port level: seeds 46 to 49, \d+ acquisitions/);
     expect(stdout).toMatch(/deadline +BROKEN in \d+ of 4 runs/);
     expect(stderr).toContain(`written: ${file('run.html')}`);
-    expect(readFileSync(file('run.html'), 'utf8')).toContain('inside the declared assumptions: a bug');
+    expect(readFileSync(file('run.html'), 'utf8')).toContain('although all assumptions held');
     const report = JSON.parse(readFileSync(file('run.json'), 'utf8')) as {
       libraries: readonly { promises: readonly { promise: string; outcome: string }[] }[];
     };
@@ -44,7 +44,7 @@ describe('tidelock lab run', () => {
       expect.objectContaining({ promise: 'deadline', outcome: 'inside' }),
     );
     expect(readFileSync(file('run.xml'), 'utf8')).toContain('<failure type="deadline"');
-    const [, token = ''] = /replay: tidelock lab replay (\S+)/.exec(stdout) ?? [];
+    const [, token = ''] = /To reproduce: tidelock lab replay (\S+)/.exec(stdout) ?? [];
     const replayed = await tidelock.run([
       'lab',
       'replay',
@@ -53,7 +53,7 @@ describe('tidelock lab run', () => {
     ]);
     expect(replayed.code).toBe(1);
     expect(replayed.stdout).toContain(token);
-    expect(replayed.stdout).toMatch(/^ +\d+\.\d+ s ! .*All declared assumptions held: a bug\.$/m);
+    expect(replayed.stdout).toMatch(/^ +\d+\.\d+ s ! .*This is a bug: all assumptions held\.$/m);
     expect(readFileSync(file('replay.svg'), 'utf8')).toMatch(/^<svg .*<\/svg>\n$/s);
     expect(readFileSync(file('replay.jsonl'), 'utf8').split('\n')[0]).toContain('"kind":"run"');
   });
@@ -148,8 +148,8 @@ describe('tidelock lab explore', () => {
       /^redlock@5, 2 clients on 3 instances: all \d+ runs with at most 1 late messages of about \d+, by 2, 60, 120 ms;/,
     );
     expect(stdout).toMatch(/deadline +broken inside with 1 late, in run \d+/);
-    expect(stdout).toContain('replay: tidelock lab replay tl1-');
-    expect(readFileSync(page, 'utf8')).toContain('inside the declared assumptions: a bug');
+    expect(stdout).toContain('To reproduce: tidelock lab replay tl1-');
+    expect(readFileSync(page, 'utf8')).toContain('although all assumptions held');
   });
 
   it('says when every promise is kept', async () => {

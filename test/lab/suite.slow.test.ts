@@ -46,7 +46,7 @@ describe('the suite', () => {
     const broken = outcomes.get('deadline') as BrokenPromise;
     expect(broken).toBeInstanceOf(BrokenPromise);
     expect(broken.message).toContain('a bug');
-    expect(broken.message).toContain(`replay: TIDELOCK_REPLAY=${broken.token} `);
+    expect(broken.message).toContain(`To reproduce: TIDELOCK_REPLAY=${broken.token} `);
     expect(readToken(broken.token).library).toBe('redlock@5');
     expect(outcomes.get('settles')).toBeUndefined();
   });
@@ -148,8 +148,8 @@ describe('the suite', () => {
 });`;
     testWith(failing, (file) => {
       const printed = run(file);
-      const story = /! c\d is granted r\d.*two holders.*/.exec(printed)?.[0];
-      const command = /replay: (TIDELOCK_REPLAY=.*)/.exec(printed)?.[1] ?? '';
+      const story = /! Client \d is granted resource \d.*two holders.*/.exec(printed)?.[0];
+      const command = /To reproduce: (TIDELOCK_REPLAY=.*)/.exec(printed)?.[1] ?? '';
       expect(command).toContain(basename(file));
       const repeated = spawnSync(command, {
         shell: true,

@@ -70,17 +70,17 @@ function summary({ bands: [worst] }: Scene): string {
 }
 
 /** Describes the first faults that the lab injected, since they usually explain the violation. */
-function faultsText({ marks }: Scene): string {
+function faultLines({ marks }: Scene): readonly string[] {
   const faults = marks.filter(({ kind }) => FAULT_KINDS.has(kind)).sort((a, b) => a.fromUs - b.fromUs);
   const sentences = faults.slice(0, MAX_FAULTS).map((mark) => mark.text);
   if (faults.length > MAX_FAULTS) sentences.push(`…and ${faults.length - MAX_FAULTS} more.`);
-  return sentences.length === 0 ? 'No faults were injected.' : `Faults: ${sentences.join(' ')}`;
+  return sentences.length === 0 ? [] : wrap(`Faults: ${sentences.join(' ')}`, LINE_LENGTH);
 }
 
 function caption(scene: Scene): Block {
   const { title, seed, bands } = scene;
   const rows = [text('heading', MARGIN, `A simulated run of ${title} (seed ${seed})`)];
-  rows.push(...wrap(faultsText(scene), LINE_LENGTH).map((line) => text('faults', MARGIN, line)));
+  rows.push(...faultLines(scene).map((line) => text('faults', MARGIN, line)));
   const indent = MARGIN + SAMPLE_WIDTH + 2;
   for (const [index, band] of bands.slice(0, MAX_LISTED).entries()) {
     const { verdict } = band;

@@ -77,7 +77,7 @@ describe('a picture', () => {
   if (overlap === undefined) throw new Error('the example has no overlap');
   const textOf = (violations: typeof verdict.violations): string =>
     renderSvg(buildScene(run, { ...verdict, violations }))
-      .replace(/<style>[^]*<\/style>/, '')
+      .replace(/<style>[\s\S]*<\/style>/, '')
       .replace(/<[^>]*>/g, ' ');
 
   it('labels the overlap, and describes it without ids or microseconds', () => {
