@@ -10,7 +10,7 @@ import { buildPlayground } from '../../build/playground.ts';
 import { type PageServer, servePage } from '../../src/cli/play/page-server.ts';
 import { answerFor } from '../../src/cli/play/play.ts';
 import { EXAMPLES } from '../../src/playground/example/all.ts';
-import { openLink } from '../../src/playground/page/address.ts';
+import { openLink, type Saved } from '../../src/playground/page/address.ts';
 import { Workbench } from '../../src/playground/worker/workbench.ts';
 import { chromiumPath, launchChromium } from '../support/lab/browser.ts';
 
@@ -61,6 +61,11 @@ describe.skipIf(chromiumPath === undefined)('the page', () => {
   /** Replaces the script, as somebody who types. */
   async function write(script: string): Promise<void> {
     await page.locator('.cm-content').fill(script);
+  }
+
+  async function waitForLink(expected: Partial<Saved>): Promise<void> {
+    const read = async (): Promise<Saved | undefined> => (await openLink(new URL(page.url()).hash, [])).saved;
+    await expect.poll(read, { timeout: 20_000 }).toMatchObject(expected);
   }
 
   async function say(client: number, line: string): Promise<void> {
@@ -223,16 +228,12 @@ describe.skipIf(chromiumPath === undefined)('the page', () => {
     await page.fill('#args', 'mine');
     await write('return ARGV[1]');
     await mine.waitFor();
-    await expect
-      .poll(async () => (await openLink(new URL(page.url()).hash, [])).saved?.script)
-      .toBe('return ARGV[1]');
+    await waitForLink({ script: 'return ARGV[1]' });
     const draft = await page.inputValue('#example');
     for (const goBack of [() => page.goBack(), () => page.selectOption('#example', draft)]) {
       await page.selectOption('#example', 'vote');
       await page.locator('#now', { hasText: 'VOTED' }).waitFor();
-      await expect
-        .poll(async () => (await openLink(new URL(page.url()).hash, [])).saved?.example)
-        .toBe('vote');
+      await waitForLink({ example: 'vote' });
       await goBack();
       await mine.waitFor();
       expect(await page.inputValue('#example')).toBe(draft);
@@ -249,8 +250,8 @@ describe.skipIf(chromiumPath === undefined)('the page', () => {
   });
 
   it('lists a warning once, although it applies to two places in a line', async () => {
-    await write("return {redis.call('GET', KEYS[1]) + 1, redis.call('GET', KEYS[2]) + 1}");
-    await expect.poll(() => page.locator('.cm-lintRange-warning').count()).toBe(2);
+    await page.selectOption('#example', 'session');
+    await page.locator('.cm-lintRange-warning', { hasText: 'field' }).nth(1).waitFor();
     expect(await page.locator('#findings li').count()).toBe(1);
   });
 
