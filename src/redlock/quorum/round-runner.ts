@@ -5,6 +5,8 @@
  * The instance timeout decides when to ask the spare instances and when to resend a request. It only ends a round if
  * waiting can't help or would block others. Otherwise a slow reply counts until the caller's patience or the lease runs
  * out.
+ *
+ * It is long because the fast path and the reducer share the round's state, and the reducer can take over at any reply.
  */
 
 import type { Instance } from '../../client/instance.ts';
