@@ -1,10 +1,10 @@
 /** Collects the descriptions of the rules, in the order of the manual. */
 import type { Rule, RuleName } from './finding/rule.ts';
-import { DIFFERS_ON_TARGET, REFUSED_BY_TARGET, REFUSED_KEY } from './portable/portability.ts';
 import { ALWAYS_TRUE } from './rule/always-true.ts';
 import { BYTE_ORDER_MARK } from './rule/byte-order-mark.ts';
 import { COMMAND_ARGUMENTS } from './rule/command-arguments.ts';
 import { DEBUGGING } from './rule/debugging.ts';
+import { DIFFERS_ON_TARGET } from './rule/differs-on-target.ts';
 import { EMPTY_LIST } from './rule/empty-list.ts';
 import { EMPTY_OBJECT } from './rule/empty-object.ts';
 import { EMPTY_RANGE } from './rule/empty-range.ts';
@@ -30,6 +30,8 @@ import { NOT_IN_SCRIPT } from './rule/not-in-script.ts';
 import { ONE_REPLY } from './rule/one-reply.ts';
 import { PERSISTENT_KEY } from './rule/persistent-key.ts';
 import { POSITION_ZERO } from './rule/position-zero.ts';
+import { REFUSED_BY_TARGET } from './rule/refused-by-target.ts';
+import { REFUSED_KEY } from './rule/refused-key.ts';
 import { SLOW_COMMAND } from './rule/slow-command.ts';
 import { STRING_ORDER } from './rule/string-order.ts';
 import { SYNTAX } from './rule/syntax.ts';

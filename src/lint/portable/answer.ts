@@ -6,18 +6,33 @@ export interface Answer {
   readonly fact: Fact;
 }
 
-/** What stands for `<key>` and `<command>` in the texts of the rows. */
-export interface Names {
+/** The targets' answers about one place in a script. */
+export interface Objection {
+  readonly at: number;
+  readonly answers: readonly Answer[];
+  readonly fix?: string | undefined;
+  /** The key and the command, which replace `<key>` and `<command>` in the targets' error messages. */
   readonly key?: string | undefined;
   readonly command?: string | undefined;
+  /** Diagnostics with the same cause are shown once. */
+  readonly cause?: string;
 }
 
-export function answersText(answers: readonly Answer[], { key = '...', command = '' }: Names): string {
-  return answers
+export function failsOnAny(answers: readonly Answer[]): boolean {
+  return answers.some(({ fact }) => fact.verdict === 'fails');
+}
+
+/** Builds a message from the problem, each target's answer and the suggested fix. */
+export function describeAnswers(
+  problem: string,
+  { answers, fix, key = '...', command = '' }: Objection,
+): string {
+  const text = answers
     .map(answerText)
     .join('; ')
     .replaceAll('<key>', () => key)
     .replaceAll('<command>', command);
+  return `${problem}. ${text}${fix === undefined ? '' : `. Cure: ${fix}`}`;
 }
 
 /** `Dragonfly: 'script tried accessing undeclared key, key: a'` */

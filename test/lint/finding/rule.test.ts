@@ -2,8 +2,8 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { RULES } from '../../../src/lint.ts';
 
-/** Rules that share the file of another one, or of the check for services. */
-const ELSEWHERE = 'refused-by-target refused-key differs-on-target unfamiliar-command missing-field';
+/** Rules that share the file of another one. */
+const ELSEWHERE = 'unfamiliar-command missing-field';
 
 it('has a file with its name in src/lint/rule, where nothing else is', () => {
   const files = readdirSync(new URL('../../../src/lint/rule', import.meta.url));

@@ -1,0 +1,101 @@
+/**
+ * Finds commands, `redis.*` functions and `#!lua` headers that a `--target` service rejects. If a target only treats one
+ * differently, it is reported as `differs-on-target` instead.
+ */
+import { bytes } from '../../base/bytes.ts';
+import type { Command } from '../../core/command/command.ts';
+import { mayWrite } from '../../core/command/request.ts';
+import { cureOf } from '../../portable/explanation.ts';
+import { worstOf } from '../../portable/judge.ts';
+import type { Rule } from '../../portable/target/row.ts';
+import { refusalOf, refusalOfFlag, refusalOfMember } from '../../portable/target/target.ts';
+import { touchedByCommand } from '../../portable/touched-rule.ts';
+import { hasHead } from '../../script/shebang.ts';
+import { error } from '../finding/rule.ts';
+import { shownName } from '../finding/usage.ts';
+import { describeAnswers, failsOnAny, type Objection } from '../portable/answer.ts';
+import type { Services } from '../portable/services.ts';
+import type { Word, Words } from '../value/word.ts';
+import { reportDifference } from './differs-on-target.ts';
+
+export const REFUSED_BY_TARGET = error('a command or function that a `--target` service rejects');
+
+/** Placeholder for an argument that is only known at run time. It selects no other database and is not a pattern. */
+const UNKNOWN_ARGUMENT = bytes('0');
+
+const FIXES: Readonly<Record<string, string>> = { time: 'pass the time in ARGV' };
+
+interface CommandCall {
+  readonly request: Words;
+  readonly keys: readonly Word[];
+  /** The script uses `redis.pcall`, so it can continue if the command is rejected. */
+  readonly isCaught: boolean;
+}
+
+export function checkRefusedCommand(
+  command: Command,
+  { request, keys, isCaught }: CommandCall,
+  services: Services,
+): void {
+  const { fullName } = command;
+  const name = shownName(fullName);
+  const rules = rulesOf(request, keys);
+  const at = request.words[0]?.at ?? 0;
+  const answers = services.ask(at, (target) => {
+    const refusal = services.checksServer ? undefined : refusalOf(target, fullName);
+    const facts = [refusal, ...rules.map((rule) => target.rules[rule])].filter((fact) => fact !== undefined);
+    return worstOf(facts.filter(({ verdict }) => !isCaught || verdict !== 'fails'));
+  });
+  const fix =
+    FIXES[fullName] ??
+    rules.map((rule) => cureOf(rule)).find((each) => each !== undefined) ??
+    (mayWrite(command) ? undefined : 'with redis.pcall, the script can go on without it');
+  report(name, { at, answers, fix, command: name, cause: name }, services);
+}
+
+/** Checks a call of a sandbox function, such as `redis.set_repl`. */
+export function checkRefusedMember(name: string, at: number, services: Services): void {
+  const member = /^(?:redis|server)\.(\w+)$/.exec(name)?.[1];
+  if (member === undefined || services.checksServer) return;
+  const isTested = (): boolean => new RegExp(`\\.\\s*${member}\\b(?!\\s*\\()`).test(services.script.source);
+  const answers = services.ask(at, (target) => {
+    const refusal = refusalOfMember(target, name);
+    return refusal === undefined || isTested() ? undefined : refusal;
+  });
+  report(name, { at, answers, fix: `call it only where it is: if ${name} then`, cause: name }, services);
+}
+
+/** Checks the `#!lua` line and its flags. */
+export function checkRefusedHeader(isLibrary: boolean, services: Services): void {
+  const { source, start: at } = services.script;
+  const check = (rule: Rule, subject: string): void => {
+    const answers = services.ask(at, (target) => target.rules[rule]);
+    report(subject, { at, answers, fix: cureOf(rule) }, services);
+  };
+  if (isLibrary) check('function', 'a library of functions');
+  if (hasHead(source)) check('shebang', 'a first line with #!');
+  for (const flag of services.flags) {
+    const answers = services.ask(at, (target) =>
+      flag === 'no-cluster' ? target.rules[flag] : refusalOfFlag(target, flag),
+    );
+    report(`the flag ${flag}`, { at, answers }, services);
+  }
+}
+
+function report(subject: string, objection: Objection, services: Services): void {
+  const { at, answers, cause } = objection;
+  if (failsOnAny(answers))
+    services.report('refused-by-target', at, describeAnswers(subject, objection), { cause });
+  else reportDifference(subject, objection, services);
+}
+
+/** The portability rules that apply to a command as a whole. `refused-key` covers its individual keys. */
+function rulesOf({ words }: Words, keys: readonly Word[]): readonly Rule[] {
+  const argv = words.map(({ text }) => text ?? UNKNOWN_ARGUMENT);
+  const known = keys.flatMap(({ text }) => (text === undefined ? [] : [text]));
+  // If the key is unknown, a SORT pattern with a hash tag may well have the key's tag.
+  const isUnsure = known.length === 0 && argv.some((word) => word.includes('{'));
+  return touchedByCommand({ declared: [] }, { argv, keys: known })
+    .filter(({ key, rule }) => key === undefined && !(isUnsure && rule === 'sort-pattern'))
+    .map(({ rule }) => rule);
+}
