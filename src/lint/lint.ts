@@ -1,7 +1,7 @@
 /** Checks a script or a library of functions without running it. */
 import { type ByteString, bytes, fromBuffer, fromText, toText } from '../base/bytes.ts';
 import { checkOptions, optionNames } from '../base/option-name.ts';
-import { hasHead } from '../script/shebang.ts';
+import { hasHead, isLibrary } from '../script/shebang.ts';
 import { findCallbacks } from './analysis/callback.ts';
 import { CallFollower } from './analysis/follow-calls.ts';
 import { Portability } from './analysis/portability.ts';
@@ -205,7 +205,7 @@ class Linter {
     this.#setup = setup;
     this.#context = context;
     this.#places = new Places(this.#source);
-    this.#isLibrary = /^#![^\n]*\bname=/i.test(this.#source);
+    this.#isLibrary = isLibrary(this.#source);
     checkByteOrderMark(source, this.#reporter(0));
   }
 

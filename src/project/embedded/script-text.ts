@@ -10,6 +10,7 @@ import { isJavaScript, looksLikeLua } from './lua-text.ts';
 import type { Program, Programs } from './program.ts';
 import type { Known, Piece } from './text.ts';
 import type { StringToken, Token } from './token.ts';
+import { findEnclosing } from './token-range.ts';
 import { asLine, joined, plainText, type Value } from './value.ts';
 
 export interface ScriptText {
@@ -134,12 +135,11 @@ function textAt(
     constants.withAdditions(program, name, token?.start ?? 0) ?? inLines(first.value, program, index);
   if (value.kind !== 'text' || next === index || !value.pieces.some(({ kind }) => kind === 'known'))
     return undefined;
-  const evidence =
-    isRun(program, tokens, index) || isLaterArgument(tokens, index)
-      ? 'run'
-      : isCalledLua(program, tokens, index)
-        ? 'name'
-        : undefined;
+  const evidence = isRun(program, tokens, index)
+    ? 'run'
+    : isCalledLua(program, tokens, index)
+      ? 'name'
+      : undefined;
   const owner = FIELD.test(name) ? ownerOf(program, tokens, index) : '';
   return { script: { program, pieces: value.pieces, name: owner || name, evidence, position }, next };
 }
@@ -168,9 +168,7 @@ function inLines(value: Value, { file, tokens }: Program, index: number): Value 
 
 /** The command or the variable whose field this is: `defineCommand('take', { lua: …`, `const TAKE = defineScript({ SCRIPT: …`. */
 function ownerOf({ file: { source } }: Program, tokens: readonly Token[], index: number): string {
-  let open = index - 1;
-  while (open >= 0 && !/^[({[]$/.test(textOf(tokens[open]) ?? ''))
-    open = /^[)}\]]$/.test(textOf(tokens[open]) ?? '') ? openingOf(tokens, open) - 1 : open - 1;
+  const open = findEnclosing(tokens, index);
   const [call, before] = [textOf(tokens[open - 1]), tokens[open - 2]];
   if (call === ',' && before?.kind === 'string') return source.slice(before.start + 1, before.end - 1);
   return nameBefore(source, tokens, call === '(' ? open - 2 : open);
@@ -181,7 +179,7 @@ function nameBefore(source: string, tokens: readonly Token[], index: number): st
   const before = textOf(tokens[index - 1]);
   if (before === '=>') {
     const isList = textOf(tokens[index - 2]) === ')';
-    return nameBefore(source, tokens, isList ? openingOf(tokens, index - 2) : index - 2);
+    return nameBefore(source, tokens, isList ? findEnclosing(tokens, index - 2) : index - 2);
   }
   if (before !== '=' && before !== ':') return '';
   const at = nameIndex(tokens, index - 1);
@@ -193,33 +191,20 @@ function nameBefore(source: string, tokens: readonly Token[], index: number): st
   return (isKey && /^.([\w$-]+).$/.exec(source.slice(name.start, name.end))?.[1]) || '';
 }
 
-/** The index of the bracket that the one at this index closes. */
-function openingOf(tokens: readonly Token[], index: number): number {
-  let at = index - 1;
-  while (at >= 0 && (tokens[at] as { readonly after?: number }).after !== index + 1) at--;
-  return at;
-}
-
-/** In a call such as `eval(text`, `sendCommand(['EVAL', text`, or as an option of `defineCommand`. */
+/**
+ * Whether the application runs the string at this token. That is so for `eval(text, …)`, `sendCommand(['EVAL', text, …])`, the `lua`
+ * option of `defineCommand`, and a later argument as in Redisson's `evalWriteAsync(name, codec, command, text, keys)`.
+ */
 function isRun({ file: { source } }: Program, tokens: readonly Token[], index: number): boolean {
-  if (textOf(tokens[index - 1]) === ':' && FIELD.test(textOf(tokens[index - 2]) ?? '')) return true;
+  const before = textOf(tokens[index - 1]);
+  if (before === ':') return FIELD.test(textOf(tokens[index - 2]) ?? '');
+  const open = before === '(' || before === ',' ? findEnclosing(tokens, index, ARGUMENT_TOKENS) : -1;
+  const callee = textOf(tokens[open]) === '(' ? (textOf(tokens[open - 1]) ?? '') : '';
+  if ((before === '(' ? RUNS : EVALS).test(callee)) return true;
   for (let i = index - 1; i >= Math.max(0, index - BEFORE); i--) {
     const token = tokens[i] as Token;
-    if (token.kind === 'string') {
-      if (REQUEST.test(source.slice(token.start + 1, token.end - 1))) return true;
-    } else if (token.text === '(') return i === index - 1 && RUNS.test(textOf(tokens[i - 1]) ?? '');
-    else if (token.text !== ',' && token.text !== '[') return false;
-  }
-  return false;
-}
-
-/** After other arguments, as in Redisson's `evalWriteAsync(name, codec, command, text, keys)`. */
-function isLaterArgument(tokens: readonly Token[], index: number): boolean {
-  if (textOf(tokens[index - 1]) !== ',') return false;
-  for (let i = index - 1; i >= Math.max(1, index - ARGUMENT_TOKENS); i--) {
-    const token = tokens[i] as Token;
-    const isAround = token.kind === 'mark' && (token.after ?? 0) > index;
-    if (isAround) return token.text === '(' && EVALS.test(textOf(tokens[i - 1]) ?? '');
+    if (token.kind !== 'string' && token.text !== ',' && token.text !== '[') return false;
+    if (token.kind === 'string' && REQUEST.test(source.slice(token.start + 1, token.end - 1))) return true;
   }
   return false;
 }

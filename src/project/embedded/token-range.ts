@@ -54,17 +54,14 @@ export function parametersIn(tokens: readonly Token[], open: number, end: number
   return names;
 }
 
-/** The index of the bracket around a token, or -1. */
-export function findEnclosing(tokens: readonly Token[], index: number): number {
-  let open = index - 1;
-  while (
-    open >= 0 &&
-    !(
-      tokens[open]?.kind === 'mark' &&
-      /^[([{]$/.test(textOf(tokens[open]) ?? '') &&
-      endOf(tokens, open) > index
-    )
-  )
-    open--;
-  return open;
+/**
+ * Returns the index of the opening bracket that encloses a token, or that matches it if the token is a closing bracket.
+ * Returns -1 if there is none among the previous `maxTokens` tokens.
+ */
+export function findEnclosing(tokens: readonly Token[], index: number, maxTokens = index): number {
+  for (let open = index - 1; open >= Math.max(0, index - maxTokens); open--) {
+    const text = textOf(tokens[open]);
+    if ((text === '(' || text === '[' || text === '{') && endOf(tokens, open) > index) return open;
+  }
+  return -1;
 }
