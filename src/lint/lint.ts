@@ -129,10 +129,12 @@ export function scriptLinter(options: LintOptions): ScriptLinter {
   const { target, globals = [], ignore = [], rules = {} } = options;
   for (const rule of [...ignore, ...Object.keys(rules)])
     if (!Object.hasOwn(RULES, rule))
-      throw new TypeError(`there is no rule '${rule}': it is one of ${Object.keys(RULES).join(', ')}`);
+      throw new TypeError(`unknown rule '${rule}'; the rules are ${Object.keys(RULES).join(', ')}`);
   for (const [rule, severity] of Object.entries(rules))
     if (!SEVERITIES.includes(severity))
-      throw new TypeError(`the rule '${rule}' is one of ${SEVERITIES.join(', ')}, not '${severity}'`);
+      throw new TypeError(
+        `the severity of the rule '${rule}' must be one of ${SEVERITIES.join(', ')}, not '${severity}'`,
+      );
   const { versions, services } = target === undefined ? NO_TARGETS : parseTargets(target);
   const setup: Setup = {
     sandboxes: makeSandboxes(),

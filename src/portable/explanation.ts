@@ -7,15 +7,18 @@ interface Advice {
   readonly problem: string;
   /** Undefined where it depends on the script. */
   readonly cure?: string;
+  /** The fix is a common hash tag, so it can be illustrated with the script's own keys. */
+  readonly suggestsHashTag?: true;
 }
 
 const FOREIGN: Advice = {
-  problem: 'the key is not in KEYS, nor in the slot of one that is',
-  cure: 'pass it in KEYS, and give all keys of the script one tag',
+  problem: 'the key is not in KEYS, and does not share a hash slot with a key that is',
+  cure: "pass it in KEYS, and give all the script's keys the same hash tag",
+  suggestsHashTag: true,
 };
 const OTHER_DATABASE: Advice = {
-  problem: 'not every server has several databases',
-  cure: 'use database 0, and a prefix for the names',
+  problem: 'some servers only have database 0',
+  cure: 'use database 0, and separate your data with a key prefix',
 };
 
 const ADVICE: Readonly<Record<Rule, Advice>> = {
@@ -24,40 +27,42 @@ const ADVICE: Readonly<Record<Rule, Advice>> = {
     cure: 'pass at least one key; any name will do if the script uses none',
   },
   'several-slots': {
-    problem: 'the keys in KEYS are in several slots',
-    cure: 'give all keys of the call one tag',
+    problem: 'the keys in KEYS are in different hash slots',
+    cure: 'give all keys in the call the same hash tag',
+    suggestsHashTag: true,
   },
-  function: { problem: 'not every server has functions', cure: 'send the script with EVAL' },
+  function: { problem: 'some servers do not support Redis functions', cure: 'send the script with EVAL' },
   shebang: {
-    problem: 'not every server reads a first line with #!lua',
-    cure: 'leave it out, unless the script needs its flags',
+    problem: 'some servers do not support the #!lua line',
+    cure: 'remove the line, unless the script needs its flags',
   },
   'no-cluster': {
-    problem: 'the flag no-cluster excludes clusters',
+    problem: 'the no-cluster flag prevents the script from running on a cluster',
     cure: 'remove the flag, and pass every key in KEYS',
   },
-  'declared-key': { problem: 'the target reads how keys are written' },
+  'declared-key': { problem: 'the target inspects the source to see how keys are passed' },
   'undeclared-key': { problem: 'the key is not in KEYS', cure: 'pass it in KEYS' },
   'foreign-key': FOREIGN,
   'foreign-key-of-strict': FOREIGN,
   'command-across-slots': {
-    problem: 'the keys of the command are in several slots',
-    cure: 'give the keys of the command one tag',
+    problem: 'the keys of this command are in different hash slots',
+    cure: "give the command's keys the same hash tag",
+    suggestsHashTag: true,
   },
   'whole-keyspace': {
-    problem: 'the command looks at all keys',
-    cure: 'keep the names of your keys in a set, or ask each node from the client',
+    problem: 'the command works on the whole keyspace',
+    cure: 'keep your key names in a set, or query each node from your client',
   },
   'other-database': OTHER_DATABASE,
   'copy-to-database': OTHER_DATABASE,
   'sort-pattern': {
-    problem: 'the pattern forms keys that may be in other slots',
-    cure: 'give the pattern the tag of the key (from Redis 8 on), or sort in the script',
+    problem: 'the SORT pattern refers to keys that may be in other hash slots',
+    cure: 'give the pattern the same hash tag as the key (Redis 8 or later), or sort in Lua',
   },
-  'sort-pattern-in-slot': { problem: 'Redis 7 refuses patterns in SORT on a cluster' },
-  command: { problem: 'not every server lets scripts call it' },
-  member: { problem: 'not every server has it' },
-  flag: { problem: 'not every server knows all flags of the first line' },
+  'sort-pattern-in-slot': { problem: 'Redis 7 rejects patterns in SORT on a cluster' },
+  command: { problem: 'some servers do not allow this command in scripts' },
+  member: { problem: 'some servers do not provide this function' },
+  flag: { problem: 'some servers do not support every flag in the #!lua line' },
 };
 
 export const RULES = Object.keys(ADVICE) as readonly Rule[];
@@ -68,9 +73,9 @@ export function problemOf(rule: Rule): string {
 
 /** What to change, with names of these keys that would be right; undefined where that depends on the script. */
 export function cureOf(rule: Rule, keys: readonly ByteString[] = []): string | undefined {
-  const { cure } = ADVICE[rule];
-  const example = cure?.includes('one tag') === true ? taggedNames(keys) : undefined;
-  return example === undefined ? cure : `${cure}: ${example}`;
+  const { cure, suggestsHashTag } = ADVICE[rule];
+  const example = suggestsHashTag ? taggedNames(keys) : undefined;
+  return example === undefined ? cure : `${cure}, as in ${example}`;
 }
 
 /** `{user:1}` and `{user:1}:refill` for two keys that begin alike, and have no tags yet. */

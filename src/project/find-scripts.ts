@@ -29,7 +29,7 @@ export async function findScripts(
   for (const word of words) {
     const paths = await filesOf(word, sought);
     if (paths.length === 0)
-      empty.push(`there are no Lua files${sought === 'all' ? ' and no programs' : ''} in ${word}`);
+      empty.push(`no Lua files${sought === 'all' ? ' or source files' : ''} found in ${word}`);
     for (const path of paths) {
       const isNamed = paths.length === 1 && path === withSlashes(word);
       if (isNamed || !found.has(path)) found.set(path, { path, isNamed });
@@ -54,7 +54,7 @@ async function filesOf(word: string, sought: Sought): Promise<readonly string[]>
   }
   const path = withSlashes(word);
   if (found !== undefined) return [path];
-  if (!isDynamicPattern(path)) throw new Error(`there is no file ${word}`);
+  if (!isDynamicPattern(path)) throw new Error(`no such file or directory: ${word}`);
   // Folders that are named are looked into, whatever they are called.
   const parts = path.split('/');
   const named = parts.findIndex((part) => isDynamicPattern(part));

@@ -82,7 +82,7 @@ function readFiles(paths: readonly string[], root: string): Project {
     try {
       files.set(path, readAsText(readFileSync(resolve(root, path))));
     } catch (error) {
-      if (!isProgram(path)) console.error(`${path} is left out: ${reasonOf(error)}`);
+      if (!isProgram(path)) console.error(`Skipping ${path}: ${reasonOf(error)}`);
     }
   }
   return new Project(files, root);
@@ -185,7 +185,7 @@ export async function namedScript(word: string): Promise<WholeScript> {
   if (!isProgram(file)) return readScript(word);
   const script = checkWhole(await findInProgram(file, name));
   const [guess] = isJavaScriptFile(file) ? script.exact().unknown : [];
-  if (guess !== undefined) console.error(`Warning: ${describeUnknown(guess)}. Using its likeliest value.`);
+  if (guess !== undefined) console.error(`Warning: ${describeUnknown(guess)}. Using its most likely value.`);
   return script;
 }
 
@@ -197,15 +197,17 @@ export async function findInProgram(file: string, name: string | undefined): Pro
   const [script, another] =
     named.length > 0 ? named : scripts.filter((each) => each.names.includes(name ?? ''));
   const names = scripts.map((each) => `${file}:${shownName(each)}`);
-  if (scripts.length === 0) throw new Error(`${file} has no script`);
-  if (script === undefined) throw new Error(`${file} has no script ${name}: there are ${names.join(', ')}`);
-  if (another !== undefined) throw new Error(`${file} has several scripts: name one of ${names.join(', ')}`);
+  if (scripts.length === 0) throw new Error(`${file} contains no Redis script`);
+  if (script === undefined)
+    throw new Error(`${file} has no script named ${name}; it contains ${names.join(', ')}`);
+  if (another !== undefined)
+    throw new Error(`${file} contains several scripts; choose one of ${names.join(', ')}`);
   return script;
 }
 
 /** The scripts in the strings of a program. */
 export async function scriptsIn(file: string): Promise<readonly ProgramScript[]> {
-  const source = toText(await readText(file, 'the program'));
+  const source = toText(await readText(file, 'the source file'));
   return readPrograms(new Map([[file, source]]), new Programs('.'));
 }
 

@@ -22,7 +22,7 @@ export function splitWords(
   const given = all.slice(0, Math.max(required, all.findLastIndex((word) => word !== undefined) + 1));
   const [first, ...rest] = given;
   if (keys === 'list') {
-    if (!Array.isArray(first)) throw new TypeError(`${name}: the first argument is the list of the keys`);
+    if (!Array.isArray(first)) throw new TypeError(`${name}: expected an array of keys after the client`);
     return {
       keys: first.map((key, i) => wordOf(key, `${name}: key ${i + 1}`)),
       args: rest.map((arg, i) => wordOf(arg, `${name}: argument ${i + 1}`)),
@@ -30,7 +30,7 @@ export function splitWords(
   }
   if (given.length < keys)
     throw new TypeError(
-      `${name}: after the client, it needs ${keys} ${keys === 1 ? 'key' : 'keys'}, and got ${given.length}`,
+      `${name}: expected ${keys} ${keys === 1 ? 'key' : 'keys'} after the client, but got ${given.length}`,
     );
   const words = given.map((word, i) =>
     wordOf(word, i < keys ? `${name}: key ${i + 1}` : `${name}: argument ${i + 1 - keys}`),
@@ -43,11 +43,11 @@ function wordOf(word: unknown, what: string): string | Buffer {
   if (typeof word === 'string') return word;
   if (typeof word === 'bigint' || (typeof word === 'number' && !Number.isNaN(word))) return String(word);
   if (word instanceof Uint8Array) return Buffer.from(word.buffer, word.byteOffset, word.byteLength);
-  const advice = typeof word === 'boolean' ? ': in Lua every text is true, so pass 1 or 0' : '';
-  throw new TypeError(`${what} is ${shown(word)}, not text, a number or bytes${advice}`);
+  const advice = typeof word === 'boolean' ? '; pass 1 or 0, because every string is truthy in Lua' : '';
+  throw new TypeError(`${what} must be a string, a number or a Buffer, but is ${shown(word)}${advice}`);
 }
 
 function shown(word: unknown): string {
-  if (Array.isArray(word)) return 'a list';
+  if (Array.isArray(word)) return 'an array';
   return typeof word === 'object' && word !== null ? 'an object' : String(word as Word);
 }

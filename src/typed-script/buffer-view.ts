@@ -39,7 +39,7 @@ export function bufferView(client: ScriptClient): ScriptClient {
   if ('evalSha' in views && views.sendCommand !== undefined) return viewOfVersion4(views) as ScriptClient;
   const { evalshaBuffer, evalBuffer } = views;
   if (evalshaBuffer === undefined || evalBuffer === undefined)
-    throw new TypeError('bytes need a client of ioredis or node-redis (4 or later), or an Engine');
+    throw new TypeError('buffer() requires an ioredis or node-redis (4 or later) client, or an Engine');
   return { evalsha: evalshaBuffer.bind(client), eval: evalBuffer.bind(client) };
 }
 

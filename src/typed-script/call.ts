@@ -52,7 +52,7 @@ export async function sendTo(client: ScriptClient, script: Script, words: Words)
   if (isEngine(client)) return withNumbers(evaluateIn(client, script, words.keys, words.args));
   if (!has(client, 'evalsha'))
     throw new TypeError(
-      'the first argument is the client: one of ioredis, node-redis (4 or later) or @upstash/redis, or an Engine',
+      'the first argument must be a client: ioredis, node-redis (4 or later), @upstash/redis or an Engine',
     );
   refuseCallbacks(client, 'the first argument', 'scripts');
   try {

@@ -113,7 +113,7 @@ export function defineScript<Args extends readonly unknown[] = readonly Word[], 
 ): ClientScript<Args, Reply> {
   const { name, source, keys, files = [{ from: 1, file: name, line: 1 }] } = definition;
   if (keys !== 'list' && !(Number.isInteger(keys) && keys >= 0))
-    throw new TypeError(`${name}: keys is a number of keys, or 'list', not ${String(keys)}`);
+    throw new TypeError(`${name}: keys must be a non-negative integer or 'list', not ${String(keys)}`);
   let sha1: string | undefined;
   const sent = {
     name,

@@ -42,7 +42,7 @@ afterAll(() => {
 });
 
 describe('tidelock lint', () => {
-  const comparison = 'attempt to compare number with string: use tonumber() first';
+  const comparison = 'attempt to compare number with string; convert the string with tonumber()';
 
   it('prints its summary after a long report, where both outputs go into one pipe', async () => {
     const file = join(mkdtempSync(join(tmpdir(), 'tidelock-lint-long-')), 'long.lua');
@@ -59,7 +59,7 @@ describe('tidelock lint', () => {
   it.concurrent('prints a line for each finding, and ends with code 1 if one is an error', async () => {
     expect(await tidelock.run(['lint', at('bad.lua'), at('good.lua')])).toEqual({
       code: 1,
-      stdout: `${at('bad.lua')}:1:7 warning the variable 'a' is never used (unused-local)
+      stdout: `${at('bad.lua')}:1:7 warning the variable 'a' is never used; remove it, or start its name with _ (unused-local)
 ${at('bad.lua')}:2:16 error ${comparison} (type-error)
 `,
       stderr: '2 files: 1 error, 1 warning\n',
@@ -97,16 +97,16 @@ ${at('bad.lua')}:2:16 error ${comparison} (type-error)
     const words = ['lint', '--format', 'json', '--max-warnings', '0', at('good.lua')];
     const { code, stdout, stderr } = await tidelock.run(words, '', {}, project);
     expect([code, JSON.parse(stdout)]).toEqual([0, []]);
-    expect(stderr).toMatch(/^Warning: .*tidelock\.lint\.json: there is no folder or file 'qeue'.*\n$/);
+    expect(stderr).toMatch(/^Warning: .*tidelock\.lint\.json: 'qeue' under "folders" does not exist.*\n$/);
   });
 
   it.concurrent('checks a script together with what it includes', async () => {
     const { stdout, stderr } = await tidelock.run(['lint', at('parts')]);
     expect(
       stdout,
-    ).toBe(`${at('parts/part/size.lua')}:3:10 error there is no global 'call': did you mean pcall? (unknown-global)
-${at('parts/main.lua')}:2:7 warning the variable 'call' is never used (unused-local)
-${at('parts/main.lua')}:3:24 error there is no global 'missing' (unknown-global)
+    ).toBe(`${at('parts/part/size.lua')}:3:10 error unknown global 'call'; did you mean pcall? (unknown-global)
+${at('parts/main.lua')}:2:7 warning the variable 'call' is never used; remove it, or start its name with _ (unused-local)
+${at('parts/main.lua')}:3:24 error unknown global 'missing' (unknown-global)
 `);
     expect(stderr).toBe('2 files: 2 errors, 1 warning\n');
   });
@@ -121,7 +121,7 @@ ${at('parts/main.lua')}:3:24 error there is no global 'missing' (unknown-global)
     const { code, stdout, stderr } = await tidelock.run(['lint', at('partly')]);
     expect([code, stdout]).toEqual([
       2,
-      `${at('partly/a.lua')}:1:18 error there is no global 'missing' (unknown-global)\n`,
+      `${at('partly/a.lua')}:1:18 error unknown global 'missing' (unknown-global)\n`,
     ]);
     expect(
       stderr,
@@ -135,7 +135,7 @@ ${at('parts/main.lua')}:3:24 error there is no global 'missing' (unknown-global)
     const { stdout } = await tidelock.run(['lint', file]);
     expect(stdout).toBe(`${file}:2:73 error ')' expected near '<eof>' (syntax)
 ${file}:3:66 error ${comparison} (type-error)
-${file}:7:59 error SET has no option 'XN': did you mean NX? (command-arguments)
+${file}:7:59 error SET has no option 'XN'; did you mean NX? (command-arguments)
 `);
   });
 
@@ -152,7 +152,7 @@ ${file}:7:59 error SET has no option 'XN': did you mean NX? (command-arguments)
     expect(await tidelock.run(['lint', '-', ...options], script)).toMatchObject({
       code: 1,
       stdout:
-        '<stdin>:2:19 error Redis 7.0 has no HTTL: Redis has it since 7.4.0, Valkey since 9.0.0 (too-new)\n',
+        '<stdin>:2:19 error HTTL is not available in Redis 7.0; it requires Redis 7.4.0 or Valkey 9.0.0 (too-new)\n',
     });
     const quiet = await tidelock.run(['lint', '-', '--quiet', '--max-warnings', '0'], 'local a = 1 return 2');
     expect(quiet).toEqual({ code: 1, stdout: '', stderr: '1 file: 0 errors, 1 warning\n' });
@@ -183,14 +183,14 @@ ${file}:7:59 error SET has no option 'XN': did you mean NX? (command-arguments)
   });
 
   it.concurrent.each([
-    ['a file that is not there', [at('none.lua')], 'there is no file'],
-    ['a folder without files', [at('empty')], 'there are no Lua files and no programs in'],
-    ['a pattern without files', [at('*.luau')], 'there are no Lua files and no programs in'],
+    ['a file that is not there', [at('none.lua')], 'no such file or directory'],
+    ['a folder without files', [at('empty')], 'no Lua files or source files found in'],
+    ['a pattern without files', [at('*.luau')], 'no Lua files or source files found in'],
     ['an unknown option', ['--fromat', 'json'], "unknown option '--fromat'"],
     ['a count that is none', ['--max-warnings', 'few'], 'Expected an integer of 0 or more'],
     ['an unknown format', ['--format', 'xml'], 'text, json, github, sarif, checkstyle'],
-    ['an unknown rule', ['--ignore', 'unused', at('good.lua')], "there is no rule 'unused'"],
-    ['an unknown target', ['--target', 'mysql', at('good.lua')], "there is no target 'mysql'"],
+    ['an unknown rule', ['--ignore', 'unused', at('good.lua')], "unknown rule 'unused'"],
+    ['an unknown target', ['--target', 'mysql', at('good.lua')], "unknown target 'mysql'"],
   ])('ends with code 2 at %s', async (_title, args, text) => {
     const { code, stdout, stderr } = await tidelock.run(['lint', ...args]);
     expect([code, stdout]).toEqual([2, '']);

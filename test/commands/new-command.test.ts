@@ -71,7 +71,7 @@ it('lint checks it', () => {
   const texts = lintScript("return redis.call('VOWELS', KEYS[1], 'LIMIT', 'x')").map(
     ({ message }) => message,
   );
-  expect(texts).toEqual(["count of VOWELS must be an integer, not 'x'"]);
+  expect(texts).toEqual(["the count argument of VOWELS must be an integer, not 'x'"]);
 });
 
 it('lint knows its reply', () => {

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { bytes } from '../../src/base/bytes.ts';
 import { isIn, isSince, NEVER, releaseOf, type Since } from '../../src/compat/release.ts';
 import { type CompatServer, Engine } from '../../src/index.ts';
-import { placesOf } from '../../src/lint/finding/target.ts';
+import { describeOrigin } from '../../src/lint/finding/target.ts';
 
 const of = (product: 'redis' | 'valkey', major: number, minor = 0) =>
   ({ product, version: [major, minor] }) as const;
@@ -34,10 +34,8 @@ describe('a release', () => {
   });
 
   it('is told in words', () => {
-    expect(placesOf({ since: '7.4.0', valkeySince: '9.0.0' }).join(', ')).toBe(
-      'Redis has it since 7.4.0, Valkey since 9.0.0',
-    );
-    expect(placesOf({ since: '', valkeySince: '8.1.0' })).toEqual(['Valkey has it since 8.1.0']);
+    expect(describeOrigin({ since: '7.4.0', valkeySince: '9.0.0' })).toBe('Redis 7.4.0 or Valkey 9.0.0');
+    expect(describeOrigin({ since: '', valkeySince: '8.1.0' })).toBe('Valkey 8.1.0');
   });
 });
 

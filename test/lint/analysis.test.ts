@@ -11,27 +11,36 @@ import { oracleClient } from '../support/redis/oracle-client.ts';
 type Row = readonly [source: string, ...findings: string[]];
 
 const GLOBALS: readonly Row[] = [
-  ['x = 1', "1:1 error 'x' is global, and scripts cannot set globals: declare it with local (global-write)"],
+  [
+    'x = 1',
+    "1:1 error scripts cannot assign to the global variable 'x'; declare it with local (global-write)",
+  ],
   [
     'local function f() end\nfunction g() return f() end',
-    "2:10 error 'g' is global, and scripts cannot set globals: declare it with local (global-write)",
+    "2:10 error scripts cannot assign to the global variable 'g'; declare it with local (global-write)",
   ],
-  ['string.trim = 1', '1:1 error scripts cannot change the table string (global-write)'],
-  ['return foo', "1:8 error there is no global 'foo' (unknown-global)"],
   [
-    'return tonumbr(KEYS[1])',
-    "1:8 error there is no global 'tonumbr': did you mean tonumber? (unknown-global)",
+    'string.trim = 1',
+    '1:1 error the string table is read-only in scripts; use a local variable or function instead (global-write)',
   ],
-  ['return os.time()', "1:8 error there is no global 'os': use redis.call('TIME') (unknown-global)"],
-  ['return _G.foo', "1:8 error there is no global 'foo' (unknown-global)"],
-  ['return table.unpack({ 1 })', '1:8 error there is no table.unpack: use unpack (unknown-function)'],
+  ['return foo', "1:8 error unknown global 'foo' (unknown-global)"],
+  ['return tonumbr(KEYS[1])', "1:8 error unknown global 'tonumbr'; did you mean tonumber? (unknown-global)"],
+  [
+    'return os.time()',
+    "1:8 error unknown global 'os'; use redis.call('TIME') to get the time (unknown-global)",
+  ],
+  ['return _G.foo', "1:8 error unknown global 'foo' (unknown-global)"],
+  [
+    'return table.unpack({ 1 })',
+    '1:8 error table.unpack does not exist in Redis scripts; use unpack instead (unknown-function)',
+  ],
   [
     'return redis.cal("GET", KEYS[1])',
-    '1:8 error there is no redis.cal: did you mean redis.call? (unknown-function)',
+    '1:8 error redis.cal does not exist in Redis scripts; did you mean redis.call? (unknown-function)',
   ],
   [
     'return KEYS[1]:trim()',
-    '1:15 error there is no string.trim: did you mean string.rep? (unknown-function)',
+    '1:15 error string.trim does not exist in Redis scripts; did you mean string.rep? (unknown-function)',
   ],
   ['if redis.newer then redis.newer() end return KEYS[1]:upper()'],
   ['local log = redis.log; log(redis.LOG_DEBUG, cjson.encode({ bit.band(1, 3), struct.size("i") }))'],
@@ -40,46 +49,52 @@ const GLOBALS: readonly Row[] = [
 const COMMANDS: readonly Row[] = [
   [
     "return redis.call('GETT', KEYS[1])",
-    "1:19 error there is no command 'GETT': did you mean GET? (unknown-command)",
+    "1:19 error unknown command 'GETT'; did you mean GET? (unknown-command)",
   ],
   [
     "return redis.call('OBJECT', 'SIZE', KEYS[1])",
     "1:29 error OBJECT has no subcommand 'SIZE' (unknown-command)",
   ],
-  ["return redis.call('GET')", '1:8 error too few arguments: GET key (command-arguments)'],
-  ["return redis.call('GET', KEYS[1], 1)", '1:8 error too many arguments: GET key (command-arguments)'],
+  ["return redis.call('GET')", '1:8 error too few arguments; expected GET key (command-arguments)'],
+  [
+    "return redis.call('GET', KEYS[1], 1)",
+    '1:8 error too many arguments; expected GET key (command-arguments)',
+  ],
   [
     "return redis.call('EXPIRE', KEYS[1], 10, 'ONCE')",
-    "1:42 error 'ONCE' is not expected here: EXPIRE key seconds [NX|XX|GT|LT] (command-arguments)",
+    "1:42 error unexpected argument 'ONCE'; expected EXPIRE key seconds [NX|XX|GT|LT] (command-arguments)",
   ],
   [
     "return redis.call('EXPIRE', KEYS[1], 1.5)",
-    "1:38 error seconds of EXPIRE must be an integer, not '1.5' (command-arguments)",
+    "1:38 error the seconds argument of EXPIRE must be an integer, not '1.5' (command-arguments)",
   ],
   [
     "return redis.call('ZADD', KEYS[1], 'NXX', 1)",
-    "1:36 error ZADD has no option 'NXX': did you mean NX? (command-arguments)",
+    "1:36 error ZADD has no option 'NXX'; did you mean NX? (command-arguments)",
   ],
   [
     "return redis.call('LRANGE', KEYS[1], 0, -1, 'REV')",
-    '1:8 error too many arguments: LRANGE key start stop (command-arguments)',
+    '1:8 error too many arguments; expected LRANGE key start stop (command-arguments)',
   ],
-  ["return redis.call('BLPOP', KEYS[1], 0)", '1:19 error scripts may not call BLPOP (not-in-script)'],
+  [
+    "return redis.call('BLPOP', KEYS[1], 0)",
+    '1:19 error BLPOP is not allowed in scripts; send it from your client instead (not-in-script)',
+  ],
   [
     "return redis.call('SET', KEYS[1], 'XX', 'nx', 'EX', 1, 'XX')",
     '1:56 error XX cannot be used together with NX (command-arguments)',
   ],
   [
     "return redis.call('SET', KEYS[1], 1, 'EX', 0)",
-    "1:44 error seconds of SET must be an integer above 0, not '0' (command-arguments)",
+    "1:44 error the seconds argument of SET must be a positive integer, not '0' (command-arguments)",
   ],
   [
     "return redis.call('SET', KEYS[1], true)",
-    '1:35 error redis.call takes only strings and numbers, not a boolean value (type-error)',
+    '1:35 error arguments of redis.call must be strings or numbers, but this is a boolean value (type-error)',
   ],
   [
     "return redis.call('SET', KEYS[1], nil)",
-    '1:35 error redis.call takes only strings and numbers, not a nil value (type-error)',
+    '1:35 error arguments of redis.call must be strings or numbers, but this is a nil value (type-error)',
   ],
   ["return redis.call('SET', KEYS[1], 1, 'EX', ARGV[1], 'NX')"],
   ["local call = redis.call call('SET', KEYS[1], 1, 'KEEPTTL') return call('INCR', KEYS[1])"],
@@ -95,15 +110,15 @@ const COMMANDS: readonly Row[] = [
 const TYPES: readonly Row[] = [
   [
     "return redis.call('GET', KEYS[1]) > 10",
-    '1:35 error attempt to compare number with string: use tonumber() first (type-error)',
+    '1:35 error attempt to compare number with string; convert the string with tonumber() (type-error)',
   ],
   [
     "local count = redis.call('GET', KEYS[1]) or 0\nif count >= 10 then return 1 end",
-    '2:10 error attempt to compare number with string: use tonumber() first (type-error)',
+    '2:10 error attempt to compare number with string; convert the string with tonumber() (type-error)',
   ],
   [
     'return ARGV[1] < 5',
-    '1:16 error attempt to compare string with number: use tonumber() first (type-error)',
+    '1:16 error attempt to compare string with number; convert the string with tonumber() (type-error)',
   ],
   [
     "return redis.call('SMEMBERS', KEYS[1]) + 1",
@@ -115,15 +130,15 @@ const TYPES: readonly Row[] = [
   ],
   [
     'return ARGV[1] < ARGV[2]',
-    "1:16 warning this compares two strings, and '9' > '10': use tonumber() first (string-order)",
+    "1:16 warning this compares strings alphabetically, so '9' > '10'; convert them with tonumber() (string-order)",
   ],
   [
     "return 'a' + 1",
-    "1:12 error attempt to perform arithmetic on a string value: 'a' is no number (type-error)",
+    "1:12 error attempt to perform arithmetic on a string value: 'a' is not a number (type-error)",
   ],
   [
     "return redis:call('GET', KEYS[1])",
-    '1:8 error redis is no object: write redis.call(...) with a dot (type-error)',
+    '1:8 error call redis.call(...) with a dot, not a colon (type-error)',
   ],
   [
     'return string.len(KEYS)',
@@ -139,7 +154,7 @@ const TYPES: readonly Row[] = [
   ],
   [
     'for key in KEYS do return key end',
-    '1:12 error attempt to call a table value: use ipairs(...) or pairs(...) (type-error)',
+    '1:12 error attempt to call a table value; iterate over it with ipairs(...) or pairs(...) (type-error)',
   ],
   ['local t return t.x', '1:16 error attempt to index a nil value (type-error)'],
   ['local t = {} return #t + #5', '1:26 error attempt to get length of a number value (type-error)'],
@@ -157,50 +172,53 @@ const TYPES: readonly Row[] = [
 const TRAPS: readonly Row[] = [
   [
     "if redis.call('EXISTS', KEYS[1]) then return 1 end",
-    '1:4 warning EXISTS replies with a number, and 0 is true in Lua: compare it, as in == 1 (always-true)',
+    '1:4 warning this condition is always true: EXISTS returns a number, and 0 is truthy in Lua; compare the result, as in == 1 (always-true)',
   ],
   [
     "local known = redis.call('SISMEMBER', KEYS[1], 1)\nif not known then return 1 end",
-    '2:8 warning SISMEMBER replies with a number, and 0 is true in Lua: compare it, as in == 1 (always-true)',
+    '2:8 warning this condition is always true: SISMEMBER returns a number, and 0 is truthy in Lua; compare the result, as in == 1 (always-true)',
   ],
   [
     "if redis.call('KEYS', 'x*') and true then return 1 end",
-    '1:4 warning KEYS replies with a list, and an empty one is true in Lua: look at its length (always-true)',
-    '1:15 warning KEYS looks at every key of the server while all clients wait: keep their names in a set, or use SCAN in the program (slow-command)',
+    '1:4 warning this condition is always true: KEYS returns an array, and an empty table is truthy in Lua; check its length instead (always-true)',
+    '1:15 warning KEYS blocks the server while it scans every key; keep the key names in a set, or run SCAN from your client (slow-command)',
   ],
   [
     "if redis.call('GET', KEYS[1]) == nil then return 1 end",
-    '1:31 warning always false: what does not exist is false in a script, not nil (never-equal)',
+    '1:31 warning this comparison is always false: Redis returns false for a missing value, not nil (never-equal)',
   ],
   [
     "local r = redis.call('HMGET', KEYS[1], 'a', 'b')\nreturn r[2] ~= nil",
-    '2:13 warning always true: what does not exist is false in a script, not nil (never-equal)',
+    '2:13 warning this comparison is always true: Redis returns false for a missing value, not nil (never-equal)',
   ],
   [
     "return redis.call('SET', KEYS[1], 1) == 'OK'",
-    '1:38 warning always false: a status reply is a table, whose text is in the field ok (never-equal)',
+    '1:38 warning this comparison is always false: a status reply is a table; compare its ok field instead (never-equal)',
   ],
   [
     "return redis.call('TYPE', KEYS[1]) == 'string'",
-    '1:36 warning always false: a status reply is a table, whose text is in the field ok (never-equal)',
+    '1:36 warning this comparison is always false: a status reply is a table; compare its ok field instead (never-equal)',
   ],
   [
     "return redis.call('EXISTS', KEYS[1]) == true",
-    '1:38 warning always false: EXISTS replies with a number, such as 0 or 1 (never-equal)',
+    '1:38 warning this comparison is always false: EXISTS returns a number such as 0 or 1, not a boolean (never-equal)',
   ],
   [
     'return ARGV[1] == 1',
-    '1:16 warning always false: a string never equals a number: use tonumber() first (never-equal)',
+    '1:16 warning this comparison is always false: a string never equals a number; convert the string with tonumber() (never-equal)',
   ],
   [
     "local user = redis.call('HGETALL', KEYS[1])\nreturn user.name",
-    "2:8 warning this reply is a flat list, and has no field 'name' (flat-list)",
+    "2:8 warning this reply is a flat array, so the field 'name' is always nil; use a numeric index (flat-list)",
   ],
-  ['return KEYS[0]', '1:8 warning KEYS begins with the element 1 (position-zero)'],
+  [
+    'return KEYS[0]',
+    '1:8 warning this is always nil, because the first element of KEYS has index 1 (position-zero)',
+  ],
   [
     "return redis.call('DEL', KEYS[1], unpack(redis.call('SMEMBERS', KEYS[1]))), KEYS[1]",
-    '1:35 warning unpack fails with 8000 elements or more, which SMEMBERS may return: process them in batches (unpack-limit)',
-    '1:77 warning only the first value is in the reply: return a table (lost-in-reply)',
+    '1:35 warning unpack fails with 8000 elements or more, and SMEMBERS may return that many; process them in batches (unpack-limit)',
+    '1:77 warning Redis only sends the first return value; return a table to send several (lost-in-reply)',
   ],
   ["return redis.call('TYPE', KEYS[1]).ok == 'string' and ARGV[2] == nil and ARGV[1] ~= ''"],
   ["if redis.call('SET', KEYS[1], 1, 'NX') then return 1 end"],
@@ -211,19 +229,19 @@ const TRAPS: readonly Row[] = [
 const REPLIES: readonly Row[] = [
   [
     'return 3.99',
-    '1:8 warning the reply has no fraction: return tostring(...) to keep it, or math.floor(...) (lost-in-reply)',
+    '1:8 warning Redis truncates a returned number to an integer; use tostring(...) to keep the fraction, or math.floor(...) to drop it explicitly (lost-in-reply)',
   ],
   [
     'local sum, count = tonumber(ARGV[1]), #ARGV\nlocal mean = sum / count\nreturn { mean }',
-    '3:10 warning the reply has no fraction: return tostring(...) to keep it, or math.floor(...) (lost-in-reply)',
+    '3:10 warning Redis truncates a returned number to an integer; use tostring(...) to keep the fraction, or math.floor(...) to drop it explicitly (lost-in-reply)',
   ],
   [
     'return { 1, nil, 3 }',
-    '1:13 warning the reply ends before a nil: use false for what is missing (lost-in-reply)',
+    '1:13 warning Redis cuts off the reply at the first nil; use false for a missing value (lost-in-reply)',
   ],
   [
     'return { 1, { name = ARGV[1] } }',
-    "1:15 warning the reply has only the elements 1, 2, ... of a table, not the field 'name' (lost-in-reply)",
+    "1:15 warning Redis drops the named field 'name' from the reply; return an array, or use cjson.encode (lost-in-reply)",
   ],
   ["return { { err = 'WRONG no' }, { ok = 'fine' }, math.floor(7 / 2), tostring(0.5), false, 1 }"],
 ];
@@ -234,43 +252,58 @@ const KEYS: readonly Row[] = [
   ],
   [
     "return redis.call('EXPIRE', KEYS[1], ARGV[1] * 1000 / 1000)",
-    '1:38 warning EXPIRE takes an integer here: use math.floor(...) or math.ceil(...) (fraction-argument)',
+    '1:38 warning EXPIRE requires an integer, but this value may have a fractional part; round it with math.floor(...) or math.ceil(...) (fraction-argument)',
   ],
   [
     "return redis.call('GET', 'config')",
-    "1:26 warning the key 'config' stands in the script, not in KEYS: it may be on another node of a cluster (undeclared-key)",
+    "1:26 warning the key 'config' is hard-coded instead of passed in KEYS, so on a cluster it may belong to another node (undeclared-key)",
   ],
   [
     "local prefix = 'user:'\nreturn redis.call('GET', prefix .. ARGV[1])",
-    '2:26 warning this key is made of ARGV, not in KEYS: it may be on another node of a cluster (undeclared-key)',
+    '2:26 warning this key is built from ARGV instead of passed in KEYS, so on a cluster it may belong to another node (undeclared-key)',
   ],
   [
     "for _, id in ipairs(redis.call('SMEMBERS', KEYS[1])) do redis.call('DEL', id) end",
-    '1:75 warning this key comes from the data, not in KEYS: it may be on another node of a cluster (undeclared-key)',
+    '1:75 warning this key is read from stored data instead of passed in KEYS, so on a cluster it may belong to another node (undeclared-key)',
   ],
-  ['return KEYS[1] .. KEYS[3]', '1:19 warning KEYS[2] is not used, but KEYS[3] is (unused-position)'],
+  [
+    'return KEYS[1] .. KEYS[3]',
+    '1:19 warning KEYS[2] is never used, although KEYS[3] is; check the index (unused-position)',
+  ],
   ["for i, key in ipairs(KEYS) do redis.call('EXISTS', key, KEYS[i], key .. ':lock') end return KEYS[3]"],
   ["local function size(key) return redis.call('STRLEN', key) end return size(KEYS[1])"],
 ];
 
 const UNUSED: readonly Row[] = [
-  ['local a = 1 return 2', "1:7 warning the variable 'a' is never used (unused-local)"],
-  ['local function f() end return 2', "1:16 warning the function 'f' is never used (unused-local)"],
+  [
+    'local a = 1 return 2',
+    "1:7 warning the variable 'a' is never used; remove it, or start its name with _ (unused-local)",
+  ],
+  [
+    'local function f() end return 2',
+    "1:16 warning the function 'f' is never used; remove it, or start its name with _ (unused-local)",
+  ],
   ['local a, b, _ = unpack(ARGV) return b'],
-  ['do return 1 end\nreturn 2', '2:1 warning this is never reached (unreachable)'],
-  ['if KEYS[1] then return 1 else return 2 end return 3', '1:44 warning this is never reached (unreachable)'],
+  ['do return 1 end\nreturn 2', '2:1 warning this code is unreachable (unreachable)'],
+  [
+    'if KEYS[1] then return 1 else return 2 end return 3',
+    '1:44 warning this code is unreachable (unreachable)',
+  ],
   [
     "redis.log('done')",
-    '1:1 error redis.log takes a level first: redis.log(redis.LOG_NOTICE, ...) (type-error)',
+    '1:1 error redis.log needs a log level as its first argument, as in redis.log(redis.LOG_NOTICE, ...) (type-error)',
   ],
-  ['redis.breakpoint() return 1', '1:1 warning this is only for the debugger (debugging)'],
+  [
+    'redis.breakpoint() return 1',
+    '1:1 warning redis.breakpoint only works in the debugger; remove it before you deploy the script (debugging)',
+  ],
   ['while true do if KEYS[1] then break end end repeat local x = ARGV[1] until x return 1'],
 ];
 
 const FIRST_LINES: readonly Row[] = [
   [
     "#!lua flags=no-writes\nreturn redis.call('SET', KEYS[1], 1)",
-    '2:19 error SET writes, but the flag no-writes is set (write-in-readonly)',
+    '2:19 error SET writes data, which the no-writes flag forbids; remove the flag or the write (write-in-readonly)',
   ],
   ['#!lua flags=no-write\nreturn 1', '1:1 error Unexpected flag in script shebang: no-write (first-line)'],
   ["#!lua flags=no-writes\nreturn redis.call('GET', KEYS[1])"],
@@ -290,11 +323,14 @@ const SYNTAX: readonly Row[] = [
 
 /** These would keep redis-server busy for ever. */
 const ENDLESS: readonly Row[] = [
-  ['while true do redis.call("PING") end', '1:1 error this loop never ends (endless-loop)'],
+  [
+    'while true do redis.call("PING") end',
+    '1:1 error this loop never ends and blocks the server; add an exit condition, break or return (endless-loop)',
+  ],
   [
     'repeat local a = 1 until false',
-    '1:1 error this loop never ends (endless-loop)',
-    "1:14 warning the variable 'a' is never used (unused-local)",
+    '1:1 error this loop never ends and blocks the server; add an exit condition, break or return (endless-loop)',
+    "1:14 warning the variable 'a' is never used; remove it, or start its name with _ (unused-local)",
   ],
   ['while 1 do for i = 1, 3 do if KEYS[i] then return 1 end end end'],
 ];
@@ -307,30 +343,30 @@ const LIBRARIES: readonly Row[] = [
   ["#!lua name=shop\nredis.register_function('peek', function(keys) return redis.call('GET', keys[1]) end)"],
   [
     "#!lua name=shop\nlocal function peek(keys, args) return args[1] > 5 end\nredis.register_function('peek', peek)",
-    '2:48 error attempt to compare number with string: use tonumber() first (type-error)',
+    '2:48 error attempt to compare number with string; convert the string with tonumber() (type-error)',
   ],
   [
     "#!lua name=shop\nredis.register_function('peek', function() return KEYS[1] end)",
-    '2:51 error functions have no KEYS: they get it as their first parameter (unknown-global)',
+    "2:51 error KEYS does not exist in a function library; use the function's first parameter instead (unknown-global)",
   ],
   [
     "#!lua name=shop\nredis.register_function{\n  function_name='put', flags={'no-writes'},\n  callback=function(keys) return redis.call('SET', keys[1], 1) end }",
-    '4:45 error SET writes, but the flag no-writes is set (write-in-readonly)',
+    '4:45 error SET writes data, which the no-writes flag forbids; remove the flag or the write (write-in-readonly)',
   ],
   [
     "#!lua name=shop\nlocal function put(key) redis.call('SET', key, 1) end\nredis.register_function{\n  function_name='put', flags={'no-writes'}, callback=function(keys) put(keys[1]) end }",
-    '4:69 error this calls SET, but the flag no-writes is set (write-in-readonly)',
+    '4:69 error this function calls SET, which the no-writes flag forbids; remove the flag or the write (write-in-readonly)',
   ],
 ];
 
 const REFUSED_LIBRARIES: readonly Row[] = [
   [
     "#!lua name=shop\nlocal day = tonumber('5')\nredis.register_function('day', function() return day end)",
-    "2:13 error there is no global 'tonumber' while the library is loaded, only inside its functions (unknown-global)",
+    "2:13 error 'tonumber' is not available while a library loads; use it inside a registered function (unknown-global)",
   ],
   [
     "#!lua name=shop\nlocal day = redis.call('GET', 'day')\nredis.register_function('day', function() return day end)",
-    '2:13 error there is no redis.call while the library is loaded (unknown-function)',
+    '2:13 error redis.call is not available while a library loads; use it inside a registered function (unknown-function)',
   ],
   [
     "#!lua name=shop\nredis.register_function('a-b', function() return 1 end)",

@@ -76,7 +76,7 @@ it('says once that a name is global', () => {
 
 it('takes rules and globals as options, and refuses others', () => {
   expect(rules('x = y', { ignore: ['global-write'], globals: ['y'] })).toEqual([]);
-  expect(() => lintScript('', { ignore: ['unused' as never] })).toThrow("there is no rule 'unused'");
+  expect(() => lintScript('', { ignore: ['unused' as never] })).toThrow("unknown rule 'unused'");
   expect(() => lintScript('', { target: 'redis-seven' })).toThrow('such as redis7.2');
   expect(() => lintScript('', { severity: [] } as never)).toThrow("lintScript has no option 'severity'");
 });

@@ -1,13 +1,17 @@
 /** What harms a server in production, and the same script as it should be. */
 import { describe, expect, it } from 'vitest';
-import { type LintOptions, lintScript } from '../../src/lint.ts';
+import { SAMPLES } from '../../docs/script/lint-samples.ts';
+import { type LintOptions, lintScript, type RuleName } from '../../src/lint.ts';
 
 function found(source: string, options?: LintOptions): readonly string[] {
   return lintScript(source, options).map(({ line, column, rule }) => `${line}:${column} ${rule}`);
 }
 
-const scan = (end: string): string =>
-  `local cursor, n = '0', 0\nrepeat\n  local page = redis.call('SCAN', cursor)\n  cursor, n = page[1], n + #page[2]\nuntil cursor == ${end}\nreturn n`;
+/** The samples of a rule in the manual, and where its diagnostic belongs. */
+function fromManual(rule: RuleName, place: string): readonly [string, string, string, string] {
+  return ['the sample in the manual', SAMPLES[rule].bad, `${place} ${rule}`, SAMPLES[rule].good];
+}
+
 const old = "local old = redis.call('ZRANGEBYSCORE', KEYS[1], 0, ARGV[1])\n";
 const remove = "return redis.call('ZREM', KEYS[1], unpack(old))";
 const limit = "local n = redis.call('INCR', KEYS[1])\nif n > 10 then return 0 end\n";
@@ -27,7 +31,7 @@ const some = (add: string): string =>
 describe('a mistake is found, and what is right is not', () => {
   /** A title, a script with a mistake, what is found in it, and the same script as it should be. */
   const mistakes: readonly (readonly [title: string, wrong: string, finding: string, right: string])[] = [
-    ['a cursor that is compared with a number', scan('0'), '5:14 endless-loop', scan("'0'")],
+    fromManual('endless-loop', '5:14'),
     [
       'a cursor that is compared with a number, at the beginning of a loop',
       "local cursor = 1\nwhile cursor ~= 0 do cursor = redis.call('SCAN', cursor)[1] end",
@@ -40,12 +44,7 @@ describe('a mistake is found, and what is right is not', () => {
       '2:29 type-error',
       "local page = redis.call('SSCAN', KEYS[1], 0)\nfor _, m in ipairs(page[2]) do redis.call('SREM', KEYS[1], m) end",
     ],
-    [
-      'unpack of a list that may be empty',
-      old + remove,
-      '2:36 empty-list',
-      `${old}if #old == 0 then return 0 end\n${remove}`,
-    ],
+    fromManual('empty-list', '2:36'),
     [
       'unpack of a list that may be empty, after a look at another key',
       `if redis.call('ZCARD', KEYS[2]) == 0 then return 0 end\n${old}${remove}`,
@@ -58,42 +57,17 @@ describe('a mistake is found, and what is right is not', () => {
       '3:36 empty-list',
       `if redis.call('ZCOUNT', KEYS[1], 0, ARGV[1]) == 0 then return 0 end\n${old}${remove}`,
     ],
-    [
-      'an error that is not returned',
-      "if KEYS[1] == '' then redis.error_reply('NOKEY no key') end",
-      '1:23 unused-result',
-      "if KEYS[1] == '' then return redis.error_reply('NOKEY no key') end",
-    ],
-    [
-      'several variables for one reply',
-      "local a, b = redis.call('HMGET', KEYS[1], 'a', 'b')\nreturn { a, b }",
-      '1:10 one-reply',
-      "local a, b = unpack(redis.call('HMGET', KEYS[1], 'a', 'b'))\nreturn { a, b }",
-    ],
-    [
-      'a range of scores the wrong way round',
-      "return redis.call('ZREVRANGEBYSCORE', KEYS[1], '-inf', '+inf')",
-      '1:48 empty-range',
-      "return redis.call('ZREVRANGEBYSCORE', KEYS[1], '+inf', '-inf')",
-    ],
+    fromManual('unused-result', '1:23'),
+    fromManual('one-reply', '1:10'),
+    fromManual('empty-range', '1:48'),
     [
       'a range of positions the wrong way round',
       "return redis.call('LRANGE', KEYS[1], -1, -10)",
       '1:38 empty-range',
       "return redis.call('LRANGE', KEYS[1], -10, -1)",
     ],
-    [
-      'an id that becomes a number',
-      "local userId = tonumber(ARGV[1])\nreturn redis.call('SADD', KEYS[1], userId)",
-      '1:16 id-as-number',
-      "local userId = ARGV[1]\nreturn redis.call('SADD', KEYS[1], userId)",
-    ],
-    [
-      'a limit without an end',
-      `${limit}return 1`,
-      '1:22 no-expiry',
-      `${limit}redis.call('EXPIRE', KEYS[1], 60)\nreturn 1`,
-    ],
+    fromManual('id-as-number', '1:16'),
+    fromManual('no-expiry', '1:22'),
     [
       'a limit whose EXPIRE is misspelt, which is the only finding',
       `${limit}redis.call('EXPIER', KEYS[1], 60)`,
@@ -124,36 +98,21 @@ describe('a mistake is found, and what is right is not', () => {
       '2:8 json-null',
       'local job = cjson.decode(ARGV[1])\nif job == nil or job == cjson.null then return 0 end',
     ],
-    [
-      'a field of JSON that is only compared with nil',
-      'local job = cjson.decode(ARGV[1])\nif job.parent ~= nil then return job.parent.id end',
-      '2:15 json-null',
-      'local job = cjson.decode(ARGV[1])\nif job.parent and job.parent ~= cjson.null then return job.parent.id end',
-    ],
+    fromManual('json-null', '2:15'),
     [
       'an element of a list of JSON that is only compared with nil',
       'for _, job in ipairs(cjson.decode(ARGV[1])) do\n  if job ~= nil then return job.id end\nend',
       '2:10 json-null',
       'for _, job in ipairs(cjson.decode(ARGV[1])) do\n  if job ~= cjson.null then return job.id end\nend',
     ],
-    [
-      'a number that may not be there',
-      "return redis.call('GET', KEYS[1]) + 1",
-      '1:35 missing-key',
-      "return (redis.call('GET', KEYS[1]) or 0) + 1",
-    ],
+    fromManual('missing-key', '1:35'),
     [
       'a number that may not be there, compared after tonumber',
       "local n = tonumber(redis.call('GET', KEYS[1]))\nif n > 5 then return 0 end",
       '2:6 missing-key',
       "local n = tonumber(redis.call('GET', KEYS[1]))\nif n and n > 5 then return 0 end",
     ],
-    [
-      'JSON that may not be there',
-      "return cjson.decode(redis.call('HGET', KEYS[1], 'job')).id",
-      '1:21 missing-field',
-      "local job = redis.call('HGET', KEYS[1], 'job')\nif not job then return nil end\nreturn cjson.decode(job).id",
-    ],
+    fromManual('missing-field', '1:21'),
     [
       'the end of a loop that may not be there',
       "for i = 1, redis.call('GET', KEYS[1]) do redis.call('DEL', KEYS[1] .. i) end",
@@ -208,12 +167,7 @@ describe('a mistake is found, and what is right is not', () => {
       '1:1 lost-error',
       "redis.pcall('DEL', KEYS[1])",
     ],
-    [
-      'a failure of pcall',
-      "local ok, job = pcall(cjson.decode, ARGV[1])\nredis.call('SET', KEYS[1], job.name)",
-      '1:17 lost-error',
-      "local ok, job = pcall(cjson.decode, ARGV[1])\nif ok then redis.call('SET', KEYS[1], job.name) end",
-    ],
+    fromManual('lost-error', '1:17'),
     [
       'an id with a short name',
       "redis.call('HDEL', KEYS[1], tonumber(ARGV[1]))\nlocal jid = tonumber(ARGV[2])\nredis.call('SREM', KEYS[1], jid)",
@@ -232,12 +186,7 @@ describe('a mistake is found, and what is right is not', () => {
       '1:15 id-as-number',
       "local jobId = ARGV[1]\nif jobId == '' then jobId = redis.call('INCR', KEYS[1]) end\nredis.call('SADD', KEYS[2], jobId)",
     ],
-    [
-      'SET after EXPIRE',
-      "redis.call('EXPIRE', KEYS[1], 60)\nredis.call('SET', KEYS[1], 1)",
-      '2:12 lost-expiry',
-      "redis.call('EXPIRE', KEYS[1], 60)\nredis.call('SET', KEYS[1], 1, 'KEEPTTL')",
-    ],
+    fromManual('lost-expiry', '2:12'),
     [
       'SET of a key that had got its end before',
       "local n = redis.call('GET', KEYS[1])\nif n then redis.call('SET', KEYS[1], n + 1) else redis.call('SETEX', KEYS[1], 60, 1) end",
@@ -370,7 +319,7 @@ describe('a mistake is found, and what is right is not', () => {
       '3:21 empty-object',
       `${each}return #list == 0 and '[]' or cjson.encode(list)`,
     ],
-    ['KEYS', "return redis.call('KEYS', ARGV[1])", '1:19 slow-command', "return redis.call('SCAN', 0)"],
+    fromManual('slow-command', '1:19'),
   ];
   for (const [title, wrong, finding, right] of mistakes)
     it(`${finding.split(' ')[1]}: ${title}`, () => {
@@ -409,8 +358,8 @@ it('has one finding for one cause', () => {
       ({ line, message }) => `${line} ${message}`,
     ),
   ).toEqual([
-    "1 the key 'a:1' stands in the script, not in KEYS: it may be on another node of a cluster (and 2 more like it)",
-    "3 the key 'b' stands in the script, not in KEYS: it may be on another node of a cluster",
+    "1 the key 'a:1' is hard-coded instead of passed in KEYS, so on a cluster it may belong to another node (and 2 more like it)",
+    "3 the key 'b' is hard-coded instead of passed in KEYS, so on a cluster it may belong to another node",
   ]);
 });
 

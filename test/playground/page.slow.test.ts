@@ -93,7 +93,7 @@ describe.skipIf(chromiumPath === undefined)('the page', () => {
 
   it('shows mistakes before they happen', async () => {
     await write("if redis.call('EXISTS', 'a') then return 1 end");
-    await page.locator('#findings').getByText('EXISTS replies with a number').waitFor();
+    await page.locator('#findings').getByText('EXISTS returns a number').waitFor();
     await page.locator('.cm-lintRange-warning', { hasText: 'redis.call' }).waitFor();
   });
 

@@ -272,7 +272,7 @@ describe('the help for a script', () => {
     expect(finding).toMatchObject({
       line: 2,
       cure: {
-        title: 'Compare it with 1',
+        title: 'Compare with 1',
         edits: expect.arrayContaining([{ start: 46, end: 46, text: ' == 1' }]),
       },
     });

@@ -7,11 +7,11 @@ const keysOf = (text: string): ReturnType<typeof bytes>[] => text.split(' ').map
 describe('a cure', () => {
   it('shows names with a tag where the keys begin alike', () => {
     expect(cureOf('foreign-key', keysOf('user:1 user:1:refill'))).toBe(
-      'pass it in KEYS, and give all keys of the script one tag: {user:1} and {user:1}:refill',
+      "pass it in KEYS, and give all the script's keys the same hash tag, as in {user:1} and {user:1}:refill",
     );
   });
 
   it.each(['a b', '{a}:1 {b}:1', 'a'])('has no such names for %s', (keys) => {
-    expect(cureOf('several-slots', keysOf(keys))).toBe('give all keys of the call one tag');
+    expect(cureOf('several-slots', keysOf(keys))).toBe('give all keys in the call the same hash tag');
   });
 });

@@ -182,8 +182,12 @@ describe('a script that the user names', () => {
   });
 
   it.each([
-    ['a name that is not there', `${file}:GIVE`, `has no script GIVE: there are ${file}:TAKE, ${file}:`],
-    ['several scripts', file, 'has several scripts: name one of'],
+    [
+      'a name that is not there',
+      `${file}:GIVE`,
+      `has no script named GIVE; it contains ${file}:TAKE, ${file}:`,
+    ],
+    ['several scripts', file, 'contains several scripts; choose one of'],
     [
       'a script with unknown parts',
       `${file}:give`,

@@ -39,6 +39,6 @@ it('every kind of client returns bytes where they are asked for', async () => {
 it('says which clients return bytes', async () => {
   const client = { eval: async () => 0, evalsha: async () => 0 };
   await expect(pack.buffer(client, 'a')).rejects.toThrow(
-    new TypeError('bytes need a client of ioredis or node-redis (4 or later), or an Engine'),
+    new TypeError('buffer() requires an ioredis or node-redis (4 or later) client, or an Engine'),
   );
 });

@@ -68,7 +68,9 @@ it('takes undefined for what is optional, and returns large numbers as other cli
   expect(await count(engine, 'count', 1, undefined)).toBe(2);
   expect(await count(engine, 'count', 1, 5)).toBe(4);
   expect(await count(engine, 'count', 2 ** 60)).toBe(2 ** 60);
-  await expect(count(engine, 'count', undefined as never)).rejects.toThrow('argument 1 is undefined');
+  await expect(count(engine, 'count', undefined as never)).rejects.toThrow(
+    'argument 1 must be a string, a number or a Buffer, but is undefined',
+  );
 });
 
 it('is added to pipelines and transactions as a whole', async () => {
@@ -111,28 +113,32 @@ it.each<[title: string, call: () => Promise<unknown>, message: string]>([
   [
     'nothing',
     () => take(engine, 'k', undefined as never),
-    'take.lua: argument 1 is undefined, not text, a number or bytes',
+    'take.lua: argument 1 must be a string, a number or a Buffer, but is undefined',
   ],
-  ['NaN', () => take(engine, 'k', Number.NaN), 'take.lua: argument 1 is NaN, not text, a number or bytes'],
+  [
+    'NaN',
+    () => take(engine, 'k', Number.NaN),
+    'take.lua: argument 1 must be a string, a number or a Buffer, but is NaN',
+  ],
   [
     'a boolean',
     () => take(engine, 'k', true as never),
-    'take.lua: argument 1 is true, not text, a number or bytes: in Lua every text is true, so pass 1 or 0',
+    'take.lua: argument 1 must be a string, a number or a Buffer, but is true; pass 1 or 0, because every string is truthy in Lua',
   ],
   [
     'an object',
     () => take(engine, {} as never, 1),
-    'take.lua: key 1 is an object, not text, a number or bytes',
+    'take.lua: key 1 must be a string, a number or a Buffer, but is an object',
   ],
   [
     'no key',
     () => (take as (...words: never[]) => Promise<unknown>)(engine as never),
-    'take.lua: after the client, it needs 1 key, and got 0',
+    'take.lua: expected 1 key after the client, but got 0',
   ],
   [
     'no client',
     () => take('redis://127.0.0.1' as never, 'k', 1),
-    'the first argument is the client: one of ioredis, node-redis (4 or later) or @upstash/redis, or an Engine',
+    'the first argument must be a client: ioredis, node-redis (4 or later), @upstash/redis or an Engine',
   ],
   [
     'a client of node-redis 3, without sending anything',
@@ -145,6 +151,6 @@ it.each<[title: string, call: () => Promise<unknown>, message: string]>([
 
 it('refuses a number of keys that is none', () => {
   expect(() => defineScript({ name: 'x', source: '', keys: -1 })).toThrow(
-    "x: keys is a number of keys, or 'list', not -1",
+    "x: keys must be a non-negative integer or 'list', not -1",
   );
 });

@@ -82,7 +82,7 @@ async function runTests({ window, workspace }: Code, memory: Memento): Promise<v
   }
   const id = 'command of the tests';
   const words = await window.showInputBox({
-    title: 'What runs the tests',
+    title: 'Command that runs your tests',
     value: memory.get(id, 'npm test'),
   });
   if (words === undefined) return;

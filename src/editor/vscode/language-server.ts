@@ -19,9 +19,9 @@ export async function wordNames(client: Client | undefined, program: string): Pr
 export type ConnectClient = (module: string, folder: string) => Client;
 
 export const MISSING =
-  'The packages of this project do not have tidelock, which knows Redis scripts: npm install --save-dev tidelock';
+  'To check and debug Redis scripts, install tidelock in this project: npm install --save-dev tidelock';
 export const OLD =
-  'The tidelock of this project has no language server yet: npm install --save-dev tidelock@latest';
+  'The version of tidelock in this project has no language server. To upgrade, run: npm install --save-dev tidelock@latest';
 
 const SCRIPT = /\b(?:redis|server)\.p?call\b/;
 

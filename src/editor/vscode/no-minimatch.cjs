@@ -2,7 +2,7 @@
 exports.Minimatch = class {
   constructor() {
     throw new Error(
-      'the language server has asked for operations on files, which the extension does not know',
+      'the language server requested file operation events, which this extension does not support',
     );
   }
 };

@@ -80,7 +80,7 @@ async function withWords(
   const file = program.endsWith('.lua') ? program : splitProgramWord(program)?.file;
   if (file === undefined) {
     void window.showInformationMessage(
-      `${program} is no script: open a Lua file, or a program that has one in a string`,
+      `${program} is not a Redis script. Open a Lua file, or a source file with a script in a string.`,
     );
     return undefined;
   }
@@ -91,11 +91,11 @@ async function withWords(
   const id = `words of ${program}`;
   const line = await window.showInputBox({
     title: isOfFunctions
-      ? 'The function, its keys, a comma, its arguments'
-      : 'The keys, a comma, the arguments',
+      ? 'Enter the function name, its keys, a comma, then its arguments'
+      : 'Enter the keys, a comma, then the arguments',
     placeHolder: isOfFunctions ? 'my_function stock , 2' : ((await namesOf(program)) ?? 'stock , 2'),
     value: memory.get(id, ''),
-    validateInput: (text) => (splitQuotedWords(text) === undefined ? 'a quote is open' : undefined),
+    validateInput: (text) => (splitQuotedWords(text) === undefined ? 'Missing closing quote' : undefined),
   });
   if (line === undefined) return undefined;
   await memory.update(id, line);

@@ -270,7 +270,8 @@ export class ExpressionAnalyzer {
   #callDefined({ returns, writes }: Definition, at: number): Value {
     if (writes !== undefined) {
       this.frame.writes ??= writes;
-      if (this.frame.isReadonly) reportWriteInReadonly(`this calls ${writes}`, at, this.#settings.report);
+      if (this.frame.isReadonly)
+        reportWriteInReadonly(`this function calls ${writes}`, at, this.#settings.report);
     }
     return returns;
   }

@@ -59,7 +59,8 @@ export function checkRequest(request: Words, at: number, around: CommandSurround
   if (mayWrite(command)) {
     around.onWrite(shownName(fullName));
     checkJsonRoundTrip(request.words, around.report);
-    if (around.isReadonly) reportWriteInReadonly(`${shownName(fullName)} writes`, name.at, around.report);
+    if (around.isReadonly)
+      reportWriteInReadonly(`${shownName(fullName)} writes data`, name.at, around.report);
   }
   if (checkCommandArguments(command, request, at, around)) {
     const keys = keysIn(command, request);

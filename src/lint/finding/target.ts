@@ -33,12 +33,10 @@ const MANY = 20;
 function parseTarget(word: string): Target {
   const found = /^(redis|valkey)-?(?:(\d+)(?:\.(\d+))?(?:\.\d+)?)?$/i.exec(word);
   if (found === null)
-    throw new TypeError(`${unknownTarget(word)}, and redis and valkey with a version, such as redis7.2`);
+    throw new TypeError(`${unknownTarget(word)}, or redis or valkey with a version, such as redis7.2`);
   const [, name = '', major, minor] = found;
   if (Number(major) >= MANY)
-    throw new TypeError(
-      `there is no target '${word}': did you mean ${name}${major?.[0]}.${major?.slice(1)}?`,
-    );
+    throw new TypeError(`unknown target '${word}'; did you mean ${name}${major?.[0]}.${major?.slice(1)}?`);
   const version: Version = [numberOr(major), numberOr(minor)];
   const product = name.toLowerCase() === 'redis' ? 'redis' : 'valkey';
   const release: Release = { product, version };
@@ -56,8 +54,6 @@ function numberOr(text: string | undefined): number {
 }
 
 /** Where something is to be found: `Redis has it since 7.4.0`, `Valkey since 9.0.0`. */
-export function placesOf({ since = '', valkeySince = '' }: Origin): readonly string[] {
-  const places = since === '' ? [] : [`Redis has it since ${since}`];
-  if (valkeySince === '') return places;
-  return [...places, `Valkey ${since === '' ? 'has it ' : ''}since ${valkeySince}`];
+export function describeOrigin({ since = '', valkeySince = '' }: Origin): string {
+  return [since && `Redis ${since}`, valkeySince && `Valkey ${valkeySince}`].filter(Boolean).join(' or ');
 }

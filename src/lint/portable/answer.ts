@@ -32,7 +32,7 @@ export function describeAnswers(
     .join('; ')
     .replaceAll('<key>', () => key)
     .replaceAll('<command>', command);
-  return `${problem}. ${text}${fix === undefined ? '' : `. Cure: ${fix}`}`;
+  return `${problem}. ${text}${fix === undefined ? '' : `. Fix: ${fix}`}`;
 }
 
 /** `Dragonfly: 'script tried accessing undeclared key, key: a'` */
@@ -41,9 +41,12 @@ function answerText({ target, fact }: Answer): string {
   const { kind, date } = fact.source ?? target.source;
   // What vendors and users have written may be outdated.
   const isOld = (kind === 'page' || kind === 'thread') && date !== 'undated';
-  const name = isOld ? `${target.text} (${kind} of ${date})` : target.text;
+  const name = isOld
+    ? `${target.text} (${kind === 'page' ? 'documented' : 'reported'} in ${date})`
+    : target.text;
   if (verdict === 'differs' || verdict === 'unknown') return `${name}: ${note}`;
-  const place = verdict === 'some-nodes' ? ', on some nodes unless it has the tag of KEYS' : '';
-  const text = reply === undefined ? `${name} refuses it${place}` : `${name}${place}: '${reply}'`;
+  const place =
+    verdict === 'some-nodes' ? ' on some nodes, unless the key shares a hash tag with one in KEYS' : '';
+  const text = reply === undefined ? `${name} rejects it${place}` : `${name}${place}: '${reply}'`;
   return note === undefined ? text : `${text} (${note})`;
 }

@@ -23,16 +23,16 @@ export function checkAlwaysTrue(
     report(
       'always-true',
       condition.at,
-      `${name} replies with a number, and 0 is true in Lua: compare it, as in == 1`,
+      `this condition is always true: ${name} returns a number, and 0 is truthy in Lua; compare the result, as in == 1`,
       {
-        fix: wrap('Compare it with 1', span, [open, ` == 1${close}`]),
+        fix: wrap('Compare with 1', span, [open, ` == 1${close}`]),
       },
     );
   else
     report(
       'always-true',
       condition.at,
-      `${name} replies with a list, and an empty one is true in Lua: look at its length`,
+      `this condition is always true: ${name} returns an array, and an empty table is truthy in Lua; check its length instead`,
       {
         fix: wrap('Check the length of the array', span, [`${open}#`, ` > 0${close}`]),
       },

@@ -3,7 +3,7 @@ import { type ByteString, bytes } from '../../base/bytes.ts';
 import { type Report, warning } from '../finding/rule.ts';
 
 export const BYTE_ORDER_MARK = warning(
-  'a file with a byte-order mark or in UTF-16, which does not compile if it is sent as it is',
+  'a file with a byte-order mark or in UTF-16, which Redis cannot compile if you send it unchanged',
 );
 
 export const UTF8_MARK = '\xef\xbb\xbf';
@@ -17,6 +17,6 @@ export function checkByteOrderMark(source: ByteString, report: Report): void {
     report(
       'byte-order-mark',
       0,
-      'saved with a byte-order mark or in UTF-16: the server refuses the script unless your program converts it',
+      'this file has a byte-order mark or is UTF-16, which Redis rejects unless your code converts it; save it as UTF-8 without a BOM',
     );
 }

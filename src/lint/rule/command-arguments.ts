@@ -15,11 +15,11 @@ import { checkFractionArgument } from './fraction-argument.ts';
 import { reportTooNewOption } from './too-new.ts';
 
 export const COMMAND_ARGUMENTS = error(
-  'arguments that the command rejects: too few, an unknown option, or not a number',
+  'arguments that the command rejects: too few or too many, an unknown option, or a value of the wrong type',
 );
 
 export function reportNoCommand(at: number, report: Report): void {
-  report('command-arguments', at, 'redis.call needs the name of a command');
+  report('command-arguments', at, 'redis.call needs a command name as its first argument');
 }
 
 /** Checks the number of arguments and their syntax. Returns whether they are right. */
@@ -34,7 +34,7 @@ export function checkCommandArguments(
   const isCountRight = isOpen ? !isTooMany : fitsArity(command.arity, words.length);
   if (!isCountRight) {
     const few = words.length < Math.abs(command.arity) ? 'few' : 'many';
-    around.report('command-arguments', at, `too ${few} arguments: ${usageOf(command)}`);
+    around.report('command-arguments', at, `too ${few} arguments; expected ${usageOf(command)}`);
     return false;
   }
   if (request.mayBeNothing !== undefined)
@@ -68,7 +68,7 @@ export function checkCommandArguments(
 
 const TYPE_TEXT: Partial<Record<Expected, string>> = {
   integer: 'an integer',
-  positive: 'an integer above 0',
+  positive: 'a positive integer',
   double: 'a number',
 };
 
@@ -81,13 +81,21 @@ function reportMismatch(
   const type = TYPE_TEXT[wanted.type];
   const meant = wrong?.text === undefined ? undefined : nearestName(wrong.text, options);
   if (wrong === undefined)
-    report('command-arguments', at, `an argument is missing at the end: ${usageOf(command)}`);
+    report('command-arguments', at, `an argument is missing at the end; expected ${usageOf(command)}`);
   else if (type !== undefined)
-    report('command-arguments', at, `${wanted.name} of ${name} must be ${type}, not '${wrong.text}'`);
+    report(
+      'command-arguments',
+      at,
+      `the ${wanted.name} argument of ${name} must be ${type}, not '${wrong.text}'`,
+    );
   else if (meant === undefined)
-    report('command-arguments', at, `'${wrong.text ?? '...'}' is not expected here: ${usageOf(command)}`);
+    report(
+      'command-arguments',
+      at,
+      `unexpected argument '${wrong.text ?? '...'}'; expected ${usageOf(command)}`,
+    );
   else
-    report('command-arguments', at, `${name} has no option '${wrong.text}': did you mean ${meant}?`, {
+    report('command-arguments', at, `${name} has no option '${wrong.text}'; did you mean ${meant}?`, {
       fix: respell(wrong, meant),
     });
 }

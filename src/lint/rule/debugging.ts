@@ -5,5 +5,5 @@ export const DEBUGGING = warning('a leftover debugger call, such as `redis.break
 
 export function checkDebugging(name: string, at: number, report: Report): void {
   if (name === 'redis.breakpoint' || name === 'redis.debug')
-    report('debugging', at, 'this is only for the debugger');
+    report('debugging', at, `${name} only works in the debugger; remove it before you deploy the script`);
 }

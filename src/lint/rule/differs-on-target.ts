@@ -9,7 +9,7 @@ import { SOURCE, type Value, type WordUsage } from '../value/value.ts';
 import type { Word, Words } from '../value/word.ts';
 
 export const DIFFERS_ON_TARGET = warning(
-  'something that behaves differently on a `--target` service, such as SCAN on a cluster',
+  'code that may fail or behave differently on a `--target` service, such as SCAN on a cluster',
 );
 
 /** Commands whose arguments after the key are numbers. */
@@ -20,7 +20,7 @@ const TAKES_FIELDS = /^h(?!ello)/;
 
 /** Reports a command or function that no target is known to reject, but that doesn't work the same on all of them. */
 export function reportDifference(subject: string, objection: Objection, services: Services): void {
-  report(subject, objection, services);
+  report(`${subject} may behave differently on your target`, objection, services);
 }
 
 /** Reports a script that uses no keys, on targets that require at least one. */
@@ -29,7 +29,7 @@ export function checkKeylessCall(keys: WordUsage | undefined, services: Services
   const usesKeys = keys !== undefined && (keys.isOpen || keys.positions.size > 0);
   if (usesKeys || source.includes(HOLE)) return;
   const answers = services.ask(at, (target) => target.rules['keyless-call']);
-  const problem = 'no key is used, so the script may be called without any';
+  const problem = 'this script uses no keys, but your target may require at least one';
   report(problem, { at, answers, fix: cureOf('keyless-call') }, services);
 }
 
@@ -60,14 +60,14 @@ export class ValuesInKeys {
   end(): void {
     for (const { value, at } of this.#fields) {
       const position = positionInKeys(value);
-      if (!this.#usedKeys.has(position)) this.#report(position, at, 'a field or a value');
+      if (!this.#usedKeys.has(position)) this.#report(position, at, 'a hash field or value');
     }
   }
 
   #report(position: number | undefined, at: number, what: string): void {
     if (position === undefined) return;
     const answers = this.#services.ask(at, (target) => target.rules['several-slots']);
-    const problem = `KEYS[${position}] is ${what}, and counts as a key in another slot`;
+    const problem = `KEYS[${position}] is used as ${what}, but your target treats it as a key, probably in another hash slot`;
     report(problem, { at, answers, fix: 'pass it in ARGV' }, this.#services);
   }
 }

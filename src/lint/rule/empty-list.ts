@@ -36,6 +36,6 @@ export function checkUnpacked(
   report(
     'empty-list',
     at,
-    `if the list is empty, ${name} has too few arguments and fails: look at its length first`,
+    `${name} fails with too few arguments if this array is empty; check its length first`,
   );
 }

@@ -12,14 +12,19 @@ export function checkEmptyObject(lists: readonly MadeList[], report: Report): vo
       report(
         'empty-object',
         encoded.at,
-        `if '${encoded.name}' is empty, this becomes {}, not []: write '[]' for it`,
+        `if '${encoded.name}' is empty, cjson.encode produces {} instead of []; use the string '[]' in that case`,
         { cause: 'cjson' },
       );
 }
 
 /** A reply, which has no name. */
 export function reportEmptyObject(at: number, report: Report): void {
-  report('empty-object', at, "if this list is empty, it becomes {}, not []: write '[]' for it", {
-    cause: 'cjson',
-  });
+  report(
+    'empty-object',
+    at,
+    "if this array is empty, cjson.encode produces {} instead of []; use the string '[]' in that case",
+    {
+      cause: 'cjson',
+    },
+  );
 }

@@ -23,16 +23,16 @@ export function checkEmptyRange({ name, args }: Request, report: Report): void {
     const isDown = name.startsWith('zrev') || options.includes('REV');
     const isLex = name.includes('lex') || options.includes('BYLEX');
     const [low, high] = isDown ? [last, first] : [first, last];
-    const advice = `${name.toUpperCase()} takes the ${isDown ? 'highest' : 'lowest'} ${isLex ? 'text' : 'score'} first`;
+    const advice = `${name.toUpperCase()} takes the ${isDown ? 'highest' : 'lowest'} ${isLex ? 'member' : 'score'} first`;
     if (isLex ? areTextsTurned(low, high) : isEmpty(scoreOf(low), scoreOf(high)))
-      report('empty-range', first.at, `nothing is in this range: ${advice}`);
+      report('empty-range', first.at, `this range is always empty; ${advice}`);
     else if (looksTurned(low, high) || isNamedTurned(low, high))
-      report('empty-range', first.at, `this range seems to be the wrong way round: ${advice}`);
+      report('empty-range', first.at, `the bounds of this range look reversed; ${advice}`);
   } else if (name === 'xrange' || name === 'xrevrange') {
     const [low, high] = name === 'xrange' ? [first, last] : [last, first];
-    const advice = `${name.toUpperCase()} takes the ${low === first ? 'lowest' : 'highest'} id first`;
+    const advice = `${name.toUpperCase()} takes the ${low === first ? 'lowest' : 'highest'} ID first`;
     if (textOf(low) === '+' || textOf(high) === '-')
-      report('empty-range', first.at, `nothing is in this range: ${advice}`);
+      report('empty-range', first.at, `this range is always empty; ${advice}`);
   } else if (POSITIONS.has(name) && !options.includes(undefined)) {
     const message = positionsFault(first, last);
     if (message !== undefined) report('empty-range', first.at, message);
@@ -42,12 +42,13 @@ export function checkEmptyRange({ name, args }: Request, report: Report): void {
 function positionsFault(first: Expression, last: Expression): string | undefined {
   const [from, to] = [Number(textOf(first)), Number(textOf(last))];
   // A negative position counts from the end, so only those of one kind can be compared.
-  if (from > to && from < 0 === to < 0) return 'nothing is in this range: its end is before its beginning';
+  if (from > to && from < 0 === to < 0)
+    return 'this range is always empty because it ends before it starts; swap the indexes';
   if (from === -1 && to === 0)
-    return 'nothing is in this range if there are several elements: it goes from the last one to the first one';
+    return 'this range goes from the last element to the first, so it is empty if there are several; use 0, -1 for all elements';
   const isTurned = Number.isNaN(from) ? to === 0 : from === -1 && Number.isNaN(to);
   return isTurned || looksTurned(first, last) || isNamedTurned(first, last)
-    ? 'this range seems to be the wrong way round: it begins with the position that is nearer to the first element'
+    ? 'the bounds of this range look reversed; the start index comes first, then the stop index'
     : undefined;
 }
 

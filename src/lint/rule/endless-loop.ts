@@ -6,6 +6,8 @@ export const ENDLESS_LOOP = error('an infinite loop, which blocks the server');
 
 /** `cursor`: the comparison at which the loop should end, if it has always the same result. */
 export function reportEndlessLoop(loop: Loop, cursor: Expression | undefined, report: Report): void {
-  const advice = cursor && ": a string never equals a number, and a cursor is '0' at its end";
-  report('endless-loop', (cursor ?? loop).at, `this loop never ends${advice ?? ''}`);
+  const advice = cursor
+    ? " because a string never equals a number; compare a SCAN cursor with '0', not 0"
+    : ' and blocks the server; add an exit condition, break or return';
+  report('endless-loop', (cursor ?? loop).at, `this loop never ends${advice}`);
 }

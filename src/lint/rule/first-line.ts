@@ -5,7 +5,7 @@ import { readLibraryHead } from '../../script/function/library-head.ts';
 import { hasHead, readHead } from '../../script/shebang.ts';
 import { error, type Report } from '../finding/rule.ts';
 
-export const FIRST_LINE = error('the server rejects a flag or library name in the `#!lua` line');
+export const FIRST_LINE = error('a `#!lua` line with a flag or library name that Redis rejects');
 
 /** Returns the rest of the script, which begins with the line break. */
 export function checkFirstLine(

@@ -11,7 +11,11 @@ export function reportFlatList(
   at: number,
   report: Report,
 ): void {
-  report('flat-list', at, `${list} is a flat list, and has no field '${field}'`);
+  report(
+    'flat-list',
+    at,
+    `${list} is a flat array, so the field '${field}' is always nil; use a numeric index`,
+  );
 }
 
 /** A list from `redis.pcall` may be an error instead, which has the field `err`. */

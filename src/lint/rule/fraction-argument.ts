@@ -30,8 +30,13 @@ export function checkFractionArgument(
   const isWhole = mismatch?.wanted.type === 'integer' || mismatch?.wanted.type === 'positive';
   const word = isWhole ? args[mismatch.index] : undefined;
   if (word === undefined) return;
-  const advice = 'use math.floor(...) or math.ceil(...)';
-  report('fraction-argument', word.at, `${shownName(command.fullName)} takes an integer here: ${advice}`, {
-    fix: word.written && wrap('Round it down', spanOf(word.written), ['math.floor(', ')']),
-  });
+  const advice = 'round it with math.floor(...) or math.ceil(...)';
+  report(
+    'fraction-argument',
+    word.at,
+    `${shownName(command.fullName)} requires an integer, but this value may have a fractional part; ${advice}`,
+    {
+      fix: word.written && wrap('Round down with math.floor', spanOf(word.written), ['math.floor(', ')']),
+    },
+  );
 }

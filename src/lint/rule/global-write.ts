@@ -14,13 +14,22 @@ export function checkGlobalWrite(
   { declared, report }: Pick<Settings, 'declared' | 'report'>,
 ): void {
   if (!declared.has(name) && !name.includes(HOLE))
-    report('global-write', at, `'${name}' is global, and scripts cannot set globals: declare it with local`, {
-      name,
-      fix: insert('Declare it with local', at, 'local '),
-    });
+    report(
+      'global-write',
+      at,
+      `scripts cannot assign to the global variable '${name}'; declare it with local`,
+      {
+        name,
+        fix: insert('Declare with local', at, 'local '),
+      },
+    );
 }
 
 /** `string.trim = …` */
 export function reportTableWrite(name: string, at: number, report: Report): void {
-  report('global-write', at, `scripts cannot change the table ${name}`);
+  report(
+    'global-write',
+    at,
+    `the ${name} table is read-only in scripts; use a local variable or function instead`,
+  );
 }

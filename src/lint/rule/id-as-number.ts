@@ -29,7 +29,7 @@ export function checkIdAsNumber(calls: readonly Call[], uses: Uses, report: Repo
       report(
         'id-as-number',
         call.at,
-        'a long id changes here: a number keeps 15 digits, so leave it a string',
+        'converting an ID to a number corrupts it if it has more than 15 digits; keep it as a string',
       );
   }
 }

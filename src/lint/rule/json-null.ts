@@ -20,9 +20,18 @@ export function checkJsonNull(uses: Uses, report: Report): void {
     if (!(isWhole || isDecodedField(left, decoded)) || isLookedAt(comparison, uses)) continue;
     const name = lastName(left);
     const shown = name === undefined ? 'the field' : `'${name}'`;
-    if (isWhole) report('json-null', at, 'cjson.decode never returns nil: a null is cjson.null');
+    if (isWhole)
+      report(
+        'json-null',
+        at,
+        'cjson.decode never returns nil; compare with cjson.null to detect a JSON null',
+      );
     else
-      report('json-null', at, `a null in JSON is not nil, but cjson.null: compare ${shown} with that, too`);
+      report(
+        'json-null',
+        at,
+        `a JSON null decodes to cjson.null, not nil; also compare ${shown} with cjson.null`,
+      );
   }
 }
 

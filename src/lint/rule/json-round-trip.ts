@@ -16,7 +16,7 @@ export function checkJsonRoundTrip(words: readonly Word[], report: Report): void
       report(
         'json-round-trip',
         at,
-        'decoding and re-encoding stored JSON turns [] into {} and rounds numbers to 14 digits: keep the fields you change in a hash, or store such values as strings',
+        'decoding and re-encoding stored JSON turns [] into {} and rounds numbers to 14 digits; keep the fields you change in a hash, or store such values as strings',
         { cause: 'cjson' },
       );
 }

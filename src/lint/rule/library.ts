@@ -8,7 +8,7 @@ import { error, type Report } from '../finding/rule.ts';
 import { NO_HOST } from '../sandbox/globals.ts';
 import { HOLE } from '../syntax/hole.ts';
 
-export const LIBRARY = error('`FUNCTION LOAD` rejects the library');
+export const LIBRARY = error('a function library that `FUNCTION LOAD` rejects');
 
 export function checkLibrary(
   source: ByteString,

@@ -16,5 +16,9 @@ export function checkLostDigits(
 ): void {
   if (types !== TYPE.number || size < MANY_DIGITS || !Number.isFinite(size)) return;
   if (typeof known === 'number' && Number(known.toPrecision(14)) === known) return;
-  report('lost-digits', at, "this number loses its last digits as text: use string.format('%.0f', ...)");
+  report(
+    'lost-digits',
+    at,
+    "converting this number to a string keeps only 14 digits; use string.format('%.0f', ...)",
+  );
 }

@@ -43,7 +43,7 @@ function checkReply(call: Call, uses: Uses, report: Report): void {
     report(
       'lost-error',
       call.at,
-      'nobody looks at the error of this command: use redis.call, or look at the field err of the reply',
+      'an error from this command is silently ignored; use redis.call, or check the err field of the reply',
       { cause: 'redis.pcall' },
     );
 }
@@ -59,7 +59,7 @@ function checkProtected(call: Call, uses: Uses, report: Report): void {
   report(
     'lost-error',
     call.at,
-    'nobody looks whether this has failed: the first result of pcall is false then',
+    'the status that pcall returns is never checked; test its first result before you use the second',
   );
 }
 

@@ -45,10 +45,14 @@ export function checkLostExpiry(requests: readonly Request[], uses: Uses, report
       report(
         'lost-expiry',
         request.at,
-        'SET removes the time to live that this key has: add KEEPTTL, or set it again',
+        "SET removes this key's TTL; add KEEPTTL, or set a new TTL with EX or PX",
       );
     else if (isLost || ends.length > 0)
-      report('no-expiry', request.at, 'here this key gets no end, but elsewhere in the script it has one');
+      report(
+        'no-expiry',
+        request.at,
+        'this SET leaves the key without a TTL, although the script gives it one elsewhere; add EX or PX',
+      );
   }
 }
 

@@ -5,7 +5,7 @@ import { type Expression, spanOf, startOf } from '../syntax/tree.ts';
 import { REPLY_FIELDS, TYPE, type Value } from '../value/value.ts';
 
 export const LOST_IN_REPLY = warning(
-  'a return value that the reply loses: fractions, named fields, and elements after a nil',
+  'a returned value that Redis drops from the reply: a fraction, a named field, or anything after a nil',
 );
 
 /** Checks what a script returns: the first expression has this value. `values` has those of the elements of tables. */
@@ -17,7 +17,11 @@ export function checkLostInReply(
 ): void {
   if (e !== undefined) checkReturned(e, value, values, report);
   if (second !== undefined)
-    report('lost-in-reply', second.at, 'only the first value is in the reply: return a table');
+    report(
+      'lost-in-reply',
+      second.at,
+      'Redis only sends the first return value; return a table to send several',
+    );
 }
 
 function checkReturned(
@@ -30,7 +34,7 @@ function checkReturned(
     report(
       'lost-in-reply',
       e.at,
-      'the reply has no fraction: return tostring(...) to keep it, or math.floor(...)',
+      'Redis truncates a returned number to an integer; use tostring(...) to keep the fraction, or math.floor(...) to drop it explicitly',
     );
   if (e.kind !== 'table') return;
   const names = e.items.map(({ key }) => (key?.kind === 'string' ? key.value : undefined));
@@ -40,7 +44,7 @@ function checkReturned(
     report(
       'lost-in-reply',
       field.key.at,
-      `the reply has only the elements 1, 2, ... of a table, not the field '${names.find((name) => name !== undefined)}'`,
+      `Redis drops the named field '${names.find((name) => name !== undefined)}' from the reply; return an array, or use cjson.encode`,
     );
   const items = e.items.filter(({ key }) => key === undefined).map((item) => item.value);
   items.forEach((item, i) => {
@@ -48,9 +52,14 @@ function checkReturned(
     if (itemValue === undefined) return;
     const isLast = items.slice(i + 1).every((later) => values.get(later)?.types === TYPE.nil);
     if ((itemValue.likely & TYPE.nil) !== 0 && !isLast)
-      report('lost-in-reply', startOf(item), 'the reply ends before a nil: use false for what is missing', {
-        fix: item.kind === 'nil' ? replace('Write false', spanOf(item), 'false') : undefined,
-      });
+      report(
+        'lost-in-reply',
+        startOf(item),
+        'Redis cuts off the reply at the first nil; use false for a missing value',
+        {
+          fix: item.kind === 'nil' ? replace('Replace nil with false', spanOf(item), 'false') : undefined,
+        },
+      );
     checkReturned(item, itemValue, values, report);
   });
 }

@@ -37,7 +37,7 @@ export function checkMissingArguments(calls: readonly CallSite[], uses: Uses, re
       const needed = short.length === calls.length ? reads : reads.filter((read) => alwaysRuns(read, uses));
       if (needed.length === 0) continue;
       const passed = `${call[field]} ${noun}${call[field] === 1 ? '' : 's'}`;
-      const message = `${table}[${position}] is nil: the call at ${call.place} passes ${passed}`;
+      const message = `${table}[${position}] is nil, because the call at ${call.place} passes ${passed}`;
       report('missing-argument', own[0]?.at ?? 0, message, { cause: table });
     }
   }

@@ -11,12 +11,10 @@ import { type Call, type Expression, type Operation, startOf } from '../syntax/t
 import { FALSY, TYPE, type Value } from '../value/value.ts';
 
 export const MISSING_KEY = warning(
-  'a reply that is false for a missing key, used where false fails: `redis.call("GET", key) + 1`',
+  'a reply that is used without checking that the key exists, such as `redis.call("GET", key) + 1`',
 );
 
-export const MISSING_FIELD = optional(
-  'the same for a hash field; most scripts can rely on the fields of their own hashes',
-);
+export const MISSING_FIELD = optional('a reply that is used without checking that the hash field exists');
 
 interface Key {
   readonly key: Expression;
@@ -133,10 +131,10 @@ export class Absences {
     if (key.isKnown && (field === undefined || key.lookedFor.size < 2)) return;
     if (key.isReported) return;
     key.isReported = true;
-    const rule = this.#ofHashes.has(repliedAt) ? 'missing-field' : 'missing-key';
-    this.#report(rule, at, 'this fails if there is no such key or field: the reply is false then', {
-      cause: 'false',
-    });
+    const isField = this.#ofHashes.has(repliedAt);
+    const missing = isField ? 'hash field' : 'key or element';
+    const message = `this fails if the ${missing} does not exist, because the reply is then false; check the reply first, or add a default with 'or'`;
+    this.#report(isField ? 'missing-field' : 'missing-key', at, message, { cause: 'false' });
   }
 
   /**

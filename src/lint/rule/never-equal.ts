@@ -10,7 +10,7 @@ export const NEVER_EQUAL = warning(
 
 export function checkNeverEqual(e: Operation, left: Value, right: Value, report: Report): void {
   if ((left.types & right.types) !== 0) return;
-  const result = e.operator === '==' ? 'always false' : 'always true';
+  const result = `this comparison is always ${e.operator === '==' ? 'false' : 'true'}`;
   const nil = [e.left, e.right].find(({ kind }) => kind === 'nil');
   const isMissingReply = isNilForFalse(left, right) || isNilForFalse(right, left);
   report(
@@ -19,9 +19,7 @@ export function checkNeverEqual(e: Operation, left: Value, right: Value, report:
     `${result}: ${reasonOf(left, right) ?? reasonOf(right, left) ?? general(left, right)}`,
     {
       fix:
-        nil !== undefined && isMissingReply
-          ? replace('Compare it with false', spanOf(nil), 'false')
-          : undefined,
+        nil !== undefined && isMissingReply ? replace('Compare with false', spanOf(nil), 'false') : undefined,
     },
   );
 }
@@ -34,19 +32,19 @@ export function isNilForFalse({ types, sources }: Value, other: Value): boolean 
 /** Why a value never equals another one, for the usual mistakes. */
 function reasonOf(value: Value, other: Value): string | undefined {
   const { types, command, table } = value;
-  if (isNilForFalse(value, other)) return 'what does not exist is false in a script, not nil';
+  if (isNilForFalse(value, other)) return 'Redis returns false for a missing value, not nil';
   if (table?.kind === 'status' && (other.types & TYPE.string) !== 0)
-    return 'a status reply is a table, whose text is in the field ok';
+    return 'a status reply is a table; compare its ok field instead';
   if (types === TYPE.number && (other.types & ~BOOLEAN) === 0 && command !== undefined)
-    return `${command.replace('|', ' ').toUpperCase()} replies with a number, such as 0 or 1`;
+    return `${command.replace('|', ' ').toUpperCase()} returns a number such as 0 or 1, not a boolean`;
   return undefined;
 }
 
 function general(left: Value, right: Value): string {
   if (((left.types | right.types) & ~(BOOLEAN | TYPE.nil)) === 0)
-    return 'one side is true, and the other never is';
+    return 'the two sides can never have the same value';
   const [a, b] = [left, right].map(({ types }) => types & ~FALSY || types) as [number, number];
-  const advice = (a | b) === (TYPE.number | TYPE.string) ? ': use tonumber() first' : '';
+  const advice = (a | b) === (TYPE.number | TYPE.string) ? '; convert the string with tonumber()' : '';
   return `${valueText(a)} never equals ${valueText(b)}${advice}`;
 }
 

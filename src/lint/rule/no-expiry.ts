@@ -37,18 +37,26 @@ export function checkNoExpiry(requests: readonly Request[], uses: Uses, report: 
       report(
         'no-expiry',
         at,
-        `if ${next.name.toUpperCase()} is refused, this key stays for ever: SET with NX and ${next.name === 'expire' ? 'EX' : 'PX'} does both`,
+        `this key never expires if the ${next.name.toUpperCase()} after SETNX fails; use a single SET with NX and ${next.name === 'expire' ? 'EX' : 'PX'}`,
       );
   }
   const lock = requests.find((request) => takesLock(request) && !hasLockEnd(request, requests));
   if (lock !== undefined)
-    report('no-expiry', lock.at, 'this lock stays for ever if its holder dies: use SET with NX and PX');
+    report(
+      'no-expiry',
+      lock.at,
+      'this lock has no TTL, so it is never released if its holder crashes; use SET with NX and PX',
+    );
   const counter = requests.find(
     (request) =>
       counts(request) && !hasEnd(request) && (isWindow(request, requests, uses) || isLimited(request, uses)),
   );
   if (counter === undefined) return;
-  report('no-expiry', counter.at, 'this counts up to a limit, and never begins again: the key has no EXPIRE');
+  report(
+    'no-expiry',
+    counter.at,
+    'this counter has no TTL, so it never resets; call EXPIRE when you create it',
+  );
 }
 
 /** How far a value is followed back through variables. */

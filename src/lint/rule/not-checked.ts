@@ -16,7 +16,7 @@ export const NOT_CHECKED_BECAUSE = {
   },
 
   otherHost: (sign: string): string =>
-    `not checked: the file uses '${sign}', so it seems to be Lua for another program than Redis`,
+    `not checked: the file uses '${sign}', so it does not look like a Redis script`,
 
   foreignNames: (names: readonly string[]): string => {
     const more = names.length > MAX_NAMES ? ` and ${names.length - MAX_NAMES} more` : '';

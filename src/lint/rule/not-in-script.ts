@@ -6,5 +6,9 @@ import { shownName } from '../finding/usage.ts';
 export const NOT_IN_SCRIPT = error('a command that scripts may not call, such as `SUBSCRIBE`');
 
 export function reportNotInScript({ fullName }: Command, at: number, report: Report): void {
-  report('not-in-script', at, `scripts may not call ${shownName(fullName)}`);
+  report(
+    'not-in-script',
+    at,
+    `${shownName(fullName)} is not allowed in scripts; send it from your client instead`,
+  );
 }

@@ -15,5 +15,9 @@ export function checkOneReply(
 ): void {
   const second = targets[values.length];
   if (second !== undefined && isRequest(values.at(-1)))
-    report('one-reply', second.at, 'this is always nil: a command has one reply, and a list is a table');
+    report(
+      'one-reply',
+      second.at,
+      'this variable is always nil, because a command returns a single value; use unpack(...) to spread an array reply',
+    );
 }

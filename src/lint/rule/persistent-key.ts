@@ -48,11 +48,11 @@ export function checkPersistentKey(requests: readonly Request[], uses: Uses, rep
     const { request, key } = step;
     if (!creates(request) || reported.some((other) => isOneKey(other, key)) || !isLeft(step, 0)) continue;
     reported.push(key);
-    const cure = request.name === 'set' ? 'add EX or PX' : 'call EXPIRE after it';
+    const advice = request.name === 'set' ? 'add EX or PX' : 'call EXPIRE after it';
     report(
       'persistent-key',
       request.at,
-      `${request.name.toUpperCase()} may leave this key without a time to live: ${cure}`,
+      `${request.name.toUpperCase()} may leave this key without a TTL; ${advice}`,
     );
   }
 }

@@ -7,7 +7,7 @@ export const POSITION_ZERO = warning('index 0 of KEYS, ARGV or a reply; Lua arra
 
 export function reportPositionZero(list: string, { at, key }: Index, report: Report): void {
   const isZero = key.kind === 'number' && key.value === 0;
-  report('position-zero', at, `${list} begins with the element 1`, {
+  report('position-zero', at, `this is always nil, because the first element of ${list} has index 1`, {
     fix: isZero ? replace('Use index 1', spanOf(key), '1') : undefined,
   });
 }

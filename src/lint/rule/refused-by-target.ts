@@ -49,7 +49,7 @@ export function checkRefusedCommand(
   const fix =
     FIXES[fullName] ??
     rules.map((rule) => cureOf(rule)).find((each) => each !== undefined) ??
-    (mayWrite(command) ? undefined : 'with redis.pcall, the script can go on without it');
+    (mayWrite(command) ? undefined : 'call it with redis.pcall if the script can do without it');
   report(name, { at, answers, fix, command: name, cause: name }, services);
 }
 
@@ -62,7 +62,7 @@ export function checkRefusedMember(name: string, at: number, services: Services)
     const refusal = refusalOfMember(target, name);
     return refusal === undefined || isTested() ? undefined : refusal;
   });
-  report(name, { at, answers, fix: `call it only where it is: if ${name} then`, cause: name }, services);
+  report(name, { at, answers, fix: `guard the call with 'if ${name} then'`, cause: name }, services);
 }
 
 /** Checks the `#!lua` line and its flags. */
@@ -72,8 +72,8 @@ export function checkRefusedHeader(isLibrary: boolean, services: Services): void
     const answers = services.ask(at, (target) => target.rules[rule]);
     report(subject, { at, answers, fix: cureOf(rule) }, services);
   };
-  if (isLibrary) check('function', 'a library of functions');
-  if (hasHead(source)) check('shebang', 'a first line with #!');
+  if (isLibrary) check('function', 'a function library');
+  if (hasHead(source)) check('shebang', 'the #!lua line');
   for (const flag of services.flags) {
     const answers = services.ask(at, (target) =>
       flag === 'no-cluster' ? target.rules[flag] : refusalOfFlag(target, flag),
@@ -85,7 +85,9 @@ export function checkRefusedHeader(isLibrary: boolean, services: Services): void
 function report(subject: string, objection: Objection, services: Services): void {
   const { at, answers, cause } = objection;
   if (failsOnAny(answers))
-    services.report('refused-by-target', at, describeAnswers(subject, objection), { cause });
+    services.report('refused-by-target', at, describeAnswers(`${subject} fails on your target`, objection), {
+      cause,
+    });
   else reportDifference(subject, objection, services);
 }
 

@@ -53,7 +53,7 @@ export class RefusedKeys {
     if (answers.length === 0) return;
     const [problem, fix] =
       made === undefined
-        ? ['this key is not written KEYS[n]', 'write KEYS[n] itself in the call']
+        ? ['this key is not written as a literal KEYS[n]', 'use KEYS[n] directly in the call']
         : [describeKey({ text, value: made }), cureOf(rule)];
     const message = describeAnswers(problem, { at, answers, fix, key: text });
     services.report(failsOnAny(answers) ? 'refused-key' : 'undeclared-key', at, message, { cause: problem });

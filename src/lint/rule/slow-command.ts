@@ -9,7 +9,7 @@ export function checkSlowCommand({ name, at }: Request, report: Report): void {
     report(
       'slow-command',
       at,
-      'KEYS looks at every key of the server while all clients wait: keep their names in a set, or use SCAN in the program',
+      'KEYS blocks the server while it scans every key; keep the key names in a set, or run SCAN from your client',
       { cause: name },
     );
 }

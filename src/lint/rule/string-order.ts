@@ -23,11 +23,15 @@ export function checkStringOrder(e: Operation, left: Value, right: Value, report
     !isWord(second) &&
     ![e.left, e.right].some(isTextPart)
   )
-    report('string-order', e.at, "this compares two strings, and '9' > '10': use tonumber() first");
+    report(
+      'string-order',
+      e.at,
+      "this compares strings alphabetically, so '9' > '10'; convert them with tonumber()",
+    );
   const differs = (isOne(b) && (a & ~b) !== 0) || (isOne(a) && (b & ~a) !== 0);
   if (!differs || a === 0 || b === 0) return;
   const names = a === b ? [a, b] : [a & ~b || a, b & ~a || b];
-  const advice = (a | b) === (TYPE.number | TYPE.string) ? ': use tonumber() first' : '';
+  const advice = (a | b) === (TYPE.number | TYPE.string) ? '; convert the string with tonumber()' : '';
   report('type-error', e.at, `attempt to compare ${names.map(typeName).join(' with ')}${advice}`);
 }
 

@@ -5,7 +5,7 @@ import type { Places } from '../finding/place.ts';
 import { error, type Report } from '../finding/rule.ts';
 import type { Sandboxes } from '../sandbox/globals.ts';
 
-export const SYNTAX = error('the script does not compile');
+export const SYNTAX = error('a script that does not compile');
 
 interface Compilation {
   readonly vm: Sandboxes['vm'];
@@ -43,4 +43,4 @@ export function translateOpeningLine(message: string, describe: (line: number) =
 }
 
 /** The message for a `tidelock: ignore` comment with a misspelt rule. */
-export const describeUnknownRule = (name: string): string => `there is no rule '${name}'`;
+export const describeUnknownRule = (name: string): string => `unknown rule '${name}' in a tidelock comment`;

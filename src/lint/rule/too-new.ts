@@ -2,7 +2,7 @@
 import { isIn, type Origin } from '../../compat/release.ts';
 import type { Command } from '../../core/command/command.ts';
 import { error, type Report } from '../finding/rule.ts';
-import { placesOf, type Target } from '../finding/target.ts';
+import { describeOrigin, type Target } from '../finding/target.ts';
 import { shownName } from '../finding/usage.ts';
 import type { Settings } from '../value/frame.ts';
 import type { Word } from '../value/word.ts';
@@ -16,7 +16,7 @@ export function checkTooNew(
 ): void {
   if (target === undefined || isIn(target.release, command)) return;
   const name = shownName(command.fullName);
-  report('too-new', at, `${target.text} has no ${name}: ${placesOf(command).join(', ')}`);
+  report('too-new', at, `${name} is not available in ${target.text}; it requires ${describeOrigin(command)}`);
 }
 
 /** `text`: a word that is right for other versions. */
@@ -25,5 +25,9 @@ export function reportTooNewOption(
   { at, text, target }: Pick<Word, 'at' | 'text'> & { readonly target: Target },
   report: Report,
 ): void {
-  report('too-new', at, `${shownName(fullName)} of ${target.text} does not know '${text}' yet`);
+  report(
+    'too-new',
+    at,
+    `${shownName(fullName)} does not support '${text}' in ${target.text}; it requires a newer server`,
+  );
 }

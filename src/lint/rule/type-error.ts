@@ -20,11 +20,11 @@ export function checkAttempt(
 }
 
 export function reportNotNumeric(text: string, at: number, report: Report): void {
-  report('type-error', at, `attempt to perform arithmetic on a string value: '${text}' is no number`);
+  report('type-error', at, `attempt to perform arithmetic on a string value: '${text}' is not a number`);
 }
 
 export function reportWrongArgument(type: string, at: number, report: Report): void {
-  report('type-error', at, `redis.call takes only strings and numbers, not a ${type} value`);
+  report('type-error', at, `arguments of redis.call must be strings or numbers, but this is a ${type} value`);
 }
 
 export function reportFirstArgument(
@@ -38,21 +38,31 @@ export function reportFirstArgument(
 
 /** `redis:call(…)` */
 export function reportLibraryMethod(library: string, e: Method, report: Report): void {
-  report('type-error', startOf(e), `${library} is no object: write ${library}.${e.name}(...) with a dot`, {
-    fix: replace('Write a dot', { start: e.at, end: e.at + 1 }, '.'),
+  report('type-error', startOf(e), `call ${library}.${e.name}(...) with a dot, not a colon`, {
+    fix: replace('Replace the colon with a dot', { start: e.at, end: e.at + 1 }, '.'),
   });
 }
 
 /** `redis.log('text')` */
 export function reportMissingLogLevel({ at, args: [first] }: Call, report: Report): void {
-  report('type-error', at, 'redis.log takes a level first: redis.log(redis.LOG_NOTICE, ...)', {
-    fix: first && insert('Log it as a notice', startOf(first), 'redis.LOG_NOTICE, '),
-  });
+  report(
+    'type-error',
+    at,
+    'redis.log needs a log level as its first argument, as in redis.log(redis.LOG_NOTICE, ...)',
+    {
+      fix: first && insert('Add redis.LOG_NOTICE', startOf(first), 'redis.LOG_NOTICE, '),
+    },
+  );
 }
 
 /** `for _, value in reply do` */
 export function reportMissingIterator(table: Expression, report: Report): void {
-  report('type-error', table.at, 'attempt to call a table value: use ipairs(...) or pairs(...)', {
-    fix: wrap('Iterate with ipairs', spanOf(table), ['ipairs(', ')']),
-  });
+  report(
+    'type-error',
+    table.at,
+    'attempt to call a table value; iterate over it with ipairs(...) or pairs(...)',
+    {
+      fix: wrap('Iterate with ipairs', spanOf(table), ['ipairs(', ')']),
+    },
+  );
 }

@@ -10,11 +10,8 @@ export const UNDECLARED_KEY = optional(
 export function checkUndeclaredKeys(keys: readonly Word[], report: Report): void {
   for (const key of keys) {
     if ((key.value.sources & (SOURCE.unknown | SOURCE.keys)) !== 0) continue;
-    report(
-      'undeclared-key',
-      key.at,
-      `${describeKey(key)}, not in KEYS: it may be on another node of a cluster`,
-      { cause: key.text === undefined ? describeKey(key) : key.text.replace(/[^:]*$/, '') || key.text },
-    );
+    report('undeclared-key', key.at, `${describeKey(key)}, so on a cluster it may belong to another node`, {
+      cause: key.text === undefined ? describeKey(key) : key.text.replace(/[^:]*$/, '') || key.text,
+    });
   }
 }

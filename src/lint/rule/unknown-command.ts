@@ -27,9 +27,13 @@ export function reportUnknownCommand(
   const nearest = nearestName(name, commandTable.declaredNames)?.toUpperCase();
   const isSlip = nearest !== undefined && isMisspelt(name.toUpperCase(), nearest);
   const isNewer = target === undefined || isIn(target.release, KNOWN[target.release.product] ?? {});
-  const text = withAdvice(`there is no command '${name}'`, isSlip ? nearest : undefined);
+  const text = withAdvice(`unknown command '${name}'`, isSlip ? nearest : undefined);
   if (!isSlip && isNewer)
-    report('unfamiliar-command', at, `${text} in Redis 8.4 and Valkey 9.1: is it newer, or of a module?`);
+    report(
+      'unfamiliar-command',
+      at,
+      `${text}: it is not in Redis 8.4 or Valkey 9.1; if it comes from a module or a newer server, silence this warning`,
+    );
   else report('unknown-command', at, text, { fix: respell(word, isSlip ? nearest : undefined) });
 }
 
@@ -55,5 +59,5 @@ function isMisspelt(name: string, right: string): boolean {
 }
 
 function withAdvice(text: string, nearest: string | undefined): string {
-  return nearest === undefined ? text : `${text}: did you mean ${nearest}?`;
+  return nearest === undefined ? text : `${text}; did you mean ${nearest}?`;
 }

@@ -11,8 +11,13 @@ export function reportUnknownFunction(path: string, e: Expression, { globals, re
   const owner = path.slice(0, path.lastIndexOf('.'));
   const table = memberOf(globals, owner, '')?.table;
   const known = table?.kind === 'library' ? namesIn(table.members).map((each) => `${owner}.${each}`) : [];
-  const text = `there is no ${path}`;
+  const text = `${path} does not exist in Redis scripts`;
   const { suffix, details } = adviseOn(path, known, e.kind === 'index' ? spanOf(e) : undefined);
-  if (known.includes(path)) report('unknown-function', e.at, `${text} while the library is loaded`);
+  if (known.includes(path))
+    report(
+      'unknown-function',
+      e.at,
+      `${path} is not available while a library loads; use it inside a registered function`,
+    );
   else report('unknown-function', e.at, text + suffix, details);
 }

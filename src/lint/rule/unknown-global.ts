@@ -16,12 +16,20 @@ export function reportUnknownGlobal(
   { isLibrary, globals: usual, report }: Settings,
 ): void {
   const { at } = written;
-  const text = `there is no global '${name}'`;
+  const text = `unknown global '${name}'`;
   if (isLibrary && (name === 'KEYS' || name === 'ARGV')) {
     const position = name === 'KEYS' ? 'first' : 'second';
-    report('unknown-global', at, `functions have no ${name}: they get it as their ${position} parameter`);
+    report(
+      'unknown-global',
+      at,
+      `${name} does not exist in a function library; use the function's ${position} parameter instead`,
+    );
   } else if (globals !== usual && memberOf(usual, name, '') !== undefined)
-    report('unknown-global', at, `${text} while the library is loaded, only inside its functions`);
+    report(
+      'unknown-global',
+      at,
+      `'${name}' is not available while a library loads; use it inside a registered function`,
+    );
   else {
     const { suffix, details } = adviseOn(name, [...namesIn(usual), 'KEYS', 'ARGV'], spanOf(written));
     report('unknown-global', at, text + suffix, details);

@@ -78,7 +78,7 @@ export function checkUnpackLimit([list]: readonly Value[], { at, args }: Call, r
   report(
     'unpack-limit',
     at,
-    `unpack fails with 8000 elements or more, which ${name} may return: process them in batches`,
+    `unpack fails with 8000 elements or more, and ${name} may return that many; process them in batches`,
     { cause: name },
   );
 }

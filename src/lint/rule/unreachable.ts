@@ -4,5 +4,5 @@ import { type Report, warning } from '../finding/rule.ts';
 export const UNREACHABLE = warning('code that can never run');
 
 export function reportUnreachable(at: number, report: Report): void {
-  report('unreachable', at, 'this is never reached');
+  report('unreachable', at, 'this code is unreachable');
 }

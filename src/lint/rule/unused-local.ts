@@ -13,7 +13,9 @@ export function checkUnusedLocal(chunk: Chunk, report: Report): void {
     for (const { kind, name, at } of variables.slice(lastUsed + 1)) {
       if (name.startsWith('_')) continue;
       const what = kind === 'function' ? 'function' : 'variable';
-      report('unused-local', at, `the ${what} '${name}' is never used`, { name });
+      report('unused-local', at, `the ${what} '${name}' is never used; remove it, or start its name with _`, {
+        name,
+      });
     }
   }
 }

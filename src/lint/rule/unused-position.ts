@@ -15,11 +15,11 @@ export function checkUnusedPosition({ name, positions, isOpen }: WordUsage, repo
       const left =
         position - expected === 1
           ? `${name}[${expected}] is`
-          : `${name}[${expected}] to [${position - 1}] are`;
+          : `${name}[${expected}] to ${name}[${position - 1}] are`;
       report(
         'unused-position',
         positions.get(position) as number,
-        `${left} not used, but ${name}[${position}] is`,
+        `${left} never used, although ${name}[${position}] is; check the index`,
       );
     }
     expected = position + 1;

@@ -14,8 +14,10 @@ export function checkUnusedResult({ call }: Extract<Statement, { kind: 'call' }>
   const name = `${object.name}.${key.value}`;
   if (!RESULT_OF.has(name)) return;
   const isReply = name.endsWith('_reply');
-  const advice = isReply ? `the script goes on: write return ${name}(...)` : 'nothing uses its result';
-  report('unused-result', call.at, `${name} does nothing here, and ${advice}`, {
-    fix: isReply ? insert('Return it', call.at, 'return ') : undefined,
+  const message = isReply
+    ? `${name} only builds a reply and does not stop the script; write return ${name}(...)`
+    : `the result of ${name} is discarded, so this call has no effect; assign or return it`;
+  report('unused-result', call.at, message, {
+    fix: isReply ? insert('Add return', call.at, 'return ') : undefined,
   });
 }

@@ -25,7 +25,7 @@ export function checkValueInKeys(requests: readonly Request[], uses: Uses, repor
   for (const value of values) {
     const position = positionIn(value);
     if (usedOtherwise.has(position)) continue;
-    const message = `KEYS[${position}] is not used as a key, but a cluster requires it to be in the same slot as the others: pass it in ARGV`;
+    const message = `KEYS[${position}] is not used as a key, but a cluster requires it to be in the same slot as the other keys; pass it in ARGV`;
     report('value-in-keys', value.at, message, { cause: 'KEYS' });
   }
 }

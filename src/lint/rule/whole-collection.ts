@@ -13,7 +13,7 @@ export function checkWholeCollection({ growsWith, table }: Value, request: Words
   if (growsWith === undefined || growsWith === 'keys') return;
   const isWhole = table?.kind === 'list' && table.length === 'unbounded';
   const text = isWhole
-    ? 'all elements, however many there are'
-    : 'all elements of the range, however many there are: add a limit';
-  report('whole-collection', request.words[0]?.at ?? 0, `${shownName(growsWith)} replies with ${text}`);
+    ? 'the whole collection, however large it is; read it in batches'
+    : 'the whole range, however large it is; add a limit';
+  report('whole-collection', request.words[0]?.at ?? 0, `${shownName(growsWith)} returns ${text}`);
 }

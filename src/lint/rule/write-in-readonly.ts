@@ -5,5 +5,5 @@ export const WRITE_IN_READONLY = error('a write command in a script or function 
 
 /** `what` says what happens: `SET writes`, `this calls SET`. */
 export function reportWriteInReadonly(what: string, at: number, report: Report): void {
-  report('write-in-readonly', at, `${what}, but the flag no-writes is set`);
+  report('write-in-readonly', at, `${what}, which the no-writes flag forbids; remove the flag or the write`);
 }

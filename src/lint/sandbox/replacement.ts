@@ -18,16 +18,16 @@ const EQUIVALENTS: Readonly<Record<string, string>> = {
 
 /** Advice for names that have none. */
 const INSTEAD: Readonly<Record<string, string>> = {
-  'table.pack': 'use { ... }',
-  'math.pow': 'use ^',
-  'math.mod': 'use %',
-  os: "use redis.call('TIME')",
+  'table.pack': 'use { ... } instead',
+  'math.pow': 'use the ^ operator',
+  'math.mod': 'use the % operator',
+  os: "use redis.call('TIME') to get the time",
   print: 'use redis.log(redis.LOG_NOTICE, ...)',
   io: 'use redis.log(redis.LOG_NOTICE, ...)',
-  require: 'a script is one text',
-  dofile: 'a script is one text',
-  loadfile: 'a script is one text',
-  utf8: 'it came with Lua 5.3',
+  require: 'scripts cannot load other files, so inline the code or use @include',
+  dofile: 'scripts cannot load other files, so inline the code or use @include',
+  loadfile: 'scripts cannot load other files, so inline the code or use @include',
+  utf8: 'it was added in Lua 5.3, and Redis runs Lua 5.1',
 };
 
 export interface Advice {
@@ -40,14 +40,14 @@ export interface Advice {
 export function adviseOn(name: string, known: readonly string[], span: Span | undefined): Advice {
   const isKnownMistake = Object.hasOwn(EQUIVALENTS, name) || Object.hasOwn(INSTEAD, name);
   const advise = (text: string, meant?: string): Advice => ({
-    suffix: `: ${text}`,
+    suffix: `; ${text}`,
     details: {
       name,
       isKnownMistake,
-      fix: span && meant ? replace(`Write ${meant}`, span, meant) : undefined,
+      fix: span && meant ? replace(`Replace with ${meant}`, span, meant) : undefined,
     },
   });
-  if (Object.hasOwn(EQUIVALENTS, name)) return advise(`use ${EQUIVALENTS[name]}`, EQUIVALENTS[name]);
+  if (Object.hasOwn(EQUIVALENTS, name)) return advise(`use ${EQUIVALENTS[name]} instead`, EQUIVALENTS[name]);
   if (Object.hasOwn(INSTEAD, name)) return advise(INSTEAD[name] as string);
   // `_NAME` and the like are not functions.
   const nearest = nearestName(

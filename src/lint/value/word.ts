@@ -28,13 +28,17 @@ export function wordOf(value: Value, at: number, written?: Expression): Word {
 }
 
 /** Where a key comes from that is not in KEYS. */
-export function describeKey({ text, value }: Pick<Word, 'text' | 'value'>): string {
-  if (text !== undefined) return `the key '${text}' stands in the script`;
-  if ((value.sources & SOURCE.keys) !== 0) return 'this key is made of one in KEYS';
-  if ((value.sources & SOURCE.args) !== 0) return 'this key is made of ARGV';
+export function describeKey(key: Pick<Word, 'text' | 'value'>): string {
+  return `${describeSource(key)} instead of passed in KEYS`;
+}
+
+function describeSource({ text, value }: Pick<Word, 'text' | 'value'>): string {
+  if (text !== undefined) return `the key '${text}' is hard-coded`;
+  if ((value.sources & SOURCE.keys) !== 0) return 'this key is derived from another key';
+  if ((value.sources & SOURCE.args) !== 0) return 'this key is built from ARGV';
   return (value.sources & SOURCE.reply) !== 0
-    ? 'this key comes from the data'
-    : 'this key is made by the script';
+    ? 'this key is read from stored data'
+    : 'this key is built by the script';
 }
 
 /** The text that redis.call makes of a constant. */
@@ -48,6 +52,6 @@ export function respell({ written, text = bytes('') }: Word, meant: string | und
   if (meant === undefined || written?.kind !== 'string') return undefined;
   const isPlain = written.end - written.at === text.length + 2;
   return isPlain
-    ? replace(`Write ${meant}`, { start: written.at + 1, end: written.end - 1 }, meant)
+    ? replace(`Replace with ${meant}`, { start: written.at + 1, end: written.end - 1 }, meant)
     : undefined;
 }

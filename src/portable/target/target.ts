@@ -30,8 +30,8 @@ export function targetNamed(name: string): Target | undefined {
 export function unknownTarget(name: string): string {
   const all = TARGETS.flatMap((target) => [target.name, ...(target.aliases ?? [])]);
   const nearest = nearestName(name, all);
-  const advice = nearest === undefined ? '' : `did you mean ${nearest}? `;
-  return `there is no target '${name}': ${advice}There are ${TARGET_NAMES.join(', ')}`;
+  const advice = nearest === undefined ? '.' : `; did you mean ${nearest}?`;
+  return `unknown target '${name}'${advice} The targets are ${TARGET_NAMES.join(', ')}`;
 }
 
 /** Why a script cannot call a command there, or not as elsewhere. @param command `OBJECT`, or `object|encoding` */

@@ -27,14 +27,14 @@ const CLUSTER_RULES: Target['rules'] = {
   'copy-to-database': fails('ERR Copying to another database is not allowed in cluster mode'),
   'sort-pattern': fails('ERR BY option of SORT denied in Cluster mode.'),
   'sort-pattern-in-slot': unknown(
-    'Redis 7 refuses patterns in SORT, Redis 8 and Valkey allow those with the tag',
+    'Redis 7 rejects patterns in SORT, but Redis 8 and Valkey allow them if they have the hash tag of the key',
   ),
 };
 
 const CLUSTER_COMMANDS: Named = [['swapdb move', fails('ERR <command> is not allowed in cluster mode')]];
 
 const UNDECLARED_IN_DRAGONFLY = fails('script tried accessing undeclared key, key: <key>', {
-  note: 'a first line --!df flags=allow-undeclared-keys allows it',
+  note: 'to allow it, start the script with --!df flags=allow-undeclared-keys',
 });
 
 const OF_ENTERPRISE: Others = { source: page('redis/docs, compatibility', '2026-08') };
@@ -43,13 +43,16 @@ const REFUSED_IN_ENTERPRISE: Named = [
   ['info slowlog acl move swapdb migrate lastsave', fails(undefined, OF_ENTERPRISE)],
 ];
 
-const LOCKS_DATABASE = differs('runs, but locks the whole database meanwhile');
+const LOCKS_DATABASE = differs('works, but locks the whole database while the script runs');
 
-const OF_FIRST_KEY: Fact = { verdict: 'some-nodes', note: 'the first key chooses the server' };
+const OF_FIRST_KEY: Fact = {
+  verdict: 'some-nodes',
+  note: 'the first key determines which server runs the script',
+};
 
 const TAIR = fails(
   'ERR bad lua script for redis cluster, all the keys that the script uses should be passed using the KEYS array, and KEYS should not be in expression',
-  { source: thread('go-redis/redis_rate', 'undated'), note: 'the setting script_check_enable 0 allows it' },
+  { source: thread('go-redis/redis_rate', 'undated'), note: 'to allow it, set script_check_enable to 0' },
 );
 
 export const TARGETS: readonly Target[] = [
@@ -68,7 +71,7 @@ export const TARGETS: readonly Target[] = [
       'keyless-call': fails('ERR Lua scripts without any input keys are not supported.'),
       'several-slots': fails(),
       function: fails(),
-      'undeclared-key': unknown('whether keys outside of KEYS work is not known'),
+      'undeclared-key': unknown('it is not known whether keys outside KEYS work'),
       'foreign-key': fails('ERR internal error', { source: thread('Effect-TS/effect-smol', '2026-06') }),
       'foreign-key-of-strict': fails('ERR internal error', {
         source: thread('Effect-TS/effect-smol', '2026-06'),
@@ -95,7 +98,7 @@ export const TARGETS: readonly Target[] = [
     source: page('ElastiCache User Guide, supported and restricted commands', '2025'),
     rules: {},
     commands: [['migrate', fails()]],
-    remark: 'With cluster mode, ElastiCache is a cluster: name that target, too.',
+    remark: 'If you use ElastiCache in cluster mode, also add the cluster target.',
   },
   {
     name: 'memorystore',
@@ -103,7 +106,7 @@ export const TARGETS: readonly Target[] = [
     source: page('Memorystore for Redis, product constraints'),
     rules: {},
     commands: [['object lastsave migrate command cluster config', fails()]],
-    remark: 'Memorystore Cluster is a cluster: name that target, too.',
+    remark: 'If you use Memorystore Cluster, also add the cluster target.',
   },
   {
     name: 'azure-managed-redis',
@@ -111,7 +114,7 @@ export const TARGETS: readonly Target[] = [
     source: page('Azure Managed Redis, choose clustering policy'),
     rules: { ...CLUSTER_RULES, 'other-database': SELECTS_NOTHING },
     commands: REFUSED_IN_ENTERPRISE,
-    remark: 'With the Enterprise policy, Azure Managed Redis answers as redis-cloud does.',
+    remark: 'With the Enterprise clustering policy, Azure Managed Redis behaves like the redis-cloud target.',
   },
   {
     name: 'redis-cloud',
@@ -119,10 +122,10 @@ export const TARGETS: readonly Target[] = [
     text: 'Redis Cloud',
     source: page('redis/docs, clustering and compatibility', '2026-08'),
     rules: {
-      'keyless-call': unknown('what calls without keys do is not known'),
+      'keyless-call': unknown('it is not known whether calls without keys work'),
       'several-slots': fails(),
-      'foreign-key': { verdict: 'some-nodes', note: 'perhaps without any error' },
-      'foreign-key-of-strict': { verdict: 'some-nodes', note: 'perhaps without any error' },
+      'foreign-key': { verdict: 'some-nodes', note: 'possibly without an error' },
+      'foreign-key-of-strict': { verdict: 'some-nodes', note: 'possibly without an error' },
       'other-database': SELECTS_NOTHING,
     },
     commands: REFUSED_IN_ENTERPRISE,
@@ -184,7 +187,7 @@ export const TARGETS: readonly Target[] = [
       '6990147f5d1999b936dac3b6f7e5d2071908bcf3',
     ],
     remark:
-      "Dragonfly runs Lua 5.4: 10/2 .. '' is 5.0, and fractions that a script returns are not cut off. With --default_lua_flags=allow-undeclared-keys it takes all keys, but does nothing else meanwhile.",
+      "Dragonfly runs Lua 5.4: 10/2 .. '' is 5.0, and returned numbers are not truncated to integers. With --default_lua_flags=allow-undeclared-keys it accepts any key, but blocks all other commands while a script runs.",
   },
   {
     name: 'keydb',
@@ -209,7 +212,7 @@ export const TARGETS: readonly Target[] = [
     ],
     members: [['set_repl breakpoint debug', fails()]],
     remark:
-      'Garnet runs scripts only with --lua, and other commands come between theirs; --lua-transaction-mode locks the keys in KEYS.',
+      'Garnet only runs scripts if started with --lua, and they are not atomic. Use --lua-transaction-mode to lock the keys in KEYS.',
   },
   {
     name: 'kvrocks',
@@ -221,7 +224,7 @@ export const TARGETS: readonly Target[] = [
       ['touch spublish swapdb', fails(undefined, { source: page('apache/kvrocks-website', '2026-07') })],
     ],
     members: [['replicate_commands set_repl acl_check_cmd', fails()]],
-    remark: 'With lua-strict-key-accessing yes, Kvrocks refuses keys that are not in KEYS.',
+    remark: 'With lua-strict-key-accessing yes, Kvrocks rejects keys that are not in KEYS.',
   },
   {
     name: 'tair',
@@ -230,7 +233,7 @@ export const TARGETS: readonly Target[] = [
     rules: {
       'keyless-call': fails(),
       'several-slots': fails(),
-      'declared-key': unknown('each key must be written KEYS[n] in redis.call, not as a variable'),
+      'declared-key': unknown('each key must be a literal KEYS[n] in redis.call, not a variable'),
       'undeclared-key': TAIR,
       'foreign-key': TAIR,
       'foreign-key-of-strict': TAIR,
@@ -241,12 +244,14 @@ export const TARGETS: readonly Target[] = [
     text: 'Envoy',
     source: code('envoyproxy/envoy', 'undated'),
     rules: {
-      'keyless-call': fails(undefined, { note: 'it takes the first argument for the key, and needs one' }),
+      'keyless-call': fails(undefined, {
+        note: 'it routes a script by its first argument, so one is required',
+      }),
       'several-slots': OF_FIRST_KEY,
       function: fails("unsupported command 'FCALL'"),
       'foreign-key': OF_FIRST_KEY,
       'foreign-key-of-strict': OF_FIRST_KEY,
     },
-    remark: 'Envoy refuses SCRIPT: the client must send EVAL after NOSCRIPT.',
+    remark: 'Envoy rejects the SCRIPT command, so your client must fall back to EVAL after a NOSCRIPT error.',
   },
 ];

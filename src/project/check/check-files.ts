@@ -163,7 +163,7 @@ function readProgram(path: string): string {
   try {
     return readAsText(readFileSync(path));
   } catch (error) {
-    throw new Error(`cannot read the program ${path}: ${reasonOf(error)}`);
+    throw new Error(`cannot read the source file ${path}: ${reasonOf(error)}`);
   }
 }
 

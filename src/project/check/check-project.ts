@@ -80,9 +80,7 @@ export async function lintProject(
   checkOptions(options, OPTIONS, { what: 'lintProject' });
   const { language, contents = {}, ...settings } = options;
   if (language !== undefined && !Object.hasOwn(LANGUAGES, language))
-    throw new TypeError(
-      `there is no language '${language}': it is one of ${Object.keys(LANGUAGES).join(', ')}`,
-    );
+    throw new TypeError(`unknown language '${language}'; use one of ${Object.keys(LANGUAGES).join(', ')}`);
   const texts = new Map(Object.entries(contents).map(([path, text]) => [resolve(path), text]));
   const textOf = (path: string): string | undefined =>
     texts.size === 0 ? undefined : texts.get(resolve(path));

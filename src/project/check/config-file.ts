@@ -46,7 +46,7 @@ export class Linters {
     const file = join(this.#root, FILE);
     return Object.keys(this.#configuration.folders ?? {})
       .filter((folder) => !existsSync(join(this.#root, folder)))
-      .map((folder) => `${file}: there is no folder or file '${folder}', so its settings are not used`);
+      .map((folder) => `${file}: '${folder}' under "folders" does not exist, so its settings are ignored`);
   }
 
   for(path: string): ScriptLinter {
@@ -79,7 +79,8 @@ function read(file: string): Configuration {
     checkOptions(configuration, ['$schema', ...SETTINGS, 'folders'], { what: FILE });
     checkTypes(configuration);
     for (const [folder, settings] of Object.entries(configuration.folders ?? {})) {
-      if (folder.includes('*')) throw new Error(`${folder} is a pattern: name a folder or a file`);
+      if (folder.includes('*'))
+        throw new Error(`${folder} is a glob pattern, but "folders" only accepts directories and files`);
       checkOptions(settings, SETTINGS, { what: `the folder ${folder}` });
       checkTypes(settings);
     }
@@ -99,7 +100,7 @@ const TYPES = [
   [
     'globals',
     (value: unknown) => Array.isArray(value) && value.every(isText),
-    'a list of names, such as ["shared"]',
+    'an array of names, such as ["shared"]',
   ],
   ['folders', isObject, 'an object, such as { "src/queue": { "target": "valkey8" } }'],
 ] as const;

@@ -30,7 +30,7 @@ export async function readEncoded(
     const content = file === '-' ? await readStandardInput() : readFileSync(file);
     const text = decodeText(content);
     if (!isUtf8(text))
-      console.error(`Warning: ${what} ${file} is not saved as UTF-8: its bytes are used unchanged.`);
+      console.error(`Warning: ${what} ${file} is not valid UTF-8, so its bytes are used unchanged.`);
     return { text, isEncoded: fromBuffer(content) !== text };
   } catch (error) {
     throw new Error(`cannot read ${what} ${file}: ${reasonOf(error)}`);
@@ -68,8 +68,8 @@ export function decodeText(content: Buffer): ByteString {
   const [mark, encoding] = MARKS.find(([each]) => head.startsWith(each)) ?? ['', unmarkedEncoding(head)];
   const body = content.subarray(mark.length);
   if (encoding === 'utf-8') return fromBuffer(body);
-  if (encoding === 'utf-32') throw new Error('it is saved as UTF-32: save it as UTF-8');
-  if (body.length % 2 !== 0) throw new Error('it is saved as UTF-16 and ends within a character');
+  if (encoding === 'utf-32') throw new Error('UTF-32 is not supported; save it as UTF-8');
+  if (body.length % 2 !== 0) throw new Error('it is UTF-16, but ends in the middle of a character');
   return fromText((encoding === 'utf-16be' ? Buffer.from(body).swap16() : body).toString('utf16le'));
 }
 

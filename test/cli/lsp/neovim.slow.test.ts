@@ -58,7 +58,7 @@ describe.skipIf(!hasNeovim())('in Neovim (needs nvim)', () => {
 
   it('shows findings, completes, explains and renames', async () => {
     const findings = 'luaeval("vim.tbl_map(function(d) return d.message end, vim.diagnostic.get(0))")';
-    await sees(findings, "there is no command 'GETT': did you mean GET?");
+    await sees(findings, "unknown command 'GETT'; did you mean GET?");
 
     await send(':1s/GETT/GE<CR>fEa<C-x><C-o>');
     await sees('map(complete_info(["items"]).items, "v:val.word")', 'GETRANGE');

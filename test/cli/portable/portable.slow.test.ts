@@ -48,7 +48,7 @@ it('names a script by the file that includes its parts', async () => {
   );
   const words = ['portable', '--root', project, ...running('parts/whole.lua', 'a', 'b')];
   const { stdout } = await tidelock.run(words);
-  expect(stdout).toContain('whole.lua:2  the keys in KEYS are in several slots: a, b\n');
+  expect(stdout).toContain('whole.lua:2  the keys in KEYS are in different hash slots: a, b\n');
   expect(stdout).toContain('touch.lua:2:14  TOUCH ax: the key is not in KEYS');
   expect(stdout).toContain('script     cluster\nwhole.lua  fails\n');
 });
@@ -84,7 +84,7 @@ it('ends with the code of the command if all is fine, and can write the report t
 it.each([
   [
     ['--target', 'cluster,dragonfy', 'node'],
-    "no target 'dragonfy': did you mean dragonfly? There are cluster, ",
+    "unknown target 'dragonfy'; did you mean dragonfly? The targets are cluster, ",
   ],
   [[], 'name a command to run, such as npm test, or a server to watch with --url'],
   [['lua/read.lua'], 'lua/read.lua is a script: name a command that runs it'],

@@ -58,10 +58,10 @@ const LIMIT: Ran = {
 it('a finding has the key, the words of each target, and names that would be right', () => {
   const release = { source: "return redis.call('DEL', KEYS[1])", keys: ['lock'] };
   expect(report('text', 'cluster dragonfly', { 'lua/limit.lua': LIMIT, 'lua/release.lua': release })).toBe(`\
-lua/limit.lua:2:19  GET user:1:refill: the key is not in KEYS, nor in the slot of one that is
+lua/limit.lua:2:19  GET user:1:refill: the key is not in KEYS, and does not share a hash slot with a key that is
   cluster    some nodes  ERR Script attempted to access a non local key in a cluster node
-  dragonfly  fails       script tried accessing undeclared key, key: user:1:refill (a first line --!df flags=allow-undeclared-keys allows it)
-  cure: pass it in KEYS, and give all keys of the script one tag: {user:1} and {user:1}:refill
+  dragonfly  fails       script tried accessing undeclared key, key: user:1:refill (to allow it, start the script with --!df flags=allow-undeclared-keys)
+  cure: pass it in KEYS, and give all the script's keys the same hash tag, as in {user:1} and {user:1}:refill
 
 script           cluster     dragonfly
 lua/limit.lua    some nodes  fails
@@ -75,8 +75,8 @@ Did not run, so nothing is known of: lua/old.lua
 it('lines that get the same answer stand together', () => {
   const source = "local key = KEYS[1] .. ':x'\nredis.call('SET', key, 1)\nreturn redis.call('GET', key)";
   expect(report('text', 'cluster', { 'a.lua': { source, keys: ['a'] } })).toContain(`\
-a.lua:2:12  SET a:x: the key is not in KEYS, nor in the slot of one that is
-a.lua:3:19  GET a:x: the key is not in KEYS, nor in the slot of one that is
+a.lua:2:12  SET a:x: the key is not in KEYS, and does not share a hash slot with a key that is
+a.lua:3:19  GET a:x: the key is not in KEYS, and does not share a hash slot with a key that is
   cluster  some nodes  `);
 });
 

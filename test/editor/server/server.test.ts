@@ -42,7 +42,7 @@ describe('findings', () => {
       '2:1 syntax',
     ],
     ['know the functions of included files', 'a.lua', '--- @include "lib/take"\nreturn take(KEYS[1])'],
-    ['name a part that is missing', 'a.lua', '--- @include "lib/tak"\nreturn 1', `1:1 there is no file`],
+    ['name a part that is missing', 'a.lua', '--- @include "lib/tak"\nreturn 1', `1:1 the included file`],
     ['are none in Lua of other programs', 'init.lua', "vim.opt.number = true\nprint(require('x'))"],
     ['are none in programs without scripts', 'b.ts', 'export const a = 1;'],
     [
@@ -85,7 +85,7 @@ it('a mistake in the configuration is said once', async () => {
   await configured.save('a.lua');
   await configured.open('b.lua', 'return KEYS[1]');
   expect(configured.messages).toHaveLength(1);
-  expect(configured.messages[0]).toContain("there is no rule 'syntx'");
+  expect(configured.messages[0]).toContain("unknown rule 'syntx'");
   configured.close();
 });
 
@@ -112,7 +112,7 @@ it('a cure changes the text, also in a string of a program', async () => {
     range: diagnostics[0]?.range,
     context: { diagnostics },
   });
-  expect(action?.title).toBe('Write GET');
+  expect(action?.title).toBe('Replace with GET');
   expect(editor.after('a.ts', action?.edit)).toBe(text.replace('GETT', 'GET'));
 });
 
@@ -180,13 +180,14 @@ it.each([
 });
 
 it.each([
-  ["return redis.call('G¦ET', KEYS[1])", 'GET key', 'Replies in Lua: `string|false`', 'Cost: O(1)'],
-  ["return redis.call('SET', KEYS[1], 1, 'G¦ET')", 'Replies in Lua: `string|false`'],
   [
-    "local stock = redis.call('GET', KEYS[1])\nreturn sto¦ck",
-    'local stock: string|false',
-    'the reply of GET',
+    "return redis.call('G¦ET', KEYS[1])",
+    'GET key',
+    'Returns in Lua: `string|false`',
+    'Time complexity: O(1)',
   ],
+  ["return redis.call('SET', KEYS[1], 1, 'G¦ET')", 'Returns in Lua: `string|false`'],
+  ["local stock = redis.call('GET', KEYS[1])\nreturn sto¦ck", 'local stock: string|false', 'Returned by GET'],
   [
     "local all = redis.call('LRANGE', KEYS[1], 0, 9)\nfor _, each in ipairs(all) do redis.call('DEL', ea¦ch) end",
     'local each: string',
@@ -278,9 +279,13 @@ describe('names', () => {
   });
 
   it.each([
-    ['local a = 1 local b = 2 return ¦a + b', 'b', "'b' has another meaning where this is used"],
-    ['local a = 1 return ¦a', 'end', "'end' is no name in Lua"],
-    ['return re¦dis', 'x', 'there is no local variable here'],
+    [
+      'local a = 1 local b = 2 return ¦a + b',
+      'b',
+      "renaming to 'b' would conflict with another variable of that name",
+    ],
+    ['local a = 1 return ¦a', 'end', "'end' is not a valid Lua identifier"],
+    ['return re¦dis', 'x', 'only local variables can be renamed'],
   ])('of %s cannot become %s', async (marked, newName, message) => {
     await expect(editor.ask('textDocument/rename', 'a.lua', marked, { newName })).rejects.toThrow(message);
   });

@@ -173,7 +173,7 @@ describe('F5', () => {
   it('says so calmly when the open file is no script, or the user gives up', async () => {
     expect(await resolve({}, { file: '/notes.md' })).toMatchObject({
       configuration: undefined,
-      said: ['/notes.md is no script: open a Lua file, or a program that has one in a string'],
+      said: ['/notes.md is not a Redis script. Open a Lua file, or a source file with a script in a string.'],
     });
     text = 'return KEYS[1]';
     expect((await resolve({}, { file: '/a.lua' })).configuration).toBeUndefined();

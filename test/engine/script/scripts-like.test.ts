@@ -28,8 +28,13 @@ const ROWS: readonly (readonly [TargetName, script: string, keys: number, error:
   ],
   ['memorystore', "redis.call('LASTSAVE')", 1, 'Memorystore for Redis does not let scripts call LASTSAVE'],
   ['redis-cloud', "redis.call('info')", 1, 'Redis Cloud does not let scripts call INFO'],
-  ['redis-enterprise', 'return 1', 2, 'Redis Cloud refuses this: the keys in KEYS are in several slots'],
-  ['upstash', "redis.call('SELECT', 1)", 1, 'Upstash refuses this: not every server has several databases'],
+  [
+    'redis-enterprise',
+    'return 1',
+    2,
+    'Redis Cloud refuses this: the keys in KEYS are in different hash slots',
+  ],
+  ['upstash', "redis.call('SELECT', 1)", 1, 'Upstash refuses this: some servers only have database 0'],
   ['dragonfly', OWN_KEY, 1, 'ERR script tried accessing undeclared key, key: ax script: '],
   ['dragonfly', 'if not redis.set_repl then error("none") end', 1, 'none'],
   ['keydb', "redis.call('LCS', KEYS[1], KEYS[1])", 1, 'KeyDB does not let scripts call LCS'],
@@ -64,13 +69,13 @@ it('holds for functions, and for copies of the engine', () => {
   const engine = new Engine({ like: 'keydb' });
   engine.call('FUNCTION', 'LOAD', "#!lua name=lib\nredis.register_function('f', function() return 1 end)");
   expect(() => engine.call('FCALL', 'f', 1, 'a')).toThrow(
-    'KeyDB refuses this: not every server has functions',
+    'KeyDB refuses this: some servers do not support Redis functions',
   );
   expect(() => engine.fork().call('FCALL', 'f', 1, 'a')).toThrow('KeyDB');
 });
 
 it('a name that is none is an error at once, with the known ones', () => {
   expect(() => new Engine({ like: 'dragonfy' as TargetName })).toThrow(
-    "there is no target 'dragonfy': did you mean dragonfly? There are cluster, ",
+    "unknown target 'dragonfy'; did you mean dragonfly? The targets are cluster, ",
   );
 });

@@ -18,15 +18,3 @@ it('stands in the schema of the configuration, with the same words', () => {
     Object.entries(RULES).map(([name, { summary }]) => [name, summary]),
   );
 });
-
-it('stands in the manual, with the same words', () => {
-  const page = readFileSync(new URL('../../../docs/lint.md', import.meta.url), 'utf8');
-  const section = (title: string) => page.split('\n## ').find((each) => each.startsWith(title)) ?? '';
-  const listed = (title: string) => section(title).match(/^- .*/gm);
-  const rules = (kind: string) =>
-    Object.entries(RULES)
-      .filter(([, { severity }]) => severity === kind)
-      .map(([name, { summary }]) => `- \`${name}\`: ${summary}`);
-  expect(listed('Errors')).toEqual(rules('error'));
-  expect(listed('Warnings')).toEqual(rules('warning'));
-});

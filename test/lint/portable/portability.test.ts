@@ -195,10 +195,10 @@ function told(source: string, target: string): readonly string[] {
 
 it('says what each target answers, and what to do', () => {
   expect(told("return redis.call('GET', 'a')", 'cluster,dragonfly')).toEqual([
-    "error the key 'a' stands in the script. Redis Cluster, on some nodes unless it has the tag of KEYS: 'ERR Script attempted to access a non local key in a cluster node'; Dragonfly: 'script tried accessing undeclared key, key: a' (a first line --!df flags=allow-undeclared-keys allows it). Cure: pass it in KEYS, and give all keys of the script one tag",
+    "error the key 'a' is hard-coded instead of passed in KEYS. Redis Cluster on some nodes, unless the key shares a hash tag with one in KEYS: 'ERR Script attempted to access a non local key in a cluster node'; Dragonfly: 'script tried accessing undeclared key, key: a' (to allow it, start the script with --!df flags=allow-undeclared-keys). Fix: pass it in KEYS, and give all the script's keys the same hash tag",
   ]);
   expect(told("return redis.call('SWAPDB', 0, 1) and KEYS[1]", 'cluster')).toEqual([
-    "error SWAPDB. Redis Cluster: 'ERR SWAPDB is not allowed in cluster mode'",
+    "error SWAPDB fails on your target. Redis Cluster: 'ERR SWAPDB is not allowed in cluster mode'",
   ]);
 });
 
@@ -213,7 +213,7 @@ it.each([
 it('names all targets that refuse one key', () => {
   expect(told("return redis.call('GET', KEYS[1] .. ':a')", 'dragonfly,tair')).toEqual([
     expect.stringMatching(
-      /^error this key is made of one in KEYS\. Dragonfly: .*; Tair: 'ERR bad lua script/,
+      /^error this key is derived from another key instead of passed in KEYS\. Dragonfly: .*; Tair: 'ERR bad lua script/,
     ),
   ]);
 });
@@ -221,10 +221,12 @@ it('names all targets that refuse one key', () => {
 it('takes versions beside names, and says for which a command is too new', () => {
   const source = "return redis.call('HPTTL', KEYS[1], 'FIELDS', 1, 'a')";
   expect(told(source, 'cluster, redis7.0,valkey9,valkey8')).toEqual([
-    'error Redis 7.0 has no HPTTL: Redis has it since 7.4.0, Valkey since 9.0.0',
-    'error Valkey 8 has no HPTTL: Redis has it since 7.4.0, Valkey since 9.0.0',
+    'error HPTTL is not available in Redis 7.0; it requires Redis 7.4.0 or Valkey 9.0.0',
+    'error HPTTL is not available in Valkey 8; it requires Redis 7.4.0 or Valkey 9.0.0',
   ]);
-  expect(() => told(source, 'cluster,dragonfyl')).toThrow("no target 'dragonfyl': did you mean dragonfly?");
+  expect(() => told(source, 'cluster,dragonfyl')).toThrow(
+    "unknown target 'dragonfyl'; did you mean dragonfly?",
+  );
 });
 
 it('finds a limit in KEYS, which counts as a key in another slot', () => {

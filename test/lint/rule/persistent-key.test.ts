@@ -70,8 +70,8 @@ it('is off by default, and names the cure', () => {
   const source = script("R('SET', K, 1) R('INCR', KEYS[2])");
   expect(lintScript(source)).toEqual([]);
   expect(lintScript(source, { rules: { 'persistent-key': 'error' } }).map(({ message }) => message)).toEqual([
-    'SET may leave this key without a time to live: add EX or PX',
-    'INCR may leave this key without a time to live: call EXPIRE after it',
+    'SET may leave this key without a TTL; add EX or PX',
+    'INCR may leave this key without a TTL; call EXPIRE after it',
   ]);
 });
 

@@ -21,9 +21,9 @@ describe('a target', () => {
   it('that does not exist is answered with the nearest, and with all', () => {
     expect(targetNamed('dragonfy')).toBeUndefined();
     expect(unknownTarget('dragonfy')).toMatch(
-      /^there is no target 'dragonfy': did you mean dragonfly\? There are cluster, elasticache-serverless, /,
+      /^unknown target 'dragonfy'; did you mean dragonfly\? The targets are cluster, elasticache-serverless, /,
     );
-    expect(unknownTarget('oracle')).toMatch(/^there is no target 'oracle': There are cluster, /);
+    expect(unknownTarget('oracle')).toMatch(/^unknown target 'oracle'\. The targets are cluster, /);
   });
 });
 

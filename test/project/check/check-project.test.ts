@@ -40,11 +40,11 @@ it('checks the other paths if a pattern matches nothing, and says so', async () 
   const root = makeProject({ 'a.lua': "return redis.call('GETT')" });
   const { diagnostics, notices } = await lintProject([`${root}/*.lua`, `${root}/*.ts`]);
   expect([diagnostics.length, notices]).toEqual([1, [expect.stringContaining('*.ts')]]);
-  await expect(lintProject([`${root}/*.ts`])).rejects.toThrow('there are no Lua files');
+  await expect(lintProject([`${root}/*.ts`])).rejects.toThrow('no Lua files');
 });
 
 it('rejects wrong options', async () => {
-  await expect(lintProject(['.'], { language: 'cobol' })).rejects.toThrow("there is no language 'cobol'");
+  await expect(lintProject(['.'], { language: 'cobol' })).rejects.toThrow("unknown language 'cobol'");
   await expect(lintProject('src' as never)).rejects.toThrow('takes an array of paths');
 });
 
@@ -55,17 +55,17 @@ const BRANCH = `"if ARGV[1] == 'a' then return redis.call('SET', KEYS[1], ARGV[2
 it.each([
   [
     `redis.defineCommand('move', { numberOfKeys: 1, lua: ${MOVE} })`,
-    'KEYS[2] is nil: the call at a.ts:1 passes 1 key',
+    'KEYS[2] is nil, because the call at a.ts:1 passes 1 key',
   ],
   [`defineScript({ SCRIPT: ${MOVE}, NUMBER_OF_KEYS: 1 })`, 'KEYS[2]'],
-  [`const S = ${MOVE};\nredis.eval(S, 1, from, to)`, 'KEYS[2] is nil: the call at a.ts:2'],
+  [`const S = ${MOVE};\nredis.eval(S, 1, from, to)`, 'KEYS[2] is nil, because the call at a.ts:2'],
   [`redis.eval(${SET}, 1, key, value)`, 'ARGV[2]'],
   [`redis.eval(${SET}, { keys: [key], arguments: [value] })`, 'ARGV[2]'],
   [`redis.eval(${SET}, [key], [value])`, 'ARGV[2]'],
   [`redis.sendCommand(['EVAL', ${SET}, '1', key, value])`, 'ARGV[2]'],
   [
     `redis.defineCommand('put', { numberOfKeys: 1, lua: ${SET} });\nredis.put(key, value);`,
-    'ARGV[2] is nil: the call at a.ts:2',
+    'ARGV[2] is nil, because the call at a.ts:2',
   ],
   [`redis.eval(${BRANCH}, 1, key, 'a')`, 'ARGV[2]'],
   [`const S = ${BRANCH};\nredis.eval(S, 1, key, 'a', 1);\nredis.eval(S, 1, key, 'b');`, undefined],

@@ -41,7 +41,7 @@ it('warns of folders that are not there', () => {
   const there = ['.', 'src/queue/', './src', '/src', 'tidelock.lint.json'];
   write(JSON.stringify({ folders: Object.fromEntries([...there, 'src/qeue'].map((name) => [name, {}])) }));
   expect(new Linters({}, join(folder, 'src')).warnings()).toEqual([
-    `${join(folder, 'tidelock.lint.json')}: there is no folder or file 'src/qeue', so its settings are not used`,
+    `${join(folder, 'tidelock.lint.json')}: 'src/qeue' under "folders" does not exist, so its settings are ignored`,
   ]);
 });
 
@@ -60,13 +60,13 @@ it.each([
     '{ "folders": { "a": { "taget": "redis7" } } }',
     "the folder a has no option 'taget'",
   ],
-  ['a rule that does not exist', '{ "rules": { "unused": "off" } }', "there is no rule 'unused'"],
+  ['a rule that does not exist', '{ "rules": { "unused": "off" } }', "unknown rule 'unused'"],
   ['a list of targets', '{ "target": ["cluster"] }', "'target' must be a string"],
   ['a list of rules', '{ "rules": [] }', "'rules' must be an object"],
-  ['globals that are no list', '{ "folders": { "a": { "globals": "b" } } }', "'globals' must be a list"],
+  ['globals that are no list', '{ "folders": { "a": { "globals": "b" } } }', "'globals' must be an array"],
   ['no folders', '{ "folders": null }', "'folders' must be an object"],
-  ['a pattern', '{ "folders": { "src/**": {} } }', 'src/** is a pattern'],
-  ['a target of a folder', '{ "folders": { "a": { "target": "mysql" } } }', "there is no target 'mysql'"],
+  ['a pattern', '{ "folders": { "src/**": {} } }', 'src/** is a glob pattern'],
+  ['a target of a folder', '{ "folders": { "a": { "target": "mysql" } } }', "unknown target 'mysql'"],
 ])('says what is wrong: %s', (_title, text, message) => {
   write(text);
   expect(() => found('a.lua')).toThrow(message);

@@ -46,11 +46,11 @@ describe('a file that the command line reads', () => {
   });
 
   it.each([
-    ['UTF-32', Buffer.from('\xff\xfe\0\0r\0\0\0', 'latin1'), 'it is saved as UTF-32: save it as UTF-8'],
+    ['UTF-32', Buffer.from('\xff\xfe\0\0r\0\0\0', 'latin1'), 'UTF-32 is not supported; save it as UTF-8'],
     [
       'half a character',
       utf16(`\ufeff${TEXT}`).subarray(0, -1),
-      'it is saved as UTF-16 and ends within a character',
+      'it is UTF-16, but ends in the middle of a character',
     ],
   ])('is refused with its name for %s', async (_what, content, reason) => {
     const file = join(folder, 'refused.lua');
@@ -63,7 +63,7 @@ describe('a file that the command line reads', () => {
     const file = join(folder, 'latin-1.lua');
     writeFileSync(file, "return 'é'", 'latin1');
     expect(await readText(file, 'the script')).toBe("return '\xe9'");
-    expect(warn.mock.calls).toEqual([[expect.stringContaining(`${file} is not saved as UTF-8`)]]);
+    expect(warn.mock.calls).toEqual([[expect.stringContaining(`${file} is not valid UTF-8`)]]);
     warn.mockRestore();
   });
 });

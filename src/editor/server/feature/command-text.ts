@@ -9,8 +9,8 @@ export function commandText(command: Command, words: readonly (string | undefine
   const { summary, complexity, since, valkeySince, deprecated } = command;
   const origin = since === '' ? `Valkey ${valkeySince}` : `Redis ${since}`;
   const facts = [
-    `Replies in Lua: \`${replyText(command, words)}\``,
-    ...(complexity === '' ? [] : [`Cost: ${complexity}`]),
+    `Returns in Lua: \`${replyText(command, words)}\``,
+    ...(complexity === '' ? [] : [`Time complexity: ${complexity}`]),
     `Since ${origin}${deprecated === undefined ? '' : `, deprecated since ${deprecated[0]}: ${deprecated[1]}`}`,
   ];
   return {

@@ -44,7 +44,7 @@ export function toDiagnostics(
       range: { start: { line, character: 0 }, end: { line, character: lines[line]?.length ?? 0 } },
       severity: DiagnosticSeverity.Error,
       source: 'tidelock',
-      message: `there is no file ${part}`,
+      message: `the included file ${part} does not exist`,
     })),
     ...found.map(({ rule, severity, message, line, column }) => ({
       range: at({ line, column }),

@@ -31,7 +31,7 @@ function variableAt(script: Script, offset: number, { sandboxes }: Project): Mar
   const use = nameAt(script.text, offset, sandboxes);
   if (use === undefined) return undefined;
   const { at, variable, value } = use;
-  const from = value.command === undefined ? '' : `\n\nthe reply of ${shownName(value.command)}`;
+  const from = value.command === undefined ? '' : `\n\nReturned by ${shownName(value.command)}`;
   const code = `${variable.kind === 'parameter' ? '' : 'local '}${variable.name}: ${typeText(value)}`;
   return {
     contents: { kind: 'markdown', value: `\`\`\`lua\n${code}\n\`\`\`${from}` },

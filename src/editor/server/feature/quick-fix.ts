@@ -49,5 +49,5 @@ function silence(path: string, { range, code }: Diagnostic, { files }: Project):
   const end = { line, character: (files.linesOf(path)[line] ?? '').trimEnd().length };
   const newText = ` -- tidelock: ignore ${code}`;
   const edit: WorkspaceEdit = { changes: { [files.uriOf(path)]: [{ range: { start: end, end }, newText }] } };
-  return { title: `Silence ${code} in this line`, kind: CodeActionKind.QuickFix, edit };
+  return { title: `Ignore ${code} on this line`, kind: CodeActionKind.QuickFix, edit };
 }

@@ -13,11 +13,13 @@ export async function rename(
   name: string,
   project: Project,
 ): Promise<WorkspaceEdit | undefined> {
-  if (!/^[A-Za-z_]\w*$/.test(name) || RESERVED.has(name)) throw refusal(`'${name}' is no name in Lua`);
+  if (!/^[A-Za-z_]\w*$/.test(name) || RESERVED.has(name))
+    throw refusal(`'${name}' is not a valid Lua identifier`);
   const found = await occurrences(place, project);
-  if (found.length === 0) throw refusal('there is no local variable here');
+  if (found.length === 0) throw refusal('only local variables can be renamed');
   for (const each of found)
-    if (!staysSame(each, name, project)) throw refusal(`'${name}' has another meaning where this is used`);
+    if (!staysSame(each, name, project))
+      throw refusal(`renaming to '${name}' would conflict with another variable of that name`);
   const changes: Record<string, TextEdit[]> = {};
   for (const span of spansOf(found)) {
     const uri = project.files.uriOf(span.start.file);

@@ -68,7 +68,7 @@ export class Project {
       this.#warning = undefined;
       return linters;
     } catch (error) {
-      const warning = `${reasonOf(error)}. Until that is right, scripts are checked without it.`;
+      const warning = `${reasonOf(error)}. Until you fix it, scripts are checked with the default settings.`;
       if (this.#warning !== warning) this.#warn(warning);
       this.#warning = warning;
       return new Linters({}, '/');

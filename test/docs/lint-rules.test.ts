@@ -1,0 +1,20 @@
+/** The reference page of lint rules: its samples do what it says, and it is up to date. */
+import { readFileSync } from 'node:fs';
+import { describe, expect, it } from 'vitest';
+import { lintSample, renderLintRules } from '../../docs/script/lint-rules.ts';
+import { RULES, type RuleName } from '../../src/lint.ts';
+
+describe.each(Object.keys(RULES) as RuleName[])('the rule %s', (name) => {
+  it('reports its incorrect sample, and no other rule does', async () => {
+    expect((await lintSample(name, 'bad')).map(({ rule }) => rule)).toEqual([name]);
+  });
+
+  it('accepts its correct sample', async () => {
+    expect(await lintSample(name, 'good')).toEqual([]);
+  });
+});
+
+it('docs/reference/lint-rules.md is up to date', async () => {
+  const page = readFileSync(new URL('../../docs/reference/lint-rules.md', import.meta.url), 'utf8');
+  expect(page, 'run: npm run docs').toBe(await renderLintRules());
+});
