@@ -1,5 +1,5 @@
 /**
- * Drives one round: feeds replies, timeouts and cancellation to the reducer (see round/), and sends the requests that
+ * Drives one round: feeds replies, timeouts and cancellation to the reducer (see round.ts), and sends the requests that
  * the reducer asks for. It keeps listening after the round is decided, because late grants must be released.
  *
  * The instance timeout decides when to ask the spare instances and when to resend a request. It only ends a round if
