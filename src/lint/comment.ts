@@ -1,10 +1,11 @@
 /**
- * Comments that are for this check:
- * - `-- tidelock: ignore` at the end of a line, or on a line of its own before it; rules may follow, else all are meant
- * - `-- tidelock: ignore-file rule…` anywhere
- * - `-- tidelock: globals name…` for names that something adds to the script before it is sent
+ * Parses the comments that control the linter:
+ * - `-- tidelock: ignore rule…` at the end of a line, or on its own line above it. Without rule names, it silences all
+ *   rules.
+ * - `-- tidelock: ignore-file rule…` anywhere in the script.
+ * - `-- tidelock: globals name…` declares variables that the application adds to the script before sending it.
  *
- * A program with scripts in its strings has them in its own comments, such as `// tidelock: ignore`.
+ * A source file with embedded scripts can use its own comment syntax, such as `// tidelock: ignore`.
  */
 
 import type { Places } from './finding/place.ts';
@@ -17,12 +18,12 @@ const DIRECTIVE =
 
 export interface Directives {
   readonly globals: readonly string[];
-  /** Rules with a name that does not exist, and where they are. */
+  /** The unknown rule names in these comments, with their offsets. */
   readonly unknown: readonly { readonly at: number; readonly name: string }[];
   isIgnored(rule: RuleName, line: number): boolean;
 }
 
-/** The rules that a comment names; undefined for all. */
+/** The rules that a comment names, or undefined for all rules. */
 type Rules = ReadonlySet<string> | undefined;
 
 export function readDirectives(remarks: readonly Remark[], places: Places): Directives {
@@ -33,7 +34,7 @@ export function readDirectives(remarks: readonly Remark[], places: Places): Dire
   for (const { text, start } of remarks) {
     for (const { index, 1: kind, 2: rest = '' } of text.matchAll(DIRECTIVE)) {
       const at = start + index;
-      // What follows a second `--` or ends a long comment is for people.
+      // Ignore the text after a second `--`, which is the author's explanation, and after the end of a block comment.
       const words = rest.split(/--|\]\]|\*\//)[0]?.match(/[\w-]+/g) ?? [];
       if (kind === 'globals') {
         globals.push(...words);

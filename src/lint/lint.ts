@@ -1,4 +1,4 @@
-/** Checks a script or a library of functions without running it. */
+/** Lints a script or function library without running it. */
 import { type ByteString, bytes, fromBuffer, fromText, toText } from '../base/bytes.ts';
 import { checkOptions, optionNames } from '../base/option-name.ts';
 import { hasHead, isLibrary } from '../script/shebang.ts';
@@ -40,7 +40,7 @@ export interface Finding {
   readonly message: string;
 }
 
-/** A finding with the facts that tools need. */
+/** A `Finding` plus the machine-readable details that other parts of tidelock need. */
 export interface Diagnostic extends Finding, Omit<Details, 'fix'> {
   readonly fix?: Fix<Place> | undefined;
 }
@@ -113,7 +113,7 @@ export function lintScript(source: string | Uint8Array, options: LintOptions = {
 
 /** Facts about a script that come from the project around it. */
 export interface ScriptContext {
-  /** Globals that something adds to this script. */
+  /** Globals that the application adds to this script. */
   readonly globals?: readonly string[];
   readonly calls?: readonly CallSite[];
   /** Removes and adds diagnostics. Settings and `ignore` comments apply to the added ones, too. */
@@ -123,7 +123,7 @@ export interface ScriptContext {
 /** Checks one script. */
 export type ScriptLinter = (source: ByteString, context?: ScriptContext) => readonly Diagnostic[];
 
-/** The same for many scripts, for which the sandbox is made only once. */
+/** Creates a linter that can check many scripts with the same options, and builds the sandbox only once. */
 export function scriptLinter(options: LintOptions): ScriptLinter {
   checkOptions(options, OPTIONS, { what: 'lintScript' });
   const { target, globals = [], ignore = [], rules = {} } = options;
@@ -160,7 +160,7 @@ export function scriptLinter(options: LintOptions): ScriptLinter {
 
 const NO_TARGETS: Targets = { versions: [], services: [] };
 
-/** What is found for several versions, each thing once. */
+/** Merges the diagnostics for several target versions, without duplicates. */
 function joined([first = [], ...others]: readonly (readonly Diagnostic[])[]): readonly Diagnostic[] {
   if (others.length === 0) return first;
   const all = [first, ...others].flat();
@@ -168,7 +168,7 @@ function joined([first = [], ...others]: readonly (readonly Diagnostic[])[]): re
   return [...byText.values()].sort((a, b) => a.line - b.line || a.column - b.column);
 }
 
-/** What all scripts have in common. */
+/** The settings that all scripts share. */
 interface Setup {
   readonly sandboxes: Sandboxes;
   readonly target: Target | undefined;
@@ -185,21 +185,21 @@ function defaultSeverity(name: RuleName, services: Targets['services']): Severit
   return isOptional === true ? 'off' : severity;
 }
 
-/** Rules that are silent where one of these others has a finding at the same place. */
+/** Each of these rules is suppressed if one of the listed rules reports the same position. */
 const SAID_BETTER_BY: Partial<Record<RuleName, readonly RuleName[]>> = {
   'never-equal': ['endless-loop'],
   'persistent-key': ['lost-expiry', 'no-expiry'],
   'value-in-keys': ['differs-on-target'],
 };
 
-/** The check of one script. */
+/** Lints one script. */
 class Linter {
   readonly #source: ByteString;
   readonly #setup: Setup;
   readonly #context: ScriptContext;
   readonly #places: Places;
   readonly #isLibrary: boolean;
-  /** By offset and rule, so that each is reported once. */
+  /** Keyed by offset and rule, so that a rule reports each position only once. */
   readonly #found = new Map<string, Diagnostic>();
 
   constructor(source: ByteString, setup: Setup, context: ScriptContext) {
@@ -215,7 +215,7 @@ class Linter {
     const report = this.#reporter(0);
     const places = this.#places;
     const { services, target } = this.#setup;
-    // Only Upstash has this flag. For the other services, the rule refused-by-target reports it.
+    // Only Upstash supports the `allow-key-locking` flag. For other services, `refused-by-target` reports it.
     const acceptsKeyLocking = services.length > 0 && target === undefined;
     const body = checkFirstLine(this.#source, { isLibrary: this.#isLibrary, acceptsKeyLocking }, report);
     const offset = this.#source.length - body.length;
@@ -264,7 +264,7 @@ class Linter {
     };
   }
 
-  /** `offset`: where the text begins whose tree this is. */
+  /** `offset` is where the parsed text starts in the source, after any `#!lua` line. */
   #analyze(
     chunk: Chunk,
     directives: Directives,

@@ -1,4 +1,4 @@
-/** Collects the descriptions of the rules, in the order of the manual. */
+/** Collects the descriptions of all rules, in the order in which the manual lists them. */
 import type { Rule, RuleName } from './finding/rule.ts';
 import { ALWAYS_TRUE } from './rule/always-true.ts';
 import { BYTE_ORDER_MARK } from './rule/byte-order-mark.ts';

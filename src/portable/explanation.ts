@@ -1,11 +1,11 @@
-/** Says in words what a script does that not every server allows, and what to do about it. */
+/** The description and the suggested fix for each portability rule. */
 import { type ByteString, toText } from '../base/bytes.ts';
 import { hashTagOf } from '../base/cluster/hash-slot.ts';
 import type { Rule } from './target/row.ts';
 
 interface Advice {
   readonly problem: string;
-  /** Undefined where it depends on the script. */
+  /** The suggested fix. Undefined if it depends on the script. */
   readonly cure?: string;
   /** The fix is a common hash tag, so it can be illustrated with the script's own keys. */
   readonly suggestsHashTag?: true;
@@ -71,14 +71,19 @@ export function problemOf(rule: Rule): string {
   return ADVICE[rule].problem;
 }
 
-/** What to change, with names of these keys that would be right; undefined where that depends on the script. */
+/**
+ * Returns the suggested fix, or undefined if there is no general one. If the fix is a hash tag, it is illustrated with
+ * these keys.
+ */
 export function cureOf(rule: Rule, keys: readonly ByteString[] = []): string | undefined {
   const { cure, suggestsHashTag } = ADVICE[rule];
   const example = suggestsHashTag ? taggedNames(keys) : undefined;
   return example === undefined ? cure : `${cure}, as in ${example}`;
 }
 
-/** `{user:1}` and `{user:1}:refill` for two keys that begin alike, and have no tags yet. */
+/**
+ * Suggests names such as `{user:1}` and `{user:1}:refill` for two keys that share a prefix and have no hash tags yet.
+ */
 function taggedNames([first, second]: readonly ByteString[]): string | undefined {
   if (first === undefined || second === undefined) return undefined;
   const [one, other] = [toText(first), toText(second)];

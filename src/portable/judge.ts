@@ -1,4 +1,4 @@
-/** Judges what a script did as a target would. */
+/** Decides how a target would respond to a script call or to one of its commands. */
 import { type ByteString, toText } from '../base/bytes.ts';
 import type { Fact, Rule, Source, Target, Verdict } from './target/row.ts';
 import { allowsAllKeys, refusalOf, refusalOfFlag } from './target/target.ts';
@@ -6,19 +6,19 @@ import type { Touched } from './touched-rule.ts';
 
 export interface Judgement {
   readonly verdict: Verdict;
-  /** Undefined where all is fine. */
+  /** The rule that was broken. Undefined if the verdict is `ok`. */
   readonly rule?: Rule;
   readonly reply?: string | undefined;
   readonly note?: string | undefined;
   readonly source?: Source | undefined;
 }
 
-/** From fine to failing. */
+/** The verdicts from best to worst. */
 const SEVERITY: readonly Verdict[] = ['ok', 'unknown', 'differs', 'some-nodes', 'fails'];
 
 const FINE: Judgement = { verdict: 'ok' };
 
-/** The rules that a flag of Dragonfly's switches off. */
+/** The rules that Dragonfly's `allow-undeclared-keys` flag turns off. */
 const OF_UNDECLARED_KEYS = new Set<Rule>(['undeclared-key', 'foreign-key', 'foreign-key-of-strict']);
 
 export function worstOf<Judged extends { readonly verdict: Verdict }>(
@@ -31,16 +31,16 @@ export function worstOf<Judged extends { readonly verdict: Verdict }>(
   );
 }
 
-/** What a call or a command of a script did. */
+/** The thing to judge: a script call, or one command that the script ran. */
 export interface Doing {
-  /** Undefined for the call itself. */
+  /** The command's name. Undefined for the script call itself. */
   readonly command?: string | undefined;
   readonly touched: readonly Touched[];
-  /** Those of the script. */
+  /** The script's flags. */
   readonly flags?: readonly string[] | undefined;
   /** The SHA1 of the script. */
   readonly sha?: string | undefined;
-  /** The script handles errors of the command. */
+  /** The script handles this command's errors, with `redis.pcall`. */
   readonly isProtected?: boolean;
 }
 
@@ -48,7 +48,7 @@ export function judge(
   target: Target,
   { command, touched, flags = [], sha, isProtected = false }: Doing,
 ): Judgement {
-  // The script never starts there, so its commands do not matter.
+  // A `no-cluster` script never starts on this target, so its commands don't matter.
   const exclusion = flags.includes('no-cluster') ? target.rules['no-cluster'] : undefined;
   if (exclusion !== undefined)
     return command === undefined ? judgementOf(target, 'no-cluster', exclusion) : FINE;
@@ -61,7 +61,7 @@ export function judge(
     return worstOf([...ofRules, ...ofFlags]) ?? FINE;
   }
   const refusal = refusalOf(target, command);
-  // The target does not look at the keys of what it refuses.
+  // A target that rejects a command doesn't check its keys.
   if (isProtected && refusal?.verdict === 'fails') return FINE;
   const ofCommand = judgementOf(target, 'command', isProtected ? undefined : refusal);
   const worst = worstOf([ofCommand, ...ofRules]) ?? FINE;

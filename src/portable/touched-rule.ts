@@ -1,4 +1,4 @@
-/** What a script did that not every server allows, whichever server that is: the rules that one call or command touches. */
+/** Determines which portability rules a script call or a command triggers ("touches"), independently of any target. */
 import { type ByteString, EMPTY } from '../base/bytes.ts';
 import { hashSlotOf } from '../base/cluster/hash-slot.ts';
 import { slotOfPattern } from '../base/cluster/pattern-slot.ts';
@@ -11,34 +11,37 @@ import type { Rule } from './target/row.ts';
 export interface ScriptCall {
   /** The keys in KEYS. */
   readonly declared: readonly ByteString[];
-  /** It was called with FCALL. */
+  /** The script was called with FCALL. */
   readonly isFunction?: boolean;
-  /** It begins with `#!lua`. */
+  /** The script starts with `#!lua`. */
   readonly hasShebang?: boolean;
-  /** Those of the first line or of the function, and of a comment `--!df flags=…`. */
+  /** The flags from the `#!lua` line, the function's registration, or a `--!df flags=…` comment. */
   readonly flags?: readonly string[];
 }
 
-/** The flags in a first line such as `#!lua flags=no-writes`, or `--!df flags=allow-undeclared-keys` for Dragonfly. */
+/**
+ * Reads the flags from a first line such as `#!lua flags=no-writes`, or Dragonfly's `--!df
+ * flags=allow-undeclared-keys`.
+ */
 export function flagsIn(source: ByteString): readonly string[] {
   const flags = /^(?:#!lua\b.*?\s|\s*--!df )flags=(\S*)/.exec(source)?.[1] ?? '';
   return flags.split(/[,;]/).filter((flag) => flag !== '');
 }
 
-/** A command that it called. */
+/** A command that a script ran. */
 export interface CommandUse {
-  /** With its name. */
+  /** The arguments, starting with the command name. */
   readonly argv: readonly ByteString[];
   readonly keys: readonly ByteString[];
 }
 
-/** The keys of a request, also of a command that is not known: then there are none. */
+/** Returns the keys in a command's arguments. An unknown command has none. */
 export function keysOf(command: Command | undefined, argv: readonly ByteString[]): readonly ByteString[] {
   const specs = command && resolveSubcommand(command, argv)?.keys;
   return specs === undefined ? [] : (keyPositions(specs, argv) ?? []).map((at) => argv[at] as ByteString);
 }
 
-/** The second word is the only key, whatever the request. */
+/** Whether a command always has exactly one key, as its first argument. */
 export function hasOneKey(command: Command | undefined): boolean {
   const spec = command?.keys?.length === 1 ? command.keys[0] : undefined;
   if (spec === undefined || spec.positionsOf !== undefined || spec.isIn !== undefined) return false;
@@ -48,13 +51,13 @@ export function hasOneKey(command: Command | undefined): boolean {
 
 export interface Touched {
   readonly rule: Rule;
-  /** The key with which it was touched. */
+  /** The key that triggered the rule. */
   readonly key?: ByteString | undefined;
 }
 
 const OF_WHOLE_KEYSPACE = new Set(['keys', 'scan', 'dbsize', 'randomkey', 'flushall', 'flushdb']);
 
-/** The rules that a call touches before the script begins. */
+/** Returns the rules that a script call triggers before any of its code runs. */
 export function touchedByCall({ declared, isFunction, hasShebang }: ScriptCall): Touched[] {
   const rules: readonly (readonly [Rule, boolean])[] = [
     ['function', isFunction === true],
@@ -65,7 +68,9 @@ export function touchedByCall({ declared, isFunction, hasShebang }: ScriptCall):
   return rules.filter(([, isTouched]) => isTouched).map(([rule]) => ({ rule }));
 }
 
-/** The rules that a command touches, each once, without those that depend on its name alone. */
+/**
+ * Returns the rules that a command triggers, each once. Whether a target has the command at all is checked separately.
+ */
 export function touchedByCommand(call: ScriptCall, { argv, keys }: CommandUse): Touched[] {
   const [name = '', ...words] = argv;
   const command = name.toLowerCase();
@@ -105,7 +110,10 @@ function wordAfter(option: string, words: readonly ByteString[]): ByteString | u
   return at < 0 ? undefined : words[at + 1];
 }
 
-/** The patterns of SORT, by the slots of the keys that they form. `BY nosort` forms none; `GET #` is the sorted element. */
+/**
+ * Classifies SORT's BY and GET patterns by the hash slot of the keys they refer to. `BY nosort` refers to no key, and
+ * `GET #` is the sorted element itself.
+ */
 function touchedByPatterns([key = EMPTY, ...words]: readonly ByteString[]): readonly Touched[] {
   const patterns = words.filter((word, i) => {
     const option = words[i - 1]?.toLowerCase();

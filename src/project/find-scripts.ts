@@ -1,4 +1,4 @@
-/** Finds files with scripts: by name, in folders, and by patterns. */
+/** Expands file names, directories and glob patterns to the files that may contain scripts. */
 import { access, constants, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { isDynamicPattern } from 'tinyglobby';
@@ -7,17 +7,17 @@ import { EXCLUDE, FOREIGN, findFiles, PROGRAMS } from './file/find-files.ts';
 
 export interface FoundFile {
   readonly path: string;
-  /** The user has named the file itself, not a folder or a pattern. */
+  /** The user named this file directly, rather than through a directory or a pattern. */
   readonly isNamed: boolean;
 }
 
-/** What is looked for in folders: only Lua files, or also the programs in which scripts may be strings. */
+/** What to find in directories: only Lua files, or also source files that may contain scripts in strings. */
 export type Sought = 'lua' | 'all';
 
 /**
- * The files that these words mean, in the order of the words.
- * @param onEmpty is told about a directory or pattern without files; without it, that is an error
- * @throws Error if a file does not exist, or nothing is found at all
+ * Expands paths and patterns to files, in the order given.
+ * @param onEmpty called for a directory or pattern that matches no files; without this callback, that is an error
+ * @throws Error if a named file doesn't exist, or if nothing is found at all
  */
 export async function findScripts(
   words: readonly string[],
@@ -55,7 +55,8 @@ async function filesOf(word: string, sought: Sought): Promise<readonly string[]>
   const path = withSlashes(word);
   if (found !== undefined) return [path];
   if (!isDynamicPattern(path)) throw new Error(`no such file or directory: ${word}`);
-  // Folders that are named are looked into, whatever they are called.
+  // Search from the pattern's literal prefix, so that a directory the user names is searched even if it is normally
+  // skipped.
   const parts = path.split('/');
   const named = parts.findIndex((part) => isDynamicPattern(part));
   return filesBelow(parts.slice(0, named).join('/') || (named === 0 ? '.' : '/'), [

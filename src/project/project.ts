@@ -1,11 +1,12 @@
 /**
- * The scripts of a project, in Lua files and in the strings of its programs: every tool reads them here.
+ * Reads a project's scripts, from Lua files and from the strings in its source files. The debugger, coverage and the
+ * other tools all use this.
  *
  * ```ts
  * const project = readProject({ root: '.', include: ['lua', 'src'], exclude: [] });
- * project.sent(text); // what a server got: [{ path: 'src/limit.ts', lines: Map { 1 => 12, 2 => 13 } }]
+ * project.sent(text); // locates a script that the server received: [{ path: 'src/limit.ts', lines: Map { 1 => 12 } }]
  *
- * const script = await namedScript('src/limit.ts:TAKE'); // or lua/take.lua; a WholeScript, with the text to run
+ * const script = await namedScript('src/limit.ts:TAKE'); // or lua/take.lua; returns a WholeScript to run
  * originOf(script, 2); // { file: 'src/limit.ts', line: 13 }
  * lineOf(script, { file: 'src/limit.ts', line: 13 }); // 2
  * ```
@@ -38,19 +39,18 @@ import { readAsText, readText } from './file/read-text.ts';
 
 export interface FileOptions {
   readonly root: string;
-  /** Patterns of files. */
+  /** Glob patterns, relative to `root`. */
   readonly include: readonly string[];
   readonly exclude: readonly string[];
 }
 
-/** A Lua file. */
 export interface LuaFile {
-  /** From the project's folder, with `/`. */
+  /** The path relative to the project root, with forward slashes. */
   readonly path: string;
   readonly source: string;
 }
 
-/** A file that has lines of a script, and which of them are which. */
+/** A file that contains lines of a received script, and the mapping from script lines to file lines. */
 export interface SentFile {
   readonly path: string;
   readonly lines: LineMap;
@@ -60,7 +60,7 @@ export function readProject(options: FileOptions): Project {
   return projectReader(options)();
 }
 
-/** Reads a project each time that it is called, unless no file has changed since. */
+/** Returns a function that reads the project, and reuses its last result if no file has changed. */
 export function projectReader(options: FileOptions): () => Project {
   let last: { readonly state: string; readonly project: Project } | undefined;
   return () => {
@@ -90,16 +90,16 @@ function readFiles(paths: readonly string[], root: string): Project {
 
 export class Project {
   readonly luaFiles: readonly LuaFile[];
-  /** The scripts in strings. */
+  /** The scripts embedded in source files. */
   readonly scripts: readonly ProgramScript[];
   readonly #lines: ReadonlyMap<string, Lines>;
-  /** Of each Lua file, those that it includes itself. */
+  /** Maps each Lua file to the files that it includes directly. */
   readonly #includes: ReadonlyMap<string, readonly string[]>;
   readonly #patterns: readonly Pattern[];
   readonly #programs: Programs;
   readonly #sources: ReadonlyMap<string, string>;
 
-  /** @param files their texts, by their paths from the root */
+  /** @param files the contents of each file, keyed by its path relative to the root */
   constructor(files: ReadonlyMap<string, string>, root: string) {
     const ofKind = (isWanted: (path: string) => boolean) => [...files].filter(([path]) => isWanted(path));
     this.luaFiles = ofKind((path) => !isProgram(path)).map(([path, source]) => ({ path, source }));
@@ -111,7 +111,10 @@ export class Project {
     this.#patterns = this.scripts.map(({ pieces }) => patternOf(pieces));
   }
 
-  /** The files in which a text stands that a server got. Empty for that of somebody else. */
+  /**
+   * Finds the files that a script received by the server came from. The result is empty if the script isn't part of
+   * this project.
+   */
   sent(text: string): readonly SentFile[] {
     const lines = linesOf(text);
     const inLua = [...this.#lines].flatMap(([path, own]) => {
@@ -120,19 +123,20 @@ export class Project {
     });
     const maps = inLua.map((file) => file.lines);
     if (maps.length > 0 && hasAllCode(maps, lines)) return inLua;
-    // The rest may be in a file that is too short to be known alone, or in a string that takes in the Lua files.
+    // The remaining lines may be in a file that is too short to recognise on its own, or in a string that interpolates
+    // the Lua files.
     const rest = this.#withIncluded(lines) ?? inPrograms(text, this.#patterns);
     const all = [...inLua, ...rest.filter(({ path }) => !inLua.some((file) => file.path === path))];
     return all.length > 0 ? all : inPrograms(text, this.#otherPatterns(text));
   }
 
-  /** The scripts in strings that this text, which a server got, may be. */
+  /** Returns the embedded scripts that match a script received by the server. */
   scriptsOf(text: string): readonly ProgramScript[] {
     const sent = compact(text);
     return this.scripts.filter((_, i) => matchSent(this.#patterns[i] as Pattern, text, sent) !== undefined);
   }
 
-  /** A Lua file and all that it includes, if the script is made of them. */
+  /** Finds a Lua file that, together with its includes, makes up the script. */
   #withIncluded(script: Lines): readonly SentFile[] | undefined {
     for (const [main, included] of this.#includes) {
       if (included.length === 0) continue;
@@ -148,13 +152,16 @@ export class Project {
     return undefined;
   }
 
-  /** A line of one of the files, from 1. */
+  /** Returns the text of a line (1-based) in one of the project's files. */
   textOf(path: string, line: number): string {
     const source = this.#sources.get(path) ?? this.luaFiles.find((file) => file.path === path)?.source;
     return source?.split(LINE_BREAK)[line - 1] ?? '';
   }
 
-  /** Strings that do not look like scripts, in the programs that have something of this text. */
+  /**
+   * The last resort: patterns for all strings, even those that don't look like scripts, in the source files that
+   * contain part of this text.
+   */
   #otherPatterns(text: string): readonly Pattern[] {
     const longest = text.split(/[\n\r\\'"`]/).sort((a, b) => b.length - a.length)[0] ?? '';
     return [...this.#sources].flatMap(([path, source]) => {
@@ -177,8 +184,10 @@ function inPrograms(text: string, patterns: readonly Pattern[]): readonly SentFi
 }
 
 /**
- * The script that a user names: a Lua file, or `FILE:NAME` for one in a string of a program; the file is enough if it has only
- * one. @throws Error with one line
+ * Reads the script that the user names: a Lua file, or `FILE:NAME` for a script embedded in a source file. `:NAME` is
+ * optional if the file contains only one script.
+ *
+ * @throws Error with a one-line message if the script can't be found or read
  */
 export async function namedScript(word: string): Promise<WholeScript> {
   const { file = word, name } = splitProgramWord(word) ?? {};
@@ -189,7 +198,11 @@ export async function namedScript(word: string): Promise<WholeScript> {
   return script;
 }
 
-/** The script with this name, or the only one of the file. @throws Error with one line */
+/**
+ * Finds the embedded script with this name, or the file's only script if no name is given.
+ *
+ * @throws Error with a one-line message unless exactly one script matches
+ */
 export async function findInProgram(file: string, name: string | undefined): Promise<ProgramScript> {
   const scripts = await scriptsIn(file);
   const shownName = (script: ProgramScript): string => script.name || `${script.origins[0]?.line}`;
@@ -205,13 +218,13 @@ export async function findInProgram(file: string, name: string | undefined): Pro
   return script;
 }
 
-/** The scripts in the strings of a program. */
+/** Returns the scripts embedded in a source file. */
 export async function scriptsIn(file: string): Promise<readonly ProgramScript[]> {
   const source = toText(await readText(file, 'the source file'));
   return readPrograms(new Map([[file, source]]), new Programs('.'));
 }
 
-/** @throws Error with one line for a script that only the running program knows */
+/** @throws Error with a one-line message if part of the script is only known at run time */
 export function checkWhole(script: ProgramScript): ProgramScript {
   const [unknown] = script.unknown;
   if (unknown === undefined) return script;

@@ -1,4 +1,4 @@
-/** The arguments of a call: which of them are keys, and whether the server can get them. */
+/** Validates the arguments of a script call, and splits them into KEYS and ARGV. */
 import type { Word } from '../engine/plain-reply.ts';
 
 export interface Words {
@@ -6,14 +6,14 @@ export interface Words {
   readonly args: readonly (string | Buffer)[];
 }
 
-/** What a function takes. */
+/** The parts of a script's definition that describe its parameters. */
 interface Expected {
   readonly name: string;
   readonly keys: number | 'list';
   readonly requiredArgs?: number;
 }
 
-/** @throws TypeError that says which argument is wrong */
+/** @throws TypeError that names the invalid key or argument */
 export function splitWords(
   { name, keys, requiredArgs = Number.POSITIVE_INFINITY }: Expected,
   all: readonly unknown[],
@@ -38,7 +38,7 @@ export function splitWords(
   return { keys: words.slice(0, keys), args: words.slice(keys) };
 }
 
-/** Numbers become text here, because node-redis refuses them. */
+/** Validates one key or argument. Numbers are converted to strings here, because node-redis rejects them. */
 function wordOf(word: unknown, what: string): string | Buffer {
   if (typeof word === 'string') return word;
   if (typeof word === 'bigint' || (typeof word === 'number' && !Number.isNaN(word))) return String(word);

@@ -1,21 +1,21 @@
 /**
- * The same client, with Buffers for all text of a reply: for scripts that reply with bytes, of which text would lose some. Each
- * kind of client has a way of its own to ask for them.
+ * Wraps a client so that the strings in its replies are Buffers. Scripts with binary replies need this, because
+ * decoding them as UTF-8 loses data. Each client library has its own way to request Buffers.
  */
 import type { Plain, Word } from '../engine/plain-reply.ts';
 import type { ScriptClient } from './call.ts';
 
-/** Methods of clients that their common types do not have. */
+/** The client-specific members that `ScriptClient` doesn't declare. */
 interface Views {
-  /** Only an engine has this; `callBuffer` is also one of ioredis. */
+  /** Identifies an Engine. `callBuffer` alone isn't enough, because ioredis has it too. */
   ioredis?: unknown;
   callBuffer?(name: string, ...words: readonly Word[]): Plain<Buffer>;
   /** ioredis and iovalkey. */
   evalshaBuffer?(...words: readonly unknown[]): Promise<unknown>;
   evalBuffer?(...words: readonly unknown[]): Promise<unknown>;
-  /** node-redis from version 5 on. */
+  /** node-redis 5 and later. */
   withTypeMapping?(types: Readonly<Record<number, unknown>>): ScriptClient;
-  /** node-redis 4; a cluster needs the first key. */
+  /** node-redis 4. Its cluster client also takes the first key, for routing. */
   sendCommand?(...given: readonly unknown[]): Promise<unknown>;
   getSlotMaster?: unknown;
   readonly options?: { readonly legacyMode?: boolean };
@@ -27,10 +27,12 @@ interface EvalOptions {
   readonly arguments: readonly string[];
 }
 
-/** How RESP marks bulk strings and status replies; node-redis maps types by these numbers. */
+/**
+ * The RESP type bytes of bulk strings (`$`) and simple strings (`+`), which node-redis uses as keys in a type mapping.
+ */
 const [BULK, STATUS] = [36, 43];
 
-/** @throws TypeError for a client that has no way to return bytes */
+/** @throws TypeError if the client can't return Buffers */
 export function bufferView(client: ScriptClient): ScriptClient {
   const views = (client ?? {}) as Views;
   if (views.ioredis !== undefined && views.callBuffer !== undefined)
@@ -54,7 +56,7 @@ function engineView(engine: object, call: NonNullable<Views['callBuffer']>): Scr
   } as unknown as ScriptClient;
 }
 
-/** An engine gives the text of status replies as strings. */
+/** Converts status replies to Buffers, because an Engine returns them as strings even from `callBuffer`. */
 function asBuffers(reply: Plain<Buffer>): Plain<Buffer> {
   if (typeof reply === 'string') return Buffer.from(reply);
   return Array.isArray(reply) ? reply.map(asBuffers) : reply;

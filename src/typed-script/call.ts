@@ -1,6 +1,6 @@
 /**
- * Sends scripts with the clients that people have: ioredis, iovalkey, node-redis, alone, with Sentinel or a cluster, and
- * embedded engines.
+ * Sends a script through any supported client: ioredis, iovalkey or node-redis (standalone, Sentinel or cluster),
+ * Upstash, or an embedded Engine.
  */
 import { type EmbeddedEngine, evaluateIn } from '../client/engine.ts';
 import type { Script } from '../client/instance.ts';
@@ -25,7 +25,7 @@ export type ScriptPipeline =
       eval(source: string, options: { readonly keys: string[]; readonly arguments: string[] }): unknown;
     };
 
-/** Clients take bytes, too, but their types differ in how they say so. */
+/** Casts to `string[]`. The clients also accept Buffers, but each declares that differently in its types. */
 const asText = (words: Words['keys']): string[] => words as unknown as string[];
 
 /** Upstash's requests are JSON, which cannot carry arbitrary bytes. */
@@ -41,7 +41,7 @@ function asJsonText(words: Words['keys']): string[] {
   }
 }
 
-/** Runs a script by its digest, and as a whole if the server does not know it. */
+/** Runs a script with EVALSHA, and falls back to EVAL if the server doesn't have it cached. */
 export async function sendTo(client: ScriptClient, script: Script, words: Words): Promise<unknown> {
   const keys = asText(words.keys);
   const args = asText(words.args);
@@ -63,13 +63,13 @@ export async function sendTo(client: ScriptClient, script: Script, words: Words)
   }
 }
 
-/** Engines return integers past 2^53 as bigints, of which the other clients make numbers. */
+/** An Engine returns integers above 2^53 as bigints. Convert them to numbers, as the other clients do. */
 function withNumbers(reply: unknown): unknown {
   if (typeof reply === 'bigint') return Number(reply);
   return Array.isArray(reply) ? reply.map(withNumbers) : reply;
 }
 
-/** Adds a script to the commands of a pipeline or transaction. */
+/** Queues a script in a pipeline or transaction. */
 export function sendIn(pipeline: ScriptPipeline, source: string, words: Words): void {
   const keys = asText(words.keys);
   const args = asText(words.args);

@@ -1,6 +1,6 @@
 /**
- * Makes a function of a Lua script, which runs it on any client. `tidelock bundle` writes such definitions from Lua files,
- * with the names and types of their keys and arguments.
+ * Turns a Lua script into a function that runs it on any client. `tidelock bundle` generates these definitions from Lua
+ * files, with names and types for the keys and arguments.
  */
 import { createHash } from 'node:crypto';
 import type { Word } from '../engine/plain-reply.ts';
@@ -118,7 +118,7 @@ export function defineScript<Args extends readonly unknown[] = readonly Word[], 
   const sent = {
     name,
     source,
-    // Only when it is needed: a program may define many scripts and run few of them.
+    // Computed lazily, because an application may define many scripts and run only a few.
     get sha1(): string {
       return (sha1 ??= createHash('sha1').update(source).digest('hex'));
     },

@@ -1,6 +1,6 @@
 /**
- * Errors of scripts name a line of what the server got, as `user_script:17`. Here they get the file and its line, which
- * is another one if the script consists of several files.
+ * Redis reports script errors at positions such as `user_script:17`. This module replaces them with the user's file and
+ * line. The line number changes too if the script was assembled from several files.
  */
 import { isError } from '../base/error.ts';
 
@@ -16,7 +16,10 @@ export interface FilePart {
 
 const PLACE = /\buser_script:(\d+)/g;
 
-/** The same error, because clients and their users recognise it by its class. */
+/**
+ * Rewrites the positions in an error. It modifies the error in place, because clients and their users recognise errors
+ * by their class.
+ */
 export function withPlaces(error: unknown, parts: readonly FilePart[]): unknown {
   if (!isError(error)) return error;
   const { message, stack } = error;
@@ -26,7 +29,7 @@ export function withPlaces(error: unknown, parts: readonly FilePart[]): unknown 
     error.message = placed;
     if (stack !== undefined) error.stack = stack.replace(message, () => placed);
   } catch {
-    // A frozen error stays as it is.
+    // A frozen error can't be changed, so return it as it is.
   }
   return error;
 }

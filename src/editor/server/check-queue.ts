@@ -1,4 +1,7 @@
-/** Files that are to be checked: each waits once, however often it changes, and an editor's requests come before it. */
+/**
+ * A queue of files to lint. A file is queued once however often it changes, and the editor's requests are served
+ * between checks.
+ */
 export class CheckQueue {
   readonly #check: (path: string) => Promise<void>;
   readonly #fail: (error: unknown) => void;
@@ -17,7 +20,7 @@ export class CheckQueue {
 
   async #run(): Promise<void> {
     this.#isRunning = true;
-    // The set also gives what is added meanwhile.
+    // Iterating a Set also visits the entries that are added during the loop.
     for (const path of this.#waiting) {
       await new Promise((resolve) => setImmediate(resolve));
       this.#waiting.delete(path);

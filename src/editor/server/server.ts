@@ -1,4 +1,4 @@
-/** The language server: answers an editor's requests, and tells it what is wrong whenever a text has changed. */
+/** The language server. It answers the editor's requests, and publishes diagnostics whenever a document changes. */
 import {
   type ClientCapabilities,
   CodeActionKind,
@@ -57,7 +57,7 @@ interface Session {
 export function startServer(connection: Connection): void {
   const documents = new TextDocuments(TextDocument);
   const files = new OpenFiles(documents);
-  // `connection.window` would send a request, which waits for an answer.
+  // `connection.window` would send a request and wait for a response, so send a notification instead.
   const project = new Project(files, (message) =>
     connection.sendNotification(ShowMessageNotification.type, { type: MessageType.Warning, message }),
   );
@@ -70,7 +70,7 @@ export function startServer(connection: Connection): void {
     const { uri, version } = document;
     const lines = files.linesOf(path);
     const linted = await lintOpenFile(path, project);
-    // Otherwise the text has changed meanwhile, and is checked again.
+    // If the document changed while it was being linted, drop the result: another check is already queued.
     if (files.documentOf(path)?.version !== version) return;
     const found = toDiagnostics(path, linted, project);
     const compiles = !linted.some(({ isFatal }) => isFatal);
@@ -78,7 +78,10 @@ export function startServer(connection: Connection): void {
     connection.sendDiagnostics({ uri, version, diagnostics: [...diagnostics] });
   }
 
-  /** Files have changed on the disk: open ones that are parts of the same scripts are checked again. */
+  /**
+   * Handles changes on disk by rechecking the open files that belong to the same scripts, or all of them if the
+   * configuration changed.
+   */
   function readAgain(changed: readonly string[]): void {
     project.refresh();
     const isConfiguration = changed.some((path) => path.endsWith(`/${FILE}`));
@@ -110,7 +113,7 @@ function initialize(connection: Connection, project: Project, session: Session):
     session.phase = 'running';
     session.client = params.capabilities;
     project.open(foldersOf(params));
-    // Our own extension says that it has commands to run and debug scripts.
+    // Our VS Code extension sets this option, because it has commands to run and debug scripts.
     const canRun = params.initializationOptions?.canRun === true;
     const capabilities = { ...CAPABILITIES, ...(canRun && { codeLensProvider: {} }) };
     return { capabilities, serverInfo: { name: 'tidelock', version: VERSION } };
@@ -133,7 +136,7 @@ function foldersOf({ workspaceFolders, rootUri }: InitializeParams): readonly st
 function answerRequests(connection: Connection, project: Project, session: Session): void {
   const at = ({ textDocument, position }: TextDocumentPositionParams): FilePlace =>
     placeOf(project.files.pathOf(textDocument.uri), position);
-  /** The protocol refuses requests before `initialize` and after `shutdown`. */
+  /** Wraps a handler so that it rejects requests before `initialize` and after `shutdown`, as the protocol requires. */
   const served =
     <Params, Result>(answer: (params: Params) => Result) =>
     (params: Params): Result => {

@@ -1,5 +1,8 @@
-/** The interface of VS Code. Only the entry imports it: everything else gets it, in tests another one. */
+/**
+ * The VS Code API. Only the entry point imports `vscode`. Other modules receive it as an argument, so that tests can
+ * pass a fake.
+ */
 export type Code = typeof import('vscode');
 
-/** Says something once in a project, and not again in the next session. */
+/** Shows a message once per workspace, and remembers that across sessions. */
 export type Tell = (message: string) => void;

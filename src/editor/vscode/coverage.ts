@@ -1,17 +1,20 @@
-/** Shows which lines of scripts ran: reads what `tidelock coverage` has written, whoever has started it. */
+/**
+ * Highlights covered and uncovered lines. It watches the report that `tidelock coverage` writes, so it works however
+ * the command was started.
+ */
 import { isAbsolute, join } from 'node:path';
 import type { Disposable, Memento, TextEditor, Uri } from 'vscode';
 import type { Code } from './code.ts';
 import { findTidelock } from './installed-tidelock.ts';
 import { MISSING } from './language-server.ts';
 
-/** Where the command writes by default, below the folder of the project. */
+/** The default path of the coverage report, relative to the workspace folder. */
 const REPORT = 'coverage/lua/lcov.info';
 
-/** How often each line ran, by the line from 1. */
+/** Maps each line number (1-based) to its execution count. */
 type Lines = ReadonlyMap<number, number>;
 
-/** The files of a report in the format of lcov. */
+/** Parses an lcov report into line counts per file. */
 export function readReport(text: string, folder: string): ReadonlyMap<string, Lines> {
   const files = new Map<string, Map<number, number>>();
   let lines = new Map<number, number>();
@@ -73,7 +76,10 @@ export function registerCoverage(code: Code, memory: Memento): readonly Disposab
   ];
 }
 
-/** Asks once for the command that runs the tests, and runs it in a terminal; its report is then shown. */
+/**
+ * Asks for the test command, suggesting the last one used, and runs it with coverage in a terminal. The file watcher
+ * then shows the report.
+ */
 async function runTests({ window, workspace }: Code, memory: Memento): Promise<void> {
   const folder = workspace.workspaceFolders?.[0]?.uri.fsPath;
   if (folder === undefined || findTidelock(folder) === undefined) {

@@ -1,4 +1,7 @@
-/** The entry of the VS Code extension. It needs an editor; what it calls is tested without one. */
+/**
+ * The entry point of the VS Code extension. This file needs a running editor, but the modules it calls are tested
+ * without one.
+ */
 import * as code from 'vscode';
 import { LanguageClient, TransportKind } from 'vscode-languageclient/node';
 import { registerCoverage } from './coverage.ts';

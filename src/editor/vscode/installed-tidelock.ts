@@ -1,19 +1,25 @@
-/** Finds the tidelock of the user's project: what an editor shows is then what the project's tests and CI say. */
+/**
+ * Finds the copy of tidelock that is installed in the user's project, so that the editor reports the same as the
+ * project's tests and CI.
+ */
 import { execFile } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 
-/** The command of the package that a folder or one above it has. */
+/** Returns the path of tidelock's CLI in the `node_modules` of this directory or a parent. */
 export function findTidelock(folder: string): string | undefined {
   const command = join(folder, 'node_modules/tidelock/dist/cli.js');
   if (existsSync(command)) return command;
   return dirname(folder) === folder ? undefined : findTidelock(dirname(folder));
 }
 
-/** How a program runs with the Node of the editor. */
+/** The environment variable that makes the editor's Electron binary run as plain Node. */
 export const AS_NODE = { ELECTRON_RUN_AS_NODE: '1' };
 
-/** Whether it has a subcommand, which an older version may not. (With `--help`, it would show what there is.) */
+/**
+ * Whether the CLI has a subcommand, which an older version may lack. This runs `help NAME`, because `NAME --help` would
+ * succeed and print the general help.
+ */
 export function hasSubcommand(command: string, name: string): Promise<boolean> {
   const env = { ...process.env, ...AS_NODE };
   return new Promise((resolve) => {

@@ -1,4 +1,7 @@
-/** Starts the language server of the project's tidelock; without one, says so when somebody writes a script. */
+/**
+ * Starts the language server from the project's own tidelock. If there is none, it tells the user as soon as they open
+ * a Redis script.
+ */
 import type { Disposable, TextDocument } from 'vscode';
 import type { Code, Tell } from './code.ts';
 import { findTidelock, hasSubcommand } from './installed-tidelock.ts';
@@ -9,13 +12,13 @@ export interface Client {
   sendRequest(method: string, params: object): Promise<unknown>;
 }
 
-/** The names of a script's keys and arguments: `stock , count`. */
+/** Asks the language server for the names of a script's keys and arguments, such as `stock , count`. */
 export async function wordNames(client: Client | undefined, program: string): Promise<string | undefined> {
   const names = await client?.sendRequest('tidelock/words', { program }).catch(() => undefined);
   return typeof names === 'string' ? names : undefined;
 }
 
-/** Makes the client of a server that this module of Node runs, in a folder. */
+/** Creates a language client whose server is the given Node module, running in the given directory. */
 export type ConnectClient = (module: string, folder: string) => Client;
 
 export const MISSING =
@@ -25,7 +28,7 @@ export const OLD =
 
 const SCRIPT = /\b(?:redis|server)\.p?call\b/;
 
-/** Resolves to the running client; undefined if the project has none. */
+/** Resolves to the running client, or to undefined if the project has no tidelock with a language server. */
 export async function startLanguageServer(
   { workspace }: Code,
   connect: ConnectClient,

@@ -1,4 +1,7 @@
-/** Stands in the extension for a package that the language client only needs to watch operations on files. */
+/**
+ * A stub for minimatch in the extension's bundle. The language client only needs it for file operation events, which we
+ * don't use.
+ */
 exports.Minimatch = class {
   constructor() {
     throw new Error(

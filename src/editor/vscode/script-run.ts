@@ -1,4 +1,4 @@
-/** Runs and debugs scripts with the debugger of the project's tidelock: asks for keys and arguments, and remembers them. */
+/** Runs and debugs scripts with the project's own tidelock. It prompts for keys and arguments, and remembers them. */
 import { dirname } from 'node:path';
 import type { DebugConfiguration, DebugSession, Disposable, Memento, WorkspaceFolder } from 'vscode';
 import { splitQuotedWords } from '../../base/quoted-words.ts';
@@ -10,11 +10,11 @@ import { MISSING } from './language-server.ts';
 
 const TYPE = 'tidelock';
 
-/** What the questions for keys and arguments need. */
+/** The dependencies of the prompt for keys and arguments. */
 export interface Answers {
-  /** Keeps them for the next time. */
+  /** Stores the user's input for the next run. */
   readonly memory: Memento;
-  /** How the script calls them. */
+  /** Returns the names that the script uses for its keys and arguments. */
   readonly namesOf: (program: string) => Promise<string | undefined>;
 }
 
@@ -54,7 +54,7 @@ function folderOf(folder: WorkspaceFolder | undefined, { program = '.' }: DebugC
   return folder?.uri.fsPath ?? dirname(program);
 }
 
-/** F5 without a launch.json means the open file. */
+/** Fills in the defaults. Pressing F5 without a launch.json debugs the open file. */
 function withProgram(given: DebugConfiguration, file: string | undefined): DebugConfiguration {
   const configuration = {
     ...given,
@@ -70,7 +70,10 @@ function isScriptToAsk({ program, command, keys, args }: DebugConfiguration): bo
   return program !== undefined && command === undefined && keys === undefined && args === undefined;
 }
 
-/** Asks for the words of the script, in the form of redis-cli --eval. Undefined if the user has thought better of it. */
+/**
+ * Prompts for the script's keys and arguments, in the syntax of `redis-cli --eval`. Returns undefined if the user
+ * cancels.
+ */
 async function withWords(
   { window, workspace }: Code,
   given: DebugConfiguration,
@@ -102,7 +105,7 @@ async function withWords(
   return { ...given, ...wordsIn(line, isOfFunctions) };
 }
 
-/** `stock , 2`; a comma right behind a key is taken as one, too. */
+/** Parses input such as `stock , 2` into keys and arguments. The space before the comma is optional. */
 export function wordsIn(
   line: string,
   isOfFunctions: boolean,

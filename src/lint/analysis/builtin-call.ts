@@ -1,4 +1,4 @@
-/** Looks at calls of functions of the sandbox: the arguments that they accept, and what they return. */
+/** Checks calls of the sandbox's built-in functions, and infers their results. */
 
 import { toNumber } from '../../vm/index.ts';
 import type { Report } from '../finding/rule.ts';
@@ -36,7 +36,10 @@ const CHECKS: Readonly<Record<string, Check>> = {
   ipairs: (args) => iterate('ipairs', args),
 };
 
-/** Reports what is wrong with the call. Returns what is known of the result, or undefined if it is as usual. */
+/**
+ * Reports problems with a call. Returns the inferred result, or undefined if the function's usual result (`resultOf`)
+ * applies.
+ */
 export function checkBuiltinCall(
   name: string,
   args: Passed,
@@ -50,7 +53,7 @@ export function checkBuiltinCall(
   return Object.hasOwn(CHECKS, name) ? CHECKS[name]?.(args, call, around) : undefined;
 }
 
-/** Reports an argument of another type, in the words of Lua. */
+/** Reports a first argument of the wrong type, with the message that Lua would raise. */
 function checkFirstArgument(name: string, { values, places }: Passed, report: Report): void {
   const needed = NEEDED_BY.get(name);
   const [value] = values;
@@ -60,7 +63,7 @@ function checkFirstArgument(name: string, { values, places }: Passed, report: Re
   if (wrong !== 0) reportFirstArgument(name, { needed, types: wrong, at }, report);
 }
 
-/** Numbers are also strings, and strings that look like numbers are also numbers. */
+/** Returns the types that a parameter rejects. Lua coerces numbers to strings, and numeric strings to numbers. */
 function wrongTypes(value: Value, needed: 'string' | 'number' | 'table'): number {
   if (needed === 'table') return refusedTypes(value, TYPE.table);
   const isWord = typeof value.constant === 'string' && toNumber(value.constant) === undefined;
@@ -95,7 +98,7 @@ function callCommand(
   return hasOtherReplies ? UNKNOWN : reply;
 }
 
-/** The elements of a list, as arguments or results. */
+/** Checks a call of `unpack`, which returns an unknown number of values. */
 function unpacked({ values }: Passed, call: Call, { settings }: Surroundings): Value {
   checkUnpackLimit(values, call, settings.report);
   const [list] = values;
@@ -111,7 +114,7 @@ function iterate(name: string, { values: [value] }: Passed): Value {
   });
 }
 
-/** It takes a level, and then the message. */
+/** Checks that `redis.log` gets a level and then a message. */
 function checkLog({ values, isOpen }: Passed, call: Call, { settings }: Surroundings): undefined {
   const isWrong =
     (values.length < 2 && !isOpen) ||

@@ -1,11 +1,11 @@
-/** Finds the functions that a library registers, and their flags. */
+/** Finds the functions that a function library registers, and their flags. */
 import type { Block, Expression, FunctionBody, Variable } from '../syntax/tree.ts';
 import type { Callback } from '../value/frame.ts';
 
-/** By the function, or by the variable that holds it. */
+/** The registered functions, keyed by the function's body or by the variable that holds it. */
 export type Callbacks = ReadonlyMap<FunctionBody | Variable, Callback>;
 
-/** Looks at the calls of redis.register_function that stand directly in the library. */
+/** Collects the `redis.register_function` calls at the top level of a library. */
 export function findCallbacks({ statements }: Block): Callbacks {
   const found = new Map<FunctionBody | Variable, Callback>();
   for (const statement of statements) {
@@ -32,7 +32,7 @@ interface Registered {
   readonly flags?: Expression | undefined;
 }
 
-/** A name and a function, or a table of named arguments. */
+/** Reads the arguments of `register_function`: either a name and a function, or one table of named arguments. */
 function readArguments([first, second]: readonly Expression[]): Registered {
   if (first?.kind !== 'table') return { callback: second };
   const named = (name: string): Expression | undefined =>

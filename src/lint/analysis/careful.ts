@@ -1,6 +1,6 @@
 /**
- * Finds tests that are right only together with others of the same condition: `v == nil or v == false`, where one half is never
- * true, and `list and #list > 0`, where the first half is always true.
+ * Finds tests that would be reported on their own, but are fine as part of a larger condition. In `v == nil or v ==
+ * false`, the first half is never true, and in `list and #list > 0` it is always true.
  */
 
 import { isSame, textOf } from '../syntax/request.ts';
@@ -9,9 +9,9 @@ import { calledName } from '../syntax/variable-use.ts';
 import { walk } from '../syntax/walk.ts';
 
 interface Tests {
-  /** Tests that another part of the condition completes. */
+  /** Tests that another part of the condition makes correct. */
   readonly completed: readonly Expression[];
-  /** Comparisons with nil or false whose subject another part uses. */
+  /** Comparisons with nil or false that guard a value which another part of the condition uses. */
   readonly guards: readonly Expression[];
 }
 
@@ -29,7 +29,7 @@ export function classifyTests(e: Operation): Tests {
   });
   const completed = parts.flatMap((part) => {
     const compared = comparedWith(part, 'nil');
-    // In `v ~= nil and v == wanted`, false fails the second test.
+    // In `v ~= nil and v == wanted`, the second test also rules out false.
     const isOnlyEqual = (other: Expression): boolean =>
       other.kind === 'binary' && other.operator === '==' && other !== part && keyOf(other.left) === compared;
     if (compared !== undefined)
@@ -46,7 +46,7 @@ export function classifyTests(e: Operation): Tests {
   return { completed, guards };
 }
 
-/** `v == 0` and `v == '0'` */
+/** Whether two tests compare one value with a number and with its string form, as `v == 0` and `v == '0'` do. */
 function areTwins(a: Expression, b: Expression): boolean {
   if (a.kind !== 'binary' || b.kind !== 'binary' || a.right.kind === b.right.kind) return false;
   const [one, other] = [textOf(a.right), textOf(b.right)];
@@ -61,20 +61,20 @@ function partsOf(e: Expression, operator: string): readonly Expression[] {
   return [...partsOf(e.left, operator), ...partsOf(e.right, operator)];
 }
 
-/** What a part compares with false, or tests itself. */
+/** Returns the `v` in `v`, `not v` or `v == false`. */
 function falsySubject(e: Expression): string | undefined {
   if (e.kind === 'unary' && e.operator === 'not') return keyOf(e.operand);
   return comparedWith(e, 'false') ?? keyOf(e);
 }
 
-/** `v` in `v == nil` */
+/** Returns the `v` in `v == nil` or `v == false`, and likewise for `~=`. */
 function comparedWith(e: Expression, kind: 'nil' | 'false'): string | undefined {
   if (e.kind !== 'binary' || (e.operator !== '==' && e.operator !== '~=')) return undefined;
   if (e.right.kind === kind) return keyOf(e.left);
   return e.left.kind === kind ? keyOf(e.right) : undefined;
 }
 
-/** The same text for the same variable, or the same field of one. */
+/** Returns a string that identifies a variable or a field access, for comparing expressions. */
 function keyOf(e: Expression | undefined): string | undefined {
   if (e?.kind === 'name') return e.name;
   if (e?.kind !== 'index') return undefined;

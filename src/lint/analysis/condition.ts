@@ -1,16 +1,18 @@
-/** What a condition says about variables: in `if v then`, `v` is neither nil nor false. */
+/** Type narrowing by conditions: inside `if v then`, `v` is neither nil nor false. */
 import type { Expression, Variable } from '../syntax/tree.ts';
 import type { Environment } from '../value/frame.ts';
 import { FALSY, narrow, TYPE, UNKNOWN, union, type Value } from '../value/value.ts';
 
 export interface Branches {
   readonly value: Value;
-  /** What is known if it is true, or false. Undefined if that never happens. */
+  /**
+   * The variables' values when the condition is true, and when it is false. Undefined if that outcome is impossible.
+   */
   readonly whenTrue: Environment | undefined;
   readonly whenFalse: Environment | undefined;
 }
 
-/** Types by the names that the function `type` returns. */
+/** Maps the names that Lua's `type()` returns to TYPE bits. */
 const TYPE_OF: Readonly<Record<string, number>> = {
   nil: TYPE.nil,
   boolean: TYPE.true | TYPE.false,
@@ -21,7 +23,7 @@ const TYPE_OF: Readonly<Record<string, number>> = {
   userdata: TYPE.other,
 };
 
-/** What is known after an expression without `and`, `or` and `not`. `peek` gives the values of simple expressions. */
+/** Narrows the variables by a condition that has no `and`, `or` or `not`. `peek` evaluates simple expressions. */
 export function refined(
   e: Expression,
   value: Value,
@@ -40,12 +42,12 @@ export function refined(
   return isNegated ? { value, whenTrue: whenFalse, whenFalse: whenTrue } : { value, whenTrue, whenFalse };
 }
 
-/** A function that the sandbox does not have, and that the script looks for before it uses it. */
+/** Whether the value is a function that the sandbox lacks. Scripts may test for such a function before they call it. */
 function isMissing({ types, name }: Value): boolean {
   return types === TYPE.nil && name !== undefined;
 }
 
-/** A variable, and the types that it has if the expression is true (or, for `~=`, false). */
+/** Returns the variable that a condition tests, and its types if the condition is true (or false, for `~=`). */
 function claimOf(e: Expression, peek: (e: Expression) => Value): readonly [Variable, number] | undefined {
   if (e.kind === 'name') return e.variable && [e.variable, ~FALSY];
   if (e.kind !== 'binary' || (e.operator !== '==' && e.operator !== '~=')) return undefined;
@@ -55,14 +57,14 @@ function claimOf(e: Expression, peek: (e: Expression) => Value): readonly [Varia
   return typeClaim(left, right) ?? typeClaim(right, left);
 }
 
-/** Of two variables that are equal, the right one has a type of the left one, too. */
+/** Narrows `b` in `a == b` to the types of `a`. */
 function withRightOf(e: Expression, environment: Environment, peek: (e: Expression) => Value): Environment {
   if (e.kind !== 'binary' || e.left.kind !== 'name' || e.right.kind !== 'name') return environment;
   const { variable } = e.right;
   return variable === undefined ? environment : withTypes(environment, variable, peek(e.left).types);
 }
 
-/** `type(v) == 'string'` */
+/** Recognises `type(v) == 'string'`. */
 function typeClaim(call: Expression, name: Expression): readonly [Variable, number] | undefined {
   if (call.kind !== 'call' || name.kind !== 'string' || call.callee.kind !== 'name') return undefined;
   const [argument] = call.args;
@@ -73,8 +75,8 @@ function typeClaim(call: Expression, name: Expression): readonly [Variable, numb
 }
 
 /**
- * The types that the variable still may have if the claim is wrong. `v == 'a'` being wrong does not say that `v` is no
- * string; only nil, true and false are single values.
+ * Returns the types that the variable can still have if the test fails. If `v == 'a'` fails, `v` may still be another
+ * string. Only nil, true and false are single values that a failed comparison rules out.
  */
 function excludedBy(e: Expression, types: number): number {
   const saysAll =
@@ -88,7 +90,7 @@ function withTypes(environment: Environment, variable: Variable, types: number):
   return narrowed === value ? environment : new Map(environment).set(variable, narrowed);
 }
 
-/** What is known where two ways meet. */
+/** Merges two environments where control flow joins. */
 export function joined(a: Environment | undefined, b: Environment | undefined): Environment | undefined {
   if (a === undefined || b === undefined || a === b) return a ?? b;
   const both = new Map<Variable, Value>();

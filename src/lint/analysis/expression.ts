@@ -1,4 +1,7 @@
-/** Goes through expressions: finds out what their values can be, and reports what cannot be right. */
+/**
+ * Abstract interpretation of expressions: infers the values that they can have, and reports operations that must be
+ * wrong.
+ */
 
 import { checkAlwaysTrue } from '../rule/always-true.ts';
 import { reportEmptyObject } from '../rule/empty-object.ts';
@@ -58,25 +61,28 @@ export class ExpressionAnalyzer {
   readonly #settings: Settings;
   readonly #names: GlobalNames;
   readonly #define: (body: FunctionBody) => Definition;
-  /** The values of the elements of tables, for the check of the reply. */
+  /** The inferred values of the items in table constructors, for checking the script's reply. */
   readonly values = new Map<Expression, Value>();
   /** Comparisons that always have the same result. */
   readonly settled = new Set<Expression>();
-  /** Tests that others complete, so that they are no mistakes. */
+  /** Tests that another part of their condition makes correct, so they aren't reported. */
   readonly #careful = new Set<Expression>();
   /** Comparisons with nil or false whose subject is used again in the same condition. */
   readonly #guards = new Set<Expression>();
-  /** Lists whose length the script has looked at. */
+  /** Arrays whose length the script has checked. */
   #measured = new Set<Variable>();
-  /** What the script knows of keys. */
+  /** Tracks which Redis keys the script knows to exist. */
   readonly absences: Absences;
   readonly arrays = new GrowingArrays();
   environment: Environment = new Map();
-  /** Local functions that keep their value. The environment is copied at each change, and large scripts have dozens of them. */
+  /**
+   * Local functions that are never reassigned. They are kept out of `environment`, because that is copied on every
+   * change and large scripts have dozens of functions.
+   */
   functions = new Map<Variable, Value>();
   frame: Frame;
 
-  /** `define` goes through the body of a function. */
+  /** `define` analyses the body of a function. */
   constructor(settings: Settings, frame: Frame, define: (body: FunctionBody) => Definition) {
     this.#settings = settings;
     this.#names = new GlobalNames(settings);
@@ -124,7 +130,7 @@ export class ExpressionAnalyzer {
     }
   }
 
-  /** Evaluates a list; the last expression may have any number of values. */
+  /** Evaluates an expression list. As in Lua, the last expression may yield any number of values. */
   list(expressions: readonly Expression[]): Passed {
     let mayBeNothing: number | undefined;
     const values: Value[] = [];
@@ -138,7 +144,7 @@ export class ExpressionAnalyzer {
       const isLast = i === expressions.length - 1;
       const others = isLast && rest !== undefined ? rest : [];
       isOpen = others === 'unknown';
-      // What may return nothing at all is not counted.
+      // Skip a last expression that may yield no value at all.
       const isSomething = value.types !== UNKNOWN.types || value.elements !== undefined || value.isMade;
       if (!isOpen || isSomething === true) values.push(value);
       if (others !== 'unknown') values.push(...others);
@@ -164,7 +170,7 @@ export class ExpressionAnalyzer {
     return variable && this.arrays.annotate(variable, this.#valueOf(variable)).growsWith;
   }
 
-  /** KEYS as a whole, so that all its elements may be used. */
+  /** Notes that KEYS or ARGV is used as a whole table, so any of its elements may be used. */
   #whole(value: Value): Value {
     if (value.table?.kind === 'words') value.table.usage.isOpen = true;
     return value;
@@ -193,7 +199,7 @@ export class ExpressionAnalyzer {
     return this.#element(e, object, key);
   }
 
-  /** An element of KEYS, ARGV or a reply. */
+  /** Evaluates an element of KEYS, ARGV or an array reply. */
   #element(e: Index, list: Value, { constant: position, types }: Value): Value {
     const { report } = this.#settings;
     const usage = list.table?.kind === 'words' ? list.table.usage : undefined;
@@ -211,7 +217,7 @@ export class ExpressionAnalyzer {
 
   #call(e: Call): Value {
     const callee = this.evaluate(e.callee);
-    // A length that is only passed on has not been looked at.
+    // Passing `#list` as an argument doesn't count as checking the length.
     const hasLength = e.args.some((arg) => arg.kind === 'unary' && arg.operator === '#');
     const args = hasLength ? this.measuredWithin(() => this.list(e.args)) : this.list(e.args);
     const wrong = refusedTypes(callee, TYPE.function | TYPE.table, TYPE.true | TYPE.number | TYPE.string);
@@ -238,7 +244,7 @@ export class ExpressionAnalyzer {
       : result;
   }
 
-  /** Replies that may be empty, alone or in a table, become {} in JSON. */
+  /** Reports array replies that may be empty, also inside a table, because cjson encodes them as `{}`. */
   #checkEncoded(e: Expression | undefined, value: Value | undefined): void {
     if (e?.kind === 'table')
       for (const item of e.items) this.#checkEncoded(item.value, this.values.get(item.value));
@@ -246,7 +252,7 @@ export class ExpressionAnalyzer {
       reportEmptyObject(startOf(e), this.#settings.report);
   }
 
-  /** Whether a reply or a list of JSON may be empty, and nobody has looked. */
+  /** Whether an array reply or a decoded JSON array may be empty here, because the script hasn't checked its length. */
   #mayBeEmpty([list, second]: readonly Expression[], value: Value = UNKNOWN): boolean {
     const { table } = value;
     const isOpen = table?.kind === 'list' ? table.length !== 'given' : isDecoded(fixedValue(list));
@@ -254,12 +260,15 @@ export class ExpressionAnalyzer {
     return list?.kind !== 'name' || list.variable === undefined || !this.#measured.has(list.variable);
   }
 
-  /** The script looks at the length of a list, or at its first element. */
+  /** Records that the script checks an array's length or its first element. */
   #measure(list: Expression | undefined): void {
     if (list?.kind === 'name' && list.variable !== undefined) this.#measured.add(list.variable);
   }
 
-  /** After `for i = 1, #list do … end`, the list may still be empty. */
+  /**
+   * Runs `part`, then forgets the length checks inside it. After `for i = 1, #list do … end`, the array may still be
+   * empty.
+   */
   measuredWithin<Result>(part: () => Result): Result {
     const before = new Set(this.#measured);
     const result = part();
@@ -276,7 +285,7 @@ export class ExpressionAnalyzer {
     return returns;
   }
 
-  /** Methods are those of strings, unless the script makes objects. */
+  /** Evaluates `object:name(…)`. Only string methods are known; methods of the script's own objects are not checked. */
   #method(e: Method): Value {
     const object = this.evaluate(e.object);
     const { values, isOpen } = this.list(e.args);
@@ -334,7 +343,9 @@ export class ExpressionAnalyzer {
     for (const test of guards) this.#guards.add(test);
   }
 
-  /** `and` and `or`, whose right side is only evaluated for some values of the left one. */
+  /**
+   * Evaluates `and` and `or`, which short-circuit: the right side is only evaluated for some values of the left side.
+   */
   #choice(e: Operation): Value {
     this.#noteTests(e);
     const before = this.environment;
@@ -351,8 +362,8 @@ export class ExpressionAnalyzer {
   }
 
   /**
-   * What is known after a condition, for each of its results. `isTest`: the value decides what happens, so that one that
-   * is always true is a mistake.
+   * Evaluates a condition, and returns the environment for each outcome. `isTest` means that the value controls a
+   * branch, so a value that is always true is reported.
    */
   branches(e: Expression, isTest = true, isNegated = false): Branches {
     if (e.kind === 'group') return this.branches(e.inner, isTest);
@@ -385,7 +396,7 @@ export class ExpressionAnalyzer {
       : { value, whenTrue: joined(left.whenTrue, right.whenTrue), whenFalse: right.whenFalse };
   }
 
-  /** The value of a simple expression, without looking for mistakes again. */
+  /** Returns the value of a name or literal, without reporting anything a second time. */
   #peek(e: Expression): Value {
     if (e.kind === 'name') return e.variable === undefined ? UNKNOWN : this.#valueOf(e.variable);
     if (e.kind === 'string' || e.kind === 'number') return constant(e.value);
@@ -393,7 +404,10 @@ export class ExpressionAnalyzer {
     return e.kind === 'true' || e.kind === 'false' ? ofType(TYPE[e.kind]) : UNKNOWN;
   }
 
-  /** By its first field that says so; the text of a status is a string. */
+  /**
+   * Determines the reply type of a table from its first special field, such as `err` or `ok`. A status reply needs a
+   * string in `ok`.
+   */
   #formOf({ items }: TableConstructor): number {
     const field = items.find(({ key }) => key?.kind === 'string' && REPLY_FIELDS.has(key.value));
     if (field?.key?.kind !== 'string') return FORM.list;

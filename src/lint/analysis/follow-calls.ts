@@ -25,7 +25,7 @@ const FOLLOWING_RULES: ReadonlySet<RuleName> = new Set([
 ]);
 
 export class CallFollower implements HelperCalls {
-  /** In the order in which their definitions end, so callees precede their callers. */
+  /** The script's functions, in the order in which their definitions end, so callees precede their callers. */
   readonly #functions = new Map<FunctionBody, Environment>();
   readonly #calls = new Map<FunctionBody, Map<Call, Arguments>>();
   readonly #plainUses = new Map<Variable, Set<Expression>>();
@@ -76,8 +76,9 @@ export class CallFollower implements HelperCalls {
 }
 
 /**
- * What a function can rely on in a parameter. If callers pass different types, other parameters may tell them apart, so no type
- * is assumed. Constants and missing arguments select branches, and other scripts that share the function pass other ones.
+ * Merges the values that callers pass for one parameter. If they pass different types, the function may tell them apart
+ * by another parameter, so no type is assumed. Constants and missing arguments are not relied on either: they select
+ * branches, and other scripts that share the function may pass different ones.
  */
 function joinArguments(values: readonly Value[]): Value {
   const all = values.reduce(union);
@@ -89,7 +90,10 @@ function joinArguments(values: readonly Value[]): Value {
   return changed(all, { likely: all.likely & ~TYPE.nil, repliedAt: undefined });
 }
 
-/** Whether a second pass can find anything with this value. Key names and the script's own tables do not help. */
+/**
+ * Whether analysing a function again with this argument could find anything new. Key names and the script's own tables
+ * can't.
+ */
 function isInformative(value: Value, isOnlyPassedOn: boolean): boolean {
   const { types, sources, table, growsWith, json, fraction, size } = value;
   if (growsWith !== undefined || json !== undefined || table !== undefined) return true;

@@ -1,4 +1,4 @@
-/** Looks up global variables and the members of libraries. */
+/** Resolves global variables and library members against the sandbox. */
 
 import type { LuaTable } from '../../vm/index.ts';
 import { reportUnknownFunction } from '../rule/unknown-function.ts';
@@ -48,7 +48,9 @@ export class GlobalNames {
     return UNKNOWN;
   }
 
-  /** A member of a library; nil with its name if there is none. */
+  /**
+   * Looks up a library member. A missing member is either reported here, or returned as a nil that carries its name.
+   */
   member({ name: owner, members }: LibraryFacts, name: string, written: Expression): Value {
     if (owner === '_G') return this.find(name, written, members);
     const known = memberOf(members, name, owner);
@@ -58,7 +60,7 @@ export class GlobalNames {
   }
 }
 
-/** Nothing is known yet of the use of KEYS or ARGV. */
+/** Creates an empty usage record for KEYS or ARGV. */
 export function usage(source: WordUsage['source'], name: string): WordUsage {
   return { source, name, positions: new Map(), isOpen: false };
 }

@@ -1,4 +1,4 @@
-/** Looks at operators: the types that they accept, and what they return. */
+/** Checks the operand types of binary operators, and infers their results. */
 
 import { FOLD } from '../../vm/code/folding.ts';
 import { toNumber } from '../../vm/index.ts';
@@ -24,9 +24,9 @@ import {
   type Value,
 } from '../value/value.ts';
 
-/** What no operator but `==` takes. */
+/** Types that arithmetic and concatenation never accept. */
 const ODD = TYPE.true | TYPE.function | TYPE.table;
-/** Longer strings are not joined here. */
+/** Concatenated constants longer than this are not folded. */
 const MAX_TEXT = 1000;
 const FOLDS: Partial<Record<Binary, (a: number, b: number) => number>> = {
   '+': FOLD.add,
@@ -37,7 +37,7 @@ const FOLDS: Partial<Record<Binary, (a: number, b: number) => number>> = {
   '^': FOLD.power,
 };
 
-/** The result of an operator between two values, except `and` and `or`. */
+/** Checks a binary operation other than `and` and `or`, and returns its result. */
 export function operate(e: Operation, left: Value, right: Value, report: Report): Value {
   switch (e.operator) {
     case '==':
@@ -72,7 +72,7 @@ function concatenate(e: Operation, left: Value, right: Value, report: Report): V
   return changed(constant(text), { sources });
 }
 
-/** About how large the result is. */
+/** Estimates the magnitude of the result. */
 function sizeOf(operator: Binary, left: Value, right: Value): number | undefined {
   if (operator === '+') return Math.max(left.size ?? 0, right.size ?? 0);
   if (left.size === undefined || right.size === undefined) return undefined;
@@ -90,7 +90,7 @@ function calculate(e: Operation, left: Value, right: Value, report: Report): Val
   if (typeof left.constant === 'number' && typeof right.constant === 'number' && fold !== undefined)
     return constant(fold(left.constant, right.constant));
   let fraction = fractionOf([left, right]);
-  // To divide by a constant changes the unit, and then the fraction is often meant to be lost.
+  // Dividing by a constant usually converts a unit, and then dropping the fraction is often intended.
   if (e.operator === '/' && !isPairCount(e.left, right))
     fraction = right.constant === undefined ? 'likely' : (fraction ?? 'possible');
   return changed(NUMBER, {
@@ -100,7 +100,10 @@ function calculate(e: Operation, left: Value, right: Value, report: Report): Val
   });
 }
 
-/** `#ARGV / 3`, `(#ARGV - 1) / 2`, `#reply / 2`: the array consists of pairs or other groups. */
+/**
+ * Whether a division counts the pairs or groups in an array, and so gives an integer: `#ARGV / 3`, `(#ARGV - 1) / 2`,
+ * `#reply / 2`.
+ */
 function isPairCount(e: Expression, divisor: Value): boolean {
   if (e.kind === 'group') return isPairCount(e.inner, divisor);
   if (e.kind === 'binary' && /[-+]/.test(e.operator)) return isPairCount(e.left, divisor);

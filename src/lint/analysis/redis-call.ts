@@ -1,4 +1,4 @@
-/** Checks a request that a script makes with redis.call, against the row of its command. */
+/** Checks a `redis.call` or `redis.pcall` against the command's entry in the command table. */
 
 import { type ByteString, bytes } from '../../base/bytes.ts';
 import { commandTable } from '../../commands/table.ts';
@@ -26,25 +26,27 @@ import type { Word, Words } from '../value/word.ts';
 export interface CommandSurroundings {
   readonly report: Report;
   readonly target: Target | undefined;
-  /** The flag `no-writes` holds here. */
+  /** The `no-writes` flag applies here. */
   readonly isReadonly: boolean;
-  /** Undefined if only versions of servers are targets. */
+  /** Undefined unless `target` names a service or another kind of server. */
   readonly portability?: ServiceCheck | undefined;
   readonly validRequests?: Set<string> | undefined;
-  /** It is called with redis.pcall. */
+  /** The command is called with `redis.pcall`. */
   readonly isCaught?: boolean;
-  /** Called for a command that writes. */
+  /** Called if the command writes. */
   readonly onWrite: (name: string) => void;
 }
 
-/** What stands for a word that is not constant where only its position matters. It is no number and no option. */
+/** Placeholder for a non-constant argument, where only its position matters. It is neither a number nor an option. */
 const ANY_WORD = bytes('\0');
-/** Commands that this package does not have: they are not checked, but they are not unknown either. */
+/**
+ * Redis commands that tidelock doesn't implement. Their arguments aren't checked, but they aren't reported as unknown.
+ */
 const LATER_COMMANDS: ReadonlyMap<string, Origin> = new Map([['vrange', { since: '8.4.0' }]]);
-/** What redis.call accepts. */
+/** The argument types that `redis.call` accepts. */
 const ACCEPTED = TYPE.string | TYPE.number;
 
-/** Reports what is wrong with a request, and returns what is known of its reply. */
+/** Reports problems with a command call, and returns the inferred reply. */
 export function checkRequest(request: Words, at: number, around: CommandSurroundings): Value {
   for (const word of request.words) checkType(word, around.report);
   const [name] = request.words;
@@ -80,11 +82,11 @@ function checkType({ value, at }: Word, report: Report): void {
   reportWrongArgument(typeName(wrong), at, report);
 }
 
-/** The command of a request, or its subcommand. */
+/** Looks up the command or subcommand, and reports it if it is unknown or too new for the target. */
 function findCommand(request: Words, around: CommandSurroundings): Command | undefined {
   const [first, second] = request.words as readonly [Word, Word | undefined];
   const name = (first.text as ByteString).toLowerCase();
-  if (name.includes('.')) return undefined; // A command of a module, such as JSON.GET.
+  if (name.includes('.')) return undefined; // A module command, such as JSON.GET.
   const container = commandTable.get(name);
   if (container === undefined) {
     const later = LATER_COMMANDS.get(name);

@@ -1,6 +1,7 @@
 /**
- * Goes through the statements of a script in their order, with what is known of each variable there. Where two ways meet,
- * only what holds on both is kept; what a loop changes is unknown in it and after it.
+ * Abstract interpretation of statements: walks through a script in order, and tracks the possible values of each
+ * variable. Where branches join, their values are merged. A variable that a loop assigns is unknown inside and after
+ * the loop.
  */
 
 import { reportEndlessLoop } from '../rule/endless-loop.ts';
@@ -46,7 +47,7 @@ import { usage, wordsOf } from './global-name.ts';
 
 interface LoopValues {
   readonly values: readonly Value[];
-  /** The command whose unbounded reply the loop goes through. */
+  /** The command whose unbounded reply the loop iterates over. */
   readonly growsWith?: string | undefined;
 }
 
@@ -63,9 +64,12 @@ function hasBreak(block: Block): boolean {
 export class StatementAnalyzer {
   readonly #settings: Settings;
   readonly #expressions: ExpressionAnalyzer;
-  /** The loops around the statement, innermost last: whether a `break` was seen, or anything that ends them all. */
+  /**
+   * The enclosing loops, innermost last. Each records whether it contains a `break`, and whether it contains a `return`
+   * or `error`.
+   */
   #loops: { hasBreak: boolean; hasExit: boolean }[] = [];
-  /** KEYS and ARGV, and the parameters that functions get for them. */
+  /** The usage of KEYS and ARGV, and of the corresponding parameters of registered functions. */
   readonly usages: WordUsage[];
 
   constructor(settings: Settings, main: Frame) {
@@ -90,7 +94,7 @@ export class StatementAnalyzer {
     second.block(body.block);
   }
 
-  /** Goes through a block, and forgets its variables. Returns whether what follows it can be reached. */
+  /** Analyses a block, then drops its local variables. Returns whether the code after the block is reachable. */
   block(block: Block): boolean {
     const before = this.#expressions.environment;
     const isOpen = this.#expressions.absences.within(() => this.#statements(block));
@@ -151,7 +155,10 @@ export class StatementAnalyzer {
     for (const [i, variable] of variables.entries()) this.#set(variable, values[i] ?? UNKNOWN);
   }
 
-  /** The values of a list for these variables: those that are missing are nil, or unknown after an open end. */
+  /**
+   * Evaluates the right side of an assignment, giving one value per target. Missing values are nil, or unknown if the
+   * last expression may yield more values.
+   */
   #spread(expressions: readonly Expression[], targets: readonly unknown[]): readonly Value[] {
     const { values, isOpen } = this.#expressions.list(expressions);
     return targets.map((_, i) => values[i] ?? (isOpen ? UNKNOWN : NIL));
@@ -204,7 +211,7 @@ export class StatementAnalyzer {
       this.#set(object.variable, changed(table, { isMade: undefined, parameter: undefined }), object.at);
   }
 
-  /** After a call of `error`, nothing follows. */
+  /** Analyses a call statement. The code after `error(…)` is unreachable. */
   #callStatement(call: Expression): boolean {
     this.#expressions.evaluate(call);
     const isError = call.kind === 'call' && call.callee.kind === 'name' && call.callee.name === 'error';
@@ -228,7 +235,8 @@ export class StatementAnalyzer {
         const before = this.#expressions.environment;
         const { whenTrue, whenFalse } = this.#expressions.branches(condition);
         if (whenTrue !== undefined) through(block, whenTrue);
-        // After `if true`, it is not said that what follows is never reached: such a line is meant to be changed.
+        // Don't report the code after `if true` as unreachable, because such a condition is usually a switch that
+        // people edit.
         this.#expressions.environment = whenFalse ?? before;
       }
       const rest = this.#expressions.environment;
@@ -267,21 +275,24 @@ export class StatementAnalyzer {
     return isCursor;
   }
 
-  /** Whether the comparison at which a loop should end has always the same result after its body, which goes on. */
+  /**
+   * Whether the loop's exit comparison can never succeed after the body has run, because its two sides have different
+   * types.
+   */
   #isSettled({ kind, condition }: Extract<Loop, { condition: unknown }>): boolean {
     if (condition.kind !== 'binary' || condition.operator !== (kind === 'repeat' ? '==' : '~=')) return false;
     this.#expressions.evaluate(condition);
     return this.#expressions.settled.has(condition);
   }
 
-  /** The values of the variables of a `for`. */
+  /** Infers the values of a `for` loop's variables. */
   #loopValues(loop: Extract<Loop, { variables: unknown }>): LoopValues {
     const { values, places } = this.#expressions.list(loop.values);
     if (loop.kind === 'numbers') {
       for (const [i, value] of values.entries()) this.#expressions.absences.use(value, places[i] ?? loop.at);
       const [, last, step] = loop.values;
       const array = arrayOfLength(last);
-      // With a larger step, the loop goes through batches.
+      // A loop with a larger step processes the array in batches.
       const isEach = step === undefined || (step.kind === 'number' && step.value <= 2);
       const growsWith = array?.kind === 'name' && isEach ? this.#expressions.growthOf(array) : undefined;
       return { values: [changed(NUMBER, { fraction: fractionOf(values) })], growsWith };
@@ -315,7 +326,7 @@ export class StatementAnalyzer {
     return false;
   }
 
-  /** Goes through the body of a function, where variables that are assigned to later are unknown. */
+  /** Analyses the body of a function. Upvalues that are reassigned anywhere are unknown inside it. */
   #define(body: FunctionBody, variable: Variable | undefined): Definition {
     const expressions = this.#expressions;
     const { frame: outer, environment: before } = expressions;
@@ -346,7 +357,7 @@ export class StatementAnalyzer {
     return { body, returns: isOpen ? union(returns, nothing) : returns, writes };
   }
 
-  /** What calls pass to parameters is found out later. */
+  /** Tags each parameter's value, so that the portability check can look up later what the callers pass for it. */
   #followParameters({ parameters }: FunctionBody): void {
     const environment = new Map(this.#expressions.environment);
     for (const parameter of parameters)
@@ -354,7 +365,7 @@ export class StatementAnalyzer {
     this.#expressions.environment = environment;
   }
 
-  /** The first two parameters of a registered function are its keys and its arguments. */
+  /** Binds the first two parameters of a registered function, which receive its keys and arguments. */
   #setWords({ parameters }: FunctionBody): void {
     (['keys', 'args'] as const).forEach((source, i) => {
       const parameter = parameters[i];

@@ -1,4 +1,4 @@
-/** Calls the rules for which a syntax tree is enough: they do not ask what the values of variables can be. */
+/** Runs the rules that only need the syntax tree, and not the inferred values of variables. */
 
 import { commandTable } from '../../commands/table.ts';
 import type { Report, RuleName } from '../finding/rule.ts';
@@ -25,11 +25,11 @@ import type { Block, Call, Expression, Name, Variable } from '../syntax/tree.ts'
 import { calledName, Uses } from '../syntax/variable-use.ts';
 import type { Around } from '../syntax/walk.ts';
 
-/** How far a command is followed back through variables and calls. */
+/** The maximum number of variables and calls to follow when tracing a command name back to a constant. */
 const MAX_STEPS = 6;
 
 interface TreeOptions {
-  /** Saves the time of rules that few projects use. */
+  /** Whether a rule is enabled. Optional rules are skipped entirely to save time. */
   readonly isOn: (rule: RuleName) => boolean;
   readonly calls: readonly CallSite[];
 }
@@ -64,7 +64,8 @@ export function checkTree(block: Block, report: Report, { isOn, calls: callSites
   const lists = madeLists(uses);
   checkEmptyObject(lists, report);
   checkEmptyList(lists, uses, report);
-  // A command that is not known, perhaps misspelt, may be the one that gives its key an end.
+  // An unknown command, perhaps a misspelt EXPIRE, may be the one that sets its key's TTL. So the TTL rules skip that
+  // key.
   const isUnknown = (name: string): boolean => commandTable.get(name) === undefined;
   const unknown = requestCalls.filter(({ args }, i) => {
     const request = requests[i];
@@ -80,23 +81,26 @@ export function checkTree(block: Block, report: Report, { isOn, calls: callSites
   if (isOn('persistent-key')) checkPersistentKey(known, uses, report);
 }
 
-/** The commands that a request may have if its own is not a constant; an empty name for one that is not known. */
+/** Returns the commands that a non-constant command name may evaluate to. An empty string stands for an unknown one. */
 function possibleCommands(e: Expression | undefined, uses: Uses, steps = MAX_STEPS): readonly string[] {
   const ofAll = (all: readonly (Expression | undefined)[]): readonly string[] =>
     all.length === 0 || steps === 0 ? [''] : all.flatMap((each) => possibleCommands(each, uses, steps - 1));
   if (e?.kind === 'string') return [e.value.toLowerCase()];
-  // `isLifo and 'RPUSH' or 'LPUSH'`
+  // For example, `isLifo and 'RPUSH' or 'LPUSH'`.
   if (e?.kind === 'binary' && e.operator === 'or') return ofAll([e.left, e.right]);
   if (e?.kind === 'binary' && e.operator === 'and') return ofAll([e.right]);
   const variable = e?.kind === 'name' && e.variable?.assignments.length === 0 ? e.variable : undefined;
   if (variable?.kind === 'parameter')
     return ofAll(uses.callsAround(e).map(({ call, parameters }) => call.args[parameters.indexOf(variable)]));
-  // `redis.call(unpack(words))` after `local words = { 'XADD', key }`
+  // For example, `redis.call(unpack(words))` after `local words = { 'XADD', key }`.
   const list = calledName(e) === 'unpack' ? fixedValue((e as Call).args[0]) : undefined;
   return ofAll(list?.kind === 'table' ? [list.items[0]?.value] : variable ? [variable.initial] : []);
 }
 
-/** A batch that a loop begins anew: the analysis of values forgets what it is, but it only ever gets tables. */
+/**
+ * Reports a command argument that is a variable which only ever holds tables. The value analysis misses this if a loop
+ * reassigns the variable, as it does with a batch.
+ */
 function checkTableArguments({ args }: Request, uses: Uses, report: Report): void {
   for (const arg of args) {
     const variable = arg.kind === 'name' ? arg.variable : undefined;
@@ -106,9 +110,13 @@ function checkTableArguments({ args }: Request, uses: Uses, report: Report): voi
   }
 }
 
-/** A value of unknown type that one block gives to `unpack` or the like, and to a command: one of the two fails, whatever it is. */
+/**
+ * Reports a value that one block passes both to a table function, such as `unpack`, and to a command. Whatever its type
+ * is, one of the two calls fails.
+ */
 function checkUsedAsTables(calls: readonly Call[], uses: Uses, report: Report): void {
-  // A branch, and the right side of `and` or `or`, may be only for tables.
+  // Only compare uses in the same branch, or the same operand of `and` or `or`, because a type test may guard one of
+  // them.
   const placeOf = (name: Name): Around | undefined =>
     [...uses.allAround(name)].find((around) => 'statements' in around || around.kind === 'binary');
   const tables = new Map<Variable, Name[]>();

@@ -1,4 +1,4 @@
-/** What an editor shows of a command, and of a request that is being written. */
+/** Command lookups for editors: completions, return types and the current argument of a call that is being typed. */
 import { type ByteString, bytes, fromText } from '../../base/bytes.ts';
 import { commandTable } from '../../commands/table.ts';
 import { type Command, FLAGS } from '../../core/command/command.ts';
@@ -9,7 +9,7 @@ import { isOptional, optionsAfter } from '../value/syntax-match.ts';
 import { typeOfAny, typeText } from '../value/type-text.ts';
 import { UNKNOWN } from '../value/value.ts';
 
-/** The words of a request, as far as they are constant. */
+/** The arguments of a `redis.call`, starting with the command name. Non-constant arguments are undefined. */
 type Words = readonly (string | undefined)[];
 
 /** The commands that scripts may call. */
@@ -17,7 +17,7 @@ export function scriptCommands(): readonly Command[] {
   return [...commandTable.values()].filter(isForScripts);
 }
 
-/** What may follow in the request of a script: a command, a subcommand, or the name of an option. */
+/** Returns what may follow these arguments: commands, subcommands or option names. */
 export function nextAfter(words: Words): readonly (Command | string)[] {
   if (words.length === 0) return scriptCommands();
   const command = commandOf(words);
@@ -30,7 +30,7 @@ export function isForScripts({ mask, isInternal }: Command): boolean {
   return (mask & FLAGS.noscript) === 0 && isInternal !== true;
 }
 
-/** The command of a request, or its subcommand. Undefined for one that does not exist. */
+/** Looks up the command or subcommand that these arguments name. Returns undefined if it doesn't exist. */
 export function commandOf([name, second]: Words): Command | undefined {
   const command = name === undefined ? undefined : commandTable.get(name.toLowerCase());
   return (
@@ -39,7 +39,7 @@ export function commandOf([name, second]: Words): Command | undefined {
   );
 }
 
-/** The type that a request has in Lua. */
+/** Returns the Lua type of the command's reply, for display. */
 export function replyText(command: Command, words: Words): string {
   const request = {
     words: words.map((text) => ({ text: bytesOf(text), value: UNKNOWN, at: 0, written: undefined })),
@@ -53,12 +53,15 @@ function bytesOf(text: string | undefined): ByteString | undefined {
   return text === undefined ? undefined : fromText(text);
 }
 
-/** How many words the name of a command has. */
+/** The number of words in a command's name: 2 for a subcommand, otherwise 1. */
 function nameLength({ fullName }: Command): number {
   return fullName.includes('|') ? 2 : 1;
 }
 
-/** Which argument of its syntax the word at an index belongs to; undefined for the name itself. */
+/**
+ * Maps the index of an argument in a call to the index of its parameter in the command's syntax. Returns undefined for
+ * the command name.
+ */
 export function argumentAt(command: Command, words: Words, index: number): number | undefined {
   const args = readSyntax(command);
   const at = index - nameLength(command);

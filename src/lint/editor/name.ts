@@ -1,4 +1,4 @@
-/** The names that a script can go on with: its variables, what the sandbox has, and the members of libraries. */
+/** Finds the names to offer as completions: local variables, sandbox globals and library members. */
 import { SYMBOL, TOKEN } from '../../vm/code/token.ts';
 import type { LuaTable } from '../../vm/index.ts';
 import { memberOf, namesIn } from '../sandbox/globals.ts';
@@ -11,10 +11,10 @@ export interface KnownName {
   readonly kind: 'variable' | 'function' | 'library' | 'constant';
 }
 
-/** Something that a name begins with. */
+/** Appended to the text, so that it ends in a name token even if the user hasn't typed a letter yet. */
 const LETTER = 'x';
 
-/** Those that may stand at the end of a text, whose last name may be incomplete. None in a string or a comment. */
+/** Returns the names that can complete the end of a text. There are none inside a string or comment. */
 export function namesAfter(text: string, globals: LuaTable): readonly KnownName[] {
   const tokens = readDraftTokens(`${text}${LETTER}`);
   const [owner, dot, last] = [undefined, undefined, undefined, ...tokens].slice(-4);

@@ -1,4 +1,7 @@
-/** What an editor shows of a script while it is typed: which variable each name means, and what is known of its value there. */
+/**
+ * Resolves each name in a possibly incomplete script to its variable and inferred value, for hover, go to definition
+ * and rename.
+ */
 import { isLibrary } from '../../script/shebang.ts';
 import { findCallbacks } from '../analysis/callback.ts';
 import { StatementAnalyzer } from '../analysis/statement.ts';
@@ -9,12 +12,15 @@ import type { Frame, Settings } from '../value/frame.ts';
 import { UNKNOWN, type Value } from '../value/value.ts';
 import { readDraftTokens } from './token.ts';
 
-/** A place where the name of a local variable stands. */
+/** One occurrence of a local variable's name, with the variable's value at that point. */
 export interface NameUse extends VariableName {
   readonly value: Value;
 }
 
-/** The names of local variables in a text, in its order. The text may have errors, and any characters. */
+/**
+ * Returns every occurrence of a local variable, in source order. The text may contain syntax errors and non-ASCII
+ * characters.
+ */
 export function outlineOf(source: string, sandboxes: Sandboxes): readonly NameUse[] {
   const chunk = parseDraft(readDraftTokens(source));
   const isOfFunctions = isLibrary(source);
@@ -41,7 +47,7 @@ export function outlineOf(source: string, sandboxes: Sandboxes): readonly NameUs
   };
   new StatementAnalyzer(settings, main).block(chunk.block);
   return chunk.names
-    .filter(({ at, variable }) => source.startsWith(variable.name, at)) // `self` and `arg` may stand nowhere.
+    .filter(({ at, variable }) => source.startsWith(variable.name, at)) // `self` and `arg` are declared implicitly.
     .map(({ at, variable }) => ({
       at,
       variable,
@@ -50,7 +56,7 @@ export function outlineOf(source: string, sandboxes: Sandboxes): readonly NameUs
     .sort((a, b) => a.at - b.at);
 }
 
-/** The name of a local variable that an offset touches. */
+/** Returns the local variable whose name contains or touches an offset. */
 export function nameAt(source: string, offset: number, sandboxes: Sandboxes): NameUse | undefined {
   return outlineOf(source, sandboxes).find(
     ({ at, variable }) => at <= offset && offset <= at + variable.name.length,

@@ -1,27 +1,34 @@
-/** Finds the call of redis.call around a place of a script that is being written: brackets and quotes may still be open. */
+/**
+ * Finds the `redis.call` around the cursor in a script that is being typed, where brackets and quotes may still be
+ * unclosed.
+ */
 import { SYMBOL, TOKEN } from '../../vm/code/token.ts';
 import type { Token } from '../syntax/token-list.ts';
 import { readDraftTokens } from './token.ts';
 
 export interface DraftWord {
-  /** The text, if it is constant. */
+  /** The argument's value, if it is a constant. */
   readonly text: string | undefined;
-  /** Where it begins and ends; with its quotes. Of a word that is not there yet, both are where it would begin. */
+  /**
+   * The argument's range, including quotes. If it hasn't been typed yet, both offsets point to where it would start.
+   */
   readonly start: number;
   readonly end: number;
 }
 
 export interface DraftRequest {
-  /** The words of the request, the name of the command first. */
+  /** The arguments of the call, starting with the command name. */
   readonly words: readonly DraftWord[];
-  /** The index of the word at the place that was asked for. */
+  /** The index of the argument at the cursor. */
   readonly index: number;
 }
 
-/** An open bracket, or a function whose `end` has not come. */
+/** An unclosed function or bracket. For the bracket of a `redis.call`, this holds its token index. */
 type Opened = 'function' | 'bracket' | { readonly index: number };
 
-/** Keywords that cannot stand in an expression: a bracket that is open before them was forgotten. */
+/**
+ * Keywords that can't appear in an expression. If a bracket is still open before one, the user hasn't closed it yet.
+ */
 const OF_STATEMENTS = new Set<number>([
   TOKEN.LOCAL,
   TOKEN.IF,
@@ -35,7 +42,10 @@ const OF_STATEMENTS = new Set<number>([
 const OPENING = new Set<number>([SYMBOL.PAREN_OPEN, SYMBOL.BRACKET_OPEN, SYMBOL.BRACE_OPEN]);
 const CLOSING = new Set<number>([SYMBOL.PAREN_CLOSE, SYMBOL.BRACKET_CLOSE, SYMBOL.BRACE_CLOSE]);
 
-/** The innermost call of redis.call or redis.pcall around an offset; undefined if there is none, or another call in it. */
+/**
+ * Returns the innermost `redis.call` or `redis.pcall` around an offset. Returns undefined if there is none, or if the
+ * offset is inside a nested call or bracket.
+ */
 export function requestAt(source: string, offset: number): DraftRequest | undefined {
   const tokens = readDraftTokens(source, offset);
   const opened: Opened[] = [];
@@ -59,7 +69,7 @@ export function requestAt(source: string, offset: number): DraftRequest | undefi
   return { words, index: (later < 0 ? words.length : later) - 1 };
 }
 
-/** `redis.call(` */
+/** Whether the bracket at this index opens a `redis.call(` or `redis.pcall(`. */
 function isRequest(tokens: readonly Token[], open: number): boolean {
   const [library, dot, name] = tokens.slice(Math.max(0, open - 3), open);
   return (
@@ -69,7 +79,7 @@ function isRequest(tokens: readonly Token[], open: number): boolean {
   );
 }
 
-/** The arguments of a call, up to its closing bracket, or to where a statement begins. */
+/** Reads the arguments of a call, up to its closing bracket or the start of the next statement. */
 function wordsFrom(source: string, tokens: readonly Token[], first: number): readonly DraftWord[] {
   const words: DraftWord[] = [];
   let from = first;
@@ -95,7 +105,7 @@ function wordOf(
 ): DraftWord {
   const first = tokens[from] as Token;
   const before = (tokens[from - 1] as Token).end;
-  // A string without its end is where the tokens end.
+  // The lexer stops at an unterminated string, so read that directly from the source.
   const isOpen = from === to && first.kind === TOKEN.EOS && /^['"]/.test(source.slice(first.start));
   if (isOpen) {
     const [text = ''] = /^[^\r\n]*/.exec(source.slice(first.start)) ?? [];

@@ -1,12 +1,12 @@
-/** The tokens of a script that is being written: a line is left out from where something in it is no token. */
+/** Tokenises a script that is being typed. After a lexical error, the rest of that line is skipped. */
 import { readTokens, type Token } from '../syntax/token-list.ts';
 
-/** After so many lines with something that is none, the text is hardly Lua. */
+/** Give up after this many lines with lexical errors, because the text is probably not Lua. */
 const MAX_FAULTS = 20;
 
-/** All tokens; or at least those up to the end of the line that has the cursor, where a string may be open. */
+/** Returns all tokens. A lexical error on the cursor's line, such as an unterminated string, ends the list there. */
 export function readDraftTokens(source: string, cursor = source.length): readonly Token[] {
-  // The first line may be `#!lua flags=…`. Offsets stay as they are.
+  // Blank out a `#!lua` line instead of removing it, so that offsets don't change.
   let text = source.replace(/^#[^\n]*/, (head) => ' '.repeat(head.length));
   for (let faults = 0; ; faults++) {
     const { tokens, faultAt } = readTokens(text);

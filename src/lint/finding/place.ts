@@ -1,10 +1,10 @@
-/** Lines and columns of offsets in a source. */
+/** Converts offsets in a script to lines and columns. */
 import { type ByteString, bytes, LINE_BREAK, toText } from '../../base/bytes.ts';
 
 export interface Place {
-  /** From 1. */
+  /** 1-based. */
   readonly line: number;
-  /** From 1, in characters as editors count them. */
+  /** 1-based, and counted in characters rather than bytes, as editors do. */
   readonly column: number;
 }
 
@@ -16,7 +16,7 @@ export class Places {
     this.#source = source;
   }
 
-  /** The offset of each line's beginning. Of a script without findings, nobody asks. */
+  /** The start offset of each line. It is computed lazily, because a script without diagnostics never needs it. */
   get #lines(): readonly number[] {
     if (this.#starts !== undefined) return this.#starts;
     const [starts, breaks] = [[0], new RegExp(LINE_BREAK)];
@@ -30,18 +30,18 @@ export class Places {
     return { line: line + 1, column: toText(bytes(this.#source.slice(start, offset))).length + 1 };
   }
 
-  /** The offset of the first word of a line. */
+  /** Returns the offset of the first non-blank character of a line. */
   startOf(line: number): number {
     const start = this.#lines[line - 1] ?? this.#source.length;
     return start + (/^[ \t]*/.exec(this.#source.slice(start))?.[0].length ?? 0);
   }
 
-  /** Whether only blanks stand before an offset in its line. */
+  /** Whether only whitespace precedes an offset on its line. */
   isFirst(offset: number): boolean {
     return this.#source.slice(this.#lines[this.#lineAt(offset)], offset).trim() === '';
   }
 
-  /** The index of the line with this offset, found by halving. */
+  /** Finds the 0-based line that contains an offset, by binary search. */
   #lineAt(offset: number): number {
     let low = 0;
     let high = this.#lines.length;

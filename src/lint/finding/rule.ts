@@ -1,6 +1,6 @@
 /**
- * The vocabulary that rules share. Each rule has a file in `src/lint/rule` with its description, check, messages and fix, and a
- * row in `src/lint/rule-table.ts`.
+ * Types and helpers that all rules share. Each rule has a file in `src/lint/rule` with its description, check, messages
+ * and fix, and a row in `src/lint/rule-table.ts`.
  */
 import type { Fix } from './fix.ts';
 

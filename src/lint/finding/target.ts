@@ -1,10 +1,13 @@
-/** Where scripts must run: versions of servers, such as `redis7.2`, and services and other servers, such as `dragonfly`. */
+/**
+ * Parses the `target` option, which names server versions such as `redis7.2`, and services or other servers such as
+ * `dragonfly`.
+ */
 import { isIn, type Origin, type Release, type Version } from '../../compat/release.ts';
 import type { Target as Service } from '../../portable/target/row.ts';
 import { targetNamed, unknownTarget } from '../../portable/target/target.ts';
 
 export interface Target {
-  /** `Redis 7.2` */
+  /** The display name, such as `Redis 7.2`. */
   readonly text: string;
   readonly release: Release;
   /** Whether scripts have `os.clock`. */
@@ -18,7 +21,11 @@ export interface Targets {
   readonly services: readonly Service[];
 }
 
-/** Reads `cluster,dragonfly,redis7.2`. @throws TypeError */
+/**
+ * Parses a list such as `cluster,dragonfly,redis7.2`.
+ *
+ * @throws TypeError for an unknown target
+ */
 export function parseTargets(words: string): Targets {
   const names = words.split(',').map((name) => name.trim());
   const services = new Set(names.flatMap((name) => targetNamed(name) ?? []));
@@ -26,10 +33,14 @@ export function parseTargets(words: string): Targets {
   return { versions, services: [...services] };
 }
 
-/** No server has such a major version; in `redis72` a dot is missing. */
+/** A major version this high means that a dot is missing, as in `redis72`. */
 const MANY = 20;
 
-/** Reads `redis7.2`; without a minor version, the latest is meant. @throws TypeError */
+/**
+ * Parses a version such as `redis7.2`. An omitted major or minor version means the latest.
+ *
+ * @throws TypeError for an unknown target
+ */
 function parseTarget(word: string): Target {
   const found = /^(redis|valkey)-?(?:(\d+)(?:\.(\d+))?(?:\.\d+)?)?$/i.exec(word);
   if (found === null)
@@ -53,7 +64,7 @@ function numberOr(text: string | undefined): number {
   return text === undefined ? Number.POSITIVE_INFINITY : Number(text);
 }
 
-/** Where something is to be found: `Redis has it since 7.4.0`, `Valkey since 9.0.0`. */
+/** Lists the releases that introduced a command or option, such as `Redis 7.4.0 or Valkey 9.0.0`. */
 export function describeOrigin({ since = '', valkeySince = '' }: Origin): string {
   return [since && `Redis ${since}`, valkeySince && `Valkey ${valkeySince}`].filter(Boolean).join(' or ');
 }

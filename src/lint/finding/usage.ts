@@ -1,4 +1,4 @@
-/** The syntax of a command as its documentation shows it: `SET key value [NX|XX] [EX seconds|PX milliseconds]`. */
+/** Formats a command's syntax as the Redis documentation does: `SET key value [NX|XX] [EX seconds|PX milliseconds]`. */
 
 import type { Command } from '../../core/command/command.ts';
 import { type Argument, readSyntax } from '../../core/command/syntax.ts';
@@ -7,12 +7,12 @@ export function usageOf(command: Command): string {
   return usageParts(command).join(' ');
 }
 
-/** Its name, and each of its arguments. */
+/** Returns the command's name, followed by the syntax of each argument. */
 export function usageParts(command: Command): readonly string[] {
   return [shownName(command.fullName), ...readSyntax(command).map(show)];
 }
 
-/** `CONFIG GET` for `config|get`. */
+/** Converts `config|get` to `CONFIG GET`. */
 export function shownName(fullName: string): string {
   return fullName.replace('|', ' ').toUpperCase();
 }
@@ -32,7 +32,7 @@ function tokenText(token: string | undefined): string {
   return token === '' ? '""' : (token ?? '');
 }
 
-/** What follows the token, if anything does. */
+/** Formats the value that follows an argument's keyword. It is empty for a bare keyword such as NX. */
 function shownValue({ name, type, parts }: Argument): string {
   if (type === 'pure-token') return '';
   return parts === undefined ? name : parts.map(show).join(type === 'oneof' ? '|' : ' ');

@@ -1,4 +1,4 @@
-/** How a finding tells what the services and servers of `--target` do. */
+/** Formats how the `--target` services respond to something in a script, for use in a diagnostic. */
 import type { Fact, Target } from '../../portable/target/row.ts';
 
 export interface Answer {
@@ -35,11 +35,11 @@ export function describeAnswers(
   return `${problem}. ${text}${fix === undefined ? '' : `. Fix: ${fix}`}`;
 }
 
-/** `Dragonfly: 'script tried accessing undeclared key, key: a'` */
+/** Formats one answer, such as `Dragonfly: 'script tried accessing undeclared key, key: a'`. */
 function answerText({ target, fact }: Answer): string {
   const { verdict, reply, note } = fact;
   const { kind, date } = fact.source ?? target.source;
-  // What vendors and users have written may be outdated.
+  // Vendors' documentation and users' reports may be outdated, so show their date.
   const isOld = (kind === 'page' || kind === 'thread') && date !== 'undated';
   const name = isOld
     ? `${target.text} (${kind === 'page' ? 'documented' : 'reported'} in ${date})`

@@ -1,15 +1,18 @@
-/** Where a script only comes on some servers, and which errors of redis.pcall it hands on. */
+/**
+ * Finds code behind a feature check such as `if redis.set_repl then`, which only some servers reach. Also finds the
+ * `redis.pcall` calls whose errors the script returns to the client.
+ */
 import type { Block, Call, Expression, Statement } from '../syntax/tree.ts';
 import { walk } from '../syntax/walk.ts';
 
-/** Places in which `redis` has this member, because the script has looked. */
+/** A range of code that only runs if `redis` has this member. */
 interface Guarded {
   readonly member: string;
   readonly start: number;
   readonly end: number;
 }
 
-/** Members that exist if a condition holds, and those that exist if it does not. */
+/** The members of `redis` that must exist if a condition is true (`held`), and if it is false (`missed`). */
 interface Looked {
   readonly held: readonly string[];
   readonly missed: readonly string[];
@@ -25,25 +28,25 @@ export class Guards {
       if ('statements' in node) this.#lookForExits((node as unknown as Block).statements);
       if (node.kind === 'if')
         for (const { condition, block } of node.clauses) this.#guard(lookedAt(condition).held, block);
-      // What a function of the script returns, the script may still look at.
+      // A `return` inside a function doesn't count, because the caller may still check the value.
       if (node.kind === 'function') for (const place of returnedIn(node.body)) returned.delete(place);
     });
     this.#returned = returned;
   }
 
-  /** The members without which the script does not come here. */
+  /** Returns the members of `redis` that must exist for the script to reach this offset. */
   neededAt(place: number): readonly string[] {
     return this.#guarded
       .filter(({ start, end }) => start <= place && place <= end)
       .map(({ member }) => member);
   }
 
-  /** The reply of the request whose first word is here is that of the script, also an error. */
+  /** Whether the script directly returns the reply, or the error, of the call whose command name is at this offset. */
   isReturned(place: number): boolean {
     return this.#returned.has(place);
   }
 
-  /** `if not redis.set_repl then return end` guards what follows. */
+  /** Handles early returns: `if not redis.set_repl then return end` guards the statements after it. */
   #lookForExits(statements: readonly Statement[]): void {
     for (const [i, statement] of statements.entries()) {
       const clause = statement.kind === 'if' ? statement.clauses[0] : undefined;
@@ -63,7 +66,7 @@ export class Guards {
   }
 }
 
-/** Where the first words of the requests stand whose replies are returned. */
+/** Finds the calls whose result is returned directly, and collects the offset of each one's first argument. */
 function returnedIn(part: unknown): Set<number> {
   const places = new Set<number>();
   walk(part, (node) => {
@@ -89,7 +92,10 @@ function lookedAt(condition: Expression): Looked {
   return { held: membersIn(condition), missed: [] };
 }
 
-/** Those that are not called: `redis.set_repl`, and also `pcall(redis.set_repl, 0)`. */
+/**
+ * Returns the members of `redis` that a condition mentions without calling them, as in `redis.set_repl` or
+ * `pcall(redis.set_repl, 0)`.
+ */
 function membersIn(condition: Expression): readonly string[] {
   const found: string[] = [];
   walk(condition, (node, around) => {

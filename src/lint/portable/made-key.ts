@@ -1,21 +1,24 @@
 /**
- * Finds keys that are no elements of KEYS. Functions of a script often get their keys as parameters: what their calls pass is known
- * only when the whole script has been looked at.
+ * Finds keys that the script builds itself instead of taking them from KEYS. A helper function often gets its key as a
+ * parameter, so those keys can only be resolved once all calls have been analysed.
  */
 import type { Variable } from '../syntax/tree.ts';
 import { isMade, TYPE, type Value } from '../value/value.ts';
 
-/** Gets the key if the script has made it: for a parameter, what a call passes. Undefined for others. */
+/**
+ * Receives the key's value if the script builds it, and undefined otherwise. For a parameter, the value is what a
+ * caller passes.
+ */
 type Found = (made: Value | undefined) => void;
 
-/** What a key or a table with keys can be. */
+/** The types that a key, or a table of keys, can have. */
 const MEANT = TYPE.string | TYPE.number | TYPE.table;
 
 export class MadeKeys {
   readonly #passed = new Map<Variable, Value[]>();
   readonly #waiting: (readonly [Variable, Found])[] = [];
 
-  /** The script calls a function of its own with these values. */
+  /** Records the arguments of a call to one of the script's own functions. */
   pass(parameters: readonly Variable[], values: readonly Value[]): void {
     for (const [i, parameter] of parameters.entries()) {
       const value = values[i];
@@ -26,18 +29,21 @@ export class MadeKeys {
     }
   }
 
-  /** A command gets this key. For a parameter, `found` is called at the end. */
+  /** Checks a key that is passed to a command. If the key is a parameter, `found` is not called until `end`. */
   look(key: Value, found: Found): void {
     if (key.parameter !== undefined) this.#waiting.push([key.parameter, found]);
     else found(isMade(key) ? key : undefined);
   }
 
-  /** The whole script has been looked at. */
+  /** Resolves the keys that are parameters, now that the whole script has been analysed. */
   end(): void {
     for (const [parameter, found] of this.#waiting) found(this.#madeFor(parameter, new Set()));
   }
 
-  /** What one of the calls passes that the script has made; `seen` ends the way through functions that call themselves. */
+  /**
+   * Returns a script-built value that some caller passes for this parameter. `seen` stops the search in recursive
+   * functions.
+   */
   #madeFor(parameter: Variable, seen: Set<Variable>): Value | undefined {
     if (seen.has(parameter)) return undefined;
     seen.add(parameter);

@@ -1,4 +1,7 @@
-/** Finds replies used as conditions that are always true, although the command can answer "no". */
+/**
+ * Finds conditions that test a reply for truthiness, although the command's "no" (0 or an empty array) is truthy in
+ * Lua.
+ */
 import { wrap } from '../finding/fix.ts';
 import { type Report, warning } from '../finding/rule.ts';
 import { shownName } from '../finding/usage.ts';

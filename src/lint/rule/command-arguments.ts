@@ -1,7 +1,4 @@
-/**
- * Checks the arguments of a request against the syntax in the row of its command: how many there are, their types, and the names of
- * options.
- */
+/** Checks a call's arguments against the command's syntax: their number, their types and the names of options. */
 import { nearestName } from '../../base/option-name.ts';
 import { type Command, fitsArity } from '../../core/command/command.ts';
 import { readSyntax } from '../../core/command/syntax.ts';
@@ -22,7 +19,7 @@ export function reportNoCommand(at: number, report: Report): void {
   report('command-arguments', at, 'redis.call needs a command name as its first argument');
 }
 
-/** Checks the number of arguments and their syntax. Returns whether they are right. */
+/** Checks the number and syntax of the arguments. Returns whether they are valid. */
 export function checkCommandArguments(
   command: Command,
   request: Words,

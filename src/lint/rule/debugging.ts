@@ -1,4 +1,4 @@
-/** Finds calls that are only for the debugger. */
+/** Finds leftover calls of `redis.breakpoint` and `redis.debug`. */
 import { type Report, warning } from '../finding/rule.ts';
 
 export const DEBUGGING = warning('a leftover debugger call, such as `redis.breakpoint()`');

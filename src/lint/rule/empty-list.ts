@@ -1,4 +1,4 @@
-/** Finds `unpack` of a list that may be empty, where the command then has too few arguments. */
+/** Finds `unpack` of an array that may be empty, which would leave a command with too few arguments. */
 import { commandTable } from '../../commands/table.ts';
 import { type Command, fitsArity } from '../../core/command/command.ts';
 import { type Report, warning } from '../finding/rule.ts';
@@ -11,7 +11,7 @@ export const EMPTY_LIST = warning(
   '`unpack` of an array that may be empty, which leaves the command with too few arguments',
 );
 
-/** `redis.call('DEL', unpack(list))` */
+/** Checks calls such as `redis.call('DEL', unpack(list))`. */
 export function checkEmptyList(lists: readonly MadeList[], uses: Uses, report: Report): void {
   for (const list of lists.flatMap(({ unpacked }) => unpacked)) {
     const unpack = uses.around(list);
@@ -19,13 +19,13 @@ export function checkEmptyList(lists: readonly MadeList[], uses: Uses, report: R
     const command = commandTable.get(request?.name ?? '');
     const last = request?.args.at(-1);
     if (request === undefined || command === undefined || last === undefined || last !== unpack) continue;
-    // The analysis of values may report a reply, too: at one place, that is one finding.
+    // The value analysis may also report an unpacked reply. Use the same offset, so that the two become one diagnostic.
     const at = isRequest(list.variable?.initial) ? last.at : list.at;
     checkUnpacked(command, { at, count: request.args.length }, report);
   }
 }
 
-/** `count`: the words of the request if the list is empty. */
+/** `count` is the number of arguments, including the command name, if the array is empty. */
 export function checkUnpacked(
   { arity, fullName }: Command,
   { at, count }: { readonly at: number; readonly count: number },

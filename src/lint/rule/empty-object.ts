@@ -1,4 +1,4 @@
-/** Lists that may be empty in `cjson.encode`: they become {}, not []. */
+/** Finds arrays that may be empty when they reach `cjson.encode`, which then produces `{}` instead of `[]`. */
 import { type Report, warning } from '../finding/rule.ts';
 import type { MadeList } from '../syntax/made-list.ts';
 
@@ -17,7 +17,7 @@ export function checkEmptyObject(lists: readonly MadeList[], report: Report): vo
       );
 }
 
-/** A reply, which has no name. */
+/** Reports an array reply, which has no variable name to show. */
 export function reportEmptyObject(at: number, report: Report): void {
   report(
     'empty-object',

@@ -1,4 +1,7 @@
-/** Finds ranges whose end is before their beginning: by their values, and where those are not known, by how they are written. */
+/**
+ * Finds ranges whose bounds are reversed. Constant bounds are compared by value, and others are judged by how they are
+ * written.
+ */
 import { type Report, warning } from '../finding/rule.ts';
 import { lastName } from '../syntax/json.ts';
 import { hasWord } from '../syntax/name-word.ts';
@@ -10,9 +13,9 @@ export const EMPTY_RANGE = warning(
   'a range with its bounds reversed, such as `ZREVRANGEBYSCORE key -inf +inf`',
 );
 
-/** Commands with a range of scores or of texts behind the key. */
+/** Commands that take a score range or a lexicographic range after the key. */
 const ORDERED = /^z(?:(?:rev|rem)?rangeby(?:score|lex)|(?:lex)?count)$/;
-/** Commands with a range of positions, from the first one. */
+/** Commands that take a start index and a stop index after the key. */
 const POSITIONS = new Set(['lrange', 'ltrim', 'zrange', 'zrevrange', 'zremrangebyrank', 'getrange']);
 
 export function checkEmptyRange({ name, args }: Request, report: Report): void {
@@ -41,7 +44,7 @@ export function checkEmptyRange({ name, args }: Request, report: Report): void {
 
 function positionsFault(first: Expression, last: Expression): string | undefined {
   const [from, to] = [Number(textOf(first)), Number(textOf(last))];
-  // A negative position counts from the end, so only those of one kind can be compared.
+  // A negative index counts from the end, so two indexes can only be compared if they have the same sign.
   if (from > to && from < 0 === to < 0)
     return 'this range is always empty because it ends before it starts; swap the indexes';
   if (from === -1 && to === 0)
@@ -52,17 +55,20 @@ function positionsFault(first: Expression, last: Expression): string | undefined
     : undefined;
 }
 
-/** Whether no score is between two, of which one may be unknown: nothing but itself is above +inf or below -inf. */
+/** Whether a score range is empty. One bound may be unknown (NaN): a minimum of +inf or a maximum of -inf is enough. */
 const isEmpty = (low: number, high: number): boolean =>
   low > high || (low !== high && (low === Number.POSITIVE_INFINITY || high === Number.NEGATIVE_INFINITY));
 
-/** NaN for what is no constant score. */
+/** Returns a constant score, or NaN if the expression isn't one. */
 function scoreOf(e: Expression): number {
   const plain = (textOf(e) ?? '').replace(/^\(/, '').replace(/^([-+]?)inf$/i, '$1Infinity');
   return plain === '' ? Number.NaN : Number(plain);
 }
 
-/** `+` is behind all texts and `-` before them; a byte 255 ends all those that begin with something. */
+/**
+ * Whether a lexicographic range is reversed. `+` sorts after all strings and `-` before them, and a trailing `\xff`
+ * marks the upper bound of a prefix.
+ */
 function areTextsTurned(low: Expression, high: Expression): boolean {
   const endsAll = (e: Expression): boolean => /(?:\xff|xff)$/.test(endOf(e) ?? '');
   return (
@@ -70,7 +76,10 @@ function areTextsTurned(low: Expression, high: Expression): boolean {
   );
 }
 
-/** `now, 0`, `now, now - window`, and `first + count, first`: what is not known is taken to be above 0. */
+/**
+ * Recognises reversed bounds such as `now, 0`, `now, now - window` and `first + count, first`. Unknown values are
+ * assumed to be positive.
+ */
 function looksTurned(low: Expression, high: Expression): boolean {
   const isNegated = low.kind === 'unary' && low.operator === '-';
   if (textOf(high) === '0') return textOf(low) === undefined && !isNegated;
@@ -81,24 +90,27 @@ function looksTurned(low: Expression, high: Expression): boolean {
   );
 }
 
-/** `0 - offset, -1 - offset` */
+/** Recognises reversed bounds with a common offset, such as `0 - offset, -1 - offset`. */
 function isShiftedTurned(low: Expression, high: Expression): boolean {
   if (low.kind !== 'binary' || high.kind !== 'binary' || low.operator !== '-' || high.operator !== '-')
     return false;
   return isSame(low.right, high.right) && Number(textOf(low.left)) > Number(textOf(high.left));
 }
 
-/** In which direction a sum first goes from a value: `-` for `now - window + 1`. */
+/** Returns the first operator that `sum` applies to `start`: `-` for `now` and `now - window + 1`. */
 function stepFrom(start: Expression, sum: Expression): string | undefined {
   const e = resolved(sum);
-  // The end of a page: `math.min(first + 99, last)`.
+  // Look inside a clamped upper bound, such as `math.min(first + 99, last)`.
   if (calledName(e) === 'math.min')
     return (e as Call).args.some((arg) => stepFrom(start, arg) === '+') ? '+' : undefined;
   if (e.kind !== 'binary' || !/^[-+]$/.test(e.operator) || textOf(start) !== undefined) return undefined;
   return isSame(e.left, start) ? e.operator : stepFrom(start, e.left);
 }
 
-/** `maxScore, minScore`, and `rangeEnd, rangeStart`. A script that sets them anew may count from the other end. */
+/**
+ * Recognises reversed bounds by their names, such as `maxScore, minScore` or `rangeEnd, rangeStart`. Reassigned
+ * variables are skipped, because the script may have converted them to count from the other end.
+ */
 function isNamedTurned(low: Expression, high: Expression): boolean {
   const has = (e: Expression, word: RegExp): boolean =>
     !(e.kind === 'name' && e.variable?.assignments.length) && hasWord(lastName(e), word);

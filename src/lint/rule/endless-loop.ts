@@ -1,10 +1,10 @@
-/** A loop without an end: the server answers nobody else meanwhile. */
+/** Reports infinite loops, which block every other client of the server. */
 import { error, type Report } from '../finding/rule.ts';
 import type { Expression, Loop } from '../syntax/tree.ts';
 
 export const ENDLESS_LOOP = error('an infinite loop, which blocks the server');
 
-/** `cursor`: the comparison at which the loop should end, if it has always the same result. */
+/** `cursor` is the loop's exit condition, if the problem is that this comparison can never succeed. */
 export function reportEndlessLoop(loop: Loop, cursor: Expression | undefined, report: Report): void {
   const advice = cursor
     ? " because a string never equals a number; compare a SCAN cursor with '0', not 0"

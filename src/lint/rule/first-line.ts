@@ -7,7 +7,7 @@ import { error, type Report } from '../finding/rule.ts';
 
 export const FIRST_LINE = error('a `#!lua` line with a flag or library name that Redis rejects');
 
-/** Returns the rest of the script, which begins with the line break. */
+/** Returns the script without its `#!lua` line. The line break is kept, so line numbers don't change. */
 export function checkFirstLine(
   source: ByteString,
   { isLibrary, acceptsKeyLocking }: { readonly isLibrary: boolean; readonly acceptsKeyLocking: boolean },

@@ -1,4 +1,4 @@
-/** A field of a reply that is a flat list, such as that of HGETALL. */
+/** Reports access to a named field of a flat array reply, such as that of HGETALL. */
 import { type Report, warning } from '../finding/rule.ts';
 import { FORM, REPLY_FIELDS, type Value } from '../value/value.ts';
 
@@ -18,7 +18,10 @@ export function reportFlatList(
   );
 }
 
-/** A list from `redis.pcall` may be an error instead, which has the field `err`. */
+/**
+ * Checks a field access on an array reply from `redis.pcall`. That may be an error table instead, so fields such as
+ * `err` are fine.
+ */
 export function checkCaughtList(
   { command, form }: Value,
   { constant: field }: Value,

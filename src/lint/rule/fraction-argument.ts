@@ -1,4 +1,4 @@
-/** Finds quotients where a command takes only an integer. */
+/** Finds numbers that may have a fractional part where a command requires an integer. */
 
 import { bytes } from '../../base/bytes.ts';
 import type { Command } from '../../core/command/command.ts';
@@ -14,10 +14,10 @@ export const FRACTION_ARGUMENT = warning(
   'a division where a command requires an integer: `redis.call("EXPIRE", key, ms / 1000)`',
 );
 
-/** What stands for a number that may have a fraction. */
+/** Sample value for an argument that may have a fractional part. */
 const SOME_FRACTION = bytes('0.5');
 
-/** Checks the words after the name of a command, which are right but for their fractions. */
+/** Checks the arguments after the command name. They must already match the command's syntax in all other respects. */
 export function checkFractionArgument(
   command: Command,
   args: readonly Word[],

@@ -1,4 +1,4 @@
-/** Finds assignments to global variables, and to tables that scripts cannot change. */
+/** Finds assignments to global variables and to read-only library tables. */
 
 import { insert } from '../finding/fix.ts';
 import { error, type Report } from '../finding/rule.ts';
@@ -7,7 +7,7 @@ import type { Settings } from '../value/frame.ts';
 
 export const GLOBAL_WRITE = error('an assignment to a global or to a read-only table');
 
-/** `x = 1` without `local` */
+/** Reports `x = 1` without `local`. */
 export function checkGlobalWrite(
   name: string,
   at: number,
@@ -25,7 +25,7 @@ export function checkGlobalWrite(
     );
 }
 
-/** `string.trim = …` */
+/** Reports an assignment such as `string.trim = …`. */
 export function reportTableWrite(name: string, at: number, report: Report): void {
   report(
     'global-write',

@@ -1,4 +1,7 @@
-/** Finds ids that became numbers and become text again: a number has 53 bits, and its text in JSON 14 digits. */
+/**
+ * Finds IDs that are converted to a number and then back to a string. A Lua number has 53 bits of precision, and cjson
+ * writes only 14 digits.
+ */
 import { type Report, warning } from '../finding/rule.ts';
 import { isDecoded, isDecodedField, isEncoded, lastName } from '../syntax/json.ts';
 import { isRequest } from '../syntax/request.ts';
@@ -7,7 +10,7 @@ import { calledName, type Uses } from '../syntax/variable-use.ts';
 
 export const ID_AS_NUMBER = warning('an ID converted to a number and back, which keeps only 15 digits');
 
-/** `userId`, `order_id`, `jid`, but not `paid`. */
+/** Matches names such as `userId`, `order_id` and `jid`, but not `paid`. */
 const isId = (name = ''): boolean =>
   /[a-z]I[dD]$|(?:^|_)ID$|id$/.test(name) && !/(?:[Vv]al|[Pp]a|[Vv]o|B|Gr|M|(?:^|_)(?:b|gr|m))id$/.test(name);
 
@@ -34,13 +37,13 @@ export function checkIdAsNumber(calls: readonly Call[], uses: Uses, report: Repo
   }
 }
 
-/** Whether a value is written, or joined with a text. */
+/** Whether a value is converted to a string: passed to a command, concatenated or encoded as JSON. */
 function becomesText(e: Expression, uses: Uses): boolean {
   const around = uses.around(e);
   return isRequest(around) || (around?.kind === 'binary' && around.operator === '..') || isEncoded(e, uses);
 }
 
-/** Whether the script calculates with it: then it is a count, and no long one. */
+/** Whether the script does arithmetic or ordering with a variable. Then it is a small counter, not a long ID. */
 function isCounted(variable: Variable, uses: Uses): boolean {
   return uses.of(variable).some((name: Name) => {
     const around = uses.around(name);
@@ -48,7 +51,10 @@ function isCounted(variable: Variable, uses: Uses): boolean {
   });
 }
 
-/** JSON with a name such as `byId` is a record, if the script looks into it or goes through it. */
+/**
+ * Whether the script indexes or iterates over a variable. Decoded JSON with a name such as `byId` is then a table, not
+ * an ID.
+ */
 function isTable(variable: Variable, uses: Uses): boolean {
   return uses.of(variable).some((name) => {
     const around = uses.around(name);

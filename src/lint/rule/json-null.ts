@@ -1,4 +1,4 @@
-/** Finds a null of JSON that is taken for nil. */
+/** Finds code that expects a JSON null to decode to nil. It decodes to `cjson.null`. */
 import { optional, type Report } from '../finding/rule.ts';
 import { decodedVariables, fixedValue, isDecoded, isDecodedField, lastName } from '../syntax/json.ts';
 import { isSame } from '../syntax/request.ts';
@@ -10,7 +10,7 @@ export const JSON_NULL = optional(
   'a JSON value that is only compared with nil, although JSON null is `cjson.null`',
 );
 
-/** Comparisons with nil that a null passes. */
+/** Reports comparisons of decoded JSON with nil that overlook `cjson.null`. */
 export function checkJsonNull(uses: Uses, report: Report): void {
   const decoded = decodedVariables(uses);
   for (const comparison of uses.nodes.filter(isEquality)) {
@@ -35,14 +35,20 @@ export function checkJsonNull(uses: Uses, report: Report): void {
   }
 }
 
-/** `job` after `local ok, job = pcall(cjson.decode, text)`. A function of the script that decodes may also return nil. */
+/**
+ * Recognises `job` after `local ok, job = pcall(cjson.decode, text)`. Results of the script's own decoding functions
+ * don't count, because those may really return nil.
+ */
 const isCaught = (e: Expression, decoded: ReadonlySet<unknown>): boolean =>
   e.kind === 'name' && decoded.has(e.variable) && e.variable?.initial === undefined;
 
 const isEquality = (node: Around): node is Operation =>
   node.kind === 'binary' && (node.operator === '==' || node.operator === '~=');
 
-/** Whether the same condition also looks for a null, or at the type. A field that the script sets is no longer that of the JSON. */
+/**
+ * Whether the comparison is safe: the same condition also tests for `cjson.null` or calls `type`, or the script assigns
+ * the field itself.
+ */
 function isLookedAt(comparison: Operation, uses: Uses): boolean {
   let condition: Around = comparison;
   for (const around of uses.allAround(comparison)) {

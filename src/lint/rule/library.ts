@@ -15,7 +15,8 @@ export function checkLibrary(
   { places, acceptsKeyLocking }: { readonly places: Places; readonly acceptsKeyLocking: boolean },
   report: Report,
 ): void {
-  // It is loaded as in Redis 7.0, which lacks Valkey's `server` table.
+  // Skip libraries that can't be loaded here: we load them as Redis 7.0 does, without Valkey's `server` table, and
+  // can't fill in placeholders.
   if (/\bserver\s*\./.test(source) || source.includes(HOLE)) return;
   try {
     new Functions(NO_HOST, new Random(), { acceptsKeyLocking: () => acceptsKeyLocking }).load(source, {

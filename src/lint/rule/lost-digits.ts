@@ -1,4 +1,4 @@
-/** Finds long numbers that become text, which has 14 digits of them. */
+/** Finds large numbers that are converted to a string, which keeps only 14 significant digits. */
 import { type Report, warning } from '../finding/rule.ts';
 import { TYPE, type Value } from '../value/value.ts';
 
@@ -6,7 +6,7 @@ export const LOST_DIGITS = warning(
   'a large number converted with `..` or `tostring`, which keep only 14 digits',
 );
 
-/** Numbers from here on have more digits than their text. */
+/** Integers of this size or larger have more than 14 digits. */
 const MANY_DIGITS = 1e14;
 
 export function checkLostDigits(

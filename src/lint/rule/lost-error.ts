@@ -1,4 +1,7 @@
-/** Finds errors of `pcall` and `redis.pcall` that nobody looks at: the script goes on as if all were well. */
+/**
+ * Finds errors from `pcall` and `redis.pcall` that are never checked, so the script continues as if the call had
+ * succeeded.
+ */
 import { commandTable } from '../../commands/table.ts';
 import { mayWrite } from '../../core/command/request.ts';
 import { type Report, warning } from '../finding/rule.ts';
@@ -8,10 +11,13 @@ import { calledName, type Uses } from '../syntax/variable-use.ts';
 
 export const LOST_ERROR = warning('an error from `pcall` or `redis.pcall` that is never checked');
 
-/** Commands that do not mind the type of a key, and XGROUP, whose error says that the group is there. */
+/**
+ * Commands whose errors are safe to ignore. They work on keys of any type, except XGROUP, whose usual error only means
+ * that the group exists.
+ */
 const HARMLESS =
   /^(?:del|unlink|exists|touch|type|p?ttl|p?expire(?:at)?|persist|publish|time|scan|dbsize|xgroup)$/;
-/** Functions that take the error of a reply for its value, or fail because of it. */
+/** Functions that would treat an error table as a normal value, or fail on it. */
 const BLIND =
   /^(?:tonumber|ipairs|pairs|unpack|next|table\.(?:concat|getn)|math\.\w+|(?:redis|server)\.p?call)$/;
 
@@ -24,7 +30,10 @@ export function checkLostError(calls: readonly Call[], uses: Uses, report: Repor
   }
 }
 
-/** EXPIRE refuses a time that is no integer, and the key then stays for ever. */
+/**
+ * Whether a command's error is safe to ignore. EXPIRE only qualifies with a constant TTL: it rejects a non-integer, and
+ * the key then never expires.
+ */
 function isHarmless(request: Request | undefined): boolean {
   if (request === undefined) return true;
   return (
@@ -48,13 +57,13 @@ function checkReply(call: Call, uses: Uses, report: Report): void {
     );
 }
 
-/** `local ok, result = pcall(…)`, where `ok` is not used. */
+/** Reports `local ok, result = pcall(…)` if `result` is used but `ok` is not. */
 function checkProtected(call: Call, uses: Uses, report: Report): void {
   const [callee, command] = call.args;
   const isSafe = command?.kind === 'string' && HARMLESS.test(command.value.toLowerCase());
   const around = uses.around(call);
   if (callee === undefined || isSafe || around === undefined) return;
-  // As a statement of its own, pcall is how a script ignores an error on purpose.
+  // A bare `pcall(…)` statement is how a script ignores an error on purpose.
   if (around.kind !== 'local' || around.values.length !== 1 || !isUnlooked(around.variables, uses)) return;
   report(
     'lost-error',
@@ -69,8 +78,9 @@ function isUnlooked([ok, result]: readonly Variable[], uses: Uses): boolean {
 }
 
 /**
- * Whether an error at this place is taken for a value. Where it is handed on, somebody else may look. To compare the reply with a
- * value is a way to read what may not be there, but not to write.
+ * Whether this use of a reply would treat an error as a normal value. Passing the reply on doesn't, because the
+ * receiver may check it. An equality test is accepted for a read, where an error simply means no match, but not for a
+ * write.
  */
 function takesError(e: Expression, how: { readonly uses: Uses; readonly isWrite: boolean }): boolean {
   const around = how.uses.around(e);

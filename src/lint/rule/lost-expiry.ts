@@ -1,4 +1,4 @@
-/** Finds keys that SET leaves without the time to live that the script gives them elsewhere. */
+/** Finds a plain SET on a key that the script gives a TTL elsewhere. SET removes the TTL. */
 import { type Report, warning } from '../finding/rule.ts';
 import { areApart, type Branch, branchesAround, outcomeOf, returns } from '../syntax/branch.ts';
 import { isSame, type Request, requestIn, textOf } from '../syntax/request.ts';
@@ -12,7 +12,7 @@ const READS_END = /^p?(?:ttl|expiretime)$/;
 export const REMOVES = /^(?:del|unlink|getdel|rename)$/;
 const END_OPTIONS = new Set(['EX', 'PX', 'EXAT', 'PXAT', 'KEEPTTL']);
 
-/** Whether SET removes the time to live; undefined if only the running script knows. */
+/** Whether this is a SET that removes the TTL. Returns undefined if that depends on run-time values. */
 function isPlainSet({ name, args }: Request): boolean | undefined {
   if (name !== 'set') return false;
   const options = args.slice(2).map((arg) => textOf(arg)?.toUpperCase());
@@ -21,11 +21,11 @@ function isPlainSet({ name, args }: Request): boolean | undefined {
   return isOpen || options.includes(undefined) ? undefined : true;
 }
 
-/** Whether a key gets a time to live. */
+/** Whether a command sets a TTL on its key, or may do so. */
 export const givesEnd = (request: Request): boolean =>
   GIVES_END.test(request.name) || (request.name === 'set' && isPlainSet(request) !== true);
 
-/** SET without a time to live, for a key whose time to live the script has set or read, and does not set again. */
+/** Reports a SET without a TTL if the script has set or read that key's TTL, and doesn't set it again. */
 export function checkLostExpiry(requests: readonly Request[], uses: Uses, report: Report): void {
   for (const request of requests) {
     if (isPlainSet(request) !== true) continue;
@@ -56,7 +56,7 @@ export function checkLostExpiry(requests: readonly Request[], uses: Uses, report
   }
 }
 
-/** Whether the caller asks for this SET instead of another one: `if options.keep then SET … else … end`. */
+/** Whether the caller chooses this SET with an option, as in `if options.keep then SET … else … end`. */
 function isOption({ call }: Request, uses: Uses): boolean {
   const [branch] = branchesAround(call, uses);
   const test = branch?.clause?.condition;
@@ -65,14 +65,17 @@ function isOption({ call }: Request, uses: Uses): boolean {
   return isAll && condition?.kind === 'index' && condition.key.kind === 'string';
 }
 
-/** Whether a later request gives the key its end. Another SET is no help where it may not run. */
+/** Whether a later command sets the key's TTL. A second SET only counts if it is certain to run. */
 function endsLater(end: Request, { call }: Request, uses: Uses): boolean {
   const around = branchesAround(call, uses).map(({ block }) => block);
   const isSure = branchesAround(end.call, uses).every(({ block }) => around.includes(block));
   return givesEnd(end) && (end.name !== 'set' || isSure);
 }
 
-/** Whether the script decides by the time to live itself if there is one: `if ttl == 0 then SET … else SET … EX ttl end`. */
+/**
+ * Whether the script omits the TTL on purpose when there is none to set, as in `if ttl == 0 then SET … else SET … EX
+ * ttl end`.
+ */
 export function isChoice({ name, args, call }: Request, plain: Request, uses: Uses): boolean {
   const times = (name === 'set' ? args.slice(2) : args.slice(1, 2)).flatMap(partsOf);
   const isTime = (e: Expression): boolean =>
@@ -81,7 +84,8 @@ export function isChoice({ name, args, call }: Request, plain: Request, uses: Us
     statement.clauses.some((each) => {
       const outcome = outcomeOf(each.condition, (e) => presenceOf(e, isTime));
       if (outcome !== undefined) return outcome !== (each === clause);
-      // A condition that is not understood may be such a choice, if the request with the end depends on it, too.
+      // Give an unrecognised condition on the TTL the benefit of the doubt, if the command that sets the TTL is in the
+      // same `if`.
       return (
         isTime(each.condition) && branchesAround(call, uses).some((other) => other.statement === statement)
       );
@@ -91,16 +95,16 @@ export function isChoice({ name, args, call }: Request, plain: Request, uses: Us
   return branchesAround(plain.call, uses).some(isWithout) || branchesAround(call, uses).some(isInstead);
 }
 
-/** With which outcome of a comparison there is a value: true for `ttl > 0`, false for `ttl == 0`. */
+/** Returns the outcome of a test that means "the value is set": true for `ttl > 0`, false for `ttl == 0`. */
 function presenceOf(e: Expression, isValue: (e: Expression) => boolean): boolean | undefined {
-  // A helper such as `is_nil(ttl)` may mean either.
+  // A helper such as `is_nil(ttl)` could test for presence or for absence.
   if (e.kind === 'call' && isCallOfOwn(e)) return undefined;
   if (e.kind !== 'binary') return isValue(e) ? true : undefined;
   const isNothing = e.right.kind === 'nil' || e.right.kind === 'false' || Number(textOf(e.right)) <= 0;
   return isValue(e.left) && isNothing ? /^(?:~=|>=?)$/.test(e.operator) : undefined;
 }
 
-/** The local variables and arguments that a value is computed from, but not what the server says. */
+/** Returns the local variables and arguments that a value is computed from. Command replies are not followed. */
 function partsOf(value: Expression): readonly Expression[] {
   switch (value.kind) {
     case 'name':
@@ -120,7 +124,7 @@ function partsOf(value: Expression): readonly Expression[] {
   }
 }
 
-/** Whether a key is written without an end where it is there, but gets one where it is not. */
+/** Whether the script sets a TTL when it creates the key, but uses this plain SET when the key already exists. */
 function isUpdate({ args: [key], call }: Request, ends: readonly Request[], uses: Uses): boolean {
   const isThere = (condition: Expression): boolean | undefined =>
     outcomeOf(condition, (e) => existenceOf(e, key));
@@ -146,7 +150,7 @@ function isUpdate({ args: [key], call }: Request, ends: readonly Request[], uses
   return isOtherBranch || [...uses.allAround(call)].some((part) => 'statements' in part && isBefore(part));
 }
 
-/** With which outcome of a comparison a key is there. */
+/** Returns the outcome of a test that means "the key exists", or undefined if the test says nothing about that. */
 function existenceOf(e: Expression, key: Expression | undefined): boolean | undefined {
   if (e.kind !== 'binary') return asks(e, key, 'get') ? true : undefined;
   if (e.operator !== '==' && e.operator !== '~=') return undefined;
@@ -154,14 +158,14 @@ function existenceOf(e: Expression, key: Expression | undefined): boolean | unde
   if (e.right.kind === 'false' || e.right.kind === 'nil')
     return asks(e.left, key, 'get') ? !isEqual : undefined;
   const count = textOf(e.right);
-  // What equals a given value is there.
+  // If the key's value equals some other value, the key exists.
   if (asks(e.left, key, 'get') || asks(e.right, key, 'get')) return isEqual;
   return (count === '0' || count === '1') && asks(e.left, key, 'exists')
     ? (count === '1') === isEqual
     : undefined;
 }
 
-/** Whether a value is the reply to such a command for the key. */
+/** Whether an expression is the reply of this command for this key. */
 function asks(e: Expression, key: Expression | undefined, command: string): boolean {
   const request = requestIn(e.kind === 'name' ? e.variable?.initial : e);
   return request?.name === command && isSame(request.args[0], key);

@@ -1,4 +1,4 @@
-/** Finds what the reply of a script will not have, although the script returns it. */
+/** Finds returned values that Redis drops when it converts them to a reply. */
 import { replace } from '../finding/fix.ts';
 import { type Report, warning } from '../finding/rule.ts';
 import { type Expression, spanOf, startOf } from '../syntax/tree.ts';
@@ -8,7 +8,10 @@ export const LOST_IN_REPLY = warning(
   'a returned value that Redis drops from the reply: a fraction, a named field, or anything after a nil',
 );
 
-/** Checks what a script returns: the first expression has this value. `values` has those of the elements of tables. */
+/**
+ * Checks a `return` statement. `value` is the value of its first expression, and `values` has those of the items in
+ * table constructors.
+ */
 export function checkLostInReply(
   [e, second]: readonly Expression[],
   value: Value,

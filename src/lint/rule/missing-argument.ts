@@ -33,7 +33,8 @@ export function checkMissingArguments(calls: readonly CallSite[], uses: Uses, re
       const own = elements.filter((element) => positionOf(element) === position);
       const reads = own.flatMap((element) => followAliases(element, uses));
       if (reads.some((read) => isTested(read, uses))) continue;
-      // If another call passes it, a branch may need it for that call only.
+      // If some calls do pass this element, only report reads that always run. A conditional read may be meant for
+      // those calls.
       const needed = short.length === calls.length ? reads : reads.filter((read) => alwaysRuns(read, uses));
       if (needed.length === 0) continue;
       const passed = `${call[field]} ${noun}${call[field] === 1 ? '' : 's'}`;
@@ -62,7 +63,10 @@ function isTested(e: Expression, uses: Uses): boolean {
   return parent.kind === 'call' && /^(?:type|assert|)$/.test(calledName(parent) ?? '');
 }
 
-/** `redis.call('GET', key) == ARGV[1]` does not fail with nil, but can never be true. */
+/**
+ * Whether `e` is compared with the result of a call. `redis.call('GET', key) == ARGV[1]` doesn't fail if ARGV[1] is
+ * nil, but can never be true.
+ */
 function isRequiredBy(
   { operator, left, right }: Extract<Expression, { kind: 'binary' }>,
   e: Expression,

@@ -1,7 +1,7 @@
 /**
- * Finds uses of replies that are false where nothing exists: `redis.call('GET', key) + 1` fails until somebody has written the key. A
- * script that has looked at one reply for a key, or has used the key in another way before, is taken to know that it is there. Such
- * a use says nothing about a field with a name, unless the script writes that or asks for it.
+ * Finds unchecked uses of a reply that is false for a missing key: `redis.call('GET', key) + 1` fails until the key has
+ * been written. A key is assumed to exist once the script has tested a reply for it, or has used it with another
+ * command. That assumption doesn't extend to a named hash field, unless the script writes or tests that field.
  */
 
 import { optional, type Report, warning } from '../finding/rule.ts';
@@ -18,48 +18,51 @@ export const MISSING_FIELD = optional('a reply that is used without checking tha
 
 interface Key {
   readonly key: Expression;
-  /** What has been done with it before this place of the script; each command once. */
+  /** The distinct commands that the script has run on this key so far. */
   commands: readonly string[];
   requestCount: number;
-  /** The script has looked whether it is there. */
+  /** The script has tested whether the key exists. */
   isKnown: boolean;
   isReported: boolean;
-  /** Those of its fields that the script has looked for, each by an HGET of its own. */
+  /** The hash fields that the script has tested, each with its own HGET. */
   readonly lookedFor: Set<string>;
-  /** Fields have been written whose names are computed. */
+  /** The script has written hash fields whose names are not constants. */
   hasAnyField: boolean;
 }
 
-/** Commands whose reply says whether the key was there. */
+/** Commands whose reply shows whether the key existed. */
 const ASKS = /exists$|nx$|ttl$|^type$|len$|card$/;
-/** Commands that write fields, or ask for one. */
+/** Commands that write hash fields, or test whether one exists. */
 const NAMES_FIELDS = /^h(?:m?set|setnx|incrby(?:float)?|exists)$/;
 
 export class Absences {
   readonly #report: Report;
   readonly #keys: Key[] = [];
-  /** Those of which HGET has read a field with a name. */
+  /** The keys from which HGET has read a constant field. */
   readonly #hashes: Key[] = [];
-  /** By the places of the commands that use it. */
+  /** Maps the offset of each command to its key. */
   readonly #keyAt = new Map<number, Key>();
-  /** Places of commands whose reply is there. */
+  /** The offsets of commands whose reply is known not to be false. */
   readonly #present = new Set<number>();
-  /** The fields of HGET by its places, if they are constants. */
+  /** Maps the offset of each HGET to its field, if that is a constant. */
   readonly #fieldAt = new Map<number | undefined, string>();
-  /** Places of commands that read fields of a hash. */
+  /** The offsets of HGET and HMGET calls. */
   readonly #ofHashes = new Set<number | undefined>();
-  /** Places of ZRANGE with BYSCORE. */
+  /** The offsets of ZRANGE calls with BYSCORE. */
   readonly #byScore = new Set<number | undefined>();
-  /** Places of ranges whose LIMIT leaves out the first elements. */
+  /** The offsets of range commands whose LIMIT skips the first elements. */
   readonly #laterPages = new Set<number | undefined>();
-  /** Fields that the script has written or asked for, in any key: a function may have another name for it. */
+  /**
+   * The hash fields that the script has written or tested, in any key, because a function may know the same key by
+   * another name.
+   */
   readonly #fields = new Set<string>();
 
   constructor(report: Report) {
     this.#report = report;
   }
 
-  /** What is written or looked at in a block may not be there after it. */
+  /** Analyses a block, then forgets its writes and tests, because the block may not have run. */
   within<Result>(block: () => Result): Result {
     const before = this.#keys.map(({ commands, isKnown }) => ({ commands, isKnown }));
     const result = block();
@@ -73,8 +76,9 @@ export class Absences {
   }
 
   /**
-   * After an `if` that neither leaves nor uses a hash, the script goes on with and without the field that it has looked for:
-   * `if mode == false or mode == 'LRU'` says nothing about the others. `choice` goes through it.
+   * Analyses an `if` statement by calling `choice`. If the statement neither returns nor runs a command on a hash, the
+   * script continues whether or not the tested field exists. So `if mode == false or mode == 'LRU'` proves nothing
+   * about the hash's other fields.
    */
   inChoice(choice: () => { readonly hasExit: boolean }): void {
     const unknown = this.#hashes
@@ -85,7 +89,10 @@ export class Absences {
       if (key.lookedFor.size > 0 && key.requestCount === before) key.isKnown = false;
   }
 
-  /** What a function knows of its keys says nothing about keys of the same name outside of it. */
+  /**
+   * Analyses a function body, then forgets the keys that it refers to by a plain name. Outside the function, that name
+   * may be another key.
+   */
   inFunction<Result>(body: () => Result): Result {
     const count = this.#keys.length;
     const result = body();
@@ -93,7 +100,7 @@ export class Absences {
     return result;
   }
 
-  /** The script has looked at this value. */
+  /** Records that the script has tested this value. */
   look({ repliedAt }: Value): void {
     const key = this.#keyOf(repliedAt);
     if (key !== undefined) key.isKnown = true;
@@ -102,8 +109,8 @@ export class Absences {
   }
 
   /**
-   * It has compared these values. A text that is the same is there, but that says nothing about other fields of the key.
-   * `v ~= ''` is also true for false.
+   * Records an `==` or `~=` comparison. A reply that equals a string exists, but that proves nothing about the key's
+   * other fields. `v ~= ''` proves nothing at all, because it is also true for false.
    */
   compare(e: Operation, left: Value, right: Value): void {
     this.#compareWith(e.left, left, right);
@@ -111,7 +118,7 @@ export class Absences {
   }
 
   #compareWith(e: Expression, value: Value, other: Value): void {
-    // The type of a variable says more: it is a text only where the two are the same.
+    // For a variable, type narrowing is more precise: it is only a string in the branch where the two sides are equal.
     const isNarrowed = e.kind === 'name' && (other.types & TYPE.false) === 0;
     if (value.repliedAt === undefined) return;
     const isOfList = this.#keyOf(value.repliedAt)?.commands.includes('hmget') === true;
@@ -120,14 +127,15 @@ export class Absences {
       this.#present.add(value.repliedAt);
   }
 
-  /** This value is used where false and nil fail. */
+  /** Checks a value that is used where false or nil would raise an error. */
   use({ repliedAt, types }: Value, at: number): void {
     const isEither = (types & FALSY) !== 0 && (types & ~FALSY) !== 0;
     const key = this.#keyOf(repliedAt);
     if (key === undefined || !isEither || this.#present.has(repliedAt as number)) return;
     const field = this.#fieldAt.get(repliedAt);
     if (field !== undefined && key.lookedFor.has(field)) return;
-    // A script that looks for several fields one by one does not take one of them as a sign of all.
+    // If a script tests several fields one by one, it doesn't assume that one field implies the others, so neither do
+    // we.
     if (key.isKnown && (field === undefined || key.lookedFor.size < 2)) return;
     if (key.isReported) return;
     key.isReported = true;
@@ -138,8 +146,8 @@ export class Absences {
   }
 
   /**
-   * Whether the script has asked how many elements the key has from which this comes, or whether it is there. That says nothing about
-   * those between two scores, nor about a later page.
+   * Whether the script has checked the size or existence of the key that this reply came from. That doesn't prove that
+   * a score range or a later page is non-empty.
    */
   isCounted({ repliedAt, command = '' }: Value): boolean {
     if (this.#laterPages.has(repliedAt)) return false;
@@ -151,7 +159,7 @@ export class Absences {
     return repliedAt === undefined ? undefined : this.#keyAt.get(repliedAt);
   }
 
-  /** A function of the sandbox gets these values. */
+  /** Checks the arguments of a call to a built-in function. */
   pass(name: string, call: Call, values: readonly Value[]): void {
     const needed = NEEDED_BY.get(name);
     values.forEach((value, i) => {
@@ -195,7 +203,7 @@ export class Absences {
     if (!known.commands.includes(done)) known.commands = [...known.commands, done];
   }
 
-  /** `args`: a key, and fields with their values. */
+  /** `args` contains the key, followed by alternating fields and values. */
   #noteFields(key: Key, args: readonly Expression[]): void {
     for (const field of args.filter((_, i) => i % 2 === 1).map(textOf)) {
       if (field === undefined) key.hasAnyField = true;

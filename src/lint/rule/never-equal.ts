@@ -29,7 +29,7 @@ export function isNilForFalse({ types, sources }: Value, other: Value): boolean 
   return other.types === TYPE.nil && (types & TYPE.false) !== 0 && (sources & SOURCE.reply) !== 0;
 }
 
-/** Why a value never equals another one, for the usual mistakes. */
+/** Explains why two values can never be equal, if it is one of the common mistakes. */
 function reasonOf(value: Value, other: Value): string | undefined {
   const { types, command, table } = value;
   if (isNilForFalse(value, other)) return 'Redis returns false for a missing value, not nil';

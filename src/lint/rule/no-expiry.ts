@@ -1,4 +1,4 @@
-/** Finds counters and locks that never end. */
+/** Finds rate limit counters and locks that never expire. */
 import { type Report, warning } from '../finding/rule.ts';
 import { fixedValue, lastName } from '../syntax/json.ts';
 import { hasWord } from '../syntax/name-word.ts';
@@ -12,18 +12,19 @@ export const NO_EXPIRY = warning(
   'a rate limit or lock without a TTL, such as INCR without EXPIRE, or SETNX followed by EXPIRE',
 );
 
-/** Commands that give a key an end, or count down. */
+/** Commands that may set a TTL, delete or overwrite a key, or decrement it. */
 export const ENDS = /^(?:decr|decrby|p?expire(?:at)?|p?setex|getex|getdel|del|unlink|rename|restore|set)$/;
 
 const isNegative = (e: Expression | undefined): boolean =>
   (e?.kind === 'unary' && e.operator === '-') || textOf(e)?.startsWith('-') === true;
 
-/** Whether a request counts up. */
+/** Whether a command increments a counter. */
 const counts = ({ name, args }: Request): boolean =>
   name === 'incr' || (name === 'incrby' && !isNegative(args[1]));
 
 export function checkNoExpiry(requests: readonly Request[], uses: Uses, report: Report): void {
-  // What another key gets says nothing about this one, unless it is counted down or deleted: then others may do the same to this one.
+  // A TTL on a different key doesn't help this one. But if the script decrements or deletes any key, other scripts may
+  // do the same to this one.
   const hasEnd = ({ args: [key] }: Request): boolean =>
     requests.some((other) => ENDS.test(other.name) && !(givesEnd(other) && areDifferent(key, other.args[0])));
   for (const [i, { name, args, at }] of requests.entries()) {
@@ -59,12 +60,15 @@ export function checkNoExpiry(requests: readonly Request[], uses: Uses, report: 
   );
 }
 
-/** How far a value is followed back through variables. */
+/** The maximum number of variables to follow when tracing a value back to its source. */
 const MAX_STEPS = 4;
-/** Words in the names of keys that are meant to end, and of limits. */
+/** Words in a name that suggest a rate limit or a lock. */
 const [LIMIT, LOCK] = [/^(?:rate|(?:rate)?limit(?:er)?|throttle|window)$/i, /^(?:lock|mutex)$/i];
 
-/** Whether a variable has such a word in its name, or a text of which it is made: `rateKey`, `'rate:' .. user`. */
+/**
+ * Whether a matching word appears in a variable's name, or in a string that its value is built from: `rateKey`,
+ * `'rate:' .. user`.
+ */
 function isNamed(e: Expression | undefined, word: RegExp, steps = MAX_STEPS): boolean {
   if (e?.kind === 'binary')
     return e.operator === '..' && [e.left, e.right].some((side) => isNamed(side, word, steps));
@@ -74,7 +78,10 @@ function isNamed(e: Expression | undefined, word: RegExp, steps = MAX_STEPS): bo
   );
 }
 
-/** Whether a key is meant to end: by its name, or since the script reads its time to live. One that is there has got it elsewhere. */
+/**
+ * Whether a counter is meant to expire, judging by its name or because the script reads its TTL. A key that is known to
+ * exist is skipped, because it got its TTL elsewhere.
+ */
 function isWindow({ call, args: [key] }: Request, requests: readonly Request[], uses: Uses): boolean {
   const readsEnd = ({ name, args }: Request): boolean => /^p?ttl$/.test(name) && isSame(args[0], key);
   return key !== undefined && (isNamed(key, LIMIT) || requests.some(readsEnd)) && !isPresent(call, key, uses);
@@ -90,7 +97,10 @@ function takesLock(request: Request): boolean {
 const hasLockEnd = ({ args: [key] }: Request, requests: readonly Request[]): boolean =>
   requests.some((other) => givesEnd(other) && !areDifferent(key, other.args[0]));
 
-/** Whether a number comes from such an expression, through variables and sums. */
+/**
+ * Whether a number derives from an expression that `isSource` accepts, through variables, `tonumber`, `or`, `+` and
+ * `-`.
+ */
 function comesFrom(
   e: Expression | undefined,
   isSource: (e: Expression) => boolean,
@@ -108,8 +118,9 @@ function comesFrom(
 }
 
 /**
- * Whether the count is compared with a limit: what INCR replies, or what GET has read before. What is stored is an id, and what is
- * compared with another key counts a stock, unless that is called a limit.
+ * Whether the count (the reply of INCR, or of an earlier GET) is compared with a limit. A count that is passed to a
+ * command is taken to be an ID. One that is compared with another key's value is taken to be an inventory count, unless
+ * that value is named like a limit.
  */
 function isLimited({ call, args: [key] }: Request, uses: Uses): boolean {
   const variable = uses.variableFor(call);
@@ -117,7 +128,7 @@ function isLimited({ call, args: [key] }: Request, uses: Uses): boolean {
   const isStored = (e: Expression): boolean => requestIn(e)?.name === 'get';
   const isCount = (e: Expression): boolean => {
     if (e === call) return true;
-    // A function of the script that gets the key may read it.
+    // A helper function that receives the key may return its count.
     return isCallOfOwn(e)
       ? e.args.some((arg) => isSame(arg, key))
       : isStored(e) && isSame(requestIn(e)?.args[0], key);
@@ -126,7 +137,7 @@ function isLimited({ call, args: [key] }: Request, uses: Uses): boolean {
     if (node.kind !== 'binary' || !/^[<>]/.test(node.operator)) return false;
     const isLeft = comesFrom(node.left, isCount, { uses });
     const [count, limit] = isLeft ? [node.left, node.right] : [node.right, node.left];
-    // To look for less than 0, or for 0, is no limit for what counts up.
+    // A comparison with zero or a negative number is not an upper limit.
     return (
       (isLeft || comesFrom(count, isCount, { uses })) &&
       (isNamed(limit, LIMIT) || !comesFrom(limit, isStored, { uses })) &&

@@ -1,9 +1,12 @@
-/** Says why a script was skipped. The checks of a project report it, because only they know where a script comes from. */
+/**
+ * Messages that explain why a script was skipped. The project-level checks report them, because only they know where a
+ * script comes from.
+ */
 import { warning } from '../finding/rule.ts';
 
 export const NOT_CHECKED = warning('a script that the linter had to skip, completely or in part');
 
-/** Longer expressions and lists of names are cut. */
+/** Longer expressions and lists of names are truncated in messages. */
 const [MAX_EXPRESSION, MAX_NAMES] = [60, 4];
 
 export const NOT_CHECKED_BECAUSE = {

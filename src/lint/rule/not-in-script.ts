@@ -1,4 +1,4 @@
-/** A command that scripts may not call, such as BLPOP. */
+/** Reports commands that are not allowed in scripts, such as SUBSCRIBE. */
 import type { Command } from '../../core/command/command.ts';
 import { error, type Report } from '../finding/rule.ts';
 import { shownName } from '../finding/usage.ts';

@@ -1,4 +1,4 @@
-/** Finds a second variable for one reply, which is always nil. */
+/** Finds a second variable that is assigned from a single reply, and is therefore always nil. */
 import { type Report, warning } from '../finding/rule.ts';
 import { isRequest } from '../syntax/request.ts';
 import type { Expression } from '../syntax/tree.ts';
@@ -7,7 +7,7 @@ export const ONE_REPLY = warning(
   'several variables for one reply: in `local a, b = redis.call("HMGET", ...)`, `b` is nil',
 );
 
-/** `local a, b = redis.call(…)` */
+/** Reports `b` in `local a, b = redis.call(…)`. */
 export function checkOneReply(
   targets: readonly { readonly at: number }[],
   values: readonly Expression[],

@@ -1,6 +1,6 @@
 /**
- * Finds keys that a script may leave without a time to live, for projects in which all keys are meant to end. An EXPIRE that may follow is
- * taken to run when it is needed, as in `if count == 1`, and a key that is there already is taken to have its time to live.
+ * Finds keys that a script may leave without a TTL, for projects where every key should expire. A conditional EXPIRE,
+ * as in `if count == 1`, is assumed to run when it is needed. A key that already exists is assumed to have a TTL.
  */
 import { optional, type Report } from '../finding/rule.ts';
 import { areApart, branchesAround } from '../syntax/branch.ts';
@@ -14,22 +14,25 @@ export const PERSISTENT_KEY = optional(
   'any key that may be left without a TTL, such as after `INCR` or `HSET` without `EXPIRE`',
 );
 
-/** Commands that make their key if it is not there, and else leave it its time to live. */
+/** Commands that create their key if it is missing, and otherwise keep its TTL. */
 const ADDS =
   /^(?:[hz]?incr(?:by(?:float)?)?|decr(?:by)?|append|set(?:nx|range|bit)|msetnx|hm?set|hsetnx|[lr]push|(?:[szx]|pf|geo)add|pfmerge)$/;
-/** Commands that do so with their second key. */
+/** Commands that may create their second key. */
 const MOVES = /^(?:rpoplpush|[ls]move)$/;
-/** Commands after which a key has no time to live. */
+/** Commands that leave their key without a TTL. */
 const REPLACES = /^(?:m?set|getset|persist|[sz](?:union|inter|diff|range)store)$/;
 
-/** A request for a key. If a function of the script makes it, it also stands at each call of that, with the key that is passed. */
+/**
+ * One command applied to one key. A command inside a helper function also yields a step at each call of that function,
+ * with the key that the call passes.
+ */
 interface Step {
   readonly request: Request;
   readonly key: Expression;
   readonly call: Call;
 }
 
-/** How many calls are followed, from a function to those that call it. */
+/** The maximum number of caller levels to follow from a helper function. */
 const MAX_CALLS = 3;
 
 export function checkPersistentKey(requests: readonly Request[], uses: Uses, report: Report): void {
@@ -66,7 +69,7 @@ function stepsOf(request: Request): readonly Step[] {
   return args.filter((_, i) => isKey(i)).map((key) => ({ request, key, call }));
 }
 
-/** A hash ends with its last field. */
+/** Whether a command sets a TTL. HEXPIRE counts, because a hash is deleted when its last field expires. */
 const isEnd = (request: Request): boolean => givesEnd(request) || /^hp?expire(?:at)?$/.test(request.name);
 
 function creates(request: Request): boolean {
@@ -75,7 +78,7 @@ function creates(request: Request): boolean {
   return (ADDS.test(name) || MOVES.test(name) || REPLACES.test(name)) && !needsKey && !isEnd(request);
 }
 
-/** Variables of one name in two functions are two keys. */
+/** Whether two expressions are the same key. Variables with the same name in different functions are different keys. */
 function isOneKey(a: Expression, b: Expression): boolean {
   const [left, right] = [resolved(a), resolved(b)];
   return left.kind === 'name' && right.kind === 'name' ? left.variable === right.variable : isSame(a, b);
@@ -97,25 +100,25 @@ function callersOf({ request, key, call }: Step, uses: Uses): readonly Step[] {
 
 interface Script {
   readonly steps: readonly Step[];
-  /** Those that give a key an end, or remove it. */
+  /** The steps that set a TTL or delete a key. */
   readonly ends: readonly Step[];
   readonly uses: Uses;
 }
 
-/** Whether the function in which a key is written sees to its end. */
+/** Whether the function that writes a key also makes sure that the key expires or is deleted. */
 function isSettled(step: Step, { steps, ends, uses }: Script): boolean {
   const { request, key, call } = step;
   const own = uses.functionAround(call);
   const ofKey = ends.filter((end) => mayBe(end.key, key) && uses.functionAround(end.call) === own);
   if (ofKey.some((end) => follows(end, step, uses))) return true;
   const given = ofKey.filter((end) => isEnd(end.request));
-  // EXPIRE does nothing to a key that is not there yet.
+  // EXPIRE has no effect on a key that doesn't exist yet.
   const isMade = (end: Step): boolean =>
     /^p?set/.test(end.request.name) ||
     steps.some((each) => creates(each.request) && isSame(each.key, key) && isBefore(each, end, uses));
   if (given.some((end) => isChoice(end.request, request, uses) && isMade(end))) return true;
   if (REPLACES.test(request.name)) return false;
-  // `if isNew then SET … EX … else INCR … end`
+  // Accept `if isNew then SET … EX … else INCR … end`.
   const choice = branchesAround(call, uses)[0]?.statement;
   const isInstead = (end: Step): boolean =>
     /^p?set/.test(end.request.name) &&
@@ -127,7 +130,7 @@ function isSettled(step: Step, { steps, ends, uses }: Script): boolean {
   );
 }
 
-/** A loop that gives its keys an end may do so for this one. */
+/** Whether `ended` may refer to `key`. A key that depends on a loop variable may be any key. */
 function mayBe(ended: Expression, key: Expression): boolean {
   const e = resolved(ended);
   const position = e.kind === 'index' ? e.key : e;
@@ -137,7 +140,7 @@ function mayBe(ended: Expression, key: Expression): boolean {
 const isBefore = (first: Step, second: Step, uses: Uses): boolean =>
   first.call.at < second.call.at && !areApart(first.call, second.call, uses);
 
-/** DEL and another SET are no help where they may not run. */
+/** Whether a later step expires or deletes the key. DEL and SET only count if they are certain to run. */
 function follows(end: Step, write: Step, uses: Uses): boolean {
   if (!isBefore(write, end, uses)) return false;
   if (isEnd(end.request) && end.request.name !== 'set') return true;

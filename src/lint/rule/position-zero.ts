@@ -1,4 +1,4 @@
-/** An element 0 of KEYS, ARGV or a reply, which begin with 1. */
+/** Reports index 0 of KEYS, ARGV or a reply. Lua arrays start at 1. */
 import { replace } from '../finding/fix.ts';
 import { type Report, warning } from '../finding/rule.ts';
 import { type Index, spanOf } from '../syntax/tree.ts';

@@ -1,4 +1,4 @@
-/** Finds commands that keep all clients waiting. */
+/** Finds the KEYS command, which blocks all other clients while it scans the database. */
 import { type Report, warning } from '../finding/rule.ts';
 import type { Request } from '../syntax/request.ts';
 

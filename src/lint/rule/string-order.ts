@@ -1,4 +1,7 @@
-/** Finds comparisons by size of two strings, and those that fail, because the types differ: `type-error`. */
+/**
+ * Checks `<`, `<=`, `>` and `>=`. Comparing two strings is reported as `string-order`, and comparing different types as
+ * `type-error`.
+ */
 
 import { toNumber } from '../../vm/index.ts';
 import { type Report, warning } from '../finding/rule.ts';
@@ -12,7 +15,10 @@ export const STRING_ORDER = warning(
   '`<` or `>` between two strings, which compares them alphabetically: `"9" > "10"`',
 );
 
-/** Only two numbers or two strings can be compared. `a > b` is `b < a`, also in the messages of Lua. */
+/**
+ * Lua can only order two numbers or two strings. It evaluates `a > b` as `b < a`, and its error message lists the types
+ * in that order.
+ */
 export function checkStringOrder(e: Operation, left: Value, right: Value, report: Report): void {
   const [first, second] = e.operator.startsWith('<') ? [left, right] : [right, left];
   const [a, b] = [comparedTypes(first), comparedTypes(second)];
@@ -35,17 +41,23 @@ export function checkStringOrder(e: Operation, left: Value, right: Value, report
   report('type-error', e.at, `attempt to compare ${names.map(typeName).join(' with ')}${advice}`);
 }
 
-/** The types that a value is sure to have in some run. That it may be missing is not counted, unless it always is. */
+/**
+ * Returns the types that a value is known to have in at least one run. Nil and false are ignored, unless they are its
+ * only types.
+ */
 function comparedTypes({ types, likely }: Value): number {
   return (types & ~FALSY) === 0 ? types : likely & ~FALSY;
 }
 
-/** A constant that is no number: the order of letters is meant. */
+/** Whether a value is a non-numeric string constant, so that alphabetical order is intended. */
 function isWord({ constant }: Value): boolean {
   return typeof constant === 'string' && toNumber(constant) === undefined;
 }
 
-/** A prefix, an explicit `tostring`, or a match that is not just digits, such as a date. Those are compared as text on purpose. */
+/**
+ * Whether a value is meant to be compared as text: a substring, an explicit `tostring`, or a match that isn't just
+ * digits, such as a date.
+ */
 function isTextPart(e: Expression): boolean {
   const source = fixedValue(e) ?? e;
   if (source.kind !== 'call' && source.kind !== 'method') return false;

@@ -1,4 +1,4 @@
-/** Finds commands and options that `--target` does not have yet. */
+/** Finds commands and options that are newer than the `--target` version. */
 import { isIn, type Origin } from '../../compat/release.ts';
 import type { Command } from '../../core/command/command.ts';
 import { error, type Report } from '../finding/rule.ts';
@@ -19,7 +19,7 @@ export function checkTooNew(
   report('too-new', at, `${name} is not available in ${target.text}; it requires ${describeOrigin(command)}`);
 }
 
-/** `text`: a word that is right for other versions. */
+/** `text` is an argument that a newer server would accept. */
 export function reportTooNewOption(
   { fullName }: Command,
   { at, text, target }: Pick<Word, 'at' | 'text'> & { readonly target: Target },

@@ -10,7 +10,10 @@ export const TYPE_ERROR = error(
 
 type Action = 'index' | 'call' | 'concatenate' | 'get length of' | 'perform arithmetic on';
 
-/** `types`: the bits of TYPE that the operation rejects. Nothing is reported if there are none. */
+/**
+ * Reports an operation on the wrong type. `types` are the TYPE bits that it rejects, and nothing is reported if that is
+ * 0.
+ */
 export function checkAttempt(
   action: Action,
   { types, at }: { readonly types: number; readonly at: number },
@@ -36,14 +39,14 @@ export function reportFirstArgument(
   report('type-error', at, `bad argument #1 to '${shown}' (${needed} expected, got ${typeName(types)})`);
 }
 
-/** `redis:call(…)` */
+/** Reports `redis:call(…)`, with a colon instead of a dot. */
 export function reportLibraryMethod(library: string, e: Method, report: Report): void {
   report('type-error', startOf(e), `call ${library}.${e.name}(...) with a dot, not a colon`, {
     fix: replace('Replace the colon with a dot', { start: e.at, end: e.at + 1 }, '.'),
   });
 }
 
-/** `redis.log('text')` */
+/** Reports `redis.log('text')`, without a level. */
 export function reportMissingLogLevel({ at, args: [first] }: Call, report: Report): void {
   report(
     'type-error',
@@ -55,7 +58,7 @@ export function reportMissingLogLevel({ at, args: [first] }: Call, report: Repor
   );
 }
 
-/** `for _, value in reply do` */
+/** Reports `for _, value in reply do`, without `ipairs`. */
 export function reportMissingIterator(table: Expression, report: Report): void {
   report(
     'type-error',

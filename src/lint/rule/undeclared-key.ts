@@ -1,4 +1,4 @@
-/** Finds keys that cannot come from KEYS. */
+/** Finds keys that can't have come from KEYS. */
 import { optional, type Report } from '../finding/rule.ts';
 import { SOURCE } from '../value/value.ts';
 import { describeKey, type Word } from '../value/word.ts';

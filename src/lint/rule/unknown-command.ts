@@ -1,4 +1,7 @@
-/** A command or subcommand that does not exist, or that is only not known here: `unfamiliar-command`. */
+/**
+ * Reports commands and subcommands that don't exist. One that may come from a module or a newer server is only a
+ * warning, `unfamiliar-command`.
+ */
 import { nearestName } from '../../base/option-name.ts';
 import { commandTable } from '../../commands/table.ts';
 import { isIn, type Origin } from '../../compat/release.ts';
@@ -12,13 +15,16 @@ export const UNFAMILIAR_COMMAND = warning('an unknown command that may belong to
 
 export const UNKNOWN_COMMAND = error('a command or subcommand that does not exist');
 
-/** The last releases whose commands are all known here. */
+/** The latest releases whose commands tidelock knows in full. */
 const KNOWN: Readonly<Record<string, Origin>> = {
   redis: { since: '8.4.0' },
   valkey: { valkeySince: '9.1.0' },
 };
 
-/** A name that is like none is no slip: a newer server may have the command. */
+/**
+ * Reports an unknown command. A name that resembles no known command is probably not a typo, and a newer server may
+ * have it.
+ */
 export function reportUnknownCommand(
   word: Word,
   { report, target }: Pick<Settings, 'report' | 'target'>,
@@ -48,7 +54,10 @@ export function reportUnknownSubcommand(
   report('unknown-command', word.at, withAdvice(wrong, nearest), { fix: respell(word, nearest) });
 }
 
-/** Whether one letter is wrong, missing or too much, or two are exchanged. */
+/**
+ * Whether two names differ by one substitution, insertion, deletion or transposition (a Damerau-Levenshtein distance of
+ * 1).
+ */
 function isMisspelt(name: string, right: string): boolean {
   let start = 0;
   while (start < name.length && name[start] === right[start]) start++;

@@ -1,4 +1,4 @@
-/** A function that a library does not have, such as `table.unpack`. */
+/** Reports library functions that don't exist in Redis, such as `table.unpack`. */
 import { error } from '../finding/rule.ts';
 import { memberOf, namesIn } from '../sandbox/globals.ts';
 import { adviseOn } from '../sandbox/replacement.ts';

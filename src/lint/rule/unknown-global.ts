@@ -1,4 +1,4 @@
-/** A global variable that scripts do not have, such as `os` or `print`. */
+/** Reports global variables that don't exist in scripts, such as `os` or `print`. */
 
 import type { LuaTable } from '../../vm/index.ts';
 import { error } from '../finding/rule.ts';
@@ -9,7 +9,7 @@ import type { Settings } from '../value/frame.ts';
 
 export const UNKNOWN_GLOBAL = error('a global that does not exist in scripts, such as `os` or `print`');
 
-/** `globals`: those that exist at this place. */
+/** `globals` are the globals that exist at this point. There are fewer while a library loads. */
 export function reportUnknownGlobal(
   { name, written }: { readonly name: string; readonly written: Expression },
   globals: LuaTable,

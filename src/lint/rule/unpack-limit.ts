@@ -20,7 +20,10 @@ export class GrowingArrays {
   /** The enclosing loops over unbounded replies. */
   readonly #loops: { readonly at: number; readonly command: string }[] = [];
 
-  /** Runs `body`, which analyses a loop. `command` is set if the loop goes through an unbounded reply to its end. */
+  /**
+   * Runs `body`, which analyses a loop. `command` is set if the loop iterates over that command's entire unbounded
+   * reply.
+   */
   inLoop<Result>(at: number, command: string | undefined, body: () => Result): Result {
     if (command === undefined) return body();
     this.#loops.push({ at, command });
@@ -29,7 +32,10 @@ export class GrowingArrays {
     return result;
   }
 
-  /** The script adds an element to an array. One that is ever replaced is a batch. */
+  /**
+   * Records that the script appends to an array. An array whose variable is ever reassigned is treated as a batch of
+   * limited size.
+   */
   add(array: Expression | undefined): void {
     const variable = variableIn(array);
     if (variable?.initial?.kind !== 'table' || variable.assignments.length > 0) return;
@@ -37,7 +43,10 @@ export class GrowingArrays {
     if (loop !== undefined) this.#filled.set(variable, loop.command);
   }
 
-  /** The script compares two values with `<` or `>`. A comparison with 0 or 1 only tests for an empty array. */
+  /**
+   * Records a `<` or `>` comparison, which may cap an array's length. Comparing the length with 0 or 1 only tests for
+   * an empty array.
+   */
   compare({ left, right }: Operation): void {
     for (const [side, limit] of [
       [left, right],
@@ -49,7 +58,7 @@ export class GrowingArrays {
     }
   }
 
-  /** Adds what is known here to the value of a variable. */
+  /** Updates `growsWith` in a variable's value with what this class has learned about the array. */
   annotate(variable: Variable, value: Value): Value {
     if (this.#filled.size === 0 && value.growsWith === undefined) return value;
     const growsWith = this.#capped.has(variable)
@@ -62,7 +71,7 @@ export class GrowingArrays {
 const variableIn = (e: Expression | undefined): Variable | undefined =>
   e?.kind === 'name' ? e.variable : undefined;
 
-/** `list` in `#list`, also through a variable that holds the length. */
+/** Returns the `list` in `#list`, also through a variable that holds the length. */
 export function arrayOfLength(e: Expression | undefined): Expression | undefined {
   const length = fixedValue(e) ?? e;
   return length?.kind === 'unary' && length.operator === '#' ? length.operand : undefined;

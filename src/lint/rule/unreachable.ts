@@ -1,4 +1,4 @@
-/** Code that never runs, such as that after `return`. */
+/** Reports code that can never run, such as a statement after `do return end`. */
 import { type Report, warning } from '../finding/rule.ts';
 
 export const UNREACHABLE = warning('code that can never run');

@@ -8,7 +8,7 @@ export const UNUSED_LOCAL = warning('a local variable or function that is never 
 export function checkUnusedLocal(chunk: Chunk, report: Report): void {
   if (isFragment(chunk)) return;
   for (const variables of chunk.locals) {
-    // `local a, b = f()` needs an `a` for the sake of `b`.
+    // In `local a, b = f()`, an unused `a` is needed to get at `b`.
     const lastUsed = variables.findLastIndex(({ reads }) => reads > 0);
     for (const { kind, name, at } of variables.slice(lastUsed + 1)) {
       if (name.startsWith('_')) continue;
@@ -20,7 +20,7 @@ export function checkUnusedLocal(chunk: Chunk, report: Report): void {
   }
 }
 
-/** A file with nothing but local functions is made to be included in others. */
+/** Whether a file only declares local variables and functions. Such a file is meant to be included in other scripts. */
 function isFragment({ block: { statements } }: Chunk): boolean {
   return statements.every(({ kind }) => kind === 'function' || kind === 'local');
 }

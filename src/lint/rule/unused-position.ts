@@ -1,4 +1,4 @@
-/** Finds elements of KEYS and ARGV that are left out before one that is used. */
+/** Finds gaps in the indexes of KEYS or ARGV that a script uses. */
 import { type Report, warning } from '../finding/rule.ts';
 import type { WordUsage } from '../value/value.ts';
 

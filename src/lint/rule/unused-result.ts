@@ -1,4 +1,4 @@
-/** Finds calls that do nothing but return a result, which nothing uses. */
+/** Finds calls of pure functions whose result is discarded. */
 import { insert } from '../finding/fix.ts';
 import { type Report, warning } from '../finding/rule.ts';
 import type { Statement } from '../syntax/tree.ts';
@@ -6,7 +6,7 @@ import { RESULT_OF } from '../value/builtin.ts';
 
 export const UNUSED_RESULT = warning('a discarded result, such as `redis.error_reply(...)` without `return`');
 
-/** `redis.error_reply(…)` as a statement. */
+/** Checks a call that is used as a statement, such as `redis.error_reply(…)` without `return`. */
 export function checkUnusedResult({ call }: Extract<Statement, { kind: 'call' }>, report: Report): void {
   if (call.kind !== 'call' || call.callee.kind !== 'index') return;
   const { object, key } = call.callee;

@@ -33,7 +33,7 @@ export function checkValueInKeys(requests: readonly Request[], uses: Uses, repor
 /** A variable such as `workerKey` holds the name of a key that the script stores on purpose. */
 const isNamedAsKey = (e: Expression): boolean => e.kind === 'name' && /key/i.test(e.name);
 
-/** 2 for `KEYS[2]`, or for a variable that holds it. */
+/** Returns 2 for `KEYS[2]`, or for a variable that holds it. */
 function positionIn(e: Expression): number | undefined {
   const element = resolved(e);
   if (element.kind !== 'index' || element.key.kind !== 'number') return undefined;

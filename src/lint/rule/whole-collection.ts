@@ -1,4 +1,4 @@
-/** Finds replies whose length nobody knows, such as that of SMEMBERS. */
+/** Finds commands whose reply can be arbitrarily large, such as SMEMBERS. */
 import { optional, type Report } from '../finding/rule.ts';
 import { shownName } from '../finding/usage.ts';
 import type { Value } from '../value/value.ts';

@@ -1,4 +1,4 @@
-/** The type that functions of the sandbox need as their first argument. */
+/** The type that each built-in function requires for its first argument. */
 
 const NEEDED: readonly (readonly [type: 'string' | 'number' | 'table', names: string])[] = [
   [
@@ -12,7 +12,7 @@ const NEEDED: readonly (readonly [type: 'string' | 'number' | 'table', names: st
     'ipairs next pairs table.concat table.getn table.insert table.maxn table.remove table.sort unpack',
   ],
 ];
-/** By the names of the functions. */
+/** Maps a function's name to the type of its first argument. */
 export const NEEDED_BY: ReadonlyMap<string, 'string' | 'number' | 'table'> = new Map(
   NEEDED.flatMap(([type, names]) => names.split(/\s+/).map((name) => [name, type] as const)),
 );

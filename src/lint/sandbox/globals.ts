@@ -1,4 +1,4 @@
-/** The global variables of scripts and functions, taken from the sandbox that runs them. */
+/** The globals that scripts and functions can use, read from the real sandbox so that the two can't drift apart. */
 import { bytes } from '../../base/bytes.ts';
 import { REDIS_7_0 } from '../../compat/compat.ts';
 import { makeRegisterFunction } from '../../script/function/register.ts';
@@ -9,7 +9,7 @@ import { LuaTable, type LuaValue, type LuaVm } from '../../vm/index.ts';
 import { Random } from '../../vm/stdlib/random.ts';
 import { changed, constant, NIL, ofType, TYPE, type Value } from '../value/value.ts';
 
-/** No script runs here, so nothing is asked of it. */
+/** A stub host. The linter never runs commands, so its methods do nothing. */
 export const NO_HOST: ScriptHost = {
   compat: REDIS_7_0,
   commandNamed: () => undefined,
@@ -23,11 +23,11 @@ export const NO_HOST: ScriptHost = {
 };
 
 export interface Sandboxes {
-  /** Compiles texts, for their errors. */
+  /** The VM that compiles scripts to find their syntax errors. */
   readonly vm: LuaVm;
   readonly script: LuaTable;
   readonly function: LuaTable;
-  /** While a library is loaded, there is only `redis`, with fewer members. */
+  /** The globals while a library loads: only `redis`, with fewer members. */
   readonly loading: LuaTable;
 }
 
@@ -53,7 +53,7 @@ export function makeSandboxes(): Sandboxes {
   };
 }
 
-/** A member of a table of the sandbox; undefined if there is none and to read it is an error. */
+/** Looks up a member of a sandbox table. A missing member is nil, or undefined if reading it would raise an error. */
 export function memberOf(table: LuaTable, name: string, owner: string): Value | undefined {
   const path = owner === '' || owner === '_G' ? name : `${owner}.${name}`;
   const value = table.get(bytes(name));
@@ -69,7 +69,7 @@ function describe(value: LuaValue, name: string): Value {
   return ofType(typeof value === 'boolean' ? (value ? TYPE.true : TYPE.false) : TYPE.other);
 }
 
-/** The names in a table of the sandbox. */
+/** Returns the keys of a sandbox table. */
 export function namesIn(table: LuaTable): readonly string[] {
   const names: string[] = [];
   for (let at = table.advance(0); at >= 0; at = table.advance(at)) names.push(String(table.keyAt(at)));

@@ -1,4 +1,4 @@
-/** What to write instead of a name that scripts do not have. */
+/** Suggests replacements for names that don't exist in Redis scripts. */
 
 import { nearestName } from '../../base/option-name.ts';
 import { replace } from '../finding/fix.ts';
@@ -16,7 +16,7 @@ const EQUIVALENTS: Readonly<Record<string, string>> = {
   undefined: 'nil',
 };
 
-/** Advice for names that have none. */
+/** Advice for names without a direct equivalent. */
 const INSTEAD: Readonly<Record<string, string>> = {
   'table.pack': 'use { ... } instead',
   'math.pow': 'use the ^ operator',
@@ -36,7 +36,10 @@ export interface Advice {
   readonly details: Details;
 }
 
-/** Advice for an unknown name. `span` is where it is written, unless it cannot simply be replaced there. */
+/**
+ * Builds the advice for an unknown name. `span` is the name's range in the source, or undefined if a quick fix can't
+ * simply replace it.
+ */
 export function adviseOn(name: string, known: readonly string[], span: Span | undefined): Advice {
   const isKnownMistake = Object.hasOwn(EQUIVALENTS, name) || Object.hasOwn(INSTEAD, name);
   const advise = (text: string, meant?: string): Advice => ({
@@ -49,7 +52,7 @@ export function adviseOn(name: string, known: readonly string[], span: Span | un
   });
   if (Object.hasOwn(EQUIVALENTS, name)) return advise(`use ${EQUIVALENTS[name]} instead`, EQUIVALENTS[name]);
   if (Object.hasOwn(INSTEAD, name)) return advise(INSTEAD[name] as string);
-  // `_NAME` and the like are not functions.
+  // Don't suggest internal names such as `_NAME`.
   const nearest = nearestName(
     name,
     known.filter((each) => !/(^|\.)_/.test(each)),

@@ -1,4 +1,4 @@
-/** Which branches of an `if` a part of a script is in, and what their conditions say. */
+/** Finds the `if` branches that enclose a node, and what their conditions imply. */
 import type { Block, Call, Expression, If, Statement } from './tree.ts';
 import { calledName, type Uses } from './variable-use.ts';
 import type { Around } from './walk.ts';
@@ -10,7 +10,7 @@ export interface Branch {
   readonly block: Block;
 }
 
-/** The branches around a part, the nearest first. */
+/** Returns the branches that enclose a node, innermost first. */
 export function branchesAround(part: unknown, uses: Uses): readonly Branch[] {
   const around = [...uses.allAround(part)];
   return around.flatMap((statement, i) => {
@@ -23,7 +23,10 @@ export function branchesAround(part: unknown, uses: Uses): readonly Branch[] {
 export const returns = (part: Around): boolean =>
   'statements' in part && part.statements.at(-1)?.kind === 'return';
 
-/** Whether the second part never runs after the first: they are in branches of one `if`, or the script returns between them. */
+/**
+ * Whether the second call can never run after the first: they are in different branches of one `if`, or the script
+ * returns between them.
+ */
 export function areApart(first: Call, second: Call, uses: Uses): boolean {
   const shared = new Set(uses.allAround(second));
   let isInBlock = false;
@@ -36,8 +39,9 @@ export function areApart(first: Call, second: Call, uses: Uses): boolean {
 }
 
 /**
- * Whether the conditions on the way to a part say something: those of the branches around it, of branches before it that return, and of `assert`.
- * `ofPart` knows with which outcome a comparison or a value says it.
+ * Whether a fact is certain to hold at a call, given the enclosing branches, earlier branches that return, and earlier
+ * `assert` calls. `ofPart` takes a simple test and returns the outcome that implies the fact, or undefined if neither
+ * does.
  */
 export function holdsAt(part: Call, ofPart: (part: Expression) => boolean | undefined, uses: Uses): boolean {
   const says = ({ condition }: If['clauses'][number]): boolean | undefined => outcomeOf(condition, ofPart);
@@ -58,7 +62,10 @@ export function holdsAt(part: Call, ofPart: (part: Expression) => boolean | unde
   );
 }
 
-/** With which outcome a condition says something; `ofPart` knows that of a comparison or a value. */
+/**
+ * Returns the outcome of a condition that implies some fact, or undefined if neither does. `ofPart` answers this for
+ * simple tests, and this function handles `and`, `or` and `not`.
+ */
 export function outcomeOf(
   e: Expression,
   ofPart: (part: Expression) => boolean | undefined,
@@ -69,7 +76,7 @@ export function outcomeOf(
     return outcome === undefined ? undefined : !outcome;
   }
   if (e.kind !== 'binary' || (e.operator !== 'and' && e.operator !== 'or')) return ofPart(e);
-  // All parts of an `and` hold if it does, and none of an `or` if that does not.
+  // If an `and` is true, all its operands are true. If an `or` is false, all its operands are false.
   const outcome = e.operator === 'and';
   return [e.left, e.right].some((side) => outcomeOf(side, ofPart) === outcome) ? outcome : undefined;
 }

@@ -20,7 +20,7 @@ export function codeOnly(source: string): string {
       code += token.kind === TOKEN.STRING ? `'${blank(text.slice(1, -1))}'` : text;
       end = token.end;
     }
-    // Reading resumes behind the character that starts no token.
+    // Resume after the character that caused the lexical error.
     code += blank(rest.slice(end, faultAt)) + (faultAt === undefined ? '' : rest.charAt(faultAt));
   }
   return code + source.slice(code.length);

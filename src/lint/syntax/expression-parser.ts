@@ -1,4 +1,7 @@
-/** Parses expressions. The VM has accepted the text before, so that there are few errors to think of. */
+/**
+ * Parses Lua expressions by precedence climbing. Error handling is minimal, because the VM's compiler reports syntax
+ * errors.
+ */
 import { SYMBOL, TOKEN } from '../../vm/code/token.ts';
 import type { Scopes } from './scope.ts';
 import { Misread, type TokenReader } from './token-list.ts';
@@ -13,9 +16,15 @@ import {
   type Variable,
 } from './tree.ts';
 
-/** How deep expressions and blocks may be nested. The VM allows 200 levels; a text that it refuses may have more. */
+/**
+ * The maximum nesting depth of expressions and blocks. The VM allows 200 levels, but this parser also sees scripts that
+ * the VM rejects.
+ */
 const MAX_LEVELS = 250;
-/** Of a longer chain of operators or calls, the beginning is not looked at: the tree would be too deep. */
+/**
+ * In a longer chain of operators or calls, the earlier part becomes an opaque node, so that the tree doesn't get too
+ * deep.
+ */
 const MAX_CHAIN = 200;
 
 interface Priority {
@@ -64,14 +73,14 @@ export class ExpressionParser {
   readonly #readBlock: () => Block;
   #levels = MAX_LEVELS;
 
-  /** `readBlock` reads the statements of a function. */
+  /** `readBlock` parses the statements of a function body. */
   constructor(tokens: TokenReader, scopes: Scopes, readBlock: () => Block) {
     this.#tokens = tokens;
     this.#scopes = scopes;
     this.#readBlock = readBlock;
   }
 
-  /** Runs an action one level deeper. */
+  /** Runs an action one nesting level deeper, and throws if that exceeds the limit. */
   nested<Result>(action: () => Result): Result {
     this.#levels--;
     try {
@@ -134,7 +143,7 @@ export class ExpressionParser {
     return this.suffixed();
   }
 
-  /** Reads a variable or an expression in parentheses, with the fields and calls after it. */
+  /** Parses a variable or a parenthesised expression, with any field accesses and calls that follow it. */
   suffixed(): Expression {
     const tokens = this.#tokens;
     let e = this.#prefix();
@@ -180,7 +189,7 @@ export class ExpressionParser {
     return { kind: 'name', at, end, name, variable };
   }
 
-  /** `.name`, or `:name` in the name of a function */
+  /** Parses `.name`, or `:name` in the name of a function statement. */
   field(object: Expression): Expression {
     this.#tokens.take();
     const { text: value, start: at, end } = this.#tokens.expect(TOKEN.NAME);
@@ -228,7 +237,7 @@ export class ExpressionParser {
     return { key, value: this.read() };
   }
 
-  /** Reads a function, from its parameters on. */
+  /** Parses a function, starting at its parameter list. */
   function(kind: 'plain' | 'method', at: number): FunctionBody {
     return this.#scopes.withinFunction(() => {
       const parameters = kind === 'method' ? [this.#scopes.declare('self', 'parameter', at)] : [];
@@ -241,7 +250,7 @@ export class ExpressionParser {
     });
   }
 
-  /** Adds the parameters. Returns whether there are further ones (`...`). */
+  /** Parses the parameters into `into`. Returns whether the list ends with `...`. */
   #parameters(into: Variable[]): boolean {
     const tokens = this.#tokens;
     tokens.expect(SYMBOL.PAREN_OPEN);

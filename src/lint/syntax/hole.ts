@@ -1,9 +1,15 @@
-/** What stands in a script for a text that only the running program knows. */
+/**
+ * Placeholders for the parts of an embedded script that are only known at run time, such as a `${…}` in a template
+ * literal.
+ */
 
-/** A name of which nothing is known. */
+/** The Lua identifier that replaces an unknown part. The linter assumes nothing about its value. */
 export const HOLE = 'tidelock_hole';
 
-/** A call that is a statement and an expression at once, where a whole line is unknown; else the name alone. */
+/**
+ * Returns the Lua code for a placeholder. Where a whole statement may be unknown, it is a call, which is valid as both
+ * a statement and an expression. Elsewhere it is just the name.
+ */
 export function asLua(_unknown: unknown, before: string, after: string): string {
   const isOwnLine = /(?:^|\n)[ \t]*$/.test(before) && /^[ \t;]*(?:\r?\n|$)/.test(after);
   const isBeforeStatement = /^(?:local|if|for|while|return|redis)\b/.test(after);

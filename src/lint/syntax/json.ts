@@ -1,27 +1,30 @@
-/** Finds what comes from JSON in a syntax tree, and what becomes JSON. */
+/** Finds the values in a syntax tree that are decoded from JSON or encoded to it. */
 import type { Call, Expression, Name, Variable } from './tree.ts';
 import { calledName, memberName, type Uses } from './variable-use.ts';
 import type { Around } from './walk.ts';
 
 export const isDecoded = (e: Expression | undefined): boolean => calledName(e) === 'cjson.decode';
 
-/** `job` in `job.parent.id` */
+/** Returns the `job` in `job.parent.id`. */
 function rootOf(e: Expression): Name | undefined {
   if (e.kind === 'index') return rootOf(e.object);
   return e.kind === 'name' ? e : undefined;
 }
 
-/** `id` in `job.parent.id` */
+/** Returns the `id` in `job.parent.id`. */
 export function lastName(e: Expression | undefined): string | undefined {
   if (e?.kind === 'name') return e.name;
   return e?.kind === 'index' && e.key.kind === 'string' ? e.key.value : undefined;
 }
 
-/** The only value of a variable. */
+/** Returns a variable's initialiser, if the variable is never reassigned. */
 export const fixedValue = (e: Expression | undefined): Expression | undefined =>
   e?.kind === 'name' && e.variable?.assignments.length === 0 ? e.variable.initial : undefined;
 
-/** `job.id` after `local job = cjson.decode(text)`, and a variable with such a field. */
+/**
+ * Whether an expression is a field of decoded JSON, such as `job.id` after `local job = cjson.decode(text)`, or a
+ * variable that holds one.
+ */
 export function isDecodedField(e: Expression | undefined, decoded?: ReadonlySet<unknown>): boolean {
   if (e?.kind === 'name') return isDecodedField(fixedValue(e), decoded);
   if (e?.kind !== 'index') return false;
@@ -30,7 +33,10 @@ export function isDecodedField(e: Expression | undefined, decoded?: ReadonlySet<
   return isDecoded(object) || isDecodedField(object, decoded);
 }
 
-/** Variables that get decoded JSON, also by `pcall(cjson.decode, text)`, and from a function of the script. */
+/**
+ * Finds the variables that hold decoded JSON, including results of `pcall(cjson.decode, text)` and of the script's own
+ * decoding functions.
+ */
 export function decodedVariables(uses: Uses): ReadonlySet<unknown> {
   const [decoded, decoders] = [new Set<unknown>(), new Set<unknown>()];
   const isJson = (e: Expression | undefined): boolean =>
@@ -53,10 +59,10 @@ export function decodedVariables(uses: Uses): ReadonlySet<unknown> {
   return decoded;
 }
 
-/** How many tables are followed, from one that is put into another. */
+/** The maximum number of nested tables to follow on the way to `cjson.encode`. */
 const MAX_TABLES = 3;
 
-/** Whether a value becomes JSON, alone or in a table. */
+/** Whether a value is passed to `cjson.encode`, directly or inside a table. */
 export function isEncoded(e: Expression, uses: Uses, depth = 0): boolean {
   let inner: unknown = e;
   for (const around of uses.allAround(e)) {
@@ -72,7 +78,9 @@ export function isEncoded(e: Expression, uses: Uses, depth = 0): boolean {
   return false;
 }
 
-/** The variable that a table is given to: `local result = { list = list }`, or `result.list = list`. */
+/**
+ * Returns the variable that a value is stored in: `result` in `local result = { list = list }` or `result.list = list`.
+ */
 function holderOf(value: unknown, around: Around): Variable | undefined {
   if (around.kind === 'local') return around.variables.find(({ initial }) => initial === value);
   if (around.kind !== 'assignment') return undefined;

@@ -1,15 +1,17 @@
-/** Finds lists that a script makes or passes to its functions, and that may still be empty where it uses them. */
+/**
+ * Finds arrays that a script builds or passes to its own functions, and that may still be empty where they are used.
+ */
 import { fixedValue, isDecoded, isEncoded } from './json.ts';
 import { COUNTS, isRequest, isSame, LISTS, type Request, requestIn, textOf } from './request.ts';
 import type { Expression, Name, Variable } from './tree.ts';
 import { calledName, isCallOfOwn, type Uses } from './variable-use.ts';
 import { type Around, walk } from './walk.ts';
 
-/** Where a list is used that has elements only if a loop or a condition has added some. */
+/** The risky uses of an array that may be empty, for example because only a loop or a condition adds elements to it. */
 export interface MadeList {
-  /** Where it becomes JSON first. */
+  /** The first place where the array is encoded as JSON. */
   readonly encoded: Name | undefined;
-  /** Where it is unpacked, and nobody has looked at its length. */
+  /** The places where the array is unpacked without a length check. */
   readonly unpacked: readonly Name[];
 }
 
@@ -26,7 +28,8 @@ export function madeLists(uses: Uses): readonly MadeList[] {
     if (added.length === 0 || roles.some(({ role }) => role === 'unknown')) continue;
     const isFiltered = (used: Name): boolean =>
       added.every(({ name }) => aroundOnly(name, used, uses).some(isFilter));
-    // A condition around the use alone often is a flag, or the length of another list that is filled with this one.
+    // A condition around the use alone often tests a flag, or the length of another array that is filled together with
+    // this one.
     const isFlagged = (used: Name): boolean =>
       added.every(({ name }) => aroundOnly(used, name, uses).some(({ kind }) => kind === 'if'));
     const isSafe = (used: Name): boolean =>
@@ -47,7 +50,10 @@ export function madeLists(uses: Uses): readonly MadeList[] {
   return lists;
 }
 
-/** Where a parameter is unpacked that gets a list of JSON or a reply, and neither the function nor its caller looks at the length. */
+/**
+ * Finds where a parameter is unpacked although a caller passes decoded JSON or an array reply, and neither side checks
+ * its length.
+ */
 function unpackedParameter(parameter: Variable, uses: Uses): readonly Name[] {
   const names = uses.of(parameter);
   const unpacked = names.filter(
@@ -66,7 +72,10 @@ function unpackedParameter(parameter: Variable, uses: Uses): readonly Name[] {
     : [];
 }
 
-/** Where a reply is unpacked of which the analysis of values knows too little: that of `redis.pcall`, or one whose length is only added up. */
+/**
+ * Finds unchecked `unpack` calls on replies that the value analysis misses: those from `redis.pcall`, and those whose
+ * length is only used in a sum.
+ */
 function unpackedReply(variable: Variable, uses: Uses): readonly Name[] {
   const names = uses.of(variable);
   const unpacked = names.filter((name) => calledName(uses.around(name)) === 'unpack');
@@ -75,7 +84,10 @@ function unpackedReply(variable: Variable, uses: Uses): readonly Name[] {
   return unpacked.filter((name) => roleOf(name, uses).role === 'unpacked' && !isGuarded(name, false, uses));
 }
 
-/** JSON, or elements of a key that the script does not count. */
+/**
+ * Whether an expression may be an empty array: decoded JSON, or the elements of a key whose size the script never
+ * checks.
+ */
 function isOpenList(e: Expression | undefined, uses: Uses): boolean {
   const request = requestIn(e);
   if (request === undefined) return isDecoded(e);
@@ -86,7 +98,7 @@ function isOpenList(e: Expression | undefined, uses: Uses): boolean {
 
 const isEmptyTable = (e: Expression | undefined): boolean => e?.kind === 'table' && e.items.length === 0;
 
-/** A condition that may hold for no element, unlike `i % 2 == 1`. */
+/** Whether a node is an `if` that may reject every element. A modulo test such as `i % 2 == 1` doesn't count. */
 function isFilter(part: Around): boolean {
   const condition = part.kind === 'if' ? part.clauses[0]?.condition : undefined;
   const left = condition?.kind === 'binary' ? condition.left : undefined;
@@ -95,7 +107,10 @@ function isFilter(part: Around): boolean {
 
 type Role = 'added' | 'encoded' | 'unpacked' | 'read' | 'unknown';
 
-/** What a place does with a list. Whoever looks at its length may know that it can be empty. */
+/**
+ * Classifies one use of an array. A use that may be a test for emptiness is `unknown`, which exempts the array from the
+ * rules.
+ */
 function roleOf(name: Name, uses: Uses): { readonly role: Role } {
   const around = uses.around(name);
   if (around === undefined) return { role: 'unknown' };
@@ -103,7 +118,7 @@ function roleOf(name: Name, uses: Uses): { readonly role: Role } {
   if (called === 'table.insert') return { role: 'added' };
   if (called === 'unpack' && around.kind === 'call')
     return { role: 'args' in around && around.args.length === 1 ? 'unpacked' : 'read' };
-  // A function of the script may add something, too.
+  // A helper function may append to the array.
   if (isCallOfOwn(around)) return { role: 'added' };
   if (around.kind === 'return' || /^(?:ipairs|table\.(?:sort|concat))$/.test(called ?? ''))
     return { role: 'read' };
@@ -117,22 +132,22 @@ function roleOf(name: Name, uses: Uses): { readonly role: Role } {
     const outer = uses.around(around);
     if (outer?.kind === 'assignment' && outer.targets.includes(around))
       return { role: isPosition(around.key) ? 'added' : 'unknown' };
-    // `list[1]` tells whether there is something, unless it is compared with a text.
+    // Reading `list[1]` may be a test for emptiness, unless it is compared with a string.
     const isText = outer?.kind === 'binary' && outer.right.kind === 'string';
     return { role: textOf(around.key) === '1' && !isText ? 'unknown' : 'read' };
   }
-  // As a part of the reply.
+  // The array is an item of a returned table.
   if (uses.around(uses.around(around))?.kind === 'return' && 'value' in around && around.kind === undefined)
     return { role: 'read' };
   return { role: isEncoded(name, uses) ? 'encoded' : 'unknown' };
 }
 
-/** A length that is compared with this or more is that of a batch. */
+/** Comparing a length with this number or more tests for a full batch, not for an empty array. */
 const MIN_BATCH = 10;
 
 /**
- * Whether a length may be used to tell an empty list, also through a variable: not as a position, the end of a loop, against the size of a
- * batch, or as in `total + #list`, `limit - #list` and `#list > limit`.
+ * Whether a use of `#list`, directly or through a variable, may be a test for emptiness. These uses are not: an index,
+ * a loop bound, a comparison with a batch size, `total + #list`, `limit - #list` and `#list > limit`.
  */
 function mayAskForNone(length: Expression, uses: Uses): boolean {
   const around = uses.around(length);
@@ -148,7 +163,7 @@ function mayAskForNone(length: Expression, uses: Uses): boolean {
     : !(Number(textOf(around.right)) >= MIN_BATCH);
 }
 
-/** `#list + 1`, or the variable of a loop that counts. */
+/** Whether a table key is an array index, such as `#list + 1` or a loop counter. */
 function isPosition(key: Expression): boolean {
   return (
     (key.kind === 'binary' && key.operator === '+') ||
@@ -156,7 +171,10 @@ function isPosition(key: Expression): boolean {
   );
 }
 
-/** Whether one of these is a loop or a condition. A script that unpacks what is made of KEYS or ARGV is taken to get some. */
+/**
+ * Whether one of these enclosing nodes is a condition or a loop that may not run. For `unpack`, a loop over KEYS or
+ * ARGV is assumed to run at least once.
+ */
 function mayBeLeftOut(parts: readonly Around[], role: Role): boolean {
   for (const around of parts) {
     if (around.kind === 'if' || around.kind === 'while') return true;
@@ -166,7 +184,7 @@ function mayBeLeftOut(parts: readonly Around[], role: Role): boolean {
   return false;
 }
 
-/** Whether a loop copies from KEYS or ARGV, or goes through something whose size the script has compared before. */
+/** Whether a loop copies from KEYS or ARGV, or iterates over something whose size the script has already checked. */
 function hasCheckedSource(loop: Around, uses: Uses): boolean {
   if (loop.kind !== 'each' && loop.kind !== 'numbers') return false;
   const isCompared = (name: Name): boolean => {
@@ -194,15 +212,15 @@ function hasCheckedSource(loop: Around, uses: Uses): boolean {
   return isChecked;
 }
 
-/** What stands around a part, but not around another one; the nearest first. */
+/** Returns the nodes that enclose `part` but not `other`, innermost first. */
 function aroundOnly(part: Name, other: Name, uses: Uses): readonly Around[] {
   const shared = new Set(uses.allAround(other));
   return [...uses.allAround(part)].filter((around) => !shared.has(around));
 }
 
 /**
- * Whether something around it has looked at the length of a list: this one, or one that it is made of. That says nothing if only some
- * elements are taken over, nor does an upper limit.
+ * Whether an enclosing condition or loop checks the length of this array, or of one that it may be built from. Another
+ * array's length doesn't count if the elements are filtered, and neither does an upper limit.
  */
 function isGuarded(part: Name, isFiltered: boolean, uses: Uses): boolean {
   for (const around of uses.allAround(part)) {
@@ -222,7 +240,7 @@ function isGuarded(part: Name, isFiltered: boolean, uses: Uses): boolean {
   return false;
 }
 
-/** Whether a value is made of KEYS or ARGV, or is a table of the script itself. */
+/** Whether a value derives from KEYS, ARGV or a table constructor. */
 function isGiven(e: Expression | undefined): boolean {
   switch (e?.kind) {
     case 'table':

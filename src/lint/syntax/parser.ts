@@ -1,16 +1,16 @@
-/** Parses a chunk of Lua 5.1 to a syntax tree. */
+/** A recursive descent parser that turns a Lua 5.1 chunk into a syntax tree. */
 import { BLOCK_END, SYMBOL, TOKEN } from '../../vm/code/token.ts';
 import { ExpressionParser } from './expression-parser.ts';
 import { Scopes } from './scope.ts';
 import { Misread, type Token, TokenReader } from './token-list.ts';
 import type { Block, Chunk, Expression, Statement, Variable } from './tree.ts';
 
-/** @throws Misread where the text is not Lua */
+/** @throws Misread if the text is not valid Lua */
 export function parseChunk(tokens: readonly Token[]): Chunk {
   return new StatementParser(new TokenReader(tokens)).readChunk();
 }
 
-/** The same for a text that is being written: the tree has what can be read of it. */
+/** Parses a script that is still being typed. Statements that can't be parsed are left out of the tree. */
 export function parseDraft(tokens: readonly Token[]): Chunk {
   return new StatementParser(new TokenReader(tokens, { isDraft: true })).readChunk();
 }
@@ -22,7 +22,7 @@ class StatementParser {
   readonly #assignedGlobals = new Set<string>();
   readonly #expressions: ExpressionParser;
   #visibleAtEnd: readonly Variable[] | undefined;
-  /** Reads a statement after its first word, for each keyword that begins one. */
+  /** Maps each keyword that starts a statement to the function that parses the rest of it. */
   readonly #statementsByToken = new Map<number, (at: number) => Statement>([
     [TOKEN.IF, (at) => this.#if(at)],
     [TOKEN.WHILE, (at) => this.#while(at)],
@@ -43,7 +43,7 @@ class StatementParser {
   readChunk(): Chunk {
     const statements = [...this.#statements().statements];
     while (this.#tokens.isDraft && this.#tokens.kind !== TOKEN.EOS) {
-      this.#tokens.take(); // An `end` too much.
+      this.#tokens.take(); // Skip a stray `end`.
       statements.push(...this.#statements().statements);
     }
     this.#tokens.expect(TOKEN.EOS);
@@ -84,7 +84,7 @@ class StatementParser {
     return this.#scopes.within(() => this.#statements());
   }
 
-  /** A block up to its `end`. */
+  /** Parses a block and its closing `end`. */
   #closed(): Block {
     const block = this.#block();
     this.#tokens.expect(TOKEN.END);
@@ -119,7 +119,7 @@ class StatementParser {
     return { kind: 'while', at, end: this.#tokens.lastEnd, condition, block };
   }
 
-  /** The condition of `repeat` can use the local variables of its block. */
+  /** Parses `repeat … until`. The condition can see the block's local variables. */
   #repeat(at: number): Statement {
     return this.#scopes.within(() => {
       const block = this.#statements();
@@ -155,7 +155,7 @@ class StatementParser {
     return names;
   }
 
-  /** `function a.b:c()` is an assignment to a field. */
+  /** Parses `function a.b:c()` as an assignment to a field. */
   #function(at: number): Statement {
     const tokens = this.#tokens;
     let target = this.#expressions.name();
@@ -189,7 +189,7 @@ class StatementParser {
       for (const [i, variable] of variables.entries()) variable.initial = values[i];
       return { kind: 'local', at, variables, values };
     } finally {
-      this.#scopes.show(...variables); // Also if the value is not there yet.
+      this.#scopes.show(...variables); // Also if the value is still incomplete.
     }
   }
 
@@ -218,7 +218,7 @@ class StatementParser {
   }
 }
 
-/** `list[i]` for `i, element in ipairs(list)`. */
+/** Builds the expression `list[i]` for the `element` in `for i, element in ipairs(list)`. */
 function elementOf(iterator: Expression | undefined, variable: Variable | undefined): Expression | undefined {
   const isList = isCallOf('ipairs', iterator) || isCallOf('pairs', iterator);
   const object = iterator?.kind === 'call' && isList ? iterator.args[0] : undefined;

@@ -1,4 +1,4 @@
-/** Finds out whether a script has seen that a key is there, by the conditions on its way. */
+/** Determines whether the conditions that lead to a call prove that a key exists. */
 import { branchesAround, holdsAt } from './branch.ts';
 import { isSame, LISTS, requestIn, textOf } from './request.ts';
 import type { Call, Expression } from './tree.ts';
@@ -6,7 +6,7 @@ import { calledName, type Uses } from './variable-use.ts';
 import type { Around } from './walk.ts';
 
 export function isPresent(call: Call, key: Expression, uses: Uses): boolean {
-  // `<` and `>` fail with the reply for a missing key, so it is there in all branches.
+  // `<` and `>` raise an error on the reply for a missing key, so the key exists in every branch of that `if`.
   const isRead = (e: Expression): boolean =>
     READS.test(commandFor(e, key)) && !(e.kind === 'name' && e.variable?.assignments.some((at) => at < e.at));
   const isOrdered = (e: Expression | undefined): boolean =>
@@ -18,7 +18,7 @@ export function isPresent(call: Call, key: Expression, uses: Uses): boolean {
   );
 }
 
-/** Whether a part is a loop over elements of the key. */
+/** Whether a node is a loop over the elements of the key. */
 function goesThrough(part: Around, key: Expression): boolean {
   const limit = part.kind === 'numbers' ? part.values[1] : undefined;
   const iterator = part.kind === 'each' ? part.values[0] : undefined;
@@ -26,11 +26,11 @@ function goesThrough(part: Around, key: Expression): boolean {
   return list ? LISTS.test(commandFor(list, key)) : false;
 }
 
-/** Replies that are false without the key, and those that are 0 or less. */
+/** If the key is missing, the READS commands return nothing, and the NUMBERS commands return 0 or less. */
 const READS = /^(?:h?get|hmget|hgetall|getex|zscore|zrank|lindex)$/;
 const NUMBERS = /^(?:h?exists|sismember|p?ttl|p?expire|[hlx]len|[sz]card|zcount|[szl]rem|hdel)$/;
 
-/** With which outcome of a comparison or a value the key is there. */
+/** Returns the outcome of a test that proves that the key exists, or undefined if neither does. */
 function presenceOf(e: Expression, key: Expression): boolean | undefined {
   if (e.kind !== 'binary') return READS.test(commandFor(e, key)) ? true : undefined;
   const { left, operator, right } = e;
@@ -54,14 +54,17 @@ function presenceOf(e: Expression, key: Expression): boolean | undefined {
   return operator in outcomes ? !outcomes[operator] : undefined;
 }
 
-/** The command for this key whose reply a value is, or an element of that. */
+/**
+ * Returns the name of the command on this key whose reply, or an element of it, is the given value. Returns '' if there
+ * is none.
+ */
 function commandFor(e: Expression, key: Expression): string {
   const value = unwrapped(e);
   const request = requestIn(value.kind === 'index' ? unwrapped(value.object) : value);
   return request !== undefined && isSame(request.args[0], key) ? request.name : '';
 }
 
-/** Without variables, brackets and `tonumber`. */
+/** Looks through variables, parentheses and `tonumber` to the underlying expression. */
 function unwrapped(e: Expression): Expression {
   if (e.kind === 'group') return unwrapped(e.inner);
   const inner = e.kind === 'name' ? e.variable?.initial : calledName(e) === 'tonumber' && (e as Call).args[0];

@@ -1,36 +1,36 @@
-/** Finds the requests in a syntax tree: calls of redis.call and redis.pcall whose command is a constant. */
+/** Finds requests in a syntax tree. A request is a `redis.call` or `redis.pcall` whose command name is a constant. */
 
 import type { Call, Expression } from './tree.ts';
 import { calledName } from './variable-use.ts';
 
 export interface Request {
-  /** In lower case. */
+  /** The command name, in lower case. */
   readonly name: string;
-  /** What follows the name. */
+  /** The arguments after the command name. */
   readonly args: readonly Expression[];
   readonly call: Call;
-  /** Where the name stands. */
+  /** The offset of the command name. */
   readonly at: number;
 }
 
-/** Commands that reply with elements of their key, or with an empty list. */
+/** Commands that return elements of their key as an array, which may be empty. */
 export const LISTS = /^(?:[lz](?:rev)?range(?:by\w+)?|smembers|hkeys|hvals|hgetall)$/;
-/** Commands that say how many elements there are. */
+/** Commands that return the number of elements in a key, or whether it exists. */
 export const COUNTS = /^(?:exists|llen|scard|hlen|xlen|zcard|zcount)$/;
 
-/** Whether an expression is `redis.call(…)` or `redis.pcall(…)`, also by another name. */
+/** Whether an expression is `redis.call(…)` or `redis.pcall(…)`, also through an alias. */
 export function isRequest(e: unknown): e is Call {
   return /^(?:redis|server)\.p?call$/.test(calledName(e) ?? '');
 }
 
-/** The request that an expression is, if its command is a constant. */
+/** Returns the request if the expression is a command call with a constant name. */
 export function requestIn(e: unknown): Request | undefined {
   if (!isRequest(e)) return undefined;
   const [name, ...args] = e.args;
   return name?.kind === 'string' ? { name: name.value.toLowerCase(), args, call: e, at: name.at } : undefined;
 }
 
-/** The constant text of an argument, if it has one. */
+/** Returns a string or number literal as a string, and undefined for any other expression. */
 export function textOf(e: Expression | undefined): string | undefined {
   if (e?.kind === 'string') return e.value;
   if (e?.kind === 'number') return String(e.value);
@@ -38,12 +38,18 @@ export function textOf(e: Expression | undefined): string | undefined {
   return isNegative ? `-${textOf(e.operand)}` : undefined;
 }
 
-/** The words behind the range of a ZRANGE and its like, in upper case; undefined for those that are not constant. */
+/**
+ * Returns the arguments after the bounds of ZRANGE and similar commands, in upper case. Non-constant arguments are
+ * undefined.
+ */
 export function rangeOptions(args: readonly Expression[]): readonly (string | undefined)[] {
   return args.slice(3).map((arg) => textOf(arg)?.toUpperCase());
 }
 
-/** What a variable stands for that never gets another value: `KEYS[1]` after `local key = KEYS[1]`. */
+/**
+ * Replaces a variable that is never reassigned with its simple initialiser: `key` becomes `KEYS[1]` after `local key =
+ * KEYS[1]`.
+ */
 export function resolved(e: Expression): Expression {
   if (e.kind !== 'name' || e.variable === undefined) return e;
   const { initial, assignments } = e.variable;
@@ -51,7 +57,10 @@ export function resolved(e: Expression): Expression {
   return isSimple && assignments.length === 0 ? resolved(initial) : e;
 }
 
-/** Whether two simple expressions read the same: they have the same value in one pass of a loop, or go through the same keys. */
+/**
+ * Whether two simple expressions are written the same, after resolving variables. They then have the same value within
+ * one loop iteration, or range over the same keys.
+ */
 export function isSame(a: Expression | undefined, b: Expression | undefined): boolean {
   if (a === undefined || b === undefined) return false;
   return isAlike(a, b) || isAlike(resolved(a), resolved(b));
@@ -67,7 +76,10 @@ function isAlike(a: Expression, b: Expression): boolean {
   return textOf(a) !== undefined && textOf(a) === textOf(b);
 }
 
-/** Whether two keys are sure to be different: other elements of KEYS, one and a name made of another, or names with another end. */
+/**
+ * Whether two keys are certain to differ: they are, or begin with, different elements of KEYS, or they end in different
+ * suffixes.
+ */
 export function areDifferent(a: Expression | undefined, b: Expression | undefined): boolean {
   if (a === undefined || b === undefined) return false;
   const [left, right] = [resolved(a), resolved(b)];
@@ -81,10 +93,10 @@ function areOtherElements(a: Expression, b: Expression): boolean {
   return [a.key, b.key].every((key) => textOf(key) !== undefined) && !isAlike(a.key, b.key);
 }
 
-/** `KEYS[1]` in `KEYS[1] .. ':lock'` */
+/** Returns the `KEYS[1]` in `KEYS[1] .. ':lock'`. */
 const headOf = (e: Expression): Expression =>
   e.kind === 'binary' && e.operator === '..' ? resolved(e.left) : e;
 
-/** `:lock` in `KEYS[1] .. ':lock'` */
+/** Returns the `:lock` in `KEYS[1] .. ':lock'`. */
 export const endOf = (e: Expression): string | undefined =>
   e.kind === 'binary' && e.operator === '..' ? endOf(e.right) : textOf(e);

@@ -1,16 +1,18 @@
-/** Scopes: which local variable a name means. */
+/** Tracks lexical scopes during parsing, to resolve each name to its local variable. */
 import type { Variable, VariableName } from './tree.ts';
 
 export class Scopes {
-  /** Those that can be seen now, the innermost last. */
+  /** The variables in scope, innermost last. */
   readonly #visible: Variable[] = [];
-  /** The number of the function that is being read, and those around it. */
+  /** The numbers of the enclosing functions, ending with the one being parsed. */
   readonly #functions = [0];
   #count = 1;
-  /** Where names of variables stand. */
+  /** Every declaration and use of a local variable so far. */
   readonly names: VariableName[] = [];
 
-  /** Makes a variable, which can be seen after `show`: in `local x = x`, the second `x` is another one. */
+  /**
+   * Creates a variable. It only comes into scope with `show`, because in `local x = x` the second `x` is the outer one.
+   */
   declare(name: string, kind: Variable['kind'], at: number): Variable {
     const owner = this.#functions.at(-1) as number;
     const variable: Variable = {
@@ -32,7 +34,7 @@ export class Scopes {
     this.#visible.push(...variables);
   }
 
-  /** Runs an action in a scope of its own. */
+  /** Runs an action in a new block scope. */
   within<Result>(action: () => Result): Result {
     const { length } = this.#visible;
     try {
@@ -42,7 +44,7 @@ export class Scopes {
     }
   }
 
-  /** The same for the body of a function. */
+  /** Runs an action in the scope of a new function. */
   withinFunction<Result>(action: () => Result): Result {
     this.#functions.push(this.#count++);
     try {
@@ -52,12 +54,12 @@ export class Scopes {
     }
   }
 
-  /** All variables that can be seen now. */
+  /** Returns the variables in scope. */
   all(): readonly Variable[] {
     return [...this.#visible];
   }
 
-  /** The variable that a name means here; undefined for a global one. */
+  /** Resolves a name and counts the read. Returns undefined for a global. */
   read(name: string, at: number): Variable | undefined {
     const variable = this.#visible.findLast((each) => each.name === name);
     if (variable === undefined) return undefined;
@@ -66,9 +68,9 @@ export class Scopes {
     return variable;
   }
 
-  /** Notes that a variable gets another value. */
+  /** Records an assignment to a variable. */
   assign(variable: Variable, at: number): void {
-    variable.reads--; // It was read as an expression at first.
+    variable.reads--; // The target was first parsed as an expression, and counted as a read.
     variable.assignments.push(at);
     if (variable.owner !== this.#functions.at(-1)) variable.isChangedInside = true;
   }

@@ -1,27 +1,27 @@
-/** The tokens of a source, each with its place, and the comments between them. */
+/** Splits Lua source into tokens with their positions, and collects the comments between them. */
 
 import { Lexer, SyntaxFault } from '../../vm/code/lexer.ts';
 import { TOKEN } from '../../vm/code/token.ts';
 
 export interface Token {
-  /** Its number, as in vm/code/token.ts. */
+  /** The token type, as defined in vm/code/token.ts. */
   readonly kind: number;
-  /** The value of a name, a string or a number. */
+  /** The text of a name, string or number. */
   readonly text: string;
   readonly number: number;
   readonly start: number;
   readonly end: number;
-  /** The line in which it ends, from 1. */
+  /** The 1-based line on which the token ends. */
   readonly line: number;
 }
 
-/** The text between two tokens, if there are comments in it. */
+/** The text between two tokens, if it contains a comment. */
 export interface Remark {
   readonly text: string;
   readonly start: number;
 }
 
-/** Thrown where the text is not Lua. */
+/** Thrown by the parser at a syntax error. */
 export class Misread {
   readonly at: number;
   constructor(at: number) {
@@ -30,10 +30,10 @@ export class Misread {
 }
 
 export interface TokenList {
-  /** The last one is the end of the text. */
+  /** The last token is always EOS. */
   readonly tokens: readonly Token[];
   readonly remarks: readonly Remark[];
-  /** Where something is no token, which ends the list. */
+  /** The offset of a lexical error, if there is one. The token list ends there. */
   readonly faultAt: number | undefined;
 }
 
@@ -60,13 +60,13 @@ export function readTokens(source: string): TokenList {
   return { tokens, remarks, faultAt };
 }
 
-/** Goes through the tokens one by one. */
+/** A cursor over a list of tokens. */
 export class TokenReader {
   readonly #tokens: readonly Token[];
-  /** The text is being written: it may end within blocks, and what is no statement is passed over. */
+  /** The script is still being typed, so blocks may be unclosed, and invalid statements are skipped. */
   readonly isDraft: boolean;
   #next = 0;
-  /** The end of the token before the current one. */
+  /** The end offset of the previous token. */
   lastEnd = 0;
 
   constructor(tokens: readonly Token[], { isDraft = false }: { readonly isDraft?: boolean } = {}) {
@@ -82,7 +82,7 @@ export class TokenReader {
     return this.current.kind;
   }
 
-  /** Where the current token begins. */
+  /** The start offset of the current token. */
   get at(): number {
     return this.current.start;
   }
@@ -92,7 +92,7 @@ export class TokenReader {
     return this.#tokens[this.#next + 1]?.kind ?? TOKEN.EOS;
   }
 
-  /** Goes on, and returns the token that was the current one. */
+  /** Returns the current token and advances to the next. */
   take(): Token {
     const token = this.current;
     this.lastEnd = token.end;
@@ -112,7 +112,10 @@ export class TokenReader {
     throw new Misread(this.at);
   }
 
-  /** Passes over the rest of a line, from the place where something is no Lua; at least one token after `start`. */
+  /**
+   * Skips the rest of the line after a syntax error. It always moves past the token at `start`, so that the parser
+   * makes progress.
+   */
   skipLine(start: number): void {
     if (this.at === start) this.take();
     const line = this.#tokens[this.#next - 1]?.line;

@@ -1,24 +1,26 @@
 /**
- * The syntax tree of a Lua 5.1 chunk. Names are resolved: each knows its local variable. `at` is the offset in the source
- * where a message about the node points to: its beginning, or the operator.
+ * The syntax tree of a Lua 5.1 chunk. Names are already resolved to their local variables. A node's `at` is the source
+ * offset that diagnostics point to: its start, or its operator.
  */
 
-/** A local variable, a parameter, or the variable of a loop. */
+/** A local variable, a parameter or a loop variable. */
 export interface Variable {
   readonly name: string;
   readonly kind: 'local' | 'function' | 'parameter' | 'loop';
   readonly at: number;
-  /** The function that it belongs to; functions are numbered in the order in which they begin. */
+  /** The number of the function that declares it. Functions are numbered in source order. */
   readonly owner: number;
-  /** How often its value is used. */
+  /** The number of places that read the variable. */
   reads: number;
-  /** Where it gets another value than its first one. */
+  /** The offsets where the variable is reassigned. */
   readonly assignments: number[];
-  /** What `local` gives it, alone or as one of several; in a loop over a list, its element. */
+  /**
+   * The initialiser in its `local` statement. For the value variable of a `pairs` or `ipairs` loop, this is `list[i]`.
+   */
   initial: Expression | undefined;
-  /** The variable of a loop that gets 1, 2, and so on. */
+  /** It is the variable of a numeric `for`, or the index of an `ipairs` loop. */
   isCounter: boolean;
-  /** An inner function assigns to it, so that any call may change it. */
+  /** An inner function assigns to the variable, so any call may change it. */
   isChangedInside: boolean;
 }
 
@@ -31,7 +33,7 @@ export interface FunctionBody {
 
 export type Expression =
   | { readonly kind: 'nil' | 'true' | 'false' | 'varargs'; readonly at: number; readonly end: number }
-  /** Too long to be looked at. */
+  /** Replaces an expression that is too deeply nested to analyse. */
   | { readonly kind: 'opaque'; readonly at: number; readonly end: number }
   | { readonly kind: 'number'; readonly at: number; readonly end: number; readonly value: number }
   | { readonly kind: 'string'; readonly at: number; readonly end: number; readonly value: string }
@@ -51,7 +53,7 @@ export interface Span {
   readonly end: number;
 }
 
-/** Where an expression begins. */
+/** Returns the offset where an expression starts. */
 export function startOf(e: Expression): number {
   let first = e;
   while (first.kind === 'binary' || first.kind === 'method')
@@ -59,7 +61,7 @@ export function startOf(e: Expression): number {
   return first.at;
 }
 
-/** The text that an expression covers. */
+/** Returns the source range of an expression. */
 export function spanOf(e: Expression): Span {
   let last = e;
   while (last.kind === 'binary' || last.kind === 'unary')
@@ -92,7 +94,7 @@ export interface Call {
   readonly args: readonly Expression[];
 }
 
-/** `object:name(args)` */
+/** A method call: `object:name(args)`. */
 export interface Method {
   readonly kind: 'method';
   readonly at: number;
@@ -123,7 +125,7 @@ export interface TableConstructor {
   readonly items: readonly TableItem[];
 }
 
-/** An element of a list, or with a key a field. */
+/** An item in a table constructor: an array element, or a field if it has a key. */
 export interface TableItem {
   readonly key: Expression | undefined;
   readonly value: Expression;
@@ -170,7 +172,7 @@ export interface If {
   readonly otherwise: Block | undefined;
 }
 
-/** A loop; `end` is the offset after it. */
+/** A loop. `end` is the offset just after it. */
 export type Loop =
   | {
       readonly kind: 'while' | 'repeat';
@@ -180,7 +182,10 @@ export type Loop =
       readonly block: Block;
     }
   | {
-      /** A `for` with numbers, whose `values` are the limits, or with an iterator. */
+      /**
+       * `numbers` is a numeric `for`, whose `values` are the start, limit and step. `each` is a generic `for` with an
+       * iterator.
+       */
       readonly kind: 'numbers' | 'each';
       readonly at: number;
       readonly end: number;
@@ -189,7 +194,7 @@ export type Loop =
       readonly block: Block;
     };
 
-/** A place where the name of a variable stands: its declaration, or a use. */
+/** An occurrence of a variable's name: its declaration or a use. */
 export interface VariableName {
   readonly at: number;
   readonly variable: Variable;
@@ -198,12 +203,15 @@ export interface VariableName {
 /** A parsed chunk. */
 export interface Chunk {
   readonly block: Block;
-  /** The variables of each `local`, in the order of the text. */
+  /** The variables of each `local` statement, in source order. */
   readonly locals: readonly (readonly Variable[])[];
-  /** The global variables that it assigns to. */
+  /** The names of the globals that the chunk assigns to. */
   readonly assignedGlobals: ReadonlySet<string>;
-  /** In the order in which they were read; also those in statements that a text being written does not have yet. */
+  /**
+   * All occurrences of local variables, in parse order. This includes those in incomplete statements that were left out
+   * of the tree.
+   */
   readonly names: readonly VariableName[];
-  /** The variables that can be seen where the text ends, inner ones last. */
+  /** The variables in scope at the end of the text, innermost last. */
   readonly visibleAtEnd: readonly Variable[];
 }

@@ -1,10 +1,10 @@
-/** Where the local variables of a script are used, and what stands around each part of it. */
+/** An index over a syntax tree: the uses of each local variable, and the parent of each node. */
 
 import type { Block, Call, Expression, Name, Variable } from './tree.ts';
 import { type Around, walk } from './walk.ts';
 
 export class Uses {
-  /** All parts in the order of the text, outer ones first. */
+  /** All nodes in source order, parents before their children. */
   readonly nodes: readonly Around[];
   readonly #around = new Map<unknown, Around>();
   readonly #names = new Map<Variable, Name[]>();
@@ -22,12 +22,15 @@ export class Uses {
     this.nodes = nodes;
   }
 
-  /** Each place that names a variable, also where it gets another value. */
+  /** Returns every use of a variable, including assignments to it. */
   of(variable: Variable): readonly Name[] {
     return this.#names.get(variable) ?? [];
   }
 
-  /** All that a variable gets, as far as it stands alone: with `local`, and later. */
+  /**
+   * Returns the expressions that are assigned to a variable: its initialiser and later assignments. Extra results of a
+   * call are not included.
+   */
   valuesOf(variable: Variable): readonly Expression[] {
     const later = this.of(variable).map((name) => {
       const around = this.around(name);
@@ -40,23 +43,26 @@ export class Uses {
     return this.#names.keys();
   }
 
-  /** What stands around a part; brackets do not count. */
+  /** Returns a node's parent, skipping parentheses. */
   around(part: unknown): Around | undefined {
     const around = this.#around.get(part);
     return around?.kind === 'group' ? this.around(around) : around;
   }
 
-  /** All that stands around a part, the nearest first. */
+  /** Yields a node's ancestors, innermost first. */
   *allAround(part: unknown): Iterable<Around> {
     for (let at = this.#around.get(part); at !== undefined; at = this.#around.get(at)) yield at;
   }
 
-  /** The function that a part stands in; undefined for the script itself. */
+  /** Returns the function that contains a node, or undefined at the top level. */
   functionAround(part: unknown): Around | undefined {
     return [...this.allAround(part)].find(({ kind }) => kind === 'function');
   }
 
-  /** The calls of the function that a part stands in, if it has a local name; not those in itself. */
+  /**
+   * Returns the calls of the function that contains a node, if that function has a local name. Recursive calls are
+   * excluded.
+   */
   callsAround(part: unknown): readonly { readonly call: Call; readonly parameters: readonly Variable[] }[] {
     const around = this.functionAround(part);
     if (around?.kind !== 'function') return [];
@@ -72,19 +78,22 @@ export class Uses {
     });
   }
 
-  /** The local variable that a value is given to, if it never gets another one. */
+  /** Returns the local variable that an expression initialises, if that variable is never reassigned. */
   variableFor(value: Expression): Variable | undefined {
     const variable = this.variableWith(value);
     return variable?.assignments.length === 0 ? variable : undefined;
   }
 
-  /** The local variable that begins with a value. */
+  /** Returns the local variable that an expression initialises. */
   variableWith(value: Expression): Variable | undefined {
     const around = this.around(value);
     return around?.kind === 'local' ? around.variables[around.values.indexOf(value)] : undefined;
   }
 
-  /** `id` in `{ id = value }`, and in `redis.call('HSET', key, 'id', value)` */
+  /**
+   * Returns the field name that a value is stored under: `id` in `{ id = value }` or `redis.call('HSET', key, 'id',
+   * value)`.
+   */
   fieldFor(value: Expression): string | undefined {
     const around = this.around(value);
     if (around?.kind === 'call' && 'args' in around) {
@@ -97,7 +106,10 @@ export class Uses {
   }
 }
 
-/** The name of a function of the sandbox that is called, such as `cjson.encode`; undefined for others. */
+/**
+ * Returns the name of the built-in function that an expression calls, such as `cjson.encode`, or undefined for anything
+ * else.
+ */
 export function calledName(e: unknown): string | undefined {
   const call = e as Expression | undefined;
   if (call?.kind !== 'call' || !('callee' in call)) return undefined;
@@ -106,14 +118,14 @@ export function calledName(e: unknown): string | undefined {
   return memberName(callee);
 }
 
-/** `cjson.null` */
+/** Returns the dotted name of a library member, such as `cjson.null`. */
 export function memberName(e: Expression | undefined): string | undefined {
   if (e?.kind !== 'index' || e.key.kind !== 'string') return undefined;
   const library = globalName(e.object);
   return library === undefined ? undefined : `${library}.${e.key.value}`;
 }
 
-/** The global variable that a name stands for, also after `local json = cjson`. */
+/** Returns the global that a name refers to, also through an alias such as `local json = cjson`. */
 function globalName(e: Expression | undefined): string | undefined {
   if (e?.kind !== 'name') return undefined;
   if (e.variable === undefined) return e.name;
@@ -122,12 +134,12 @@ function globalName(e: Expression | undefined): string | undefined {
     : undefined;
 }
 
-/** `local call = redis.call` */
+/** Resolves an alias of a library function, such as `local call = redis.call`. */
 function calledAs({ initial, assignments }: Variable): string | undefined {
   return assignments.length === 0 ? memberName(initial) : undefined;
 }
 
-/** Whether a function is called that the script itself has. */
+/** Whether a node calls one of the script's own functions. */
 export function isCallOfOwn(part: Around): part is Call {
   if (part.kind !== 'call' || !('callee' in part) || part.callee.kind !== 'name') return false;
   const { variable } = part.callee;

@@ -1,22 +1,22 @@
-/** Goes through a syntax tree where only some of its nodes matter. */
+/** A generic walk over a syntax tree, for code that only cares about some kinds of node. */
 import type { Block, Expression, Statement, TableItem } from './tree.ts';
 
 export type Node = Statement | Expression | Clause;
 
-/** A condition of an `if`, with what happens if it holds. */
+/** An `if` or `elseif` condition and its block. */
 interface Clause {
   readonly kind?: undefined;
   readonly condition: Expression;
   readonly block: Block;
 }
 
-/** What a node can stand in. */
+/** Anything that can be the parent of a node. */
 export type Around =
   | Node
   | (Block & { readonly kind?: undefined })
   | (TableItem & { readonly kind?: undefined });
 
-/** Calls `see` for each node, outer ones first, in the order of the text. */
+/** Calls `see` for each node in source order, parents before their children. */
 export function walk(part: unknown, see: (node: Node, around?: Around) => void, around?: Around): void {
   if (Array.isArray(part)) for (const each of part) walk(each, see, around);
   else if (typeof part === 'object' && part !== null) {

@@ -1,4 +1,4 @@
-/** What the functions of the sandbox return, as far as a rule needs it. */
+/** Infers the results of the sandbox's built-in functions, in as much detail as the rules need. */
 import {
   changed,
   FALSY,
@@ -14,16 +14,16 @@ import {
   type Value,
 } from './value.ts';
 
-/** The arguments of a call; `isOpen`: others may follow. */
+/** The arguments of a call. `isOpen` means that an unknown number of arguments may follow. */
 export interface Arguments {
   readonly values: readonly Value[];
   readonly isOpen: boolean;
 }
 
-/** Arguments, and where each of them stands. */
+/** The arguments of a call, with their source offsets. */
 export interface Passed extends Arguments {
   readonly places: readonly number[];
-  /** Where an `unpack` stands whose list may be empty, by mistake. */
+  /** The offset of a trailing `unpack` whose array may be unexpectedly empty. */
   readonly mayBeNothing?: number | undefined;
 }
 
@@ -35,13 +35,13 @@ const STATUS = ofType(TYPE.table, { table: { kind: 'status' } });
 const BOOLEAN = ofType(TYPE.true | TYPE.false);
 const FRACTION = ofType(TYPE.number, { fraction: 'likely' });
 
-/** Where the strings among the arguments come from is also where the result comes from. */
+/** Combines the origins (SOURCE bits) of the arguments, which the result inherits. */
 function sourcesOf({ values, isOpen }: Arguments): number {
   const start: number = isOpen ? SOURCE.unknown : 0;
   return values.reduce((sources, value) => sources | sourceOf(value), start);
 }
 
-/** The strings in a table of the script may come from anywhere. */
+/** Returns a value's SOURCE bits. The strings in one of the script's own tables may come from anywhere. */
 export function sourceOf({ sources, table, types, isMade }: Value): number {
   if (isMade === true) return sources;
   if (table?.kind === 'words') return SOURCE[table.usage.source];
@@ -53,7 +53,7 @@ const always =
   (args) =>
     changed(value, { sources: sourcesOf(args), isMade: true });
 
-/** A number with a fraction only if an argument has one. */
+/** Returns a number that has a fractional part only if an argument has one. */
 const likeArguments: Result = (args) =>
   changed(NUMBER, {
     sources: sourcesOf(args),
@@ -100,7 +100,7 @@ function callProtected({ values: [callee, ...values], isOpen }: Arguments): Valu
   return changed(BOOLEAN, { rest: [single(decode(callee.name, { values, isOpen }))] });
 }
 
-/** By the names of the functions. All others return something unknown. */
+/** The result of each built-in function. Functions that aren't listed return an unknown value. */
 const RESULTS: readonly (readonly [Result, string])[] = [
   [
     always(STRING),
@@ -122,7 +122,7 @@ const RESULTS: readonly (readonly [Result, string])[] = [
   [always(ofType(TYPE.table, { form: FORM.error })), 'redis.error_reply'],
   [always(BOOLEAN), 'rawequal redis.acl_check_cmd'],
   [always(changed(MAYBE_STRING, { rest: 'unknown' })), 'string.match'],
-  // The number of replacements is a second result, which is easily passed on by mistake.
+  // `gsub` also returns the number of replacements, which is easily passed on by mistake.
   [always(changed(STRING, { rest: [NUMBER] })), 'string.gsub'],
 ];
 export const RESULT_OF: ReadonlyMap<string, Result> = new Map(
@@ -131,35 +131,35 @@ export const RESULT_OF: ReadonlyMap<string, Result> = new Map(
 export const OPEN_RESULT: Value = changed(UNKNOWN, { rest: 'unknown' });
 const DECODES = /^(?:cjson\.decode|cmsgpack\.unpack\w*|struct\.unpack)$/;
 
-/** What is known of the result of a function with this name. */
+/** Infers the result of calling the built-in function with this name. */
 export function resultOf(name: string, args: Arguments): Value {
   if (name === 'pcall') return callProtected(args);
   return RESULT_OF.get(name)?.(args) ?? (DECODES.test(name) ? decode(name, args) : OPEN_RESULT);
 }
 
-/** The elements that `ipairs` or `pairs` go through: what the variables of the loop get. */
+/** Returns the values of the loop variables when `ipairs` or `pairs` iterates over a table. */
 export function iteratedBy(name: string | undefined, value: Value | undefined): readonly Value[] {
   if ((name !== 'ipairs' && name !== 'pairs') || value === undefined) return [];
   if (value.table === undefined) return [UNKNOWN, memberOf(value)];
   return value.table?.kind === 'words' || value.table?.kind === 'list' ? [NUMBER, elementOf(value)] : [];
 }
 
-/** What is in a table of which only its origin is known. */
+/** Returns a member of a table whose contents are unknown. The member inherits the table's origin. */
 export function memberOf(table: Value): Value {
   const { isMade, parameter } = table;
   return changed(UNKNOWN, { sources: sourceOf(table), isMade, parameter });
 }
 
-/** An element of KEYS, ARGV or a reply that is there. */
+/** Returns an element of KEYS, ARGV or an array reply, assuming that it exists. */
 export function elementOf({ table }: Value): Value {
   if (table?.kind === 'list') return table.element;
   return table?.kind === 'words' ? changed(STRING, { sources: SOURCE[table.usage.source] }) : UNKNOWN;
 }
 
-/** The first element of the reply to TIME, in the years of this program. */
+/** The approximate number of seconds that TIME returns nowadays. */
 const SECONDS_NOW = 1.8e9;
 
-/** The same for a position, where there may be none. */
+/** Returns the element at an index. Unlike with `elementOf`, it may be nil. */
 export function elementAt(value: Value, position?: number): Value {
   if (value.command === 'time' && position === 1) return changed(elementOf(value), { size: SECONDS_NOW });
   const item = value.table?.kind === 'list' ? value.table.items?.[(position ?? 0) - 1] : undefined;

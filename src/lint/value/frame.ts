@@ -1,4 +1,4 @@
-/** What holds in the function that is being looked at, and what is found out about it. */
+/** The state of the analysis: the variables in scope, the current function, and the settings for the whole script. */
 
 import type { Command } from '../../core/command/command.ts';
 import type { LuaTable } from '../../vm/index.ts';
@@ -9,19 +9,19 @@ import type { Arguments } from './builtin.ts';
 import type { Value } from './value.ts';
 import type { Word, Words } from './word.ts';
 
-/** What is known of the variables at a place in the script. The others are unknown. */
+/** The inferred values of the variables at one point in the script. Variables that aren't in the map are unknown. */
 export type Environment = ReadonlyMap<Variable, Value>;
 
 export interface Frame {
-  /** The global variables there. */
+  /** The globals that are visible in this function. */
   readonly globals: LuaTable;
-  /** What the function returns is the reply of the script. */
+  /** The function's return value becomes the reply to the client. */
   readonly isReply: boolean;
-  /** The flag `no-writes` holds. */
+  /** The `no-writes` flag applies. */
   readonly isReadonly: boolean;
-  /** Joined from all its `return` statements so far. */
+  /** The union of the values in its `return` statements so far. */
   returns: Value | undefined;
-  /** The first command in it that writes. */
+  /** The first write command in the function. */
   writes: string | undefined;
 }
 
@@ -30,59 +30,62 @@ export interface Callback {
   readonly isReadonly: boolean;
 }
 
-/** Is told what the script does, if it must run on services and other servers, too. */
+/** Hooks that the analysis calls if `target` names a service or another kind of server. */
 export interface ServiceCheck {
-  /** It calls a command with these keys. `isCaught`: with redis.pcall, so that it can go on without it. */
+  /**
+   * Called for each command, with its keys. `isCaught` means that the script uses `redis.pcall`, and so can continue
+   * after an error.
+   */
   command(command: Command, request: Words, keys: readonly Word[], isCaught: boolean): void;
-  /** It calls a function of the sandbox. */
+  /** Called for each call of a built-in function. */
   call(name: string, at: number, values: readonly Value[]): void;
-  /** It calls a function of its own with these values. */
+  /** Called for each call of one of the script's own functions, with the arguments. */
   pass(parameters: readonly Variable[], values: readonly Value[]): void;
 }
 
-/** A function of the script, and what is needed to analyse it again. */
+/** One of the script's own functions, with the context needed to analyse it again. */
 export interface Helper {
   readonly body: FunctionBody;
-  /** The variables around its definition. */
+  /** The variables in scope where the function is defined. */
   readonly environment: Environment;
-  /** The values of its parameters, over all calls. */
+  /** The value of each parameter, merged over all calls. */
   readonly parameters: readonly Value[];
 }
 
-/** Is told about the script's own functions and their calls. */
+/** Hooks that collect the script's own functions and their calls. */
 export interface HelperCalls {
   addFunction(body: FunctionBody, environment: Environment): void;
-  /** A parameter is used where any string or number will do: in `..`, or as an argument of a command. */
+  /** Records that a parameter is used where any string or number will do: in `..`, or as an argument of a command. */
   addPlainUse(e: Expression): void;
   addCall(body: FunctionBody, call: Call, args: Arguments): void;
 }
 
-/** What does not change while a script is looked at. */
+/** The settings that stay fixed while a script is analysed. */
 export interface Settings {
   readonly report: Report;
-  /** Gets each value that the script returns, and those of the elements of tables. */
+  /** Called for each value that the script returns. `values` has the values of the items in table constructors. */
   readonly onReply?: (
     e: Expression | undefined,
     value: Value,
     values: ReadonlyMap<Expression, Value>,
   ) => void;
-  /** Gets the value of a local variable wherever its name stands. */
+  /** Called with the value of a local variable at each occurrence of its name. */
   readonly onVariable?: (at: number, value: Value) => void;
   readonly target: Target | undefined;
-  /** Undefined if no service or other server is a target. */
+  /** Undefined unless `target` names a service or another kind of server. */
   readonly portability?: ServiceCheck | undefined;
   /** The requests that are known to match their command's syntax. Scripts of one project repeat them often. */
   readonly validRequests?: Set<string> | undefined;
-  /** Collects what is passed to the script's own functions. */
+  /** Collects the arguments that are passed to the script's own functions. */
   readonly helpers?: HelperCalls;
   /** A function is being analysed again, with the values that its callers pass. */
   readonly isFollowingCalls?: boolean;
   /** Global variables that the user has declared. */
   readonly declared: ReadonlySet<string>;
-  /** Those that the script assigns to: that is an error, and to read them is none of its own. */
+  /** Globals that the script assigns to. The assignment is already an error, so reading them isn't reported again. */
   readonly assigned: ReadonlySet<string>;
   readonly isLibrary: boolean;
-  /** Globals inside functions, and `redis` there. */
+  /** The globals inside functions. For a library, they differ from those at its top level. */
   readonly globals: LuaTable;
   readonly callbacks: ReadonlyMap<FunctionBody | Variable, Callback>;
   /** The script calls redis.setresp, which changes the types of replies. */

@@ -1,6 +1,6 @@
 /**
- * The Lua values that commands return to scripts, as their rows tell. (With redis.setresp(3) they are others.) RESP2 has doubles
- * as strings, and the elements of inner lists one after another.
+ * Infers the Lua value that a command returns to a script, from the command table. It assumes RESP2, where doubles are
+ * strings and nested pairs are flattened; `redis.setresp(3)` changes these types.
  */
 
 import type { Command } from '../../core/command/command.ts';
@@ -14,7 +14,7 @@ import type { Words } from './word.ts';
 const { reply } = SOURCE;
 const TEXT = changed(STRING, { sources: reply });
 
-/** What is known of the reply to a request. */
+/** Infers the reply to a command call. */
 export function replyOf(command: Command, request: Words): Value {
   const cases = readReply(command.reply ?? 'other');
   const values = cases.map(({ form }) => luaValue(form, request));
@@ -39,7 +39,7 @@ function isUnbounded(name: string, { table }: Value, { words, isOpen }: Words): 
     words.slice(2).map(({ text }) => text?.toUpperCase());
   const isByValue = name === 'zrange' && options().some((each) => each === 'BYSCORE' || each === 'BYLEX');
   const limit = isByValue ? 'LIMIT' : LIMITED_BY.find(([commands]) => commands.test(name))?.[1];
-  // From a position to the end of the collection.
+  // An index range is unbounded if it runs from a fixed start to the end of the collection.
   if (limit === undefined)
     return /^(?:l|z|zrev)range$/.test(name) && Number(words[2]?.text) >= 0 && Number(words[3]?.text) < 0;
   const [, , from, to] = words;
@@ -50,13 +50,13 @@ function isUnbounded(name: string, { table }: Value, { words, isOpen }: Words): 
     : limit === 'LIMIT' && Number(options()[at + 2]) < 0;
 }
 
-/** `values`: one for each of the cases. */
+/** Picks the reply that applies to these options. `values` has one entry for each of the `cases`. */
 function chosen(values: readonly Value[], cases: readonly ReplyCase[], { isKnown, has }: Options): Value {
   if (!isKnown) return whatever(values);
   return values[cases.findLastIndex(({ options }) => options.length === 0 || options.some(has))] as Value;
 }
 
-/** All that a command may reply, whatever its options are. */
+/** Returns every reply that a command can have, with any options. */
 export function repliesOf({ fullName, reply: forms = 'other' }: Command): readonly Value[] {
   const page = pageOf(fullName);
   const request: Words = { words: [], isOpen: true };
@@ -104,15 +104,15 @@ function list(element: Value, length: ListLength): Value {
   return ofType(TYPE.table, { table: { kind: 'list', element, length } });
 }
 
-/** `LRANGE key 0 -1` */
+/** Whether the range covers all elements, as in `LRANGE key 0 -1`. */
 function isWholeRange({ words }: Words): boolean {
   return words[2]?.text === '0' && words[3]?.text === '-1';
 }
 
 interface Options {
-  /** Whether all options are known. */
+  /** Whether all options of the call are constants. */
   readonly isKnown: boolean;
-  /** Whether there is this option, or the argument of this name, which is not always there. */
+  /** Whether the call has this option (upper case) or this optional argument (lower case). */
   readonly has: (name: string) => boolean;
 }
 
@@ -126,7 +126,8 @@ function optionsOf(command: Command, { words, isOpen }: Words): Options {
     .slice(first + (fullName.includes('|') ? 2 : 1))
     .map(({ text }) => text?.toUpperCase())
     .filter((_, i, all) => !taking.has(all[i - 1] ?? ''));
-  // Behind the options there may be elements, which are hardly called like an option if there is one before them.
+  // Some commands take elements after their options. If the first word here is a constant, assume that later
+  // non-constant ones are elements and not options.
   const hasMore = args.slice(first).some((each) => !isOptional(each));
   const isKnown = hasMore ? found[0] !== undefined : !found.includes(undefined);
   return { isKnown: isKnown && !isOpen, has: (name) => name === name.toLowerCase() || found.includes(name) };
@@ -139,7 +140,10 @@ function tokensWithValue(args: readonly Argument[]): readonly string[] {
   ]);
 }
 
-/** What is known of one of several values: only whether it is there may differ. */
+/**
+ * Merges the possible replies when the options are unknown. The result is unknown unless they differ only in whether
+ * they can be false.
+ */
 function whatever(values: readonly Value[]): Value {
   const [first = UNKNOWN] = values;
   const isSame = values.every(
@@ -148,7 +152,10 @@ function whatever(values: readonly Value[]): Value {
   return isSame ? (values.find(({ types }) => (types & TYPE.false) !== 0) ?? first) : UNKNOWN;
 }
 
-/** The same from redis.pcall, which returns errors as tables. Whoever calls it looks at them, so they are not likely. */
+/**
+ * Adapts a reply for `redis.pcall`, which returns errors as tables. Callers are expected to check for them, so the
+ * table is a possible type but not a likely one.
+ */
 export function orError(value: Value): Value {
   if (value.types === UNKNOWN.types) return value;
   return changed(value, {
@@ -159,12 +166,12 @@ export function orError(value: Value): Value {
 }
 
 const ELEMENTS = ofType(TYPE.table, { table: { kind: 'list', element: TEXT, length: 'any' } });
-/** What SCAN and its relatives reply: a cursor, which is a string, and a list. */
+/** The reply of SCAN and its relatives: a cursor, which is a string, and an array. */
 const PAGE = ofType(TYPE.table, {
   table: { kind: 'list', element: UNKNOWN, length: 'given', items: [TEXT, ELEMENTS] },
 });
 
-/** The reply of a command that goes through a collection page by page. */
+/** Returns the reply of SCAN, HSCAN, SSCAN or ZSCAN, and undefined for other commands. */
 export function pageOf(name: string): Value | undefined {
   return /^[hsz]?scan$/.test(name) ? changed(PAGE, { command: name }) : undefined;
 }

@@ -1,6 +1,6 @@
 /**
- * Compares the words of a request with the syntax in the command's row. A word that is not constant matches everything.
- * Options may come in any order, as most commands accept them.
+ * Matches a call's arguments against the syntax in the command table. A non-constant argument matches anything. Options
+ * may come in any order, because most commands allow that.
  */
 import { type ByteString, bytes } from '../../base/bytes.ts';
 import { parseDouble, parseInt64 } from '../../base/number/number.ts';
@@ -8,46 +8,52 @@ import { isIn } from '../../compat/release.ts';
 import type { Argument } from '../../core/command/syntax.ts';
 import type { Target } from '../finding/target.ts';
 
-/** What a word must be: an option, a value of some type, or not there. What is `positive` is an integer above 0. */
+/**
+ * The kind of argument expected: an option, a value of some type, or `nothing` at the end. `positive` is an integer
+ * above 0.
+ */
 export type Expected = 'option' | 'integer' | 'positive' | 'double' | 'text' | 'nothing';
 
-/** What would have been right at the place of a wrong word. */
+/** The argument that was expected where the match failed. */
 export interface Wanted {
   readonly type: Expected;
-  /** The option, or the name of the argument. */
+  /** The option's keyword, or the argument's name. */
   readonly name: string;
 }
 
 export interface Mismatch {
-  /** The index of the wrong word; the number of words if one is missing. */
+  /** The index of the wrong argument, or the number of arguments if one is missing. */
   readonly index: number;
   readonly wanted: Wanted;
-  /** The options that could stand there. */
+  /** The options that would be valid at that index. */
   readonly options: readonly string[];
 }
 
-/** Constant words, or undefined. */
+/** The values of a call's arguments. Non-constant arguments are undefined. */
 export type Texts = readonly (ByteString | undefined)[];
 
-/** What a word must be, by what the server takes or by its documented type. */
+/**
+ * Maps an argument's type in the command table (what the server really accepts, or else the documented type) to the
+ * check to apply.
+ */
 const EXPECTED: Readonly<Record<string, Expected>> = {
   integer: 'integer',
   'unix-time': 'integer',
   double: 'double',
   positive: 'positive',
 };
-/** Arguments that say how many of the next one there are. */
+/** Arguments that give the number of repetitions of the next argument, such as `numkeys`. */
 const COUNT = /^num(keys|fields|values)$/;
-/** `(1` is a score, too. */
+/** Score bounds, which may be exclusive, as in `(1`. */
 const SCORE_LIMITS = new Set(['min', 'max']);
 
 export interface Matching {
-  /** Any number of words may follow. */
+  /** An unknown number of further arguments may follow. */
   readonly isOpen: boolean;
   readonly target: Target | undefined;
 }
 
-/** The first word that does not fit; undefined if all do. */
+/** Returns the first argument that doesn't match the syntax, or undefined if all match. */
 export function findMismatch(
   syntax: readonly Argument[],
   texts: Texts,
@@ -56,7 +62,10 @@ export function findMismatch(
   return isPlainRequest(syntax, texts, matching) ? undefined : new Matcher(texts, matching).match(syntax);
 }
 
-/** Whether there is one fitting word for each argument that must be there, as in most requests: then nothing is to be tried. */
+/**
+ * Fast path for the common case: exactly one valid argument for each required parameter, and no options. It avoids the
+ * full matcher.
+ */
 function isPlainRequest(syntax: readonly Argument[], texts: Texts, { target }: Matching): boolean {
   let at = 0;
   const fits = (argument: Argument): boolean => {
@@ -71,7 +80,7 @@ function isPlainRequest(syntax: readonly Argument[], texts: Texts, { target }: M
   return syntax.every(fits) && at === texts.length;
 }
 
-/** The options that may follow these words. */
+/** Returns the options that may follow these arguments. */
 export function optionsAfter(syntax: readonly Argument[], texts: Texts): readonly string[] {
   const matcher = new Matcher([...texts, NO_OPTION], { isOpen: true, target: undefined });
   const repeated = new Set(repeatedTokens(syntax));
@@ -82,7 +91,7 @@ export function optionsAfter(syntax: readonly Argument[], texts: Texts): readonl
     .filter((option) => findConflict(syntax, [...texts, bytes(option)]) === undefined);
 }
 
-/** A word that is none. */
+/** An argument that matches no option. Appending it makes the matcher record the options that it expected there. */
 const NO_OPTION = bytes('\0');
 
 function repeatedTokens(args: readonly Argument[]): readonly string[] {
@@ -100,7 +109,7 @@ function tokensIn(args: readonly Argument[]): readonly string[] {
   ]);
 }
 
-/** The second option of a choice of which the server takes only one, such as NX and XX; undefined if there is none. */
+/** Finds the second of two mutually exclusive options, such as NX and XX. Returns undefined if there is no conflict. */
 export function findConflict(
   syntax: readonly Argument[],
   texts: Texts,
@@ -119,7 +128,10 @@ export function findConflict(
   return undefined;
 }
 
-/** Positions among the words, in ascending order. */
+/**
+ * The argument indexes that the match may have reached, in ascending order. The matcher tracks all alternatives at
+ * once, like an NFA.
+ */
 type Positions = readonly number[];
 
 const NOTHING: Wanted = { type: 'nothing', name: '' };
@@ -142,13 +154,13 @@ class Matcher {
     return this.#furthest;
   }
 
-  /** What was wanted at a place, whether or not something else fits there, too. */
+  /** Returns the options that the syntax allows at an index, even if a plain value would also match there. */
   optionsAt(syntax: readonly Argument[], index: number): readonly string[] {
     this.#sequence(syntax, [0]);
     return this.#furthest.index === index ? [...new Set(this.#furthest.options)] : [];
   }
 
-  /** Notes the furthest place where something else was wanted; there may be several things. */
+  /** Records a failed match. Only the furthest failure is kept, with all the options that were expected there. */
   #miss(index: number, wanted: Wanted): Positions {
     const { index: furthest, wanted: known, options: others } = this.#furthest;
     if (index < furthest) return [];
@@ -159,7 +171,7 @@ class Matcher {
     return [];
   }
 
-  /** The positions after a word, if it is there and fits. */
+  /** Matches one argument. Returns the position after it, or no position if it is missing or invalid. */
   #word(at: number, wanted: Wanted, fits: (text: ByteString) => boolean): Positions {
     const { length } = this.#texts;
     if (at >= length) return this.#matching.isOpen ? [length] : this.#miss(length, wanted);
@@ -186,7 +198,7 @@ class Matcher {
     return positions;
   }
 
-  /** Any number of these, in any order; at least one if one must be there. */
+  /** Matches any number of these options, in any order. If one of them is required, at least one must match. */
   #options(parts: readonly Argument[], from: Positions): Positions {
     const once = (positions: Positions): Positions =>
       merged(
@@ -196,13 +208,13 @@ class Matcher {
     return parts.every(isOptional) ? merged([from, found]) : found;
   }
 
-  /** A number, and as many others as it says. */
+  /** Matches a count, such as `numkeys`, followed by that many arguments. */
   #counted(number: Argument, counted: Argument, from: Positions): Positions {
     const item = { ...counted, flags: [] };
     const all = from.map((at) => {
       const start = this.#argument(number, [at]);
       if (start[0] === undefined) return [];
-      // There may be a token before the number.
+      // Read the count just before `start`, because a keyword such as FIELDS may precede it.
       const count = Number(this.#texts[start[0] - 1] ?? Number.NaN);
       if (!(count >= 1)) return this.#argument(counted, start);
       let positions = start;
@@ -240,7 +252,7 @@ class Matcher {
     );
   }
 
-  /** What comes after the token: nothing, a value, or parts. */
+  /** Matches what follows an argument's keyword: nothing, a single value, or nested arguments. */
   #value(argument: Argument, from: Positions): Positions {
     const { type, parts } = argument;
     if (type === 'pure-token') return from;
@@ -272,7 +284,7 @@ function without<Each>(list: readonly Each[] | undefined, word: Each): readonly 
   return (list ?? []).filter((each) => each !== word);
 }
 
-/** How many arguments from here on begin with a token, so that their order may be another one. */
+/** Counts the consecutive arguments from `start` that begin with a keyword. Those may appear in any order. */
 function optionsFrom(parts: readonly Argument[], start: number): number {
   let count = 0;
   while (start + count < parts.length && beginsWithToken(parts[start + count] as Argument)) count++;
@@ -293,7 +305,7 @@ function sorted(positions: ReadonlySet<number>): Positions {
   return [...positions].sort((a, b) => a - b);
 }
 
-/** All positions that are reached by repeating a step. */
+/** Returns all positions that can be reached by repeating a step zero or more times. */
 function repeated(step: (positions: Positions) => Positions, from: Positions): Positions {
   const known = new Set(from);
   for (let fresh = from; fresh.length > 0; ) {

@@ -1,4 +1,4 @@
-/** The type of a value as Lua's own tools write it (LuaCATS): `string|false`, `string[]`. */
+/** Formats a value's type in the LuaCATS notation of lua-language-server, such as `string|false` or `string[]`. */
 import { ANY, BOOLEAN, type TableFacts, TYPE, type Value } from './value.ts';
 
 const NAMES: readonly (readonly [bits: number, name: string])[] = [
@@ -14,7 +14,7 @@ const NAMES: readonly (readonly [bits: number, name: string])[] = [
 
 const ANYTHING = 'any';
 
-/** `any` for a value of which nothing is known. */
+/** Formats a value's type. An unknown value is `any`. */
 export function typeText(value: Value): string {
   return typeNames(value).join('|');
 }
@@ -31,7 +31,7 @@ function typeNames({ types, table }: Value): readonly string[] {
   return names;
 }
 
-/** The same for one of several values. */
+/** Formats the union of several values' types. */
 export function typeOfAny(values: readonly Value[]): string {
   const names = new Set(values.flatMap((value) => typeNames(value)));
   return names.has(ANYTHING) ? ANYTHING : [...names].join('|');

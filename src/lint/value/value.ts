@@ -1,8 +1,8 @@
-/** What is known of a Lua value before the script runs. */
+/** The abstract values of the analysis: what can be inferred about a Lua value without running the script. */
 import type { LuaTable } from '../../vm/index.ts';
 import type { FunctionBody, Variable } from '../syntax/tree.ts';
 
-/** The types of values, one bit each; true and false are two. */
+/** Bit flags for Lua's types. `true` and `false` are separate types. */
 export const TYPE = {
   nil: 1,
   false: 2,
@@ -17,109 +17,114 @@ export const ANY = 255;
 export const FALSY = TYPE.nil | TYPE.false;
 export const BOOLEAN = TYPE.true | TYPE.false;
 
-/** What a table becomes in a reply, one bit each; `other`: a type of RESP3, or nobody knows. */
+/** Bit flags for the kind of reply that a returned table becomes. `other` is a RESP3 type, or unknown. */
 export const FORM = { list: 1, status: 2, error: 4, other: 8 } as const;
 
-/** Fields that make a table an error, a status, or another type of RESP3. */
+/** The fields that turn a returned table into an error, a status or a RESP3 type. */
 export const REPLY_FIELDS: ReadonlyMap<string, number> = new Map([
   ['err', FORM.error],
   ['ok', FORM.status],
   ...['map', 'set', 'double', 'big_number', 'verbatim_string'].map((name) => [name, FORM.other] as const),
 ]);
 
-/** Where a string comes from, one bit each. */
+/** Bit flags for where a string comes from. */
 export const SOURCE = { unknown: 1, keys: 2, args: 4, reply: 8 } as const;
 
 export interface Value {
-  /** All types that it may have. */
+  /** All types that the value may have, as TYPE bits. */
   readonly types: number;
-  /** The types that it has in one run or another, as far as is known: none for a value of which nothing is. */
+  /** The types that the value is known to have in at least one run. This is 0 for an unknown value. */
   readonly likely: number;
-  /** Bits of SOURCE; 0 for what stands in the script itself. */
+  /** Where the value comes from, as SOURCE bits. This is 0 for a literal in the script. */
   readonly sources: number;
-  /** The script has made it, or taken it out of data: it is no element of KEYS, nor is anything in it. */
+  /** The script built the value or read it from data, so it neither is nor contains an element of KEYS. */
   readonly isMade?: true | undefined;
-  /** The parameter of a function of the script that it is, or that it is in. */
+  /** The function parameter that this value is, or is a member of. */
   readonly parameter?: Variable | undefined;
-  /** If it is always the same. */
+  /** The value itself, if it is a constant. */
   readonly constant?: string | number | undefined;
-  /** What is known of a table. */
+  /** The table's structure, if it is known. */
   readonly table?: TableFacts | undefined;
-  /** What another table can become in the reply of the script: bits of FORM. */
+  /** For a table without `table` facts: the kinds of reply that it can become, as FORM bits. */
   readonly form?: number | undefined;
-  /** The key or argument that it is: it is only nil if callers do not give that. */
+  /** The element of KEYS or ARGV that this value is. It is only nil if the caller doesn't pass it. */
   readonly word?: GivenWord | undefined;
-  /** The name of a function of the sandbox, such as `redis.call`; for nil, that of what does not exist. */
+  /** The name of a built-in function, such as `redis.call`. For nil, the name of the missing member. */
   readonly name?: string | undefined;
-  /** A function of the script. */
+  /** Set if the value is one of the script's own functions. */
   readonly definition?: Definition | undefined;
-  /** The command whose reply it is. */
+  /** The command that returned this value. */
   readonly command?: string | undefined;
-  /** Where the command stands whose reply it is, or an element of that, or the number in one that may be false. */
+  /**
+   * The offset of the command that this value came from: as its reply, an element of the reply, or `tonumber` of a
+   * reply that may be false.
+   */
   readonly repliedAt?: number | undefined;
   /** The command that makes this array grow with the data: it is that reply, or was built from it. */
   readonly growsWith?: string | undefined;
   /** Marks a table decoded from stored JSON, and the string that it is encoded to. */
   readonly json?: 'decoded' | 'encoded again' | undefined;
-  /** About how large a number is, or the number in a string. */
+  /** The approximate magnitude of a number or numeric string. */
   readonly size?: number | undefined;
-  /** Whether a number, or that in a string, has a fraction. It is only possible after a division by a constant. */
+  /**
+   * Whether a number or numeric string has a fractional part. After a division by a constant, that is only `possible`.
+   */
   readonly fraction?: 'likely' | 'possible' | undefined;
-  /** What the variables of a loop get, if it is an iterator. */
+  /** For an iterator: the values of the loop variables. */
   readonly elements?: readonly Value[] | undefined;
-  /** The result of `unpack`, which has no values if nobody has looked at the length of the list. */
+  /** Marks the result of `unpack` on an array whose length wasn't checked, which may be no values at all. */
   readonly mayBeNothing?: true | undefined;
-  /** The values after it, if an expression has several; `unknown` if nobody knows how many. */
+  /** The further values of an expression with multiple results, or `unknown` if their number isn't known. */
   readonly rest?: readonly Value[] | 'unknown' | undefined;
 }
 
 export type TableFacts =
-  /** A table of the sandbox, such as `string`. */
+  /** A library table of the sandbox, such as `string`. */
   | { readonly kind: 'library'; readonly name: string; readonly members: LuaTable }
-  /** KEYS or ARGV, or the parameters that a function gets for them. */
+  /** KEYS or ARGV, or the corresponding parameter of a registered function. */
   | { readonly kind: 'words'; readonly usage: WordUsage }
   /**
-   * A list that a command has returned, which has no fields. Its length is given by the request, or grows with the data, or
-   * neither is known.
+   * An array reply, which has no named fields. Its length is fixed by the command's arguments (`given`), grows with the
+   * data (`unbounded`), or is not known (`any`).
    */
   | {
       readonly kind: 'list';
       readonly element: Value;
       readonly length: 'given' | 'any' | 'unbounded';
-      /** Elements that are not like the others. */
+      /** The individual elements, if they have different types. */
       readonly items?: readonly Value[];
     }
   /** A status reply: `{ ok = 'OK' }`. */
   | { readonly kind: 'status' };
 
-/** An element of KEYS or ARGV, or the number in it. */
+/** An element of KEYS or ARGV, possibly converted with `tonumber`. */
 export interface GivenWord {
   readonly position: number;
   readonly isNumber: boolean;
 }
 
-/** Which elements of KEYS or ARGV are used. */
+/** Records which elements of KEYS or ARGV a script uses. */
 export interface WordUsage {
   readonly source: 'keys' | 'args';
-  /** How the script calls the table. */
+  /** The table's name in the script. */
   readonly name: string;
-  /** Where each position is used first. */
+  /** Maps each index to the offset of its first use. */
   readonly positions: Map<number, number>;
-  /** They are also used in another way than by a constant position. */
+  /** The script also uses the table as a whole, or with a non-constant index. */
   isOpen: boolean;
 }
 
-/** What is known of a function of the script. */
+/** The inferred behaviour of one of the script's own functions. */
 export interface Definition {
   readonly body: FunctionBody;
   readonly returns: Value;
-  /** The first command in it that writes. */
+  /** The first write command in the function. */
   readonly writes: string | undefined;
 }
 
 /**
- * The same value but for these facts. It is no spread, so that all values have one shape: V8 gives each place of a spread a
- * shape of its own, and every rule that reads a value is slower for it.
+ * Copies a value and overrides some fields. This avoids object spread so that all values share one hidden class: V8
+ * creates a separate one for each spread site, which slows down every rule that reads a value.
  */
 export function changed(value: Value, facts?: Partial<Value>): Value {
   const copy: Required<Value> = {
@@ -149,7 +154,7 @@ export function changed(value: Value, facts?: Partial<Value>): Value {
 
 export const UNKNOWN = changed({ types: ANY, likely: 0, sources: SOURCE.unknown });
 
-/** A value of certain types, all of which are likely. */
+/** Creates a value of the given types, all of which count as likely. */
 export function ofType(types: number, more?: Partial<Value>): Value {
   return changed({ types, likely: types, sources: 0 }, more);
 }
@@ -167,19 +172,19 @@ export function constant(value: string | number): Value {
   return ofType(types, { constant: value, size, fraction });
 }
 
-/** Whether a number has a fraction that is made of these. */
+/** Whether a number computed from these values has a fractional part. */
 export function fractionOf(values: readonly Value[]): Value['fraction'] {
   if (values.some(({ fraction }) => fraction === 'likely')) return 'likely';
   return values.some(({ fraction }) => fraction === 'possible') ? 'possible' : undefined;
 }
 
-/** Whether a value is sure to be no element of KEYS, and to have none in it. */
+/** Whether a value is certain neither to be nor to contain an element of KEYS. */
 export function isMade({ isMade, sources, types, table }: Value): boolean {
   const isOwnTable = types === TYPE.table && table === undefined;
   return isMade === true || (!isOwnTable && (sources & (SOURCE.unknown | SOURCE.keys)) === 0);
 }
 
-/** What is known when it is one of two values. */
+/** Merges two values into one that covers both. */
 export function union(a: Value, b: Value): Value {
   if (a === b) return a;
   const same = <Name extends keyof Value>(name: Name): Value[Name] | undefined =>
@@ -199,7 +204,8 @@ export function union(a: Value, b: Value): Value {
     command: same('command'),
     repliedAt: a.repliedAt ?? b.repliedAt,
     growsWith: a.growsWith ?? b.growsWith,
-    // A table that the script itself may have created is in cjson's format already.
+    // Keep the mark only if both values have it, or one is nil or false. A table that the script may have created
+    // itself is already in cjson's format.
     json: (a.types & ~FALSY) === 0 ? b.json : (b.types & ~FALSY) === 0 ? a.json : same('json'),
     size: same('size'),
     fraction: fractionOf([a, b]),
@@ -209,26 +215,29 @@ export function union(a: Value, b: Value): Value {
   };
 }
 
-/** If only one of two values can be a table, what is known of it stays true. */
+/** Merges the table facts of two values. They survive if only one of the values can be a table. */
 function tableOf(a: Value, b: Value): TableFacts | undefined {
   if (a.table !== undefined) return (b.types & TYPE.table) === 0 ? a.table : undefined;
   return (a.types & TYPE.table) === 0 ? b.table : undefined;
 }
 
-/** What a value becomes in a reply if it is a table: bits of FORM. */
+/** Returns the kinds of reply that a table becomes, as FORM bits. Returns 0 if the value can't be a table. */
 export function formOf({ types, table, form = FORM.other }: Value): number {
   if ((types & TYPE.table) === 0) return 0;
   if (table === undefined) return form;
   return table.kind === 'status' ? FORM.status : FORM.list;
 }
 
-/** The types among these that a value is sure to have in some run, and that are not accepted; 0 if there are none. */
+/**
+ * Returns the types that an operation rejects and that the value is known to have in at least one run, or 0 if there
+ * are none.
+ */
 export function refusedTypes(value: Value, accepted: number, refused = ~accepted & ~FALSY): number {
   if ((value.types & accepted) === 0) return value.likely & ~FALSY || value.types;
   return value.likely & refused;
 }
 
-/** What is known of a value that turns out to have one of these types. */
+/** Narrows a value to the given types. */
 export function narrow(value: Value, types: number): Value {
   if ((value.types & types) === 0) return UNKNOWN;
   if ((value.types & ~types) === 0) return value;
@@ -236,7 +245,7 @@ export function narrow(value: Value, types: number): Value {
   return changed(value, { types: value.types & types, likely: value.likely & types, repliedAt });
 }
 
-/** A value in an expression that takes only one. */
+/** Truncates multiple results to the first value. */
 export function single(value: Value): Value {
   return value.rest === undefined ? value : changed(value, { rest: undefined });
 }
@@ -251,7 +260,7 @@ const TYPE_NAMES: readonly (readonly [number, string])[] = [
   [TYPE.other, 'userdata'],
 ];
 
-/** The name of the first of these types. */
+/** Returns the Lua name of the first type in a set of TYPE bits. */
 export function typeName(types: number): string {
   return TYPE_NAMES.find(([bits]) => (types & bits) !== 0)?.[1] ?? 'value';
 }

@@ -1,4 +1,6 @@
-/** The words of a request as a script writes them: some are constants, of others only little is known. */
+/**
+ * The arguments ("words") of a `redis.call`. Some are constants, and for the others only an inferred value is known.
+ */
 
 import { type ByteString, bytes } from '../../base/bytes.ts';
 import { formatG } from '../../base/number/number.ts';
@@ -7,19 +9,19 @@ import type { Expression } from '../syntax/tree.ts';
 import { SOURCE, type Value } from './value.ts';
 
 export interface Word {
-  /** The text, if it is constant. */
+  /** The argument's value, if it is a constant. */
   readonly text: ByteString | undefined;
   readonly value: Value;
   readonly at: number;
-  /** Undefined for one of several values of an expression. */
+  /** The argument's expression. Undefined for the extra values of an expression with multiple results. */
   readonly written: Expression | undefined;
 }
 
 export interface Words {
   readonly words: readonly Word[];
-  /** Any number of others may follow. */
+  /** An unknown number of further arguments may follow. */
   readonly isOpen: boolean;
-  /** Where an `unpack` stands whose list may be empty, by mistake. */
+  /** The offset of a trailing `unpack` whose array may be unexpectedly empty. */
   readonly mayBeNothing?: number | undefined;
 }
 
@@ -27,7 +29,7 @@ export function wordOf(value: Value, at: number, written?: Expression): Word {
   return { text: textOf(value), value, at, written };
 }
 
-/** Where a key comes from that is not in KEYS. */
+/** Describes where a key that is not in KEYS comes from, for a message. */
 export function describeKey(key: Pick<Word, 'text' | 'value'>): string {
   return `${describeSource(key)} instead of passed in KEYS`;
 }
@@ -41,7 +43,7 @@ function describeSource({ text, value }: Pick<Word, 'text' | 'value'>): string {
     : 'this key is built by the script';
 }
 
-/** The text that redis.call makes of a constant. */
+/** Converts a constant to a string, as `redis.call` does. */
 function textOf({ constant }: Value): ByteString | undefined {
   if (constant === undefined) return undefined;
   return typeof constant === 'string' ? bytes(constant) : formatG(constant, 17);

@@ -1,9 +1,12 @@
-/** What the scripts of a process do, written to a folder that `tidelock portable` names, as soon as it is new. */
+/**
+ * Writes what this process's scripts do to the directory that `tidelock portable` provides, soon after each new kind of
+ * use is seen.
+ */
 import { nextTurn } from '../../base/event-loop.ts';
 import { type ResultFolder, sharedTool } from '../../script/coverage/result-folder.ts';
 import { UseRecorder } from './use-recorder.ts';
 
-/** The recorder of all engines in this process, which writes to the folder. */
+/** Returns the recorder that all engines in this process share, which writes to the given directory. */
 export const recorderFor = sharedTool(writingRecorder);
 
 function writingRecorder(folder: ResultFolder): UseRecorder {

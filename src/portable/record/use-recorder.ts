@@ -1,6 +1,6 @@
 /**
- * UseRecorder: remembers what the scripts of a process do that not every server allows, each kind once for a line. Who reads
- * it decides for which targets that matters.
+ * Records the things that scripts do which some servers don't allow, once per line and kind of use. The recorder knows
+ * nothing about targets: the code that reads its results decides where each use matters.
  */
 
 import type { ByteString } from '../../base/bytes.ts';
@@ -17,67 +17,67 @@ import {
   touchedByCommand,
 } from '../touched-rule.ts';
 
-/** A kind of use, and an example of it. */
+/** One kind of use, with the first example that was seen. */
 export interface SeenUse {
-  /** From 1; 0 for the call itself, and where it is not known. */
+  /** The 1-based line. It is 0 for the script call itself, or if the line is unknown. */
   readonly line: number;
-  /** Undefined for the call itself. */
+  /** The command's name. Undefined for the script call itself. */
   readonly command?: string;
   readonly touched: readonly Touched[];
   /** The keys in KEYS. */
   readonly declared: readonly ByteString[];
 }
 
-/** A script or a library of functions, and what it did. */
+/** A script or function library, with its recorded uses. */
 export interface RecordedScript {
-  /** Its text. A first line with `#!lua` is empty here. */
+  /** The source, with any `#!lua` line blanked out. */
   readonly source: string;
   readonly flags: readonly string[];
   readonly uses: readonly SeenUse[];
 }
 
-/** More keys than this are not kept of an example. */
+/** The maximum number of keys to keep for each example. */
 const MOST_KEYS = 8;
 
-/** A script, as the recorder keeps it. */
+/** The recorder's state for one script. */
 export interface Recorded {
   readonly source: ByteString;
   readonly flags: readonly string[];
   readonly uses: Map<string, SeenUse>;
-  /** Bits of the kinds of calls that were seen. */
+  /** A bit set of the kinds of call seen so far: no keys, one key, several slots, or several keys in one slot. */
   calls: number;
-  /** For each line: the commands that were seen there with a key in KEYS, and no other key. */
+  /** For each line, the commands already seen there whose only key was in KEYS. */
   readonly plain: (ByteString[] | undefined)[];
   isNew: boolean;
 }
 
-/** A script that runs. */
+/** A running script and how it was called. */
 export interface CalledText {
   readonly script: Recorded;
   readonly call: ScriptCall;
 }
 
 export class UseRecorder implements Probe {
-  /** The line that is running. */
+  /** Holds the current line number, which the instrumented code writes. */
   readonly #cells = new Float64Array(1);
   readonly #scripts = new Map<string, Recorded>();
   readonly #onNew: () => void;
 
-  /** @param onNew called when a script does something of a new kind */
+  /** @param onNew called whenever a new kind of use is recorded */
   constructor(onNew: () => void = () => undefined) {
     this.#onNew = onNew;
   }
 
   before({ proto: { chunk, lines, code }, pc, isBeginning, name }: Point): string {
-    // What a script compiles itself has no line of its own.
+    // Code that a script compiles with `loadstring` has no lines in the user's file, so it isn't instrumented.
     const isUsers = chunk.name === '@user_script' || chunk.name === '@user_function';
-    // A helper that computes an argument has changed the line by the time the command is called.
+    // Set the line again before each call, because a helper that computed an argument may have changed it.
     const op = opOf(code[pc] as number);
     const isCall = op === OP.CALL || op === OP.TAILCALL;
     return (isBeginning || isCall) && isUsers ? `${name(this.#cells)}[0]=${lines[pc]};` : '';
   }
 
-  /** What is remembered of a text with these flags; the same object each time. */
+  /** Returns the state for a script with these flags. The same source and flags always give the same object. */
   scriptOf(source: ByteString, flags: readonly string[]): Recorded {
     const id = `${flags} ${source}`;
     let script = this.#scripts.get(id);
@@ -86,9 +86,10 @@ export class UseRecorder implements Probe {
     return script;
   }
 
-  // Programs call few scripts very often. What was seen before is found without new objects, which takes a fifth of the time.
+  // Applications call a few scripts very often. So the methods below recognise a repeated use without allocating, which
+  // takes a fifth of the time.
 
-  /** A script is called. */
+  /** Records a script call. */
   addCall(script: Recorded, call: ScriptCall): void {
     const { length } = call.declared;
     const kind = 1 << (length < 2 ? length : areInSeveralSlots(call.declared) ? 2 : 3);
@@ -98,9 +99,9 @@ export class UseRecorder implements Probe {
   }
 
   /**
-   * It calls a command.
-   * @param command undefined if there is none of that name
-   * @param line default: the one that a VM with this probe runs
+   * Records a command that a script runs.
+   * @param command undefined if no command has that name
+   * @param line defaults to the line that the instrumented VM is running
    */
   addCommand(
     { script, call }: CalledText,
@@ -127,7 +128,7 @@ export class UseRecorder implements Probe {
     this.#onNew();
   }
 
-  /** The scripts that did something new since the last call, each with its number. */
+  /** Returns the scripts with new uses since the last call, each with its index. */
   take(): readonly (readonly [index: number, script: RecordedScript])[] {
     return [...this.#scripts.values()].flatMap((script, index) => {
       if (!script.isNew) return [];

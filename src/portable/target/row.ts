@@ -1,13 +1,18 @@
 /**
- * What is said of a target: a service or server on which scripts may run one day, and how it answers each kind of use that
- * not all servers allow. Rows are in targets.ts; who only asks them takes target.ts.
+ * Types that describe a target: a service or server that scripts may be deployed to, and how it responds to each kind
+ * of use that some servers don't allow. The data is in targets.ts, and the lookup functions are in target.ts.
  */
 import type { Release } from '../../compat/release.ts';
 
-/** `some-nodes`: it depends on the node that the client happens to ask. `differs`: it runs, and does something else. */
+/**
+ * `some-nodes` means that the outcome depends on which node the client sends the script to. `differs` means that the
+ * script runs, but behaves differently.
+ */
 export type Verdict = 'ok' | 'fails' | 'some-nodes' | 'differs' | 'unknown';
 
-/** Where a fact is from. What vendors and users have written may be outdated, so reports show its date. */
+/**
+ * The evidence for a fact. Vendors' documentation and users' reports may be outdated, so our reports show their date.
+ */
 export interface Source {
   readonly kind: 'tried' | 'source code' | 'page' | 'thread';
   readonly name: string;
@@ -15,37 +20,40 @@ export interface Source {
   readonly date: string;
 }
 
-/** The kinds of use that not all servers allow. */
+/** The kinds of use that some servers don't allow. */
 export type Rule =
-  /** The script is called with 0 keys. */
+  /** The script is called with no keys. */
   | 'keyless-call'
-  /** The keys in KEYS are in several slots. */
+  /** The keys in KEYS are in different hash slots. */
   | 'several-slots'
-  /** It is called with FCALL. */
+  /** The script is a function, called with FCALL. */
   | 'function'
-  /** Its first line is `#!lua`. */
+  /** The script starts with a `#!lua` line. */
   | 'shebang'
-  /** Its first line has the flag no-cluster. */
+  /** The `#!lua` line has the `no-cluster` flag. */
   | 'no-cluster'
-  /** Keys in KEYS are used, which is right, but the target also reads how that is written. */
+  /**
+   * A key from KEYS is used. That is normally fine, but some targets inspect the source and require a literal
+   * `KEYS[n]`.
+   */
   | 'declared-key'
-  /** A key that is not in KEYS, in the slot of one that is. */
+  /** A key is not in KEYS, but shares a hash slot with one that is. */
   | 'undeclared-key'
-  /** A key that is not in KEYS, in another slot. */
+  /** A key is not in KEYS, and is in a different hash slot. */
   | 'foreign-key'
-  /** The same, in a function or after `#!lua` without allow-cross-slot-keys. */
+  /** Like `foreign-key`, but in a function or a `#!lua` script without `allow-cross-slot-keys`. */
   | 'foreign-key-of-strict'
-  /** One command with keys in several slots. */
+  /** One command has keys in different hash slots. */
   | 'command-across-slots'
-  /** KEYS, SCAN and others, which look at all keys. */
+  /** A command works on the whole keyspace, such as KEYS or SCAN. */
   | 'whole-keyspace'
-  /** SELECT of another database than 0. */
+  /** SELECT switches to a database other than 0. */
   | 'other-database'
-  /** COPY to another database than 0. */
+  /** COPY writes to a database other than 0. */
   | 'copy-to-database'
-  /** SORT reads keys that a pattern forms, and they may be in other slots. */
+  /** A BY or GET pattern of SORT refers to keys that may be in other hash slots. */
   | 'sort-pattern'
-  /** The same, with the tag of the sorted key. */
+  /** A BY or GET pattern of SORT has the same hash tag as the sorted key. */
   | 'sort-pattern-in-slot'
   | 'command'
   | 'member'
@@ -54,17 +62,17 @@ export type Rule =
 export interface Fact {
   readonly verdict: Verdict;
   /**
-   * The error that the target sends, or the part of it that is always the same; <key> and <command> are those of the use.
-   * Undefined where it is not known.
+   * The error that the target sends, or the constant part of it. `<key>` and `<command>` are placeholders. Undefined if
+   * the error text isn't known.
    */
   readonly reply?: string | undefined;
-  /** What happens instead, or what allows it all the same. */
+  /** Explains what the target does instead, or which setting allows the use. */
   readonly note?: string | undefined;
-  /** Default: that of the target. */
+  /** Defaults to the target's source. */
   readonly source?: Source | undefined;
 }
 
-/** Names that have a fact in common, separated by spaces. */
+/** Pairs of a space-separated list of names and the fact that applies to all of them. */
 export type Named = readonly (readonly [names: string, fact: Fact])[];
 
 /**
@@ -93,22 +101,22 @@ export interface Target {
   readonly aliases?: readonly TargetName[];
   readonly text: string;
   readonly source: Source;
-  /** What is not here is fine. */
+  /** The rules that this target enforces. Anything that isn't listed is allowed. */
   readonly rules: Readonly<Partial<Record<Rule, Fact>>>;
-  /** Commands that scripts cannot call there; `memory` means all of its subcommands. */
+  /** Commands that scripts can't call on this target. A container such as `memory` covers all its subcommands. */
   readonly commands?: Named;
   /** Members of `redis` that are missing, such as `set_repl`. */
   readonly members?: Named;
   /** Fields that INFO doesn't have. */
   readonly missingInfo?: readonly string[];
-  /** Flags of `#!lua` that it refuses. */
+  /** The `#!lua` flags that the target rejects. */
   readonly flags?: Named;
-  /** The version of Redis whose commands it has; undefined if its commands are other ones. */
+  /** The Redis version whose command set the target has. Undefined if it doesn't match any version. */
   readonly release?: Release;
-  /** A flag in a comment `--!df flags=…` that allows keys that are not in KEYS. */
+  /** The flag in a `--!df flags=…` comment that allows keys that are not in KEYS. */
   readonly flagForKeys?: string;
-  /** SHA1s of scripts that may use them without it. */
+  /** The SHA1s of scripts that may use such keys without that flag. */
   readonly scriptsForKeys?: readonly string[];
-  /** What holds for all scripts. */
+  /** A note for reports that applies to all scripts on this target. */
   readonly remark?: string;
 }

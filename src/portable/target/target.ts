@@ -1,15 +1,15 @@
 /**
- * Asks the rows of the targets. For those who know the text of a script only:
+ * Looks up facts about the targets. Use these functions if you only have a script's source:
  *
  * ```ts
- * const target = targetNamed('dragonfly'); // undefined if there is none; `unknownTarget(name)` says what there is
+ * const target = targetNamed('dragonfly'); // undefined if unknown; `unknownTarget(name)` builds the error message
  * refusalOf(target, 'FLUSHALL'); // { verdict: 'fails', reply: 'not allowed from script', source: { … } }
  * refusalOfMember(target, 'redis.set_repl');
  * refusalOfFlag(target, 'allow-oom');
- * target.rules['undeclared-key']; // the same for what is done with keys
+ * target.rules['undeclared-key']; // the equivalent for rules about keys
  * ```
  *
- * Undefined means that the target allows it. ../judge.ts judges what a script did.
+ * A result of undefined means that the target allows the use. To judge what a script did at run time, see ../judge.ts.
  */
 import { nearestName } from '../../base/option-name.ts';
 import { commandTable } from '../../commands/table.ts';
@@ -26,7 +26,7 @@ export function targetNamed(name: string): Target | undefined {
   );
 }
 
-/** What to tell somebody who has named a target that does not exist. */
+/** Builds the error message for an unknown target name. */
 export function unknownTarget(name: string): string {
   const all = TARGETS.flatMap((target) => [target.name, ...(target.aliases ?? [])]);
   const nearest = nearestName(name, all);
@@ -34,7 +34,11 @@ export function unknownTarget(name: string): string {
   return `unknown target '${name}'${advice} The targets are ${TARGET_NAMES.join(', ')}`;
 }
 
-/** Why a script cannot call a command there, or not as elsewhere. @param command `OBJECT`, or `object|encoding` */
+/**
+ * Returns how a target rejects or changes a command in scripts, or undefined if the command works normally.
+ *
+ * @param command a name such as `OBJECT` or `object|encoding`
+ */
 export function refusalOf(target: Target, command: string): Fact | undefined {
   const name = command.toLowerCase();
   const [container = name] = name.split(/[| ]/);
@@ -44,18 +48,21 @@ export function refusalOf(target: Target, command: string): Fact | undefined {
   return row === undefined || isIn(target.release, row) ? undefined : { verdict: 'fails' };
 }
 
-/** The same for a member of the table `redis`, with or without the table's name. */
+/** Returns how a target rejects a member of the `redis` table. The name may include the `redis.` prefix. */
 export function refusalOfMember(target: Target, member: string): Fact | undefined {
   return factOf(target.members, member.replace(/^(redis|server)\./, ''));
 }
 
-/** The same for a flag in the first line of a script. */
+/** Returns how a target rejects a flag in the `#!lua` line. */
 export function refusalOfFlag(target: Target, flag: string): Fact | undefined {
   if (flag === 'allow-key-locking' && target.name !== 'upstash') return { verdict: 'fails' };
   return factOf(target.flags, flag);
 }
 
-/** Whether a script may use keys there that are not in KEYS: by a flag, or because the target knows it. */
+/**
+ * Whether a target lets a script use keys that are not in KEYS, because of a flag or because the script is on its
+ * allowlist.
+ */
 export function allowsAllKeys(
   { flagForKeys, scriptsForKeys }: Target,
   { flags, sha }: { readonly flags: readonly string[]; readonly sha?: string | undefined },

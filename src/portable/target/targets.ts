@@ -1,4 +1,4 @@
-/** The targets, each a row with what it refuses. A new one is a row here and its lines in the test. */
+/** The table of targets and what each one rejects. To add a target, add a row here and its cases to the test. */
 import type { Fact, Named, Source, Target } from './row.ts';
 
 const tried = (name: string): Source => ({ kind: 'tried', name, date: '2026-12' });
@@ -173,7 +173,7 @@ export const TARGETS: readonly Target[] = [
     ],
     missingInfo: ['run_id', 'second_repl_offset'],
     flagForKeys: 'allow-undeclared-keys',
-    // Of Sidekiq, Sentry, django-cacheops and Magento's cache.
+    // Dragonfly's built-in allowlist: scripts from Sidekiq, Sentry, django-cacheops and Magento's cache.
     scriptsForKeys: [
       '351130589c64523cb98978dc32c64173a31244f3',
       '6ae15ef4678593dc61f991c9953722d67d822776',

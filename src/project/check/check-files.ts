@@ -1,4 +1,4 @@
-/** Checks Lua files and the scripts in programs, and says in which file each finding is. */
+/** Lints Lua files and the scripts embedded in source files, and maps each diagnostic to its file. */
 import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { type ByteString, bytes, toText } from '../../base/bytes.ts';
@@ -34,7 +34,7 @@ export interface CheckOptions {
   readonly linters: Pick<Linters, 'for'>;
   readonly language?: string | undefined;
   readonly textOf?: TextOf | undefined;
-  /** Whether a header elsewhere in the project declares a name. */
+  /** Whether a header (a Lua file of declarations only) elsewhere in the project declares a name. */
   readonly isAround?: (name: string) => boolean;
 }
 
@@ -54,7 +54,7 @@ export async function checkFiles(
   const inPrograms = new ProgramLinter((path) => linters.for(path), { programs, fragments }).lint(embedded);
   const diagnostics = [...inPrograms.diagnostics];
   const named = new Set(files.filter(({ isNamed }) => isNamed).map(({ path }) => path));
-  // An included file is checked in the scripts that include it, where its names exist.
+  // An included file is linted as part of the scripts that include it, where the names it uses are defined.
   const included = [...scripts.values()].flatMap((script) => [...script.included]);
   const parts = new Set([...included, ...inPrograms.checkedFiles].map((path) => resolve(path)));
   const complete = [...scripts].filter(([, { missing }]) => missing.length === 0);
@@ -71,12 +71,15 @@ export async function checkFiles(
   return { diagnostics: sortedOnce(diagnostics), fileCount: checked.size, failures };
 }
 
-/** Whether a source file uses a Lua file as it is. */
+/** Whether a script found in a source file is simply an unmodified Lua file. */
 function isLuaFile({ pieces }: ProgramScript): boolean {
   return pieces.length === 1 && pieces[0]?.file.path.endsWith('.lua') === true;
 }
 
-/** A file that the user names is taken as a complete script. */
+/**
+ * Returns the function that adjusts a Lua file's diagnostics if the file is a fragment or isn't for Redis. A file that
+ * the user names is always treated as a complete script.
+ */
 function reviserFor(
   text: string,
   fragments: Fragments,
@@ -88,7 +91,9 @@ function reviserFor(
   return (found) => (isNamed ? found : fragments.revise(text, found, 'unknown'));
 }
 
-/** An included file may have functions that only other scripts use. */
+/**
+ * Maps diagnostics to files. It drops `unused-local` in included files, because other scripts may use those functions.
+ */
 function placeAll(
   found: readonly Diagnostic[],
   script: WholeScript,
@@ -103,7 +108,10 @@ function placeAll(
     .map((diagnostic) => placeInFile(diagnostic, locate));
 }
 
-/** Sorts file by file, and keeps one of the diagnostics that a shared fragment gets from each script that includes it. */
+/**
+ * Sorts diagnostics by file and position. A shared fragment gets the same diagnostic from every script that includes
+ * it, so duplicates are removed.
+ */
 function sortedOnce(all: readonly FileDiagnostic[]): readonly FileDiagnostic[] {
   const unique = new Map(
     all.map((each) => [`${resolve(each.file)}:${each.line}:${each.column} ${each.rule}`, each]),
@@ -115,14 +123,16 @@ function sortedOnce(all: readonly FileDiagnostic[]): readonly FileDiagnostic[] {
 
 interface ReadFiles {
   readonly scripts: ReadonlyMap<string, WholeScript>;
-  /** Lua that does not mention Redis, and may be a part of scripts. */
+  /** Lua files that don't mention Redis, but may be fragments of scripts. */
   readonly others: readonly string[];
   /** The text of the JavaScript and TypeScript files. */
   readonly sources: ReadonlyMap<string, string>;
   readonly failures: readonly string[];
 }
 
-/** Files that cannot be read do not keep the others from being checked. */
+/**
+ * Reads and classifies the files. One that can't be read is recorded in `failures`, and the others are still checked.
+ */
 async function readFiles(
   files: readonly FoundFile[],
   { language, textOf }: { readonly language: string | undefined; readonly textOf: TextOf },
@@ -167,7 +177,10 @@ function readProgram(path: string): string {
   }
 }
 
-/** A file that is no plain UTF-8 keeps a mark, for the rule. What is piped may have got it on the way. */
+/**
+ * Reads a script, and prefixes a UTF-8 BOM if the file has a BOM or is UTF-16, so that `byte-order-mark` reports it.
+ * Standard input is exempt, because the shell may have added the BOM.
+ */
 async function readMarked(file: string): Promise<ByteString> {
   const { text, isEncoded } = await readEncoded(file, 'the script');
   return isEncoded && file !== '-' ? bytes(UTF8_MARK + text) : text;

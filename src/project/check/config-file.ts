@@ -1,4 +1,6 @@
-/** Reads `tidelock.lint.json`: the target, the rules and the global variables of a project, and of folders in it. */
+/**
+ * Reads `tidelock.lint.json`, which sets the target, rules and globals for a project and for individual directories.
+ */
 import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join, posix, relative, resolve } from 'node:path';
 import { checkOptions } from '../../base/option-name.ts';
@@ -11,26 +13,30 @@ type Settings = Pick<LintOptions, 'target' | 'rules' | 'globals'>;
 
 interface Configuration extends Settings {
   readonly $schema?: string;
-  /** Settings for what is below a folder, by its path from the file. */
+  /** Overrides for directories, keyed by their path relative to the configuration file. */
   readonly folders?: Readonly<Record<string, Settings>>;
 }
 
 const SETTINGS = ['target', 'rules', 'globals'];
 
-/** The linters of the files in a project. What the command line says comes before the configuration. */
+/** Provides the linter for each file of a project. Command-line options take precedence over the configuration file. */
 export class Linters {
   readonly #words: LintOptions;
   readonly #root: string;
   readonly #configuration: Configuration;
   readonly #made = new Map<string, ScriptLinter>();
 
-  /** Looks for the file in this folder and those above it. @throws Error if something in it is wrong */
+  /**
+   * Searches for the configuration file in `folder` and its parents.
+   *
+   * @throws Error if the configuration is invalid
+   */
   constructor(words: LintOptions, folder: string) {
     const file = findFrom(resolve(folder));
     this.#words = words;
     this.#root = file === undefined ? '.' : dirname(file);
     this.#configuration = file === undefined ? {} : read(file);
-    // A mistake is told at once, also if no file is in the folder that it is about.
+    // Validate all settings now, so that a mistake is reported even if its directory contains no scripts.
     const { folders = {}, ...own } = this.#configuration;
     for (const settings of [own, ...Object.values(folders)]) {
       try {
@@ -41,7 +47,10 @@ export class Linters {
     }
   }
 
-  /** A line for each folder that is not there. That is no error: it may be one that a build makes. */
+  /**
+   * Returns a warning for each configured directory that doesn't exist. That isn't an error, because a build may create
+   * it.
+   */
   warnings(): readonly string[] {
     const file = join(this.#root, FILE);
     return Object.keys(this.#configuration.folders ?? {})
@@ -110,7 +119,7 @@ function checkTypes(settings: Configuration): void {
     if (name in settings && !isRight(settings[name])) throw new Error(`'${name}' must be ${wanted}`);
 }
 
-/** Later settings win; rules and globals are added up. */
+/** Merges settings. A later target replaces an earlier one, while rules and globals accumulate. */
 function optionsOf(all: readonly Settings[], words: LintOptions): LintOptions {
   const target = words.target ?? all.findLast((each) => each.target !== undefined)?.target;
   return {

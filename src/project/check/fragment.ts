@@ -1,7 +1,8 @@
 /**
- * Recognises fragments: pieces of Lua that an application joins in a way the linter cannot follow. The evidence accepted is
- * visible joining, a header that declares the missing name, being such a header, or several missing names. A fragment is still checked; only the
- * names it gets from elsewhere are reported as `not-checked` instead of as errors.
+ * Recognises fragments: pieces of Lua that an application joins in a way the linter can't follow. A text counts as a
+ * fragment if it is visibly joined to other code, uses a name that a header declares, is itself a header, or uses
+ * several undeclared names. A header is a text that only declares things. Fragments are still linted, but the names
+ * they get from elsewhere are reported as `not-checked` instead of as errors.
  */
 import { readDraftTokens } from '../../lint/editor/token.ts';
 import type { Place } from '../../lint/finding/place.ts';
@@ -13,29 +14,37 @@ import { parseDraft } from '../../lint/syntax/parser.ts';
 import type { Block, Expression, Statement } from '../../lint/syntax/tree.ts';
 import { calledName, memberName } from '../../lint/syntax/variable-use.ts';
 
-/** ERB, Jinja and the like. */
+/** Template syntax, as in ERB and Jinja. */
 const TEMPLATE = /<%|\{%|\{\{\s*[\w.]+\s*\}\}/;
-/** A field of Python's `format` where Lua has no table: `if {condition} redis`, `math.{name}`, a command's argument, or a line of its own. */
+/**
+ * A Python `format` field in a position where it can't be a Lua table: `if {condition} redis`, `math.{name}`, a
+ * command's argument, or alone on a line.
+ */
 const FORMAT =
   /(?:\b(?:if|not|and|or|while|until|then|do|else)\s+|\w\.)\{\w+\}|\.p?call\([^()]*,\s*\{\w+\}|^[ \t]*\{\w+\}[ \t]*$/m;
 /** The first token of a placeholder such as `%s` or `@key`. */
 const PLACEHOLDER = /^[%@$?{]/;
-/** Characters that Lua lacks. They mark a template even if the text is run directly. */
+/** Characters that aren't valid in Lua. They mark a template even if the text appears to be run directly. */
 const FOREIGN = /^[@$]/;
-/** This many undeclared names are not typos: the application puts something before the text. */
+/**
+ * This many undeclared names are unlikely to be typos, so the application probably prepends code that declares them.
+ */
 const MANY_NAMES = 3;
-/** Calls that prepare a script without doing its work. */
+/** Setup calls that a header may contain without counting as a complete script. */
 const PREPARES = /^(?:table\.\w+|setmetatable|(?:redis|server)\.(?:replicate_commands|setresp)|cjson\.\w+)$/;
 
 const MISSING: ReadonlySet<RuleName> = new Set(['unknown-global', 'unknown-function', 'global-write']);
-/** The rest of the script may use what a fragment does not. */
+/** These rules are dropped for a fragment, because the rest of the script may use what the fragment doesn't. */
 const UNUSED: ReadonlySet<RuleName> = new Set(['unused-local', 'unused-position']);
 
 export function notChecked({ line, column }: Place, message: string): Diagnostic {
   return { line, column, severity: 'warning', rule: 'not-checked', message };
 }
 
-/** The names that a header declares. Empty for a script that does something by itself. */
+/**
+ * Returns the names that a header declares. The result is empty if the text does any work itself, and so isn't a
+ * header.
+ */
 export function declaredByHeader(text: string): readonly string[] {
   const { block } = parseDraft(readDraftTokens(text));
   return doesWork(block, block) ? [] : block.statements.flatMap(declaredBy);
@@ -54,7 +63,10 @@ function doesWork({ statements }: Block, top: Block): boolean {
   });
 }
 
-/** A table of functions, which a file returns so that it can also be loaded with `require`. No script replies with one. */
+/**
+ * Whether a returned value is a table of functions. A file returns one so that it can be loaded with `require`, and no
+ * script would reply with it.
+ */
 function isModule(value: Expression | undefined, { statements }: Block): boolean {
   const variable = value?.kind === 'name' ? value.variable : undefined;
   if (variable?.initial?.kind !== 'table') return false;
@@ -114,13 +126,16 @@ export class Fragments {
     return first === undefined ? rest : [notChecked(first, NOT_CHECKED_BECAUSE.foreignNames(names)), ...rest];
   }
 
-  /** A header declares names for others, and a text without `return` may be one statement of a longer script. */
+  /**
+   * Whether something reported as unused may be used by other code. A header declares names for other scripts, and a
+   * text without `return` may be one statement of a longer script.
+   */
   #mayBeUsedElsewhere({ rule, name = '' }: Diagnostic, text: string): boolean {
     if (rule === 'unused-local') return this.#declaredBy(text).includes(name);
     return rule === 'unused-position' && !/\breturn\b/.test(codeOnly(text));
   }
 
-  /** The diagnostics about names that other code probably declares. */
+  /** Returns the diagnostics about names that other code probably declares. */
   #findForeign(text: string, missing: readonly Diagnostic[], usage: Usage): readonly Diagnostic[] {
     if (missing.length === 0) return [];
     const isProvided = ({ name = '' }: Diagnostic): boolean =>
@@ -150,16 +165,19 @@ export class Fragments {
     return names;
   }
 
-  /** Whether the application names a function that the text calls. Short names would match by chance. */
+  /**
+   * Whether the application's source mentions a function that the text calls, and so may generate it. Only snake_case
+   * names count, because short names would match by chance.
+   */
   #isGenerated(name: string, text: string): boolean {
     if (!/^\w*[a-z]_[a-z]\w*$/.test(name) || !new RegExp(`\\b${name}\\s*\\(`).test(text)) return false;
-    // A source file that contains the text also contains the call.
+    // Ignore calls, because the source file that embeds this text contains the call itself.
     const named = new RegExp(`\\b(?:function|def)\\s+${name}\\b|${name}\\b(?!\\s*\\()`);
     return this.#sources.some((source) => source.includes(name) && named.test(source));
   }
 }
 
-/** The diagnostic that a placeholder causes, if the text is a template. */
+/** If the text is a template, returns the diagnostic that its placeholder caused. */
 function findPlaceholder(text: string, found: readonly Diagnostic[], usage: Usage): Diagnostic | undefined {
   const fault = found.find(({ isFatal }) => isFatal);
   if (usage === 'whole') return FOREIGN.test(fault?.name ?? '') ? fault : undefined;

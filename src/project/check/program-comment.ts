@@ -1,6 +1,7 @@
 /**
- * Comments of a program that silence findings in its scripts, whose text, and so whose digest, stays as it is. One that is for
- * the line in which a string begins is for all of that string, and one before joined strings or a list of lines is for all of them.
+ * Reads the `tidelock:` comments of a source file, which silence diagnostics in embedded scripts without changing their
+ * text or SHA1. A comment on the line where a string starts covers that whole string. A comment before concatenated
+ * strings or an array of lines covers all of them.
  */
 import { bytes } from '../../base/bytes.ts';
 import { type Directives, readDirectives } from '../../lint/comment.ts';
@@ -25,18 +26,18 @@ export class ProgramComments {
     return this.#directives.globals;
   }
 
-  /** Names of rules that do not exist, and where they are. */
+  /** The unknown rule names in these comments, with their offsets. */
   get unknown(): Directives['unknown'] {
     return this.#directives.unknown;
   }
 
-  /** Whether a rule is silenced in a line, or for the string that has this piece of a script. */
+  /** Whether a rule is silenced on this line, or for the whole string that contains this piece of the script. */
   isIgnored(rule: RuleName, line: number, piece: Known): boolean {
     const lines = [line, ...this.#beginningsOf(piece), ...this.#beginningOfAll(piece)];
     return lines.some((each) => this.#directives.isIgnored(rule, each));
   }
 
-  /** The line in which a string begins, and the one before it if that ends with `=` or an open bracket. */
+  /** Returns the line where a string starts, and also the previous line if that ends with `=` or an opening bracket. */
   #beginningsOf(piece: Known): readonly number[] {
     const { file } = this.#program;
     const start = piece.start - 1;
@@ -45,7 +46,10 @@ export class ProgramComments {
     return lines.map((offset) => file.placeOf(Math.max(0, offset)).line);
   }
 
-  /** The line of the `=` or the bracket before all that are joined with a string; none if its comment is for one of them. */
+  /**
+   * Returns the line of the `=` or bracket that opens the concatenation or array containing this string. Returns
+   * nothing if that line's comment follows the first string, because it then applies to that string only.
+   */
   #beginningOfAll(piece: Known): readonly number[] {
     const { file, tokens } = this.#program;
     let first = lastUpTo(tokens, piece.start, ({ start }) => start);
@@ -61,14 +65,17 @@ export class ProgramComments {
   }
 }
 
-/** The end of a line that a string follows. One that begins with a string is its neighbour in a list, with a comment of its own. */
+/**
+ * Matches the end of a line that introduces a string on the next line. A line that itself starts with a string doesn't
+ * match: it is the previous array element, and its comment is its own.
+ */
 const OPENS = /(?:[=([{:]|(?<!\n[ \t]*['"`].*),)[ \t]*(?:\/\/.*|\/\*.*\*\/)?\r?\n\s*$/;
-/** What stands between the strings of one script. */
+/** The tokens that can separate the strings of one script. */
 const JOINS = /^[+,]$/;
-/** How much of the source before a string is looked at. */
+/** The number of characters before a string to search for its opening line. */
 const BEFORE = 200;
 
-/** What stands between the tokens of a program. */
+/** Returns the gaps between tokens (whitespace and comments) that contain `tidelock:`. */
 function gapsIn({ file, tokens }: Program): readonly { readonly text: string; readonly start: number }[] {
   const ends = [0, ...tokens.map(({ end }) => end)];
   const starts = [...tokens.map(({ start }) => start), file.source.length];

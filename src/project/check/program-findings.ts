@@ -54,7 +54,7 @@ export class ProgramLinter {
     return { diagnostics, checkedFiles };
   }
 
-  /** Comments that name a rule that does not exist. */
+  /** Reports ignore comments that name an unknown rule. */
   #wrongComments(path: string): readonly FileDiagnostic[] {
     const file = this.#programs.at(path)?.file;
     return (this.#commentsOf(path)?.unknown ?? []).map(({ at, name }) => ({
@@ -73,7 +73,7 @@ export class ProgramLinter {
     const revise = (all: readonly Diagnostic[]): readonly Diagnostic[] => {
       const fault = all.find(({ isFatal }) => isFatal);
       if (fault === undefined) for (const { file } of script.pieces) checkedFiles.add(file.path);
-      // Prose that mentions `redis.call` does not compile either.
+      // A string that doesn't compile and isn't clearly Lua may just be prose that mentions `redis.call`.
       else if (!script.isCertain) return [];
       const cause = fault && findUnknownBefore(assembled, lines.offsetOf(fault));
       if (cause !== undefined)
@@ -122,7 +122,7 @@ interface Text {
   readonly lines: Lines;
 }
 
-/** Drops a fix that would reach from one string into another. */
+/** Drops a quick fix whose edit would span more than one string literal. */
 function withSafeFix(diagnostic: Diagnostic, { assembled, lines }: Text): Diagnostic {
   const isInOnePiece = diagnostic.fix?.edits.every(({ start, end }) => {
     const piece = assembled.pieceAt(lines.offsetOf(start));
@@ -152,7 +152,10 @@ function isUnusedEverywhere(
   return reports.length >= scripts.filter(({ pieces }) => pieces.some(isSamePiece)).length;
 }
 
-/** The run-time value that may have caused a syntax error: one in its line or just before it, or a whole earlier line. */
+/**
+ * Finds a run-time value that may have caused a syntax error: one on the same line or directly before the error, or one
+ * that fills a whole earlier line.
+ */
 function findUnknownBefore(
   { text, pieceAt }: Assembled,
   at: number,

@@ -1,4 +1,4 @@
-/** Tells Redis scripts from Lua for other programs, such as nginx or Neovim. */
+/** Distinguishes Redis scripts from Lua for other hosts, such as nginx or Neovim. */
 import { readDraftTokens } from '../../lint/editor/token.ts';
 import { codeOnly } from '../../lint/syntax/code-only.ts';
 import { parseDraft } from '../../lint/syntax/parser.ts';
@@ -11,18 +11,24 @@ export const CALLS_COMMANDS = /\b(?:redis|server)\s*\.\s*p?call\b/;
 const REQUIRE = /\brequire\s*\(?\s*['"[]/;
 /** Servers whose Lua often uses a client called `redis`. */
 const SERVER = /\b(ngx|kong)\s*\.\s*\w/;
-/** The globals of other programs. A script may use these words for its own variables. */
+/** The globals of other Lua hosts. A Redis script may also use these names for its own variables. */
 const HOST = /\b(?:vim|love|box)(?=\s*\.\s*\w)/g;
-/** Notes with lines for `redis-cli`. */
+/** Matches notes files that contain `redis-cli` or `EVAL` command lines. */
 const NOTES = /^[ \t]*(redis-cli|eval)\s+["'\w-]/im;
-/** Definitions for lua-language-server, such as those of `tidelock definitions`, never run. */
+/**
+ * Matches definition files for lua-language-server, such as those that `tidelock definitions` writes. They are never
+ * run.
+ */
 export const DEFINITIONS = /^---\s*@meta\b/;
 
 export function isOfRedis(text: string): boolean {
   return OF_REDIS.test(text) && !DEFINITIONS.test(text) && findOtherHost(text) === undefined;
 }
 
-/** The word in the code, outside comments and strings, that shows it to be Lua for another program. */
+/**
+ * Returns the word that shows the code to be for another Lua host, such as `ngx` or `require`. Comments and strings are
+ * ignored.
+ */
 export function findOtherHost(text: string): string | undefined {
   if (![REQUIRE, SERVER, HOST, NOTES].some((pattern) => text.search(pattern) >= 0)) return undefined;
   const code = codeOnly(text);
@@ -35,8 +41,9 @@ export function findOtherHost(text: string): string | undefined {
 }
 
 /**
- * The server that a file is certainly for. Git hooks name every changed Lua file, so this also applies to named files. A script
- * that merely uses `ngx` by mistake does not count.
+ * Returns `ngx` or `kong` if a file is certainly written for that server. This check also applies to files that the
+ * user names, because Git hooks pass every changed Lua file. A Redis script that merely uses `ngx` by mistake doesn't
+ * count.
  */
 export function findOtherServer(text: string): string | undefined {
   if (!SERVER.test(text)) return undefined;

@@ -1,17 +1,20 @@
-/** Puts the pieces of a text together, and says where in the user's files each character of it stands. */
+/** Joins the pieces of an embedded script, and maps between its offsets and positions in the user's files. */
 import { type FilePlace, indexIn, lastUpTo, offsetIn, type Piece, type Unknown } from './text.ts';
 
 export interface Assembled {
   readonly text: string;
-  /** The piece that has this offset of the text. */
+  /** Returns the piece that contains an offset. */
   pieceAt(offset: number): Piece;
-  /** Where the character at this offset stands, or the expression that gives it. */
+  /**
+   * Returns the file position of the character at an offset. For an unknown piece, that is the position of its
+   * expression.
+   */
   placeOf(offset: number): FilePlace;
-  /** The offset in the text of a place in a file; undefined if it is not a part of the text. */
+  /** Returns the offset for a file position, or undefined if the position is outside the script. */
   offsetAt(place: FilePlace): number | undefined;
 }
 
-/** What a program puts into a text at an unknown place; it gets the text before it and the next piece. */
+/** Returns the text to insert for an unknown piece, given the text before it and the next piece. */
 export type Fill = (unknown: Unknown, before: string, after: string) => string;
 
 export function assemble(pieces: readonly Piece[], fill: Fill): Assembled {

@@ -7,18 +7,18 @@ import type { Token } from './token.ts';
 import { endOf, findEnclosing, nextAfter } from './token-range.ts';
 
 type Counts = Pick<CallSite, 'keys' | 'args'>;
-/** The tokens of an argument or an element: from `start` up to `end`. */
+/** The token range of an argument or array element. `end` is exclusive. */
 interface Item {
   readonly start: number;
   readonly end: number;
 }
 
-/** ioredis flattens arrays, so an expression that ends in a plural may be any number of arguments. */
+/** Names that suggest an array. ioredis flattens arrays, so such an expression may supply any number of arguments. */
 const MAY_BE_ARRAY = /(?:[^s]s|argv|list|array|arr|rest|map|flat|flatMap|concat|slice|filter|split)$/i;
 const TIME_UNIT = /(?:Ms|_ms|_MS|[sS]ec(?:ond)?s|SEC(?:OND)?S|illis|inutes|[pP]oints|[tT]okens|[rR]equests)$/;
 const CLIENT = /redis|client|conn|pipeline|multi/i;
 
-/** The calls that run the script at this position. `command` is the name that `defineCommand` gives it. */
+/** Finds the calls that run the script at this position. `command` is the name that `defineCommand` gives it. */
 export function findCallSites(
   program: Program,
   { tokens, index }: Position,
@@ -56,7 +56,10 @@ class CallReader {
     this.#source = source;
   }
 
-  /** `eval(script, 1, key, arg)`, `eval(script, { keys, arguments })`, `eval(script, [key], [arg])`, `['EVAL', script, '1', key]` */
+  /**
+   * Counts the keys and arguments in any of these forms: `eval(script, 1, key, arg)`, `eval(script, { keys, arguments
+   * })`, `eval(script, [key], [arg])` and `['EVAL', script, '1', key]`.
+   */
   countEval(open: number, script: number): Counts | undefined {
     const items = this.itemsIn(open);
     const position = items.findIndex(({ start }) => start === script);
@@ -75,7 +78,7 @@ class CallReader {
     return { keys: count(/^keys$/), args: count(/^(?:arguments|args)$/) };
   }
 
-  /** Keys and arguments in one list. */
+  /** Counts a flat list that contains the keys followed by the arguments. */
   countFlat(keys: number, items: readonly Item[]): Counts {
     const isOpen = items.some((item) => this.#isSpread(item) || this.#mayBeArray(item));
     return { keys, args: isOpen ? undefined : Math.max(0, items.length - keys) };
@@ -92,7 +95,7 @@ class CallReader {
     return items;
   }
 
-  /** The value of a property; its name if it is a shorthand. */
+  /** Returns the value of an object literal's property, or its name if it uses shorthand syntax. */
   findProperty(open: number, name: RegExp): Item | undefined {
     const item = this.itemsIn(open).find(({ start }) =>
       name.test(this.#literal({ start, end: start + 1 }) ?? ''),

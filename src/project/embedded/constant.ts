@@ -1,8 +1,8 @@
 /**
- * Evaluates expressions of a program that are constant texts, as the program does it: strings, templates with other constants
- * in them, `+`, `join`, functions that return a template. What depends on anything else is unknown.
- * The linter and the debugger also accept likely values, such as the first branch of a ternary; the `exact` mode does not.
- * It is long because it is one recursive descent, in which each kind of expression needs all others.
+ * Evaluates the constant string expressions in a source file: literals, template literals, `+`, `join`, and functions
+ * that return a template. Anything that depends on other values is unknown. The linter and the debugger also accept
+ * likely values, such as the first branch of a ternary; the `exact` mode does not.
+ * It is long because it is one recursive descent, in which each kind of expression depends on all the others.
  */
 
 import { type Declaration, type Position, textOf } from './declaration.ts';
@@ -26,7 +26,10 @@ import {
   wholeOf,
 } from './value.ts';
 
-/** `scripts` looks names up only in the few files that may have a script. `exact` is like `all`, but never guesses. */
+/**
+ * How far names are followed. `scripts` only follows imports into the few files that may contain a script, and `all`
+ * follows every import. `exact` is like `all`, but never guesses.
+ */
 export type Reach = 'scripts' | 'all' | 'exact';
 
 /** A value, and the index of the token after it. */
@@ -36,23 +39,26 @@ export interface Evaluated {
 }
 
 const NO_VALUES: ReadonlyMap<string, Value> = new Map();
-/** A text that needs more names in names is left unknown, as is one that needs itself. */
+/** The maximum depth of names that refer to other names. Anything deeper is unknown, as is a circular definition. */
 const MAX_DEPTH = 30;
-/** An expression in which more are nested, or that needs more of them in all, is left unknown, too. */
+/** An expression that is nested more deeply, or that needs more terms in total, is unknown. */
 const [MAX_NESTING, MAX_TERMS] = [200, 20_000];
-/** Lists that take in each other twice would double each time. */
+/**
+ * The longest array that is spread into another. Without a limit, arrays that each spread the previous one twice would
+ * grow exponentially.
+ */
 const MAX_SPREAD = 1000;
 
-/** Methods after which a text is the same to Lua. */
+/** String methods that are assumed not to change the meaning of a script. */
 const HARMLESS =
   /^(?:trim(?:Start|End|Left|Right|Indent)?|toString|valueOf|normalize|dedent|strip(?:Indent|_heredoc)?|freeze|squish|chomp|replace(?:All)?)$/;
-/** A regular expression that finds only one text. */
+/** Matches a regular expression literal that only matches one fixed string. */
 const PLAIN_PATTERN = /^\s*\/((?:[\w%@<>{}:#-]|\\\W)+)\/(g?)\s*$/;
-/** A text to which others are added; what it gets may be its size. */
+/** Java and C# string builders. The constructor's argument may be a capacity instead of a string. */
 const BUILDS_TEXT = /^String(?:Builder|Buffer)$/;
-/** Functions that only move the text, or mark it. */
+/** Functions that only reindent or tag their string argument. */
 const PASSES_ON = /(?:dedent|indent|trim|lua|^String|^freeze$|minif)/i;
-/** Functions that make the path of a file, from a folder and names. */
+/** Functions that build a file path from a directory and names. */
 const MAKES_PATH = /^(?:join|resolve|URL|fileURLToPath)$/;
 const READS_FILE = /^(?:readFileSync|readFile|readLua\w*|loadLua\w*)$/;
 const KNOWN_CALLS = [/^(?:require|import)$/, BUILDS_TEXT, PASSES_ON, MAKES_PATH, READS_FILE];
@@ -62,7 +68,7 @@ export class Constants {
   readonly #reach: Reach;
   readonly #isExact: boolean;
   readonly #known = new Map<Declaration, Value>();
-  /** How many terms are being evaluated, one within another, and how many were for this expression. */
+  /** The current nesting depth of terms, and the total number evaluated for this expression. */
   #nesting = 0;
   #terms = 0;
 
@@ -72,7 +78,7 @@ export class Constants {
     this.#isExact = reach === 'exact';
   }
 
-  /** The value of the expression that begins at a token, without what follows a `?` or a comparison. */
+  /** Evaluates the expression that starts at a token. Except in `exact` mode, it stops before a `?` or a comparison. */
   at(program: Program, position: Position): Evaluated {
     this.#terms = 0;
     const scope = { program, given: NO_VALUES, depth: 0 };
@@ -81,12 +87,15 @@ export class Constants {
       : this.#sum(position.tokens, position.index, scope);
   }
 
-  /** A value that is only likely. */
+  /** Marks a value as a guess, which the `exact` mode turns into unknown. */
   #guess(value: Value): Value {
     return this.#isExact ? UNKNOWN : value;
   }
 
-  /** The value of a variable, with all that is added to it; undefined if nothing is. */
+  /**
+   * Returns a variable's value including everything appended with `+=` or `append`. Returns undefined if nothing is
+   * appended.
+   */
   withAdditions(program: Program, name: string, offset: number): Value | undefined {
     const declaration = program.declarations.at(name, offset);
     const isAdded = declaration !== undefined && declaration.added.length > 0;
@@ -95,7 +104,7 @@ export class Constants {
     return isCertain ? this.#declared(declaration, { program, given: NO_VALUES, depth: 0 }) : UNKNOWN;
   }
 
-  /** Terms with `+` between them. */
+  /** Evaluates terms joined by `+`. */
   #sum(tokens: readonly Token[], start: number, scope: Scope): Evaluated {
     let { value, next } = this.#term(tokens, start, scope);
     while (textOf(tokens[next]) === '+' && next > start) {
@@ -111,7 +120,7 @@ export class Constants {
     return { value, next };
   }
 
-  /** A value as a part of a text; what is unknown has the words of the program. */
+  /** Converts a value to string pieces. An unknown value becomes one piece that holds its source expression. */
   #pieces(
     value: Value,
     [first, last]: readonly [Token | undefined, Token | undefined],
@@ -175,14 +184,17 @@ export class Constants {
     return { value: UNKNOWN, next: start };
   }
 
-  /** A number is its own text, unless JavaScript prints it differently, as it does `1e3` and `0x10`. */
+  /**
+   * Converts a number literal to a string. The result is only a guess if JavaScript would print it differently, as it
+   * does `1e3` and `0x10`.
+   */
   #number(pieces: readonly Known[]): Value {
     const value: Value = { kind: 'text', pieces, isNumber: true };
     const text = plainText(value);
     return String(Number(text)) === text ? value : this.#guess(value);
   }
 
-  /** `a ? b : c`: one of two texts, of which the first is taken. */
+  /** Evaluates `a ? b : c`, `&&`, `||` and `??`, by taking the first alternative that is a non-blank string. */
   #choice(tokens: readonly Token[], start: number, scope: Scope): Evaluated {
     const first = this.#sum(tokens, start, scope);
     if (this.#isExact)
@@ -219,7 +231,7 @@ export class Constants {
       const isSpread = textOf(tokens[i]) === '...';
       const { value, next } = this.#choice(tokens, isSpread ? i + 1 : i, scope);
       const after = nextAfter(tokens, i, end - 1);
-      // The items behind an unknown spread have unknown positions.
+      // After a spread of unknown length, the indexes of the remaining items are unknown.
       if (this.#isExact && isSpread && value.kind !== 'list') return { value: UNKNOWN, next: end };
       if (next !== after) items.push(UNKNOWN);
       else if (!isSpread) items.push(value);
@@ -230,7 +242,7 @@ export class Constants {
     return { value: { kind: 'list', items }, next: end };
   }
 
-  /** What stands after a value: a member, an element, a call, a type. */
+  /** Evaluates what follows a value: a member access, an index, a call, a tagged template or a type assertion. */
   #suffix(
     tokens: readonly Token[],
     at: number,
@@ -299,7 +311,7 @@ export class Constants {
     }
     if (value.kind === 'text' && HARMLESS.test(name)) return { value: this.#guess(value), next: at + 1 };
     if (value.kind === 'members') return { value: value.member(name), next: at + 1 };
-    // `this.name`, `Limiter.name`
+    // Resolve a class field, as in `this.name` or `Limiter.name`.
     const { program } = scope;
     const found = program.declarations.byName.get(name) ?? [];
     const [only, another] = found;
@@ -313,12 +325,15 @@ export class Constants {
     };
   }
 
-  /** `replace('__TTL__', ttl)` fills in a placeholder. What other patterns replace is taken for blanks and comments. */
+  /**
+   * Evaluates `replace('__TTL__', ttl)`, which fills in a placeholder. Other patterns are assumed to strip only
+   * whitespace or comments.
+   */
   #replace(pieces: readonly Piece[], { tokens, index }: Position, scope: Scope): Value {
     const { path, source } = scope.program.file;
     const end = endOf(tokens, index + 1) - 1;
     const comma = nextAfter(tokens, index + 2, end);
-    // A regular expression is no token.
+    // Regular expression literals aren't tokens, so read the pattern from the source.
     const [, word, flags] =
       PLAIN_PATTERN.exec(source.slice(tokens[index + 1]?.end, tokens[comma]?.start)) ?? [];
     const sought =
@@ -367,7 +382,8 @@ export class Constants {
     }
     if (BUILDS_TEXT.test(name)) return this.#guess(/\D/.test(plainText(first) ?? '') ? first : joined([]));
     if (name === 'require' || name === 'import') return this.#file(plainText(first), scope.program);
-    // Other paths are relative to a directory that is only known at run time.
+    // Whether the path starts from `__dirname` or `import.meta`. Other paths are relative to a directory that is only
+    // known at run time.
     const isBesideFile = (): boolean =>
       tokens
         .slice(open, endOf(tokens, open))
@@ -384,13 +400,16 @@ export class Constants {
     return name === 'freeze' || name === 'String' ? first : this.#guess(first);
   }
 
-  /** A Lua file that the program reads: its name is the last text among the arguments. */
+  /**
+   * Returns the contents of the Lua file that a call reads. The file name is the first string argument that ends in
+   * `.lua`.
+   */
   #readFile(args: readonly Value[], program: Program): Value {
     const name = args.map(plainText).find((text) => text?.endsWith('.lua'));
     return name === undefined ? UNKNOWN : this.#file(name.startsWith('.') ? name : `./${name}`, program);
   }
 
-  /** What a program gets from another file. */
+  /** Returns the result of importing a file: a module's exports, or the text of a Lua file. */
   #file(name: string | undefined, from: Program): Value {
     const file = name === undefined ? undefined : this.#open(from, name);
     if (file === undefined) return UNKNOWN;
@@ -457,11 +476,11 @@ export class Constants {
     return isCertain ? this.#declared(declaration, scope) : UNKNOWN;
   }
 
-  /** The value that a name has, with all that is added to it. */
+  /** Evaluates a declared variable, including everything that is appended to it. */
   #declared(declaration: Declaration, { program, depth }: Scope): Value {
     const known = this.#known.get(declaration);
     if (known !== undefined) return known;
-    this.#known.set(declaration, UNKNOWN); // It may need itself.
+    this.#known.set(declaration, UNKNOWN); // Guards against a circular definition.
     const scope: Scope = { program, given: NO_VALUES, depth: depth + 1 };
     const { tokens, index } = declaration.value;
     const first = this.#choice(tokens, index, scope).value;
@@ -484,7 +503,7 @@ export class Constants {
     return value;
   }
 
-  /** `{ name: value }` */
+  /** Evaluates an object literal. Its properties are evaluated on demand. */
   #object({ tokens, index }: Position, scope: Scope): Value {
     const end = endOf(tokens, index);
     const member = (name: string): Value => {
@@ -508,7 +527,7 @@ export class Constants {
     return { kind: 'members', member };
   }
 
-  /** `(a, b) => text`, `a => text`, `a => { return text }` */
+  /** Evaluates an arrow function: `(a, b) => text`, `a => text` or `a => { return text }`. */
   #arrow(tokens: readonly Token[], start: number, scope: Scope): Evaluated | undefined {
     const isList = textOf(tokens[start]) === '(';
     if (!isList && textOf(tokens[start + 1]) !== '=>') return undefined;
@@ -527,7 +546,7 @@ export class Constants {
     return this.#body(tokens, body, parametersIn(tokens, open, end), scope);
   }
 
-  /** A function is known if it only returns something. */
+  /** Evaluates a function body. It is only understood if it is a single expression or starts with `return`. */
   #body(tokens: readonly Token[], start: number, parameters: readonly string[], around: Scope): Evaluated {
     if (textOf(tokens[start]) !== '{') {
       const body = { tokens, index: start };
@@ -540,7 +559,7 @@ export class Constants {
   }
 }
 
-/** The constant names at the end of a path: `join(__dirname, 'lua', 'take.lua')`. */
+/** Joins the constant segments at the end of a path, such as `lua/take.lua` in `join(__dirname, 'lua', 'take.lua')`. */
 function pathOf(parts: readonly Value[]): Value {
   const texts = parts.map((part) => (part.kind === 'text' ? part.pieces : undefined));
   const known = texts.slice(0, texts.findLastIndex(Boolean) + 1);
@@ -550,7 +569,10 @@ function pathOf(parts: readonly Value[]): Value {
     : joined(names.map((name, i) => (i < names.length - 1 ? endedBy(name, '/') : name)));
 }
 
-/** The result of a method that leaves a script the same to Lua, as far as it can be computed here. */
+/**
+ * Computes the exact result of one of the HARMLESS methods. The result is unknown for those that aren't implemented
+ * here.
+ */
 function exactly(text: Value, method: string): Value {
   if (/^trim(?:Start|End|Left|Right)?$/.test(method)) return trimmed(text, method);
   return method === 'toString' || method === 'valueOf' ? text : UNKNOWN;
@@ -571,7 +593,7 @@ function isTokens(part: unknown): part is readonly Token[] {
   return Array.isArray(part);
 }
 
-/** A number, or another word that stands for itself. */
+/** Turns a number token, or its minus sign, into a piece of text. */
 function wordOf({ text, start }: Exclude<Token, StringToken>, { program }: Scope): Known {
   return { kind: 'known', value: text.replaceAll('_', ''), file: program.file, start };
 }

@@ -1,14 +1,14 @@
-/** Finds the names that a program declares, and where their values stand. */
+/** Finds the declarations, imports and exports of a source file, and the token where each declared value starts. */
 import { lastUpTo } from './text.ts';
 import type { Token } from './token.ts';
 
-/** Where something begins among tokens. */
+/** A position in a list of tokens. */
 export interface Position {
   readonly tokens: readonly Token[];
   readonly index: number;
 }
 
-/** A pair of brackets and what is in it, by offsets. */
+/** The source range of a pair of brackets. */
 interface Block {
   readonly bracket: string;
   readonly start: number;
@@ -19,43 +19,43 @@ interface Block {
 interface Addition {
   readonly value: Position;
   readonly block: Block;
-  /** A line break follows. */
+  /** A line break is appended after the value, as with `AppendLine`. */
   readonly isLine?: boolean;
 }
 
 export interface Declaration {
   readonly at: number;
   readonly value: Position;
-  /** The member of the value that gets this name, as in `const { a: name } = value`. */
+  /** The property that a destructuring declaration reads: `a` in `const { a: name } = value`. */
   readonly member?: string;
   readonly block: Block;
-  /** What `+=` and `append` add to it, each with its block. */
+  /** The values appended with `+=` or `append`, each with its enclosing block. */
   readonly added: Addition[];
 }
 
-/** A name that comes from another file. */
+/** A name that is imported from another file. */
 export interface Imported {
   readonly from: string;
-  /** Its name there; `*` for all that the file exports. */
+  /** The exported name, or `*` for the whole module. */
   readonly name: string;
 }
 
 export interface Declarations {
   readonly byName: ReadonlyMap<string, readonly Declaration[]>;
-  /** The declaration that a name means at an offset: in the innermost block, the last one before it. */
+  /** Resolves a name at an offset to the last preceding declaration in the innermost block that declares it. */
   at(name: string, offset: number): Declaration | undefined;
   readonly imports: ReadonlyMap<string, Imported>;
-  /** By the exported names: names of this file, or of others. */
+  /** Maps each exported name to a local name, or to the import that it re-exports. */
   readonly exports: ReadonlyMap<string, string | Imported>;
-  /** Files whose exports are exported, too. */
+  /** The files that are re-exported with `export * from`. */
   readonly passedOn: readonly string[];
 }
 
 const DECLARES =
   /^(?:const|let|var|readonly|static|private|protected|public|declare|override|final|accessor)$/;
-/** How Java and C# add to a text. */
+/** The methods that append to a string builder in Java and C#. */
 const APPENDS = /^append(?:Line)?$/i;
-/** A type that is longer than this is not passed over. */
+/** The maximum length of a type annotation, in tokens. A declaration with a longer one is ignored. */
 const MAX_TYPE = 200;
 const CLOSING: Readonly<Record<string, string>> = { '{': '}', '(': ')', '[': ']' };
 
@@ -68,10 +68,13 @@ function addTo<Key, Value>(lists: Map<Key, Value[]>, key: Key, value: Value): vo
   else known.push(value);
 }
 
-/** The word that gets the value after an `=` or `:` at this index: of `name: string =` the name, not its type. */
+/**
+ * Returns the index of the name that the `=` or `:` at index `mark` assigns to. In `name: string =`, that is the name
+ * and not the type.
+ */
 export function nameIndex(tokens: readonly Token[], mark: number): number {
   if (textOf(tokens[mark]) !== '=' || textOf(tokens[mark - 2]) !== ':') return mark - 1;
-  // In Python, a colon also ends the line before.
+  // In Python, the colon may instead end the previous line, as in `if x:`.
   const isType =
     /^(?:string|str)$/.test(textOf(tokens[mark - 1]) ?? '') || DECLARES.test(textOf(tokens[mark - 4]) ?? '');
   return isType ? mark - 3 : mark - 1;
@@ -90,11 +93,14 @@ class DeclarationReader implements Declarations {
   readonly passedOn: string[] = [];
   readonly #tokens: readonly Token[];
   readonly #source: string;
-  /** The open block. */
+  /** The innermost open block. */
   #block: Block = { bracket: '{', start: 0, end: Number.POSITIVE_INFINITY };
-  /** All of them, by their starts. */
+  /** All blocks, sorted by start offset. */
   readonly #blocks = [this.#block];
-  /** For each name, so that files with thousands of the same name, such as bundles, are read in time. */
+  /**
+   * The declarations by name and block. This keeps lookups fast in files such as bundles, which declare the same name
+   * thousands of times.
+   */
   readonly #byBlock = new Map<string, Map<Block, Declaration[]>>();
 
   constructor(tokens: readonly Token[], source: string) {
@@ -152,10 +158,10 @@ class DeclarationReader implements Declarations {
     addTo(byBlock, this.#block, declaration);
   }
 
-  /** `name = value`, `name: type = value`, `this.name = value`, `name += value`. */
+  /** Handles `name = value`, `name: type = value`, `this.name = value` and `name += value`. */
   #name(i: number, name: string): void {
     const at = this.#tokens[i]?.start as number;
-    // In brackets it is the default value of a parameter, or a named argument.
+    // Inside parentheses or square brackets, `name =` is a parameter's default value or a named argument.
     if (this.#block.bracket !== '{') return;
     const next = this.#text(i + 1);
     const before = this.#text(i - 1);
@@ -173,7 +179,7 @@ class DeclarationReader implements Declarations {
     this.byName.get(name)?.at(-1)?.added.push({ value, block: this.#block, isLine });
   }
 
-  /** `.append(value).append(value)` */
+  /** Handles a chain such as `.append(value).append(value)`. */
   #append(name: string, dot: number): void {
     for (let at = dot; this.#text(at) === '.'; ) {
       const method = this.#text(at + 1) ?? '';
@@ -184,7 +190,7 @@ class DeclarationReader implements Declarations {
     }
   }
 
-  /** The index after the `=` that follows a type. */
+  /** Skips a type annotation, and returns the index after the `=` that follows it. */
   #afterType(start: number): number | undefined {
     let depth = 0;
     for (let i = start; i < Math.min(start + MAX_TYPE, this.#tokens.length); i++) {
@@ -197,7 +203,7 @@ class DeclarationReader implements Declarations {
     return undefined;
   }
 
-  /** `const { a, b: c } = value` */
+  /** Handles `const { a, b: c } = value`. */
   #destructure(open: number): void {
     const names = this.#names(open, ':');
     if (names === undefined || this.#text(names.end + 1) !== '=') return;
@@ -205,7 +211,10 @@ class DeclarationReader implements Declarations {
     for (const [member, name] of names.pairs) this.#declare(name, names.end + 2, { at, member });
   }
 
-  /** A list such as `{ a, b as c }`: pairs of names, and the index of its end. */
+  /**
+   * Parses a list such as `{ a, b as c }`. Returns the pairs of original and new names, and the index of the closing
+   * brace.
+   */
   #names(
     open: number,
     as: string,
@@ -224,12 +233,12 @@ class DeclarationReader implements Declarations {
     return undefined;
   }
 
-  /** The file that follows `from`, at the end of an import or export. */
+  /** Returns the module specifier after `from`, at the end of an import or export. */
   #from(index: number): string | undefined {
     return this.#text(index) === 'from' ? this.#constant(index + 1) : undefined;
   }
 
-  /** Names of files have no escapes. */
+  /** Returns the contents of a string token. Escapes are not decoded, because module specifiers don't contain any. */
   #constant(index: number): string | undefined {
     const token = this.#tokens[index];
     return token?.kind === 'string' ? this.#source.slice(token.start + 1, token.end - 1) : undefined;
@@ -273,7 +282,7 @@ class DeclarationReader implements Declarations {
     }
   }
 
-  /** `function name(…) { … }` */
+  /** Handles `function name(…) { … }`. */
   #function(i: number): void {
     const name = this.#text(i + 1);
     if (name !== undefined && name !== '(' && name !== '*')

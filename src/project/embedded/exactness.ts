@@ -81,7 +81,7 @@ function isChanged(tokens: readonly Token[], index: number): boolean {
   }
 }
 
-/** Not the body of an `if` or a loop without braces. */
+/** Whether the token starts a statement of its own, and isn't the body of an `if` or a loop without braces. */
 function isStatementStart(tokens: readonly Token[], index: number): boolean {
   return tokens[index - 1]?.kind === 'string' || /^[;}]$/.test(textOf(tokens[index - 1]) ?? '');
 }
@@ -89,7 +89,7 @@ function isStatementStart(tokens: readonly Token[], index: number): boolean {
 /** The index of the parenthesis that opens the parameter list with this token, or -1. */
 function findParameterList(tokens: readonly Token[], index: number): number {
   let open = findEnclosing(tokens, index);
-  // A destructuring pattern starts a parameter.
+  // Step out of destructuring patterns, to the parenthesis that encloses them.
   while (open >= 0 && textOf(tokens[open]) !== '(' && /^[(,:[]$/.test(textOf(tokens[open - 1]) ?? ''))
     open = findEnclosing(tokens, open);
   if (textOf(tokens[open]) !== '(' || /^(?:if|while|switch|for)$/.test(textOf(tokens[open - 1]) ?? ''))

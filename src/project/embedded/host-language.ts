@@ -1,20 +1,20 @@
 /**
- * Reads the sources of other languages as tokens, as token.ts does it for JavaScript: enough to see constants that are strings.
- * Scripts in them are only put together from constants of the same file.
+ * Tokenises Python, Go, Java, Kotlin, C#, Ruby and PHP, as token.ts does for JavaScript. It understands just enough to
+ * find string constants. In these languages, a script is only assembled from constants in the same file.
  */
 import type { PlainToken, Span, StringToken, Token } from './token.ts';
 
-/** One way to write a string. */
+/** One syntax for string literals. */
 interface StringForm {
-  /** Its beginning; `end` is the name that ends a text of several lines. */
+  /** Matches the opening delimiter. For a heredoc, the first group captures the terminator's name. */
   readonly open: RegExp;
-  /** Its end; without one, the name that stands in `open`, on a line of its own. */
+  /** The closing delimiter. It is undefined for a heredoc, which ends with its name on a line of its own. */
   readonly close?: string;
-  /** A backslash is one. */
+  /** Backslashes are literal characters, not escapes. */
   readonly isRaw?: true;
-  /** A quote is written twice. */
+  /** A quote inside the string is escaped by doubling it. */
   readonly isDoubled?: true;
-  /** What the program puts into it. */
+  /** Matches an interpolated expression. */
   readonly hole?: RegExp;
 }
 
@@ -22,16 +22,16 @@ interface Language {
   readonly endings: readonly string[];
   readonly comment: RegExp;
   readonly strings: readonly StringForm[];
-  /** What joins strings, if it is not `+`. */
+  /** The concatenation operator, if it isn't `+`. */
   readonly joins?: string;
-  /** Strings that follow one another are one. */
+  /** Adjacent string literals are concatenated. */
   readonly isJoining?: true;
 }
 
 const SLASHES = /(?:\s+|\/\/.*|\/\*[\s\S]*?(?:\*\/|$))+/y;
 const SINGLE: StringForm = { open: /'/y, close: "'" };
 const DOUBLE: StringForm = { open: /"/y, close: '"' };
-/** `{name}`, but not `{{`. */
+/** Matches the interpolation `{name}`, but not the escape `{{`. */
 const BRACES = /\{(?!\{)([^{}]*)\}/y;
 
 export const LANGUAGES: Readonly<Record<string, Language>> = {
@@ -94,7 +94,9 @@ export const LANGUAGES: Readonly<Record<string, Language>> = {
   },
 };
 
-/** The language of a file by its ending; undefined for JavaScript, TypeScript and others. */
+/**
+ * Returns a file's language from its extension. Returns undefined for JavaScript, TypeScript and unknown extensions.
+ */
 export function languageOf(path: string): string | undefined {
   const ending = path.slice(path.lastIndexOf('.') + 1);
   return Object.keys(LANGUAGES).find((name) => LANGUAGES[name]?.endings.includes(ending));
@@ -103,7 +105,7 @@ export function languageOf(path: string): string | undefined {
 const WORD = /[$@]?[A-Za-z_\x80-\uffff][\w\x80-\uffff]*[!?]?/y;
 const NUMBER = /\d[\w.]*/y;
 const MARK = /:=|=>|->|::|&&|\|\||\+\+|--|[-+*/%&|^=!<>]=+|[\s\S]/y;
-/** What other languages call these. */
+/** Maps operators of other languages to their JavaScript equivalents. */
 const SAME: Readonly<Record<string, string>> = { ':=': '=', '->': '.', '::': '.' };
 
 export function readForeignTokens(source: string, name: string): readonly Token[] {
@@ -114,7 +116,7 @@ class ForeignReader {
   readonly #source: string;
   readonly #language: Language;
   #at = 0;
-  /** A text that begins after this line. */
+  /** The body of a pending heredoc, which starts after the current line. */
   #later: Span | undefined;
 
   constructor(source: string, language: Language) {
@@ -148,7 +150,7 @@ class ForeignReader {
     return found;
   }
 
-  /** Passes over blanks and comments, and over a text of several lines that began before them. */
+  /** Skips whitespace and comments, and the body of a pending heredoc once its line has ended. */
   #blank(): void {
     this.#match(this.#language.comment);
     if (this.#later === undefined || this.#at <= this.#later.start) return;
@@ -201,7 +203,7 @@ class ForeignReader {
     return undefined;
   }
 
-  /** The lines after this one, up to one that only has the name. */
+  /** Finds the body of a heredoc: the following lines, up to the one that starts with its name. */
   #document(name: string): Span | undefined {
     const lineEnd = this.#source.indexOf('\n', this.#at);
     const last = new RegExp(`^[ \\t]*${name}\\b`, 'gm');

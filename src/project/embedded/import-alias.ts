@@ -1,4 +1,7 @@
-/** Finds the files of the user that an import means without a relative path: by `paths` of tsconfig.json, or in a workspace. */
+/**
+ * Resolves non-relative imports to the user's own files, through `paths` in tsconfig.json or through workspace
+ * packages.
+ */
 import { existsSync, readFileSync, realpathSync } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
 import { createPathsMatcher, type PathsMatcher, parseTsconfig } from 'get-tsconfig';
@@ -30,7 +33,10 @@ export class ImportAliases {
     return matcher;
   }
 
-  /** Sources come before what was built of them: there people look for their lines. */
+  /**
+   * Returns candidate paths in a workspace package. Sources come before build output, because diagnostics should point
+   * at the source.
+   */
   #inWorkspace(name: string, from: string): readonly string[] {
     const [, own, file] = /^((?:@[\w.-]+\/)?[\w.-]+)(?:\/(.+))?$/.exec(name) ?? [];
     const folder = own === undefined ? undefined : this.#packageFrom(from, own);
@@ -42,7 +48,10 @@ export class ImportAliases {
     );
   }
 
-  /** A package of a workspace is a link that leads out of node_modules. */
+  /**
+   * Finds a workspace package's directory. Such a package is a symlink in node_modules whose target is outside
+   * node_modules.
+   */
   #packageFrom(folder: string, name: string): string | undefined {
     const link = join(folder, 'node_modules', name);
     if (this.#packages.has(link)) return this.#packages.get(link);
@@ -58,10 +67,13 @@ export class ImportAliases {
 
 const NO_ALIASES: PathsMatcher = () => [];
 
-/** If a file is broken, its imports stay unknown, and the scripts that need them are reported as not checked. */
+/**
+ * Reads the path aliases from a tsconfig.json. If the file is invalid, aliased imports stay unknown, and the scripts
+ * that need them are reported as not checked.
+ */
 function readMatcher(path: string): PathsMatcher {
   try {
-    // The library takes 12 ms to load, and most projects have no aliases.
+    // Avoid loading get-tsconfig if we can: it takes 12 ms, and most projects have no aliases.
     if (!/"(?:paths|baseUrl|extends)"/.test(readFileSync(path, 'utf8'))) return NO_ALIASES;
     return createPathsMatcher({ path, config: parseTsconfig(path) }) ?? NO_ALIASES;
   } catch {

@@ -1,7 +1,12 @@
-/** Tells Lua from other texts that mention it, such as help and messages. It need not compile. */
+/**
+ * Heuristics that distinguish Lua from prose that merely mentions it, such as help text and messages. The Lua doesn't
+ * have to compile.
+ */
 import { codeOnly } from '../../lint/syntax/code-only.ts';
 
-/** How lines of Lua begin or end, and those of prose do not. `const` is a slip for `local`. */
+/**
+ * Patterns that match lines of Lua, but not prose. `const` is included because people write it for `local` by mistake.
+ */
 const LINES: readonly RegExp[] = [
   /^(?:--|[{}()\]]|['"])/,
   /^(?:(?:local|const|let|var)\s+\w|return\b|break\b|end\b|else\s*$|repeat\b|until\b)/,
@@ -14,13 +19,16 @@ const LINES: readonly RegExp[] = [
   // A call, which ends the line, or is followed by another statement.
   /^\w+(?:\.\w+)?\s*\((?:[^()]|\([^()]*\))*(?:\)\s*(?:[;,)\]}]|--|$|(?:local|return|end|if|for|redis|server)\b)|$)/,
 ];
-/** So many of its lines look like Lua. */
+/** The minimum share of lines that must look like Lua. */
 const SHARE = 0.6;
-/** JavaScript has these, and Lua does not. */
+/** Syntax that exists in JavaScript but not in Lua. */
 const NO_LUA = /(?:^|[;{}\n])\s*(?:const|let|var|import|export|await)\s|=>|===|!==|\/\/ |&&|\|\||\{\s*\w+: /;
-/** Only scripts have these. Beside them, `&&` and `const` are slips of somebody who writes JavaScript all day. */
+/** Signs of a Redis script. If they are present, `&&` and `const` are probably mistakes by a JavaScript developer. */
 const ONLY_LUA = /\b(?:KEYS|ARGV)\b|\b(?:local|then)\s[^;]{0,200}\bredis\.p?call\(/;
-/** A program with a script in it has these, and so has one for a browser, whose KEYS are those of a keyboard. */
+/**
+ * Signs of real JavaScript, which override ONLY_LUA: code that embeds a script, or browser code where KEYS means
+ * keyboard keys.
+ */
 const PROGRAM = /\b(?:import|export|await)\s|`|\bdocument\.\w+\(/;
 
 export function looksLikeLua(text: string): boolean {

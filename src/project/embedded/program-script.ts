@@ -1,4 +1,7 @@
-/** The scripts of programs, each once: a text that others take in is a part of them, not a script of its own. */
+/**
+ * Collects the scripts embedded in source files, each once. A string that is interpolated into others is a fragment of
+ * them, not a separate script.
+ */
 
 import { bytes, fromText } from '../../base/bytes.ts';
 import type { CallSite } from '../../lint/rule/missing-argument.ts';
@@ -9,26 +12,26 @@ import type { Programs } from './program.ts';
 import { evaluateExactly, isAppended, type ScriptText } from './script-text.ts';
 import type { Piece, Unknown } from './text.ts';
 
-/** A script that stands in strings of a program. Its text is what the program sends. */
+/** A script that is embedded in the strings of a source file. Its `text` is what the application sends to Redis. */
 export interface ProgramScript extends WholeScript {
-  /** The file in which it is put together. */
+  /** The file that assembles the script. */
   readonly file: string;
-  /** The variable or the field that holds it; '' if it has no name. */
+  /** The variable or field that holds the script, or '' if it has no name. */
   readonly name: string;
-  /** That name, and those of commands and other variables that hold it. */
+  /** `name`, plus the names of custom commands and other variables that hold the same script. */
   readonly names: readonly string[];
   readonly pieces: readonly Piece[];
-  /** What only the running program knows; its text has `${…}` there. */
+  /** The pieces that are only known at run time. `text` contains `${…}` in their place. */
   readonly unknown: readonly Unknown[];
-  /** It is Lua beyond doubt: it is run, it is called so, or it reads like that. */
+  /** The string is certainly Lua: it is run as a script, is named like one, or reads like Lua. */
   readonly isCertain: boolean;
-  /** The program runs it as it is. */
+  /** The application runs this string unchanged. */
   readonly isRun: boolean;
-  /** The program appends it to something else. */
+  /** The application appends this string to something else. */
   readonly isAppended: boolean;
-  /** The calls that run it, as far as the source shows them. */
+  /** The calls that run the script, as far as the source shows them. */
   readonly calls: readonly CallSite[];
-  /** The same script without guessed values: they are `unknown` there. */
+  /** Evaluates the script again without guessing, so that values which were guessed become `unknown`. */
   exact(): ProgramScript;
 }
 
@@ -48,7 +51,7 @@ export function programScripts(texts: readonly ScriptText[], programs: Programs)
     .map((text) => scriptOf(text, programs));
 }
 
-/** Where the pieces of a text begin. */
+/** Identifies each piece by its file and start offset. */
 function idsOf(pieces: readonly Piece[]): readonly string[] {
   return pieces.map((piece) =>
     piece.kind === 'known' ? `${piece.file.path}:${piece.start}` : `?${piece.file.path}:${piece.offset}`,
@@ -69,7 +72,7 @@ function merged(a: ScriptText, b: ScriptText): ScriptText {
 const ownText = ({ pieces }: ScriptText): string =>
   pieces.map((piece) => (piece.kind === 'known' ? piece.value : 'x')).join('');
 
-/** Whether another script has all of it, and more. What is run itself is no part. */
+/** Whether a string is only a fragment of a larger script. A string that is run directly is never a fragment. */
 function isPart(text: ScriptText, users: ReadonlyMap<string, readonly ScriptText[]>): boolean {
   if (text.evidence === 'run') return false;
   const ids = idsOf(text.pieces).filter((id) => !id.startsWith('?'));
@@ -80,13 +83,13 @@ function isPart(text: ScriptText, users: ReadonlyMap<string, readonly ScriptText
   });
 }
 
-/** Whether a text with the pieces of another has more of them, or knows more of it. */
+/** Whether the first string has more pieces, or more known pieces, than the second. */
 function isFuller({ pieces }: ScriptText, { pieces: others }: ScriptText): boolean {
   const knownIn = (list: readonly Piece[]): number => list.filter(({ kind }) => kind === 'known').length;
   return pieces.length > others.length || knownIn(pieces) > knownIn(others);
 }
 
-/** Whether it is a message that shows a script. */
+/** Whether a string is a message, such as a log line, that merely interpolates a script. */
 function isMention(text: ScriptText, users: ReadonlyMap<string, readonly ScriptText[]>): boolean {
   if (text.evidence !== undefined || text.pieces.length === 1 || looksLikeLua(ownText(text))) return false;
   return idsOf(text.pieces).some((id) =>
@@ -119,7 +122,7 @@ function scriptOf(text: ScriptText, programs: Programs): ProgramScript {
   };
 }
 
-/** Where each line of a text begins. */
+/** Returns the file and line that each line of an assembled script comes from. */
 export function originsOf({ text, placeOf }: Assembled): readonly Origin[] {
   let start = 0;
   return text.split('\n').map((line) => {

@@ -1,4 +1,4 @@
-/** Programs of the user, each read once, and the files that they import. */
+/** Loads the user's source files ("programs") and the files that they import, each once. */
 import { existsSync, readFileSync } from 'node:fs';
 import { dirname, isAbsolute, join, resolve } from 'node:path';
 import { isJavaScriptFile } from '../../script/program-word.ts';
@@ -9,7 +9,10 @@ import { ImportAliases } from './import-alias.ts';
 import { SourceFile } from './text.ts';
 import { readTokens, type Token } from './token.ts';
 
-/** What a file with a script has; a search for plain words comes first, because it takes a tenth of the time. */
+/**
+ * A file with a script contains one of these words. They are checked before the regular expression, because that takes
+ * a tenth of the time.
+ */
 const WORDS = ['redis', 'server', '#!lua', 'KEYS', 'ARGV'];
 const MAY_HAVE_SCRIPT = /\b(?:redis|server)\s*\.\s*p?call\b|#!lua\b|\bKEYS\s*\[|\bARGV\b/;
 
@@ -20,7 +23,7 @@ export class Program {
   #declarations: Declarations | undefined;
   #mayHaveScript: boolean | undefined;
 
-  /** @param language one of LANGUAGES; else the ending of the file says it */
+  /** @param language a key of LANGUAGES; by default it is derived from the file's extension */
   constructor(file: SourceFile, language = languageOf(file.path)) {
     this.file = file;
     this.#language = language;
@@ -46,7 +49,7 @@ export class Program {
   }
 }
 
-/** What follows the name of a file in an `import`. */
+/** The suffixes to try when resolving an import. */
 const ENDINGS = ['', '.ts', '.tsx', '.js', '.mjs', '.cjs', '.mts', '.cts', '/index.ts', '/index.js'];
 
 export class Programs {
@@ -56,34 +59,35 @@ export class Programs {
   readonly #read = new Map<string, Program | SourceFile | undefined>();
   readonly #imported = new Map<string, Program | SourceFile | undefined>();
 
-  /** Paths are from this folder. `textOf` has the texts of files that an editor has open. */
+  /** Paths are relative to `root`. `textOf` supplies the contents of files that are open in an editor. */
   constructor(root: string, textOf: TextOf = () => undefined) {
     this.#root = root;
     this.#textOf = textOf;
     this.#aliases = new ImportAliases(root);
   }
 
-  /** A program whose text is known. */
+  /** Registers a source file whose text is already known. */
   add(path: string, source: string, language?: string): Program {
     const program = new Program(new SourceFile(path, source), language);
     this.#read.set(path, program);
     return program;
   }
 
-  /** A program that was read before. */
+  /** Returns a source file that has already been loaded. */
   at(path: string): Program | undefined {
     const known = this.#read.get(path);
     return known instanceof Program ? known : undefined;
   }
 
-  /** The file that an `import` means: a program, or a Lua file as text. Installed packages are not looked into. */
+  /** Resolves an import to a source file, or to a Lua file as plain text. Installed packages are not searched. */
   imported(from: SourceFile, name: string): Program | SourceFile | undefined {
     const path = name.replace(/\?.*$/, '');
     const folder = dirname(from.path);
     if (path.startsWith('.')) return this.#fileAt(join(folder, path));
     const key = `${folder}\0${path}`;
     if (!this.#imported.has(key)) {
-      // A file has one path here, or its scripts would count twice.
+      // Keep the path absolute or relative like the importer's. If a file were loaded under two paths, its scripts
+      // would be counted twice.
       const paths = this.#aliases
         .pathsOf(path, folder)
         .map((each) => (isAbsolute(folder) ? resolve(this.#root, each) : each));
@@ -99,7 +103,7 @@ export class Programs {
   }
 
   #find(wanted: string): Program | SourceFile | undefined {
-    // TypeScript's own files are imported as .js.
+    // TypeScript files are imported with a .js extension.
     const stem = wanted.replace(/\.([cm]?)js$/, '.$1ts');
     for (const each of [...new Set([stem, wanted])]) {
       const found = ENDINGS.map((ending) => `${each}${ending}`).find((file) => this.#isThere(file));
@@ -122,7 +126,7 @@ export class Programs {
         ? new Program(new SourceFile(path, source))
         : new SourceFile(path, source);
     } catch {
-      // A folder, or a file that cannot be read: what it has is unknown.
+      // The path is a directory or can't be read, so its contents stay unknown.
     }
     this.#read.set(path, read);
     return read;

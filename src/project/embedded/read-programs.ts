@@ -1,4 +1,4 @@
-/** Reads the scripts that are in the strings of programs. */
+/** Reads the scripts that are embedded in the strings of source files. */
 import { basename, dirname } from 'node:path';
 import { isJavaScriptFile } from '../../script/program-word.ts';
 import { languageOf } from './host-language.ts';
@@ -6,17 +6,17 @@ import { Program, type Programs } from './program.ts';
 import { type ProgramScript, programScripts } from './program-script.ts';
 import { scriptFinder } from './script-text.ts';
 
-/** Whether a file is a program by its name. */
+/** Whether a file is application source code, judging by its extension. */
 export function isProgram(file: string): boolean {
   return isJavaScriptFile(file) || languageOf(file) !== undefined;
 }
 
-/** `tidelock bundle` has written these; their scripts are in Lua files. */
+/** Matches modules that `tidelock bundle` generated. They are skipped, because their scripts come from Lua files. */
 const WRITTEN = /^\s*\/\/ Written by tidelock bundle /;
 
 /**
- * The scripts of all these files, by their paths. A file without a script may put together what others have, if it imports
- * them. What is only a Lua file is left out.
+ * Finds the scripts in these source files, which are keyed by path. A file with no Lua of its own may still assemble a
+ * script from its imports. Scripts that consist only of an imported Lua file are left out.
  */
 export function readPrograms(
   files: ReadonlyMap<string, string>,
@@ -27,7 +27,7 @@ export function readPrograms(
   return scripts.filter(({ pieces }) => pieces.some(({ file }) => files.has(file.path)));
 }
 
-/** The same, including the scripts that consist only of imported files. */
+/** Like `readPrograms`, but includes the scripts that consist only of imported files. */
 export function readWithLuaFiles(
   files: ReadonlyMap<string, string>,
   programs: Programs,
@@ -39,7 +39,7 @@ export function readWithLuaFiles(
   );
   const withScripts = read.filter((program) => program.mayHaveScript);
   const imports = importOf(withScripts.map(({ file }) => file.path));
-  // Many files have one name, such as types.ts: only the path tells which is meant.
+  // Many files share a name such as types.ts, so resolve each candidate import to see which file it really is.
   const isUser = ({ file }: Program): boolean =>
     [...file.source.matchAll(imports)].some(({ 1: path }) => {
       const imported = programs.imported(file, path as string);
@@ -49,13 +49,14 @@ export function readWithLuaFiles(
   return programScripts([...withScripts, ...users].flatMap(scriptFinder(programs)), programs);
 }
 
-/** Finds the paths in imports that may be of one of these files, by the last part of their names. */
+/** Builds a pattern that matches import specifiers whose last segment is the name of one of these files. */
 function importOf(paths: readonly string[]): RegExp {
   const names = paths.map((path) => {
     const name = basename(path).replace(/\.\w+$/, '');
     return (name === 'index' ? basename(dirname(path)) : name).replace(/[^\w-]/g, '.');
   });
-  // The quote is looked for first: else all names would be tried at each character of each path.
+  // Find the closing quote first, then look behind for the names. Otherwise every name would be tried at every
+  // character of every path.
   return new RegExp(
     `['"]([.@~#][^'"\\n]{0,500}(?=['"])(?<=/(?:${names.join('|')})(?:/index)?(?:\\.\\w+)?))['"]`,
     'g',

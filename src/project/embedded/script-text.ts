@@ -1,6 +1,6 @@
 /**
- * Finds the scripts in a program: texts that call commands, or that something says to be Lua. A text that others take in is only a
- * part of them.
+ * Finds the scripts in a source file: strings that call Redis commands, or whose context shows that they are Lua. A
+ * string that is interpolated into others is only a fragment of them.
  */
 import type { CallSite } from '../../lint/rule/missing-argument.ts';
 import { findCallSites } from './call-site.ts';
@@ -16,42 +16,45 @@ import { asLine, joined, plainText, type Value } from './value.ts';
 export interface ScriptText {
   readonly program: Program;
   readonly pieces: readonly Piece[];
-  /** The variable, the field or the command that holds it; '' if it has no name. */
+  /** The variable, field or custom command that holds the script, or '' if it has no name. */
   readonly name: string;
-  /** Others that hold it, too, such as the command that is defined with a constant. */
+  /** Other names for the same script, such as a custom command that is defined from a constant. */
   readonly aliases?: readonly string[];
-  /** What says that it is Lua: a call or an option that runs it, or only its name. */
+  /** The evidence that the string is Lua: a call or option that runs it, or only its name. */
   readonly evidence: 'run' | 'name' | undefined;
-  /** Where its expression starts. */
+  /** The start of the string's expression. */
   readonly position: Position;
   readonly calls?: readonly CallSite[];
 }
 
 const CALLS = /\b(?:redis|server)\s*\.\s*p?call\b|^\s*#!lua\b.*\n/;
-/** A text with one of these may be a script if it is marked as one. */
+/** A string without command calls only counts as a script if it is marked as Lua and contains one of these words. */
 const MENTIONS = /\b(?:redis|KEYS|ARGV)\b/;
 
-/** After these an expression begins. */
+/** Tokens that can precede the start of an expression. */
 const OPENS = /^(?:[([,:?{;=]|=>|\+=|&&|\|\||\?\?|return|default|await|yield)$/;
-/** Functions whose argument is run: `eval`, `scriptLoad`, `functionLoad`, `createScript`. */
+/** Functions that take a script as their first argument: `eval`, `scriptLoad`, `functionLoad`, `createScript`. */
 const RUNS = /^eval(?:_?ro)?$|script$|(?:script|function)_?load$/i;
-/** Those that take other arguments first; `evaluate` is of browsers. */
+/**
+ * Functions that take a script after other arguments, such as `evalWriteAsync`. This must not match `evaluate`, which
+ * browser automation uses.
+ */
 const EVALS = /^eval[A-Z_]/;
-/** How many tokens these others may have. */
+/** The maximum number of tokens between a call's opening parenthesis and its script argument. */
 const ARGUMENT_TOKENS = 40;
-/** Words before a script in a request, such as `sendCommand(['SCRIPT', 'LOAD', text])`. */
+/** The arguments that precede a script in a raw command, as in `sendCommand(['SCRIPT', 'LOAD', text])`. */
 const REQUEST = /^(?:eval|eval_ro|load)$/i;
-/** Fields of `defineCommand` and `defineScript`. */
+/** The options of `defineCommand` and `defineScript` that hold the script. */
 const FIELD = /^(?:lua|SCRIPT)$/;
-/** Variables, tags and comments that promise Lua. */
+/** Matches variable names and template tags that suggest Lua. */
 const LUA_NAME = /lua|script/i;
-/** Functions that search for their argument, often in a test. It is an excerpt, not a script. */
+/** Functions that search for their argument, often in a test. That argument is an excerpt, not a script. */
 const SEARCHES =
   /^(?:to(?:Contain|Match|Include)|stringContaining|includes?|[cC]ontains?|(?:last)?[iI]ndexOf|(?:starts|ends)[wW]ith)$/;
-/** How many tokens before a text are looked at. */
+/** The number of tokens before a string to search for a REQUEST word. */
 const BEFORE = 4;
 
-/** Finds the texts of programs that are scripts, or parts of such. */
+/** Returns a function that finds the scripts and script fragments in a source file. */
 export function scriptFinder(programs: Programs): (program: Program) => readonly ScriptText[] {
   const near = new Constants(programs, 'scripts');
   const all = new Constants(programs, 'all');
@@ -75,13 +78,19 @@ export function evaluateExactly({ program, position }: ScriptText, programs: Pro
   return value.kind === 'text' ? value.pieces : [{ kind: 'unknown', expression: '', file, offset }];
 }
 
-/** All texts of a program, as far as it knows them itself. */
+/**
+ * Returns every string in a source file, whether or not it looks like a script. Imports are only followed into files
+ * that may contain scripts.
+ */
 export function allTexts(program: Program, programs: Programs): readonly ScriptText[] {
   const near = new Constants(programs, 'scripts');
   return textsOf(program, [near, near]);
 }
 
-/** A script that is not fully known by the first constants is evaluated again with the second ones. */
+/**
+ * Evaluates each string with `near`, which is cheap. A script that is still incomplete is evaluated again with `all`,
+ * which follows every import.
+ */
 function textsOf(program: Program, [near, all]: readonly [Constants, Constants]): readonly ScriptText[] {
   const found: ScriptText[] = [];
   const search = (tokens: readonly Token[]): void => {
@@ -103,7 +112,10 @@ function textsOf(program: Program, [near, all]: readonly [Constants, Constants])
   return found;
 }
 
-/** All its calls may be in a piece that comes through a file without scripts, such as an index.ts. */
+/**
+ * Whether a string with unknown pieces is worth following all imports for. Its command calls may all be in a fragment
+ * that is re-exported by a file without scripts, such as an index.ts.
+ */
 function mayBeMore(script: ScriptText): boolean {
   const hasArguments = ({ value }: Known): boolean => /\b(?:KEYS|ARGV)\b/.test(value);
   return script.pieces.some(isUnknown) && (isScript(script) || known(script.pieces).some(hasArguments));
@@ -155,10 +167,12 @@ function orStringAlone(
   return { value: evaluate({ tokens: [token], index: 0 }).value, next: index + 1 };
 }
 
-/** A line that is no script alone: `if … then`. */
+/** Matches a line that opens a block, such as `if … then`, and so can't be a script on its own. */
 const OPEN_LINE = /^[^\n]*\b(?:then|do|else|repeat|function\s*[\w.]*\s*\([^()]*\))\s*$/;
 
-/** A list whose texts are the lines of one script, which the program puts together in a way of its own. */
+/**
+ * Joins an array whose strings are the lines of one script, for applications that join them in a way we can't follow.
+ */
 function inLines(value: Value, { file, tokens }: Program, index: number): Value {
   if (value.kind !== 'list' || !value.items.some((item) => OPEN_LINE.test(plainText(item) ?? '')))
     return value;
@@ -166,7 +180,10 @@ function inLines(value: Value, { file, tokens }: Program, index: number): Value 
   return joined(value.items.map((item) => asLine(item.kind === 'text' ? item.pieces : [unknown])));
 }
 
-/** The command or the variable whose field this is: `defineCommand('take', { lua: …`, `const TAKE = defineScript({ SCRIPT: …`. */
+/**
+ * Returns the name of the command or variable whose option holds the script: `take` in `defineCommand('take', { lua:
+ * …`, or `TAKE` in `const TAKE = defineScript({ SCRIPT: …`.
+ */
 function ownerOf({ file: { source } }: Program, tokens: readonly Token[], index: number): string {
   const open = findEnclosing(tokens, index);
   const [call, before] = [textOf(tokens[open - 1]), tokens[open - 2]];
@@ -174,7 +191,10 @@ function ownerOf({ file: { source } }: Program, tokens: readonly Token[], index:
   return nameBefore(source, tokens, call === '(' ? open - 2 : open);
 }
 
-/** The variable or the field that gets the value at this token, or a function that returns it. */
+/**
+ * Returns the name of the variable or field that is assigned the value at this token, or of the arrow function that
+ * returns it.
+ */
 function nameBefore(source: string, tokens: readonly Token[], index: number): string {
   const before = textOf(tokens[index - 1]);
   if (before === '=>') {
@@ -184,7 +204,7 @@ function nameBefore(source: string, tokens: readonly Token[], index: number): st
   if (before !== '=' && before !== ':') return '';
   const at = nameIndex(tokens, index - 1);
   const name = tokens[at];
-  // The colon of `a ? b : c` names nothing.
+  // The colon in `a ? b : c` doesn't follow a property name.
   if (textOf(tokens[at - 1]) === '?') return '';
   if (name?.kind === 'word') return name.text;
   const isKey = name?.kind === 'string' && before === ':' && /^[{,]$/.test(textOf(tokens[at - 1]) ?? '');
@@ -209,7 +229,7 @@ function isRun({ file: { source } }: Program, tokens: readonly Token[], index: n
   return false;
 }
 
-/** By its variable, a tag, or a comment before it. */
+/** Whether a string is marked as Lua by its variable's name, a template tag or a preceding `lua` block comment. */
 function isCalledLua({ file: { source } }: Program, tokens: readonly Token[], index: number): boolean {
   const start = tokens[index]?.start ?? 0;
   return (
@@ -228,12 +248,12 @@ function isScript({ pieces, evidence }: ScriptText): boolean {
     .map(({ value }) => value)
     .join('\0');
   if (CALLS.test(text)) return true;
-  // Scripts for a shell or a browser have such names, too.
+  // Shell and browser scripts are also stored in variables named like `script`.
   const isLua = evidence === 'run' ? !isJavaScript(text) : evidence === 'name' && looksLikeLua(text);
   return isLua && MENTIONS.test(text) && /\n|\breturn\b/.test(text);
 }
 
-/** `parts.push(text)`, `script += text` */
+/** Whether a string is appended to something, as in `parts.push(text)` or `script += text`. */
 export function isAppended({ tokens, index }: Position): boolean {
   const before = textOf(tokens[index - 1]);
   return (

@@ -1,26 +1,28 @@
 /**
- * Compares a text that a server got with one that a program has in its strings. Blanks do not count, because programs trim and
- * indent scripts; where the program puts something into the text, anything may stand.
+ * Matches a script that the server received against a script embedded in a source file. Whitespace is ignored, because
+ * applications trim and reindent scripts. An interpolated value matches any text.
  */
 import { type Known, offsetIn, type Piece } from './text.ts';
 
-/** For lines of a text, from 1: the file and its line. */
+/** Maps each 1-based line of a received script to its file and line. */
 export type SentLines = ReadonlyMap<number, { readonly file: string; readonly line: number }>;
 
-/** A text without blanks, and where its characters are. */
+/** A text with its whitespace removed, and the original position of each character. */
 export interface Compact {
   readonly text: string;
-  /** For each of its characters, the index in the whole text. */
+  /** For each character, its index in the original text. */
   readonly indices: readonly number[];
 }
 
-/** With fewer constant characters around unknown ones, a text could be any. */
+/**
+ * A pattern with wildcards needs at least this many constant characters. Otherwise it could match almost any script.
+ */
 const LEAST = 20;
 
 export function compact(text: string): Compact {
   const indices: number[] = [];
   const characters: string[] = [];
-  // The first line of a library is for the server, and scripts do not see it.
+  // Skip a `#!lua` line, because the server strips it before it runs the script.
   const start = /^\s*#!.*/.exec(text)?.[0].length ?? 0;
   for (let i = start; i < text.length; i++) {
     const code = text.charCodeAt(i);
@@ -31,15 +33,15 @@ export function compact(text: string): Compact {
   return { text: characters.join(''), indices };
 }
 
-/** Constant characters in a row. */
+/** A run of constant characters. */
 interface Run {
   readonly text: string;
-  /** For each character, its piece and its index there. */
+  /** For each character, the piece that it comes from and its index in that piece. */
   readonly places: readonly (readonly [Known, number])[];
 }
 
 export interface Pattern {
-  /** Between them, anything may stand. */
+  /** The constant runs. Any text may appear between them. */
   readonly runs: readonly Run[];
   readonly isOpenAtStart: boolean;
   readonly isOpenAtEnd: boolean;
@@ -64,13 +66,15 @@ export function patternOf(pieces: readonly Piece[]): Pattern {
   return { runs, isOpenAtStart: isUnsure(pieces[0]), isOpenAtEnd: isUnsure(pieces.at(-1)) };
 }
 
-/** A part that is not at the beginning may begin with `#`. */
+/** Like `compact`, but for a later piece, where a leading `#!` is not a header. */
 function compactPart(text: string): Compact {
   const { text: rest, indices } = compact(`x${text}`);
   return { text: rest.slice(1), indices: indices.slice(1).map((index) => index - 1) };
 }
 
-/** Where the lines of a sent text stand, if it has this pattern. */
+/**
+ * Maps the lines of a received script to the user's files. Returns undefined if the script doesn't match the pattern.
+ */
 export function matchSent(pattern: Pattern, sent: string, { text, indices }: Compact): SentLines | undefined {
   const found = placesOf(pattern, text);
   if (found === undefined) return undefined;
@@ -87,7 +91,7 @@ export function matchSent(pattern: Pattern, sent: string, { text, indices }: Com
   return lines;
 }
 
-/** For each character of a compact text, where it comes from. */
+/** Returns the origin of each character of a compacted text, or undefined if the text doesn't match the pattern. */
 function placesOf(
   { runs, isOpenAtStart, isOpenAtEnd }: Pattern,
   text: string,

@@ -1,4 +1,7 @@
-/** Texts that a program puts together: what is known of them, and where in the user's files each character stands. */
+/**
+ * Represents a string that an application assembles as known and unknown pieces, and tracks the file position of each
+ * character.
+ */
 
 /** A position in one of your files. */
 export interface FilePlace {
@@ -10,11 +13,11 @@ export interface FilePlace {
   readonly column: number;
 }
 
-/** A file of the user. */
+/** One of the user's files, with conversions between offsets and positions. */
 export class SourceFile {
   readonly path: string;
   readonly source: string;
-  /** The offset of each line's beginning, once somebody asks. */
+  /** The start offset of each line, computed on first use. */
   #lines: readonly number[] | undefined;
 
   constructor(path: string, source: string) {
@@ -40,7 +43,10 @@ export class SourceFile {
   }
 }
 
-/** The index of the last of some in ascending order that is not behind an offset; -1 if there is none. */
+/**
+ * Binary search: returns the index of the last item whose position is at or before `offset`, or -1. The items must be
+ * sorted by position.
+ */
 export function lastUpTo<Part>(
   parts: readonly Part[],
   offset: number,
@@ -59,18 +65,21 @@ export interface Known {
   readonly kind: 'known';
   readonly value: string;
   readonly file: SourceFile;
-  /** The offset in the file of its first character. */
+  /** The file offset of the first character. */
   readonly start: number;
-  /** The offsets of all characters and of the end, where escapes or CRLF keep them from following each other. */
+  /**
+   * The file offset of every character, plus that of the end. It is only set if escapes or CRLF make the offsets
+   * non-contiguous.
+   */
   readonly offsets?: readonly number[];
-  /** Another text may stand here, as in `${isFast ? 'a' : 'b'}`. */
+  /** This is one of several alternatives, as in `${isFast ? 'a' : 'b'}`, so the actual text may differ. */
   readonly mayDiffer?: boolean;
 }
 
-/** What only the program knows when it runs. */
+/** A piece whose value is only known at run time. */
 export interface Unknown {
   readonly kind: 'unknown';
-  /** As it is written in the program. */
+  /** The source code of the expression. */
   readonly expression: string;
   readonly file: SourceFile;
   readonly offset: number;
@@ -82,8 +91,8 @@ const ESCAPE = /\\(?:x([\da-fA-F]{2})|u([\da-fA-F]{4})|u\{([\da-fA-F]+)\}|(\r?\n
 const LETTERS: Readonly<Record<string, string>> = { n: '\n', t: '\t', r: '\r', b: '\b', f: '\f', v: '\v' };
 
 /**
- * The text of a part of a file that stands between quotes. JavaScript makes LF of a CRLF in it, also in a raw string. So do most
- * other languages, and to Lua both are the same.
+ * Decodes the contents of a string literal. JavaScript converts CRLF to LF there, even in a raw string. Most other
+ * languages do too, and Lua treats both the same.
  */
 export function readSpan(
   file: SourceFile,
@@ -106,13 +115,16 @@ export function readSpan(
   return { kind: 'known', value: value.join(''), file, start: offsets[0] ?? end, offsets: [...offsets, end] };
 }
 
-/** The offset in its file of a character of a text, or of its end. */
+/** Returns the file offset of the character at an index of a piece, or of the piece's end. */
 export function offsetIn({ start, offsets, value }: Known, index: number): number {
   const at = Math.min(index, value.length);
   return offsets?.[at] ?? start + at;
 }
 
-/** Which character of a text stands at a place in a file; its length for the end. Undefined if none does. */
+/**
+ * Returns the index in a piece for a file position, or undefined if the position is outside it. The end of the piece
+ * gives its length.
+ */
 export function indexIn({ file, start, offsets, value }: Known, place: FilePlace): number | undefined {
   const offset = file.path === place.file ? file.offsetOf(place) : -1;
   const end = offsets?.at(-1) ?? start + value.length;
@@ -120,7 +132,7 @@ export function indexIn({ file, start, offsets, value }: Known, place: FilePlace
   return offsets === undefined ? offset - start : offsets.findIndex((each) => each >= offset);
 }
 
-/** A character of a string, which may be an escape, and how long that is. */
+/** Decodes one character or escape sequence, and returns its value and its length in the source. */
 function characterAt(
   source: string,
   at: number,

@@ -1,14 +1,14 @@
-/** Where brackets, items of a list, conditions and types end among the tokens of a program. */
+/** Finds where brackets, list items, conditions and type annotations end in a list of tokens. */
 import { textOf } from './declaration.ts';
 import type { Token } from './token.ts';
 
-/** The index after the bracket that closes this one. */
+/** Returns the index after the bracket that closes the one at `open`. */
 export function endOf(tokens: readonly Token[], open: number): number {
   const token = tokens[open];
   return (token?.kind === 'mark' ? token.after : undefined) ?? tokens.length;
 }
 
-/** The index of the comma after an item, or of the end. */
+/** Returns the index of the comma that ends a list item, or `end` for the last item. */
 export function nextAfter(tokens: readonly Token[], start: number, end: number): number {
   for (let i = start; i < end; i++) {
     const text = textOf(tokens[i]);
@@ -18,26 +18,26 @@ export function nextAfter(tokens: readonly Token[], start: number, end: number):
   return end;
 }
 
-/** The index of the `?` that a condition ends with, if this is one. */
+/** Returns the index of the `?` if the tokens from `start` are the rest of a ternary's condition. */
 export function questionFrom(tokens: readonly Token[], start: number): number | undefined {
   for (let i = start; i < tokens.length; i++) {
     const text = textOf(tokens[i]);
     if (text === '?') return i;
     if (text === undefined ? isValue(tokens[i - 1]) : /^(?:[,;:)\]}]|=>|=)$/.test(text)) return undefined;
     if (tokens[i]?.kind !== 'mark' && isValue(tokens[i - 1]) && !/^(?:in|instanceof)$/.test(text ?? ''))
-      return undefined; // A new line, and a new statement.
+      return undefined; // Two values in a row mean that a new statement has begun.
     if (text === '(' || text === '[' || text === '{') i = endOf(tokens, i) - 1;
   }
   return undefined;
 }
 
-/** Whether a value may end with this token, so that an operator follows it. */
+/** Whether this token can end a value, so that an operator may follow. */
 function isValue(token: Token | undefined): boolean {
   if (token?.kind === 'word') return !/^(?:in|instanceof|typeof|await|void|new)$/.test(token.text);
   return token !== undefined && (token.kind !== 'mark' || /^[)\]}]$/.test(token.text));
 }
 
-/** The index after a type, such as that of `as const`. */
+/** Returns the index after a type, such as the one that follows `as`. */
 export function afterType(tokens: readonly Token[], start: number): number {
   for (let i = start; i < tokens.length; i++) {
     const text = textOf(tokens[i]);

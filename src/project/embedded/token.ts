@@ -1,6 +1,6 @@
 /**
- * Reads JavaScript and TypeScript as words, marks and strings, using js-tokens. That is enough to see which strings a program
- * puts together; a parser would do much more, and none that reads TypeScript is small.
+ * Splits JavaScript and TypeScript into words, punctuation ("marks") and strings, using js-tokens. That is enough to
+ * see how strings are assembled. A full parser would do far more than we need, and none that reads TypeScript is small.
  */
 import jsTokens, { type JSXToken, type Token as JsToken } from 'js-tokens';
 
@@ -9,24 +9,24 @@ export interface PlainToken {
   readonly text: string;
   readonly start: number;
   readonly end: number;
-  /** Of an opening bracket: the index of the token after the one that closes it. */
+  /** For an opening bracket: the index of the token after the matching closing bracket. */
   readonly after?: number;
 }
 
 export interface StringToken {
   readonly kind: 'string';
-  /** With its quotes. */
+  /** The range includes the quotes. */
   readonly start: number;
   readonly end: number;
   /** The content between the quotes. A template also has the tokens of each `${…}` expression. */
   readonly parts: readonly (Span | readonly Token[])[];
-  /** A backslash is one. */
+  /** Backslashes are literal characters, as in `String.raw`. */
   readonly isRaw: boolean;
 }
 
 export type Token = PlainToken | StringToken;
 
-/** A part of a source. */
+/** A range of offsets in a source file. */
 export interface Span {
   readonly start: number;
   readonly end: number;

@@ -1,4 +1,4 @@
-/** What is known of an expression in a program. */
+/** The result of evaluating an expression in a source file, and the string operations on such results. */
 import type { Position } from './declaration.ts';
 import type { Program } from './program.ts';
 import { type Known, offsetIn, type Piece, type SourceFile } from './text.ts';
@@ -6,7 +6,7 @@ import { type Known, offsetIn, type Piece, type SourceFile } from './text.ts';
 export type Value =
   | { readonly kind: 'text'; readonly pieces: readonly Piece[]; readonly isNumber?: true }
   | { readonly kind: 'list'; readonly items: readonly Value[] }
-  /** An object, or a file with what it exports. */
+  /** An object literal, or the exports of a module. */
   | { readonly kind: 'members'; readonly member: (name: string) => Value }
   | {
       readonly kind: 'function';
@@ -18,14 +18,14 @@ export type Value =
 
 export interface Scope {
   readonly program: Program;
-  /** The values of parameters. */
+  /** The arguments of the function being evaluated, by parameter name. */
   readonly given: ReadonlyMap<string, Value>;
-  /** How many names were looked up to come here. */
+  /** The number of names that were followed to get here. */
   readonly depth: number;
 }
 
 export const UNKNOWN: Value = { kind: 'unknown' };
-/** A text of more pieces is no script. */
+/** A string with more pieces than this is treated as unknown. */
 const MAX_PIECES = 2000;
 
 export function joined(parts: readonly (readonly Piece[])[]): Value {
@@ -33,7 +33,7 @@ export function joined(parts: readonly (readonly Piece[])[]): Value {
   return pieces.length > MAX_PIECES ? UNKNOWN : { kind: 'text', pieces };
 }
 
-/** The same text with a line break at its end. */
+/** Appends a line break to a string. */
 export function asLine(pieces: readonly Piece[]): readonly Piece[] {
   return endedBy(pieces, '\n');
 }
@@ -48,11 +48,11 @@ export function endedBy(pieces: readonly Piece[], end: string): readonly Piece[]
 interface Replacement {
   readonly sought: string;
   readonly by: readonly Piece[];
-  /** Else only the first. */
+  /** Replace every occurrence, not just the first. */
   readonly isAll: boolean;
 }
 
-/** A text in which other pieces stand for a placeholder. */
+/** Replaces a placeholder in a string with other pieces. */
 export function replaced(pieces: readonly Piece[], { sought, by, isAll }: Replacement): Value {
   const parts: (readonly Piece[])[] = [];
   let isWanted = true;
@@ -82,7 +82,7 @@ function partOf(piece: Known, from: number, to: number): Known {
   };
 }
 
-/** The text after `trim`, `trimStart` or `trimEnd`; unknown unless all of it is known. */
+/** Applies `trim`, `trimStart` or `trimEnd`. The result is unknown unless the whole string is known. */
 export function trimmed(value: Value, method: string): Value {
   const text = plainText(value);
   if (text === undefined || value.kind !== 'text') return UNKNOWN;
@@ -101,7 +101,7 @@ function isBlank(pieces: readonly Piece[]): boolean {
   return pieces.every((piece) => piece.kind === 'known' && piece.value.trim() === '');
 }
 
-/** One of two values: the first text that says something stands for both. */
+/** Picks one of two alternatives: the first non-blank string, with its pieces marked as `mayDiffer`. */
 export function either(a: Value, b: Value): Value {
   const texts = [a, b].flatMap((value) => (value.kind === 'text' ? [value.pieces] : []));
   const taken = texts.find((pieces) => !isBlank(pieces)) ?? texts[0];
@@ -112,7 +112,7 @@ function differing(piece: Piece): Piece {
   return piece.kind === 'known' ? { ...piece, mayDiffer: true } : piece;
 }
 
-/** A text without anything unknown. */
+/** Returns the string if all its pieces are known, and otherwise undefined. */
 export function plainText(value: Value): string | undefined {
   if (value.kind !== 'text') return undefined;
   const known = value.pieces.flatMap((piece) => (piece.kind === 'known' ? [piece.value] : []));

@@ -1,11 +1,11 @@
-/** Finds the files that patterns such as `lua/**` or `src/*.{js,ts}` mean, in the way of other tools. */
+/** Expands glob patterns such as `lua/**` or `src/*.{js,ts}`, with the usual glob syntax. */
 import { globSync } from 'tinyglobby';
 
-/** Programs, in which scripts may be strings. */
+/** JavaScript and TypeScript files, which may contain scripts in strings. */
 export const PROGRAMS = '**/*.{js,cjs,mjs,jsx,ts,cts,mts,tsx}';
-/** Programs in other languages. */
+/** Source files in the other supported languages. */
 export const FOREIGN = '**/*.{py,go,rb,java,kt,php,cs}';
-/** What is not looked into without being named: tests, and what was built. */
+/** Tests, vendored code and build output, which are skipped unless the user names them. */
 export const EXCLUDE = [
   '**/{coverage,dist,build,out}/**',
   '**/{test,tests,__tests__}/**',
@@ -16,8 +16,9 @@ export const EXCLUDE = [
 ];
 
 /**
- * Their paths from `root`, with `/`, in alphabetical order. A folder means all that is in it. Left out are links, hidden
- * folders, installed packages, and folders that cannot be read, as those of a database in a container.
+ * Returns the matching paths relative to `root`, sorted and with forward slashes. A directory matches everything inside
+ * it. Symbolic links, hidden directories and `node_modules` are skipped, and so are unreadable directories, such as a
+ * container's database volume.
  */
 export function findFiles(
   patterns: readonly string[],

@@ -1,11 +1,13 @@
-/** Reads a script that a user names, with what it includes. */
+/** Reads a Lua file that the user names, and expands its includes. */
 import { readWhole } from '../../script/include/expand.ts';
 import type { WholeScript } from '../../script/include/whole-script.ts';
 import { readText } from './read-text.ts';
 
 /**
- * Reads a script that is to be run. Without one of its parts it may run, too: a line of it may be left from when the parts were
- * put together. @throws Error with one line
+ * Reads a script in order to run it. A missing include is only a warning, because the file may already be expanded and
+ * still contain the `@include` line.
+ *
+ * @throws Error with a one-line message if the file can't be read
  */
 export async function readScript(file: string): Promise<WholeScript> {
   const script = await readWhole(file, (each) => readText(each, 'the script'));

@@ -6,27 +6,37 @@ import { readFileSync } from 'node:fs';
 import { type ByteString, fromBuffer, fromText, isAscii, toText } from '../../base/bytes.ts';
 import { reasonOf } from '../../base/system-error.ts';
 
-/** The text of a file that an editor has open, saved or not; undefined for others. */
+/**
+ * Returns the current text of a file that is open in an editor, including unsaved changes, and undefined for other
+ * files.
+ */
 export type TextOf = (file: string) => string | undefined;
 
-/** Reads a file, or standard input for `-`; `what` says in messages what the file is. @throws Error with one line */
+/**
+ * Reads a file, or standard input for `-`. `what` describes the file in messages, as in "the script".
+ *
+ * @throws Error with a one-line message if the file can't be read
+ */
 export async function readText(file: string, what: string): Promise<ByteString> {
   return (await readEncoded(file, what)).text;
 }
 
-/** The same for a script that an editor may have open. */
+/** Reads a script, preferring the editor's text if the file is open. */
 export async function readOpen(file: string, textOf: TextOf): Promise<ByteString> {
   const open = textOf(file);
   return open === undefined ? readText(file, 'the script') : fromText(open);
 }
 
-/** The same, and whether the file has other bytes than its text: a mark, or UTF-16. */
+/**
+ * Like `readText`, but also returns whether the file needed decoding, because it has a byte-order mark or is UTF-16.
+ */
 export async function readEncoded(
   file: string,
   what: string,
 ): Promise<{ readonly text: ByteString; readonly isEncoded: boolean }> {
   try {
-    // Scripts are small and many: to wait for Node's threads takes several times as long as to read one.
+    // Read synchronously. Scripts are small and numerous, and a round trip to Node's thread pool takes several times as
+    // long as the read.
     const content = file === '-' ? await readStandardInput() : readFileSync(file);
     const text = decodeText(content);
     if (!isUtf8(text))
@@ -37,7 +47,10 @@ export async function readEncoded(
   }
 }
 
-/** Text in an old code page looks like binary data in a script, so it is only a warning. */
+/**
+ * Whether the bytes are valid UTF-8. A failure is only a warning, because a legacy code page can't be told apart from
+ * binary data in a script.
+ */
 function isUtf8(text: ByteString): boolean {
   return isAscii(text) || fromText(toText(text)) === text;
 }
@@ -50,7 +63,7 @@ async function readStandardInput(): Promise<Buffer> {
 
 type Encoding = 'utf-8' | 'utf-16le' | 'utf-16be' | 'utf-32';
 
-/** Byte-order marks, the longer ones first, because that of UTF-32LE begins like that of UTF-16LE. */
+/** The byte-order marks, longest first, because the UTF-32LE mark starts with the UTF-16LE mark. */
 const MARKS: readonly (readonly [mark: string, encoding: Encoding])[] = [
   ['\xff\xfe\0\0', 'utf-32'],
   ['\0\0\xfe\xff', 'utf-32'],
@@ -60,8 +73,9 @@ const MARKS: readonly (readonly [mark: string, encoding: Encoding])[] = [
 ];
 
 /**
- * Converts UTF-16 to UTF-8 and removes the byte-order mark; other bytes are not changed. @throws Error if the file
- * cannot be read
+ * Converts UTF-16 to UTF-8 and removes the byte-order mark. Other bytes are unchanged.
+ *
+ * @throws Error for UTF-32 or truncated UTF-16
  */
 export function decodeText(content: Buffer): ByteString {
   const head = fromBuffer(content.subarray(0, 4));
@@ -73,15 +87,15 @@ export function decodeText(content: Buffer): ByteString {
   return fromText((encoding === 'utf-16be' ? Buffer.from(body).swap16() : body).toString('utf16le'));
 }
 
-/** The same as text. Most files are UTF-8 without a mark, and need no step between. */
+/** Decodes a file to a string. Most files are UTF-8 without a byte-order mark, and take the fast path. */
 export function readAsText(content: Buffer): string {
   const [first = 0, second = 0] = content;
   return first > 0 && first < 0x80 && second > 0 ? content.utf8Slice() : toText(decodeText(content));
 }
 
 /**
- * UTF-16 without a mark is recognised by a letter and a NUL at the beginning, in either order, which other text never
- * has.
+ * Detects UTF-16 without a byte-order mark. It starts with an ASCII character and a NUL, in either order, which other
+ * text never does.
  */
 function unmarkedEncoding(head: ByteString): Encoding {
   if (/^[\t\n\r -~]\0(?!\0)/.test(head)) return 'utf-16le';

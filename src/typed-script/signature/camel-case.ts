@@ -1,6 +1,6 @@
-/** Names in JavaScript for what has another name elsewhere. */
+/** Converts file names and Lua names to JavaScript identifiers. */
 
-/** Words that cannot be the name of a variable in a module. */
+/** Words that can't be used as a variable name in a generated module. */
 const RESERVED = new Set(
   (
     'arguments await break case catch class const continue debugger default delete do else enum eval export exports extends ' +
@@ -12,7 +12,7 @@ const RESERVED = new Set(
 /** Converts `take-token` and `TAKE_TOKEN` to `takeToken`. */
 export function toCamelCase(name: string): string {
   const mixed = name === name.toUpperCase() ? name.toLowerCase() : name;
-  // macOS separates letters from their accents in the names of files.
+  // Normalise first, because macOS stores accented letters in file names in decomposed form.
   const [first = '', ...rest] = mixed.normalize('NFC').match(/[\p{L}\p{N}]+/gu) ?? [];
   const head = /^[A-Z0-9]+$/.test(first)
     ? first.toLowerCase()

@@ -1,16 +1,19 @@
-/** Names that comments give to keys and arguments: `-- KEYS[1]  the bucket (a hash …)` is about `bucket`. */
+/** Extracts parameter names from comments: `-- KEYS[1]  the bucket (a hash …)` gives the name `bucket`. */
 
-/** At most so many words are a name; more are a description. */
+/** A phrase with more words than this is a description, not a name. */
 const MAX_WORDS = 3;
 const FILLERS = /^(?:the|an?|is|are)$/i;
 
-/** The name, with spaces as `_`. `comments` are the texts of all comments of the script. */
+/**
+ * Returns the name that the comments give to a key or argument, with `_` between its words. `comments` is the text of
+ * all comments in the script.
+ */
 export function nameInComments(
   comments: string,
   list: 'KEYS' | 'ARGV',
   position: number,
 ): string | undefined {
-  // It begins the line, or follows another one: `KEYS[1] the bucket, KEYS[2] the queue`.
+  // The entry starts a line, or follows another entry, as in `KEYS[1] the bucket, KEYS[2] the queue`.
   const begin = '(?:^[-\\s*[=]*(?:(?:@\\w+|\\w+:|Input)[ \\t]+)?|[,;][ \\t]*(?:and[ \\t]+)?)';
   const type = '(?:(?:\\([^()\\n]*\\)|\\{[^{}\\n]*\\})[ \\t:=-]*)?';
   const element = `${begin}${list}\\[${position}\\][ \\t:=-]*${type}`;

@@ -1,36 +1,38 @@
-/** Infers the parameters of a script from how it uses KEYS and ARGV: their names, their types, and which may be missing. */
+/** Infers a script's parameters from how it uses KEYS and ARGV: their names, their types and which are optional. */
 import type { Assignment, Block, Expression, Local, Operation, Variable } from '../../lint/syntax/tree.ts';
 import { type Node, walk } from '../../lint/syntax/walk.ts';
 
 export type List = 'KEYS' | 'ARGV';
 
 export interface Found {
-  /** Of the first variable that gets it. */
+  /** The name of the first variable or table field that it is assigned to. */
   name: string | undefined;
   /** The script converts it to a number. */
   isNumber: boolean;
-  /** It may be a text that is no number, such as `''` or `+inf`. */
+  /** It may be a non-numeric string, such as `''` or `+inf`. */
   isText: boolean;
-  /** The script says what happens without it. */
+  /** The script handles the case where it is missing. */
   isOptional: boolean;
 }
 
-/** An element of KEYS or ARGV that an expression is made of. */
+/** The element of KEYS or ARGV that an expression derives from. */
 interface Use extends Partial<Omit<Found, 'name'>> {
   readonly list: List;
   readonly position: number;
-  /** Something else is made of it, which cannot be missing. */
+  /**
+   * The expression is a decoded or stringified form of the element, so testing it doesn't make the element optional.
+   */
   readonly isDecoded?: boolean;
 }
 
 export class WordUses {
   readonly #found = new Map<string, Found>();
-  /** Variables that have the value of one of them. */
+  /** The variables that hold an element of KEYS or ARGV. */
   readonly #variables = new Map<Variable, Use>();
-  /** Nodes whose meaning was clear from an outer one. */
+  /** Nodes that were already handled as part of their parent. */
   readonly #known = new Set<Expression>();
   readonly #counts = { KEYS: 0, ARGV: 0 };
-  /** The first position that is only used if the list is long enough. */
+  /** The first index that the script only uses after checking the length of KEYS or ARGV. */
   readonly #optionalFrom = { KEYS: Number.POSITIVE_INFINITY, ARGV: Number.POSITIVE_INFINITY };
   readonly #whole = new Set<List>();
 
@@ -41,16 +43,17 @@ export class WordUses {
   at(list: List, position: number): Found {
     const found = this.#entry(list, position);
     const isOptional = found.isOptional || position >= this.#optionalFrom[list];
-    // If the first of many is a number, it may mean something else than the others, or else be one of them.
+    // If the script also uses the whole list, an optional element may be the first of many variadic ones, so don't
+    // restrict it to numbers.
     return { ...found, isOptional, isText: found.isText || (isOptional && this.#whole.has(list)) };
   }
 
-  /** The last position that has a use of its own. */
+  /** Returns the highest constant index that the script uses. */
   count(list: List): number {
     return this.#counts[list];
   }
 
-  /** Not only elements with a constant position are used. */
+  /** Whether the script uses the list as a whole or with a non-constant index. */
   isWhole(list: List): boolean {
     return this.#whole.has(list);
   }
@@ -111,7 +114,7 @@ export class WordUses {
       this.#name(variable, { list: rest.list, position: rest.from + i });
   }
 
-  /** `{ id = ARGV[1] }` */
+  /** Names an element after the table field that it is stored in, as in `{ id = ARGV[1] }`. */
   #field(value: Expression, key: Expression | undefined): void {
     const use = this.#use(value);
     if (use !== undefined && key?.kind === 'string') this.#add(use).name ??= key.value;
@@ -123,7 +126,10 @@ export class WordUses {
     this.#add(use).name ??= variable.name;
   }
 
-  /** `ttl = tonumber(ttl)` is still that argument, and `ttl = 60` replaces it where it is missing. */
+  /**
+   * Tracks reassignments. The variable still refers to the same argument after `ttl = tonumber(ttl)`, or after a
+   * default such as `ttl = 60`.
+   */
   #assign({ targets, values }: Assignment): void {
     for (const [i, target] of targets.entries()) {
       const value = values[i];
@@ -135,8 +141,8 @@ export class WordUses {
   }
 
   /**
-   * What a condition asks for may be missing, unless the script gives up without it.
-   * `isNegated`: the condition holds if it is not there.
+   * Marks the elements that a condition tests as optional, unless the script aborts without them. `isEnd` means that
+   * the branch aborts the script, and `isNegated` that the condition is true if the element is missing.
    */
   #test(e: Expression, isEnd: boolean, isNegated = false): void {
     if (e.kind === 'group') this.#test(e.inner, isEnd, isNegated);
@@ -145,7 +151,7 @@ export class WordUses {
     else {
       const use = this.#use(e);
       if (use === undefined || use.isDecoded || (isNegated && isEnd)) return;
-      // `if tonumber(ARGV[1]) then` also asks whether it is a number.
+      // `if tonumber(ARGV[1]) then` also tests whether the argument is numeric, so it may be any string.
       this.#add({ ...use, isOptional: true, isText: e.kind === 'call' });
     }
   }
@@ -157,12 +163,12 @@ export class WordUses {
       this.#test(right, isEnd, isNegated);
     } else if (operator !== '==' && operator !== '~=') this.#testLength(e, isEnd, isNegated);
     else if (right.kind === 'nil') this.#test(left, isEnd, isNegated !== (operator === '=='));
-    // `if limit == '' then return … end`: other texts are not meant to come.
+    // In `if limit == '' then return … end`, the string is rejected as invalid, so the argument can still be a number.
     else if (isEnd && isWord(right) && isNegated === (operator === '~=')) this.#known.add(e);
     else this.#testLength(e, isEnd, isNegated);
   }
 
-  /** `#ARGV > 2` asks for the third. */
+  /** Handles length checks: `#ARGV > 2` makes the third and later arguments optional. */
   #testLength({ operator, left, right }: Operation, isEnd: boolean, isNegated: boolean): void {
     const list = left.kind === 'unary' && left.operator === '#' ? listOf(left.operand) : undefined;
     if (list === undefined || right.kind !== 'number') return;
@@ -188,7 +194,7 @@ export class WordUses {
       case 'binary': {
         const use = e.operator === 'or' ? this.#use(e.left) : undefined;
         if (use === undefined || use.isDecoded) return use;
-        // `tonumber(ARGV[1]) or ARGV[1]`
+        // `tonumber(ARGV[1]) or ARGV[1]` accepts any string, while any other fallback is a default value.
         const other = this.#use(e.right);
         const isSame = other?.list === use.list && other.position === use.position;
         return { ...use, ...(isSame ? { isText: true } : { isOptional: true }) };
@@ -219,12 +225,12 @@ function isGlobal(e: Expression, name: string): boolean {
   return e.kind === 'name' && e.variable === undefined && e.name === name;
 }
 
-/** A text that is no number. */
+/** Whether an expression is a non-numeric string literal. */
 function isWord(e: Expression): boolean {
   return e.kind === 'string' && (e.value.trim() === '' || Number.isNaN(Number(e.value)));
 }
 
-/** `unpack(ARGV)`, or `unpack(ARGV, 2)`. */
+/** Recognises `unpack(ARGV)` and `unpack(ARGV, 2)`. */
 function unpacked(e: Expression | undefined) {
   if (e?.kind !== 'call' || !isGlobal(e.callee, 'unpack')) return undefined;
   const [node, from, to] = e.args;
@@ -234,14 +240,14 @@ function unpacked(e: Expression | undefined) {
   return { list, node: node as Expression, from: from?.value ?? 1 };
 }
 
-/** `cjson.decode(ARGV[1])` is still that argument. */
+/** Recognises decoders such as `cjson.decode`, whose result still represents the argument. */
 function isDecoder(callee: Expression): boolean {
   return (
     callee.kind === 'index' && callee.key.kind === 'string' && /^(decode|unpack)$/.test(callee.key.value)
   );
 }
 
-/** Whether a block only ends the script: with an error, or with a reply for which no command is called. */
+/** Whether a block does nothing but abort the script, by raising an error or by returning without calling a command. */
 function givesUp({ statements: [first, second] }: Block): boolean {
   if (first === undefined || second !== undefined) return false;
   if (first.kind === 'call') return first.call.kind === 'call' && isGlobal(first.call.callee, 'error');

@@ -1,4 +1,4 @@
-/** Finds variables that are numbers at every time, such as those that count in a loop. */
+/** Finds the variables that always hold a number, such as a counter that a loop increments. */
 import type { Block, Expression, Variable } from '../../lint/syntax/tree.ts';
 import { walk } from '../../lint/syntax/walk.ts';
 
@@ -13,7 +13,8 @@ export function numberVariables(block: Block): ReadonlySet<Variable> {
           given.get(target.variable)?.push(node.values[i]);
   });
   const numbers = new Set(given.keys());
-  // One that is none may have been given to others.
+  // Repeat until nothing changes, because a variable that turns out not to be a number may have been assigned to
+  // others.
   for (let before = -1; before !== numbers.size; ) {
     before = numbers.size;
     for (const variable of numbers)

@@ -1,6 +1,6 @@
 /**
- * The names of keys and arguments. Most scripts give them one in a `local` (`local limit = tonumber(ARGV[1])`), others in a
- * comment (`-- KEYS[1]  the bucket`).
+ * Names a script's keys and arguments. Most scripts name them with a local variable (`local limit =
+ * tonumber(ARGV[1])`), and others in a comment (`-- KEYS[1] the bucket`).
  */
 import { toCamelCase } from './camel-case.ts';
 import { nameInComments } from './comment-name.ts';
@@ -9,9 +9,9 @@ import type { List, WordUses } from './infer.ts';
 export interface Parameter {
   /** In camel case, unique within the script. */
   readonly name: string;
-  /** The script takes nothing but numbers. */
+  /** The script only accepts a number here. */
   readonly isNumber: boolean;
-  /** The script says what happens without it, and no required one follows. */
+  /** The script handles its absence, and no required parameter follows it. */
   readonly isOptional: boolean;
 }
 

@@ -1,9 +1,9 @@
-/** The type of a reply in a client, from what is known of the Lua value. */
+/** Derives the TypeScript type of a script's reply from the inferred Lua values. */
 
 import type { Expression, TableConstructor, Variable } from '../../lint/syntax/tree.ts';
 import { ANY, FORM, formOf, TYPE, type Value } from '../../lint/value/value.ts';
 
-/** For what never is a reply: an error. */
+/** The type of an error reply, which rejects the promise instead of resolving it. */
 const NEVER = 'never';
 const UNKNOWN = 'unknown';
 const LIST = 'unknown[]';
@@ -15,11 +15,11 @@ export interface Returned {
 }
 
 export interface ReplyFacts {
-  /** What is known of the elements of tables in the script. */
+  /** The inferred values of the items in table constructors. */
   readonly values: ReadonlyMap<Expression, Value>;
   /** Variables that are always numbers. */
   readonly numbers: ReadonlySet<Variable>;
-  /** Whether callers always give the key or argument that is returned. */
+  /** Whether a value is a key or argument that callers must always pass. */
   readonly isGiven: (value: Value) => boolean;
 }
 
@@ -27,14 +27,14 @@ export function replyTypeOf(returned: readonly Returned[], facts: ReplyFacts): s
   return joined(returned.flatMap((each) => typesOf(each, facts)));
 }
 
-/** The members of its union. */
+/** Returns the members of the union type for one returned value. */
 function typesOf({ e, value }: Returned, facts: ReplyFacts): readonly string[] {
   if (isCounter(e, facts)) return ['number'];
   if (e?.kind === 'table' && formOf(value) === FORM.list) return [tupleOf(e, facts)];
   const types = typesThere(value, facts);
   if (value.types === ANY) return [UNKNOWN];
   const members: string[] = [];
-  // True becomes 1, and a number loses its fraction.
+  // Redis converts true to 1, and truncates numbers to integers.
   if ((types & (TYPE.number | TYPE.true)) !== 0) members.push('number');
   if ((types & TYPE.string) !== 0) members.push('string');
   if ((types & TYPE.table) !== 0) members.push(...tableTypes(value, facts));
@@ -46,7 +46,7 @@ function isCounter(e: Expression | undefined, { numbers }: ReplyFacts): boolean 
   return e?.kind === 'name' && e.variable !== undefined && numbers.has(e.variable);
 }
 
-/** A key or an argument that the function requires is there. */
+/** Returns a value's types, without nil if it is a required key or argument. */
 function typesThere(value: Value, { isGiven }: ReplyFacts): number {
   return isGiven(value) ? value.types & ~TYPE.nil : value.types;
 }
@@ -57,7 +57,7 @@ function tableTypes(value: Value, facts: ReplyFacts): readonly string[] {
   if (table?.kind === 'list') return [listOf(joined(typesOf({ e: undefined, value: table.element }, facts)))];
   const form = formOf(value);
   if ((form & FORM.other) !== 0) return [UNKNOWN];
-  // An error is none: it rejects.
+  // An error table adds no type, because it rejects the promise.
   return [...((form & FORM.status) === 0 ? [] : ['string']), ...((form & FORM.list) === 0 ? [] : [LIST])];
 }
 
@@ -65,7 +65,7 @@ function listOf(element: string): string {
   return element.includes(' | ') ? `(${element})[]` : `${element}[]`;
 }
 
-/** The reply ends before the first nil. */
+/** Returns the tuple type for a table constructor. Redis cuts off the reply at the first nil. */
 function tupleOf({ items }: TableConstructor, facts: ReplyFacts): string {
   const elements = items.filter(({ key }) => key === undefined).map((item) => item.value);
   const last = elements.at(-1);
@@ -79,7 +79,7 @@ function tupleOf({ items }: TableConstructor, facts: ReplyFacts): string {
     if (value.types === TYPE.nil) break;
     mayEnd ||= (typesThere(value, facts) & TYPE.nil) !== 0 && !isCounter(e, facts);
     const there = { ...value, types: value.types === ANY ? ANY : value.types & ~TYPE.nil };
-    // An error among other elements is one of them.
+    // An error inside an array doesn't reject the promise. It becomes an element of the array.
     const mayFail = (formOf(value) & FORM.error) !== 0;
     const shown = mayFail ? UNKNOWN : joined(typesOf({ e, value: there }, facts));
     types.push(mayEnd ? `${shown.includes(' | ') ? `(${shown})` : shown}?` : shown);
@@ -87,7 +87,7 @@ function tupleOf({ items }: TableConstructor, facts: ReplyFacts): string {
   return `[${types.join(', ')}]`;
 }
 
-/** A union, without what is said by another member. */
+/** Builds a union type, and drops the members that another member already covers. */
 function joined(types: readonly string[]): string {
   const members = new Set(types.filter((type) => type !== NEVER));
   if (members.has(UNKNOWN)) return UNKNOWN;

@@ -1,4 +1,7 @@
-/** What a script takes and returns, as far as its text shows it: for functions with types (`tidelock bundle`). */
+/**
+ * Infers a script's parameters and return type from its source, for the typed functions that `tidelock bundle`
+ * generates.
+ */
 import { type ByteString, bytes, toText } from '../../base/bytes.ts';
 import { StatementAnalyzer } from '../../lint/analysis/statement.ts';
 import { makeSandboxes } from '../../lint/sandbox/globals.ts';
@@ -15,19 +18,20 @@ import { type Returned, replyTypeOf } from './reply-type.ts';
 export interface Signature {
   readonly keys: readonly Parameter[];
   readonly args: readonly Parameter[];
-  /** The number of keys differs from call to call. */
+  /** The number of keys varies between calls. */
   readonly hasMoreKeys: boolean;
   readonly hasMoreArgs: boolean;
-  /** What clients return, as a type of TypeScript. */
+  /** The TypeScript type of the reply. */
   readonly reply: string;
 }
 
-/** More keys or arguments than that have no names. */
+/** Keys or arguments beyond this number don't get individual parameters. */
 const MAX_NAMED = 100;
 
 /**
- * Finds the signatures of scripts; undefined for a text that is not Lua, which `lintScript` explains.
- * `leastKeys`: how many keys a script has although it may not use them all, since they also say which node runs it.
+ * Returns a function that infers a script's signature. That function returns undefined for invalid Lua; use
+ * `lintScript` to find out why. `leastKeys` is the minimum number of keys: a script may take keys that it never uses,
+ * because they also select the cluster node.
  */
 export function signatureReader(): (source: ByteString, leastKeys?: number) => Signature | undefined {
   const { script: globals } = makeSandboxes();
@@ -56,7 +60,7 @@ export function signatureReader(): (source: ByteString, leastKeys?: number) => S
     if (analyzer.block(chunk.block)) returned.push({ e: undefined, value: NIL });
     const words = wordsOf(chunk.block, comments, analyzer.usages as [WordUsage, WordUsage], leastKeys);
     const facts = { values, numbers: numberVariables(chunk.block), isGiven: givenIn(words) };
-    // With redis.setresp, commands have other replies, and so have true and false.
+    // `redis.setresp` changes the types of command replies, and how true and false are converted.
     const reply = /\bsetresp\b/.test(source) ? 'unknown' : replyTypeOf(returned, facts);
     return { ...words, reply };
   };
@@ -85,7 +89,7 @@ function wordsOf(
   };
 }
 
-/** Whether a value is a key or an argument that callers must give, or the number in one. */
+/** Returns a test for whether a value is a required key or argument, possibly converted with `tonumber`. */
 function givenIn({ keys, args, hasMoreKeys }: Omit<Signature, 'reply'>): (value: Value) => boolean {
   return ({ word, sources }) => {
     const list = sources === SOURCE.args ? args : sources === SOURCE.keys && !hasMoreKeys ? keys : [];
@@ -96,7 +100,7 @@ function givenIn({ keys, args, hasMoreKeys }: Omit<Signature, 'reply'>): (value:
 }
 
 function read(source: ByteString): { readonly chunk: Chunk; readonly comments: string } | undefined {
-  // The first line may be `#!lua flags=…`.
+  // Strip a `#!lua` line, which isn't valid Lua.
   const { tokens, remarks, faultAt } = readTokens(source.replace(/^#[^\n]*/, ''));
   if (faultAt !== undefined) return undefined;
   try {

@@ -1,11 +1,11 @@
-/** Offers to run and debug each script, above it. Only an editor that knows these two commands gets them. */
+/** Shows "Run" and "Debug" above each script. Only editors that implement these two commands get the code lenses. */
 import type { CodeLens } from 'vscode-languageserver/node';
 import { isOfRedis } from '../../../project/check/redis-lua.ts';
 import { isProgram } from '../../../project/embedded/read-programs.ts';
 import { rangeOf } from '../project/location.ts';
 import type { Project } from '../project/project.ts';
 
-/** What the debugger takes as `program`, and where that begins. */
+/** A script's name as the debugger's `program` option expects it, and the line where the script starts. */
 interface Runnable {
   readonly program: string;
   readonly line: number;
@@ -30,7 +30,7 @@ function runnables(path: string, project: Project): readonly Runnable[] {
     .filter(({ unknown, isCertain }) => isCertain && unknown.length === 0);
   return scripts.flatMap(({ name, origins }) => {
     const first = origins.find(({ file }) => file === path);
-    // Without a name, only the one script of a file can be told from others.
+    // An unnamed script can only be addressed if it is the only one in its file.
     const program = scripts.length === 1 ? path : `${path}:${name}`;
     return first === undefined || (name === '' && scripts.length > 1) ? [] : [{ program, line: first.line }];
   });

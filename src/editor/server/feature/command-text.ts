@@ -1,10 +1,12 @@
-/** What an editor shows of a command: its syntax, what it does, replies and costs. */
+/**
+ * Builds the documentation that an editor shows for a command: its syntax, summary, return type and time complexity.
+ */
 import type { MarkupContent } from 'vscode-languageserver/node';
 import type { Command } from '../../../core/command/command.ts';
 import { replyText } from '../../../lint/editor/command.ts';
 import { usageOf } from '../../../lint/finding/usage.ts';
 
-/** `words`: those of the request, whose options may say more of the reply. */
+/** `words` are the command's arguments, because options such as GET can change the return type. */
 export function commandText(command: Command, words: readonly (string | undefined)[]): MarkupContent {
   const { summary, complexity, since, valkeySince, deprecated } = command;
   const origin = since === '' ? `Valkey ${valkeySince}` : `Redis ${since}`;

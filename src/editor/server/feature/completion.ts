@@ -1,4 +1,7 @@
-/** Completes the words of requests (commands, subcommands, and options in their place) and the names that a script has. */
+/**
+ * Completes command names, subcommands and options inside `redis.call(…)`, and the variables and library members in
+ * scope.
+ */
 import { type CompletionItem, CompletionItemKind } from 'vscode-languageserver/node';
 import { commandOf, nextAfter } from '../../../lint/editor/command.ts';
 import { type KnownName, namesAfter } from '../../../lint/editor/name.ts';
@@ -27,7 +30,9 @@ export async function completions(place: FilePlace, project: Project): Promise<r
   return [...words, ...names.map(({ name, kind }) => ({ label: name, kind: KINDS[kind] }))];
 }
 
-/** The same with what a command does: the editor asks for that when the user looks at it. */
+/**
+ * Adds the command's documentation to a completion item. The editor requests this when the user highlights the item.
+ */
 export function explained(item: CompletionItem, isMarkdown: boolean): CompletionItem {
   const words = typeof item.data === 'string' ? item.data.split('|') : [];
   const command = commandOf(words);
@@ -36,7 +41,10 @@ export function explained(item: CompletionItem, isMarkdown: boolean): Completion
   return { ...item, documentation: isMarkdown ? text : toPlainText(text) };
 }
 
-/** What a word of a request can be: nothing is known of one that is made of others. */
+/**
+ * Suggests values for the argument of `redis.call` at the cursor. There are none if the argument is a compound
+ * expression.
+ */
 function wordsAt(script: Script, offset: number, { words, index }: DraftRequest): readonly CompletionItem[] {
   const { text } = script;
   const written = text.slice(words[index]?.start, offset);
@@ -44,7 +52,7 @@ function wordsAt(script: Script, offset: number, { words, index }: DraftRequest)
   if (!isQuoted && !/^\s*\w*$/.test(written)) return [];
   const before = words.slice(0, index).map((word) => word.text);
   const isLowerCase = /[a-z]/.test(index === 0 ? written : (before[0] ?? ''));
-  // In a string of a program, the other quotes would end it.
+  // Use the quote style that the script already uses. In a JavaScript string, the other kind might end the string.
   const quote = isQuoted ? '' : (/['"]/.exec(text)?.[0] ?? "'");
   const range = rangeOf(spanOf(script, wordAround(text, offset, isQuoted)));
   const item = (name: string, more: Partial<CompletionItem>): CompletionItem => {
@@ -62,7 +70,7 @@ function wordsAt(script: Script, offset: number, { words, index }: DraftRequest)
   );
 }
 
-/** What a completion replaces: in quotes, all that is in them. */
+/** Returns the range that a completion replaces. Inside quotes, that starts right after the opening quote. */
 function wordAround(
   text: string,
   offset: number,

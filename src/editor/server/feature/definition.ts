@@ -1,4 +1,4 @@
-/** Where a local variable is declared, and which file a line includes. */
+/** Go to definition, for local variables and `@include` lines. */
 import type { Location } from 'vscode-languageserver/node';
 import { type NameUse, nameAt } from '../../../lint/editor/outline.ts';
 import type { FilePlace } from '../../../project/embedded/text.ts';
@@ -7,7 +7,7 @@ import { locationOf, type Span } from '../project/location.ts';
 import type { Project } from '../project/project.ts';
 import { spanOf } from '../project/script.ts';
 
-/** The declaration of the variable at a place, or the file that its line includes. */
+/** Returns the declaration of the variable at a position, or the file that an `@include` on that line refers to. */
 export async function definition(place: FilePlace, project: Project): Promise<Location | undefined> {
   const { files } = project;
   const part = includedBy(place.file, files.linesOf(place.file)[place.line - 1] ?? '');
@@ -19,7 +19,7 @@ export async function definition(place: FilePlace, project: Project): Promise<Lo
   return declared && locationOf(declared, files.uriOf(declared.start.file));
 }
 
-/** Where the local variable at a place is declared. */
+/** Returns the declaration of the local variable at a position. */
 export async function declarationAt(place: FilePlace, project: Project): Promise<Span | undefined> {
   const found = await project.at(place);
   if (found === undefined) return undefined;
@@ -28,7 +28,7 @@ export async function declarationAt(place: FilePlace, project: Project): Promise
   return use && spanOf(script, extentOf(use.variable.at, use));
 }
 
-/** Its name, as a part of a script. */
+/** Returns the range of a variable's name that begins at the offset `start`. */
 export function extentOf(
   start: number,
   { variable }: NameUse,

@@ -1,4 +1,4 @@
-/** What `tidelock lint` finds, as an editor shows it. */
+/** Lints an open file and converts the results to LSP diagnostics. */
 
 import { existsSync } from 'node:fs';
 import { type Diagnostic, DiagnosticSeverity, DiagnosticTag } from 'vscode-languageserver/node';
@@ -11,9 +11,9 @@ import { includedBy } from '../../../script/include/expand.ts';
 import { rangeOf } from '../project/location.ts';
 import type { Project } from '../project/project.ts';
 
-/** A part that many scripts include is checked in so many of them. */
+/** A file that many scripts include is checked in at most this many of them. */
 const MAX_WHOLES = 5;
-/** Rules about code that could be left out, which editors show in grey. */
+/** Rules that report unnecessary code, which editors grey out. */
 const UNNECESSARY = new Set<RuleName>(['unused-local', 'unreachable']);
 
 /** The linter's diagnostics for a file that the editor has open. */
@@ -30,7 +30,7 @@ export async function lintOpenFile(path: string, project: Project): Promise<read
   return diagnostics.filter(({ file }) => file === path);
 }
 
-/** Converts them to the protocol's form. */
+/** Converts the linter's diagnostics to LSP diagnostics, and adds an error for each missing `@include` file. */
 export function toDiagnostics(
   path: string,
   found: readonly FileDiagnostic[],
@@ -62,7 +62,7 @@ export function toDiagnostics(
   ];
 }
 
-/** Lines that include what is not there: such a script is not checked. */
+/** Finds the `@include` lines whose file doesn't exist. A script with such a line is not linted. */
 function missingParts(
   path: string,
   lines: readonly string[],
@@ -73,7 +73,7 @@ function missingParts(
   });
 }
 
-/** The end of the name, the string or the operator at a place. */
+/** Returns the end of the name, string or operator that starts at a position. */
 function endOf(
   { line, column }: Pick<FilePlace, 'line' | 'column'>,
   lines: readonly string[],

@@ -1,4 +1,4 @@
-/** Says what a command does, and what a variable is. */
+/** Hover text: the documentation of a command, or the inferred type of a variable. */
 import type { Hover, MarkupContent } from 'vscode-languageserver/node';
 import { commandOf } from '../../../lint/editor/command.ts';
 import { nameAt } from '../../../lint/editor/outline.ts';
@@ -39,7 +39,10 @@ function variableAt(script: Script, offset: number, { sandboxes }: Project): Mar
   };
 }
 
-/** The command, if this is a constant word of a request: its name, or an option. */
+/**
+ * Returns the command's documentation if the cursor is on a constant argument of `redis.call`, such as the name or an
+ * option.
+ */
 function commandAt(script: Script, offset: number): MarkdownHover | undefined {
   const request = requestAt(script.text, offset);
   const word = request?.words[request.index];

@@ -1,10 +1,11 @@
 /**
- * A script that does not compile cannot be checked, and while somebody types, it often does not. What was found before stays where its
- * lines are the same, so that findings do not come and go with each keystroke.
+ * A script that doesn't compile can't be linted, which is often the case while the user types. To keep diagnostics from
+ * flickering with each keystroke, this remembers the last successful check and keeps its diagnostics on unchanged
+ * lines.
  */
 import type { Diagnostic } from 'vscode-languageserver/node';
 
-/** A text that could be checked. */
+/** A version of a file and its diagnostics. */
 interface Checked {
   readonly lines: readonly string[];
   readonly diagnostics: readonly Diagnostic[];
@@ -13,7 +14,7 @@ interface Checked {
 export class LastFindings {
   readonly #checked = new Map<string, Checked>();
 
-  /** What to show of a Lua file that has these lines and findings now. */
+  /** Returns the diagnostics to show for a Lua file, given its current lines and diagnostics. */
   with(path: string, now: Checked, compiles: boolean): readonly Diagnostic[] {
     const last = this.#checked.get(path);
     if (compiles) {
@@ -28,7 +29,7 @@ export class LastFindings {
   }
 }
 
-/** The findings in lines before and after those that have changed. */
+/** Returns the old diagnostics that are before or after the edited lines, moved to their new line numbers. */
 function moved({ lines, diagnostics }: Checked, now: readonly string[]): readonly Diagnostic[] {
   const shorter = Math.min(lines.length, now.length);
   let before = 0;

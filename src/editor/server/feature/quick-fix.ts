@@ -43,7 +43,10 @@ function toAction({ title, edits }: Fix<FilePlace>, { files }: Project): CodeAct
   return { title, kind: CodeActionKind.QuickFix, edit: { changes }, isPreferred: true };
 }
 
-/** In a program, the text of a script stays as it is: there, the user writes the comment where it reads best. */
+/**
+ * Adds an ignore comment to the line. This is only offered in Lua files: in an embedded script it would change the
+ * script's text, so the user adds a JavaScript comment by hand.
+ */
 function silence(path: string, { range, code }: Diagnostic, { files }: Project): CodeAction {
   const { line } = range.start;
   const end = { line, character: (files.linesOf(path)[line] ?? '').trimEnd().length };

@@ -1,4 +1,4 @@
-/** Where a local variable is used, in all scripts that have its declaration. */
+/** Find references: every use of a local variable, in all scripts that contain its declaration. */
 import type { Location } from 'vscode-languageserver/node';
 import { type NameUse, outlineOf } from '../../../lint/editor/outline.ts';
 import type { FilePlace } from '../../../project/embedded/text.ts';
@@ -7,14 +7,20 @@ import type { Project } from '../project/project.ts';
 import { type Script, spanOf } from '../project/script.ts';
 import { declarationAt, extentOf } from './definition.ts';
 
-/** A script that has a variable, and the places of its name there. */
+/**
+ * The uses of a variable in one script. `names` lists all variable names in the script, and `own` those of this
+ * variable.
+ */
 export interface Occurrence {
   readonly script: Script;
   readonly names: readonly NameUse[];
   readonly own: readonly NameUse[];
 }
 
-/** All scripts with the variable at a place: that of a part is used in all that include it. */
+/**
+ * Finds the variable at a position in every script that contains it. A variable in an included file is part of each
+ * script that includes the file.
+ */
 export async function occurrences(place: FilePlace, project: Project): Promise<readonly Occurrence[]> {
   const declared = await declarationAt(place, project);
   if (declared === undefined) return [];
@@ -27,7 +33,7 @@ export async function occurrences(place: FilePlace, project: Project): Promise<r
   });
 }
 
-/** Their places in the user's files, each once. */
+/** Maps the occurrences to ranges in the user's files, without duplicates. */
 export function spansOf(found: readonly Occurrence[]): readonly Span[] {
   const all = found.flatMap(({ script, own }) => own.map((use) => spanOf(script, extentOf(use.at, use))));
   return [...new Map(all.map((span) => [JSON.stringify(span), span])).values()];

@@ -1,4 +1,4 @@
-/** Renames a local variable wherever it is used, unless a name would then mean another variable. */
+/** Renames a local variable everywhere, unless the new name would shadow or be shadowed by another variable. */
 import { ErrorCodes, ResponseError, type TextEdit, type WorkspaceEdit } from 'vscode-languageserver/node';
 import { type NameUse, outlineOf } from '../../../lint/editor/outline.ts';
 import type { FilePlace } from '../../../project/embedded/text.ts';
@@ -7,7 +7,10 @@ import { rangeOf } from '../project/location.ts';
 import type { Project } from '../project/project.ts';
 import { type Occurrence, occurrences, spansOf } from './reference.ts';
 
-/** @throws ResponseError for a name that is none, or that is another variable's there */
+/**
+ * @throws ResponseError if the new name is invalid or conflicts with another variable, or if there is no local variable
+ * here
+ */
 export async function rename(
   place: FilePlace,
   name: string,
@@ -32,7 +35,7 @@ function refusal(message: string): ResponseError<void> {
   return new ResponseError(ErrorCodes.InvalidRequest, message);
 }
 
-/** Whether each name means the same variable as before once this one has its new name. */
+/** Whether every name in the script still resolves to the same variable after the rename. */
 function staysSame(
   { script: { text }, names, own }: Occurrence,
   name: string,

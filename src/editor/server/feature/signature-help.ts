@@ -1,4 +1,4 @@
-/** Shows the syntax of the command whose request is being written, and which argument is next. */
+/** Signature help: shows the syntax of the command being typed, and highlights the current argument. */
 import type { SignatureHelp } from 'vscode-languageserver/node';
 import { argumentAt, commandOf } from '../../../lint/editor/command.ts';
 import { requestAt } from '../../../lint/editor/request.ts';

@@ -1,15 +1,18 @@
-/** Places and files in the words of the protocol: lines and columns from 0, and URIs. */
+/** Converts between our paths and 1-based positions, and the protocol's URIs and 0-based positions. */
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import type { Location, Position, Range } from 'vscode-languageserver/node';
 import type { FilePlace } from '../../../project/embedded/text.ts';
 
-/** The path of a file with `/`; for what is no file, such as a text without a name, the URI itself. */
+/**
+ * Converts a file URI to a path with forward slashes. Other URIs, such as that of an untitled document, are returned
+ * unchanged.
+ */
 export function pathOf(uri: string): string {
   if (!uri.startsWith('file:')) return uri;
   try {
     return fileURLToPath(uri).replaceAll('\\', '/');
   } catch {
-    return uri; // On another machine.
+    return uri; // The URI names a file on another machine.
   }
 }
 
@@ -25,7 +28,7 @@ export function placeOf(file: string, { line, character }: Position): FilePlace 
   return { file, line: line + 1, column: character + 1 };
 }
 
-/** What stands between two places of one file. */
+/** A range within one file. */
 export interface Span {
   readonly start: FilePlace;
   readonly end: FilePlace;

@@ -1,11 +1,11 @@
-/** The files that an editor has open: their texts, saved or not, under the paths that everything else here uses. */
+/** The files that are open in the editor, including unsaved changes, keyed by path instead of by URI. */
 import type { TextDocuments } from 'vscode-languageserver/node';
 import type { TextDocument } from 'vscode-languageserver-textdocument';
 import { pathOf, uriOf } from './location.ts';
 
 export class OpenFiles {
   readonly #documents: TextDocuments<TextDocument>;
-  /** The editor's own URIs, which may be written otherwise than ours. */
+  /** Maps each path to the editor's own URI for it, which may be encoded differently from the one we would build. */
   readonly #uris = new Map<string, string>();
 
   constructor(documents: TextDocuments<TextDocument>) {
@@ -20,7 +20,10 @@ export class OpenFiles {
     this.#uris.delete(this.pathOf(uri));
   }
 
-  /** A text without a name gets the ending that says what it is. */
+  /**
+   * Returns the path for a URI. An untitled document that isn't Lua gets the extension `.ts`, so that it is read as
+   * source code.
+   */
   pathOf(uri: string): string {
     const path = pathOf(uri);
     const isNamed = path !== uri || /\.\w+$/.test(path);
@@ -40,8 +43,8 @@ export class OpenFiles {
   }
 
   /**
-   * The text, changed so that our lines and columns are the editor's: a byte-order mark becomes a space, and a lone CR, which
-   * ends a line in the protocol, becomes LF.
+   * Returns a file's text, adjusted so that our lines and columns match the editor's. A byte-order mark becomes a
+   * space, and a lone CR, which ends a line in the protocol, becomes LF.
    */
   textOf(path: string): string | undefined {
     return this.documentOf(path)

@@ -1,4 +1,4 @@
-/** The user's files as an editor has them: which scripts there are at a place, and how they are checked. */
+/** The editor's workspace: finds the scripts at a position, and the lint configuration that applies to each file. */
 import { readFileSync, statSync } from 'node:fs';
 import { dirname, isAbsolute, join } from 'node:path';
 import { reasonOf } from '../../../base/system-error.ts';
@@ -15,7 +15,7 @@ import { includedFiles, readWhole } from '../../../script/include/expand.ts';
 import type { OpenFiles } from './open-files.ts';
 import { type Script, scriptInProgram, scriptOfFiles } from './script.ts';
 
-/** The Lua files of a folder: what they include, and their text. */
+/** The Lua files in a directory, each with its text and the files it includes. */
 type LuaFiles = ReadonlyMap<string, { readonly includes: readonly string[]; readonly text: string }>;
 
 export class Project {
@@ -23,7 +23,10 @@ export class Project {
   #sandboxes: Sandboxes | undefined;
   readonly #textOf: TextOf;
   readonly #warn: (message: string) => void;
-  /** What was said of the configuration: it is read again whenever a file is saved. */
+  /**
+   * The last warning about the configuration. The file is reread on every save, and the same warning shouldn't be
+   * repeated.
+   */
   #warning: string | undefined;
   #folders: readonly string[] = [];
   readonly #linters = new Map<string, Linters>();
@@ -35,18 +38,20 @@ export class Project {
     this.#warn = warn;
   }
 
-  /** What scripts have; made when it is first needed, so that an editor gets its first answer sooner. */
+  /**
+   * The globals that scripts can use. They are created on first use, so that the server answers `initialize` sooner.
+   */
   get sandboxes(): Sandboxes {
     return (this.#sandboxes ??= makeSandboxes());
   }
 
-  /** The folders that the editor has opened. */
+  /** Sets the editor's workspace folders. */
   open(folders: readonly string[]): void {
     this.#folders = [...folders].sort((a, b) => b.length - a.length);
     this.refresh();
   }
 
-  /** Files have changed on the disk: they are read again when they are needed. */
+  /** Clears the caches after files have changed on disk. */
   refresh(): void {
     this.#linters.clear();
     this.#luaFiles.clear();
@@ -75,18 +80,20 @@ export class Project {
     }
   }
 
-  /** Whether a header file around this one declares a name. */
+  /** Whether another Lua file in the workspace is a header (a file of declarations only) that declares this name. */
   isDeclaredAround(path: string, name: string): boolean {
     return [...this.#luaFilesAround(path)].some(
       ([file, { text }]) => file !== path && text.includes(name) && declaredByHeader(text).includes(name),
     );
   }
 
-  /** The files that are scripts with this one in them: those that include it, or itself. */
+  /**
+   * Returns the top-level scripts that include this file, directly or indirectly, or the file itself if there are none.
+   */
   wholesWith(path: string): readonly string[] {
     const files = this.#luaFilesAround(path);
     const found = new Set([path]);
-    // A set also gives what is added while it is gone through.
+    // Iterating a Set also visits the entries that are added during the loop.
     for (const part of found)
       for (const [file, { includes }] of files) if (includes.includes(part)) found.add(file);
     const included = new Set([...files.values()].flatMap(({ includes }) => includes));
@@ -94,20 +101,20 @@ export class Project {
     return wholes.length === 0 ? [path] : wholes;
   }
 
-  /** All scripts that a file has or is a part of. */
+  /** Returns the scripts that a file contains or is included in. */
   async scriptsWith(path: string): Promise<readonly Script[]> {
     if (isProgram(path)) return this.programScripts(path).map(scriptInProgram);
     const read = (file: string) => readOpen(file, this.#textOf);
     return Promise.all(this.wholesWith(path).map(async (file) => scriptOfFiles(await readWhole(file, read))));
   }
 
-  /** Those in the strings of a program. */
+  /** Returns the scripts embedded in the strings of a source file. */
   programScripts(path: string): readonly ProgramScript[] {
     const source = this.#textOf(path) ?? '';
     return readPrograms(new Map([[path, source]]), new Programs('.', this.#textOf));
   }
 
-  /** The script at a place, and the offset there. */
+  /** Returns the script at a position in a file, and the corresponding offset in the script. */
   async at(place: FilePlace): Promise<{ readonly script: Script; readonly offset: number } | undefined> {
     for (const script of await this.scriptsWith(place.file)) {
       const offset = script.offsetAt(place);
@@ -131,7 +138,7 @@ export class Project {
   }
 
   #readLuaFiles(folder: string): LuaFiles {
-    // A text without a name is in no folder.
+    // An untitled document has no directory.
     if (!isAbsolute(folder) || statSync(folder, { throwIfNoEntry: false })?.isDirectory() !== true)
       return new Map();
     const isOfProject = this.#folders.includes(folder);
@@ -143,7 +150,7 @@ export class Project {
           const text = this.#textOf(path) ?? readAsText(readFileSync(path));
           return [[path, { includes: includedFiles(path, text), text }] as const];
         } catch {
-          return []; // It has just been removed, or belongs to somebody else.
+          return []; // The file was just deleted, or we may not read it.
         }
       }),
     );

@@ -1,4 +1,4 @@
-/** A script as the server gets it, and where each of its characters stands in the user's files. */
+/** A script as it is sent to Redis, with a mapping between its offsets and positions in the user's files. */
 import { toText } from '../../../base/bytes.ts';
 import { asLua } from '../../../lint/syntax/hole.ts';
 import { assemble } from '../../../project/embedded/assembled.ts';
@@ -9,13 +9,13 @@ import type { Span } from './location.ts';
 
 export interface Script {
   readonly text: string;
-  /** Where the character at an offset stands. */
+  /** Returns the file position of the character at an offset. */
   placeOf(offset: number): FilePlace;
-  /** The offset of a place; undefined if it is not in the script. */
+  /** Returns the offset of a file position, or undefined if the position is outside the script. */
   offsetAt(place: FilePlace): number | undefined;
 }
 
-/** A script of Lua files: one, and those that it includes. */
+/** Builds the script for a Lua file with its includes expanded. */
 export function scriptOfFiles(whole: WholeScript): Script {
   const text = toText(whole.text);
   const starts = [0, ...[...text.matchAll(/\n/g)].map(({ index }) => index + 1)];
@@ -32,12 +32,12 @@ export function scriptOfFiles(whole: WholeScript): Script {
   };
 }
 
-/** A script in strings of a program. */
+/** Builds the script that is embedded in the strings of a source file. */
 export function scriptInProgram({ pieces }: ProgramScript): Script {
   return assemble(pieces, asLua);
 }
 
-/** Where a part of a script stands. */
+/** Maps a range in a script to a range in the user's file. */
 export function spanOf(
   script: Script,
   { start, end }: { readonly start: number; readonly end: number },
@@ -45,7 +45,10 @@ export function spanOf(
   return { start: script.placeOf(start), end: end === start ? script.placeOf(start) : after(script, end) };
 }
 
-/** The place after a character, also where a string of the program ends with it. */
+/**
+ * Returns the position right after the character at `end - 1`. The offset `end` itself may already map to another
+ * string.
+ */
 function after(script: Script, end: number): FilePlace {
   const last = script.placeOf(end - 1);
   return { ...last, column: last.column + 1 };
