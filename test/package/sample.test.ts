@@ -1,9 +1,9 @@
 /** Every TypeScript sample of the README and the manual compiles as a reader would have it: under `strict`, with the types that are published. */
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import ts from 'typescript';
 import { expect, it } from 'vitest';
+import { readGuides } from '../support/docs/page.ts';
 import { type PageProgram, programsOf } from '../support/docs/sample.ts';
 
 const ROOT = fileURLToPath(new URL('../..', import.meta.url));
@@ -19,12 +19,7 @@ const OPTIONS: ts.CompilerOptions = {
   noEmit: true,
 };
 
-function pages(): readonly string[] {
-  const manual = existsSync(join(ROOT, 'docs')) ? readdirSync(join(ROOT, 'docs')) : [];
-  return ['README.md', ...manual.filter((name) => name.endsWith('.md')).map((name) => `docs/${name}`)];
-}
-
-/** Compiles what stands in no file. */
+/** Compiles programs from memory, and returns the compiler's errors with their page and line. */
 function complaintsOf(programs: ReadonlyMap<string, PageProgram & { readonly page: string }>): string[] {
   const host = ts.createCompilerHost(OPTIONS);
   host.jsDocParsingMode = ts.JSDocParsingMode.ParseNone;
@@ -49,10 +44,10 @@ function complaintsOf(programs: ReadonlyMap<string, PageProgram & { readonly pag
   });
 }
 
-it('compiles every sample; what is the reader’s own is declared before it by <!-- given name: type -->', () => {
+it('compiles every TypeScript sample of the manual', () => {
   const programs = new Map(
-    pages().flatMap((page) =>
-      programsOf(readFileSync(join(ROOT, page), 'utf8')).map((program, number) => [
+    [...readGuides()].flatMap(([page, text]) =>
+      programsOf(text).map((program, number) => [
         join(ROOT, `${page.replace(/\W/g, '-')}-${number}.ts`),
         { ...program, page },
       ]),

@@ -1,7 +1,7 @@
 /**
- * The TypeScript samples of a page as one program: each sample stands in a block within that of the sample before it,
- * so that it can go on from there, or declare the same names anew. Imports are merged at the top. What belongs to the
- * reader is declared in a comment before the sample, which no rendered page shows: `<!-- given url: string -->`.
+ * Joins the TypeScript samples of a page into one program. Each sample is a block inside that of the previous one, so
+ * it can use or redeclare earlier names. Imports are merged at the top. A name that the reader is expected to supply is
+ * declared in a hidden comment before the sample: `<!-- given url: string -->`.
  */
 
 /** One fenced block, and where its code begins in the page, from 1. */
@@ -52,6 +52,7 @@ function samplesOf(page: string): readonly Sample[] {
 function joined(samples: readonly Sample[]): PageProgram {
   const isAlone = samples.length === 1;
   const imports = new Map<string, Set<string>>();
+  const otherImports = new Set<string>();
   const lines: { readonly text: string; readonly from: number }[] = [];
   for (const { line, code, given } of samples) {
     if (!isAlone) lines.push({ text: '{', from: 0 });
@@ -59,7 +60,8 @@ function joined(samples: readonly Sample[]): PageProgram {
     for (const [index, text] of code.entries()) {
       const { names, module } = IMPORT.exec(text)?.groups ?? {};
       if (names === undefined || module === undefined) {
-        lines.push({ text, from: line + index });
+        if (!text.startsWith('import ')) lines.push({ text, from: line + index });
+        else otherImports.add(text);
         continue;
       }
       const known = imports.get(module) ?? new Set();
@@ -69,9 +71,10 @@ function joined(samples: readonly Sample[]): PageProgram {
     }
   }
   if (!isAlone) for (const _ of samples) lines.push({ text: '}', from: 0 });
-  const heads = [...imports].map(
-    ([module, names]) => `import { ${[...names].join(', ')} } from '${module}';`,
-  );
+  const heads = [
+    ...[...imports].map(([module, names]) => `import { ${[...names].join(', ')} } from '${module}';`),
+    ...otherImports,
+  ];
   return {
     source: [...heads, 'export {};', ...lines.map(({ text }) => text)].join('\n'),
     lines: [...heads.map(() => 0), 0, ...lines.map(({ from }) => from)],

@@ -1,0 +1,108 @@
+/** Follows each page of the manual as a reader would, in a directory of its own, with the installed package. */
+import { spawnSync } from 'node:child_process';
+import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { transformSync } from 'esbuild';
+import { expect, it } from 'vitest';
+import { readGuides } from '../support/docs/page.ts';
+import { parseSteps, type ShellStep, type Step } from '../support/docs/walkthrough.ts';
+import { withoutCertificates } from '../support/environment.ts';
+import { ROOT } from '../support/project-files.ts';
+import { APP, tool } from './run.ts';
+
+/** Packages that only the recipes use. They are linked from the checkout, which is faster than installing them. */
+const LINKED = [
+  '@electric-sql/pglite',
+  '@upstash/ratelimit',
+  '@upstash/redis',
+  'bullmq',
+  'connect-redis',
+  'express',
+  'express-session',
+  'rate-limiter-flexible',
+];
+const TIMEOUT_MS = 100_000;
+
+const walkthroughs = [...readGuides()]
+  .map(([page, text]) => ({ page, steps: parseSteps(text) }))
+  .filter(({ steps }) => steps.some(({ kind }) => kind !== 'file'));
+
+it('runs the README, every quick start and every recipe with code', () => {
+  const expected = [...readGuides().keys()].filter((page) =>
+    /^README|quick-start|recipes\/(?!ci)/.test(page),
+  );
+  expect(walkthroughs.map(({ page }) => page)).toEqual(expect.arrayContaining(expected));
+});
+
+it.each(walkthroughs)('$page works as printed', ({ page, steps }) => {
+  const directory = createProject(page);
+  let output = '';
+  for (const step of steps) {
+    if (step.kind === 'output') for (const line of step.lines) expect(output).toContain(line);
+    else output = follow(step, directory);
+  }
+});
+
+function createProject(page: string): string {
+  // Hidden, so that the test runners of other tests don't collect its files.
+  const directory = join(APP, '.manual', page.replace(/\W/g, '-'));
+  for (const name of LINKED) {
+    const link = join(directory, 'node_modules', name);
+    mkdirSync(dirname(link), { recursive: true });
+    symlinkSync(join(ROOT, 'node_modules', name), link, 'junction');
+  }
+  writeFileSync(join(directory, 'package.json'), '{ "private": true }');
+  return directory;
+}
+
+/** Performs a step, and returns what it printed. Samples reach an embedded server, whatever address they name. */
+function follow(step: Exclude<Step, { kind: 'output' }>, directory: string): string {
+  const save = (name: string, text: string): void => writeFileSync(join(directory, name), text);
+  switch (step.kind) {
+    case 'file':
+      save(step.name, step.text);
+      return '';
+    case 'shell':
+      return runShell(step, directory);
+    case 'test':
+      save('sample.config.mjs', "export default { test: { setupFiles: ['tidelock/register'] } };");
+      save('sample.test.ts', step.text);
+      return runNode(
+        directory,
+        tool('vitest/vitest.mjs'),
+        'run',
+        '-c',
+        'sample.config.mjs',
+        'sample.test.ts',
+      );
+    case 'program': {
+      save('sample.mjs', transformSync(step.text, { loader: 'ts', target: 'node20' }).code);
+      const register = step.text.includes('new Engine') ? [] : ['--import', 'tidelock/register'];
+      const output = runNode(directory, ...register, 'sample.mjs');
+      expect(output.split('\n').slice(0, -1)).toEqual(step.prints);
+      return output;
+    }
+  }
+}
+
+function runNode(cwd: string, ...args: readonly string[]): string {
+  return check(spawnSync(process.execPath, args, processOptions(cwd)), 0);
+}
+
+function runShell({ text, input, needsServer, fails }: ShellStep, cwd: string): string {
+  const server = needsServer ? [tool('tidelock/dist/cli.js'), 'exec', '--'] : [];
+  const [command = '', ...args] = [...server, 'sh', '-ec', text];
+  return check(spawnSync(command, args, { ...processOptions(cwd), input }), fails ? 1 : 0);
+}
+
+function processOptions(cwd: string) {
+  // npx must not download anything that it doesn't find installed.
+  const env = { ...withoutCertificates(), NODE_OPTIONS: '', NO_COLOR: '1', npm_config_offline: 'true' };
+  return { cwd, env, encoding: 'utf8', timeout: TIMEOUT_MS } as const;
+}
+
+function check(result: { status: number | null; stdout: string; stderr: string }, exitCode: number): string {
+  const output = result.stdout + result.stderr;
+  expect(result.status, output).toBe(exitCode);
+  return output;
+}

@@ -1,0 +1,54 @@
+/**
+ * Reads a page of the manual as the steps that a reader would follow. HTML comments, which no rendered page shows,
+ * mark the blocks:
+ *
+ * - A block whose first line is a comment with a file name, such as `// app.mjs`, is saved under that name.
+ * - `<!-- run -->` runs the next block: shell commands, a Vitest file or a program. A line such as
+ *   `console.log(x); // 5` must print what its comment says.
+ * - Shell commands also take `run with a server`, `run, and expect a failure` and `run, and type: next, quit`.
+ * - `<!-- output -->` lists lines that the previous command must print, in any order.
+ */
+
+export type Step =
+  | { readonly kind: 'file'; readonly name: string; readonly text: string }
+  | { readonly kind: 'test'; readonly text: string }
+  | { readonly kind: 'program'; readonly text: string; readonly prints: readonly string[] }
+  | ShellStep
+  | { readonly kind: 'output'; readonly lines: readonly string[] };
+
+export interface ShellStep {
+  readonly kind: 'shell';
+  readonly text: string;
+  readonly input: string;
+  readonly needsServer: boolean;
+  readonly fails: boolean;
+}
+
+const BLOCK = /^(?:<!-- (?<mark>(?:run|output)\b[^\n]*) -->\n)?```(?<language>\w*)\n(?<text>.*?\n)```$/gms;
+const FILE_NAME = /^(?:\/\/|--) ([\w.-]+\.\w+)\n/;
+const PRINTED = /console\.log\(.*; \/\/ (.+)$/gm;
+
+export function parseSteps(page: string): readonly Step[] {
+  return [...page.matchAll(BLOCK)].flatMap(({ groups = {} }): Step[] => {
+    const { mark, language, text = '' } = groups;
+    if (mark === undefined) {
+      const name = FILE_NAME.exec(text)?.[1];
+      return name === undefined ? [] : [{ kind: 'file', name, text }];
+    }
+    if (mark === 'output') return [{ kind: 'output', lines: text.trimEnd().split('\n') }];
+    if (language === 'sh') return [parseShellStep(mark, text)];
+    if (text.includes("from 'vitest'")) return [{ kind: 'test', text }];
+    return [{ kind: 'program', text, prints: [...text.matchAll(PRINTED)].map(([, line = '']) => line) }];
+  });
+}
+
+function parseShellStep(mark: string, text: string): ShellStep {
+  const typed = mark.split('type: ')[1]?.split(', ') ?? [];
+  return {
+    kind: 'shell',
+    text,
+    input: typed.map((line) => `${line}\n`).join(''),
+    needsServer: mark.includes('with a server'),
+    fails: mark.includes('expect a failure'),
+  };
+}
