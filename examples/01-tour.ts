@@ -1,8 +1,7 @@
 /**
- * The tour: what the package does on its embedded default, with no server to install.
- * Several engines in the process, the shipped scripts, a real ioredis client whose concurrent callers meet in
- * two scripts, and a lock over five instances of which two die; the figures show that each script ran as one
- * unit, and what each costs.
+ * A tour of tidelock that needs no Redis server: engines inside the process, the bundled Lua scripts, a real ioredis
+ * client with 500 concurrent callers, and a lock on five servers, two of which crash. It ends with a few timings.
+ * Run: npm start
  */
 import { readFileSync } from 'node:fs';
 import { Redis } from 'ioredis';
@@ -14,12 +13,12 @@ const COMPARE_AND_DELETE = script('compare-and-delete');
 const TOKEN_BUCKET = script('token-bucket');
 const RESERVE_STOCK = script('reserve-stock');
 
-/** Prints a line, padded so that the figures stand under each other. */
+/** Prints a line, padded so that the values line up. */
 function show(what: string, figure: unknown): void {
   console.log(`  ${what.padEnd(58)} ${String(figure)}`);
 }
 
-/** Milliseconds that a piece of work takes, once it is warm. */
+/** Returns how many milliseconds the work takes, after one warm-up run. */
 async function timed(work: () => unknown): Promise<number> {
   await work();
   const start = performance.now();
@@ -31,13 +30,13 @@ console.log('\n1. Engines in the process');
 const [east, west] = [new Engine(), new Engine()];
 east.call('SET', 'city', 'Tōkyō');
 west.call('SET', 'city', 'Lisboa');
-show('two engines, two keyspaces', `${east.call('GET', 'city')} · ${west.call('GET', 'city')}`);
+show('each engine has its own data', `${east.call('GET', 'city')} · ${west.call('GET', 'city')}`);
 
 const sandbox = east.fork();
 sandbox.call('DEL', 'city');
-show('a fork is written to, the original keeps its key', east.call('EXISTS', 'city') === 1 ? 'kept' : 'lost');
+show('the original key, after deleting it in a fork', east.call('EXISTS', 'city') === 1 ? 'kept' : 'lost');
 
-console.log('\n2. Shipped Lua scripts');
+console.log('\n2. Bundled Lua scripts');
 east.call('SET', 'lock', 'mine', 'PX', 10_000);
 show('compare-and-delete with the wrong value', east.eval(COMPARE_AND_DELETE, ['lock'], ['theirs']));
 show('compare-and-delete with the right one', east.eval(COMPARE_AND_DELETE, ['lock'], ['mine']));
@@ -74,7 +73,7 @@ const answers = await Promise.all(
   Array.from({ length: CALLERS }, () => scripted.takeToken('api', 100, 10, 1_000, 1)),
 );
 show(
-  `rate limiter: ${CALLERS} callers, capacity 100, passed`,
+  `rate limiter: ${CALLERS} callers, capacity 100, requests passed`,
   answers.filter(([passed]) => passed === 1).length,
 );
 
@@ -86,12 +85,12 @@ const orders = await Promise.all(
 );
 const [cups, pots] = await redis.mget('stock:cup', 'stock:pot');
 show(
-  `stock: ${CALLERS} orders of 2 cups and 1 pot, reserved`,
+  `stock: ${CALLERS} orders of 2 cups and 1 pot, orders reserved`,
   orders.filter((answer) => answer === 'OK').length,
 );
 show('cups and pots left (300 − 2 × 120, 120 − 120)', `${cups} and ${pots}`);
 
-console.log('\n5. A lock over five instances: three here, two over TCP');
+console.log('\n5. A lock over five servers: three in process, two over TCP');
 const engines = Array.from({ length: 5 }, () => new Engine());
 const servers = await Promise.all(engines.slice(3).map((engine) => engine.listen({ port: 0 })));
 const remotes = servers.map(({ address }) => new Redis(`redis://${address}`).on('error', () => {}));
@@ -99,11 +98,11 @@ const locks = new Redlock([...engines.slice(0, 3), ...remotes]);
 const votes = (lock: Lock): number => lock.verdicts.filter(({ kind }) => kind === 'granted').length;
 
 const lasting = await locks.acquire('ledger');
-show(`a quorum of ${locks.quorum.votes} holds it, votes`, votes(lasting));
+show(`servers that granted the lock (${locks.quorum.votes} needed)`, votes(lasting));
 // A quorum is asked first; the others join a moment later.
 await new Promise((resolve) => setTimeout(resolve, 100));
 await Promise.all(servers.map((server) => server.close()));
-show('two of five are killed; extended all the same, ms left', Math.round(await lasting.extend()));
+show('ms left after extending it with two servers down', Math.round(await lasting.extend()));
 await lasting.release();
 
 const fence = new MemoryFence();
@@ -111,27 +110,30 @@ const ledger: string[] = [];
 const first = await locks.acquire('ledger', { ttlMs: 500 });
 fence.enter(first);
 await new Promise((resolve) => first.signal.addEventListener('abort', resolve));
-show('its holder sleeps until it is told', String(first.signal.reason.message));
+show('a holder that stops renewing is notified', String(first.signal.reason.message));
 const second = await locks.acquire('ledger');
 fence.enter(second);
 fence.run(second, () => ledger.push('second'));
-show('the next holder: votes, and a larger token', `${votes(second)}, ${second.token > first.token}`);
+show(
+  "the next holder's votes, and whether its token is larger",
+  `${votes(second)}, ${second.token > first.token}`,
+);
 try {
   fence.run(first, () => ledger.push('first, too late'));
 } catch (error) {
   if (!(error instanceof StaleToken)) throw error;
-  show('the late writer is stopped by its token; the ledger has', ledger.join());
+  show('the fence rejects the late write, so the ledger contains', ledger.join());
 }
 await second.release();
 const cycles = 500;
 const lockMs = await timed(async () => {
   for (let i = 0; i < cycles; i++) await (await locks.acquire('ledger')).release();
 });
-show('acquire and release with two of five dead', `${((lockMs * 1000) / cycles).toFixed(0)} µs`);
+show('acquire and release with two servers down', `${((lockMs * 1000) / cycles).toFixed(0)} µs`);
 await locks.close();
 for (const remote of remotes) remote.disconnect();
 
-console.log('\n6. Figures');
+console.log('\n6. Timings');
 const ROUNDS = 300_000;
 const callMs = await timed(() => {
   for (let i = 0; i < ROUNDS; i++) east.call('GET', 'hello');
@@ -143,7 +145,7 @@ const bucketMs = await timed(() => {
 });
 show('token bucket script, synchronous', `${((bucketMs * 1000) / SCRIPT_ROUNDS).toFixed(2)} µs each`);
 const pipelineMs = await timed(() => Promise.all(Array.from({ length: 20_000 }, () => redis.get('hello'))));
-show('GET through ioredis, in flight', `${(20_000 / pipelineMs).toFixed(0)} k/s`);
+show('GET through ioredis, concurrent', `${(20_000 / pipelineMs).toFixed(0)} k/s`);
 
 subscriber.disconnect();
 redis.disconnect();

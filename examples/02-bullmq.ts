@@ -1,13 +1,14 @@
 /**
- * Guest: BullMQ, unchanged. A queue and a worker pass 1,000 jobs with delays, retries and priorities, once
- * over a connection with no socket and once over TCP.
+ * BullMQ on tidelock: a queue and a worker process 1,000 jobs with delays, retries and priorities, first over an in-
+ * process connection and then over TCP.
+ * Run: npm run example -- examples/02-bullmq.ts
  */
 import { Queue, Worker } from 'bullmq';
 import { Redis } from 'ioredis';
 import { Engine } from 'tidelock';
 
 const JOBS = 1_000;
-/** Every so manyth job is delayed, is urgent, or fails once before it succeeds. */
+/** Every 10th job is delayed, every 7th is urgent, and every 13th fails once before it succeeds. */
 const DELAYED = 10;
 const URGENT = 7;
 const FLAKY = 13;

@@ -1,4 +1,7 @@
-/** Guest: rate-limiter-flexible, unchanged, on a client with no socket and a clock moved by hand. */
+/**
+ * Tests rate-limiter-flexible with a manual clock, so that its window passes without waiting.
+ * Run: npm run example -- examples/03-rate-limiter.ts
+ */
 import { Redis } from 'ioredis';
 import { RateLimiterRedis, type RateLimiterRes } from 'rate-limiter-flexible';
 import { Engine } from 'tidelock';
@@ -7,7 +10,7 @@ const engine = new Engine({ clock: 'manual' });
 const redis = new Redis(engine.ioredis());
 const limiter = new RateLimiterRedis({ storeClient: redis, points: 5, duration: 1, keyPrefix: 'login' });
 
-/** How many of ten attempts pass. */
+/** Makes ten attempts, and returns how many were allowed. */
 async function attempt(): Promise<number> {
   const results = await Promise.allSettled(Array.from({ length: 10 }, () => limiter.consume('alice')));
   return results.filter(({ status }) => status === 'fulfilled').length;

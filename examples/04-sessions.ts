@@ -1,4 +1,7 @@
-/** Guests: express-session and connect-redis on node-redis, over TCP. */
+/**
+ * Stores, reads and destroys an express-session session with connect-redis and node-redis.
+ * Run: npm run example -- examples/04-sessions.ts
+ */
 import { RedisStore } from 'connect-redis';
 import type { SessionData } from 'express-session';
 import { createClient } from 'redis';

@@ -1,4 +1,7 @@
-/** One engine, three clients: node-redis over TCP, ioredis over a unix socket, ioredis with no socket. */
+/**
+ * Connects three clients to one engine: node-redis over TCP, ioredis over a Unix socket, and ioredis without a socket.
+ * Run: npm run example -- examples/05-clients.ts
+ */
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Redis } from 'ioredis';

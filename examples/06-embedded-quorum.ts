@@ -1,6 +1,6 @@
 /**
- * A quorum of engines in one process: the same locks as over five servers, for tests and for services on one
- * machine.
+ * Locks on a quorum of in-process engines, which behave like five Redis servers. Use this in tests: these locks only
+ * exclude callers in the same process.
  * Run: npm run example -- examples/06-embedded-quorum.ts
  */
 import { Engine } from 'tidelock';
@@ -9,12 +9,12 @@ import { LockUnavailable, Redlock } from 'tidelock/redlock';
 const engines = Array.from({ length: 5 }, () => new Engine());
 const locks = new Redlock(engines, { ttlMs: 10_000 });
 
-/** Two accounts at once: all of them or none, whoever comes in whatever order. */
+/** Locks both accounts in one call, so that opposite transfers can't deadlock. */
 const balance = { alice: 100, bob: 100 };
 async function transfer(from: 'alice' | 'bob', to: 'alice' | 'bob', amount: number): Promise<void> {
   await using lock = await locks.acquire([`account:${from}`, `account:${to}`]);
   const [left, right] = [balance[from], balance[to]];
-  await new Promise(setImmediate); // somewhere else in the program; nobody else gets in between
+  await new Promise(setImmediate); // other transfers can run here, but they wait for the lock
   lock.ensureValid();
   balance[from] = left - amount;
   balance[to] = right + amount;
@@ -26,7 +26,7 @@ await Promise.all([
 ]);
 console.log(`after 50 transfers at once: alice ${balance.alice}, bob ${balance.bob}`);
 
-// Another process would be a Redlock of its own; a refusal says who holds the lock and for how long.
+// A second Redlock plays the part of another process. Its error contains each server's answer.
 const elsewhere = new Redlock(engines, { waitMs: 0 });
 const held = await locks.acquire('report');
 const refusal = await elsewhere.acquire('report').catch((error: unknown) => error);
@@ -35,7 +35,7 @@ if (refusal instanceof LockUnavailable)
 
 await held.release();
 const next = await elsewhere.acquire('report');
-console.log(`then given, with a larger token: ${next.token > held.token}`);
+console.log(`then granted, with a larger token: ${next.token > held.token}`);
 
 await Promise.all([locks.close(), elsewhere.close()]);
 await Promise.all(engines.map((engine) => engine.close()));

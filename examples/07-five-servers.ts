@@ -1,6 +1,6 @@
 /**
- * A quorum of five servers through ioredis. The servers are this package's own, so that the example runs
- * anywhere; put the ports of your five redis-servers on the command line instead.
+ * Locks on a quorum of five servers, through ioredis. The example starts its own servers so that it runs anywhere. To
+ * use five real ones, pass their ports as arguments.
  * Run: npm run example -- examples/07-five-servers.ts [port port port port port]
  */
 import { Redis } from 'ioredis';
@@ -12,12 +12,12 @@ const engines = given.length > 0 ? [] : Array.from({ length: 5 }, () => new Engi
 const servers = await Promise.all(engines.map((engine) => engine.listen({ port: 0 })));
 const ports = given.length > 0 ? given : servers.map(({ address }) => Number(address.split(':').at(-1)));
 
-// The clients stay yours. Errors of a connection are votes of its instance; the listener keeps ioredis quiet.
+// You own the clients. A server that is down counts as a refusal; the listener stops ioredis from logging it.
 const clients = ports.map((port) => new Redis(port).on('error', () => {}));
 const locks = new Redlock(clients, { ttlMs: 5_000, waitMs: 10_000 });
-console.log(`${locks.instances.length} instances, ${locks.quorum.votes} votes make a lock`);
+console.log(`${locks.instances.length} instances, ${locks.quorum.votes} votes needed for a lock`);
 
-/** The work of one worker: the lock is extended for as long as it takes, and tells of its end by a signal. */
+/** The lock is renewed for as long as a worker runs, and its signal aborts if it is lost. */
 let running = 0;
 let most = 0;
 const worker = (): Promise<void> =>
@@ -39,7 +39,7 @@ if (servers.length > 0) {
   await Promise.all(servers.slice(0, 2).map((server) => server.close()));
   const reducedMs = await work();
   console.log(`two servers gone: still at most ${most} at a time`);
-  // To wait for the dead would cost each worker the 200 ms that an instance has to answer.
+  // Waiting for the stopped servers would cost each worker the 200 ms timeout.
   console.log(reducedMs < wholeMs + 2_000 ? 'and no slower for it' : 'but slower');
 }
 

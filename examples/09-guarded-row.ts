@@ -1,6 +1,6 @@
 /**
- * A row of a real SQL database (SQLite, in the process) behind a fence: a worker that overslept its lock
- * cannot write over the one that came after it.
+ * Protects a SQL row (in SQLite) with a fencing token: a worker that was paused until its lock expired can't overwrite
+ * the work of the next holder.
  * Run: npm run example -- examples/09-guarded-row.ts
  */
 import initSqlJs from 'sql.js';
@@ -38,7 +38,7 @@ try {
   await fence.update(slow, order, { total: seenBySlow + 1 });
 } catch (error) {
   if (!(error instanceof StaleToken)) throw error;
-  console.log(`the one that overslept is turned away: ${error.message}`);
+  console.log(`the paused holder is rejected: ${error.message}`);
 }
 console.log(`nothing is lost: ${readTotal()}`);
 await quick.release();

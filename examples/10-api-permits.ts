@@ -1,6 +1,5 @@
 /**
- * An API that allows three calls at a time, over all processes: each takes a permit for its call, and nobody is
- * turned away by the API.
+ * Uses a semaphore to stay within an API's limit of three concurrent calls, across all processes.
  * Run: npm run example -- examples/10-api-permits.ts
  */
 import { Engine } from 'tidelock';
@@ -8,7 +7,7 @@ import { Redlock } from 'tidelock/redlock';
 
 const ALLOWED = 3;
 
-/** The API: it answers after a moment, and refuses what is beyond its limit. */
+/** A fake API, which answers after a moment and refuses calls beyond its limit. */
 const api = { running: 0, most: 0, refused: 0 };
 async function call(): Promise<void> {
   if (api.running === ALLOWED) {
@@ -21,7 +20,7 @@ async function call(): Promise<void> {
 }
 
 const engines = Array.from({ length: 3 }, () => new Engine());
-/** Each worker has locks of its own, as if it were a process. Elsewhere they are clients of Redis servers. */
+/** Each worker has its own Redlock, as a separate process would. In production, pass Redis clients instead. */
 const workers = Array.from({ length: 8 }, () => new Redlock(engines));
 
 await Promise.all(Array.from({ length: 40 }, call));

@@ -1,4 +1,7 @@
-/** Guest: Bull, unchanged. Its three kinds of clients have no socket. */
+/**
+ * Bull on tidelock: processes 200 jobs with delays and retries, over in-process connections.
+ * Run: npm run example -- examples/11-bull.ts
+ */
 import Bull from 'bull';
 import { Redis } from 'ioredis';
 import { Engine } from 'tidelock';

@@ -1,4 +1,7 @@
-/** Guests: express-rate-limit with its store for Redis, on a client with no socket and a clock moved by hand. */
+/**
+ * Tests express-rate-limit and its Redis store with a manual clock, so that the window passes without waiting.
+ * Run: npm run example -- examples/12-express-rate-limit.ts
+ */
 import { once } from 'node:events';
 import type { AddressInfo } from 'node:net';
 import express from 'express';

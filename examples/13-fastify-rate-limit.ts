@@ -1,4 +1,7 @@
-/** Guest: @fastify/rate-limit, unchanged, on a client with no socket and a clock moved by hand. */
+/**
+ * Tests @fastify/rate-limit with a manual clock, so that the window passes without waiting.
+ * Run: npm run example -- examples/13-fastify-rate-limit.ts
+ */
 import rateLimit from '@fastify/rate-limit';
 import { fastify } from 'fastify';
 import { Redis } from 'ioredis';

@@ -1,4 +1,7 @@
-/** Guest: Keyv with its store for Redis, which speaks through node-redis over TCP. */
+/**
+ * Tests the expiry of a Keyv cache with a manual clock. Keyv's Redis store connects with node-redis over TCP.
+ * Run: npm run example -- examples/14-keyv.ts
+ */
 import KeyvRedis, { Keyv } from '@keyv/redis';
 import { Engine } from 'tidelock';
 

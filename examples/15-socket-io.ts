@@ -1,4 +1,7 @@
-/** Guests: two Socket.IO servers that reach each other's clients through @socket.io/redis-adapter, with no socket to Redis. */
+/**
+ * Connects two Socket.IO servers through @socket.io/redis-adapter, so that each can send to the other's clients.
+ * Run: npm run example -- examples/15-socket-io.ts
+ */
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
@@ -25,7 +28,7 @@ async function start(): Promise<{ node: Server; url: string }> {
 }
 
 const [east, west] = [await start(), await start()];
-// What is sent before the other server listens is lost.
+// Wait until both servers have subscribed, because earlier messages would be lost.
 while ((await east.node.of('/').adapter.serverCount()) < 2)
   await new Promise((resolve) => setTimeout(resolve, 10));
 west.node.on('connection', (socket) => void socket.join('news'));

@@ -1,6 +1,7 @@
 /**
- * BullMQ on a Redis Cluster that fails: while a worker passes 300 jobs, the master of the queue is killed, and then the
- * queue's slot moves to another node. No job is lost.
+ * BullMQ on a failing Redis Cluster: while a worker processes 300 jobs, the queue's master is killed, and then its
+ * hash slot moves to another node. No job is lost.
+ * Run: npm run example -- examples/16-bullmq-cluster.ts
  */
 import { Queue, Worker } from 'bullmq';
 import { Redis } from 'ioredis';
@@ -33,7 +34,7 @@ const worker = new Worker<{ n: number }>(
     maxStalledCount: 5,
   },
 );
-// Connections break when a node is killed; BullMQ tells of it and goes on.
+// Connections break when a node is killed; BullMQ reports that and continues.
 worker.on('error', () => {});
 queue.on('error', () => {});
 worker.on('completed', () => {

@@ -1,11 +1,11 @@
 /**
- * A script of one's own, before it is trusted: checked without running it, then run, with a look at what never ran.
+ * Lints a Lua script, fixes it, and then runs it with coverage to find the branches that weren't tested.
  * Run: npm run example -- examples/17-check-a-script.ts
  */
 import { Engine } from 'tidelock';
 import { lintScript } from 'tidelock/lint';
 
-/** Gives each visitor of a shop one coupon, as long as there are some. */
+/** Gives each visitor one coupon, until none are left. */
 const draft = `
 local left = redis.call('GET', KEYS[1])
 if left == nil then return 'closed' end

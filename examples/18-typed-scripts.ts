@@ -1,6 +1,6 @@
 /**
- * One rate limiter for every client: the token bucket that the package ships, as a function with types. For many scripts,
- * `tidelock bundle lua --out src/scripts.ts` writes such definitions.
+ * Wraps the bundled token bucket script in a typed function, and calls it on an engine, ioredis and node-redis.
+ * `tidelock bundle lua --out src/scripts.ts` generates such definitions for all your scripts.
  * Run: npm run example -- examples/18-typed-scripts.ts
  */
 import { readFileSync } from 'node:fs';

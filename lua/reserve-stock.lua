@@ -1,5 +1,5 @@
 -- Reserves stock of several items for one order: all of them or none.
--- KEYS[1..n]    the stock counters, one an item
+-- KEYS[1..n]    the stock counters, one for each item
 -- KEYS[n+1]     the order (a hash of item key to quantity)
 -- ARGV[1..n]    the quantities wanted
 -- Returns       'OK', or the key of the first item that does not have enough.

@@ -1,7 +1,7 @@
 -- Rate limiter: a bucket that refills at a steady rate and lets a request pass while it holds enough.
 -- KEYS[1]  the bucket (a hash with fields tokens and at_ms)
 -- ARGV[1]  capacity, tokens
--- ARGV[2]  refill rate, tokens a second
+-- ARGV[2]  refill rate, tokens per second
 -- ARGV[3]  the time of the caller, ms; all callers of one bucket must use one clock
 -- ARGV[4]  tokens that this request costs
 -- Returns  {1, tokens left} when it passes, {0, ms to wait until it would} when it does not.
