@@ -21,6 +21,8 @@ const LINKED = [
   'express-session',
   'rate-limiter-flexible',
 ];
+/** Like redis-cli, `tidelock eval` prints the type of a reply only in a terminal. */
+const REPLY_TYPE = /^\((error|integer)\) /;
 const TIMEOUT_MS = 100_000;
 
 const walkthroughs = [...readGuides()]
@@ -38,8 +40,8 @@ it.each(walkthroughs)('$page works as printed', ({ page, steps }) => {
   const directory = createProject(page);
   let output = '';
   for (const step of steps) {
-    if (step.kind === 'output') for (const line of step.lines) expect(output).toContain(line);
-    else output = follow(step, directory);
+    if (step.kind !== 'output') output = follow(step, directory);
+    else for (const line of step.lines) expect(output).toContain(line.replace(REPLY_TYPE, ''));
   }
 });
 
