@@ -1,74 +1,74 @@
 /**
- * What the page and its worker tell each other. The page draws and the worker has the engine, so that no script, however long
- * it runs, keeps the page from answering. All values are plain: they are copied.
+ * The messages between the page and its web worker. The engine runs in the worker, so a long-running script never
+ * freezes the page. All values are plain data, because `postMessage` clones them.
  */
 
-/** All that the outcome of a script depends on. */
+/** Everything that determines the result of a run. */
 export interface Input {
   readonly script: string;
-  /** The name of the function to call, where the script is a library. */
+  /** The function to call, if the script is a function library. */
   readonly functionName: string;
-  /** Words as redis-cli reads them. */
+  /** The keys, separated and quoted as in redis-cli. `args` has the same format. */
   readonly keys: string;
   readonly args: string;
-  /** The commands that fill the data before the script, one a line. */
+  /** The setup commands that run before the script, one per line. */
   readonly data: string;
-  /** The server to behave like; empty: Redis 7.0 with the commands of newer versions. */
+  /** The server version to imitate. Empty means Redis 7.0 plus the commands of newer versions. */
   readonly server: string;
-  /** The time of the engine, ms since the epoch. */
+  /** The time of the engine's frozen clock, in milliseconds since the epoch. */
   readonly nowMs: number;
 }
 
-/** Data that were there before, with the bytes of strings as characters. */
+/** Initial data from `--data` or from a test. Strings are binary, with one character per byte. */
 export interface Dataset {
-  /** As RESTORE takes them; a time to live of 0 is none. */
+  /** The arguments for RESTORE. A `ttlMs` of 0 means that the key has no TTL. */
   readonly keys: readonly { readonly name: string; readonly payload: string; readonly ttlMs: number }[];
-  /** The libraries, as FUNCTION RESTORE takes them. */
+  /** The function libraries, as a payload for FUNCTION RESTORE. */
   readonly functions: string;
 }
 
-/** What `tidelock play` serves besides the page. */
+/** The user's files and data, which `tidelock play` serves next to the page. */
 export interface Project {
   /** The paths of scripts that can be opened and saved. */
   readonly files: readonly string[];
-  /** A call to begin with. */
+  /** The script, keys and arguments to open first. */
   readonly input?: Partial<Input>;
   readonly dataset?: Dataset;
 }
 
-/** A command of the script. */
+/** A Redis command that the script called. */
 export interface Command {
-  /** How many lines had begun when it was called. */
+  /** The step during which the command was called. Each executed line is one step. */
   readonly step: number;
   readonly line: number;
   readonly words: string;
   readonly reply: string;
   readonly isWrite: boolean;
-  /** What it has changed, as a command, where this is another one: `SREM` for `SPOP`. */
+  /** The command as it would be replicated, if that differs: for example, `SREM` for `SPOP`. */
   readonly effect?: string;
 }
 
 export type Change = 'new' | 'gone' | 'changed';
 
-/** A part of a value: a field, a member, an element; or the whole of a string. */
+/** One row of a key's value: a hash field, a set member, a list element, a stream entry, or a whole string. */
 export interface Part {
-  /** The field, member or id; empty for elements and strings. */
+  /** The field, member or stream ID. Empty for list elements and strings. */
   readonly name: string;
   readonly text: string;
-  /** The text before the script, where it has changed. */
+  /** The value before the script ran, if it has changed. */
   readonly before?: string;
   readonly change?: Change;
 }
 
-/** A key, compared with how it was before the script. */
+/** A key, compared with its state before the script ran. */
 export interface Key {
   readonly name: string;
   readonly type: string;
   readonly size: number;
-  /** How long it lives; undefined: for ever. */
+  /** Undefined if the key has no TTL. */
   readonly ttlMs?: number;
   readonly change?: Change;
-  /** What changed comes before what did not, where there is not room for all. */
+  /** The rows to show. If not all fit, changed rows take priority. */
   readonly parts: readonly Part[];
   readonly hiddenParts: number;
 }
@@ -80,65 +80,65 @@ export interface KeyList {
   readonly hiddenKeys: number;
 }
 
-/** A moment of the run: before a line, or after the last one. */
+/** The state at one step of a run: before a line runs, or after the script has finished. */
 export interface Moment extends KeyList {
-  /** From 1; the last one is the end of the script. */
+  /** Starts at 1. The last step is the end of the script. */
   readonly step: number;
-  /** The line that comes next; undefined at the end. */
+  /** The line that will run next. Undefined once the script has finished. */
   readonly line?: number;
-  /** The function that runs, where it is not the script itself. */
+  /** The Lua function that is running. Undefined at the script's top level. */
   readonly functionName?: string;
   readonly variables: readonly { readonly name: string; readonly text: string }[];
-  /** How many commands were called before. */
+  /** The number of commands called before this step. */
   readonly commandCount: number;
 }
 
-/** A run of the script from its start to its end, or to where it was stopped. */
+/** The result of running a script until it finished or was stopped. */
 export interface Run {
   readonly steps: number;
-  /** As redis-cli prints it; undefined where the script was stopped. */
+  /** The reply, formatted as by redis-cli. Undefined if the script was stopped. */
   readonly reply?: string;
   readonly isError: boolean;
-  /** The script is a library, one of whose functions is called. */
+  /** Whether the script is a function library, which is run with FCALL. */
   readonly isLibrary: boolean;
-  /** Why it was stopped before its end. */
+  /** A message that explains why the script was stopped early. */
   readonly stopped?: string;
-  /** The first ones. */
+  /** The first commands that the script called. `commandCount` is the total. */
   readonly commands: readonly Command[];
   readonly commandCount: number;
-  /** What it wrote with redis.log and redis.debug. */
+  /** The output of `redis.log` and `redis.debug`. */
   readonly printed: readonly string[];
-  /** Commands for the data that failed. */
+  /** An error message for each setup command that failed. */
   readonly dataErrors: readonly string[];
 }
 
-/** In which lines a script spends its time: a share from 0 to 1 for each. */
+/** The profiler's result: each line's share of the run time, from 0 to 1. */
 export interface Timing {
   readonly runs: number;
   readonly lines: readonly { readonly line: number; readonly share: number }[];
 }
 
-/** A mistake that was found without running the script. */
+/** A lint diagnostic. */
 export interface Finding {
   readonly line: number;
   readonly column: number;
   readonly severity: 'error' | 'warning';
   readonly message: string;
-  /** Changes of the script that remove it. */
+  /** A quick fix, as edits to the script. */
   readonly cure?: {
     readonly title: string;
     readonly edits: readonly { readonly start: number; readonly end: number; readonly text: string }[];
   };
 }
 
-/** What a word can become. */
+/** Completions for the word at the cursor. */
 export interface Proposals {
-  /** Where the word begins. */
+  /** The offset at which the word starts. */
   readonly from: number;
   readonly names: readonly { readonly name: string; readonly code?: string; readonly text?: string }[];
 }
 
-/** What something in the script is, from `start` to `end`. */
+/** The hover tooltip for the part of the script from `start` to `end`. */
 export interface Explanation {
   readonly start: number;
   readonly end: number;
@@ -146,26 +146,26 @@ export interface Explanation {
   readonly text: string;
 }
 
-/** A question about a place in a script. */
+/** A request for editor help at an offset in a script. */
 export interface Question {
-  /** `usage`: of the command that a line begins with. */
+  /** `usage` asks for the syntax of the command being typed in the console. `script` is then the console's line. */
   readonly about: 'completion' | 'explanation' | 'usage';
   readonly script: string;
   readonly at: number;
 }
 
-/** `id` numbers the inputs: an answer about an older one is of no use any more. */
+/** Messages to the worker. `id` increases with each run, so that answers about an older run can be ignored. */
 export type ToWorker =
   | { readonly kind: 'load'; readonly dataset: Dataset }
   | { readonly kind: 'run'; readonly id: number; readonly input: Input }
   | { readonly kind: 'check'; readonly id: number; readonly input: Input }
   | { readonly kind: 'go'; readonly id: number; readonly step: number }
-  /** To the next time that a line begins; after the last one, to the first. */
+  /** Goes to the next execution of a line, wrapping around to the first. */
   | { readonly kind: 'seek'; readonly id: number; readonly line: number }
   | { readonly kind: 'stop' }
   | { readonly kind: 'time'; readonly id: number; readonly input: Input }
   | { readonly kind: 'type'; readonly client: number; readonly line: string }
-  /** A client sends the script of the page. */
+  /** Runs the editor's script from one of the console's clients. */
   | { readonly kind: 'eval'; readonly client: number; readonly input: Input }
   | { readonly kind: 'ask'; readonly number: number; readonly question: Question };
 

@@ -1,18 +1,17 @@
 /**
- * CRC-64 with the Jones polynomial, which is at the end of RDB files and DUMP payloads: reflected input and output,
- * initial value 0. It is computed with two 32-bit halves, because BigInt would take about fifty times as long. Four
- * bytes are processed at a time ("slicing"), which takes half the time.
+ * CRC-64 with the Jones polynomial (reflected input and output, initial value 0), the checksum at the end of RDB files
+ * and DUMP payloads. It is computed in two 32-bit halves, because BigInt would be about fifty times slower.
+ * Slicing-by-4 halves the time again.
  */
 
-/** 0xad93d23594c935a9 with its bits in reverse. */
+/** The polynomial 0xad93d23594c935a9, bit-reversed. */
 const POLYNOMIAL_HIGH = 0x95ac9329;
 const POLYNOMIAL_LOW = 0xac4bc9b5;
 /** How many bytes are processed at a time. */
 const SLICE = 4;
 
 /**
- * For each position in a slice, 256 entries with what a byte there adds to the checksum; the last position comes
- * first.
+ * The lookup tables for slicing-by-4: 256 entries for each byte position in a slice, starting with the last position.
  */
 interface Tables {
   readonly high: Int32Array;
@@ -47,7 +46,7 @@ function makeTables(): Tables {
   return { high, low };
 }
 
-/** The checksum of bytes that come in pieces. */
+/** Computes a checksum incrementally, chunk by chunk. */
 export class Crc64 {
   #high = 0;
   #low = 0;
@@ -85,7 +84,7 @@ export class Crc64 {
     return this;
   }
 
-  /** The checksum as it is in files: eight bytes, the lowest first. */
+  /** Returns the checksum as it is stored in files: eight bytes, little-endian. */
   digest(): Buffer {
     const digest = Buffer.alloc(8);
     digest.writeInt32LE(this.#low, 0);

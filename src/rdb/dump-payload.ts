@@ -1,6 +1,6 @@
 /**
- * The format of DUMP and FUNCTION DUMP: content in RDB encoding, then two bytes with the version and eight with a
- * checksum, so that RESTORE refuses payloads that are incomplete, changed, or from a newer server.
+ * The payload format of DUMP and FUNCTION DUMP: RDB-encoded content, a two-byte RDB version and an eight-byte checksum.
+ * The footer lets RESTORE reject payloads that are truncated, modified or from a newer server.
  */
 import { type ByteString, bytes, toBuffer } from '../base/bytes.ts';
 import { Crc64 } from './crc64.ts';
@@ -8,17 +8,20 @@ import { TYPE } from './rdb-format.ts';
 import { type RdbDialect, REDIS_7_0, wordOf } from './rdb-version.ts';
 
 const VERSION_LENGTH = 2;
-/** The size of version and checksum. */
+/** The size of the version and the checksum together, in bytes. */
 export const FOOTER_LENGTH = VERSION_LENGTH + 8;
 
-/** The types of hashes with fields that expire, of Redis, and that of vector sets: 7.0 does not know them. */
+/**
+ * The types that Redis 7.0 doesn't know, and that therefore need a newer version number: hashes with field TTLs, and
+ * vector sets.
+ */
 const NEWER_TYPES: ReadonlySet<number | undefined> = new Set([
   TYPE.hashExpiring,
   TYPE.hashListpackExpiring,
   TYPE.module,
 ]);
 
-/** The content with its footer. */
+/** Appends the version and checksum to the content. */
 export function sealPayload(content: Uint8Array, dialect = REDIS_7_0): ByteString {
   const { length } = content;
   const sealed = Buffer.allocUnsafe(length + FOOTER_LENGTH);
@@ -30,12 +33,12 @@ export function sealPayload(content: Uint8Array, dialect = REDIS_7_0): ByteStrin
 }
 
 export interface OpenPayload {
-  /** With the footer. */
+  /** The payload's bytes, including the footer. */
   readonly content: Buffer;
   readonly isValkey: boolean;
 }
 
-/** Undefined when the version or the checksum of the payload are wrong. */
+/** Verifies a payload's footer. Returns undefined if the version is too new or the checksum is wrong. */
 export function openPayload(payload: ByteString, { takes }: RdbDialect = REDIS_7_0): OpenPayload | undefined {
   if (payload.length < FOOTER_LENGTH) return undefined;
   const content = toBuffer(payload);

@@ -1,10 +1,10 @@
 /**
- * LZF: compresses strings in RDB files and DUMP payloads. The result has the same bytes as that of the server's copy
- * of LibLZF (the variant "very fast", with a table of 2^16 slots).
+ * LZF compression, for strings in RDB files and DUMP payloads. The output is byte-identical to that of the LibLZF
+ * bundled with Redis (the "very fast" variant, with a hash table of 2^16 slots).
  *
- * The format: a byte n below 32 means that n + 1 literal bytes follow. Any other byte begins a reference to earlier
- * bytes: its upper three bits are the length minus 2 (if they are 7, the next byte is added), and its lower five bits
- * with the last byte are the distance minus 1.
+ * In the format, a control byte n below 32 is followed by n + 1 literal bytes. Any other control byte starts a
+ * back-reference. Its upper three bits are the length minus 2 (if they are 7, the next byte is added). Its lower five
+ * bits, together with the reference's last byte, are the distance minus 1.
  */
 
 const TABLE_BITS = 16;
@@ -15,34 +15,40 @@ const MAX_MATCH = 2 ** 8 + 2 ** 3;
 /** References whose length minus 2 is at least this have an additional byte for the length. */
 const LONG_REFERENCE = 7;
 /**
- * A match does not include the last two bytes. C compares this many bytes without checking for the end, if there are
- * so many.
+ * Limits that reproduce LibLZF's matches. A match normally stops two bytes before the end of the input. But if at least
+ * 17 bytes are available, LibLZF's unrolled loop matches up to 19 without checking that limit.
  */
 const UNTOUCHED_TAIL = 2;
 const UNCHECKED_FROM = 17;
 const UNCHECKED_MATCH = 19;
 /** The maximum ratio of uncompressed to compressed size: the longest match needs three bytes. */
 export const MAX_EXPANSION = MAX_MATCH / 3;
-/** Positions are 32-bit integers. Beyond this one, the table is cleared. */
+/** Positions are stored as 32-bit integers, so the table is cleared before they would overflow. */
 const MAX_POSITION = 2 ** 31 - 1;
 
 /** How many bytes may be written beyond the limit before it is checked. */
 const SPARE = 4;
-/** A larger buffer is not kept for the next output. */
+/** Output buffers larger than this aren't kept for reuse. */
 const MOST_KEPT = 2 ** 16;
 
-/** Compresses strings. Its table is not cleared between them, which would take longer than compressing most of them. */
+/**
+ * Compresses strings. The hash table isn't cleared between strings, because that would take longer than compressing
+ * most of them.
+ */
 export class LzfCompressor {
-  /** For each hash, the last position with it, plus 1. Positions count from the beginning of the first input. */
+  /**
+   * Maps each hash to the last position where it occurred, plus 1. Positions keep counting across inputs, so stale
+   * entries can be recognised.
+   */
   readonly #table = new Int32Array(TABLE_MASK + 1);
   /** The position where the current input begins. */
   #base = 0;
 
-  /** The buffer for the output, which is used again. */
+  /** The reusable output buffer. */
   #room = new Uint8Array(0);
 
   /**
-   * Compresses a string; undefined when the result would have more than `limit` bytes. The result is only valid until
+   * Compresses a string, or returns undefined if the result would exceed `limit` bytes. The result is only valid until
    * the next call.
    */
   compress(input: Uint8Array, limit: number): Uint8Array | undefined {
@@ -64,15 +70,15 @@ export class LzfCompressor {
     return this.#room;
   }
 }
-/** Positions of earlier bytes, and where the input begins among them. */
+/** The hash table of earlier positions, and the position at which the current input starts. */
 interface Earlier {
   readonly table: Int32Array;
   readonly base: number;
 }
 
 /**
- * Returns the size of the result; 0 if it does not fit. There is always an open run of literals, and a byte before it for its
- * length. All state is in local variables, which takes half of the time.
+ * Compresses `input` into `output` and returns the compressed size, or 0 if it doesn't fit. A run of literals is always
+ * open, and `run` is the byte reserved for its length. Keeping all state in local variables makes this twice as fast.
  */
 function compressInto(
   output: Uint8Array,
@@ -116,15 +122,15 @@ function compressInto(
   return endRun(output, run, to);
 }
 
-/** The place in the table for the three bytes at a position. */
+/** Hashes the three bytes at a position to a table slot. */
 function slotOf(input: Uint8Array, at: number): number {
   const three = ((input[at] as number) << 16) | ((input[at + 1] as number) << 8) | (input[at + 2] as number);
   return ((three >> (24 - TABLE_BITS)) - three * 5) & TABLE_MASK;
 }
 
 /**
- * How many bytes are equal at two positions; 0 if it is no match. The first byte of the input is never part of one, as
- * in C.
+ * Returns the length of the match between two positions, or 0 if it is shorter than three bytes or too far back. As in
+ * LibLZF, the caller never uses the input's first byte as a candidate.
  */
 function matchLength(input: Uint8Array, candidate: number, at: number): number {
   if (at - candidate > MAX_DISTANCE) return 0;
@@ -136,7 +142,10 @@ function matchLength(input: Uint8Array, candidate: number, at: number): number {
   return length;
 }
 
-/** Writes the length of the literals in `[start + 1, end)` before them. Returns where the next item begins: an empty run is removed. */
+/**
+ * Closes a run of literals by writing its length at `start`, and returns the position of the next item. An empty run is
+ * dropped.
+ */
 function endRun(output: Uint8Array, start: number, end: number): number {
   if (end === start + 1) return start;
   output[start] = end - start - 2;
@@ -148,7 +157,7 @@ interface Reference {
   readonly length: number;
 }
 
-/** Returns the position after it. */
+/** Writes a back-reference and returns the position after it. */
 function writeReference(output: Uint8Array, start: number, { distance, length }: Reference): number {
   const code = length - 2;
   const upper = (distance - 1) >> 8;
@@ -163,8 +172,8 @@ function writeReference(output: Uint8Array, start: number, { distance, length }:
 }
 
 /**
- * Decompresses `input` to `length` bytes; undefined when it is damaged or has another length. The caller must check
- * that `length` is not too large.
+ * Decompresses `input`. Returns undefined if it is corrupt or doesn't expand to exactly `length` bytes. The caller must
+ * check that `length` is safe to allocate.
  */
 export function decompressLzf(input: Uint8Array, length: number): Uint8Array | undefined {
   const output = new Uint8Array(length);

@@ -1,9 +1,9 @@
-/** The errors of reading: the bytes are damaged, or incomplete. */
+/** The errors that the RDB reader throws for corrupt or incomplete data. */
 
-/** The bytes are damaged, or not in RDB format. */
+/** The data is corrupt, or isn't in RDB format. */
 export class RdbDamage extends Error {
   override readonly name = 'RdbDamage';
-  /** The position in the file. */
+  /** The byte offset in the file at which the problem was found. */
   readonly offset: number;
 
   constructor(what: string, offset: number) {
@@ -13,11 +13,11 @@ export class RdbDamage extends Error {
 }
 
 /**
- * More bytes are needed. It is no Error, because it is thrown for each piece of a file, and saving a stack would take
- * time.
+ * Signals that more bytes are needed. It doesn't extend Error, because it is thrown for every chunk of a file and
+ * capturing a stack trace would be slow.
  */
 export class Shortage {
-  /** How many bytes are missing at least. */
+  /** The minimum number of bytes that are missing. */
   readonly missing: number;
 
   constructor(missing: number) {

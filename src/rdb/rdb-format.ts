@@ -1,10 +1,8 @@
-/** The constants of the RDB format (the server's rdb.h). */
+/** The constants of the RDB format, from rdb.h in Redis. */
 
-/** A file begins with a word and a version, which have this length together. */
+/** The length of a file's header: `REDIS` or `VALKEY`, followed by the version's digits. */
 export const MAGIC_LENGTH = 9;
-/**
- * The newest versions that can be read: that of Redis 8.10, and that of Valkey 9, whose files begin with another word.
- */
+/** The newest RDB versions that we can read, by the header's magic word: those of Redis 8.10 and Valkey 9. */
 export const NEWEST_READ = { REDIS: 15, VALKEY: 80 } as const;
 /** Since this version, files end with a checksum. */
 export const CHECKSUM_SINCE = 5;
@@ -12,14 +10,14 @@ export const CHECKSUM_SINCE = 5;
 /** The upper two bits of a length's first byte. */
 export const LENGTH_KIND = { six: 0, fourteen: 1, wide: 2, encoded: 3 } as const;
 
-/** First bytes of the wide lengths. */
+/** The first byte of a 32-bit and of a 64-bit length. */
 export const LENGTH_32 = 0x80;
 export const LENGTH_64 = 0x81;
 
 /** The encodings of a string, in the lower six bits. */
 export const STRING_ENCODING = { int8: 0, int16: 1, int32: 2, lzf: 3 } as const;
 
-/** Bytes that may be in place of a value's type, for entries that are no keys. */
+/** Opcodes for entries other than keys. They appear where a value's type byte would be. */
 export const OPCODE = {
   end: 0xff,
   database: 0xfe,
@@ -35,15 +33,15 @@ export const OPCODE = {
   slotInfo: 0xf4,
   keyMetadata: 0xf3,
   hashTemplate: 0xf2,
-  /** In exports of Redis Enterprise; followed by a length that is not needed. */
+  /** These two occur in Redis Enterprise exports. Each is followed by a length, which we ignore. */
   enterprise: 0x6b,
   enterpriseOther: 0x79,
 } as const;
 
-/** The entry of metadata by which the files of this package are known. Other readers pass over it. */
+/** The name of the auxiliary field that marks a file as written by tidelock. Other readers ignore it. */
 export const OWN_NOTE = 'tidelock';
 
-/** The types of values, with their encodings. */
+/** The type bytes of values. Each identifies a data type and its encoding. */
 export const TYPE = {
   string: 0,
   list: 1,
@@ -66,7 +64,9 @@ export const TYPE = {
   stream2: 19,
   setListpack: 20,
   stream3: 21,
-  /** In Valkey 9, a hash with fields that expire, in another format. */
+  /**
+   * A hash with field TTLs, from the release candidates of Redis 7.4. Valkey 9 uses the same number for its own format.
+   */
   hashExpiringOfCandidate: 22,
   hashListpackExpiringOfCandidate: 23,
   hashExpiring: 24,
@@ -74,12 +74,15 @@ export const TYPE = {
   stream4: 26,
   stream5: 27,
   array: 28,
-  /** In DUMP, hashes that share their field names have them all the same, and so look like other hashes. */
+  /**
+   * A hash that shares its field names through a template. DUMP includes the names, so the payload looks like that of
+   * an ordinary hash.
+   */
   hashTemplateListpackDump: 29,
   hashTemplateListpack: 30,
   hashTemplateDump: 31,
   hashTemplateArray: 32,
 } as const;
 
-/** The kind of a list node, which is before each of them (type 18). */
+/** The container type that precedes each node of a quicklist (value type 18). */
 export const NODE = { plain: 1, packed: 2 } as const;

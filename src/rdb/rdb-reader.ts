@@ -1,7 +1,7 @@
 /**
- * RdbReader: reads the encodings of the RDB format from untrusted bytes. Invalid ones are the error RdbDamage, and no
- * memory is allocated for more than the input can contain. A file is read piece by piece: if a piece ends too early,
- * Shortage is thrown, and the value is read again when there are more bytes.
+ * Reads the primitive encodings of the RDB format from untrusted bytes. Invalid data throws RdbDamage, and a declared
+ * length never makes it allocate more than the input could contain. Files are read in chunks: if a chunk ends in the
+ * middle of a value, it throws Shortage, and the caller retries with more bytes.
  */
 import { type ByteString, bytes, MAX_STRING_BYTES } from '../base/bytes.ts';
 import { textAt } from '../base/memory/latin1.ts';
@@ -18,7 +18,7 @@ export class RdbReader {
   #end: number;
   /** Where `#bytes` begins in the file. */
   #origin = 0;
-  /** There are no more bytes: if some are missing, the error is RdbDamage and not Shortage. */
+  /** Whether this is the last chunk. If so, running out of bytes throws RdbDamage instead of Shortage. */
   #isLast = true;
 
   constructor(content: Buffer) {
@@ -26,7 +26,7 @@ export class RdbReader {
     this.#end = content.length;
   }
 
-  /** Continues with other bytes, which begin at the current position of the file. */
+  /** Switches to the next buffer, which must start at the current position in the file. */
   continueIn(content: Buffer, options: { readonly isLast: boolean }): void {
     this.#origin += this.#at;
     this.#bytes = content;
@@ -40,7 +40,7 @@ export class RdbReader {
     return this.#end - this.#at;
   }
 
-  /** The position in the current bytes. */
+  /** The position in the current buffer. */
   get position(): number {
     return this.#at;
   }
@@ -60,7 +60,7 @@ export class RdbReader {
     return this.#bytes[this.#at++] as number;
   }
 
-  /** A length. @throws RdbDamage */
+  /** Reads a length-encoded integer. @throws RdbDamage if it is invalid */
   length(): number {
     const value = this.#lengthOrEncoding();
     if (value < 0) throw this.damage('an encoding stands where a length belongs');
@@ -68,7 +68,9 @@ export class RdbReader {
   }
 
   /**
-   * The number of items with at least `least` bytes each. @throws RdbDamage when there are not enough bytes for them
+   * Reads an item count, and checks that the input is long enough for that many items of at least `least` bytes each.
+   *
+   * @throws RdbDamage if it isn't, or Shortage if more chunks may follow
    */
   count(least = 1): number {
     const count = this.length();
@@ -76,7 +78,7 @@ export class RdbReader {
     return count;
   }
 
-  /** A 64-bit length: a number if it is a safe integer, otherwise a bigint. @throws RdbDamage */
+  /** Reads a 64-bit length: a number if it is a safe integer, otherwise a bigint. @throws RdbDamage */
   uint64(): number | bigint {
     if (this.#at < this.#end && this.#bytes[this.#at] !== LENGTH_64) return this.length();
     const content = this.raw(9);
@@ -84,7 +86,7 @@ export class RdbReader {
     return value <= Number.MAX_SAFE_INTEGER ? Number(value) : value;
   }
 
-  /** A string, in any encoding. @throws RdbDamage */
+  /** Reads a string, whether it is raw, integer-encoded or compressed. @throws RdbDamage */
   string(): ByteString {
     const value = this.#lengthOrEncoding();
     if (value >= 0) {
@@ -96,7 +98,10 @@ export class RdbReader {
     return bytes(String(this.#integer(encoding)));
   }
 
-  /** A string as bytes. If it is not compressed, they are a part of the input. @throws RdbDamage */
+  /**
+   * Reads a string as a Buffer. A raw string isn't copied, so the result shares memory with the input. @throws
+   * RdbDamage
+   */
   binary(): Buffer {
     const value = this.#lengthOrEncoding();
     if (value >= 0) return this.raw(value);
@@ -105,18 +110,18 @@ export class RdbReader {
     return Buffer.from(String(this.#integer(encoding)), 'latin1');
   }
 
-  /** This many bytes of the input, without a copy. @throws RdbDamage */
+  /** Reads `count` bytes without copying them. @throws RdbDamage */
   raw(count: number): Buffer {
     const start = this.#advance(count);
     return this.#bytes.subarray(start, start + count);
   }
 
-  /** A double of eight bytes. */
+  /** Reads an eight-byte little-endian double. */
   double(): number {
     return this.#bytes.readDoubleLE(this.#advance(8));
   }
 
-  /** A time or a duration: a signed 64-bit integer, the lowest byte first. Rounded if it is no safe integer. */
+  /** Reads a signed little-endian 64-bit integer, as used for times and durations. Values beyond 2^53 are rounded. */
   int64(): number {
     const start = this.#advance(8);
     return this.#bytes.readInt32LE(start + 4) * 2 ** 32 + this.#bytes.readUInt32LE(start);
@@ -126,7 +131,7 @@ export class RdbReader {
     return this.#bytes.readInt32LE(this.#advance(4));
   }
 
-  /** One half of a stream id that is used as a key: 64 bits, the highest byte first. */
+  /** Reads one half of a raw stream ID: a big-endian 64-bit integer. */
   idHalf(): number | bigint {
     const start = this.#advance(8);
     const high = this.#bytes.readUInt32BE(start);
@@ -145,7 +150,7 @@ export class RdbReader {
     throw this.damage(`an unknown encoding of strings, ${encoding},`);
   }
 
-  /** A length, or -1 minus the encoding that is in its place. */
+  /** Reads a length. If a special string encoding is stored instead, returns -1 minus that encoding. */
   #lengthOrEncoding(): number {
     const first = this.byte();
     const kind = first >> 6;
@@ -172,7 +177,7 @@ export class RdbReader {
     return this.#bytes.readUInt32BE(this.#advance(4));
   }
 
-  /** Skips bytes and returns where they begin. @throws when there are not enough */
+  /** Skips `count` bytes and returns the position of the first. Throws if there aren't enough. */
   #advance(count: number): number {
     if (count > this.#end - this.#at) {
       if (count > MAX_STRING_BYTES) throw this.damage('a string is too long');

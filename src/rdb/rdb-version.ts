@@ -1,33 +1,33 @@
 /**
- * The versions of the RDB format, each with the dialect in which its servers write data, and with the payloads that they take. Files of
- * all versions can be read, whatever the dialect.
+ * RDB dialects: how each Redis and Valkey version writes data, and which DUMP payloads it accepts. The dialect doesn't
+ * limit which files can be loaded.
  */
 import { NEWEST_READ, TYPE } from './rdb-format.ts';
 
 export interface RdbDialect {
-  /** The first word of a file. */
+  /** The magic word at the start of a file. */
   readonly word: 'REDIS' | 'VALKEY';
-  /** The version of files and payloads. */
+  /** The RDB version written to files and payloads. */
   readonly version: number;
-  /** The same if a hash has fields that expire. */
+  /** The RDB version to write instead if the data contains a hash with field TTLs. */
   readonly versionWithExpiry: number;
-  /** How hashes with fields that expire are written. */
+  /** The type byte for hashes with field TTLs. */
   readonly expiringHash: typeof TYPE.hashExpiring | typeof TYPE.hashExpiringOfCandidate;
-  /** Such a hash that is encoded as a listpack has a type of its own. */
+  /** Whether a listpack-encoded hash with field TTLs is written with its own type byte. */
   readonly packsExpiringHash: boolean;
   readonly stream: typeof TYPE.stream2 | typeof TYPE.stream3;
-  /** A long element of a list is a node of its own, without a listpack around it. */
+  /** Whether a long list element is written as a plain quicklist node, without a listpack around it. */
   readonly hasPlainNodes: boolean;
-  /** Scores in a listpack have as few digits as they need, not always 17. */
+  /** Whether scores in a listpack use the shortest representation instead of 17 significant digits. */
   readonly shortensScores: boolean;
-  /** The newest payloads of Redis and of Valkey that it takes. */
+  /** The newest payload versions that RESTORE accepts, from Redis and from Valkey. */
   readonly takes: Readonly<Record<'REDIS' | 'VALKEY', number>>;
 }
 
-/** From this version on, payloads are those of Valkey. */
+/** Payloads with this version or higher come from Valkey. */
 const FIRST_OF_VALKEY = 80;
 
-/** Redis 7.0. Hashes with fields that expire, which it does not have, are written as by Redis 7.4. */
+/** Redis 7.0. It has no hashes with field TTLs, so those are written as Redis 7.4 writes them. */
 export const REDIS_7_0: RdbDialect = {
   word: 'REDIS',
   version: 10,
@@ -40,7 +40,7 @@ export const REDIS_7_0: RdbDialect = {
   takes: { REDIS: 10, VALKEY: 0 },
 };
 
-/** The same for an engine that has what newer servers have, too: it also takes their payloads. */
+/** The default engine's dialect: it writes like Redis 7.0, but also accepts payloads from newer servers. */
 export const REDIS_7_0_AND_NEWER: RdbDialect = { ...REDIS_7_0, takes: NEWEST_READ };
 
 /** Valkey 7.2 to 8.1, and Redis 7.2. */
@@ -71,7 +71,7 @@ export const VALKEY_9: RdbDialect = {
   takes: { REDIS: 11, VALKEY: 80 },
 };
 
-/** Whose format a payload of this version has: only files have a word for it. */
+/** Infers from a payload's version whether it comes from Redis or Valkey. Unlike files, payloads have no magic word. */
 export function wordOf(payloadVersion: number): RdbDialect['word'] {
   return payloadVersion < FIRST_OF_VALKEY ? 'REDIS' : 'VALKEY';
 }

@@ -1,6 +1,6 @@
 /**
- * RdbWriter: writes the encodings of the RDB format. Strings are written as by the server: as an integer if they are
- * one, compressed if that is shorter, or unchanged.
+ * Writes the primitive encodings of the RDB format. As in Redis, a string is stored as an integer if it spells one,
+ * compressed if that saves space, and raw otherwise.
  */
 import type { ByteString } from '../base/bytes.ts';
 import { writeLatin1 } from '../base/memory/latin1.ts';
@@ -9,16 +9,16 @@ import { LzfCompressor } from './lzf.ts';
 import { LENGTH_32, LENGTH_64, LENGTH_KIND, STRING_ENCODING } from './rdb-format.ts';
 
 const FIRST_CAPACITY = 256;
-/** Longer strings cannot be an integer of 32 bits. */
+/** Longer strings can't be a 32-bit integer. */
 const MAX_INTEGER_LENGTH = 11;
 /** Shorter strings are not worth compressing. */
 const MIN_COMPRESSED_LENGTH = 21;
-/** How many bytes compression must save at least. */
+/** Compression is used only if it saves at least this many bytes. */
 const MIN_SAVED = 4;
-/** The maximum size of a number in this format. */
+/** The maximum size of an encoded number, in bytes. */
 const MOST_NUMBER = 9;
 
-/** After `take`, the new buffer has the same size, up to this. */
+/** `take` allocates a new buffer as large as the old one, but no larger than this. */
 const MOST_ROOM = 2 ** 17;
 
 /** How strings are written. */
@@ -36,19 +36,19 @@ export class RdbWriter {
     this.#compressor = compresses ? new LzfCompressor() : undefined;
   }
 
-  /** Another writer with the same options, which uses the same table for compression, because that is large. */
+  /** Creates another writer with the same options. The two share the compression table, because it is large. */
   sibling(): RdbWriter {
     const other = new RdbWriter({ compresses: false });
     other.#compressor = this.#compressor;
     return other;
   }
 
-  /** How many bytes have been written and not taken. */
+  /** The number of bytes written since the last `take` or `reset`. */
   get size(): number {
     return this.#length;
   }
 
-  /** The bytes written so far. The next write may change them. */
+  /** Returns the bytes written so far, without copying them. Later writes may change them. */
   view(): Buffer {
     return this.#bytes.subarray(0, this.#length);
   }
@@ -61,7 +61,7 @@ export class RdbWriter {
     return taken;
   }
 
-  /** Removes what was written. The buffer is used again. */
+  /** Discards everything written so far, and reuses the buffer. */
   reset(): void {
     this.#length = 0;
   }
@@ -77,7 +77,7 @@ export class RdbWriter {
     this.#length += bytes.length;
   }
 
-  /** A length, in as few bytes as it needs. */
+  /** Writes a length in its shortest encoding. */
   length(value: number): void {
     this.#reserve(MOST_NUMBER);
     if (value < 2 ** 6) this.#bytes[this.#length++] = value;
@@ -90,7 +90,7 @@ export class RdbWriter {
     } else this.#length64(BigInt(value));
   }
 
-  /** A length before what was written from `at` on. */
+  /** Inserts a length at position `at`, moving the bytes after it. */
   lengthAt(at: number, value: number): void {
     const end = this.#length;
     this.length(value);
@@ -99,7 +99,7 @@ export class RdbWriter {
     this.#bytes.set(length, at);
   }
 
-  /** A 64-bit length. */
+  /** Writes a length that may need all 64 bits. */
   uint64(value: number | bigint): void {
     if (typeof value === 'number') this.length(value);
     else {
@@ -113,14 +113,14 @@ export class RdbWriter {
     this.#length = this.#bytes.writeDoubleLE(value, this.#length);
   }
 
-  /** A time or a duration: 64 bits, the lowest byte first. */
+  /** Writes a signed little-endian 64-bit integer, as used for times and durations. */
   int64(value: number): void {
     this.#reserve(8);
     this.#bytes.writeUInt32LE(value >>> 0, this.#length);
     this.#length = this.#bytes.writeInt32LE(Math.floor(value / 2 ** 32), this.#length + 4);
   }
 
-  /** One half of a stream id that is used as a key: 64 bits, the highest byte first. */
+  /** Writes one half of a raw stream ID: a big-endian 64-bit integer. */
   idHalf(value: number | bigint): void {
     this.#reserve(8);
     if (typeof value === 'number') {
@@ -129,7 +129,7 @@ export class RdbWriter {
     } else this.#length = this.#bytes.writeBigUInt64BE(value, this.#length);
   }
 
-  /** Text without its length. */
+  /** Writes a string's bytes without a length prefix. */
   latin1(text: ByteString): void {
     this.#reserve(text.length);
     writeLatin1(this.#bytes, text, this.#length);
@@ -147,7 +147,7 @@ export class RdbWriter {
     this.#compress(start, length);
   }
 
-  /** A string given as bytes, which must not be an integer. */
+  /** Writes a string that is given as bytes. Unlike `string`, this never uses the integer encoding. */
   binary(content: Uint8Array): void {
     const start = this.#length;
     this.length(content.length);
@@ -166,14 +166,17 @@ export class RdbWriter {
     return true;
   }
 
-  /** The lowest byte first. */
+  /** Writes an integer-encoded string, little-endian. */
   #encoded(encoding: number, value: number, size: number): void {
     this.#reserve(MOST_NUMBER);
     this.#bytes[this.#length++] = (LENGTH_KIND.encoded << 6) | encoding;
     for (let i = 0; i < size; i++) this.#bytes[this.#length++] = (value >> (8 * i)) & 0xff;
   }
 
-  /** Replaces the last `length` bytes, and the length before them, by their compressed form if it is shorter. */
+  /**
+   * Replaces the string that was just written, including its length prefix, with its compressed form if that is
+   * shorter.
+   */
   #compress(start: number, length: number): void {
     if (length < MIN_COMPRESSED_LENGTH || this.#compressor === undefined) return;
     const plain = this.#bytes.subarray(this.#length - length, this.#length);

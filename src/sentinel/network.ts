@@ -1,4 +1,4 @@
-/** Network: which servers and sentinels of one process reach each other. Tests cut and heal it. */
+/** The simulated network between in-process servers and sentinels. Tests can cut and heal its links. */
 import { CutLinks } from '../base/partition.ts';
 
 /** A server or a sentinel. */
@@ -11,7 +11,7 @@ export interface Endpoint {
 export class Network {
   readonly #cuts = new CutLinks();
 
-  /** Whether messages pass between both. */
+  /** Whether both endpoints are running and the link between them is intact. */
   connects(a: Endpoint, b: Endpoint): boolean {
     return a.isRunning && b.isRunning && !this.#cuts.isCut(nameOf(a), nameOf(b));
   }

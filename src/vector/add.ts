@@ -1,4 +1,4 @@
-/** VADD. */
+/** The VADD command, which adds an element to a vector set. */
 import type { ByteString } from '../base/bytes.ts';
 import { OUT_OF_MEMORY } from '../base/error-reply.ts';
 import { ErrorReply } from '../base/reply.ts';
@@ -15,7 +15,10 @@ const DEFAULT_EFFORT = 200;
 const MOST_EFFORT = 1_000_000;
 const DEFAULT_LINKS = 16;
 const [LEAST_LINKS, MOST_LINKS] = [4, 4096];
-/** The most numbers in the matrix of a projection: 64 MiB. The server has no limit, and would run out of memory. */
+/**
+ * The maximum number of entries in a projection matrix (64 MiB). Redis has no limit, and would run out of memory
+ * instead.
+ */
 const MOST_FACTORS = 2 ** 24;
 
 const INVALID_OPTION = new ErrorReply('ERR invalid option after element');
@@ -62,7 +65,7 @@ export const vadd = command(
   },
 );
 
-/** Each option may come several times; the last one counts. */
+/** Parses the options. If one is repeated, the last occurrence wins. */
 function readOptions(argv: readonly ByteString[], first: number): Options {
   const options: Options = {
     precision: 'byte',
@@ -73,7 +76,7 @@ function readOptions(argv: readonly ByteString[], first: number): Options {
   for (let at = first; at < argv.length; at++) {
     const name = arg(argv, at).toUpperCase();
     const value = argv[at + 1];
-    if (name === 'CAS') continue; // The server looks for the neighbours in a thread.
+    if (name === 'CAS') continue; // In Redis, CAS only moves the neighbour search to a thread.
     if (name === 'NOQUANT') options.precision = 'float';
     else if (name === 'Q8') options.precision = 'byte';
     else if (name === 'BIN') options.precision = 'bit';
@@ -91,13 +94,16 @@ function readOptions(argv: readonly ByteString[], first: number): Options {
 }
 
 interface Wanted extends Pick<Options, 'precision' | 'links'> {
-  /** The dimension that REDUCE gives. */
+  /** The target dimension given with REDUCE. */
   readonly reduced: number | undefined;
   /** The dimension of the vector. */
   readonly given: number;
 }
 
-/** An existing set must have what is asked for, or what is the default. @throws ErrorReply */
+/**
+ * Checks that the options, including those left at their defaults, match the existing set. @throws ErrorReply if they
+ * don't
+ */
 function checkForm(form: VectorForm, { precision, links, reduced, given }: Wanted): void {
   const { dimension, projection } = form;
   if (precision !== form.precision) throw OTHER_PRECISION;

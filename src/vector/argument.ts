@@ -1,4 +1,4 @@
-/** What the commands of vector sets have in common: their rows, their errors, and how a vector is given. */
+/** Helpers that the vector set commands share: command table fields, errors, argument parsing and replies. */
 import { type ByteString, bytes, toBuffer } from '../base/bytes.ts';
 import { wrongArity } from '../base/error-reply.ts';
 import { parseDouble, parseInt64 } from '../base/number/number.ts';
@@ -9,18 +9,21 @@ import type { CommandSpec } from '../core/command/command.ts';
 
 const NAN = bytes('nan');
 
-/** On the server these are commands of a module, which count their words themselves: the table does not know how many. */
+/**
+ * The arity is -1 because Redis implements these commands in a module, where each command checks its own argument
+ * count.
+ */
 export const row = { since: '8.0.0', group: 'vector-set', arity: -1 } as const satisfies Partial<CommandSpec>;
 
 export const INVALID_VECTOR = new ErrorReply('ERR invalid vector specification');
 export const INVALID_EFFORT = new ErrorReply('ERR invalid EF');
 
-/** @throws ErrorReply wrong number of arguments, where the command has its capital letters */
+/** @throws ErrorReply "wrong number of arguments", with the command's name in upper case as Redis's module has it */
 export function checkCount(argv: readonly ByteString[], least: number, most = least): void {
   if (argv.length < least || argv.length > most) throw wrongArity((argv[0] as string).toUpperCase());
 }
 
-/** An integer from `least` to `most`. @throws ErrorReply `error` */
+/** Parses an integer from 1 to `most`. @throws ErrorReply `error` for anything else */
 export function wholeArg(text: ByteString, error: ErrorReply, most = Number.MAX_SAFE_INTEGER): number {
   const value = parseInt64(text);
   if (typeof value !== 'number' || value < 1 || value > most) throw error;
@@ -29,11 +32,14 @@ export function wholeArg(text: ByteString, error: ErrorReply, most = Number.MAX_
 
 export interface GivenVector {
   readonly vector: Float32Array;
-  /** The position of the argument behind it. */
+  /** The index of the first argument after the vector. */
   readonly next: number;
 }
 
-/** The vector that begins at a position: `FP32 bytes` or `VALUES count value ...`. @throws ErrorReply invalid vector */
+/**
+ * Parses the vector at argument index `at`: either `FP32 blob` or `VALUES count value ...`. @throws ErrorReply if it is
+ * invalid
+ */
 export function vectorArg(argv: readonly ByteString[], at: number): GivenVector {
   const content = argv[at + 1];
   if (content === undefined) throw INVALID_VECTOR;
@@ -53,12 +59,12 @@ export function vectorArg(argv: readonly ByteString[], at: number): GivenVector 
   return { vector, next: first + count };
 }
 
-/** NaN has no sign here; elsewhere the server shows that of the number. */
+/** Builds a double reply. NaN is always `nan` here, although other Redis commands can print `-nan`. */
 export function doubleReply(value: number): Double {
   return new Double(value, Number.isNaN(value) ? NAN : formatShortest(value));
 }
 
-/** 1 for the same direction, 0 for the opposite one. */
+/** Converts a cosine distance to a similarity score: 1 for the same direction, 0 for the opposite direction. */
 export function scoreReply(distance: number): Double {
   return doubleReply(Number.isFinite(distance) ? 1 - distance / 2 : Number.NaN);
 }

@@ -1,4 +1,4 @@
-/** The attributes of an element, which filters read: VGETATTR, VSETATTR. */
+/** VGETATTR and VSETATTR, which read and write the JSON attributes that VSIM can filter on. */
 import { arg } from '../core/command/command.ts';
 import { keyAt } from '../core/command/key-spec.ts';
 import { command } from '../core/run/handler.ts';

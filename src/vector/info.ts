@@ -1,4 +1,4 @@
-/** Commands that look at a vector set as a whole: VCARD, VDIM, VINFO, VLINKS, VRANDMEMBER. */
+/** Commands that inspect a vector set: VCARD, VDIM, VINFO, VLINKS and VRANDMEMBER. */
 import { bytes } from '../base/bytes.ts';
 import { EMPTY_ARRAY, ErrorReply, MapReply, NULL_ARRAY, Status } from '../base/reply.ts';
 import { integerArg, isWord } from '../core/command/argument.ts';

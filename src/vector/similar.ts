@@ -1,4 +1,4 @@
-/** VSIM. */
+/** The VSIM command, which finds the elements most similar to a query. */
 import type { ByteString } from '../base/bytes.ts';
 import { EMPTY_ARRAY, ErrorReply, MapReply, type Reply } from '../base/reply.ts';
 import { floatArg, isWord } from '../core/command/argument.ts';
@@ -13,7 +13,7 @@ import { readVectorSet, type VectorSet } from './vector-set.ts';
 
 const DEFAULT_COUNT = 10;
 const DEFAULT_EFFORT = 100;
-/** With a filter, so many elements are looked at for each wanted one. */
+/** The default for FILTER-EF is COUNT times this. */
 const FILTER_EFFORT = 100;
 
 const SYNTAX = new ErrorReply('ERR syntax error in VSIM command');
@@ -28,7 +28,7 @@ interface Options {
   isExact: boolean;
   count: number;
   effort: number;
-  /** Half the greatest distance. */
+  /** The EPSILON option. Results whose score is below 1 - epsilon are dropped. */
   epsilon: number;
   filter: Filter | undefined;
   filterEffort: number | undefined;
@@ -56,7 +56,7 @@ export const vsim = command(
   },
 );
 
-/** What the elements are compared with: a vector, or that of an element. */
+/** Parses the query, which is either a vector or the name of an element whose vector is used. */
 function queryArg(set: VectorSet, argv: readonly ByteString[]): { vector: Float32Array; next: number } {
   if (isWord(argv[2], 'ELE')) {
     const place = set.find(arg(argv, 3));
@@ -139,7 +139,7 @@ function showFound(set: VectorSet, { rows, distances }: Found, options: Shown): 
   for (let at = 0; at < Math.min(count, rows.length); at++) {
     const place = rows[at] as number;
     const distance = distances[at] as number;
-    // A distance that is no number is not too great.
+    // As in Redis, EPSILON never excludes a NaN distance, which is stored here as Infinity.
     if (Number.isFinite(distance) && distance / 2 > epsilon) continue;
     flat.push(set.elementAt(place));
     const details: Reply[] = [];

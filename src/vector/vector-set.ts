@@ -1,6 +1,7 @@
 /**
- * VectorSet: elements with a vector each, and perhaps attributes. Elements have places without gaps, which are also the rows
- * of their vectors. A search looks at all vectors while they are few, and then follows the links of a graph.
+ * The vector set data type: named elements, each with a vector and optional attributes. An element's "place" is its
+ * index, which is also the row of its vector. Small sets are searched with a linear scan, and larger ones with an HNSW
+ * graph.
  */
 import { type ByteString, EMPTY } from '../base/bytes.ts';
 import { WRONG_TYPE } from '../base/error-reply.ts';
@@ -13,51 +14,51 @@ import { type Precision, VectorRows } from './search/rows.ts';
 import { scanRows } from './search/scan.ts';
 import { type Projection, project, unitOf } from './search/unit-vector.ts';
 
-/** Up to so many elements, a search looks at all of them: it takes no longer than the graph, and misses nothing. */
+/** Sets up to this size are searched with a linear scan, which is exact and no slower than the graph. */
 const FEW = 1000;
 
-/** What all vectors of a set have in common. */
+/** The settings of a vector set, which are fixed when it is created. */
 export interface VectorForm {
   readonly dimension: number;
   readonly precision: Precision;
-  /** How many links an element gets in the graph. */
+  /** The number of links that a new element gets in the graph (the M option). */
   readonly links: number;
-  /** For vectors that are given with more dimensions. */
+  /** Reduces input vectors to `dimension`, if the set was created with REDUCE. */
   readonly projection: Projection | undefined;
 }
 
 /** An element to add or change. */
 export interface NewElement {
   readonly element: ByteString;
-  /** With the dimension of the set, or of its projection. */
+  /** Must have the set's dimension, or the input dimension of its projection. */
   readonly vector: Float32Array;
-  /** How well it is linked. */
+  /** The search effort for finding the element's neighbours (the EF option). */
   readonly effort: number;
-  /** Undefined to keep what it has. */
+  /** Undefined keeps an existing element's attributes. */
   readonly attributes: ByteString | undefined;
 }
 
-/** An element as it is kept. */
+/** An element in its stored form. */
 export interface KeptElement {
   readonly element: ByteString;
-  /** Its vector in the precision of the set, and what is needed to restore the values. */
+  /** The normalized, quantized vector. `range` and `length` are the scale factors that restore the original values. */
   readonly raw: Uint8Array;
   readonly range: number;
   readonly length: number;
-  /** Grows with each element that is added or changed. */
+  /** A sequence number, which increases each time an element is added or replaced. */
   readonly number: number;
-  /** Empty if there are none. */
+  /** The element's JSON attributes, or an empty string if it has none. */
   readonly attributes: ByteString;
 }
 
 export class VectorSet implements ModuleValue {
   readonly type = 'vectorset';
   readonly form: VectorForm;
-  /** The number of the set in its engine, which VINFO shows. */
+  /** An ID that is unique within the engine. VINFO reports it as `vset-uid`. */
   readonly id: number;
   #elements = new KeyTable();
   #graph: NearGraph;
-  /** By place: the length of the given vector, the number of the element, its attributes. */
+  /** Parallel arrays, indexed by place: each element's original vector length, sequence number and attributes. */
   #lengths: number[] = [];
   #numbers: number[] = [];
   #attributes: ByteString[] = [];
@@ -82,12 +83,12 @@ export class VectorSet implements ModuleValue {
     return this.#attributeCount;
   }
 
-  /** The greatest number that an element was given. */
+  /** The highest sequence number assigned so far. */
   get lastNumber(): number {
     return this.#lastNumber;
   }
 
-  /** Whether there is memory for one more element. */
+  /** Tries to allocate room for one more element, and returns whether that succeeded. */
   hasRoom(): boolean {
     if (this.size >= this.#vectors.most) return false;
     try {
@@ -107,7 +108,7 @@ export class VectorSet implements ModuleValue {
     return this.#graph.vectors;
   }
 
-  /** The place of an element; -1 if it is not there. */
+  /** Returns an element's place, or -1 if it isn't in the set. */
   find(element: ByteString): number {
     return this.#elements.find(element);
   }
@@ -140,7 +141,7 @@ export class VectorSet implements ModuleValue {
     };
   }
 
-  /** Adds an element, or gives it another vector; true if it is new. */
+  /** Adds an element, or replaces its vector if it exists. Returns true if the element is new. */
   add({ element, vector, effort, attributes }: NewElement, random: () => number): boolean {
     const before = this.find(element);
     const kept = before < 0 ? EMPTY : this.attributesAt(before);
@@ -152,7 +153,10 @@ export class VectorSet implements ModuleValue {
     return before < 0;
   }
 
-  /** Adds an element as it was kept elsewhere, without links. `height` is the number of its layers. */
+  /**
+   * Adds an element from an RDB file or DUMP payload, without links. `height` is the number of graph layers it belongs
+   * to.
+   */
   restore(kept: KeptElement, height: number): void {
     const place = this.#vectors.addRaw(kept.raw, kept.range);
     this.#enter(kept);
@@ -173,14 +177,19 @@ export class VectorSet implements ModuleValue {
     this.#attributes[place] = attributes;
   }
 
-  /** The vector of an element, with the length that it was given. Bits only have the sign. */
+  /**
+   * Returns an element's vector, scaled back to its original length. With binary quantization, each component is just 1
+   * or -1.
+   */
   vectorAt(place: number): Float32Array {
     const components = this.#vectors.read(place);
     const length = this.#lengths[place] as number;
     return this.form.precision === 'bit' ? components : components.map((component) => component * length);
   }
 
-  /** The nearest elements to a vector of the set's dimension, or of that of its projection. */
+  /**
+   * Finds the elements nearest to a vector, which has either the set's dimension or its projection's input dimension.
+   */
   search(vector: Float32Array, options: SearchOptions & { readonly isExact: boolean }): Found {
     this.#vectors.setQuery(unitOf(this.#project(vector)).components);
     if (options.isExact || this.size <= FEW)
@@ -229,7 +238,7 @@ export class VectorSet implements ModuleValue {
 
   #project(vector: Float32Array): Float32Array {
     const { projection, dimension } = this.form;
-    // A vector of the smaller dimension is taken as it is, as by the server.
+    // As in Redis, a vector that already has the reduced dimension isn't projected.
     return projection === undefined || vector.length === dimension ? vector : project(projection, vector);
   }
 
@@ -243,12 +252,12 @@ export class VectorSet implements ModuleValue {
   }
 }
 
-/** The vector set at a key for reading. @throws ErrorReply WRONGTYPE */
+/** Looks up a vector set for reading. @throws ErrorReply WRONGTYPE if the key holds another type */
 export function readVectorSet(keys: KeySource, key: ByteString): VectorSet | undefined {
   return expectVectorSet(keys.db.read(key));
 }
 
-/** The vector set at a key for writing. @throws ErrorReply WRONGTYPE */
+/** Looks up a vector set for writing. @throws ErrorReply WRONGTYPE if the key holds another type */
 export function writeVectorSet(keys: KeySource, key: ByteString): VectorSet | undefined {
   return expectVectorSet(keys.db.write(key));
 }

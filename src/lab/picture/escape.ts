@@ -1,5 +1,5 @@
 /**
- * Escapes text for HTML and SVG. Every string from outside, such as names and messages of a library, passes through
+ * Escapes text for HTML and SVG. Every untrusted string, such as a library's name or error message, must pass through
  * here.
  */
 
@@ -11,7 +11,7 @@ const ENTITIES: Readonly<Record<string, string>> = {
   "'": '&#39;',
 };
 
-/** Text for an element or an attribute of HTML and SVG; characters that XML does not allow become U+FFFD. */
+/** Escapes text for use in an HTML or SVG element or attribute. Characters that XML doesn't allow become U+FFFD. */
 export function escapeMarkup(text: string): string {
   return text
     .replace(/[\u0000-\u0008\u000b\u000c\u000e-\u001f\u007f-\u009f\ufffe\uffff]/g, '\ufffd')
@@ -19,7 +19,7 @@ export function escapeMarkup(text: string): string {
     .replace(/[&<>"']/g, (char) => ENTITIES[char] ?? '');
 }
 
-/** JSON that cannot end the script element that contains it. */
+/** Serializes a value as JSON that is safe to put inside a `<script>` element. */
 export function escapeJson(value: unknown): string {
   return JSON.stringify(value)
     .replace(/</g, '\\u003c')

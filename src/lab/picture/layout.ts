@@ -1,4 +1,7 @@
-/** The layout of a picture: vertical positions in pixels, horizontal ones in units, of which a run has a thousand. */
+/**
+ * The layout of a picture. Vertical positions are in pixels. Horizontal positions are in units of one thousandth of the
+ * run.
+ */
 import type { Lane, Mark, Scene } from './scene/mark.ts';
 
 /** The width of a run in units, independent of its duration and of zooming. */
@@ -8,7 +11,7 @@ export const WIDTH = 880;
 export const RIGHT = 24;
 /** Space left of the text, and around a standalone picture. */
 export const MARGIN = 12;
-/** Space above the lanes, for the numbers of violations and the axis. */
+/** Space above the lanes, for the violation badges and the time axis. */
 export const TOP = 48;
 const BOTTOM = 10;
 /** Space above each group of lanes, for its heading. */
@@ -22,7 +25,7 @@ export interface PlacedLane {
   readonly lane: Lane;
   readonly top: number;
   readonly height: number;
-  /** Where the graph of the clock's skew begins; the bottom of the lane if it has none. */
+  /** The top of the clock skew graph, or the bottom of the lane if there is no such graph. */
   readonly skewTop: number;
 }
 
@@ -47,12 +50,12 @@ export function layOut(scene: Scene): Layout {
   return { lanes, height: top + BOTTOM };
 }
 
-/** The horizontal position of an instant, in units, to three digits. */
+/** Converts a time to a horizontal position in units, rounded to three decimal places. */
 export function across(scene: Scene, us: number): number {
   return Math.round((us / scene.untilUs) * UNITS * 1000) / 1000;
 }
 
-/** The vertical position of a bar in its lane: the first pixel, and the height. */
+/** Returns a bar's offset from the top of its lane, and its height, in pixels. */
 export function barOf(kind: Mark['kind'], lane: Lane['kind']): readonly [top: number, height: number] {
   if (lane === 'link') return [3, HEIGHTS.link - 6];
   if (lane === 'instance') return kind === 'key' ? [4, 18] : [1, HEIGHTS.instance - 2];
@@ -66,7 +69,7 @@ const CLIENT_BARS: Partial<Readonly<Record<Mark['kind'], readonly [number, numbe
   real: [27, 7],
 };
 
-/** Instants for the axis: about ten at most, in steps of 1, 2 or 5 times a power of ten. */
+/** Chooses the times of the axis ticks: about ten at most, in steps of 1, 2 or 5 times a power of ten. */
 export function ticks(fromUs: number, untilUs: number): readonly number[] {
   const rough = Math.max(1, (untilUs - fromUs) / 10);
   const power = 10 ** Math.floor(Math.log10(rough));

@@ -1,10 +1,9 @@
 /**
- * The script of the HTML page: zooming and panning, a tooltip with the sentence of the mark under the pointer or
- * selected by the keyboard, and navigation through the violations. It is text, because it runs in a browser; it only
- * ever sets textContent.
+ * The HTML report's script, which adds zooming, panning, tooltips and keyboard navigation. It is a string because it is
+ * embedded in the page and runs in the browser. It inserts text only through `textContent`, so nothing needs escaping.
  */
 
-/** The source of the script. It reads marks and bands from the page's data, and finds elements by their ids. */
+/** The script's source. It reads marks and violations from the JSON in the `#facts` element. */
 export const PAGE_SCRIPT = `'use strict';
 (() => {
 const tip = document.getElementById('tip');

@@ -1,6 +1,6 @@
 /**
- * An HTML report in one file that loads nothing else: a list of the findings, the most severe first, and for each run
- * its verdict, picture and story. All of this is visible without the script, which adds zooming and tooltips.
+ * Renders a self-contained HTML report: a list of violations, most severe first, and for each run its verdict, picture
+ * and events. All of it is readable without JavaScript, which only adds zooming and tooltips.
  */
 
 import type { JudgedViolation, Verdict } from '../check/judge.ts';
@@ -21,16 +21,32 @@ import {
 import { buildScene } from './scene/scene.ts';
 import { DRAWING, THEME } from './style.ts';
 
-/** The report of one run. */
+/**
+ * Renders one run as a self-contained HTML page, with its violations, a zoomable timeline and a list of events.
+ *
+ * @example
+ * ```ts
+ * import { writeFileSync } from 'node:fs';
+ * import { checkHistory, planOf, renderPage, run, tidelockAdapter } from 'tidelock/lab';
+ *
+ * const history = await run({ adapter: tidelockAdapter(), plan: planOf(), seed: 1 });
+ * writeFileSync('run.html', renderPage(history, checkHistory(history)));
+ * ```
+ */
 export function renderPage(history: History, verdict: Verdict, options: ReportOptions = {}): string {
   return renderReport([{ history, judged: verdict }], options);
 }
 
 /**
- * The report of several runs of one library, such as the findings of a search. Each run is shown once; the one with
- * the most severe violation comes first.
+ * Renders several runs of one library as a self-contained HTML page, for example the failing runs from a search.
+ * Duplicates are removed, and the run with the most severe violation comes first.
  *
- * @throws RangeError if there is no run
+ * @throws RangeError if `runs` is empty
+ * @example
+ * ```ts
+ * const runs = histories.map((history) => ({ history, judged: checkHistory(history) }));
+ * writeFileSync('report.html', renderReport(runs));
+ * ```
  */
 export function renderReport(runs: readonly JudgedRun[], options: ReportOptions = {}): string {
   const sections = sectionsOf(runs);
@@ -65,7 +81,7 @@ ${body}
 }
 
 function sectionsOf(runs: readonly JudgedRun[]): readonly RunSection[] {
-  // Several promises may have been reduced to the same run.
+  // Violations of different guarantees may have been shrunk to the same run.
   const distinct = new Map(runs.map((run) => [run.history.header.replay || run, run]));
   return [...distinct.values()].sort(byMostSevere).map((run, place) => ({
     ...run,
@@ -84,7 +100,7 @@ function mostSevereOf({ judged }: JudgedRun): JudgedViolation | undefined {
   return judged.violations.toSorted(bySeverity)[0];
 }
 
-/** A list with one line for each promise and run: what was found, and a link to it. */
+/** Renders the table of contents, with one link for each violated guarantee in each run. */
 function contents(sections: readonly RunSection[]): string {
   const lines = sections.flatMap(({ history, judged, suffix }, place) => {
     const promises = new Map<string, JudgedViolation[]>();

@@ -1,4 +1,4 @@
-/** The section of a report about one run: its facts, violations, picture and story. */
+/** Renders the part of an HTML report that covers one run: its summary, violations, picture and events. */
 import type { Verdict } from '../check/judge.ts';
 import type { History } from '../history/history.ts';
 import { formatSeconds } from '../story/duration.ts';
@@ -14,25 +14,29 @@ import { draw } from './timeline.ts';
 /** This many badges fit side by side on a phone. */
 const MAX_BADGES = 12;
 
-/** A run with its verdict. */
+/** A run together with the result of checking it, as `renderReport` takes it. */
 export interface JudgedRun {
   readonly history: History;
   readonly judged: Verdict;
 }
 
-/** Options of a report. */
+/** Options for `renderPage` and `renderReport`. */
 export interface ReportOptions {
-  /** The command that repeats a run. Default: `tidelock lab replay`. */
+  /**
+   * Builds the command that the report shows for reproducing a run, from the run's replay token.
+   *
+   * @defaultValue A function that returns `tidelock lab replay <token>`.
+   */
   readonly replayCommand?: ReplayCommand;
 }
 
-/** The data of a section; `suffix` makes its ids unique in the page. */
+/** Everything needed to render one run. `suffix` is appended to element ids to keep them unique in the page. */
 export interface RunSection extends JudgedRun {
   readonly scene: Scene;
   readonly suffix: string;
 }
 
-/** The section as HTML, with its heading. */
+/** Renders the section as HTML. `heading` must already be escaped. */
 export function runSection(run: RunSection, heading: string, options: ReportOptions = {}): string {
   const { history, judged, scene, suffix } = run;
   return `<section class="run" id="run${suffix}">
@@ -71,7 +75,7 @@ function head(
 <p class="verdict ${tone}">${verdict}</p>${replay}</header>`;
 }
 
-/** A number with a noun, in the plural if necessary. */
+/** Formats a count with its noun, such as `1 client` or `2 clients`. */
 export function count(number: number, noun: string): string {
   return `${number} ${noun}${number === 1 ? '' : 's'}`;
 }
@@ -126,7 +130,10 @@ function story(history: History, verdict: Verdict): string {
   return `<details class="story"><summary>All events, in order</summary><ol>${lines.join('')}</ol></details>`;
 }
 
-/** The data for the page's script: for each mark its lane, position and sentence, in order of time within a lane. */
+/**
+ * Returns the data for the page's script. Marks are sorted by lane and then by time, which is the order of keyboard
+ * navigation.
+ */
 export function factsOf({ scene, suffix }: RunSection): unknown {
   const marks = scene.marks
     .map(

@@ -28,7 +28,7 @@ interface Block {
   readonly height: number;
 }
 
-/** The picture of a run, for a page or a README. */
+/** Renders a run as an SVG image, for example for a README. */
 export function renderSvg(scene: Scene): string {
   const entries = legendOf(scene);
   const briefEntries = entries.flatMap(({ brief, sample }) =>

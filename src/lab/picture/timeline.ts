@@ -1,7 +1,6 @@
 /**
- * Draws a scene as SVG. Everything with a length is in one group whose x axis is the time of the run, so that the
- * page can zoom by changing one transform. Texts and symbols are in another group, and are moved but not stretched.
- * All messages of a link are one path.
+ * Draws a scene as SVG. All bars and lines are in one group whose x axis is time, so the page can zoom by changing a
+ * single transform. Labels and symbols are in another group, where they are moved but not stretched.
  */
 import { formatLength } from '../history/instant.ts';
 import { spreadOut } from './badge.ts';
@@ -26,9 +25,9 @@ import { COLOURS } from './style.ts';
 
 /** Pixels per unit before zooming. */
 const SCALE = (WIDTH - GUTTER - RIGHT) / UNITS;
-/** The most violations that get a number; the page lists all of them. */
+/** Only this many violations get a badge. The HTML report still lists all of them. */
 const MAX_NUMBERS = 50;
-/** The approximate width of a letter in a label. */
+/** The approximate width of a character in a label, in pixels. */
 const LETTER = 6.6;
 /** The y coordinate of the line below the badges, where their pointers end. */
 const BADGE_BOTTOM = 28;
@@ -112,14 +111,14 @@ function drawHeadings({ lanes }: Layout): string {
 }
 
 const LONGEST_NAME = 20;
-/** Of a longer name both ends are shown, because similar names often differ at the end. */
+/** A long name is shortened in the middle, because similar names often differ only at the end. */
 const HALF_NAME = 8;
 
 function short(name: string): string {
   return name.length > LONGEST_NAME ? `${name.slice(0, HALF_NAME)}…${name.slice(-HALF_NAME)}` : name;
 }
 
-/** Shown when the pointer is on a shortened name. */
+/** Returns a tooltip with the full name, if the name is shortened. */
 function fullName(name: string): string {
   return name.length > LONGEST_NAME ? `<title>${escapeMarkup(name)}</title>` : '';
 }
@@ -174,7 +173,10 @@ function drawOverlapLabel(scene: Scene): string {
   return `<g data-x="${x}" transform="translate(${toPixels(x)} 0)"><text class="overlap ${band.verdict}" text-anchor="${anchor}" dx="${dx}" y="${TOP + GROUP_GAP - 5}">${label}</text></g>`;
 }
 
-/** One path for each link and result, because the browser then handles a thousand messages like one element. */
+/**
+ * Merges each link's messages into one path for delivered and one for lost messages, so that thousands of them render
+ * quickly.
+ */
 function drawMessages(scene: Scene, { lanes }: Layout): string {
   const paths = new Map<string, string[]>();
   for (const mark of scene.marks) {
@@ -270,7 +272,7 @@ function round(value: number): number {
   return Math.round(value * 1000) / 1000;
 }
 
-/** The largest difference from true time, in either direction. */
+/** Returns the clock's largest offset from true time, ahead or behind. */
 function farthest(skew: readonly SkewPoint[]): number {
   return skew.reduce((most, { aheadUs }) => (Math.abs(aheadUs) > Math.abs(most) ? aheadUs : most), 0);
 }

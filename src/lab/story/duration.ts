@@ -2,7 +2,7 @@
 import type { Verdict } from '../check/judge.ts';
 import type { History } from '../history/history.ts';
 
-/** Space after the last event, so that it is not at the very edge. */
+/** Adds 5% after the last event, so that it isn't drawn at the very edge. */
 const MARGIN = 1.05;
 
 /**

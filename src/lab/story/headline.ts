@@ -44,7 +44,11 @@ const HEADLINES: Readonly<Record<PromiseName, (details: Details) => string>> = {
   clean: () => 'The library misuses a timer or mishandles an error.',
 };
 
-/** @param events the run's events, which have the details of a `clean` violation */
+/**
+ * Returns the summary of a violation.
+ *
+ * @param events the run's events, which contain the details of a violation of the `clean` guarantee
+ */
 export function headlineOf(
   { promise, locks, resource, atUs, untilUs }: Violation,
   events: readonly LabEvent[],

@@ -2,7 +2,7 @@
 
 const NOUNS: Readonly<Record<string, string>> = { c: 'client', i: 'server', r: 'resource' };
 
-/** For example, `client 1` for `c1`. */
+/** Returns the name to show for an id, such as `client 1` for `c1`. */
 export function displayName(id: string): string {
   return id.replace(/^([cir])(\d+)$/, (_id, letter: string, number: string) => `${NOUNS[letter]} ${number}`);
 }

@@ -1,7 +1,7 @@
-/** The command that repeats a run. */
+/** The shell command that reports show for reproducing a run. */
 
-/** Returns the command for a token. */
+/** Builds the shell command that reproduces a run, from the run's replay token. */
 export type ReplayCommand = (token: string) => string;
 
-/** The `tidelock` command, which only knows the published libraries. */
+/** The default, `tidelock lab replay`. It works only for the libraries that have a built-in adapter. */
 export const replayCommand: ReplayCommand = (token) => `tidelock lab replay ${token}`;

@@ -1,4 +1,4 @@
-/** Describes each event in a sentence. Messages are described, too, for the picture; stories omit them. */
+/** Describes each kind of event in plain words, for stories and for the picture's tooltips. */
 import type { EventKind, EventOf, LabEvent } from '../history/event.ts';
 import { formatLength } from '../history/instant.ts';
 import { formatSeconds } from './duration.ts';
@@ -32,7 +32,7 @@ const finding =
 const withToken = (token: number | undefined): string =>
   token === undefined ? '' : ` with fencing token ${token}`;
 
-/** The events that these functions get already have display names in place of ids. */
+/** One formatter for each kind of event. `sentenceOf` replaces ids with display names before it calls them. */
 const SENTENCES: Sentences = {
   acquire: ({ client, resource, resources = [resource], ttlUs, mode, limit }) => {
     const lock = limit > 1 ? `one of ${limit} permits` : mode === 'shared' ? 'a read lock' : 'the lock';
@@ -110,12 +110,12 @@ export function sentenceOf(event: LabEvent): string {
   return capitalize((SENTENCES[event.kind] as (event: LabEvent) => string)(named));
 }
 
-/** Whether an event concerns a message. */
+/** Whether the event is a network message being sent, delivered or lost. */
 export function isMessage(event: LabEvent): event is EventOf<'sent' | 'delivered' | 'lost'> {
   return event.kind === 'sent' || event.kind === 'delivered' || event.kind === 'lost';
 }
 
-/** The client in an owner `client/op`. */
+/** Extracts the client's id from a lock's owner, which has the form `client/op`. */
 export function clientOf(owner: string): string {
   const slash = owner.lastIndexOf('/');
   return slash < 0 ? owner : owner.slice(0, slash);

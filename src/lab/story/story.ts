@@ -1,7 +1,7 @@
 /**
- * Describes a run in sentences, one for each line, with violations at the time when they happen. For long runs, only
- * the events around the violations are shown, and the others are counted. Control characters are removed from
- * external text, because the story is printed.
+ * Tells the story of a run: its events in plain words, with each violation inserted at the time it happens. For a long
+ * run, only the events around the violations are kept. Control characters are removed, because the story is printed to
+ * terminals.
  */
 import type { JudgedViolation, Verdict } from '../check/judge.ts';
 import type { LabEvent } from '../history/event.ts';
@@ -10,17 +10,29 @@ import { formatSeconds } from './duration.ts';
 import { spellOutNames } from './name.ts';
 import { isMessage, sentenceOf } from './sentence.ts';
 
-/** The most lines of a story, by default. */
+/** The default limit for the number of events in a story. */
 const MAX_LINES = 200;
 
-/** One line: an event, a violation, or a number of omitted events. */
+/**
+ * One line of the story that `tellStory` returns: an event, a violation, or a note that events were omitted. `atUs` is
+ * the simulated time since the start of the run, in microseconds.
+ */
 export interface StoryLine {
   readonly kind: 'event' | 'violation' | 'omission';
   readonly atUs: number;
   readonly text: string;
 }
 
-/** The lines for a run; `maxLines` limits the number of events. */
+/**
+ * Describes a run in plain sentences, in order of time, including its violations. Network messages are left out. If
+ * there are more than `maxLines` events (200 by default), only those around the violations are kept.
+ *
+ * @example
+ * ```ts
+ * const history = await run({ adapter: tidelockAdapter(), plan: planOf(), seed: 1 });
+ * for (const line of tellStory(history, checkHistory(history))) console.log(line.text);
+ * ```
+ */
 export function tellStory(
   history: History,
   verdict: Verdict,
@@ -44,14 +56,14 @@ export function tellStory(
   return merge(lines, marks);
 }
 
-/** The story as text for a terminal. */
+/** Formats a story for a terminal, with a time at the start of each line. */
 export function writeStory(lines: readonly StoryLine[]): string {
   return lines
     .map(({ kind, atUs, text }) => `${formatSeconds(atUs).padStart(12)}  ${SIGNS[kind]} ${text}\n`)
     .join('');
 }
 
-/** A violation with its label: a bug of the library, or the assumption that was broken before. */
+/** Describes a violation, and says whether it is a bug in the library or followed a broken assumption. */
 export function explainViolation({ sentence, resource, verdict, broken }: JudgedViolation): string {
   const what = spellOutNames(sentence, resource);
   if (verdict === 'inside') return `${what} This is a bug: all assumptions held.`;
@@ -72,8 +84,8 @@ function pushOmission(lines: StoryLine[], count: number, atUs: number): void {
 }
 
 /**
- * The indices of the events nearest to the first violations, with the same number before and after each; all events
- * if there are few enough.
+ * Chooses the events to show, and returns their indices. If not all fit, it keeps an equal number before and after each
+ * of the first violations.
  */
 function keepAround(
   events: readonly LabEvent[],
@@ -90,7 +102,7 @@ function keepAround(
   return kept;
 }
 
-/** Further violations are shown, but without the events around them. */
+/** Only this many violations are shown with the events around them. Later ones are shown on their own. */
 const MAX_CENTRES = 10;
 
 function indexAt(events: readonly LabEvent[], atUs: number): number {
@@ -109,7 +121,10 @@ function merge(lines: readonly StoryLine[], marks: readonly StoryLine[]): readon
   return [...merged, ...marks.slice(next)];
 }
 
-/** Removes control characters: an error message of a library must not control the terminal. */
+/**
+ * Replaces control characters with spaces, so that a library's error message can't send escape sequences to the
+ * terminal.
+ */
 export function clean(text: string): string {
   return text.replace(/[\u0000-\u001f\u007f-\u009f\u2028\u2029]+/g, ' ');
 }

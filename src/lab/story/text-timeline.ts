@@ -1,6 +1,6 @@
 /**
- * A run as a diagram of characters, for the log of a CI job: each column is a period of time, each row a client or an
- * instance. A column shows the most important event of its period.
+ * Draws a run as a text diagram, for terminals and CI logs. Each row is a client or a server, and each column is a time
+ * interval. A cell shows the most important thing that happened in its interval.
  */
 
 import { type RunFacts, readFacts } from '../check/facts/run-facts.ts';
@@ -16,25 +16,42 @@ import { clientOf } from './sentence.ts';
 import { clean, explainViolation } from './story.ts';
 
 const COLUMNS = 72;
-/** The most rows, and the most violations below them. */
+/** Limits for the number of rows, of violations listed below them, and of characters in a name. */
 const MAX_ROWS = 40;
 const MAX_TOLD = 10;
 const MAX_NAME = 16;
 
-/** A part of a row; later parts cover earlier ones. */
+/** A time span to fill with one character. Later spans overwrite earlier ones. */
 interface Paint extends Span {
   readonly sign: string;
 }
 
-/** Options of the diagram. */
+/** Options for `writeTimeline`. */
 export interface TimelineOptions {
-  /** The width of the rows, in columns. Default 72. */
+  /**
+   * The width of the timeline in characters, not counting the names. At least 10.
+   *
+   * @defaultValue 72
+   */
   readonly columns?: number;
-  /** The command that repeats the run. Default: `tidelock lab replay`. */
+  /**
+   * Builds the command that is shown for reproducing the run, from the run's replay token.
+   *
+   * @defaultValue A function that returns `tidelock lab replay <token>`.
+   */
   readonly replayCommand?: ReplayCommand;
 }
 
-/** The diagram, and below it the sentences of the violations. */
+/**
+ * Draws a run as a text diagram for a terminal or CI log, with a row for each client and server. The violations and the
+ * command that reproduces the run are listed below it.
+ *
+ * @example
+ * ```ts
+ * const history = await run({ adapter: tidelockAdapter(), plan: planOf(), seed: 1 });
+ * console.log(writeTimeline(history, checkHistory(history)));
+ * ```
+ */
 export function writeTimeline(history: History, verdict: Verdict, options: TimelineOptions = {}): string {
   const facts = readFacts(history);
   const columns = Math.max(10, options.columns ?? COLUMNS);
@@ -140,7 +157,7 @@ class Scale {
     this.#columns = columns;
   }
 
-  /** A part that is shorter than a column fills one. */
+  /** Draws one row. A span that is shorter than a column still fills a whole column. */
   paint(paints: readonly Paint[]): string {
     const lane = new Array<string>(this.#columns).fill(' ');
     for (const { fromUs, untilUs, sign } of paints) {

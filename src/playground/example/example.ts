@@ -1,12 +1,12 @@
-/** What an example has: a script that teaches something, and has a mistake to find. */
+/** The shape of a built-in example: a short script with a bug for the visitor to find. */
 
 export interface Example {
-  /** In links; never changed. */
+  /** Stored in shared links, so it must never change. */
   readonly id: string;
   readonly title: string;
-  /** What it does, and what to try. */
+  /** Says what the script does, and asks a question that leads to the bug. */
   readonly lesson: string;
-  /** What is wrong with it, and what helps. */
+  /** Explains the bug and its fix. Hidden until the visitor asks for it. */
   readonly mistake: string;
   readonly script: string;
   readonly keys: string;

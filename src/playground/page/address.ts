@@ -1,31 +1,32 @@
 /**
- * Links that hold everything: the input, compressed, behind the #, which browsers send to nobody. `1.` before it is the version of
- * this format. A newer one may have more fields, so that what is known of it can still be opened.
+ * Encodes and decodes playground links. The whole input is stored as compressed JSON in the URL fragment, which
+ * browsers never send to a server. The fragment starts with a format version, such as `1.`. Newer versions may only add
+ * fields, so an older page can still open the fields it knows.
  */
 import type { Input } from '../protocol.ts';
 
-/** What a link opens. */
+/** The state that a link contains. */
 export interface Saved extends Input {
-  /** The moment that is shown; undefined: the end. */
+  /** The step to show. Undefined means the end of the script. */
   readonly step?: number | undefined;
-  /** The example that it began with, for its lesson. */
+  /** The id of the example whose lesson is shown. */
   readonly example?: string | undefined;
-  /** What the first client types at the beginning, one command a line. */
+  /** Commands to run in the console when the link opens, one per line. */
   readonly typed?: string | undefined;
-  /** The file of a project that is open. */
+  /** The path of the open file, when `tidelock play` serves a project. */
   readonly file?: string | undefined;
 }
 
 export interface Opened {
-  /** Undefined if nothing can be read. */
+  /** Undefined if the link can't be decoded. */
   readonly saved?: Saved;
-  /** What is wrong with the link. */
+  /** A message for the visitor, if the link is broken or only partly understood. */
   readonly problem?: string;
 }
 
 const VERSION = 1;
 const LINK = /^#(\d{1,9})\.([\w-]+)$/;
-/** A link that would unpack to more is none of ours. */
+/** The limit for a decompressed link, which guards against decompression bombs. */
 const MOST_CHARACTERS = 20_000_000;
 
 const BROKEN = 'This link is broken. Check that you copied all of it.';
@@ -43,7 +44,11 @@ export async function linkOf(saved: Saved): Promise<string> {
   return `#${VERSION}.${toBase64(packed)}`;
 }
 
-/** Never rejects. @param servers those that can be chosen here */
+/**
+ * Decodes a link. Never rejects: errors are reported in `problem`.
+ *
+ * @param servers the server versions that this page offers
+ */
 export async function openLink(link: string, servers: readonly string[]): Promise<Opened> {
   const { 1: version, 2: text = '' } = LINK.exec(link) ?? [];
   if (version === undefined) return { problem: BROKEN };
@@ -112,7 +117,7 @@ async function throughStream(
   return whole;
 }
 
-/** With the letters that an address may have. */
+/** Encodes bytes as base64url, without padding. */
 function toBase64(bytes: Uint8Array): string {
   let text = '';
   for (const byte of bytes) text += String.fromCharCode(byte);

@@ -1,11 +1,11 @@
-/** ClientPanel: several clients side by side, each with its prompt. They share the data that the page shows. */
+/** The console: one or more clients side by side, each with its own prompt. They work on the data in the Data panel. */
 import type { Input, Proposals } from '../protocol.ts';
 import { element, found } from './element.ts';
 import type { EngineClient } from './engine-client.ts';
 
-/** So many lines of a client are kept. */
+/** Each client keeps this many commands and replies on screen. */
 const MOST_LINES = 200;
-/** A longer reply is shown in part. */
+/** Longer replies are truncated. */
 const MOST_CHARACTERS = 20_000;
 
 const RESET_NOTE =
@@ -22,7 +22,7 @@ export class ClientPanel {
   readonly #place = found('clients', HTMLElement);
   readonly #clients: Client[] = [];
 
-  /** @param input what the page runs: clients can run it, too */
+  /** @param input returns the current script and its arguments, for the "Send script" button */
   constructor(engine: EngineClient, input: () => Input) {
     this.#engine = engine;
     this.#input = input;
@@ -45,7 +45,7 @@ export class ClientPanel {
     }
   }
 
-  /** Lets the first client type some commands. */
+  /** Runs commands as if they had been typed into the first client. */
   type(lines: readonly string[]): void {
     for (const line of lines) this.#say(1, line);
   }
@@ -99,7 +99,7 @@ export class ClientPanel {
     return prompt;
   }
 
-  /** Enter sends the line, the arrows up and down bring earlier ones back, and the one to the right completes a command. */
+  /** Handles typing in a prompt. Enter sends the line, ↑ and ↓ browse the history, and → completes a command's name. */
   #listen(prompt: HTMLInputElement, hint: HTMLElement, send: (line: string) => void): void {
     const earlier: string[] = [];
     let at = 0;
@@ -109,7 +109,7 @@ export class ClientPanel {
       prompt.value = earlier[at] ?? '';
       return true;
     };
-    /** They return whether that was all that the key is to do. */
+    /** Each handler returns true to prevent the key's default action. */
     const keys: Readonly<Record<string, () => boolean>> = {
       Enter: () => {
         if (prompt.value.trim() === '') return true;

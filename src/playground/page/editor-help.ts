@@ -1,4 +1,7 @@
-/** What the editor says of a script: it asks the worker, and never waits for it while somebody types. */
+/**
+ * The editor's completion, hover tooltips and lint underlines. The answers come from the worker asynchronously, so
+ * typing is never blocked.
+ */
 import { autocompletion, type CompletionContext, type CompletionResult } from '@codemirror/autocomplete';
 import type { Diagnostic } from '@codemirror/lint';
 import type { EditorState, Extension } from '@codemirror/state';
@@ -7,7 +10,7 @@ import type { Finding } from '../protocol.ts';
 import { element } from './element.ts';
 import type { EngineClient } from './engine-client.ts';
 
-/** What is known of a place in the script. */
+/** Asks the worker about a position in the script. */
 export type Ask = EngineClient['ask'];
 
 export function editorHelp(ask: Ask): Extension {
@@ -17,13 +20,16 @@ export function editorHelp(ask: Ask): Extension {
   ];
 }
 
-/** The offset of a place; a column counts from 1. */
+/** Converts a line and column, both starting at 1, to an offset in the document. */
 export function placeOf({ doc }: EditorState, line: number, column: number): number {
   const { from, to } = doc.line(Math.min(line, doc.lines));
   return Math.min(from + column - 1, to);
 }
 
-/** A finding is about the word or the string at its place, or the one character there. */
+/**
+ * Converts a lint diagnostic for CodeMirror. It underlines the name or string at the reported position, or else a
+ * single character.
+ */
 export function diagnosticOf(state: EditorState, finding: Finding): Diagnostic {
   const { line, column, severity, message, cure } = finding;
   const from = placeOf(state, line, column);

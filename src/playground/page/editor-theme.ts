@@ -1,4 +1,4 @@
-/** How the editor looks: with the colours of the page. */
+/** The editor's theme, which uses the page's CSS colour variables. */
 import { HighlightStyle, syntaxHighlighting } from '@codemirror/language';
 import { EditorView } from '@codemirror/view';
 import { tags } from '@lezer/highlight';

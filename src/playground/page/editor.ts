@@ -1,4 +1,4 @@
-/** The editor of the script: CodeMirror with what the worker knows of Lua and Redis. */
+/** The script editor: CodeMirror, with completion and diagnostics for Redis Lua from the worker. */
 import { closeBrackets } from '@codemirror/autocomplete';
 import { defaultKeymap, history, historyKeymap, indentWithTab } from '@codemirror/commands';
 import { bracketMatching, StreamLanguage } from '@codemirror/language';
@@ -13,23 +13,23 @@ import { LINE_MARKS, setNext, setTimes } from './line-mark.ts';
 
 export interface Editor {
   readonly text: string;
-  /** Replaces the whole text, as another script. */
+  /** Opens another script. This also clears the undo history. */
   open(text: string): void;
   show(findings: readonly Finding[]): void;
-  /** Marks the line that comes next. */
+  /** Highlights the line that will run next. */
   mark(line: number | undefined): void;
-  /** Marks each line with its share of the time, until the text changes. */
+  /** Shows each line's share of the run time, until the script is edited. */
   time(lines: Timing['lines']): void;
   change(edits: Edits): void;
-  /** Puts the cursor there. */
+  /** Moves the cursor to a position, and focuses the editor. */
   select(line: number, column: number): void;
 }
 
 export interface EditorUser {
-  /** Is called after each change by the user. */
+  /** Called after each edit. */
   readonly changed: () => void;
   readonly ask: Ask;
-  /** The number of a line was clicked. */
+  /** Called when the user clicks a line number or presses F8. */
   readonly seek: (line: number) => void;
 }
 
@@ -65,11 +65,14 @@ function extensionsFor({ changed, ask, seek }: EditorUser): Extension {
   ];
 }
 
-/** The editor's styles stay in a shadow root: there they need no exception from the page's Content-Security-Policy. */
+/**
+ * Creates the editor inside a shadow root, where CodeMirror's styles need no exception in the page's
+ * Content-Security-Policy.
+ */
 export function makeEditor(place: HTMLElement, user: EditorUser): Editor {
   const root = place.attachShadow({ mode: 'open' });
   let opened = 0;
-  // CodeMirror shows an answer even if the script that it was asked for has been replaced since.
+  // Drop answers about a script that has since been replaced, because CodeMirror would show them anyway.
   const ask: Ask = async (question) => {
     const askedIn = opened;
     const answer = await user.ask(question);

@@ -1,9 +1,9 @@
-/** Makes elements. What comes from scripts and data gets into the page only as text. */
+/** DOM helpers. Strings are inserted only as text nodes, so scripts and data can't inject HTML. */
 
 type Attributes = Readonly<Record<string, string | number | boolean | undefined>>;
 type Child = Node | string | undefined;
 
-/** An attribute that is false or undefined is left out. */
+/** Creates an element. Attributes that are false or undefined are omitted. */
 export function element<Name extends keyof HTMLElementTagNameMap>(
   name: Name,
   attributes: Attributes = {},
@@ -17,7 +17,7 @@ export function element<Name extends keyof HTMLElementTagNameMap>(
   return made;
 }
 
-/** An element that index.html has. */
+/** Returns the element of index.html with this id. Throws if it is missing or of another type. */
 export function found<Kind extends HTMLElement>(id: string, kind: new () => Kind): Kind {
   const there = document.getElementById(id);
   if (there instanceof kind) return there;

@@ -1,17 +1,20 @@
 /**
- * EngineClient: the page's side of the worker. It sends only the newest of the moves that the user makes, and replaces a worker
- * whose script does not let itself be stopped.
+ * The page's connection to the worker. It coalesces rapid slider moves into the latest one, and replaces the worker if
+ * a script can't be interrupted.
  */
 import type { Dataset, Explanation, FromWorker, Input, Proposals, Question, ToWorker } from '../protocol.ts';
 import { startWorker } from './worker-start.ts';
 
-/** How long a worker may take to stop, and to begin with another input: it may still fill the data. */
+/**
+ * How long the worker may take to stop a script, or to start a new one, before it is replaced. Starting gets longer
+ * because setup commands may still be running.
+ */
 const STOP_MS = 1500;
 const BEGIN_MS = 5000;
 
 export interface EngineListener {
   told(message: FromWorker): void;
-  /** The worker was replaced: nothing of the last run is left. */
+  /** Called after an unresponsive worker has been replaced. The last run is lost. */
   replaced(): void;
 }
 
@@ -19,7 +22,7 @@ export class EngineClient {
   readonly #listener: EngineListener;
   #worker: Worker;
   #id = 0;
-  /** The newest input, until the worker has begun with it. */
+  /** The latest run request, until the worker confirms it. It is sent again if the worker is replaced. */
   #unseen: ToWorker | undefined;
   #isMoving = false;
   #wanted: number | undefined;
@@ -34,7 +37,7 @@ export class EngineClient {
     this.#worker = this.#listenTo(globalThis.firstWorker ?? startWorker());
   }
 
-  /** All scripts from now on begin with these data. */
+  /** Sets the data that all later runs start with. */
   load(dataset: Dataset): void {
     this.#dataset = dataset;
     this.send({ kind: 'load', dataset });
@@ -50,7 +53,7 @@ export class EngineClient {
     if (this.#isReady) this.#expectAnswer(BEGIN_MS);
   }
 
-  /** Goes to a step of the run. While the worker is on its way to one, only the last wish counts. */
+  /** Goes to a step of the run. While the worker is busy with an earlier move, only the latest request is kept. */
   go(step: number): void {
     this.#wanted = step;
     if (this.#isMoving) return;
@@ -59,18 +62,18 @@ export class EngineClient {
     this.send({ kind: 'go', id: this.#id, step });
   }
 
-  /** Goes to the next time that a line begins. */
+  /** Goes to the next execution of a line. */
   seek(line: number): void {
     this.send({ kind: 'seek', id: this.#id, line });
   }
 
-  /** Stops the script where it is. */
+  /** Pauses the script at its current line. */
   stop(): void {
     this.send({ kind: 'stop' });
     this.#expectAnswer(STOP_MS);
   }
 
-  /** Finds out in which lines the script of the last run spends its time. */
+  /** Profiles the script of the last run. */
   time(input: Input): void {
     this.send({ kind: 'time', id: this.#id, input });
   }
@@ -79,7 +82,9 @@ export class EngineClient {
     this.#worker.postMessage(message);
   }
 
-  /** Undefined if nothing is known, or the worker is gone. */
+  /**
+   * Asks for a completion or explanation. Resolves to undefined if there is none, or if the worker is replaced first.
+   */
   ask(question: Question): Promise<Proposals | Explanation | undefined> {
     const number = ++this.#questions;
     return new Promise((resolve) => {

@@ -1,18 +1,18 @@
 /**
- * FileBar: the files of a project that `tidelock play` serves. One of them is open; it is saved when the user wants it, and what
- * others change in it is seen.
+ * The file menu and Save button, shown when `tidelock play` serves a project. It polls the open file, so changes from
+ * another editor appear in the page.
  */
 import type { Input } from '../protocol.ts';
 import { element, found } from './element.ts';
 import { listenToKeys } from './shortcut.ts';
 
-/** How often it looks for changes, ms. */
+/** How often to check the open file for changes on disk. */
 const EVERY_MS = 1000;
 
 export interface FileUser {
-  /** What the page has now: the text of the open file, and what it is called with. */
+  /** Returns the script in the editor, with its keys and arguments. */
   input(): Input;
-  /** A file was opened, or changed elsewhere. */
+  /** Called when a file is opened, or has changed on disk. */
   opened(input: Partial<Input>): void;
   notice(text: string): void;
 }
@@ -21,10 +21,10 @@ export class FileBar {
   readonly #user: FileUser;
   readonly #files = found('file', HTMLSelectElement);
   readonly #save = found('save', HTMLButtonElement);
-  /** What other files were called with, and their texts that were not saved. */
+  /** The keys, arguments and unsaved edits of files that the user has switched away from, by path. */
   readonly #left = new Map<string, Partial<Input>>();
   #path = '';
-  /** As it is on the disk, but with the line breaks of the editor. */
+  /** The file's content on disk, with line endings normalized to LF. */
   #text = '';
   #lineBreak = '\n';
   #version = '';
@@ -46,7 +46,11 @@ export class FileBar {
     return this.#path;
   }
 
-  /** @param left what the page had of it before, also if it was not saved */
+  /**
+   * Loads a file into the editor.
+   *
+   * @param left the keys, arguments and unsaved edits to restore
+   */
   async open(path: string, left?: Partial<Input>): Promise<void> {
     this.#files.value = path;
     this.#path = path;
@@ -59,7 +63,7 @@ export class FileBar {
     this.edited();
   }
 
-  /** The text in the editor may be another one now. */
+  /** Updates the Save button after the editor's content may have changed. */
   edited(): void {
     this.#save.disabled = this.#isReadOnly || !this.#isEdited;
     this.#save.title = this.#isReadOnly
@@ -86,7 +90,7 @@ export class FileBar {
     this.#version = answer.headers.get('etag') ?? '';
     this.#lineBreak = text.includes('\r\n') ? '\r\n' : '\n';
     this.#text = text.replace(/\r\n?/g, '\n');
-    // The editor has one kind of line break.
+    // The editor would normalize mixed line endings, so such a file is read-only.
     const isWritable = this.#text.replaceAll('\n', this.#lineBreak) === text;
     this.#isReadOnly = !isWritable || answer.headers.has('x-read-only');
   }
@@ -103,12 +107,12 @@ export class FileBar {
     this.edited();
   }
 
-  /** Whether somebody else has changed the file. */
+  /** Checks whether the open file has changed on disk, and reloads it unless there are unsaved edits. */
   async #look(): Promise<void> {
     if (this.#version === '' || document.hidden) return;
     const [path, version] = [this.#path, this.#version];
     const answer = await this.#ask({ headers: { 'if-none-match': version } }).catch(() => undefined);
-    // Meanwhile, another file may have been opened, or this one saved.
+    // While the request was in flight, the user may have opened another file or saved this one.
     if (answer?.status !== 200 || this.#path !== path || this.#version !== version) return;
     const wasEdited = this.#isEdited;
     await this.#read(answer);

@@ -1,4 +1,6 @@
-/** InputForm: the script and what it is called with, as the user has written it. */
+/**
+ * The left half of the page: the editor, the lint diagnostics, and the fields for KEYS, ARGV and the setup commands.
+ */
 import type { Finding, Input, Timing } from '../protocol.ts';
 import { type Editor, type EditorUser, makeEditor } from './editor.ts';
 import { element, found } from './element.ts';
@@ -32,7 +34,7 @@ export class InputForm {
     };
   }
 
-  /** Those that can be chosen. */
+  /** The values in the Server menu. */
   get servers(): readonly string[] {
     return [...this.#fields.server.options].map(({ value }) => value);
   }
@@ -45,17 +47,17 @@ export class InputForm {
       field.value = fields[name as keyof typeof fields] ?? '';
   }
 
-  /** Only libraries need the name of a function. */
+  /** Shows the field for the function's name, which is needed only if the script is a function library. */
   askForFunction(isLibrary: boolean): void {
     found('function-field', HTMLElement).hidden = !isLibrary;
   }
 
-  /** Marks the line that comes next. */
+  /** Highlights the line that will run next. */
   mark(line: number | undefined): void {
     this.#editor.mark(line);
   }
 
-  /** Shows in which lines the script spends its time. */
+  /** Shows each line's share of the run time. */
   time(lines: Timing['lines']): void {
     this.#editor.time(lines);
   }

@@ -1,9 +1,11 @@
-/** Marks of whole lines in the editor: the line that comes next, and the share of the time. A change of the text removes them. */
+/**
+ * Line decorations in the editor: the line that will run next, and the profiler's percentages. Any edit removes them.
+ */
 import { StateEffect, StateField } from '@codemirror/state';
 import { Decoration, type DecorationSet, EditorView } from '@codemirror/view';
 import type { Timing } from '../protocol.ts';
 
-/** The share of the time, behind each line that has some. */
+/** Shows each line's share of the run time as a bar behind the line. */
 export const setTimes = StateEffect.define<Timing['lines']>();
 const times = StateField.define<DecorationSet>({
   create: () => Decoration.none,
@@ -25,10 +27,10 @@ const times = StateField.define<DecorationSet>({
   provide: (field) => EditorView.decorations.from(field),
 });
 
-/** Less is not shown. */
+/** Lines with a smaller share of the run time get no bar. */
 const LEAST_SHARE = 0.01;
 
-/** The line that comes next. */
+/** Highlights the line that will run next. */
 export const setNext = StateEffect.define<number | undefined>();
 const next = StateField.define<DecorationSet>({
   create: () => Decoration.none,

@@ -1,13 +1,13 @@
-/** Draws what has come of a script at one moment: its reply or variables, its commands, and the data. */
+/** Renders the results at one step of a run: the reply or the variables, the commands, and the data. */
 import type { Command, Key, KeyList, Moment, Part, Run } from '../protocol.ts';
 import { element, found } from './element.ts';
 
-/** A longer reply is shown in part, so that the page stays quick; it can be copied as a whole. */
+/** Longer replies are truncated to keep the page responsive. A button copies the full reply. */
 const MOST_OF_REPLY = 20_000;
 const MAX_PREVIEW_LENGTH = 200;
 const HIGHLIGHT_MS = 800;
 
-/** The reply at the end of the script, before that the variables at its line. */
+/** Renders the reply if the script has finished, or else the variables at the current line. */
 export function nowView(run: Run, moment: Moment): readonly Node[] {
   if (moment.line !== undefined) return [...stoppedView(run, moment), variablesView(moment)];
   return [replyView(run)];
@@ -51,7 +51,11 @@ function replyView({ reply = '', isError }: Run): Node {
   return element('div', {}, shown, element('p', { class: 'quiet' }, size, copy));
 }
 
-/** @param go goes to the moment after a command */
+/**
+ * Renders the commands that the script called. Commands after the current step are dimmed.
+ *
+ * @param go called with a command's step when it is clicked
+ */
 export function commandsView(run: Run, moment: Moment, go: (step: number) => void): readonly Node[] {
   if (run.commandCount === 0)
     return [element('p', { class: 'quiet' }, "The script didn't call any Redis commands.")];
@@ -119,13 +123,15 @@ const ITEM_NAMES: Readonly<Record<string, readonly [one: string, many: string]>>
   stream: ['entry', 'entries'],
 };
 
-/** For example, `hash, 2 fields`. */
+/** Formats a key's type and size, such as `hash, 2 fields`. */
 function sizeText(type: string, size: number): string {
   const name = ITEM_NAMES[type]?.[size === 1 ? 0 : 1];
   return name === undefined ? type : `${type}, ${size.toLocaleString('en')} ${name}`;
 }
 
-/** Of a new or deleted key, the parts need no signs of their own. */
+/**
+ * Renders one field, member or element. It gets a +, − or ~ sign only if the key as a whole is neither new nor deleted.
+ */
 function partView({ name, text, before, change }: Part, ofKey: Key['change']): Node {
   const sign = change === undefined || ofKey !== 'changed' ? '' : SIGNS[change];
   return element(
@@ -147,7 +153,7 @@ const UNITS = [
   [1000, 's'],
 ] as const;
 
-/** `90 s`, `2 h`: in the largest unit that gives a whole number. */
+/** Formats a duration in the largest unit that gives a whole number, such as `90 s` or `2 h`. */
 function durationText(ms: number): string {
   const [size, unit] = UNITS.find(([each]) => ms >= each && ms % each === 0) ?? [1, 'ms'];
   return `${(ms / size).toLocaleString('en')} ${unit}`;

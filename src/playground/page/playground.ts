@@ -1,6 +1,6 @@
 /**
- * Playground: the page. An input makes a run, and of this run one moment is shown. Both stand in the address, so that it can be
- * copied, kept and reloaded.
+ * The page's controller. It runs the current input and shows one step of that run. The input and the step are kept in
+ * the URL, so the page can be shared, bookmarked and reloaded.
  */
 
 import { EXAMPLES } from '../example/all.ts';
@@ -16,9 +16,9 @@ import { savedPage } from './saved-page.ts';
 import { ScriptMenu } from './script-menu.ts';
 import { Timeline } from './timeline.ts';
 
-/** How long the user has to rest before the script runs. */
+/** The script runs once the user has stopped typing for this long. */
 const REST_MS = 300;
-/** Browsers refuse much longer addresses. */
+/** Longer links aren't stored in the URL, because browsers reject very long URLs. */
 const LONGEST_LINK = 500_000;
 
 export class Playground {
@@ -40,9 +40,9 @@ export class Playground {
   readonly #menu = new ScriptMenu((input) => this.#switchTo(input));
   #rest: number | undefined;
   #run: Run | undefined;
-  /** The moment that a link wants to be shown. */
+  /** The step from a link, to show once the script has run. */
   #wanted: number | undefined;
-  /** What its first client is to type. */
+  /** The console commands from a link, to send once the script has run. */
   #typed: string | undefined;
   #shown: number | undefined;
   #links = 0;
@@ -50,7 +50,8 @@ export class Playground {
   #files: FileBar | undefined;
 
   async start(): Promise<void> {
-    // The event comes later than the change: by then, `location` may have the link of the last run again.
+    // Use `newURL`: the event is asynchronous, and by the time it fires the page may have overwritten `location` with
+    // its own link.
     window.addEventListener('hashchange', ({ newURL }) => void this.openAddress(new URL(newURL).hash));
     found('run', HTMLButtonElement).addEventListener('click', revealReply);
     found('reset', HTMLButtonElement).addEventListener('click', () => this.#resetConsole());
@@ -83,7 +84,7 @@ export class Playground {
     this.#open(input);
   }
 
-  /** Opens what the address holds; if that is nothing, the first example. */
+  /** Opens the link in a URL fragment. Falls back to the first example if the link is broken. */
   async openAddress(hash: string): Promise<void> {
     const { saved, problem = '' } = await openLink(hash, this.#form.servers);
     if (saved === undefined) this.#open(this.#menu.choose(EXAMPLES[0]?.id));
@@ -96,7 +97,7 @@ export class Playground {
     this.#notice(problem);
   }
 
-  /** What `tidelock play` serves besides the page: scripts in files, data, or the call of a test. */
+  /** Opens the project that `tidelock play` serves: Lua files, a dataset, or a script call recorded in a test. */
   async #openProject(): Promise<void> {
     const { files, dataset, input } = (await (await fetch('project')).json()) as Project;
     if (dataset !== undefined) this.#client.load(dataset);
@@ -208,7 +209,7 @@ export class Playground {
     this.run();
   }
 
-  /** The worker had to be ended. */
+  /** Reports that the worker had to be terminated. */
   #showEnded(): void {
     this.#clients.clear();
     this.#timeline.isRunning = false;
@@ -221,7 +222,7 @@ export class Playground {
     this.#isPassing = false;
   }
 
-  /** A notice that is gone with the next change. */
+  /** Shows a notice that disappears with the next edit. */
   #remark(text: string): void {
     this.#notice(text);
     this.#isPassing = true;
@@ -230,7 +231,7 @@ export class Playground {
   async #keepInAddress(): Promise<void> {
     const number = ++this.#links;
     const link = await this.#link();
-    // A newer one may have been quicker.
+    // Compression is asynchronous, so a newer link may already have been stored.
     if (number === this.#links) history.replaceState(null, '', link.length > LONGEST_LINK ? '#' : link);
   }
 
@@ -250,7 +251,10 @@ export class Playground {
     URL.revokeObjectURL(href);
   }
 
-  /** The address of a page that was served here is of no use to others: they get the command that opens the same. */
+  /**
+   * Copies a link. A localhost URL is useless to other people, so in that case it copies a `tidelock play` command
+   * instead.
+   */
   async #share(): Promise<void> {
     const link = await this.#link();
     const isLocal = ['', '127.0.0.1', 'localhost'].includes(location.hostname);

@@ -1,7 +1,7 @@
-/** Makes one file of the page, with all that it shows. It needs no server and no network. */
+/** Bundles the page and its current state into one HTML file that works offline. */
 import { WORKER_CODE } from './worker-start.ts';
 
-/** @param link what is behind the address of the page */
+/** @param link the URL fragment with the state that the saved page should open */
 export async function savedPage(link: string): Promise<string> {
   const read = async (name: string): Promise<string> => (await fetch(name)).text();
   const [page, style, start, code, worker] = await Promise.all(
@@ -17,7 +17,10 @@ export async function savedPage(link: string): Promise<string> {
   return Object.entries(parts).reduce((text, [part, whole]) => text.replace(part, () => whole), `${page}`);
 }
 
-/** Code that contains the end of a script element, or a comment, only in strings. */
+/**
+ * Escapes `</script` and `<!--` so that code can be inlined in HTML. This is safe because our bundles contain them only
+ * in string literals.
+ */
 function inScript(code = ''): string {
   return code.replaceAll('</script', '<\\/script').replaceAll('<!--', '<\\!--');
 }

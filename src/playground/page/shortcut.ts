@@ -1,6 +1,6 @@
-/** Keys that work everywhere in the page, also while somebody types. */
+/** Keyboard shortcuts that work anywhere on the page, including inside the editor and input fields. */
 
-/** @param actions by the name of the key, as `F9` or `Control+Enter` */
+/** @param actions handlers by key name, such as `F9` or `Control+Enter` */
 export function listenToKeys(actions: Readonly<Record<string, () => void>>): void {
   const act = (event: KeyboardEvent): void => {
     const held = `${event.ctrlKey ? 'Control+' : ''}${event.metaKey ? 'Meta+' : ''}`;
@@ -10,6 +10,6 @@ export function listenToKeys(actions: Readonly<Record<string, () => void>>): voi
     event.stopPropagation();
     action();
   };
-  // Before the editor gets them.
+  // Use the capture phase, so that the editor doesn't handle the keys first.
   window.addEventListener('keydown', act, { capture: true });
 }

@@ -1,8 +1,11 @@
-/** Light or dark: as the system has it, until the user chooses. All pages of a site remember it. */
+/**
+ * The light and dark theme. It follows the system setting until the user picks one, which is then saved in
+ * localStorage.
+ */
 
 const NAME = 'theme';
 
-/** The button has the name of the other theme. */
+/** Makes a button toggle the theme. Its label names the theme that a click switches to. */
 export function offerTheme(button: HTMLButtonElement): void {
   const { dataset } = document.documentElement;
   const system = matchMedia('(prefers-color-scheme: dark)');
@@ -17,7 +20,7 @@ export function offerTheme(button: HTMLButtonElement): void {
     localStorage.setItem(NAME, isDark() ? 'light' : 'dark');
     recall();
   });
-  // Another page, or the one around this one, has changed it.
+  // Follow changes made in another tab, or in the page that embeds this one.
   window.addEventListener('storage', recall);
   system.addEventListener('change', name);
   recall();

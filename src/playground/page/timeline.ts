@@ -1,4 +1,6 @@
-/** Timeline: the bar with the time of a run: where the script is, and a mark for each command that it calls. */
+/**
+ * The bar at the bottom: the Run and step buttons, and a slider with a tick for each command that the script called.
+ */
 import type { Moment, Run } from '../protocol.ts';
 import { element, found } from './element.ts';
 import { listenToKeys } from './shortcut.ts';
@@ -9,7 +11,7 @@ export interface TimelineActions {
   go(step: number): void;
 }
 
-/** Marks nearer to each other than this share of the bar are one. */
+/** A read gets no tick if it is closer to the previous tick than this fraction of the slider's width. */
 const LEAST_DISTANCE = 1 / 400;
 
 export class Timeline {
@@ -40,7 +42,7 @@ export class Timeline {
     this.#actions.go(step);
   }
 
-  /** The script runs, or does no longer. */
+  /** Switches the button between Run and Stop. */
   set isRunning(isRunning: boolean) {
     this.#isRunning = isRunning;
     this.#run.textContent = isRunning ? 'Stop' : 'Run';
@@ -69,7 +71,7 @@ export class Timeline {
 function marksOf({ commands, steps }: Run): readonly Node[] {
   let last = Number.NEGATIVE_INFINITY;
   return commands.flatMap(({ step, isWrite }) => {
-    // A command runs after the moment that shows its line, and before the next one.
+    // A command runs between the step that shows its line and the next step, so its tick goes halfway between them.
     const at = (step - 0.5) / Math.max(steps - 1, 1);
     if (!isWrite && at - last < LEAST_DISTANCE) return [];
     last = at;

@@ -1,11 +1,13 @@
-/** Starts the worker. It takes longest to load, so the page has a script of its own for this, before all others. */
+/**
+ * Starts the web worker. It is the slowest part to load, so start.ts calls this before the rest of the page is loaded.
+ */
 
 declare global {
-  /** Started before the page was there. */
+  /** The worker that start.ts has started in advance. */
   var firstWorker: Worker | undefined;
 }
 
-/** A page that was saved as one file has the worker's code in it. */
+/** The id of the element that contains the worker's code in a downloaded, single-file page. */
 export const WORKER_CODE = 'worker-code';
 
 export function startWorker(): Worker {

@@ -1,4 +1,4 @@
-/** Assistant: helps to write a script: what can stand at a place, what something there is, and mistakes with their cures. */
+/** Editor help that runs in the worker: completion, hover tooltips, and lint diagnostics with quick fixes. */
 import { fromText } from '../../base/bytes.ts';
 import { commandTable } from '../../commands/table.ts';
 import type { Command } from '../../core/command/command.ts';
@@ -22,7 +22,7 @@ export class Assistant {
     return this.#made;
   }
 
-  /** What the word before a place can become. */
+  /** Returns completions for the word that ends at offset `at`. */
   complete(text: string, at: number): Proposals {
     const request = requestAt(text, at);
     const word = request?.words[request.index];
@@ -57,7 +57,10 @@ export class Assistant {
     return { start: word.start, end: word.end, code: usageOf(command), text: `${command.summary}\n${reply}` };
   }
 
-  /** Of a line for redis-cli: how its command goes on, or what commands it may become. */
+  /**
+   * Returns the syntax of the command in a console line, or of the shortest command that starts with what has been
+   * typed.
+   */
   usage(line: string): Proposals {
     const [name = '', ...others] = line.trimStart().split(/\s+/);
     const found = others.length === 0 ? undefined : (commandOf([name, others[0]]) ?? commandOf([name]));
@@ -65,7 +68,11 @@ export class Assistant {
     return { from: line.length - name.length, names: command === undefined ? [] : [proposalOf(command)] };
   }
 
-  /** @param server empty: all that Redis has */
+  /**
+   * Lints a script.
+   *
+   * @param server the version to check against; empty allows the commands of every version
+   */
   findingsIn(text: string, server: string): readonly Finding[] {
     const find = scriptLinter(server === '' ? {} : { target: server });
     const lines = text.split('\n');
@@ -78,7 +85,7 @@ export class Assistant {
   }
 }
 
-/** The shortest ones first. */
+/** Returns the commands that start with a prefix, shortest first. */
 function begunWith(name: string): readonly Command[] {
   if (name === '') return [];
   const begun = [...commandTable.values()].filter((each) => each.name.startsWith(name.toLowerCase()));
@@ -87,6 +94,6 @@ function begunWith(name: string): readonly Command[] {
 
 function proposalOf(command: Command | string): Proposals['names'][number] {
   if (typeof command === 'string') return { name: command };
-  // Of a subcommand, its own word: the other one is written already.
+  // For a subcommand, `name` is only the second word, since the first has already been typed.
   return { name: command.name.toUpperCase(), code: usageOf(command), text: command.summary };
 }

@@ -22,7 +22,7 @@ export interface RoomListener {
   changed(data: KeyList): void;
 }
 
-/** How often the clock of the engine moves, ms. */
+/** How often the engine's clock is advanced to match real time. */
 const TICK_MS = 50;
 /** How often TTLs in the Data panel are updated. */
 const REFRESH_MS = 1000;
@@ -39,7 +39,7 @@ export class ClientRoom {
   #isStale = true;
   #isOpen = true;
 
-  /** @param data its engine has a manual clock, and is closed with the room */
+  /** @param data the data to work on; closing the room also closes its engine */
   constructor(data: ConsoleData, listener: RoomListener) {
     this.#engine = data.engine;
     this.#data = data;
@@ -50,7 +50,7 @@ export class ClientRoom {
     this.#tick();
   }
 
-  /** Sends a line as redis-cli does. */
+  /** Splits a line into arguments as redis-cli does, and runs the command. */
   type(client: number, line: string): void {
     const words = splitQuotedWords(fromText(line));
     if (words === undefined) this.#heard(client, 'Invalid argument(s)', false);
@@ -59,7 +59,7 @@ export class ClientRoom {
     else if (words.length > 0) this.#send(client, words);
   }
 
-  /** Sends the script of the page, as a client would. */
+  /** Runs the editor's script from this client, with EVAL or FCALL. */
   run(client: number, input: Input): void {
     for (const request of requestsOf(input)) this.#send(client, request);
   }
@@ -72,7 +72,7 @@ export class ClientRoom {
       const reply = core.executor.execute(session, core.commands.find(argv[0] as ByteString), argv);
       this.#heard(client, reply === undefined ? '' : textOf(reply), reply === undefined);
     } catch (error) {
-      // The command needs what a browser does not have, such as a socket.
+      // The command needs something that browsers lack, such as a socket.
       this.#heard(client, `(error) ${(error as Error).message}`, false);
     }
     this.#refresh();
@@ -134,7 +134,7 @@ export class ClientRoom {
   }
 }
 
-/** A request may have several replies, as SUBSCRIBE with two channels. */
+/** Formats a reply as redis-cli does. One command can have several replies, such as SUBSCRIBE with two channels. */
 function textOf(reply: Reply): string {
   if (reply instanceof Sequence) return reply.replies.map(textOf).join('\n');
   return formatReply(asReceived(reply), { raw: false }).trimEnd();

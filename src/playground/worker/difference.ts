@@ -1,11 +1,11 @@
-/** Compares a key with how it was before the script. */
+/** Computes the diff between a key's current value and its value before the script ran. */
 import type { Key, Part } from '../protocol.ts';
 import type { ReadKey, ReadPart } from './key-reader.ts';
 
-/** So many parts of a key are shown. */
+/** The maximum number of fields, members or elements shown for a key. */
 const MOST_PARTS = 40;
 
-/** What a key is now, with marks at what has changed; undefined if it is there neither before nor now. */
+/** Returns a key with its changes marked, or undefined if the key exists neither before nor now. */
 export function compareKey(
   name: string,
   before: ReadKey | undefined,
@@ -51,7 +51,10 @@ function compareParts(
   return isList ? compareElements(before, now) : compareNamed(before, now);
 }
 
-/** Elements have no names: what both lists begin and end with has stayed. */
+/**
+ * Diffs two lists. Their common prefix and suffix are unchanged, and everything in between is shown as removed and
+ * added.
+ */
 function compareElements(before: readonly ReadPart[], now: readonly ReadPart[]): readonly Part[] {
   const most = Math.min(before.length, now.length);
   let start = 0;
@@ -77,7 +80,7 @@ function compareNamed(before: readonly ReadPart[], now: readonly ReadPart[]): re
   return [...parts, ...[...left.values()].map(gone)];
 }
 
-/** The first items, but changed ones before others, in their order. */
+/** Picks up to `most` items, preferring changed ones, and keeps their original order. */
 export function firstChanges<Item extends { readonly change?: unknown }>(
   items: readonly Item[],
   most: number,

@@ -1,9 +1,9 @@
-/** Reads keys with commands, for somebody who looks at them: their type, and their parts as text. */
+/** Reads a key for the Data panel, using ordinary Redis commands, and formats its contents as text. */
 import { type ByteString, bytes } from '../../base/bytes.ts';
 import { quoteWord } from '../../base/quoted-words.ts';
 import { ErrorReply, type Reply, Status } from '../../base/reply.ts';
 
-/** Runs a command that only reads, and returns its reply in RESP2. */
+/** Runs a read-only command and returns its RESP2 reply. */
 export type Read = (...argv: readonly string[]) => Reply;
 
 export interface ReadPart {
@@ -13,17 +13,17 @@ export interface ReadPart {
 
 export interface ReadKey {
   readonly type: string;
-  /** Elements, members, fields, entries, or bytes. */
+  /** The number of elements, members, fields or entries, or the length of a string in bytes. */
   readonly size: number;
   readonly ttlMs: number | undefined;
   readonly parts: readonly ReadPart[];
 }
 
-/** So many parts of a value are read, and so many characters of each shown. */
+/** Limits for how many items of a value are read, and how many characters of each item are shown. */
 const MOST_PARTS = 1000;
 const MOST_CHARACTERS = 400;
 
-/** Undefined if there is no such key. */
+/** Returns undefined if the key doesn't exist. */
 export function readKey(read: Read, key: ByteString): ReadKey | undefined {
   const type = wordOf(read('TYPE', key));
   if (type === 'none') return undefined;
@@ -34,7 +34,7 @@ export function readKey(read: Read, key: ByteString): ReadKey | undefined {
 
 type ReadValue = (read: Read, key: ByteString) => Pick<ReadKey, 'size' | 'parts'>;
 
-/** By the names of TYPE. */
+/** A reader for each type name that TYPE returns. */
 const VALUES: Readonly<Record<string, ReadValue>> = {
   string(read, key) {
     const size = Number(read('STRLEN', key));

@@ -1,11 +1,11 @@
-/** The worker of the page: answers its messages. A newer input ends the run of an older one. */
+/** The web worker's entry point, which handles the page's messages. A new run cancels the previous one. */
 import { nextTurn } from '../../base/event-loop.ts';
 import type { Explanation, FromWorker, Input, Proposals, Question, ToWorker } from '../protocol.ts';
 import { Assistant } from './assistant.ts';
 import { ClientRoom } from './client.ts';
 import { Workbench } from './workbench.ts';
 
-/** What a worker has of a browser. */
+/** The part of the worker's global scope that we use. This file is compiled without the DOM types. */
 interface Scope {
   onmessage: ((event: { readonly data: ToWorker }) => void) | null;
   postMessage(message: FromWorker): void;
@@ -20,7 +20,7 @@ class PageWorker {
   readonly #workbench = new Workbench();
   readonly #assistant = new Assistant();
   #room: ClientRoom | undefined;
-  /** The input that was run last, and whether it is running. */
+  /** The id of the latest run. */
   #current = 0;
   #isRunning = false;
   #isStopped = false;

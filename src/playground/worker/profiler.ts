@@ -1,7 +1,7 @@
 /**
- * LineClock: in which lines a script spends its time. `tidelock profile` has a thread for this, which needs memory that browsers
- * do not share. So the script reads the clock itself, at the beginning of each line. Clocks of browsers are coarse; over many runs,
- * a line still gets its share.
+ * A line profiler for the browser. `tidelock profile` samples from another thread, but that needs shared memory, which
+ * isn't available here. So this profiler instruments the script to read the clock at the start of each line. Browser
+ * clocks are coarse, but the error averages out over many runs.
  */
 import type { Outcome } from '../../core/command/outcome.ts';
 import type { Core } from '../../core/core.ts';
@@ -9,7 +9,7 @@ import type { ScriptRunner } from '../../core/port/script-runner.ts';
 import { luaScriptRunner } from '../../engine/script/lua-script-runner.ts';
 import type { Point, Probe } from '../../vm/code/probe.ts';
 
-/** A runner whose scripts and functions tell a clock where they are. */
+/** Creates a script runner that reports each line of its scripts and functions to `clock`. */
 export function timedScripts(core: Core, clock: LineClock): ScriptRunner {
   const runner = luaScriptRunner(core, { onVm: (vm) => vm.addProbe(clock) });
   const timed = (outcome: Outcome): Outcome => {
@@ -38,7 +38,7 @@ export class LineClock implements Probe {
     return isBeginning ? `${name(this.#enter)}(${proto.lines[pc]});` : '';
   }
 
-  /** 0: the script is over. */
+  /** Adds the elapsed time to the previous line. Line 0 means that the script has finished. */
   readonly #enter = (line: number): void => {
     const nowMs = this.#now();
     if (this.#line !== 0) this.#ms.set(this.#line, (this.#ms.get(this.#line) ?? 0) + nowMs - this.#sinceMs);
@@ -54,7 +54,7 @@ export class LineClock implements Probe {
     this.#ms.clear();
   }
 
-  /** The share of each line, from 0 to 1. */
+  /** Each line's share of the total time, from 0 to 1. */
   get shares(): readonly { readonly line: number; readonly share: number }[] {
     const all = [...this.#ms.values()].reduce((sum, ms) => sum + ms, 0);
     return [...this.#ms].map(([line, ms]) => ({ line, share: all === 0 ? 0 : ms / all }));

@@ -1,10 +1,10 @@
-/** The requests that a client sends to run the script of the page. */
+/** Builds the Redis commands that run the editor's script. */
 import { type ByteString, bytes, fromText } from '../../base/bytes.ts';
 import { splitQuotedWords } from '../../base/quoted-words.ts';
 import { isLibrary } from '../../script/shebang.ts';
 import type { Input } from '../protocol.ts';
 
-/** The last one is the call; a library is loaded before. */
+/** Returns EVAL for a script, or FUNCTION LOAD followed by FCALL for a function library. */
 export function requestsOf({ script, functionName, keys, args }: Input): readonly (readonly ByteString[])[] {
   const source = fromText(script);
   const [names = [], others = []] = [keys, args].map((text) => splitQuotedWords(fromText(text)) ?? []);

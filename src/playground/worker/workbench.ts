@@ -1,6 +1,6 @@
 /**
- * Workbench: runs a script in the debugger from its start to its end, and then goes to any moment of this run. The outcome
- * depends on the input alone, so the same input always shows the same.
+ * Runs a script to completion in the debugger, and can then go to any step of that run. The result depends only on the
+ * input, so a shared link always shows the same thing.
  */
 import { type ByteString, fromText, toBuffer, toText } from '../../base/bytes.ts';
 import { splitQuotedWords } from '../../base/quoted-words.ts';
@@ -24,21 +24,21 @@ import { type Read, type ReadKey, readKey } from './key-reader.ts';
 import { LineClock, timedScripts } from './profiler.ts';
 import { requestsOf } from './request.ts';
 
-/** What is shown of a run; more would only be in the way. */
+/** Limits for how much of a run is sent to the page. */
 const MOST_COMMANDS = 1000;
 const MOST_KEYS = 100;
 const MOST_PRINTED = 200;
 const MOST_CHARACTERS = 2000;
-/** Of a reply, which can be copied as a whole. */
+/** The reply's limit is much higher, because the visitor can copy the full reply. */
 const MOST_OF_REPLY = 10_000_000;
 
-/** How long a script is timed. In the first part of it, the browser gets to know the script. */
+/** How long the profiler repeats a script. The first `WARM_SHARE` of that time warms up the JIT and isn't counted. */
 const TIMED_MS = 500;
 const WARM_SHARE = 0.2;
 
-/** Data that a script finds, and their keys as they are. */
+/** The data as the setup commands leave it, before the script runs. `known` caches the keys that have been read. */
 interface Data {
-  /** What they were made of. */
+  /** The input that the data was built from, as a cache key. */
   readonly source: string;
   readonly engine: Engine;
   readonly read: Read;
@@ -47,17 +47,17 @@ interface Data {
   readonly known: Map<ByteString, ReadKey | undefined>;
 }
 
-/** A script that was run, and how many steps its run has; the last one is its end. */
+/** A script that has been run, and its number of steps. The end of the script counts as a step. */
 interface Opened {
   readonly script: ScriptDebugger;
   steps: number;
-  /** It came to its end. */
+  /** Whether the script ran to completion. */
   isWhole: boolean;
 }
 
 /** The console's copy of the data. */
 export interface ConsoleData {
-  /** Has a manual clock. */
+  /** An engine with a manual clock. */
   readonly engine: Engine;
   /** Lists the engine's keys, compared with their state before the script. */
   listKeys(): KeyList;
@@ -69,7 +69,7 @@ export class Workbench {
   #data: Data | undefined;
   #opened: Opened | undefined;
 
-  /** Gives all scripts from now on these data to begin with. */
+  /** Sets the data that all later runs start with. */
   load(dataset: Dataset): void {
     this.#dataset = dataset;
     void this.#data?.engine.close();
@@ -77,8 +77,9 @@ export class Workbench {
   }
 
   /**
-   * Runs a script in slices.
-   * @param goesOn is asked after each of them; if not, the script is left where it is
+   * Runs a script in short time slices, so that the worker can handle messages in between.
+   *
+   * @param goesOn called after each slice; if it resolves to false, the script is paused at its current line
    */
   async run(input: Input, goesOn: () => Promise<boolean>): Promise<Run> {
     const data = this.#dataFor(input);
@@ -92,7 +93,7 @@ export class Workbench {
     let failure: ErrorReply | undefined;
     const stopped = isOpen
       ? await runToEnd(script, goesOn).catch((error: Error) => {
-          // A command needs what a browser does not have, such as a socket.
+          // A command needs something that browsers lack, such as a socket.
           failure = new ErrorReply(`ERR ${error.message}`);
           return undefined;
         })
@@ -116,7 +117,7 @@ export class Workbench {
     };
   }
 
-  /** Goes to a step of the run, and says what there is. */
+  /** Goes to a step of the run, and returns the variables and data at that step. */
   goTo(step: number): Moment {
     if (this.#opened === undefined)
       return { step: 0, variables: [], commandCount: 0, ...this.#keys(undefined) };
@@ -138,11 +139,11 @@ export class Workbench {
     };
   }
 
-  /** Goes to the next time that a line begins; after the last one, to the first. */
+  /** Goes to the next execution of a line, wrapping around to the first. */
   seek(line: number): Moment {
     const { script, steps = 0, isWhole = false } = this.#opened ?? {};
     const wanted = script?.codeLineFrom(line);
-    // A script without an end might never come there.
+    // Don't search in a script that didn't finish: it might loop forever without reaching the line.
     if (script === undefined || wanted === undefined || !isWhole) return this.goTo(steps);
     const { breakpoints } = script.navigator;
     breakpoints.set(wanted, undefined);
@@ -155,7 +156,7 @@ export class Workbench {
     return this.goTo(script.reply === undefined ? script.step : steps);
   }
 
-  /** Runs the script of the last run again and again, each time on the same data. Undefined if it had no end. */
+  /** Profiles the last run's script by repeating it on the same data. Returns undefined if that run didn't finish. */
   time(input: Input): Timing | undefined {
     if (this.#data === undefined || this.#opened?.isWhole !== true) return undefined;
     const engine = this.#data.engine.fork();
@@ -206,7 +207,7 @@ export class Workbench {
     });
   }
 
-  /** The data are made anew only when their commands change. */
+  /** Returns the data for an input. It is rebuilt only if the setup commands, the server or the time have changed. */
   #dataFor({ data, server, nowMs }: Input): Data {
     const source = JSON.stringify([data, server, nowMs]);
     if (this.#data?.source === source) return this.#data;
@@ -265,7 +266,9 @@ function consoleKeys(
   ]);
 }
 
-/** Sends requests as one client. What they reply does not matter: a script that fails takes its time, too. */
+/**
+ * Returns a function that runs commands as one client. Replies are ignored, because a failing script is profiled too.
+ */
 function senderTo({ core }: Engine): (argv: readonly ByteString[]) => void {
   const session = core.clients.open(SYNCHRONOUS_PEER);
   session.terms = { maySuspend: false };
@@ -278,7 +281,7 @@ function restore(engine: Engine, { keys, functions }: Dataset): void {
   for (const { name, payload, ttlMs } of keys) engine.call('RESTORE', buffer(name), ttlMs, buffer(payload));
 }
 
-/** Runs the commands of a text, one a line, and returns what failed. Lines that begin with # are remarks. */
+/** Runs the setup commands, one per line, and returns the error messages. Lines that start with # are comments. */
 function fill(engine: Engine, text: string): readonly string[] {
   const errors: string[] = [];
   for (const [index, line] of text.split('\n').entries()) {
@@ -300,7 +303,10 @@ function failureOf(engine: Engine, line: string): string | undefined {
   }
 }
 
-/** The script before its first line, or why it does not begin. */
+/**
+ * Opens the script in the debugger, paused before its first line. Returns an error if it can't start, such as a syntax
+ * error.
+ */
 function open(input: Input, engine: Engine, print: (text: string) => void): ScriptDebugger | ErrorReply {
   const source = fromText(input.script);
   const keys = splitQuotedWords(fromText(input.keys));
@@ -316,9 +322,9 @@ function open(input: Input, engine: Engine, print: (text: string) => void): Scri
   }
 }
 
-/** Returns a sentence about why it was stopped, if it was. */
+/** Runs the script to completion. If it is stopped early, returns a message that says why. */
 async function runToEnd(script: ScriptDebugger, goesOn: () => Promise<boolean>): Promise<string | undefined> {
-  // A number is a step: breakpoints on the way there do not stop the script.
+  // Pass a step number as the goal, so that breakpoints are ignored.
   const slices = script.forward(Number.POSITIVE_INFINITY);
   let slice = slices.next();
   while (slice.done !== true) {
@@ -339,7 +345,10 @@ function commandsOf(script: ScriptDebugger): readonly Command[] {
   }));
 }
 
-/** The keys that a script has written so far; all that there are, if it has written with a command that names none. */
+/**
+ * Returns the keys that these effects write. A command without key arguments, such as FLUSHALL, counts as writing every
+ * key.
+ */
 function writtenKeys(effects: readonly Effect[], { engine, names }: Data): Set<ByteString> {
   const written = new Set<ByteString>();
   for (const { argv } of effects) {
@@ -349,7 +358,7 @@ function writtenKeys(effects: readonly Effect[], { engine, names }: Data): Set<B
   return written;
 }
 
-/** A key as it was before the script. */
+/** Reads a key as it was before the script ran, and caches the result. */
 function known({ known: all, read }: Data, name: ByteString): ReadKey | undefined {
   if (!all.has(name)) all.set(name, readKey(read, name));
   return all.get(name);

@@ -1,6 +1,6 @@
 /**
- * RdbParser: parses an RDB file piece by piece, and calls a visitor for each key. It does not read the file itself, so
- * the bytes may come from anywhere. If a value is incomplete, it is parsed again when there are more bytes.
+ * A streaming parser for RDB files, which calls a visitor for each key. The caller pushes chunks, so the bytes can come
+ * from a file or a socket. A value that is cut off at the end of a chunk is parsed again once more bytes arrive.
  */
 import type { ByteString } from '../../base/bytes.ts';
 import { Crc64 } from '../crc64.ts';
@@ -15,45 +15,51 @@ import { isValueType, ModuleValue, readValue } from '../value/read-value.ts';
 import { describeForeign } from './foreign-file.ts';
 
 const CHECKSUM_LENGTH = 8;
-/** The type, the length of an empty key, and a value. */
+/** The minimum size of a key in a file: one byte each for the type, the name's length and the value. */
 const LEAST_KEY_BYTES = 3;
-/** Where the size of the file is unknown, its word is taken for so many keys. */
+/** If the file's size is unknown, its declared key count is trusted only up to this limit. */
 const MOST_EXPECTED = 2 ** 20;
 const NOTHING: Buffer = Buffer.alloc(0);
 
-/** What a file has for a key besides its value. */
+/** The metadata that an RDB file stores with a key. */
 export interface KeyFacts {
-  /** Ms since the epoch. */
+  /** The expiry time, in milliseconds since the epoch. */
   readonly expiresAtMs?: number;
-  /** Seconds since it was last used, in a file written under an LRU policy. */
+  /** Seconds since the key was last used. Only in files written under an LRU eviction policy. */
   readonly idleSeconds?: number;
   /** The logarithmic counter of an LFU policy, 0 to 255. */
   readonly frequency?: number;
 }
 
-/** Called with the contents of a file. */
+/** Callbacks that receive the contents of an RDB file. */
 export interface RdbVisitor {
   key(key: ByteString, value: RdbValue, facts: KeyFacts): void;
   /** The keys that follow belong to this database. */
   database?(index: number): void;
-  /** About so many keys follow in this database: what the file says, if it can be true. */
+  /**
+   * Announces roughly how many keys this database contains: the count in the file, capped at what the file's size
+   * allows.
+   */
   expect?(keyCount: number): void;
-  /** There are no more keys: the file is whole. */
+  /** Called after the last key, once the file is known to be intact. */
   end?(): void;
-  /** The source of a library of functions. */
+  /** Receives the source of a function library. */
   library?(source: ByteString): void;
-  /** A note of the server that wrote the file, such as `redis-ver`. */
+  /** Receives an auxiliary metadata field, such as `redis-ver`. */
   aux?(name: ByteString, value: ByteString): void;
-  /** Data of a module were skipped: the value of a key, or data that belong to no key. */
+  /** Called when module data is skipped. `key` is undefined if the data doesn't belong to a key. */
   module?(name: string, key: ByteString | undefined): void;
 }
 
 export interface RdbParserOptions {
-  /** Skip the data of modules instead of refusing the file. Default false. */
+  /** Skip module data instead of rejecting the file. Default false. */
   readonly skipModules?: boolean;
-  /** The size of the file, if known: a value that claims to be longer is refused at once. */
+  /**
+   * The file's size in bytes, if known. A value that claims to be longer than the rest of the file is then rejected
+   * immediately.
+   */
   readonly size?: number;
-  /** Check the checksum. Default true. */
+  /** Whether to verify the checksum. Default true. */
   readonly checksum?: boolean;
 }
 
@@ -66,7 +72,7 @@ export class RdbParser {
   readonly #crc = new Crc64();
   readonly #templates: HashTemplates = new Map();
   #content: Buffer = NOTHING;
-  /** The pieces after `#content`, which are not enough to go on yet. */
+  /** Chunks received after `#content`, buffered until there are enough bytes to continue parsing. */
   #pieces: Buffer[] = [];
   #piecesLength = 0;
   #missing = MAGIC_LENGTH;
@@ -86,17 +92,21 @@ export class RdbParser {
     return this.#isComplete;
   }
 
-  /** The version of the format; 0 before it was read. */
+  /** The file's RDB version, or 0 until the header has been read. */
   get version(): number {
     return this.#version;
   }
 
-  /** The bytes after the end: in an append-only file that begins with an RDB, these are its commands. */
+  /** The bytes after the end of the RDB data. In an AOF with an RDB preamble, these are the commands. */
   get rest(): Buffer {
     return Buffer.concat([this.#content.subarray(this.#reader.position), ...this.#pieces]);
   }
 
-  /** Parses the next piece. It is only kept if something in it is incomplete. @throws RdbDamage */
+  /**
+   * Parses the next chunk. Bytes that can't be parsed yet are copied, so the caller may reuse the buffer.
+   *
+   * @throws RdbDamage if the data is corrupt
+   */
   push(piece: Buffer): void {
     this.#received += piece.length;
     this.#pieces.push(piece);
@@ -108,7 +118,11 @@ export class RdbParser {
     this.#read({ isLast: false });
   }
 
-  /** To be called after the last piece. @throws RdbDamage when the file is incomplete */
+  /**
+   * Call this after the last chunk.
+   *
+   * @throws RdbDamage if the file is empty or truncated
+   */
   end(): void {
     if (this.#received === 0)
       throw new RdbDamage('the file is empty: nothing was ever written to it, or the disk was full,', 0);
@@ -132,7 +146,7 @@ export class RdbParser {
     }
   }
 
-  /** Joins the unread bytes and the pieces after them. */
+  /** Concatenates the unread bytes and the buffered chunks. */
   #joined(): Buffer {
     const unread = this.#content.subarray(this.#reader.position);
     const joined =
@@ -145,8 +159,8 @@ export class RdbParser {
   }
 
   /**
-   * Goes back to the beginning of an incomplete value and waits for more bytes: at least as many again, so that a
-   * large value is not parsed too often.
+   * Rewinds to the start of an incomplete value and waits for more bytes. It waits until the buffer has at least
+   * doubled, so that parsing a large value doesn't take quadratic time.
    */
   #wait(missing: number, start: number): void {
     const { size } = this.#options;
@@ -203,7 +217,7 @@ export class RdbParser {
       }
       case OPCODE.databaseSize: {
         const keyCount = reader.length();
-        reader.length(); // How many of them expire.
+        reader.length(); // The number of keys with a TTL.
         this.#visitor.expect?.(Math.min(keyCount, this.#mostKeys()));
         return;
       }
@@ -226,7 +240,7 @@ export class RdbParser {
         readHashTemplate(reader, this.#templates);
         return;
       case OPCODE.keyMetadata:
-        // In files of Valkey 9: the slots that are being imported, in pairs of the first and the last.
+        // Valkey 9 uses this opcode for a slot import: a name, then ranges as pairs of first and last slot.
         if (this.#isValkey) {
           reader.string();
           for (let left = reader.count(2); left > 0; left--) for (let i = 0; i < 2; i++) reader.length();
@@ -249,7 +263,7 @@ export class RdbParser {
     }
   }
 
-  /** How many keys can follow. */
+  /** Returns the largest number of keys that could fit in the rest of the file. */
   #mostKeys(): number {
     const { size } = this.#options;
     return size === undefined ? MOST_EXPECTED : Math.floor((size - this.#reader.offset) / LEAST_KEY_BYTES);
@@ -268,9 +282,9 @@ export class RdbParser {
   #moduleAux(): void {
     const reader = this.#reader;
     const module = readModuleName(reader);
-    reader.length(); // The type of the following number, which is the time when the data were written.
+    reader.length(); // The type tag of the next number, which says whether the data was saved before or after the keys.
     reader.length();
-    // Redis Stack leaves a note of each of its modules, also if that has nothing to say.
+    // Redis Stack writes an entry for each of its modules even if it is empty. Those can be ignored.
     if (skipModuleItems(reader) > 0) this.#skipped(module, undefined);
   }
 
@@ -299,7 +313,7 @@ export class RdbParser {
   }
 }
 
-/** Whether there is no checksum: a server that is configured not to compute it writes zeros. */
+/** Whether the checksum is all zeros, which is what a server writes with `rdbchecksum no`. */
 function isZero(bytes: Buffer): boolean {
   return bytes.every((byte) => byte === 0);
 }

@@ -12,12 +12,12 @@ const SIGNATURES: readonly (readonly [start: string, what: string])[] = [
   ['file ', 'it is the manifest of an append-only log: open the folder above it'],
 ];
 
-/** Whether a file is compressed with gzip, which can be read. */
+/** Whether these first bytes are the gzip signature. Gzipped RDB files can be loaded directly. */
 export function isGzip(start: Uint8Array): boolean {
   return start[0] === 0x1f && start[1] === 0x8b;
 }
 
-/** The message for a file that begins with these bytes and is not an RDB file. */
+/** Describes a file that isn't an RDB file, judging by its first bytes, for use in an error message. */
 export function describeForeign(start: Buffer): string {
   if (start.every((byte) => byte === 0))
     return 'its first bytes are zeros, as a crash of the machine leaves them: take an older copy';

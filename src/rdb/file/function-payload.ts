@@ -1,4 +1,4 @@
-/** The payload of FUNCTION DUMP and RESTORE: the sources of libraries, each after an opcode. */
+/** Reads and writes the payload of FUNCTION DUMP and FUNCTION RESTORE: each library's source, preceded by an opcode. */
 import type { ByteString } from '../../base/bytes.ts';
 import { BAD_DUMP_PAYLOAD } from '../../base/error-reply.ts';
 import { ErrorReply } from '../../base/reply.ts';
@@ -10,14 +10,17 @@ import { type RdbDialect, REDIS_7_0 } from '../rdb-version.ts';
 import { RdbWriter } from '../rdb-writer.ts';
 import { readCandidateLibrary } from '../value/library.ts';
 
-/** Only 7.0 takes what its release candidates wrote. */
+/** Only Redis 7.0 accepts the format of its own release candidates. Later versions reply with this error. */
 const CANDIDATE = new ErrorReply('ERR Pre-GA function format not supported');
 const NOT_A_FUNCTION = new ErrorReply('ERR given type is not a function');
 
-/** Makes the payload for libraries with these sources. */
+/** Builds a FUNCTION DUMP payload from the sources of libraries. */
 export type LibraryWriter = (sources: Iterable<ByteString>) => ByteString;
 
-/** Who writes often keeps it: its table for compression takes longer to make than most payloads. */
+/**
+ * Creates a writer. Reuse it if you write often: allocating its compression table takes longer than writing most
+ * payloads.
+ */
 export function libraryWriter(dialect?: RdbDialect): LibraryWriter {
   const writer = new RdbWriter();
   return (sources) => {
@@ -30,15 +33,16 @@ export function libraryWriter(dialect?: RdbDialect): LibraryWriter {
   };
 }
 
-/** The same, once, as redis-server 7.0 writes it. */
+/** Builds a single FUNCTION DUMP payload in the format of Redis 7.0. */
 export function writeLibraries(sources: Iterable<ByteString>): ByteString {
   return libraryWriter()(sources);
 }
 
 /**
- * The sources in a payload, one by one. As in the server, an error in the payload is only raised after the libraries
- * before it were read.
- * @throws ErrorReply
+ * Yields the source of each library in a payload. As in Redis, a corrupt library is reported only after the ones before
+ * it have been read.
+ *
+ * @throws ErrorReply if the payload is invalid
  */
 export function* readLibraries(payload: ByteString, dialect?: RdbDialect): Iterable<ByteString> {
   const opened = openPayload(payload, dialect);

@@ -1,12 +1,15 @@
-/** RdbFileError: tells which RDB file cannot be loaded, and why. In a file of its own, so that it is loaded without the reader. */
+/** RdbFileError is in its own file so that it can be imported without loading the RDB parser. */
 import { RdbDamage } from '../rdb-damage.ts';
 
-/** A file that cannot be loaded; the message says why, where, and what can be done. */
+/**
+ * Thrown when an RDB file can't be loaded, for example because it is missing, corrupt or from a newer Redis. The
+ * message says why, and `cause` is the underlying error.
+ */
 export class RdbFileError extends Error {
   override readonly name = 'RdbFileError';
-  /** The file, or `the bytes given`. */
+  /** The file's path, or `the bytes given` if the data came from a buffer. */
   readonly file: string;
-  /** The byte at which reading ended, where that is known. */
+  /** The byte offset at which parsing failed, or undefined if the failure wasn't a parse error. */
   readonly offset: number | undefined;
 
   constructor(file: string, cause: Error) {

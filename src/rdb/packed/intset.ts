@@ -1,6 +1,6 @@
 /**
- * Intset, the server's encoding of small sets of integers (intset.c): u32 width, u32 number of members, the sorted
- * members.
+ * Intset, Redis's encoding for small sets of integers (intset.c): a u32 member width, a u32 member count, then the
+ * sorted members.
  */
 import { RdbDamage } from '../rdb-damage.ts';
 
@@ -10,7 +10,7 @@ const WIDTHS: ReadonlySet<number> = new Set([2, 4, 8]);
 /** A member: a number if it is a safe integer, otherwise a bigint. */
 export type WideInteger = number | bigint;
 
-/** The members in ascending order. @throws RdbDamage */
+/** Returns the members in ascending order. @throws RdbDamage if the intset is corrupt */
 export function readIntset(content: Buffer, offset: number): WideInteger[] {
   const width = content.length < HEADER ? 0 : content.readUInt32LE(0);
   if (!WIDTHS.has(width) || content.readUInt32LE(4) * width !== content.length - HEADER)

@@ -1,4 +1,4 @@
-/** ListpackWriter: makes listpacks with the same bytes as the server's lpAppend. */
+/** Builds listpacks that are byte-identical to those from Redis's `lpAppend`. */
 import type { ByteString } from '../../base/bytes.ts';
 import { writeLatin1 } from '../../base/memory/latin1.ts';
 import { parseInt64 } from '../../base/number/number.ts';
@@ -7,9 +7,12 @@ const HEADER = 6;
 const END = 0xff;
 const MOST_COUNTED = 0xfffe;
 const FIRST_CAPACITY = 1024;
-/** The maximum size of an item besides its text: encoding, length, and the length at its end. */
+/**
+ * The maximum number of bytes that an item needs in addition to its string: the encoding, the length and the trailing
+ * back-length.
+ */
 const MOST_OVERHEAD = 10;
-/** The longest text of a 64-bit integer. */
+/** The maximum number of characters in a 64-bit decimal integer. */
 const MAX_INTEGER_LENGTH = 20;
 
 export class ListpackWriter {
@@ -17,23 +20,23 @@ export class ListpackWriter {
   #length = HEADER;
   #count = 0;
 
-  /** Items so far. */
+  /** The number of items added so far. */
   get count(): number {
     return this.#count;
   }
 
-  /** The size so far, with the end mark. */
+  /** The current size in bytes, including the terminator. */
   get size(): number {
     return this.#length + 1;
   }
 
-  /** Begins the next listpack. */
+  /** Starts a new listpack, reusing the buffer. */
   reset(): void {
     this.#length = HEADER;
     this.#count = 0;
   }
 
-  /** Returns the finished listpack, which is only valid until the next one is begun. */
+  /** Returns the finished listpack, which is only valid until `reset` is called. */
   end(): Buffer {
     this.#bytes[this.#length] = END;
     this.#bytes.writeUInt32LE(this.size, 0);
@@ -41,7 +44,7 @@ export class ListpackWriter {
     return this.#bytes.subarray(0, this.size);
   }
 
-  /** Adds a text. If it is an integer, it is stored as one. */
+  /** Adds a string. As in Redis, a string that spells an integer is stored as an integer. */
   text(text: ByteString): void {
     const { length } = text;
     if (length <= MAX_INTEGER_LENGTH && length > 0 && text.charCodeAt(0) <= 57) {
@@ -96,7 +99,7 @@ export class ListpackWriter {
     this.#length = this.#bytes.writeBigInt64LE(value, this.#length);
   }
 
-  /** Writes the length at the end of the item that began at `start`: seven bits in each byte, the highest first. */
+  /** Appends the back-length of the item that starts at `start`: seven bits per byte, most significant first. */
   #close(start: number): void {
     const content = this.#bytes;
     const length = this.#length - start;

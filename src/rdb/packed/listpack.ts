@@ -1,7 +1,7 @@
 /**
- * Listpack, the server's encoding of small lists (listpack.c): u32 size, u16 number of items, the items, 0xFF. An item
- * has an encoding, data, and at its end the length of both, which the server uses to read backward. The text of a
- * 64-bit integer is stored as an integer.
+ * Reads listpacks, Redis's compact encoding for small collections (listpack.c): a u32 size, a u16 item count, the
+ * items, and 0xFF. Each item has an encoding, data, and a back-length that lets Redis iterate in reverse. Strings that
+ * spell a 64-bit integer are stored as integers.
  */
 import { type ByteString, bytes } from '../../base/bytes.ts';
 import { textAt } from '../../base/memory/latin1.ts';
@@ -9,20 +9,20 @@ import { RdbDamage } from '../rdb-damage.ts';
 
 const HEADER = 6;
 const END = 0xff;
-/** The number of items in the header when there are too many for it. */
+/** The item count in the header if the real count doesn't fit in 16 bits. */
 const UNCOUNTED = 0xffff;
 
-/** An item as it is stored. */
+/** A listpack item: a string or an integer. */
 export type PackedItem = ByteString | number | bigint;
 
 /** Reads a listpack from its first item to its last. */
 export class ListpackReader {
   readonly #bytes: Buffer;
-  /** The position in the file, for errors. */
+  /** The listpack's offset in the file, for error messages. */
   readonly #offset: number;
   #at = HEADER;
 
-  /** @throws RdbDamage when header or end mark are wrong */
+  /** @throws RdbDamage if the header or the terminator is invalid */
   constructor(content: Buffer, offset: number) {
     this.#bytes = content;
     this.#offset = offset;
@@ -35,20 +35,20 @@ export class ListpackReader {
     return this.#at === this.#bytes.length - 1;
   }
 
-  /** The next item as text. @throws RdbDamage, at the end too */
+  /** Reads the next item as a string. @throws RdbDamage if it is corrupt or there are no more items */
   text(): ByteString {
     const item = this.item();
     return typeof item === 'string' ? item : bytes(String(item));
   }
 
-  /** The next item, which must be an integer. @throws RdbDamage */
+  /** Reads the next item as an integer. @throws RdbDamage if it is a string, corrupt or missing */
   integer(): number | bigint {
     const item = this.item();
     if (typeof item === 'string') throw this.#damage('text stands where a listpack has an integer');
     return item;
   }
 
-  /** The next item. @throws RdbDamage, at the end too */
+  /** Reads the next item. @throws RdbDamage if it is corrupt or there are no more items */
   item(): PackedItem {
     const start = this.#at;
     const first = this.#bytes[start] as number;
@@ -96,10 +96,10 @@ export class ListpackReader {
   }
 }
 
-/** The sizes of integers with the encodings F1 to F4. */
+/** The sizes in bytes of the integer encodings 0xF1 to 0xF4. */
 const WIDTHS = [2, 3, 4, 8] as const;
 
-/** All items as text. @throws RdbDamage */
+/** Returns all items as strings. @throws RdbDamage if the listpack is corrupt */
 export function readListpack(content: Buffer, offset: number): ByteString[] {
   const reader = new ListpackReader(content, offset);
   const items: ByteString[] = [];
@@ -110,7 +110,7 @@ export function readListpack(content: Buffer, offset: number): ByteString[] {
   return items;
 }
 
-/** The size of the length at the end of an item, which has seven bits in each byte (lpEncodeBacklen). */
+/** Returns the size of an item's trailing back-length, which stores seven bits per byte (`lpEncodeBacklen`). */
 function backLengthSize(length: number): number {
   if (length <= 127) return 1;
   if (length < 16383) return 2;

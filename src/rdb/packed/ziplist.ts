@@ -1,6 +1,6 @@
 /**
- * Ziplist, which servers before 7.0 used instead of a listpack (ziplist.c): u32 size, u32 offset of the last item, u16
- * number of items, the items, 0xFF. An item has the length of the previous one, an encoding, and data.
+ * Reads ziplists, which Redis used instead of listpacks before 7.0 (ziplist.c): a u32 size, a u32 offset of the last
+ * item, a u16 item count, the items, and 0xFF. Each item has the previous item's length, an encoding, and data.
  */
 import { type ByteString, bytes } from '../../base/bytes.ts';
 import { RdbDamage } from '../rdb-damage.ts';
@@ -8,13 +8,13 @@ import { RdbDamage } from '../rdb-damage.ts';
 const HEADER = 10;
 const END = 0xff;
 const UNCOUNTED = 0xffff;
-/** From this value on, the length of the previous item has four more bytes. */
+/** This marker byte means that the previous item's length follows in four more bytes. */
 const LONG_PREVIOUS = 0xfe;
 
 /** The size of an integer for each encoding. */
 const INTEGERS: Readonly<Record<number, number>> = { 192: 2, 208: 4, 224: 8, 240: 3, 254: 1 };
 
-/** All items as text. @throws RdbDamage */
+/** Returns all items as strings. @throws RdbDamage if the ziplist is corrupt */
 export function readZiplist(content: Buffer, offset: number): ByteString[] {
   const end = content.length - 1;
   const damage = (what: string, at: number): RdbDamage => new RdbDamage(`a ziplist ${what}`, offset + at);
@@ -44,13 +44,12 @@ interface Head {
   /** The size of the data. */
   readonly length: number;
   readonly isInteger?: true;
-  /** The value, if it is part of the encoding. */
+  /** The value of a small integer, which is stored in the encoding byte itself. */
   readonly value?: ByteString;
 }
 
 /**
- * Reads the head of an item. Bytes after the end of the input count as zero; whether the item fits is checked
- * afterwards.
+ * Reads an item's header. Bytes past the end of the input are read as zero, and the caller checks that the item fits.
  */
 function headOf(content: Buffer, at: number): Head | undefined {
   const first = content[at] ?? 0;

@@ -1,6 +1,6 @@
 /**
- * Zipmap, the small hash of Redis 2.4 (zipmap.c): a count, then length, field, length, free bytes, value and
- * the free bytes, then 0xFF.
+ * Reads zipmaps, the encoding for small hashes in Redis 2.4 (zipmap.c). After a count byte, each entry has the field's
+ * length, the field, the value's length, the padding's length, the value and the padding. 0xFF ends the map.
  */
 import { type ByteString, bytes } from '../../base/bytes.ts';
 import { RdbDamage } from '../rdb-damage.ts';
@@ -8,7 +8,7 @@ import { RdbDamage } from '../rdb-damage.ts';
 const END = 0xff;
 const LONG_LENGTH = 0xfe;
 
-/** Field, value, field, value … @throws RdbDamage */
+/** Returns the fields and values, alternating. @throws RdbDamage if the zipmap is corrupt */
 export function readZipmap(content: Buffer, offset: number): ByteString[] {
   const end = content.length - 1;
   const pairs: ByteString[] = [];

@@ -1,17 +1,17 @@
 /**
- * Reads libraries of functions in the format of Redis 7.0's release candidates, in which name and engine were
- * separate.
+ * Reads function libraries in the format of the Redis 7.0 release candidates, which stored the library's name and
+ * engine separately from its source.
  */
 import { type ByteString, bytes } from '../../base/bytes.ts';
 import { untilNul } from '../../base/error-reply.ts';
 import type { RdbReader } from '../rdb-reader.ts';
 
-/** Called to read each part, so that an error message can name it. */
+/** Wraps the reading of each field, so that the caller can name the field in an error message. */
 export type ReadPart = <Result>(part: string, read: () => Result) => Result;
 
 const AS_IT_IS: ReadPart = (_part, read) => read();
 
-/** The source in today's format, which begins with engine and name. */
+/** Reads a library and returns its source in the current format, with the engine and name in a shebang line. */
 export function readCandidateLibrary(reader: RdbReader, readPart: ReadPart = AS_IT_IS): ByteString {
   const name = readPart('library name', () => reader.string());
   const engine = readPart('engine name', () => reader.string());

@@ -1,6 +1,6 @@
 /**
- * Data of modules. Only the module itself can read them, but each item has its length, so they can be skipped. The
- * name of the module is in a 64-bit id: nine characters of six bits, and a version.
+ * Skips the data of Redis modules. Only the module can interpret it, but each item has a type tag, which is enough to
+ * skip it. A module's 64-bit ID encodes its name (nine 6-bit characters) and a version.
  */
 import type { RdbReader } from '../rdb-reader.ts';
 import { ITEM } from './vector-format.ts';

@@ -1,6 +1,6 @@
 /**
- * RdbValue: the value of a key in a file or a payload, independent of its encoding: a string, or arrays for all other
- * types. src/persistence converts it to the values of the engine.
+ * The decoded value of a key in an RDB file or DUMP payload: a string, or plain arrays for the other types.
+ * src/persistence converts these to the engine's values.
  */
 import type { ByteString } from '../../base/bytes.ts';
 
@@ -22,11 +22,11 @@ export interface RdbList {
 export interface RdbSet {
   readonly kind: 'set';
   readonly members: readonly ByteString[];
-  /** Its encoding is listpack (for integers it would be intset). */
+  /** Whether the set was stored as a listpack. Intsets are decoded as `RdbIntegers` instead. */
   readonly isPacked: boolean;
 }
 
-/** A set with the encoding intset: its members in ascending order. */
+/** A set that was stored as an intset. The members are in ascending order. */
 export interface RdbIntegers {
   readonly kind: 'intset';
   readonly members: readonly (number | bigint)[];
@@ -36,17 +36,25 @@ export interface RdbZSet {
   readonly kind: 'zset';
   readonly members: readonly ByteString[];
   readonly scores: readonly number[];
-  /** Its encoding was listpack. Then only the number of entries decides whether it stays so, not their length. */
+  /**
+   * Whether the sorted set was stored as a listpack. If so, it stays a listpack unless it has too many members, however
+   * long they are.
+   */
   readonly isPacked: boolean;
 }
 
 export interface RdbHash {
   readonly kind: 'hash';
-  /** Field, value, field, value … */
+  /** Fields and values, alternating. */
   readonly pairs: readonly ByteString[];
-  /** As with a sorted set. */
+  /**
+   * Whether the hash was stored as a listpack. If so, it stays a listpack unless it has too many fields, however long
+   * they are.
+   */
   readonly isPacked: boolean;
-  /** When each field expires, ms since the epoch; 0 for never. Undefined if no field expires. */
+  /**
+   * Each field's expiry time in milliseconds since the epoch, or 0 if it has no TTL. Undefined if no field has a TTL.
+   */
   readonly fieldExpiresAtMs?: readonly number[];
 }
 
@@ -57,15 +65,15 @@ export interface RdbStreamId {
   readonly seq: Uint64;
 }
 
-/** A node of a stream: successive entries, which include deleted ones. */
+/** One node of a stream: a run of consecutive entries, including deleted ones. */
 export interface RdbStreamNode {
   readonly ms: Uint64[];
   readonly seq: Uint64[];
-  /** Field, value, field, value …; undefined for deleted entries. */
+  /** Each entry's fields and values, alternating. Undefined for a deleted entry. */
   readonly fields: (readonly ByteString[] | undefined)[];
-  /** The field names of the first entry, which others need not repeat. */
+  /** The field names of the node's first entry. Entries with the same names store only their values. */
   readonly names: readonly ByteString[];
-  /** Its size as a listpack. */
+  /** The size of the node's listpack. */
   readonly bytes: number;
 }
 
@@ -78,7 +86,7 @@ export interface RdbPending {
 export interface RdbConsumer {
   readonly name: ByteString;
   readonly seenAtMs: number;
-  /** When it last got an entry; undefined when it never did. */
+  /** When the consumer last received an entry. Undefined if it never has. */
   readonly activeAtMs: number | undefined;
   readonly pending: readonly RdbPending[];
 }
@@ -86,7 +94,7 @@ export interface RdbConsumer {
 export interface RdbGroup {
   readonly name: ByteString;
   readonly lastId: RdbStreamId;
-  /** 2^64 - 1 if it is not known; undefined in files of Redis 5 and 6, which do not have it. */
+  /** The number of entries that the group has read, or 2^64 - 1 if unknown. Undefined in files from Redis 5 and 6. */
   readonly entriesRead: Uint64 | undefined;
   readonly consumers: readonly RdbConsumer[];
 }
@@ -102,14 +110,14 @@ export interface RdbStream {
 
 export interface RdbVectorElement {
   readonly element: ByteString;
-  /** Empty if there are none. */
+  /** The element's JSON attributes, or an empty string if it has none. */
   readonly attributes: ByteString;
-  /** Of a length that depends on the precision and the dimension. */
+  /** The stored vector. Its size depends on the set's precision and dimension. */
   readonly vector: Buffer;
   readonly range: number;
   readonly length: number;
   readonly number: number;
-  /** The numbers of the elements that it is linked with, by layer, the lowest first. */
+  /** The `number` of each neighbour in the HNSW graph, for each layer, starting with the lowest. */
   readonly links: readonly (readonly number[])[];
 }
 
@@ -117,9 +125,9 @@ export interface RdbVectorSet {
   readonly kind: 'vectorset';
   readonly dimension: number;
   readonly precision: 'float' | 'byte' | 'bit';
-  /** How many links a new element gets. */
+  /** The number of links that a new element gets (the HNSW parameter M). */
   readonly links: number;
   readonly projection: { readonly inputs: number; readonly matrix: Buffer } | undefined;
-  /** The newest first. */
+  /** The elements, newest first. */
   readonly elements: readonly RdbVectorElement[];
 }

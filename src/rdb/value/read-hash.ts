@@ -1,6 +1,6 @@
 /**
- * Reads hashes with fields that expire (Redis 7.4 and later, Valkey 9), and hashes that share their field names
- * (8.10).
+ * Reads hashes with field TTLs (Redis 7.4 and later, Valkey 9), and hashes that share their field names through a
+ * template (Redis 8.10).
  */
 import type { ByteString } from '../../base/bytes.ts';
 import { parseInt64 } from '../../base/number/number.ts';
@@ -9,10 +9,10 @@ import { TYPE } from '../rdb-format.ts';
 import type { RdbReader } from '../rdb-reader.ts';
 import type { RdbHash } from './rdb-value.ts';
 
-/** Lists of field names, by the number with which the hashes of a file refer to them. */
+/** The field names of each hash template in a file, by template ID. */
 export type HashTemplates = Map<number, readonly ByteString[]>;
 
-/** Reads a hash in which each field has its expiry. */
+/** Reads a hash that stores an expiry time with each field. */
 export function readExpiringHash(reader: RdbReader, type: number, isValkey: boolean): RdbHash {
   if (isValkey) return readValkeyHash(reader);
   const earliestMs = type === TYPE.hashExpiring ? reader.int64() : 0;
@@ -36,7 +36,7 @@ function readValkeyHash(reader: RdbReader): RdbHash {
   return expiring(pairs, expiresAtMs, false);
 }
 
-/** Reads a listpack with field, value and expiry in turn. */
+/** Reads a hash stored as a listpack of (field, value, expiry time) triples. */
 export function readExpiringListpack(reader: RdbReader, type: number): RdbHash {
   if (type === TYPE.hashListpackExpiring) reader.int64();
   const content = reader.binary();
@@ -56,7 +56,7 @@ function expiring(pairs: ByteString[], expiresAtMs: number[], isPacked: boolean)
   return { kind: 'hash', pairs, isPacked, ...(isAny && { fieldExpiresAtMs: expiresAtMs }) };
 }
 
-/** Reads a template: its number and its field names. */
+/** Reads a hash template, which consists of an ID and field names, and adds it to `templates`. */
 export function readHashTemplate(reader: RdbReader, templates: HashTemplates): void {
   const id = reader.length();
   templates.set(id, readStrings(reader, reader.count()));

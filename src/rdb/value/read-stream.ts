@@ -19,13 +19,13 @@ const SAME_FIELDS = 2;
 const UINT64 = 2n ** 64n;
 const ID_BYTES = 16;
 
-/** What a format has in addition to the first. */
+/** The features that later stream formats add to the original one. */
 interface Layout {
   readonly counts: boolean;
   readonly activeTime: boolean;
-  /** Producers, for recognising repeated messages (8.6). They are read, but not used. */
+  /** Producer IDs for idempotent XADD (Redis 8.6). They are skipped. */
   readonly producers: boolean;
-  /** Pending entries that a consumer has released (8.8). */
+  /** Pending entries that a consumer has released (Redis 8.8). */
   readonly released: boolean;
 }
 
@@ -72,7 +72,7 @@ function readNode(reader: RdbReader): RdbStreamNode {
   const deleted = Number(items.integer());
   const names: ByteString[] = [];
   for (let left = Number(items.integer()); left > 0; left--) names.push(items.text());
-  items.integer(); // The end mark after the names.
+  items.integer(); // The terminator after the field names.
   const node = { ms: [], seq: [], fields: [], names, bytes: content.length } as RdbStreamNode;
   while (!items.isAtEnd) readEntry(items, first, node);
   const found = node.fields.reduce((sum, fields) => sum + (fields === undefined ? 0 : 1), 0);
@@ -88,11 +88,11 @@ function readEntry(items: ListpackReader, first: RdbStreamId, node: RdbStreamNod
   const fields: ByteString[] = [];
   if ((flags & SAME_FIELDS) !== 0) for (const name of node.names) fields.push(name, items.text());
   else for (let left = Number(items.integer()); left > 0; left--) fields.push(items.text(), items.text());
-  items.integer(); // The number of items, for reading backward.
+  items.integer(); // The entry's item count, which Redis uses to iterate in reverse.
   node.fields.push((flags & DELETED) === 0 ? fields : undefined);
 }
 
-/** Adds two 64-bit numbers; the result has 64 bits, too. */
+/** Adds two 64-bit integers, wrapping around on overflow. */
 function plus(base: Uint64, step: Uint64): Uint64 {
   const sum = Number(base) + Number(step);
   if (sum >= 0 && sum <= Number.MAX_SAFE_INTEGER) return sum;
@@ -113,7 +113,7 @@ function readGroup(reader: RdbReader, layout: Layout): RdbGroup {
   for (let left = reader.count(10); left > 0; left--) consumers.push(readConsumer(reader, layout, pending));
   if (layout.released) for (let left = reader.count(ID_BYTES); left > 0; left--) readRawId(reader);
   if (pending.size > 0 && !layout.released) throw reader.damage('a pending entry has no consumer');
-  // Released entries have no consumer. Here each entry must have one, so they get one without a name.
+  // Released entries have no consumer, but our engine requires one, so assign them to a consumer with an empty name.
   if (pending.size > 0)
     consumers.push({ name: EMPTY, seenAtMs: 0, activeAtMs: undefined, pending: [...pending.values()] });
   return { name, lastId, entriesRead, consumers };

@@ -14,14 +14,17 @@ import { readStream } from './read-stream.ts';
 import { readVectorSet } from './read-vectors.ts';
 import { VECTOR_MODULE_NAME } from './vector-format.ts';
 
-/** What the format of a value depends on, besides its type. */
+/** The context needed to decode a value, in addition to its type byte. */
 export interface ValueTerms {
-  /** The file is from Valkey, where one type has another format than in release candidates of Redis. */
+  /**
+   * Whether the data comes from Valkey, which gives type 22 a different format than the Redis 7.4 release candidates
+   * did.
+   */
   readonly isValkey: boolean;
   readonly templates: HashTemplates;
 }
 
-/** A value of a module, which only the module can read. It was skipped. */
+/** Placeholder for a module's value, which was skipped because only the module can decode it. */
 export class ModuleValue {
   readonly module: string;
 
@@ -73,7 +76,7 @@ const READERS: Readonly<Record<number, Read>> = {
   [TYPE.stream5]: readStream,
 };
 
-/** Types that are known, but do not exist here. */
+/** Error messages for the types that we recognise but can't load. */
 const UNKEPT: Readonly<Record<number, string>> = {
   [TYPE.moduleOld]:
     'a value of a module in the format of Redis 4.0 candidates, which cannot be stepped over,',
@@ -84,12 +87,12 @@ const IS_VALUE_TYPE = Uint8Array.from({ length: 256 }, (_, type) =>
   type in READERS || type in UNKEPT ? 1 : 0,
 );
 
-/** Whether a byte is the type of a value, known or unknown. */
+/** Whether a byte is a value type that we recognise, including those that we can't load. */
 export function isValueType(type: number): boolean {
   return IS_VALUE_TYPE[type] === 1;
 }
 
-/** Reads a value of a type. @throws RdbDamage */
+/** Reads a value with the given type byte. @throws RdbDamage if it is corrupt or unsupported */
 export function readValue(reader: RdbReader, type: number, terms: ValueTerms): RdbValue | ModuleValue {
   if (type === TYPE.string) return reader.string();
   const read = READERS[type];
@@ -138,7 +141,7 @@ function readZSet(reader: RdbReader, readScore: (reader: RdbReader) => number): 
   return { kind: 'zset', members, scores, isPacked: false };
 }
 
-/** Values in place of the length of a score's text that mean a special score. */
+/** A score that is stored as text starts with its length. These lengths stand for NaN and the infinities instead. */
 const SPECIAL_SCORES: Readonly<Record<number, number>> = {
   253: Number.NaN,
   254: Number.POSITIVE_INFINITY,

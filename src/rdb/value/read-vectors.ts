@@ -4,7 +4,7 @@ import type { RdbReader } from '../rdb-reader.ts';
 import type { RdbVectorElement, RdbVectorSet } from './rdb-value.ts';
 import { ELEMENT_VERSION, FLAG, ITEM, LINKS_UNIT, PRECISION } from './vector-format.ts';
 
-/** Behind the id of the module. @throws RdbDamage */
+/** Reads the data that follows the module ID. @throws RdbDamage if it is corrupt */
 export function readVectorSet(reader: RdbReader): RdbVectorSet {
   const items = new ItemReader(reader);
   const dimension = items.count();
@@ -32,7 +32,7 @@ const PRECISIONS = new Map(
   (Object.keys(PRECISION) as (keyof typeof PRECISION)[]).map((name) => [PRECISION[name], name] as const),
 ) as ReadonlyMap<number, keyof typeof PRECISION>;
 
-/** Its name, attributes and vector, and then its place in the graph, as a list of integers. */
+/** Reads an element: its name, attributes and vector, then its HNSW node as a list of integers. */
 function readElement(items: ItemReader, hasAttributes: boolean): RdbVectorElement {
   const element = items.string();
   const attributes = hasAttributes ? items.string() : EMPTY;
@@ -42,7 +42,8 @@ function readElement(items: ItemReader, hasAttributes: boolean): RdbVectorElemen
   const form = items.count();
   const height = (form % ELEMENT_VERSION) + 1;
   const links: number[][] = [];
-  // The last integer has two floats; each layer has two counts, its links, and in the newer form how far the farthest is.
+  // Each layer has two counts and its links, and in the newer format also the distance to the farthest link. The final
+  // integer packs two floats.
   while (items.position < end - 1) {
     const count = items.count();
     items.count();
@@ -79,7 +80,7 @@ class ItemReader {
     return this.#reader.uint64();
   }
 
-  /** An integer that is no float in disguise. */
+  /** Reads an integer that must be a safe integer, unlike those that hold the bits of floats. */
   count(): number {
     const value = this.unsigned();
     if (typeof value === 'bigint') throw this.damage('a vector set has a count that is too large');

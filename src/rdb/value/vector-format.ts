@@ -1,20 +1,25 @@
-/** How redis-server 8 writes a vector set: as the value of its module `vectorset`, a list of integers and strings. */
+/**
+ * Constants of the RDB format for vector sets. Redis 8 stores them as values of its `vectorset` module: a sequence of
+ * integers and strings.
+ */
 
-/** The module's name and the version of its format, as one number. */
+/** The module ID, which encodes the module's name and its format version. */
 export const VECTOR_MODULE = 0xbde72da2bb1eb400n;
 export const VECTOR_MODULE_NAME = 'vectorset';
 
-/** Kinds of items in the data of modules. */
+/** The type tags of items in module data. */
 export const ITEM = { end: 0, signed: 1, unsigned: 2, float: 3, double: 4, string: 5 } as const;
 
-/** The numbers of the precisions. The number of links is in the bits above them. */
+/**
+ * The codes for quantization types. They are in the low byte of an integer whose higher bits hold the HNSW parameter M.
+ */
 export const PRECISION = { float: 0, byte: 1, bit: 2 } as const;
 export const LINKS_UNIT = 256;
 
 export const FLAG = { projection: 1, attributes: 2 } as const;
 
 /**
- * Since some patch after 8.0.2, an element has this and the number of its highest layer in one integer, and each layer tells
- * how far the farthest linked element is.
+ * A version flag in the integer that holds an element's highest layer, set by Redis releases after 8.0.2. If it is set,
+ * each layer also stores the distance to its farthest link.
  */
 export const ELEMENT_VERSION = 1 << 24;

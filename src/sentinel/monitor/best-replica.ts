@@ -1,7 +1,10 @@
-/** Which replica becomes the master: by priority, then the one with most data, then by run id. */
+/**
+ * Chooses the replica to promote: the lowest `replica-priority` first, then the highest replication offset, then the
+ * lowest run ID.
+ */
 import type { WatchedServer } from './watched-server.ts';
 
-/** The best of these; undefined where none may be master. */
+/** Returns the best candidate, or undefined if no replica is eligible. */
 export function bestReplica(replicas: readonly WatchedServer[]): WatchedServer | undefined {
   return replicas
     .filter(({ priority, role }) => priority > 0 && role === 'replica')

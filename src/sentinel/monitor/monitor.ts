@@ -1,7 +1,7 @@
 /**
- * Monitor: one sentinel's view of a master and its replicas, and what it does when the master fails: it asks the other
- * sentinels whether they see it too, is elected by most of them, and makes the best replica the master.
- * The rules are those of redis-server's sentinel.c; what sentinels there send over sockets are calls here.
+ * One sentinel's view of a master and its replicas, and its failover logic. When the master fails, the sentinel checks
+ * that the others agree, is elected leader by a majority, and promotes the best replica. The rules follow sentinel.c in
+ * Redis, but sentinels call each other directly instead of using sockets.
  */
 import type { World } from '../../base/world.ts';
 import { type Endpoint, type Network, nameOf } from '../network.ts';
@@ -9,24 +9,24 @@ import { bestReplica } from './best-replica.ts';
 import type { MasterConfig, WatchedServer } from './watched-server.ts';
 
 export interface MonitorSettings {
-  /** The name of the master for clients. */
+  /** The name by which clients ask for the master. */
   readonly name: string;
-  /** How many sentinels must see that the master is down. */
+  /** The number of sentinels that must agree that the master is down. */
   readonly quorum: number;
   readonly downAfterMs: number;
-  /** After an attempt that has failed, the next one comes after twice this time. */
+  /** After a failed failover attempt, the sentinel waits twice this long before it tries again. */
   readonly failoverTimeoutMs: number;
-  /** Is shown and does nothing: replicas in the process have their data at once. */
+  /** Reported by SENTINEL MASTER, but has no effect, because in-process replicas sync instantly. */
   readonly parallelSyncs?: number;
 }
 
-/** What the sentinels of a group share. */
+/** The state that all sentinels of a group share. */
 export interface MonitorParts {
-  /** Those at the start; each sentinel may get others. */
+  /** The initial settings. SENTINEL SET changes only one sentinel's copy. */
   readonly settings: MonitorSettings;
   readonly network: Network;
   readonly servers: readonly WatchedServer[];
-  /** All sentinels, this one too. */
+  /** All sentinels of the group, including this one. */
   readonly sentinels: readonly Peer[];
 }
 
@@ -37,15 +37,15 @@ export interface Peer extends Endpoint {
 
 export class Monitor {
   readonly id: string;
-  /** The newest election that it has heard of. */
+  /** The highest epoch (election number) that this sentinel has seen. */
   epoch = 0;
   config: MasterConfig;
-  /** Enough sentinels see that the master is down. */
+  /** Whether a quorum of sentinels agrees that the master is down (ODOWN). */
   isObjectivelyDown = false;
   vote = { epoch: 0, leader: '' };
   readonly parts: MonitorParts;
   settings: MonitorSettings;
-  /** False after SENTINEL REMOVE: it knows no master, and has no vote. */
+  /** False after SENTINEL REMOVE. The sentinel then monitors no master and doesn't vote. */
   isWatching = true;
   readonly #self: Endpoint;
   readonly #world: World;
@@ -86,12 +86,12 @@ export class Monitor {
     return this.parts.sentinels.filter(({ monitor }) => monitor !== this);
   }
 
-  /** It has had no answer from there for `downAfterMs`. */
+  /** Whether an endpoint has been unreachable for at least `downAfterMs` (SDOWN). */
   isDown(endpoint: Endpoint): boolean {
     return this.#down.has(endpoint);
   }
 
-  /** When it last had an answer, ms since the epoch. */
+  /** Returns when an endpoint was last reachable, in milliseconds since the epoch. */
   seenAtMs(endpoint: Endpoint): number {
     return this.#seenAtMs.get(endpoint) ?? 0;
   }
@@ -100,7 +100,7 @@ export class Monitor {
     return this.#world.nowMs();
   }
 
-  /** Looks after everything; to be called several times within `downAfterMs`. */
+  /** Runs one round of health checks, elections and reconfiguration. Call it several times per `downAfterMs`. */
   tick(): void {
     if (!this.isWatching) return;
     const nowMs = this.nowMs();
@@ -111,27 +111,29 @@ export class Monitor {
     this.#correctRoles();
   }
 
-  /** SENTINEL SET */
+  /** Implements SENTINEL SET. `words` is the option and its value, for the `+set` event. */
   change(settings: Partial<MonitorSettings>, words: string): void {
     this.settings = { ...this.settings, ...settings };
     this.#publish('+set', `${this.#describe(this.master)} ${words}`);
   }
 
-  /** SENTINEL MONITOR: watches the group under this name. */
+  /** Implements SENTINEL MONITOR: starts monitoring the group under this name. */
   watch(name: string, quorum: number): void {
     this.settings = { ...this.parts.settings, name, quorum };
     this.isWatching = true;
     this.#publish('+monitor', `${this.#describe(this.master)} quorum ${quorum}`);
   }
 
-  /** SENTINEL REMOVE */
+  /** Implements SENTINEL REMOVE: stops monitoring the master. */
   unwatch(): void {
     this.#publish('-monitor', this.#describe(this.master));
     this.#forget();
     this.isWatching = false;
   }
 
-  /** SENTINEL RESET: forgets who is down, and an election that has begun. */
+  /**
+   * Implements SENTINEL RESET: forgets which servers are down, and clears the delay before the next failover attempt.
+   */
   reset(): void {
     this.#forget();
     this.#publish('+reset-master', this.#describe(this.master));
@@ -144,7 +146,7 @@ export class Monitor {
     this.#nextTryAtMs = 0;
   }
 
-  /** Makes the best replica the master without asking the others; false where there is none that could be it. */
+  /** Forces a failover without asking the other sentinels. Returns false if no replica is eligible. */
   failOver(loseLastMs = 0): boolean {
     const best = bestReplica(this.#reachableReplicas());
     if (best === undefined) return false;
@@ -153,7 +155,10 @@ export class Monitor {
     return true;
   }
 
-  /** Another sentinel asks for this one's vote: the first to ask in an epoch gets it. Returns who has it. */
+  /**
+   * Handles another sentinel's request for a vote. The first candidate to ask in an epoch gets it. Returns the ID that
+   * this sentinel voted for in that epoch.
+   */
   voteFor(candidate: string, epoch: number): string {
     if (!this.isWatching) return '';
     this.epoch = Math.max(this.epoch, epoch);
@@ -165,7 +170,7 @@ export class Monitor {
     return this.vote.epoch === epoch ? this.vote.leader : '';
   }
 
-  /** How many sentinels are there that it reaches, itself included, and how many must agree on a leader. */
+  /** The number of reachable sentinels, including this one, and the number of votes needed to elect a leader. */
   get support(): { readonly reachable: number; readonly majority: number } {
     const { settings } = this;
     const { sentinels } = this.parts;
@@ -188,14 +193,19 @@ export class Monitor {
     }
   }
 
-  /** The server to which a client has given the role of the master, with FAILOVER or REPLICAOF. */
+  /**
+   * The replica that a client has promoted by hand, with FAILOVER or REPLICAOF, if the old master now replicates it.
+   */
   get #successor(): WatchedServer | undefined {
     const { master } = this;
     if (master.role === 'master' || master.master === undefined) return undefined;
     return this.#reachableReplicas().find((server) => server === master.master && server.role === 'master');
   }
 
-  /** By way of the servers, so that sentinels learn of a failover that they took no part in. */
+  /**
+   * Exchanges configurations through the servers, like Sentinel's hello messages, so that sentinels learn of failovers
+   * they took no part in.
+   */
   #exchangeConfig(): void {
     for (const server of this.#reachableServers()) {
       const { hello } = server;
@@ -240,7 +250,7 @@ export class Monitor {
     this.#publish('+new-epoch', String(this.epoch));
   }
 
-  /** First the new master, then all others; clients are told when everything is in place. */
+  /** Promotes a replica and points the other servers at it. Clients are notified only after that. */
   #switchTo(next: WatchedServer, loseLastMs = 0): void {
     this.#publish('+selected-slave', this.#describe(next));
     next.lead(loseLastMs);
@@ -263,7 +273,7 @@ export class Monitor {
     for (const replica of this.replicas) this.#publish('+slave', this.#describe(replica));
   }
 
-  /** A server that was away may still take itself for the master, or follow one that is none any more. */
+  /** Reconfigures servers that missed a failover, and so still act as master or replicate the old master. */
   #correctRoles(): void {
     const { master } = this;
     if (this.isDown(master) || master.role !== 'master' || master.hello !== this.config) return;
@@ -287,7 +297,10 @@ export class Monitor {
     return this.peers.filter((peer) => this.parts.network.connects(this.#self, peer));
   }
 
-  /** As events name it: type, name and address, and the master unless it is that. */
+  /**
+   * Formats an endpoint for Sentinel events: its type, name and address, followed by the master's unless it is the
+   * master.
+   */
   #describe(endpoint: Endpoint): string {
     const { name } = this.settings;
     const { master } = this;

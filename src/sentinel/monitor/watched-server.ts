@@ -1,26 +1,26 @@
-/** What a sentinel sees of a server, and tells it. */
+/** The interface through which a sentinel inspects and reconfigures a server. */
 import type { Endpoint } from '../network.ts';
 
 export interface WatchedServer extends Endpoint {
   readonly runId: string;
-  /** In its own eyes. */
+  /** The role that the server itself reports, which may be out of date. */
   readonly role: 'master' | 'replica';
-  /** How much of the replication stream it has. */
+  /** The server's replication offset. */
   readonly offset: number;
-  /** `replica-priority`: the lowest is preferred, one with 0 never becomes master. */
+  /** The `replica-priority` setting. Lower values are preferred, and 0 means that the replica is never promoted. */
   readonly priority: number;
-  /** The server that it follows. */
+  /** The master that this server replicates, if any. */
   readonly master: Endpoint | undefined;
   readonly isConnectedToMaster: boolean;
-  /** Sentinels leave the newest configuration that they know at every server, where the others find it. */
+  /** The newest configuration that any sentinel has announced on this server. It replaces Sentinel's hello channel. */
   hello: MasterConfig | undefined;
-  /** Makes it the master, without the writes of the last ms. */
+  /** Promotes the server to master, discarding the writes of the last `loseLastMs` milliseconds. */
   lead(loseLastMs?: number): void;
-  /** Makes it a replica. */
+  /** Makes the server a replica of `master`. */
   follow(master: Endpoint): void;
 }
 
-/** Which server is the master, and since which election. The newest one holds. */
+/** The current master, and the epoch in which it was elected. The configuration with the highest epoch wins. */
 export interface MasterConfig {
   readonly master: WatchedServer;
   readonly epoch: number;

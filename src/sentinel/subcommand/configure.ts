@@ -1,4 +1,7 @@
-/** SENTINEL SET, MONITOR, REMOVE, RESET: what one sentinel watches, and how. The others of its group keep their settings. */
+/**
+ * The SENTINEL subcommands that change the configuration: SET, MONITOR, REMOVE and RESET. They affect only the sentinel
+ * that receives them.
+ */
 import { type ByteString, bytes, toLower } from '../../base/bytes.ts';
 import { ErrorReply, OK } from '../../base/reply.ts';
 import { integerArg } from '../../core/command/argument.ts';
@@ -23,10 +26,13 @@ const NO_SCRIPTS = new ErrorReply(
 );
 const MAX_PORT = 65_535;
 
-/** An option of SENTINEL SET: how many words its value has, and what it changes. */
+/** An option of SENTINEL SET. `words` is the number of arguments that its value takes. */
 interface Option {
   readonly words: number;
-  /** @throws ErrorReply or undefined for a value that is none */
+  /**
+   * Parses the value, and returns undefined if it is invalid. @throws ErrorReply if the option can't be changed at
+   * runtime
+   */
   readonly read: (value: ByteString) => Partial<MonitorSettings> | undefined;
 }
 
@@ -34,7 +40,10 @@ const positive =
   (name: keyof MonitorSettings): Option['read'] =>
   (value) =>
     /^[1-9]\d{0,9}$/.test(value) ? { [name]: Number(value) } : undefined;
-/** Without an effect in a group that shares a process: nothing there needs a password or the name of a command. */
+/**
+ * Accepts an option and ignores it. In-process sentinels call their servers directly, so passwords and renamed commands
+ * don't matter.
+ */
 const nothing = (): Partial<MonitorSettings> => ({});
 const scripts = (): never => {
   throw NO_SCRIPTS;
@@ -57,7 +66,7 @@ export function configuringCommands(monitor: Monitor): readonly Command[] {
   return [...watchingCommands(monitor), setCommand(monitor), resetCommand(monitor), ...IDLE_COMMANDS];
 }
 
-/** For a sentinel without files and scripts. */
+/** Subcommands that do nothing, because this sentinel has no configuration file and runs no scripts. */
 const IDLE_COMMANDS: readonly Command[] = [
   command(
     {
@@ -135,7 +144,7 @@ const resetCommand = (monitor: Monitor): Command =>
     },
   );
 
-/** Returns where the next option stands. Those before a wrong one hold, as in redis-sentinel. */
+/** Applies one option and returns the index of the next. As in Redis, options before an invalid one stay applied. */
 function setOption(monitor: Monitor, argv: Argv, at: number): number {
   const name = arg(argv, at);
   const known = toLower(name);
@@ -156,7 +165,7 @@ function setOption(monitor: Monitor, argv: Argv, at: number): number {
 
 type WatchRequest = Readonly<Record<'name' | 'host' | 'port' | 'quorum', ByteString>>;
 
-/** @throws ErrorReply where it does so already, or the address is that of no server of the group */
+/** @throws ErrorReply if the sentinel already monitors a master, or if the address isn't one of the group's servers */
 function watch(monitor: Monitor, { name, host, port, quorum }: WatchRequest): void {
   const votes = integerArg(quorum, INVALID_QUORUM);
   const number = integerArg(port, NO_PORT);

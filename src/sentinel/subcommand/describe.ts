@@ -1,4 +1,4 @@
-/** The fields that SENTINEL MASTER, REPLICAS and SENTINELS show, with the server's names and in its order. */
+/** Builds the replies of SENTINEL MASTER, REPLICAS and SENTINELS, with the same field names and order as Redis. */
 import { bytes } from '../../base/bytes.ts';
 import { MapReply } from '../../base/reply.ts';
 import type { Monitor, Peer } from '../monitor/monitor.ts';

@@ -1,10 +1,10 @@
-/** What the subcommands of SENTINEL have in common. */
+/** Definitions that the SENTINEL subcommands share. */
 import { ErrorReply } from '../../base/reply.ts';
 import type { CommandSpec } from '../../core/command/command.ts';
 
 export const NO_SUCH_MASTER = new ErrorReply('ERR No such master with that name');
 
-/** The row of every subcommand. */
+/** The command table fields that are the same for every subcommand. */
 export const row = {
   group: 'server',
   since: '2.8.4',

@@ -1,4 +1,4 @@
-/** SENTINEL: what clients ask a sentinel. */
+/** The SENTINEL command, and the subcommands that query a sentinel or force a failover. */
 import { type ByteString, bytes } from '../../base/bytes.ts';
 import { ErrorReply, NULL_ARRAY, OK, type Reply, Status } from '../../base/reply.ts';
 import type { Command } from '../../core/command/command.ts';
@@ -42,7 +42,7 @@ const HELP = [
   '    Set quorum, down-after-milliseconds, failover-timeout or another option.',
 ];
 
-/** The command of one sentinel. */
+/** Builds the SENTINEL command for one sentinel. */
 export function sentinelCommand(monitor: Monitor): Command {
   const ofMaster = (name: string, summary: string, answer: () => Reply): Command =>
     command({ ...row, name, summary, arity: 3, syntax: 'master-name' }, (_ctx, argv) => {

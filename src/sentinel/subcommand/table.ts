@@ -1,4 +1,4 @@
-/** The commands of a sentinel: its own, and those of a server that have to do with connections and messages. */
+/** A sentinel's command table: its own commands, plus a normal server's connection and Pub/Sub commands. */
 import { type ByteString, bytes } from '../../base/bytes.ts';
 import { ErrorReply, Verbatim } from '../../base/reply.ts';
 import { commandTable } from '../../commands/table.ts';

@@ -1,7 +1,7 @@
 /**
- * Reads one field of the JSON object that an element has as its attributes. Like redis-server 8, it reads only as far as it
- * must, and is lenient: what stands behind the field is not looked at, and a character after a backslash stands for itself,
- * but for n, r and t.
+ * Reads one field from an element's JSON attributes. It is as lenient as Redis 8: it stops at the field it wants and
+ * ignores the rest, and the only escapes it translates are `\n`, `\r` and `\t`. Any other escaped character stands for
+ * itself.
  */
 import { type ByteString, bytes } from '../../base/bytes.ts';
 import { closingQuote, type Value } from './value.ts';
@@ -14,10 +14,13 @@ const NUMBER = /[\d+-][\d.eE+-]*/y;
 const WORD = /(true|false|null)(?=[ \t-\r,\]}]|$)/y;
 const WORDS: Readonly<Record<string, Value>> = { true: 1, false: 0, null: null };
 const ESCAPED: Readonly<Record<string, string>> = { n: '\n', r: '\r', t: '\t' };
-/** Arrays within arrays; deeper ones count as unreadable. */
+/** The maximum nesting depth of arrays. A deeper value is treated as missing. */
 const MOST_NESTED = 64;
 
-/** The value of a field; undefined if there is none, or one that expressions cannot have, such as an object. */
+/**
+ * Returns a field's value, or undefined if the field is missing or has a type that filters don't support, such as an
+ * object.
+ */
 export function attributeOf(json: ByteString, field: string): Value | undefined {
   const reader = new AttributeReader(json);
   return reader.find(field) ? reader.value() : undefined;
@@ -31,7 +34,7 @@ class AttributeReader {
     this.#json = json;
   }
 
-  /** Goes to the value of a field. */
+  /** Advances to a field's value. Returns false if the field isn't found. */
   find(wanted: string): boolean {
     if (this.#match(START) === undefined) return false;
     for (;;) {
@@ -73,7 +76,7 @@ class AttributeReader {
     return elements;
   }
 
-  /** Passes over a value. */
+  /** Skips one value. Returns false if it is malformed. */
   #skip(): boolean {
     const first = this.#json[this.#at];
     if (first === '{') return this.#skipPairs('{', '}');
@@ -96,7 +99,7 @@ class AttributeReader {
     return false;
   }
 
-  /** What stands between quotes, as it is. */
+  /** Reads a quoted string, and returns its content without unescaping it. */
   #text(): string | undefined {
     const start = this.#at;
     const end = this.#json[start] === '"' ? closingQuote(this.#json, start) : -1;

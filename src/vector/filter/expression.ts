@@ -1,18 +1,18 @@
 /**
- * Filter expressions of VSIM, such as `.year > 1950 and .genre in ["drama"]`: compiled to steps that work on a stack. All of
- * them are done for each element: there is no `or` that need not look at its right side.
+ * Compiles VSIM filter expressions, such as `.year > 1950 and .genre in ["drama"]`, into steps for a stack machine.
+ * `and` and `or` don't short-circuit: both sides are always evaluated.
  */
 import type { ByteString } from '../../base/bytes.ts';
 import { attributeOf } from './attribute.ts';
 import { FilterTokens, LEVEL_OF, type Operator, type Token } from './token.ts';
 import { areEqual, isTrue, numberOf, type Value } from './value.ts';
 
-/** Whether an element with these attributes is wanted. */
+/** Returns whether an element with these attributes matches the filter. */
 export type Filter = (attributes: ByteString) => boolean;
 
 type Step = Extract<Token, { readonly kind: 'value' | 'selector' | 'operator' }>;
 
-/** @throws ErrorReply syntax error */
+/** @throws ErrorReply if the expression has a syntax error */
 export function compileFilter(expression: ByteString): Filter {
   const steps = orderSteps(new FilterTokens(expression));
   return (attributes) => {
@@ -21,7 +21,7 @@ export function compileFilter(expression: ByteString): Filter {
       if (step.kind === 'operator') operate(step.name, stack);
       else {
         const value = step.kind === 'value' ? step.value : attributeOf(attributes, step.field);
-        // An element without the field is not wanted, whatever the rest of the expression says.
+        // An element that lacks the field never matches, whatever the rest of the expression says.
         if (value === undefined) return false;
         stack.push(value);
       }
@@ -29,7 +29,10 @@ export function compileFilter(expression: ByteString): Filter {
   };
 }
 
-/** Puts operators behind their operands (Dijkstra's shunting yard). Where they stand themselves is not checked. */
+/**
+ * Converts the tokens to postfix order with Dijkstra's shunting-yard algorithm. It checks that operators have enough
+ * operands, but not that they are written between them.
+ */
 function orderSteps(tokens: FilterTokens): readonly Step[] {
   const all: Token[] = [];
   for (let token = tokens.next(); token !== undefined; token = tokens.next()) all.push(token);
@@ -65,7 +68,7 @@ function operandsOf(name: Operator): number {
   return name === 'not' || name === '!' ? 1 : 2;
 }
 
-/** Whether an operator to the left is done before this one. */
+/** Whether the operator on the left is evaluated before the operator `name`, by precedence and associativity. */
 function isFirst(left: Token, name: Operator): boolean {
   if (left.kind !== 'operator') return false;
   const difference = (LEVEL_OF.get(left.name) as number) - (LEVEL_OF.get(name) as number);
@@ -108,7 +111,10 @@ function both(left: Value, right: Value): boolean {
   return isTrue(left) && isTrue(right);
 }
 
-/** C's pow, for which 1 to any power is 1. */
+/**
+ * Matches C's `pow`, which differs from `**` in returning 1 for a base of 1 with any exponent, and for -1 with an
+ * infinite one.
+ */
 function power(base: number, exponent: number): number {
   return base === 1 || (base === -1 && !Number.isFinite(exponent) && !Number.isNaN(exponent))
     ? 1

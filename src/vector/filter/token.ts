@@ -1,6 +1,6 @@
 /**
- * The tokens of a filter expression: values, operators and parentheses. As in redis-server 8, letters and signs that stand
- * together are read as the longest operator that they begin with, and the rest is the next one: `1 or not.x` has four tokens.
+ * The tokenizer for filter expressions. As in Redis 8, it takes the longest operator that matches, even without a space
+ * after it, so `1 or not.x` has four tokens.
  */
 import { type ByteString, bytes } from '../../base/bytes.ts';
 import { ErrorReply } from '../../base/reply.ts';
@@ -13,7 +13,7 @@ export type Token =
   | { readonly kind: 'open' }
   | { readonly kind: 'close' };
 
-/** How operators bind, weakest first. `**` groups to the right, all others to the left. */
+/** Operators by precedence, lowest first. `**` is right-associative, and all others are left-associative. */
 const LEVELS = [
   ['or', '||'],
   ['and', '&&'],
@@ -42,10 +42,10 @@ const NUMBER = /-?[\d.eE]*/y;
 
 export class FilterTokens {
   readonly #whole: ByteString;
-  /** The expression up to its first NUL, where C ends it. */
+  /** The expression up to its first NUL byte, where Redis's C code stops reading. */
   readonly #text: string;
   #at = 0;
-  /** A minus after a value is the operator, and elsewhere belongs to a number. */
+  /** Decides what a minus means: subtraction after a value, and a negative number otherwise. */
   #isAfterValue = false;
 
   constructor(expression: ByteString) {
@@ -53,7 +53,7 @@ export class FilterTokens {
     this.#text = expression.split('\0', 1)[0] as string;
   }
 
-  /** The next token; undefined at the end. @throws ErrorReply syntax error */
+  /** Returns the next token, or undefined at the end. @throws ErrorReply on a syntax error */
   next(): Token | undefined {
     this.#take(SPACE);
     if (this.#at === this.#text.length) return undefined;
@@ -62,7 +62,10 @@ export class FilterTokens {
     return token;
   }
 
-  /** The error that points to a place; that of the whole expression at its end. */
+  /**
+   * Builds a syntax error that quotes the expression from offset `at`. For an error at the end, it quotes the whole
+   * expression.
+   */
   error(at = this.#whole.length): ErrorReply {
     const shown = at === this.#whole.length ? this.#whole : this.#text.slice(at);
     return new ErrorReply(`ERR syntax error in FILTER expression near: ${shown}`);
@@ -82,7 +85,7 @@ export class FilterTokens {
     return value === undefined ? undefined : { kind: 'value', value };
   }
 
-  /** A number or a text. */
+  /** Reads a number or a string literal. */
   #plainValue(): ByteString | number | undefined {
     const character = this.#text[this.#at] ?? '';
     if (/[\d-]/.test(character)) {
@@ -98,7 +101,7 @@ export class FilterTokens {
     return bytes(text);
   }
 
-  /** `[1, "a"]`: there may be a comma before the end. */
+  /** Reads a tuple such as `[1, "a"]`. A trailing comma is allowed. */
   #tuple(): Constant {
     const elements: (ByteString | number)[] = [];
     this.#at++;

@@ -2,11 +2,13 @@
 import { type ByteString, bytes } from '../../base/bytes.ts';
 import { parseDouble } from '../../base/number/number.ts';
 
-/** A number, a text, a tuple of both, or null, which only attributes have. */
+/**
+ * A number, a string, a tuple or null. Null can only come from an attribute, since expressions have no literal for it.
+ */
 export type Value = number | ByteString | null | readonly Value[];
 const BACKSLASH = 92;
 
-/** What an expression can contain. */
+/** A literal in an expression. */
 export type Constant = number | ByteString | readonly (number | ByteString)[];
 
 export function isTrue(value: Value): boolean {
@@ -14,7 +16,7 @@ export function isTrue(value: Value): boolean {
   return typeof value === 'string' ? value !== '' : value !== null;
 }
 
-/** A text that is not a number as a whole counts as 0, and so do null and tuples. */
+/** Converts a value to a number. Null, tuples and strings that aren't entirely numeric become 0. */
 export function numberOf(value: Value): number {
   if (typeof value === 'number') return value;
   if (typeof value !== 'string') return 0;
@@ -23,14 +25,14 @@ export function numberOf(value: Value): number {
   return parseDouble(bytes(text)) ?? (/^[+-]?[\d.]+(e[+-]?\d+)?$/i.test(text) ? Number(text) || 0 : 0);
 }
 
-/** Two texts are compared as such, null only equals null, and anything else is compared as numbers. */
+/** Two strings are compared as strings, null equals only null, and everything else is compared numerically. */
 export function areEqual(a: Value, b: Value): boolean {
   if (typeof a === 'string' && typeof b === 'string') return a === b;
   if (a === null || b === null) return a === b;
   return numberOf(a) === numberOf(b);
 }
 
-/** Where the text ends that begins with the quote at `start`; -1 if it does not end. */
+/** Returns the index of the quote that closes the one at `start`, or -1 if the string is unterminated. */
 export function closingQuote(source: string, start: number): number {
   const quote = source.charCodeAt(start);
   for (let at = start + 1; at < source.length; at++) {

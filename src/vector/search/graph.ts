@@ -1,34 +1,39 @@
 /**
- * NearGraph: finds the nearest of many vectors without looking at all: a hierarchical navigable small world (Malkov and
- * Yashunin 2018, arXiv 1603.09320). The lowest layer links each row with near ones; each further layer has few of the rows of
- * the one below, and so longer links. A search begins in the highest one.
+ * An HNSW graph (hierarchical navigable small world; Malkov and Yashunin 2018, arXiv 1603.09320), for approximate
+ * nearest-neighbour search. Each vector is identified by its row number. The lowest layer links every row to nearby
+ * rows. Each higher layer has a small sample of the one below, and so longer links. A search starts in the highest
+ * layer.
  *
- * Links are mutual, as in redis-server 8: so a row can be removed with all that lead to it, and payloads can be exchanged.
+ * Links are bidirectional, as in Redis 8. That lets us find every link to a row when it is removed, and keeps DUMP
+ * payloads compatible.
  */
 import { Layer } from './layer.ts';
 import { type Found, linkNearest, relink } from './link.ts';
 import { NearestFirst } from './nearest.ts';
 import type { VectorRows } from './rows.ts';
 
-/** More would help nobody: with 16 links, one of 16 rows is in the next layer. */
+/** More layers would never be needed: with the default of 16 links, only one row in 16 reaches the next layer. */
 const MOST_LAYERS = 16;
-/** Marks of rows that a search has seen; after the last one, all are cleared. */
+/** Each search marks the rows it visits with a new number. When the numbers reach this limit, all marks are cleared. */
 const LAST_MARK = 2 ** 16 - 1;
-/** The effort for a row that a removal has left alone. */
+/** The search effort for relinking a row that a removal has left without links. */
 const REPAIR_EFFORT = 32;
 
 export interface SearchOptions {
-  /** How many rows to find: at least as many as are wanted. With more, these are better ones. */
+  /**
+   * The number of candidates to keep (`ef` in HNSW). It must be at least the number of results wanted, and more
+   * improves recall.
+   */
   readonly effort: number;
-  /** Which rows count. Default: all. */
+  /** Filters the rows that may be returned. By default, all are accepted. */
   readonly accepts?: ((row: number) => boolean) | undefined;
-  /** After so many rows the search ends. Default: no limit. */
+  /** Stops the search after visiting this many rows. By default, there is no limit. */
   readonly mostVisited?: number | undefined;
 }
 
 export class NearGraph {
   readonly vectors: VectorRows;
-  /** How many links a new row gets; in the lowest layer it may have twice as many later. */
+  /** The number of links that a new row gets (`M` in HNSW). In the lowest layer, a row can grow to twice as many. */
   readonly links: number;
   #layers: Layer[];
   #seen = { marks: new Uint16Array(1), mark: 0 };
@@ -48,14 +53,16 @@ export class NearGraph {
     return this.#layers.reduce((sum, layer) => sum + layer.heapBytes, this.#seen.marks.length * 2);
   }
 
-  /** Makes room for one more row, which may then not fail. @throws RangeError when there is no memory for it */
+  /** Allocates room for one more row, so that adding it can't fail halfway. @throws RangeError if memory runs out */
   reserve(): void {
     const count = this.vectors.count + 1;
     this.vectors.reserve(count);
     for (const layer of this.#layers) layer.reserve(Math.min(count, layer.size + 1));
   }
 
-  /** Links the last row of the vectors. `random` is uniform in [0, 1) and decides about its layers. */
+  /**
+   * Inserts the newest row into the graph. `random` is uniform in [0, 1), and determines how many layers the row joins.
+   */
   add(row: number, effort: number, random: number): void {
     const height = Math.min(MOST_LAYERS, 1 + Math.floor(-Math.log(1 - random) / Math.log(this.links)));
     let level = this.#layers.length - 1;
@@ -70,19 +77,19 @@ export class NearGraph {
     }
   }
 
-  /** Adds a row to the lowest layers, without links. */
+  /** Adds a row to the lowest `height` layers, without any links. */
   place(row: number, height: number): void {
     while (this.#layers.length < height) this.#layers.push(new Layer(this.links, { hasAll: false }));
     for (let level = 0; level < height; level++) (this.#layers[level] as Layer).add(row);
   }
 
-  /** To be called after links were set one by one: leaves out those of one side, and links rows that have none. */
+  /** Finishes loading a graph after `setLinks`: drops one-way links, and connects rows that have no links. */
   complete(): void {
     for (const layer of this.#layers) layer.keepMutual();
     for (let row = 0; row < this.vectors.count; row++) this.repair(row);
   }
 
-  /** Removes a row, from the vectors, too: the last one gets its number. */
+  /** Removes a row from the graph and from the vectors. The last row takes over its number. */
   remove(row: number): void {
     const last = this.vectors.count - 1;
     let alone: readonly number[] = [];
@@ -98,7 +105,7 @@ export class NearGraph {
     for (const other of alone) this.repair(other === last ? row : other);
   }
 
-  /** Links a row that has no links in the lowest layer, if there are others. */
+  /** Connects a row to its nearest neighbours if it has no links in the lowest layer. */
   repair(row: number): void {
     const bottom = this.#layers[0] as Layer;
     const start = bottom.anyBut(row);
@@ -108,7 +115,7 @@ export class NearGraph {
     linkNearest(this.#linked(0), row, found, this.links);
   }
 
-  /** The nearest rows to the current query of the vectors. */
+  /** Finds the rows nearest to the query that was set with `vectors.setQuery`. */
   search(options: SearchOptions): Found {
     let level = this.#layers.length - 1;
     let start = (this.#layers[level] as Layer).anyBut(-1);
@@ -117,7 +124,7 @@ export class NearGraph {
     return this.#searchLayer(0, [start], options);
   }
 
-  /** A copy for a copy of the vectors. */
+  /** Copies the graph. `vectors` must be a copy of this graph's vectors. */
   clone(vectors: VectorRows): NearGraph {
     const copy = new NearGraph(vectors, this.links);
     copy.#layers = this.#layers.map((layer) => layer.clone());
@@ -134,7 +141,7 @@ export class NearGraph {
     const layer = this.#layers[level] as Layer;
     const seen = this.#nextMark();
     const next = new NearestFirst();
-    /** The farthest is on top. */
+    /** The best rows so far. Distances are negated, so the farthest is on top. */
     const best = new NearestFirst();
     const look = (count: number): void => {
       vectors.compare(count);
@@ -173,7 +180,7 @@ export class NearGraph {
   }
 }
 
-/** The content of a heap that has the farthest on top. */
+/** Drains a heap of negated distances into arrays, nearest first. */
 function nearestFirst(heap: NearestFirst): Found {
   const rows = new Array<number>(heap.size);
   const distances = new Array<number>(heap.size);

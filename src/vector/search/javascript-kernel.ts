@@ -1,12 +1,15 @@
-/** What the kernel does (kernel.ts), in JavaScript: for few vectors, and where there is no WebAssembly. */
+/**
+ * JavaScript versions of the WebAssembly functions in kernel.ts. They are used for small sets, and when WebAssembly is
+ * unavailable.
+ */
 
 export interface Comparison {
   readonly buffer: ArrayBuffer;
-  /** Positions in the buffer. */
+  /** `query` and `rows` are byte offsets in the buffer. */
   readonly query: number;
   readonly rows: number;
   readonly stride: number;
-  /** Bytes of a row. */
+  /** The length of a row in bytes, without padding. */
   readonly length: number;
   readonly ids: Int32Array;
   readonly results: Int32Array | Float32Array;
@@ -15,7 +18,7 @@ export interface Comparison {
 
 const { fround, imul } = Math;
 
-/** The sum of the products of signed bytes. */
+/** Computes dot products of int8 vectors. */
 export function compareBytes({ buffer, query, rows, stride, length, ids, results, count }: Comparison): void {
   const bytes = new Int8Array(buffer);
   for (let i = 0; i < count; i++) {
@@ -28,8 +31,8 @@ export function compareBytes({ buffer, query, rows, stride, length, ids, results
 }
 
 /**
- * The sum of the products of 32-bit floats: two sums, to which four products at a time are added in turn, and the rest to
- * the first.
+ * Computes dot products of float32 vectors. To round exactly as Redis does, it adds groups of four products to two
+ * accumulators in turn, and any remaining products to the first.
  */
 export function compareFloats({
   buffer,
@@ -71,7 +74,7 @@ function fourProducts(pair: Pair, at: number): number {
   return fround(three + product(pair, at + 3));
 }
 
-/** How many bits differ. */
+/** Computes Hamming distances: the number of bits that differ. */
 export function compareBits({ buffer, query, rows, stride, length, ids, results, count }: Comparison): void {
   const words = new Int32Array(buffer);
   for (let i = 0; i < count; i++) {

@@ -1,17 +1,17 @@
 /**
- * The kernel: WebAssembly functions that compare one vector with many, 16 bytes at a time. For vectors of 300 bytes it
- * takes a tenth of the time of JavaScript. The code is put together here, instruction by instruction.
+ * WebAssembly SIMD functions that compare one vector with many. For vectors of 300 bytes, they are ten times as fast as
+ * JavaScript. This file assembles the module's bytecode by hand.
  *
- * All functions have the same parameters and return nothing: they read the rows whose numbers are at `ids` and write a
- * result of 32 bits for each to `results`.
+ * All functions take the same parameters and return nothing. They read row numbers from `ids`, and write one 32-bit
+ * result per row to `results`.
  */
 
-/** All are positions in the memory or numbers of bytes, but for `count`. */
+/** All parameters except `count` are memory addresses or sizes in bytes. */
 export type Compare = (
   query: number,
   rows: number,
   stride: number,
-  /** How much of a row is compared in large steps. */
+  /** The number of bytes per row that the main loop handles. A scalar loop handles any rest, up to `length`. */
   even: number,
   length: number,
   ids: number,
@@ -21,11 +21,11 @@ export type Compare = (
 
 export interface Kernel {
   readonly memory: Memory;
-  /** The sum of the products of signed bytes, as an integer. */
+  /** Computes dot products of int8 vectors, as integers. */
   readonly dotBytes: Compare;
-  /** The sum of the products of 32-bit floats, added up in the order of redis-server. */
+  /** Computes dot products of float32 vectors, summing in the same order as Redis so that the rounding matches. */
   readonly dotFloats: Compare;
-  /** How many bits differ. */
+  /** Computes Hamming distances: the number of bits that differ. */
   readonly differingBits: Compare;
 }
 
@@ -34,7 +34,7 @@ export interface Memory {
   grow(pages: number): number;
 }
 
-/** What is used of WebAssembly; TypeScript declares it only for browsers. */
+/** The part of the WebAssembly API that we use. TypeScript declares it only in its DOM library. */
 interface WebAssemblyApi {
   readonly Module: new (code: Uint8Array) => object;
   readonly Memory: new (size: { readonly initial: number; readonly maximum: number }) => Memory;
@@ -42,10 +42,13 @@ interface WebAssemblyApi {
 }
 
 export const PAGE_BYTES = 2 ** 16;
-/** 4 GiB, the most that 32-bit positions reach. */
+/** 4 GiB, the limit of 32-bit addresses. */
 export const MOST_PAGES = 2 ** 16;
 
-/** A kernel with a memory of its own; undefined where there is no WebAssembly, or no address space for the memory. */
+/**
+ * Creates a kernel with its own memory. Returns undefined if WebAssembly is unavailable or the memory can't be
+ * reserved.
+ */
 export function makeKernel(pages: number): Kernel | undefined {
   if (WebAssembly === undefined || MODULE === undefined) return undefined;
   try {
@@ -66,7 +69,7 @@ const TYPE = { i32: 0x7f, i64: 0x7e, f32: 0x7d, v128: 0x7b } as const;
 const NO_RESULT = 0x40;
 const SIMD = 0xfd;
 
-/** The parameters, in their order, and two variables that all functions have. */
+/** The indices of WebAssembly locals: the eight parameters, then two locals that every function has. */
 const VARIABLE = {
   query: 0,
   rows: 1,
@@ -80,7 +83,7 @@ const VARIABLE = {
   at: 9,
 } as const;
 const PARAMETERS = 8;
-/** The first variables of a function's own. */
+/** The indices of the locals that each function declares for itself. */
 const [FIRST, SECOND, THIRD] = [10, 11, 12];
 
 const get = (variable: number): Code => [0x20, variable];
@@ -91,7 +94,7 @@ const END = 0x0b;
 const simd = (operation: number): Code => [SIMD, ...leb(operation)];
 const simdLane = (operation: number, lane: number): Code => [SIMD, operation, lane];
 
-/** Reads at `base + at + offset`. */
+/** Emits a load from the address `base + at + offset`. */
 function load(instruction: Code, base: number, offset = 0): Code {
   return [...get(base), ...get(VARIABLE.at), ADD, ...instruction, 0, offset];
 }
@@ -106,13 +109,13 @@ function increase(variable: number, by: number): Code {
   return [...get(variable), ...constant(by), ADD, ...set(variable)];
 }
 
-/** Repeats `body`, which must increase `at`, while `at` is less than a variable. */
+/** Emits a loop that repeats `body` while `at` is less than the local `limit`. The body must advance `at`. */
 function whileBelow(limit: number, body: Code): Code {
   const leaveAtLimit = [...get(VARIABLE.at), ...get(limit), 0x4f, 0x0d, 1];
   return [0x02, NO_RESULT, 0x03, NO_RESULT, ...leaveAtLimit, ...body, 0x0c, 0, END, END];
 }
 
-/** Does `compare` for each row, then stores `result` by the instruction `store`. */
+/** Emits the loop over all rows. For each, it runs `compare`, then stores `result` with the opcode `store`. */
 function forEachRow(compare: Code, result: Code, store: number): Code {
   const { rows, ids, stride, row, at, results, count } = VARIABLE;
   return [
@@ -125,7 +128,7 @@ function forEachRow(compare: Code, result: Code, store: number): Code {
   ];
 }
 
-/** Products of 16 bits, added in pairs to sums of 32 bits. */
+/** Emits code that multiplies int8 lanes into 16-bit products, and adds them pairwise to the 32-bit sums. */
 function addProducts(multiply: number): Code {
   return [
     ...get(SECOND),
@@ -158,7 +161,9 @@ const DOT_BYTES = forEachRow(
   0x36,
 );
 
-/** Adds the sum of four products, from the first to the last, to a sum. */
+/**
+ * Emits code that multiplies four floats, sums the products from first to last, and adds the result to the local `sum`.
+ */
 function addFour(sum: number, offset: number): Code {
   const products = [
     ...load(V128_LOAD, VARIABLE.query, offset),
@@ -205,7 +210,7 @@ const DIFFERING_BITS = forEachRow(
 
 interface Routine {
   readonly name: keyof Omit<Kernel, 'memory'>;
-  /** The types of its own variables. */
+  /** The types of the locals that this function declares for itself. */
   readonly own: readonly number[];
   readonly code: Code;
 }
@@ -216,7 +221,7 @@ const ROUTINES: readonly Routine[] = [
   { name: 'differingBits', own: [TYPE.i64], code: DIFFERING_BITS },
 ];
 
-/** The module with its sections: types, the imported memory, functions, exports, code. */
+/** Assembles the module from its sections: types, the imported memory, functions, exports and code. */
 function moduleCode(): Uint8Array {
   const parameters = new Array<number>(PARAMETERS).fill(TYPE.i32);
   const body = ({ own, code }: Routine): Code => {
@@ -251,10 +256,10 @@ function sized(content: Code): Code {
   return [...leb(content.length), ...content];
 }
 
-/** An unsigned number in groups of seven bits. */
+/** Encodes an unsigned integer as LEB128. */
 function leb(value: number): Code {
   return value < 0x80 ? [value] : [(value & 0x7f) | 0x80, ...leb(value >>> 7)];
 }
 
-/** Compiled once; undefined where there is no WebAssembly, as with Node's option --jitless. */
+/** The compiled module. Undefined if WebAssembly is unavailable, for example under `node --jitless`. */
 const MODULE = WebAssembly && new WebAssembly.Module(moduleCode());

@@ -1,14 +1,15 @@
 /**
- * Layer: one layer of the graph: which rows are linked. Links are mutual, and a row has at most `width`. The lowest layer
- * has all rows; the others have few, whose places are in a Map.
+ * One layer of the HNSW graph, stored as adjacency lists in typed arrays. Links are bidirectional, and a row has at
+ * most `width` of them. A row's "place" is its index in those arrays. In the lowest layer that is the row number, and
+ * the sparse higher layers use a Map.
  */
 export class Layer {
   readonly width: number;
-  /** By place: how many links a row has, and then the rows that it is linked with, `width` for each. */
+  /** The number of links at each place. `#links` holds the links themselves, in `width` slots per place. */
   #counts = new Uint16Array(1);
   #links: Int32Array;
   #size = 0;
-  /** Undefined in the lowest layer, where places are rows. */
+  /** Maps rows to places. Undefined in the lowest layer, where they are the same. */
   readonly #places: Map<number, number> | undefined;
   readonly #rows: number[] = [];
 
@@ -30,7 +31,7 @@ export class Layer {
     return this.#places === undefined ? row < this.#size : this.#places.has(row);
   }
 
-  /** A row that is here, and another one than `other`; -1 if there is none. */
+  /** Returns any row in this layer except `other`, or -1 if there is none. */
   anyBut(other: number): number {
     for (let place = 0; place < Math.min(2, this.#size); place++) {
       const row = this.#places === undefined ? place : (this.#rows[place] as number);
@@ -39,7 +40,7 @@ export class Layer {
     return -1;
   }
 
-  /** Adds a row without links; in the lowest layer it must be the next one. */
+  /** Adds a row without links. In the lowest layer, rows must be added in order. */
   add(row: number): void {
     const place = this.#size++;
     if (this.#places !== undefined) {
@@ -50,7 +51,7 @@ export class Layer {
     this.#counts[place] = 0;
   }
 
-  /** Makes room for so many rows. @throws RangeError when there is no memory for them; nothing has changed then */
+  /** Allocates room for `size` rows. @throws RangeError if memory runs out, leaving the layer unchanged */
   reserve(size: number): void {
     if (size <= this.#counts.length) return;
     const capacity = size + (size >> 1);
@@ -70,13 +71,13 @@ export class Layer {
     return this.countOf(row) === this.width;
   }
 
-  /** The rows that a row is linked with. The next change may change them. */
+  /** Returns a row's neighbours, as a view that is only valid until the layer changes. */
   linksOf(row: number): Int32Array {
     const start = this.#placeOf(row) * this.width;
     return this.#links.subarray(start, start + this.countOf(row));
   }
 
-  /** Copies those links of a row that `seen` does not have marked, and marks them; returns how many. */
+  /** Copies a row's unvisited neighbours to `into`, marks them as visited, and returns how many there were. */
   takeUnseen(
     row: number,
     seen: { readonly marks: Uint16Array; readonly mark: number },
@@ -101,7 +102,7 @@ export class Layer {
     return this.linksOf(row).includes(other);
   }
 
-  /** Links two rows, which must not be linked yet, and not be full. */
+  /** Links two rows. They must not be linked already, and both must have a free slot. */
   link(row: number, other: number): void {
     this.#put(row, other);
     this.#put(other, row);
@@ -112,12 +113,12 @@ export class Layer {
     this.#drop(other, row);
   }
 
-  /** Gives a row links that may not be mutual yet; `keepMutual` is to follow. */
+  /** Sets a row's links in one direction only, for loading a graph. Call `keepMutual` once all rows are set. */
   setLinks(row: number, links: readonly number[]): void {
     for (const other of links.slice(0, this.width)) if (this.has(other)) this.#put(row, other);
   }
 
-  /** Removes all links that only one side has. */
+  /** Removes all one-way links. */
   keepMutual(): void {
     for (let place = 0; place < this.#size; place++) {
       const row = this.#places === undefined ? place : (this.#rows[place] as number);
@@ -125,7 +126,7 @@ export class Layer {
     }
   }
 
-  /** Removes a row without links. `last`, the last row of all, gets its number. */
+  /** Removes a row, which must have no links left. The set's last row, `last`, takes over its number. */
   remove(row: number, last: number): void {
     if (this.has(row)) this.#removeAt(this.#placeOf(row), row);
     if (row !== last) this.#rename(last, row);
@@ -161,7 +162,7 @@ export class Layer {
     this.#counts[this.#placeOf(row)] = links.length - 1;
   }
 
-  /** Frees a place; what is in the last one moves there. */
+  /** Frees a place by moving the last place's entry into it. */
   #removeAt(place: number, row: number): void {
     const last = --this.#size;
     const from = last * this.width;
@@ -175,7 +176,9 @@ export class Layer {
     this.#places.set(moved, place);
   }
 
-  /** A row has got another number. In the lowest layer it is at its new place already. */
+  /**
+   * Updates all references to a row whose number has changed. In the lowest layer, its entry has already been moved.
+   */
   #rename(from: number, to: number): void {
     const place = this.#places === undefined ? to : this.#places.get(from);
     if (place === undefined) return;

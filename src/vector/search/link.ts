@@ -1,4 +1,4 @@
-/** How the rows of a layer are linked: when one comes, and when one has gone. */
+/** Chooses a row's links in an HNSW layer when it is inserted, and repairs the links around a row that is removed. */
 import type { Layer } from './layer.ts';
 import type { VectorRows } from './rows.ts';
 
@@ -14,14 +14,14 @@ export interface LinkedLayer {
   readonly vectors: VectorRows;
 }
 
-/** Of the rows found, so many for each wanted link are looked at. */
+/** The number of candidates to consider for each link wanted. */
 const CONSIDERED = 4;
-/** A row that would keep less than this part of its links does not give one up. */
+/** A row never loses a link to a newcomer while at most a quarter of its slots are in use. */
 const LEAST_PART = 4;
 
 /**
- * Links a row with up to `most` near ones. Those come first that are nearer to it than to each other: so some links lead out
- * of a cluster.
+ * Links a row to up to `most` neighbours, using HNSW's selection heuristic: it prefers candidates that are closer to
+ * the row than to any neighbour already chosen. This keeps some links that lead out of a cluster.
  */
 export function linkNearest(place: LinkedLayer, row: number, found: Found, most: number): void {
   const chosen: number[] = [];
@@ -62,8 +62,9 @@ function compareWith(vectors: VectorRows, row: number, others: ArrayLike<number>
 }
 
 /**
- * Links two rows. If the other one is full, it gives up its farthest link to a row that is nearer to the new one, and so can
- * still be reached; if there is none, nothing happens. So long links between clusters stay.
+ * Links two rows. If `other` has no free slot, it drops its farthest neighbour among those that are closer to `row`,
+ * since the search can still reach that neighbour by way of `row`. If there is no such neighbour, no link is made,
+ * which preserves the long links between clusters.
  */
 function join({ layer, vectors }: LinkedLayer, row: number, other: number): void {
   if (layer.isFull(row)) return;
@@ -87,7 +88,10 @@ function join({ layer, vectors }: LinkedLayer, row: number, other: number): void
   layer.link(row, other);
 }
 
-/** Links a row that nobody has room for: it comes between a full one and another one that has more links than the rest. */
+/**
+ * Connects a row for which no neighbour has a free slot. It splices the row into the link between `full` and whichever
+ * of its neighbours has the most links.
+ */
 function squeezeIn({ layer }: LinkedLayer, row: number, full: number): void {
   const links = layer.linksOf(full);
   const richest = links.reduce((best, linked) =>
@@ -99,13 +103,13 @@ function squeezeIn({ layer }: LinkedLayer, row: number, full: number): void {
 }
 
 /**
- * Rows that were all linked with one that has gone, which may have been the only way between them: they are linked by the
- * shortest tree (Prim), as far as they have room.
+ * Reconnects the neighbours of a removed row, which may have been the only path between them. It links them along a
+ * minimum spanning tree (Prim's algorithm), as far as they have free slots.
  */
 export function relink(place: LinkedLayer, rows: readonly number[]): void {
   const { layer, vectors } = place;
   const rest = rows.slice(1);
-  /** For each of them, the nearest row in the tree, and how far it is. */
+  /** For each row in `rest`, the nearest row that is already in the tree, and the distance to it. */
   const nearest = rest.map(() => -1);
   const distances = rest.map(() => Number.POSITIVE_INFINITY);
   for (let added = rows[0] as number; rest.length > 0; ) {

@@ -1,4 +1,4 @@
-/** NearestFirst: rows by distance, the nearest on top: a binary heap. With negative distances the farthest is on top. */
+/** A binary min-heap of rows, ordered by distance. Push negated distances to get the farthest row on top. */
 export class NearestFirst {
   readonly #distances: number[] = [];
   readonly #rows: number[] = [];
@@ -7,7 +7,7 @@ export class NearestFirst {
     return this.#rows.length;
   }
 
-  /** The distance on top; infinite when empty. */
+  /** The distance of the top row, or Infinity if the heap is empty. */
   get distance(): number {
     return this.#distances[0] ?? Number.POSITIVE_INFINITY;
   }
@@ -27,7 +27,7 @@ export class NearestFirst {
     rows[at] = row;
   }
 
-  /** Removes the row on top and returns it; there must be one. */
+  /** Removes and returns the top row. The heap must not be empty. */
   pop(): number {
     const distances = this.#distances;
     const rows = this.#rows;

@@ -1,9 +1,10 @@
 /**
- * VectorRows: unit vectors of one dimension, in rows without gaps, and their distances to a query. A row has floats, bytes or
- * bits. Distances are those of redis-server 8 to the last bit: 1 minus the cosine of the angle, from 0 to 2.
+ * Stores unit vectors as contiguous rows of floats, bytes or bits, and computes their distances to a query. The
+ * distance is 1 minus the cosine, from 0 to 2, and matches Redis 8 bit for bit.
  *
- * Few vectors are in an ordinary buffer; from MOST_PLAIN_BYTES on, they are in the memory of a kernel, which compares them ten
- * times as fast. Both have the same layout: the numbers of the rows to compare, their results, the query, then the rows.
+ * Small sets use an ordinary ArrayBuffer. Above MOST_PLAIN_BYTES, the rows move to WebAssembly memory, where
+ * comparisons are ten times as fast. Both have the same layout: the row numbers to compare, the results, the query,
+ * then the rows.
  */
 
 import { type Comparison, compareBits, compareBytes, compareFloats } from './javascript-kernel.ts';
@@ -11,23 +12,23 @@ import { type Kernel, MOST_PAGES, makeKernel, PAGE_BYTES } from './kernel.ts';
 
 export type Precision = 'float' | 'byte' | 'bit';
 
-/** What can be compared at once, at least. */
+/** The minimum number of rows that one call of `compare` can handle. */
 const LEAST_BATCH = 64;
-/** Rows begin at multiples of this, which is a step of the kernel. */
+/** Rows are aligned to this many bytes, the width of a SIMD register. */
 const STEP = 16;
 const MOST_PLAIN_BYTES = 2 ** 16;
 const MOST_BYTES = PAGE_BYTES * MOST_PAGES;
-/** Bytes stand for -1 to 1, scaled by the greatest component. */
+/** In int8 quantization, the component with the largest magnitude maps to ±127. */
 const GREATEST_BYTE = 127;
 const { fround } = Math;
 
-/** The bytes of a row that are compared, and how many of them in large steps (kernel.ts). */
+/** A row's length in bytes, and how many of those bytes the kernel's main loop handles (see kernel.ts). */
 interface RowSize {
   readonly length: number;
   readonly even: number;
 }
 
-/** How many bytes `raw` returns. */
+/** Returns the size of a stored vector in bytes, as `raw` returns it. */
 export function rowBytes(precision: Precision, dimension: number): number {
   return rowSize(precision, dimension).length;
 }
@@ -41,24 +42,26 @@ function rowSize(precision: Precision, dimension: number): RowSize {
 export class VectorRows {
   readonly precision: Precision;
   readonly dimension: number;
-  /** The most rows that can be compared at once. */
+  /** The maximum number of rows for one call of `compare`. */
   readonly batch: number;
-  /** To be set before `compare`: the rows. */
+  /** The input of `compare`: the row numbers to compare with the query. */
   ids!: Int32Array;
-  /** Set by `compare`: the distance to each. */
+  /** The output of `compare`: the distance for each row in `ids`. */
   readonly distances: Float64Array;
   readonly #size: RowSize;
   readonly #stride: number;
-  /** Where the query is, and behind it the rows. */
+  /** The byte offset of the query vector. The rows follow it. */
   readonly #query: number;
   #bytes!: Uint8Array;
   #sums!: Int32Array;
   #floatSums!: Float32Array;
   #kernel: Kernel | undefined;
   #count = 0;
-  /** By row: the greatest component. */
+  /** Each row's largest absolute component, which is the scale for int8 quantization. */
   #ranges = new Float32Array(1);
-  /** Where the current query is, and its greatest component. */
+  /**
+   * The byte offset of the current query, which may be a stored row. `#queryRange` is its largest absolute component.
+   */
   #queryAt = 0;
   #queryRange = 0;
 
@@ -77,7 +80,7 @@ export class VectorRows {
     return this.#count;
   }
 
-  /** How many rows there can be. */
+  /** The maximum number of rows that fit in memory. */
   get most(): number {
     return Math.floor((MOST_BYTES - this.#query) / this.#stride) - 1;
   }
@@ -94,7 +97,7 @@ export class VectorRows {
     return row;
   }
 
-  /** Adds a row as `raw` returns it. */
+  /** Adds a vector that is already quantized, in the format that `raw` returns. */
   addRaw(raw: Uint8Array, range: number): number {
     const row = this.#begin();
     this.#bytes.set(raw.subarray(0, this.#size.length), this.#rowAt(row));
@@ -110,18 +113,18 @@ export class VectorRows {
     this.#ranges[row] = this.#ranges[last] as number;
   }
 
-  /** The content of a row. The next change may change it. */
+  /** Returns a row's stored bytes, as a view that is only valid until the rows change. */
   raw(row: number): Uint8Array {
     const at = this.#rowAt(row);
     return this.#bytes.subarray(at, at + this.#size.length);
   }
 
-  /** The greatest component of a row; 0 for bits. */
+  /** Returns a row's largest absolute component, or 0 for binary quantization. */
   rangeOf(row: number): number {
     return this.#ranges[row] as number;
   }
 
-  /** The components of a row, as far as they were kept. */
+  /** Returns a row as floats. For quantized rows, the result is an approximation of the original. */
   read(row: number): Float32Array {
     const { buffer } = this.#bytes;
     const at = this.#rowAt(row);
@@ -135,19 +138,21 @@ export class VectorRows {
     return components;
   }
 
-  /** What `compare` compares with. */
+  /** Sets the vector that `compare` measures distances to. */
   setQuery(unit: Float32Array): void {
     this.#queryAt = this.#query;
     this.#queryRange = this.#write(this.#query, unit);
   }
 
-  /** The same for a row. Changes of the rows end it. */
+  /** Uses a stored row as the query. This is only valid until the rows change. */
   setQueryRow(row: number): void {
     this.#queryAt = this.#rowAt(row);
     this.#queryRange = this.rangeOf(row);
   }
 
-  /** Computes the distances of the first `count` rows in `ids` to the query. One that is not a number becomes infinite. */
+  /**
+   * Computes the distance from the query to each of the first `count` rows in `ids`. A NaN distance becomes Infinity.
+   */
   compare(count: number): void {
     if (this.precision === 'float') this.#compareFloats(count);
     else if (this.precision === 'byte') this.#compareBytes(count);
@@ -163,7 +168,7 @@ export class VectorRows {
     return copy;
   }
 
-  /** Compares with so many rows, in the kernel if there is one. */
+  /** Compares `count` rows with the query, in WebAssembly if the rows are stored there and in JavaScript otherwise. */
   #run(name: Exclude<keyof Kernel, 'memory'>, plain: (comparison: Comparison) => void, count: number): void {
     if (this.#kernel === undefined) plain(this.#comparison(count));
     else {
@@ -206,7 +211,7 @@ export class VectorRows {
     };
   }
 
-  /** Writes a unit vector in the precision of the rows, and returns its greatest component. */
+  /** Quantizes a unit vector, stores it at byte offset `at`, and returns its largest absolute component. */
   #write(at: number, unit: Float32Array): number {
     const { buffer } = this.#bytes;
     if (this.precision === 'bit') {
@@ -240,7 +245,7 @@ export class VectorRows {
     return this.#count++;
   }
 
-  /** Makes room for so many rows. @throws RangeError when there is no memory for them; nothing has changed then */
+  /** Allocates room for `count` rows. @throws RangeError if memory runs out, leaving the rows unchanged */
   reserve(count: number): void {
     const needed = this.#end(count);
     if (count > this.#ranges.length) {
@@ -260,7 +265,7 @@ export class VectorRows {
     this.#use(this.#kernel?.memory.buffer ?? new ArrayBuffer(Math.max(needed, this.#bytes.length * 2)));
   }
 
-  /** Moves to another buffer. */
+  /** Switches to a new buffer, and copies the old contents into it. */
   #use(buffer: ArrayBuffer): void {
     const before = this.#bytes;
     this.#view(buffer);
@@ -275,7 +280,7 @@ export class VectorRows {
   }
 }
 
-/** As C's roundf: a half is rounded away from zero. NaN becomes 0. */
+/** Rounds halves away from zero, like C's `roundf`. NaN becomes 0 when it is stored. */
 function rounded(value: number): number {
   return value < 0 ? -Math.floor(0.5 - value) : Math.floor(value + 0.5);
 }

@@ -1,17 +1,17 @@
-/** Finds the nearest rows by looking at all. */
+/** Exact nearest-neighbour search by a linear scan. */
 import type { SearchOptions } from './graph.ts';
 import type { Found } from './link.ts';
 import { NearestFirst } from './nearest.ts';
 import type { VectorRows } from './rows.ts';
 
-/** Rows at the same distance come in the order of `orderOf`. */
+/** Returns the `effort` nearest rows. Ties are broken by `orderOf`. */
 export function scanRows(
   vectors: VectorRows,
   { effort, accepts }: Pick<SearchOptions, 'effort' | 'accepts'>,
   orderOf: (row: number) => number,
 ): Found {
   const distances = new Float64Array(vectors.count).fill(Number.NaN);
-  /** The farthest is on top. */
+  /** The best rows so far. Distances are negated, so the farthest is on top. */
   const best = new NearestFirst();
   for (let start = 0; start < vectors.count; start += vectors.batch) {
     const count = Math.min(vectors.batch, vectors.count - start);
@@ -34,7 +34,7 @@ export function scanRows(
   return { rows, distances: rows.map((row) => distances[row] as number) };
 }
 
-/** Distances can be infinite, and then have no difference. */
+/** Compares without subtracting, because Infinity minus Infinity is NaN. */
 function compare(a: number, b: number): number {
   return a === b ? 0 : a < b ? -1 : 1;
 }

@@ -1,23 +1,23 @@
 /**
- * Unit vectors and random projections in single precision. The sums are built in the order in which redis-server 8 builds
- * them: it decides about the last bit, and clients see all digits.
+ * Vector normalization and projection in single precision. Sums are accumulated in the same order as in Redis 8,
+ * because the order affects the last bit and clients see every digit.
  */
 const { fround, sqrt } = Math;
 
-/** A vector of length 1, and the length that it had. */
+/** A normalized vector, and its original length. */
 export interface Unit {
   readonly components: Float32Array;
   readonly length: number;
 }
 
-/** A vector of zeros stays as it is and counts as one of length 1. */
+/** Normalizes a vector. A zero vector is returned unchanged, with a length of 1. */
 export function unitOf(vector: Float32Array): Unit {
   const length = fround(sqrt(sumOfSquares(vector)));
   if (length === 0) return { components: vector, length: 1 };
   return { components: vector.map((component) => component / length), length };
 }
 
-/** Adds four squares at a time. */
+/** Sums in groups of four, to match Redis's rounding. */
 function sumOfSquares(vector: Float32Array): number {
   const fours = vector.length & ~3;
   let sum = 0;
@@ -35,14 +35,17 @@ function square(vector: Float32Array, at: number): number {
   return fround(component * component);
 }
 
-/** Maps vectors to fewer dimensions, which keeps their angles roughly. */
+/** A matrix that reduces vectors to fewer dimensions while roughly preserving their angles. */
 export interface Projection {
   readonly inputs: number;
-  /** A row of `inputs` factors for each dimension of the result. */
+  /** The matrix in row-major order, with one row of `inputs` factors for each output dimension. */
   readonly matrix: Float32Array;
 }
 
-/** The projection that the server uses: a Hadamard matrix, its signs given by the common bits of row and column. */
+/**
+ * Builds the same projection as Redis: a Hadamard matrix, in which an entry is negative if `row & column` has an odd
+ * number of set bits.
+ */
 export function makeProjection(inputs: number, outputs: number): Projection {
   const factor = fround(1 / sqrt(inputs));
   const matrix = new Float32Array(inputs * outputs);
@@ -56,7 +59,7 @@ function hasEvenBits(value: number): boolean {
   let folded = value ^ (value >>> 16);
   folded ^= folded >>> 8;
   folded ^= folded >>> 4;
-  // The parity of all numbers of four bits.
+  // 0x6996 is a lookup table with the parity of each 4-bit number.
   return ((0x6996 >>> (folded & 15)) & 1) === 0;
 }
 

@@ -1,6 +1,6 @@
 /**
- * Marks in the lane of a client: waiting, claims above the real lifetime of the keys, work, pauses, and
- * notifications.
+ * Builds the marks in a client's lane: when it waits, when it believes it holds the lock, when its keys really exist,
+ * when it works or is paused, and what its library tells it.
  */
 import type { Hold } from '../../check/facts/claim.ts';
 import { livesOf, standingTogether } from '../../check/facts/key-life.ts';
@@ -13,7 +13,7 @@ import { sentenceOf } from '../../story/sentence.ts';
 import type { LaneIndex, Mark } from './mark.ts';
 import { spansBetween } from './span-between.ts';
 
-/** Events that get a symbol; the others are visible as bars. */
+/** Events that are drawn as symbols. Other events are drawn as bars. */
 const POINTS: ReadonlySet<LabEvent['kind']> = new Set([
   'told',
   'abort',

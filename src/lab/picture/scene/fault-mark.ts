@@ -1,4 +1,4 @@
-/** Marks for faults of instances, links and clocks, in their lanes. */
+/** Builds the marks for server, network and clock faults. */
 import type { LabEvent } from '../../history/event.ts';
 import { sentenceOf } from '../../story/sentence.ts';
 import type { LaneIndex, Mark, MarkKind } from './mark.ts';

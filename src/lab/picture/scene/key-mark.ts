@@ -1,4 +1,4 @@
-/** Marks in the lane of an instance: the lifetime of each key, in the colour of its owner. */
+/** Builds the marks in a server's lane: one bar for the lifetime of each key, in the colour of its owner. */
 import type { KeyLife } from '../../check/facts/key-life.ts';
 import type { RunFacts } from '../../check/facts/run-facts.ts';
 import { formatSeconds } from '../../story/duration.ts';

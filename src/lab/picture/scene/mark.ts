@@ -1,15 +1,14 @@
 /** The elements of a picture before it is drawn: lanes, marks in them, clock skew, and violations. */
 import type { Span } from '../../check/facts/span.ts';
 
-/** A horizontal lane: a client, a link or an instance. */
+/** A row of the picture. It shows a client, a server, or the network link between the two. */
 export interface Lane {
   readonly kind: 'client' | 'link' | 'instance';
   readonly name: string;
-  /** The number of the client whose colour the lane has; -1 for an instance. */
+  /** The index of the client, which selects the lane's colour; -1 for a server. */
   readonly client: number;
   /**
-   * How far the clock of the lane's machine is ahead of true time, at each change; empty if it always shows true
-   * time.
+   * How far this machine's clock is ahead of true time, sampled at each change. Empty if the clock is never changed.
    */
   readonly skew: readonly SkewPoint[];
 }
@@ -20,8 +19,8 @@ export interface SkewPoint {
 }
 
 /**
- * Bars have a length, points do not. A message is a slanted line from the time when it was sent to the time when it
- * arrived.
+ * The kinds of marks. `point` and `fault` are symbols, `message` is a slanted line from sending to arrival, and the
+ * rest are bars.
  */
 export type MarkKind =
   | 'wait'
@@ -42,7 +41,7 @@ export type MarkKind =
 export interface Mark extends Span {
   readonly kind: MarkKind;
   readonly lane: number;
-  /** The number of the client it belongs to, or -1. */
+  /** The index of the client that the mark belongs to, or -1 if there is none. */
   readonly client: number;
   readonly text: string;
   /** A short label, which is shown in or beside the mark if there is room. */
@@ -63,7 +62,7 @@ export interface Band extends Span {
   /** Later violations of the same guarantee by the same clients. They are drawn, but not listed separately. */
   readonly repeats: readonly Span[];
   readonly verdict: 'inside' | 'outside';
-  /** Why it is outside the assumptions, in sentences; empty if it is inside. */
+  /** Sentences that describe the assumptions that were broken first. Empty if the violation is a bug. */
   readonly broken: readonly string[];
 }
 
@@ -74,20 +73,20 @@ export interface Scene {
   readonly seed: number;
   readonly lanes: readonly Lane[];
   readonly marks: readonly Mark[];
-  /** The most severe first. */
+  /** The violations, most severe first. */
   readonly bands: readonly Band[];
   readonly untilUs: number;
-  /** How many marks are not drawn because there are too many. */
+  /** The number of marks that were dropped because the run has too many. */
   readonly leftOut: number;
 }
 
-/** The lane of each name. */
+/** Maps the ids of clients, servers and links to lane indices. */
 export interface LaneIndex {
   readonly client: ReadonlyMap<string, number>;
   readonly instance: ReadonlyMap<string, number>;
-  /** By `client instance`. */
+  /** Keyed by the client's id and the server's id, separated by a space. */
   readonly link: ReadonlyMap<string, number>;
-  /** The number of a client, which selects its colour. */
+  /** Returns the index of a client, which selects its colour. */
   numberOf(client: string): number;
 }
 

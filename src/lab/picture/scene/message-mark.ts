@@ -1,6 +1,6 @@
 /**
- * Marks for messages in the lanes of their links, from the time when they were sent to the time when they arrived or
- * were lost.
+ * Builds the marks for network messages. Each runs from the time the message was sent to the time it arrived or was
+ * lost.
  */
 import type { EventOf, LabEvent } from '../../history/event.ts';
 import { formatLength } from '../../history/instant.ts';

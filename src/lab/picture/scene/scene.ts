@@ -15,18 +15,17 @@ import type { Band, Lane, LaneIndex, Mark, Scene } from './mark.ts';
 import { messageMarks } from './message-mark.ts';
 import { skewOf } from './skew.ts';
 
-/** The most marks that are drawn: with more, a picture is unreadable and the browser slow. */
+/** More marks than this would make the picture unreadable and the browser slow. */
 const MAX_MARKS = 50_000;
 
 const OVERLAPS: ReadonlySet<string> = new Set(['exclusion', 'readers-writers', 'permits']);
 
-/** Builds the scene of a run. */
 export function buildScene(history: History, verdict: Verdict): Scene {
   const { header, events } = history;
   const untilUs = lengthOf(history, verdict);
   const { lanes, index } = layLanes(history);
   const whole = readFacts(history);
-  // Bars without an end are drawn up to the end of the run.
+  // Bars that never finish are drawn up to the right edge of the picture.
   const facts = { ...whole, endAt: untilUs };
   const marks: Mark[] = [
     ...clientMarks(facts, index),
@@ -77,7 +76,7 @@ function layLanes(history: History): { lanes: readonly Lane[]; index: LaneIndex 
   return { lanes, index: { client, instance, link, numberOf: (name) => numbers.get(name) ?? -1 } };
 }
 
-/** Only links with events have a lane. */
+/** Returns the client-server pairs that appear in any event. Other links get no lane. */
 function linksOf({ header, events }: History): readonly (readonly [string, string])[] {
   const used = new Set(
     events.map((event) =>

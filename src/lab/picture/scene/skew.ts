@@ -1,8 +1,10 @@
-/** How far a clock is ahead of true time, according to the history. */
+/** Reconstructs from a run's events how far a machine's clock is ahead of true time. */
 import type { LabEvent } from '../../history/event.ts';
 import type { SkewPoint } from './mark.ts';
 
-/** The points at which the skew of a machine changes; empty if its clock was never changed. */
+/**
+ * Returns the machine's clock offset at each point where it changes, or an empty array if its clock is never changed.
+ */
 export function skewOf(events: readonly LabEvent[], node: string): readonly SkewPoint[] {
   const points: SkewPoint[] = [];
   let [atUs, aheadUs, rate] = [0, 0, 1];

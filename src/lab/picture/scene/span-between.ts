@@ -1,22 +1,25 @@
 /**
- * Pairs events that begin and end something, and returns the spans; without an end, a span lasts until the end of the
- * run.
+ * Pairs start and stop events, such as a crash and a restart, into time spans. A span that is never closed lasts until
+ * the end of the run.
  */
 import type { Span } from '../../check/facts/span.ts';
 import type { LabEvent } from '../../history/event.ts';
 
-/** Which span an event begins or ends, by name; undefined for other events. */
+/**
+ * Each function returns a name that identifies the span which the event opens or closes, or undefined for unrelated
+ * events.
+ */
 export interface Pairing {
   opens(event: LabEvent): string | undefined;
   closes(event: LabEvent): string | undefined;
 }
 
-/** A span with the event that began it. */
+/** A span with the event that opened it. */
 export interface OpenedSpan extends Span {
   readonly opened: LabEvent;
 }
 
-/** The spans in the order in which they end. If a span begins again before its end, the first one ends there. */
+/** Returns the spans in the order in which they close. Opening a span that is already open closes the earlier one. */
 export function spansBetween(
   events: readonly LabEvent[],
   endUs: number,
