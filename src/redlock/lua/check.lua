@@ -84,7 +84,7 @@ if is_new or is_moved then
   node = type(reply) == 'string' and reply or ''
 end
 
--- The rule. Locks may be missing if the data has been replaced, or if the client knew another process with another record.
+-- Locks may be missing if the data has been replaced, or if the client last saw a different process and a different record.
 -- Holders then get one grace period, counted from the last moment at which the previous server can have granted a lock: the
 -- start of this process, or after a promotion the moment when the old master must have stopped.
 local is_suspect, why = known_id ~= '' and known_id ~= id and ARGV[7] ~= kept[3], 'emptied'
@@ -132,7 +132,8 @@ elseif not high and flags.alone then
   set('high', now)
 end
 
--- A longer grace period of other clients applies once more. Those that still want it ask again with their next lock.
+-- If another client asked for a longer grace period, it applies to this restart and is then forgotten. A client that
+-- still needs it asks again with its next lock.
 set('grace', is_moved and grace_ms or longest_ms, kept[4])
 set('since', since_ms or 0, kept[3])
 set('node', node, kept[7] or '')

@@ -10,7 +10,7 @@
 --- @include "part/counter"
 --- @include "part/holder"
 
--- Whether the value holds the lock; an answer if the key is not a lock.
+-- Returns whether the value holds the lock, or an error answer if the key isn't a lock.
 local function holds(lock, value)
   local holder = redis.pcall('GET', lock)
   if type(holder) ~= 'table' then
@@ -22,8 +22,8 @@ local function holds(lock, value)
   return (tonumber(redis.call('ZSCORE', lock, value)) or 0) > now_ms()
 end
 
--- Tokens order the holders, so a smaller one in old data is out of date, and a larger one means that this holder is.
--- Later readers also raise the counter, so it says nothing against a reader.
+-- Fencing tokens order the holders: a smaller stored token is out of date, and a larger one means that this holder is
+-- stale. Later readers also raise the counter, so a larger counter doesn't disqualify a reader.
 local function may_reclaim(key, token, is_reader)
   local found = redis.call('MGET', KEYS[key], KEYS[key + 1], KEYS[key + 2])
   local holder_token = found[1] and (tonumber(string.match(found[1], '|(%d+)$')) or math.huge) or 0

@@ -1,10 +1,10 @@
 -- Internal. Requests locks that readers share at this instance: each request gets all of its resources or none. A shared lock
--- is a sorted set of the readers' values by their deadlines, with the same key as the text of an exclusive lock, so
+-- is a sorted set of the readers' values by their deadlines, with the same key as the string of an exclusive lock, so
 -- the two kinds exclude each other. The member `!` is a waiting writer (want.lua).
 -- KEYS[1..2], ARGV[1..3]   as in part/record.lua
 -- KEYS[3..]   three for each resource, as in acquire-v2.lua
 -- ARGV[4..]   five for each request: number of resources, value (the reader), TTL in ms, highest known counter, token (0: a
---             new one; otherwise the lock was already acquired with it, and is brought to this instance, too)
+--             new one; otherwise the lock was already acquired with it, and is being copied to this instance)
 -- Returns     a line for each request, as acquire-v2.lua; if a writer waits, held ttl_ms counter waiting-writer
 -- A reader's token is larger than those of all earlier writers, and smaller than those of all later ones.
 --- @include "part/record"
@@ -17,7 +17,7 @@ end
 local refused = refusal()
 local now = now_ms()
 
--- How long the lock is closed to this reader, and by whom; nil if it is open; a text for a key that is not a lock.
+-- Returns how long this reader is blocked and by whom, nil if it isn't, or an error string if the key isn't a lock.
 local function closed(lock, value)
   local kind = redis.call('TYPE', lock).ok
   if kind == 'string' then

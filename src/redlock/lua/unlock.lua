@@ -1,4 +1,4 @@
--- Internal. The usual release, with half the keys of release-v2.lua: one resource, which the value holds and nobody is
+-- Internal. The fast path of release-v2.lua, with half the keys: one resource, which the value holds and nobody is
 -- queued for. Other requests change nothing, and the client repeats them with release-v2.lua.
 -- KEYS[1]     the record. It isn't read, but some proxies choose the server by the first key
 -- KEYS[2..]   two for each request: the lock, its queue

@@ -4,8 +4,8 @@
 -- KEYS[1..2], ARGV[1..3]   as in part/record.lua
 -- KEYS[3..]   four for each request: the lock, its counter, the tombstone of the value, the queue
 -- ARGV[4..]   six for each request: value, TTL in ms (0: only leave the queue), smallest allowed token, ticket, client, and
---             the value of the client's previous request, whose place this one takes, or whose lock if that was granted
--- Returns     a line for each request, as acquire-v2.lua. `held` ends in `unqueued` if the holder is of version 0.1, whose
+--             the value of the client's previous request. This request takes over its place, or its lock if it got one
+-- Returns     a line for each request, as acquire-v2.lua. `held` ends in `unqueued` if the holder runs version 0.1, whose
 --             release ignores the queue
 --- @include "part/record"
 if not is_checked then

@@ -8,7 +8,7 @@ local function broken(key)
   return type(found) == 'table' and 'broken ' .. found.err
 end
 
--- Takes a lock whose key is not a string: true if all readers have expired, otherwise the answer to the request.
+-- Takes a lock whose key is not a string, if all its readers have expired. Returns true, or else the refusal.
 local function take_over(lock, owner, ttl_ms, token)
   local left_ms = readers_left_ms(lock)
   if not left_ms then
@@ -22,7 +22,8 @@ end
 
 -- Grants an exclusive lock on all resources or none, and returns the answer (acquire-v2.lua). KEYS[first..last] has three
 -- keys for each resource: the lock, its counter, and the tombstone of the value. A lock that `replaced` holds, or that is
--- reserved for this value, counts as free. MGET returns nil for a key that is not a string: for a lock, SET NX then fails; a counter is checked.
+-- reserved for this value, counts as free. MGET returns nil for a key that is not a string: for a lock,
+-- SET NX then fails, and for a counter, `broken` checks the type.
 local function grant(first, last, value, ttl_ms, least, replaced)
   local token, held_ms, mine, is_fresh, is_replaced = least - 1, nil, nil, false, {}
   for i = first, last, 3 do

@@ -1,6 +1,6 @@
 -- Grants a lock that has just been released to the first waiter in its queue (wait.lua), and tells only that waiter, on
 -- the channel `<lock>:to:<client>`. The message is `value token waited_ms` for a grant, `try` for an invitation to ask,
--- and `later` for one to ask after others have had their chance.
+-- and `later` for an invitation to ask after other waiters have had their chance.
 --- @include "counter"
 
 -- Waiters repeat their requests every second; one that has stopped doing so is frozen or cut off.
@@ -11,7 +11,7 @@ local STALE_MS = 3000
 local MAX_TTL_MS, RESERVED_MS = 10000, 1000
 local MAX_SKIPPED = 128
 
--- The number of subscribers of two channels; nothing if this user may not ask.
+-- Returns the subscriber counts of two channels, or nil if this user may not call PUBSUB.
 local function subscribers(one, other)
   local plain = redis.pcall('PUBSUB', 'NUMSUB', one, other)
   local sharded = publish == 'SPUBLISH' and redis.pcall('PUBSUB', 'SHARDNUMSUB', one, other) or {}

@@ -4,7 +4,7 @@
 --                    INFO), `record` (the record exists), or `nothing` (don't look for data loss at all)
 -- ARGV[2]            the client's grace period, ms. The record must promise at least as much
 -- ARGV[3]            how long an unused fencing counter is kept, ms
--- A script that needs `is_checked` and doesn't have it answers `unchecked`; the client runs check.lua and asks again.
+-- If `is_checked` is false, scripts that depend on it answer `unchecked`. The client then runs check.lua and retries.
 -- Not every script needs all of these variables.
 local record, idle_ms = KEYS[1], ARGV[3] -- tidelock: ignore unused-local
 local kept = redis.call('HMGET', record, 'high', 'until', 'floor', 'grace')
