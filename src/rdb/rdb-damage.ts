@@ -7,7 +7,7 @@ export class RdbDamage extends Error {
   readonly offset: number;
 
   constructor(what: string, offset: number) {
-    super(`${what} at byte ${offset}`);
+    super(offset === 0 ? what : `${what} (at byte ${offset})`);
     this.offset = offset;
   }
 }

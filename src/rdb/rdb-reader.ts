@@ -63,7 +63,7 @@ export class RdbReader {
   /** Reads a length-encoded integer. @throws RdbDamage if it is invalid */
   length(): number {
     const value = this.#lengthOrEncoding();
-    if (value < 0) throw this.damage('an encoding stands where a length belongs');
+    if (value < 0) throw this.damage('expected a length, but found an encoded string');
     return value;
   }
 
@@ -147,7 +147,7 @@ export class RdbReader {
     if (encoding === STRING_ENCODING.int8) return this.#bytes.readInt8(this.#advance(1));
     if (encoding === STRING_ENCODING.int16) return this.#bytes.readInt16LE(this.#advance(2));
     if (encoding === STRING_ENCODING.int32) return this.int32();
-    throw this.damage(`an unknown encoding of strings, ${encoding},`);
+    throw this.damage(`unknown string encoding ${encoding}`);
   }
 
   /** Reads a length. If a special string encoding is stored instead, returns -1 minus that encoding. */
@@ -160,7 +160,7 @@ export class RdbReader {
     if (kind === LENGTH_KIND.encoded) return ENCODED - lower;
     if (first === LENGTH_32) return this.#word();
     if (first === LENGTH_64) return this.#word() * 2 ** 32 + this.#word();
-    throw this.damage(`an unknown kind of length, ${first},`);
+    throw this.damage(`unknown length encoding ${first}`);
   }
 
   #compressed(): Buffer {
@@ -169,7 +169,7 @@ export class RdbReader {
     if (length > MAX_STRING_BYTES) throw this.damage('a string is too long');
     const compressed = this.raw(compressedLength);
     const plain = length > compressedLength * MAX_EXPANSION ? undefined : decompressLzf(compressed, length);
-    if (plain === undefined) throw this.damage('a compressed string is damaged');
+    if (plain === undefined) throw this.damage('a compressed string is corrupt');
     return Buffer.from(plain.buffer, plain.byteOffset, plain.byteLength);
   }
 
@@ -190,6 +190,6 @@ export class RdbReader {
 
   #lack(missing: number): never {
     if (!this.#isLast) throw new Shortage(missing);
-    throw this.damage(`the end: at least ${missing} bytes are missing`);
+    throw this.damage(`the data is truncated: at least ${missing} bytes are missing`);
   }
 }

@@ -38,7 +38,7 @@ export const vadd = command(
   {
     ...row,
     name: 'vadd',
-    summary: 'Adds an element with its vector to a vector set, or gives it another vector.',
+    summary: 'Adds an element to a vector set, or replaces its vector.',
     complexity: 'O(log(N)) where N is the number of elements',
     flags: 'write denyoom',
     acl: 'write slow',

@@ -28,7 +28,7 @@ export const vsetattr = command(
   {
     ...row,
     name: 'vsetattr',
-    summary: 'Sets the attributes of an element in a vector set, for filters; an empty text removes them.',
+    summary: 'Sets the JSON attributes of an element in a vector set. An empty string removes them.',
     complexity: 'O(1)',
     flags: 'write fast',
     acl: 'write fast',

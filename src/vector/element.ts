@@ -21,7 +21,7 @@ export const vemb = command(
   {
     ...row,
     name: 'vemb',
-    summary: 'Returns the vector of an element in a vector set, as precisely as it was kept.',
+    summary: 'Returns the vector of an element in a vector set. Quantized vectors are approximate.',
     complexity: 'O(1)',
     flags: 'readonly fast',
     acl: 'read fast',
@@ -68,7 +68,7 @@ export const vrem = command(
   {
     ...row,
     name: 'vrem',
-    summary: 'Removes an element from a vector set; removes the key when none is left.',
+    summary: 'Removes an element from a vector set. Deletes the key if the set becomes empty.',
     complexity: 'O(log(N)) where N is the number of elements',
     flags: 'write',
     acl: 'write slow',

@@ -41,7 +41,7 @@ export const vdim = command(
 );
 
 export const vinfo = command(
-  { ...readRow, name: 'vinfo', summary: 'Returns how a vector set keeps its elements.' },
+  { ...readRow, name: 'vinfo', summary: 'Returns the size and settings of a vector set.' },
   (ctx, argv) => {
     checkCount(argv, 2);
     const set = readVectorSet(ctx, arg(argv, 1));
@@ -65,8 +65,7 @@ export const vlinks = command(
   {
     ...readRow,
     name: 'vlinks',
-    summary:
-      'Returns the elements that one is linked with in the graph of a vector set, the highest layer first.',
+    summary: 'Returns the neighbours of an element in each layer of the HNSW graph, highest layer first.',
     keys: [keyAt(1, 'RO ACCESS')],
     syntax: 'key element [WITHSCORES]',
   },

@@ -62,7 +62,9 @@ describe('strings in RDB encodings', () => {
   });
 
   it('refuses an encoding where a length belongs', () => {
-    expect(() => reader(0xc0, 1).length()).toThrow('an encoding stands where a length belongs at byte 1');
+    expect(() => reader(0xc0, 1).length()).toThrow(
+      'expected a length, but found an encoded string (at byte 1)',
+    );
   });
 
   it('never fails otherwise, whatever the bytes', () => {

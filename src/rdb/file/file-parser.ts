@@ -52,14 +52,22 @@ export interface RdbVisitor {
 }
 
 export interface RdbParserOptions {
-  /** Skip module data instead of rejecting the file. Default false. */
+  /**
+   * Skips the data of Redis modules instead of rejecting the file.
+   *
+   * @defaultValue false
+   */
   readonly skipModules?: boolean;
   /**
    * The file's size in bytes, if known. A value that claims to be longer than the rest of the file is then rejected
    * immediately.
    */
   readonly size?: number;
-  /** Whether to verify the checksum. Default true. */
+  /**
+   * Whether to verify the file's checksum.
+   *
+   * @defaultValue true
+   */
   readonly checksum?: boolean;
 }
 
@@ -125,7 +133,7 @@ export class RdbParser {
    */
   end(): void {
     if (this.#received === 0)
-      throw new RdbDamage('the file is empty: nothing was ever written to it, or the disk was full,', 0);
+      throw new RdbDamage('the file is empty: nothing was written to it, or the disk was full', 0);
     if (!this.#isComplete) this.#read({ isLast: true });
   }
 
@@ -167,7 +175,7 @@ export class RdbParser {
     const reader = this.#reader;
     if (size !== undefined && missing > size - this.#received)
       throw reader.damage(
-        `the end of the file: at least ${missing - size + this.#received} bytes are missing`,
+        `the file is truncated: at least ${missing - size + this.#received} bytes are missing`,
       );
     reader.position = start;
     if (this.#version !== 0) this.#crc.update(this.#content.subarray(0, start));
@@ -182,12 +190,12 @@ export class RdbParser {
     const magic = reader.raw(Math.min(MAGIC_LENGTH, reader.remaining));
     const [, name, digits] = /^(REDIS|VALKEY)([0-9]*)$/.exec(magic.latin1Slice()) ?? [];
     if (name !== undefined && magic.length < MAGIC_LENGTH) reader.raw(MAGIC_LENGTH - magic.length);
-    if (name === undefined) throw new RdbDamage(`this is no RDB file: ${describeForeign(magic)},`, 0);
+    if (name === undefined) throw new RdbDamage(`this is not an RDB file: ${describeForeign(magic)}`, 0);
     const version = Number(digits);
     const newest = NEWEST_READ[name as keyof typeof NEWEST_READ];
     if (version < 1 || version > newest)
       throw new RdbDamage(
-        `the file has version ${version} of the format, and ${newest} is the newest that is known (save it with an older server, or take a newer tidelock),`,
+        `RDB version ${version} is not supported (the newest is ${newest}). Upgrade tidelock, or save the data with an older server`,
         0,
       );
     this.#version = version;
@@ -259,7 +267,7 @@ export class RdbParser {
         reader.length();
         return;
       default:
-        throw reader.damage(`an unknown kind of entry, ${opcode},`);
+        throw reader.damage(`unknown opcode ${opcode}`);
     }
   }
 
@@ -291,7 +299,7 @@ export class RdbParser {
   #skipped(module: string, key: ByteString | undefined): void {
     if (this.#options.skipModules !== true)
       throw this.#reader.damage(
-        `${key === undefined ? 'the file' : `the key ${JSON.stringify(key)}`} holds data of the module '${module}', which is not here (the option skipModules leaves such data out, --skip-modules with tidelock serve),`,
+        `${key === undefined ? 'the file' : `the key ${JSON.stringify(key)}`} contains data from the module '${module}', which tidelock does not support. To load everything else, set skipModules, or pass --skip-modules to tidelock serve`,
       );
     this.#visitor.module?.(module, key);
   }
@@ -304,7 +312,7 @@ export class RdbParser {
       this.#crc.update(this.#content.subarray(0, end));
       if (this.#options.checksum !== false && !isZero(stored) && !this.#crc.digest().equals(stored))
         throw new RdbDamage(
-          'the checksum is not that of the content: the file was changed or damaged (take another copy),',
+          'checksum mismatch: the file is corrupt or was modified. Restore it from a backup',
           reader.offset,
         );
     }

@@ -1,15 +1,15 @@
 /** Recognises files that are not RDB files, for an error message that says what they are and what to do. */
 
 const SIGNATURES: readonly (readonly [start: string, what: string])[] = [
-  ['\x28\xb5\x2f\xfd', 'it is compressed with Zstandard: decompress it first, as with `zstd -d`'],
-  ['BZh', 'it is compressed with bzip2: decompress it first, as with `bzip2 -d`'],
-  ['\xfd7zXZ\0', 'it is compressed with xz: decompress it first, as with `xz -d`'],
-  ['\x04\x22\x4d\x18', 'it is compressed with LZ4: decompress it first, as with `lz4 -d`'],
+  ['\x28\xb5\x2f\xfd', 'it is compressed with Zstandard: decompress it first with `zstd -d`'],
+  ['BZh', 'it is compressed with bzip2: decompress it first with `bzip2 -d`'],
+  ['\xfd7zXZ\0', 'it is compressed with xz: decompress it first with `xz -d`'],
+  ['\x04\x22\x4d\x18', 'it is compressed with LZ4: decompress it first with `lz4 -d`'],
   ['PK\x03\x04', 'it is a zip archive: extract the dump from it first'],
   ['7z\xbc\xaf\x27\x1c', 'it is a 7z archive: extract the dump from it first'],
-  ['\x1f\x8b', 'it is compressed with gzip twice: decompress it once first'],
-  ['*', 'it looks like an append-only file, which holds commands'],
-  ['file ', 'it is the manifest of an append-only log: open the folder above it'],
+  ['\x1f\x8b', 'it was compressed with gzip twice: run `gunzip` on it once'],
+  ['*', 'it looks like an append-only file (AOF)'],
+  ['file ', 'it is an AOF manifest: open the data directory that contains the AOF instead'],
 ];
 
 /** Whether these first bytes are the gzip signature. Gzipped RDB files can be loaded directly. */
@@ -20,8 +20,8 @@ export function isGzip(start: Uint8Array): boolean {
 /** Describes a file that isn't an RDB file, judging by its first bytes, for use in an error message. */
 export function describeForeign(start: Buffer): string {
   if (start.every((byte) => byte === 0))
-    return 'its first bytes are zeros, as a crash of the machine leaves them: take an older copy';
+    return 'it starts with zeros, which can happen after a system crash. Restore it from a backup';
   const text = start.latin1Slice();
   const known = SIGNATURES.find(([signature]) => text.startsWith(signature));
-  return known?.[1] ?? `it begins with ${JSON.stringify(text)} where "REDIS" belongs`;
+  return known?.[1] ?? `it starts with ${JSON.stringify(text)} instead of "REDIS"`;
 }

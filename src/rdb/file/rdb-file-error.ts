@@ -7,14 +7,14 @@ import { RdbDamage } from '../rdb-damage.ts';
  */
 export class RdbFileError extends Error {
   override readonly name = 'RdbFileError';
-  /** The file's path, or `the bytes given` if the data came from a buffer. */
+  /** The file's path, or `the given buffer` if you passed the data directly. */
   readonly file: string;
   /** The byte offset at which parsing failed, or undefined if the failure wasn't a parse error. */
   readonly offset: number | undefined;
 
   constructor(file: string, cause: Error) {
     const isFolder = (cause as NodeJS.ErrnoException).code === 'EISDIR';
-    super(`cannot read ${file}: ${isFolder ? 'it is a folder' : cause.message}`, { cause });
+    super(`cannot read ${file}: ${isFolder ? 'it is a directory' : cause.message}`, { cause });
     this.file = file;
     this.offset = cause instanceof RdbDamage ? cause.offset : undefined;
   }

@@ -14,7 +14,7 @@ export type WideInteger = number | bigint;
 export function readIntset(content: Buffer, offset: number): WideInteger[] {
   const width = content.length < HEADER ? 0 : content.readUInt32LE(0);
   if (!WIDTHS.has(width) || content.readUInt32LE(4) * width !== content.length - HEADER)
-    throw new RdbDamage('an intset has another length than it says', offset);
+    throw new RdbDamage('an intset has the wrong length in its header', offset);
   const members: WideInteger[] = [];
   for (let at = HEADER; at < content.length; at += width) {
     const member = width === 8 ? narrowed(content.readBigInt64LE(at)) : content.readIntLE(at, width);

@@ -19,8 +19,8 @@ export function readZiplist(content: Buffer, offset: number): ByteString[] {
   const end = content.length - 1;
   const damage = (what: string, at: number): RdbDamage => new RdbDamage(`a ziplist ${what}`, offset + at);
   if (content.length <= HEADER || content.readUInt32LE(0) !== content.length)
-    throw damage('has another length than it says', 0);
-  if (content[end] !== END) throw damage('has no end mark', end);
+    throw damage('has the wrong length in its header', 0);
+  if (content[end] !== END) throw damage('has no terminator', end);
   const items: ByteString[] = [];
   let at = HEADER;
   while (at < end) {
@@ -28,13 +28,13 @@ export function readZiplist(content: Buffer, offset: number): ByteString[] {
     const head = headOf(content, at);
     if (head === undefined) throw damage('has an unknown encoding', at);
     at += head.size;
-    if (at + head.length > end) throw damage('has an item that reaches past its end', at);
+    if (at + head.length > end) throw damage('has an item that extends past its end', at);
     items.push(head.value ?? readData(content, at, head));
     at += head.length;
   }
   const count = content.readUInt16LE(8);
   if (at !== end || (count !== UNCOUNTED && count !== items.length))
-    throw damage('has another number of items than it says', 0);
+    throw damage('has the wrong item count in its header', 0);
   return items;
 }
 

@@ -15,17 +15,17 @@ export function readZipmap(content: Buffer, offset: number): ByteString[] {
   let at = 1;
   const item = (): ByteString => {
     const isLong = content[at] === LONG_LENGTH;
-    if (at + (isLong ? 5 : 1) > end) throw new RdbDamage('a zipmap ends too early', offset + at);
+    if (at + (isLong ? 5 : 1) > end) throw new RdbDamage('a zipmap is truncated', offset + at);
     const length = isLong ? content.readUInt32LE(at + 1) : (content[at] as number);
     at += isLong ? 5 : 1;
     const free = pairs.length % 2 === 0 ? 0 : (content[at++] as number);
     if (at + length + free > end)
-      throw new RdbDamage('a zipmap has an item that reaches past its end', offset + at);
+      throw new RdbDamage('a zipmap has an item that extends past its end', offset + at);
     const text = bytes(content.latin1Slice(at, at + length));
     at += length + free;
     return text;
   };
-  if (end < 1 || content[end] !== END) throw new RdbDamage('a zipmap has no end mark', offset);
+  if (end < 1 || content[end] !== END) throw new RdbDamage('a zipmap has no terminator', offset);
   while (at < end) pairs.push(item());
   if (pairs.length % 2 !== 0) throw new RdbDamage('a zipmap has a field without a value', offset);
   return pairs;

@@ -26,7 +26,7 @@ export function skipModuleItems(reader: RdbReader): number {
     else if (item === ITEM.float) reader.raw(4);
     else if (item === ITEM.double) reader.raw(8);
     else if (item === ITEM.string) reader.binary();
-    else throw reader.damage(`an unknown item of a module, ${item},`);
+    else throw reader.damage(`unknown item type ${item} in module data`);
     count++;
   }
   return count;

@@ -68,9 +68,10 @@ export function readTemplateHash(reader: RdbReader, type: number, templates: Has
   const content = isPacked ? reader.binary() : undefined;
   const [id, ...packed] = content === undefined ? [] : readListpack(content, reader.offset - content.length);
   const names = templates.get(isPacked ? Number(id) : reader.length());
-  if (names === undefined) throw reader.damage('a hash refers to names that the file does not have');
+  if (names === undefined) throw reader.damage('a hash refers to a template that is not in the file');
   const values = isPacked ? packed : readStrings(reader, names.length);
-  if (names.length !== values.length) throw reader.damage('a hash does not fit the names that it refers to');
+  if (names.length !== values.length)
+    throw reader.damage('a hash has the wrong number of values for its template');
   const pairs = names.flatMap((name, at) => [name, values[at] as ByteString]);
   return { kind: 'hash', pairs, isPacked };
 }

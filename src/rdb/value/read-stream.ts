@@ -64,7 +64,7 @@ function readRawId(reader: RdbReader): RdbStreamId {
 }
 
 function readNode(reader: RdbReader): RdbStreamNode {
-  if (reader.length() !== ID_BYTES) throw reader.damage("a stream's node has no id");
+  if (reader.length() !== ID_BYTES) throw reader.damage('a stream node has no ID');
   const first = readRawId(reader);
   const content = reader.binary();
   const items = new ListpackReader(content, reader.offset - content.length);
@@ -77,7 +77,7 @@ function readNode(reader: RdbReader): RdbStreamNode {
   while (!items.isAtEnd) readEntry(items, first, node);
   const found = node.fields.reduce((sum, fields) => sum + (fields === undefined ? 0 : 1), 0);
   if (found !== live || node.fields.length !== live + deleted || live === 0)
-    throw reader.damage("a stream's node has another number of entries than it says");
+    throw reader.damage('a stream node has the wrong entry count in its header');
   return node;
 }
 
@@ -128,8 +128,7 @@ function readConsumer(reader: RdbReader, layout: Layout, ofGroup: Map<string, Rd
   for (let left = reader.count(ID_BYTES); left > 0; left--) {
     const key = keyOf(readRawId(reader));
     const entry = ofGroup.get(key);
-    if (entry === undefined)
-      throw reader.damage('a consumer has an entry pending that its group does not have');
+    if (entry === undefined) throw reader.damage("a consumer's pending entry is missing from its group");
     ofGroup.delete(key);
     pending.push(entry);
   }

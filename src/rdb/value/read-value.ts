@@ -78,9 +78,8 @@ const READERS: Readonly<Record<number, Read>> = {
 
 /** Error messages for the types that we recognise but can't load. */
 const UNKEPT: Readonly<Record<number, string>> = {
-  [TYPE.moduleOld]:
-    'a value of a module in the format of Redis 4.0 candidates, which cannot be stepped over,',
-  [TYPE.array]: 'an array (a type of Redis 8.8 that is not supported)',
+  [TYPE.moduleOld]: 'module data from a Redis 4.0 release candidate can be neither loaded nor skipped',
+  [TYPE.array]: 'the array type of Redis 8.8 is not supported',
 };
 
 const IS_VALUE_TYPE = Uint8Array.from({ length: 256 }, (_, type) =>
@@ -97,7 +96,7 @@ export function readValue(reader: RdbReader, type: number, terms: ValueTerms): R
   if (type === TYPE.string) return reader.string();
   const read = READERS[type];
   if (read !== undefined) return read(reader, type, terms);
-  throw reader.damage(UNKEPT[type] ?? `a value of an unknown type, ${type},`);
+  throw reader.damage(UNKEPT[type] ?? `unknown value type ${type}`);
 }
 
 function strings(reader: RdbReader, count: number): ByteString[] {
@@ -168,7 +167,7 @@ function readNodes(reader: RdbReader, read: () => readonly ByteString[]): RdbLis
 function readNode(reader: RdbReader): readonly ByteString[] {
   const container = reader.length();
   if (container === NODE.plain) return [bytes(reader.binary().latin1Slice())];
-  if (container !== NODE.packed) throw reader.damage(`a list has a node of an unknown kind, ${container},`);
+  if (container !== NODE.packed) throw reader.damage(`unknown list node type ${container}`);
   return unpacked(reader, readListpack);
 }
 

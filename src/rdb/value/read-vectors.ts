@@ -11,7 +11,7 @@ export function readVectorSet(reader: RdbReader): RdbVectorSet {
   const size = items.count();
   const form = items.count();
   const precision = PRECISIONS.get(form % LINKS_UNIT);
-  if (precision === undefined) throw reader.damage('a vector set has an unknown precision');
+  if (precision === undefined) throw reader.damage('a vector set has an unknown quantization type');
   const flags = items.count();
   const projection =
     (flags & FLAG.projection) === 0 ? undefined : { inputs: items.count(), matrix: items.binary() };
@@ -51,7 +51,8 @@ function readElement(items: ItemReader, hasAttributes: boolean): RdbVectorElemen
     links.push(Array.from({ length: count }, () => items.count()));
     if (form >= ELEMENT_VERSION) items.unsigned();
   }
-  if (links.length !== height) throw items.damage('an element of a vector set has a wrong number of layers');
+  if (links.length !== height)
+    throw items.damage('an element of a vector set has the wrong number of layers');
   const floats = new DataView(new ArrayBuffer(8));
   floats.setBigUint64(0, BigInt(items.unsigned()));
   return {
@@ -106,6 +107,6 @@ class ItemReader {
   }
 
   #expect(item: number): void {
-    if (this.#reader.length() !== item) throw this.damage('a vector set has an item of another kind');
+    if (this.#reader.length() !== item) throw this.damage('a vector set contains an item of the wrong type');
   }
 }

@@ -19,7 +19,7 @@ const NO_PORT = new ErrorReply('ERR Invalid port');
 const INVALID_QUORUM = new ErrorReply('ERR Invalid quorum');
 const NO_QUORUM = new ErrorReply('ERR Quorum must be 1 or greater.');
 const NOT_IN_GROUP = new ErrorReply(
-  'ERR This sentinel watches only the servers of its own group, and one name for them',
+  'ERR This sentinel can only monitor the servers of its own group, under a single name',
 );
 const NO_SCRIPTS = new ErrorReply(
   'ERR Reconfiguration of scripts path is denied for security reasons. Check the deny-scripts-reconfig configuration directive in your Sentinel configuration',
@@ -72,14 +72,20 @@ const IDLE_COMMANDS: readonly Command[] = [
     {
       ...row,
       name: 'flushconfig',
-      summary: 'Answers OK: there is no configuration file.',
+      summary: 'Does nothing, because there is no configuration file.',
       arity: 2,
       syntax: '',
     },
     () => OK,
   ),
   command(
-    { ...row, name: 'pending-scripts', summary: 'Shows the scripts that wait.', arity: 2, syntax: '' },
+    {
+      ...row,
+      name: 'pending-scripts',
+      summary: 'Lists pending scripts. Always empty.',
+      arity: 2,
+      syntax: '',
+    },
     () => [],
   ),
 ];
@@ -93,7 +99,7 @@ const watchingCommands = (monitor: Monitor): readonly Command[] => [
     {
       ...row,
       name: 'monitor',
-      summary: 'Watches the group of this sentinel again, under this name.',
+      summary: 'Resumes monitoring the group of this sentinel, under the given name.',
       arity: 6,
       syntax: 'name ip port(integer) quorum(integer)',
     },
@@ -103,7 +109,7 @@ const watchingCommands = (monitor: Monitor): readonly Command[] => [
     },
   ),
   command(
-    { ...row, name: 'remove', summary: 'Watches no master any more.', arity: 3, syntax: 'master-name' },
+    { ...row, name: 'remove', summary: 'Stops monitoring a master.', arity: 3, syntax: 'master-name' },
     (_ctx, argv) => {
       checkName(monitor, argv[2]);
       monitor.unwatch();
@@ -117,7 +123,7 @@ const setCommand = (monitor: Monitor): Command =>
     {
       ...row,
       name: 'set',
-      summary: 'Changes how this sentinel watches a master.',
+      summary: 'Changes the monitoring settings for a master.',
       arity: -5,
       syntax: 'master-name data(option value ...)',
     },
@@ -133,7 +139,7 @@ const resetCommand = (monitor: Monitor): Command =>
     {
       ...row,
       name: 'reset',
-      summary: 'Forgets what has failed, of the masters whose names match.',
+      summary: 'Clears the failure state of masters whose names match a pattern.',
       arity: 3,
       syntax: 'pattern',
     },

@@ -67,7 +67,7 @@ describe('a file of data on the command line', () => {
     for (const command of ['dump', 'check'])
       expect(await tidelock.run([command, text])).toMatchObject({
         code: 1,
-        stderr: expect.stringMatching(/this is no RDB file: it begins with "# Re/),
+        stderr: expect.stringMatching(/this is not an RDB file: it starts with "# Re/),
       });
   });
 
@@ -78,6 +78,6 @@ describe('a file of data on the command line', () => {
     });
     const { code, stderr } = await tidelock.run(['check', join(dir, 'cut.rdb')]);
     expect(code).toBe(1);
-    expect(stderr).toMatch(/^cannot read .*cut\.rdb: .*bytes are missing at byte \d+\n$/);
+    expect(stderr).toMatch(/^cannot read .*cut\.rdb: .*bytes are missing \(at byte \d+\)\n$/);
   });
 });

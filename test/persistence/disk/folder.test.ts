@@ -15,7 +15,7 @@ afterEach(() => rmSync(dir, { recursive: true, force: true }));
 it('a folder in the place of a file is named', async () => {
   const snapshot = join(dir, 'dump.rdb');
   mkdirSync(snapshot);
-  await expect(Engine.open({ dir })).rejects.toThrow(`cannot read ${snapshot}: it is a folder`);
+  await expect(Engine.open({ dir })).rejects.toThrow(`cannot read ${snapshot}: it is a directory`);
   rmSync(snapshot, { recursive: true });
   // The log of versions before 7.0 has this name; redis-server passes over a folder, too.
   mkdirSync(join(dir, 'appendonly.aof'));

@@ -93,13 +93,13 @@ describe('a file', () => {
   it.each([
     ['', 'the file is empty'],
     ['REDIS', 'at least 4 bytes are missing'],
-    ['REDIS0099', 'version 99 of the format, and 15 is the newest'],
-    ['VALKEY099', 'version 99 of the format, and 80 is the newest'],
+    ['REDIS0099', 'RDB version 99 is not supported (the newest is 15)'],
+    ['VALKEY099', 'RDB version 99 is not supported (the newest is 80)'],
     ['*2\r\n$6\r\nSELECT\r\n', 'it looks like an append-only file'],
     ['\x28\xb5\x2f\xfd12345678', 'compressed with Zstandard'],
     ['BZh91AY&SY', 'compressed with bzip2'],
-    ['\0'.repeat(40), 'its first bytes are zeros'],
-    ['hello, world', 'it begins with "hello, wo" where "REDIS" belongs'],
+    ['\0'.repeat(40), 'it starts with zeros'],
+    ['hello, world', 'it starts with "hello, wo" instead of "REDIS"'],
   ])('that is %j is named for what it is', (content, message) => {
     expect(() => read(Buffer.from(content, 'latin1'))).toThrow(message);
   });
@@ -150,7 +150,7 @@ describe('data of a module', () => {
   const file = fileOf([0xf7, MODULE_ID, 2, 1, ITEMS, 7, str('m'), MODULE_ID, ITEMS, 0, str('a'), str('one')]);
 
   it('are refused by its name', () => {
-    expect(() => read(file)).toThrow("the file holds data of the module 'test__rdb'");
+    expect(() => read(file)).toThrow("the file contains data from the module 'test__rdb'");
   });
 
   it('are no obstacle where a module has nothing to say', () => {

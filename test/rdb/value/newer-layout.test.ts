@@ -132,6 +132,6 @@ describe('files of Redis 8', () => {
       writer.byte(TYPE.array);
       text(writer, 'k');
     };
-    expect(() => read(write)).toThrow('an array (a type of Redis 8.8 that is not supported)');
+    expect(() => read(write)).toThrow('the array type of Redis 8.8 is not supported');
   });
 });
