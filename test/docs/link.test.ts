@@ -1,24 +1,43 @@
-/** The manual holds together: each link leads to a file, and README names every page. */
+/** The table of contents lists every page of the manual, and every link leads to a file and a heading that exist. */
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
-import { fileURLToPath } from 'node:url';
+import { join } from 'node:path';
 import { expect, it } from 'vitest';
+import { CONTENTS_PAGE, readContents } from '../../docs/.vitepress/contents.ts';
+import { type Link, linksOf, withoutCodeBlocks } from '../../docs/.vitepress/link.ts';
+import { anchorsOf } from '../../docs/script/markdown.ts';
+import { ROOT } from '../support/project-files.ts';
 
-const ROOT = fileURLToPath(new URL('../..', import.meta.url));
-const PAGES = readdirSync(join(ROOT, 'docs'))
-  .filter((name) => name.endsWith('.md'))
-  .map((name) => `docs/${name}`);
+const PAGES = readdirSync(join(ROOT, 'docs'), { recursive: true, encoding: 'utf8' })
+  .filter((name) => name.endsWith('.md') && !name.startsWith('.vitepress'))
+  .map((name) => `docs/${name.replaceAll('\\', '/')}`);
 
-it('README names every page', () => {
-  const readme = readFileSync(join(ROOT, 'README.md'), 'utf8');
-  expect(PAGES.filter((page) => !readme.includes(`(${page})`))).toEqual([]);
+const read = (page: string): string => readFileSync(join(ROOT, page), 'utf8');
+
+function isDead({ path, anchor }: Link): boolean {
+  if (!existsSync(join(ROOT, path))) return true;
+  if (anchor === '') return false;
+  const headings = withoutCodeBlocks(read(path)).match(/(?<=^#{1,6} ).*/gm) ?? [];
+  return !anchorsOf(headings.map((heading) => heading.replace(/\]\(.*?\)/g, ''))).includes(anchor);
+}
+
+it('the table of contents lists every page once', () => {
+  const listed = readContents()
+    .map(({ path }) => path)
+    .filter((path) => path.startsWith('docs/'));
+  expect([CONTENTS_PAGE, ...listed].toSorted()).toEqual(PAGES.toSorted());
 });
 
-it.each(['README.md', 'CONTRIBUTING.md', 'SECURITY.md', ...PAGES])(
-  '%s links to files that are there',
+it.each(['README.md', 'CHANGELOG.md', 'CONTRIBUTING.md', 'SECURITY.md', ...PAGES])(
+  '%s has no dead links',
   (page) => {
-    const text = readFileSync(join(ROOT, page), 'utf8');
-    const targets = [...text.matchAll(/\]\((?!https?:|#)([^)#\s]+)/g)].map((match) => match[1] as string);
-    expect(targets.filter((target) => !existsSync(join(ROOT, dirname(page), target)))).toEqual([]);
+    const dead = linksOf(read(page), page).filter(isDead);
+    expect(dead.map(({ target }) => target)).toEqual([]);
   },
 );
+
+it('detects a missing file and a missing heading, and ignores links in code', () => {
+  const markdown =
+    '[a](gone.md) [b](README.md#gone) [c](README.md#reference) `[d](code.md)`\n```\n[e](code.md)\n```';
+  const dead = linksOf(markdown, 'docs/page.md').filter(isDead);
+  expect(dead.map(({ target }) => target)).toEqual(['gone.md', 'README.md#gone']);
+});

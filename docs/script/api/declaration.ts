@@ -32,7 +32,7 @@ export function headingOf(declaration: DeclarationReflection, owner?: Declaratio
   const { name } = declaration;
   if (owner === undefined) return declaration.kindOf(ReflectionKind.Function) ? `${name}()` : name;
   if (declaration.kindOf(ReflectionKind.Constructor)) return `new ${owner.name}()`;
-  return name.startsWith('[') ? `${owner.name}${symbolName(name)}()` : `${owner.name}.${name}()`;
+  return name.startsWith('[') ? `${owner.name}\\${symbolName(name)}()` : `${owner.name}.${name}()`;
 }
 
 /** TypeDoc calls a method `[dispose]` if its key is `Symbol.dispose`. */

@@ -1,0 +1,47 @@
+/** The page on which a reader steps through a run of the lab. docs/.vitepress/theme/lab-run.ts is its slider. */
+import { posix } from 'node:path';
+import { joinBlocks } from '../../docs/script/markdown.ts';
+import { openLibrary } from '../../src/cli/lab/installed-library.ts';
+import { judge } from '../../src/lab/check/judge.ts';
+import { GUTTER, RIGHT, WIDTH } from '../../src/lab/picture/layout.ts';
+import { buildScene } from '../../src/lab/picture/scene/scene.ts';
+import { renderSvg } from '../../src/lab/picture/svg.ts';
+import { repeat } from '../../src/lab/search/search.ts';
+import { readToken } from '../../src/lab/search/token.ts';
+import { tellStory } from '../../src/lab/story/story.ts';
+
+export const LAB_RUN_PAGE = 'docs/picture/run.md';
+
+/** The replay token of the run in docs/picture/two-holders.svg. */
+const TOKEN =
+  'tl1-XCNuYU1Pu27DMAz8l5uJwnZqI9XUH-jYKcjAWAoiWJEMiUIQGPr3gHWGcrojeA-ekJ0NaV6-RxDWlAV0oA1z8C5KgRkI0ckj5QVmQ3Bc5LfA9Mcj4Z52cug_h0a4cg0qOW1YfLQwWDmLF58i6O0Ig3kAwcciHGcHA9-DwPKjYeNEuKaseJwmwoOfMLgkuaGdCVojJLZaJacarYbrlf-T90P3RZCbj4vSbhe8YS1OwcfYCFxKva9arKjVyrU4fWTq9iFYF_j5f9Xa-QU';
+
+export async function renderLabRun(): Promise<{ readonly page: string; readonly picture: string }> {
+  const replay = readToken(TOKEN);
+  const history = await repeat(openLibrary(replay.library), replay);
+  const verdict = judge(history);
+  const scene = buildScene(history, verdict);
+  const percentAt = (us: number): number =>
+    Math.round((10_000 * (GUTTER + (us / scene.untilUs) * (WIDTH - GUTTER - RIGHT))) / WIDTH) / 100;
+  const events = tellStory(history, verdict).map(({ kind, atUs, text }) => ({
+    text,
+    time: `${(atUs / 1e6).toFixed(3)} s`,
+    percent: percentAt(atUs),
+    isViolation: kind === 'violation',
+  }));
+  const labRun = { events, start: percentAt(0), end: percentAt(scene.untilUs) };
+  const page = joinBlocks([
+    `---\n${JSON.stringify({ aside: false, search: false, labRun })}\n---`,
+    '# Two clients hold the same lock',
+    `The [lab](../lab.md) found this bug in ${scene.title} by cutting one network link for a while.`,
+    'Drag the slider, or use the arrow keys to step from one event to the next.',
+    '<LabRun />',
+  ]);
+  return { page, picture: renderSvg(scene) };
+}
+
+/** Adds a link below the picture of the run. The Markdown file can't contain it, because the page exists only on the site. */
+export function withLinkToLabRun(markdown: string, page: string): string {
+  const link = posix.relative(posix.dirname(page), LAB_RUN_PAGE);
+  return markdown.replace(/^!\[.*two-holders\.svg\)$/m, `$&\n\n[Step through this run](${link})`);
+}
