@@ -132,7 +132,9 @@ export function lockSafetySuite(adapter: LabAdapter, options: SuiteOptions = {})
   checkOptions(options, Object.keys(OPTIONS), { what: 'lockSafetySuite' });
   const misplaced = Object.keys(OPTIONS).find((name) => Object.hasOwn(adapter, name));
   if (misplaced !== undefined)
-    throw new TypeError(`'${misplaced}' is an option: lockSafetySuite(library, { ${misplaced}: … })`);
+    throw new TypeError(
+      `'${misplaced}' is an option of the suite, not of the adapter. Pass it in the second argument: lockSafetySuite(adapter, { ${misplaced}: … })`,
+    );
   const { runner = globalRunner() } = options;
   const asked = readEnvironment();
   const suite: Suite = {
@@ -174,7 +176,7 @@ function defineSearch(suite: Suite, runner: TestRunner): void {
 function defineReplay(suite: Suite, runner: TestRunner, replay: Replay): void {
   const { adapter, options, replayCommand: command } = suite;
   if (replay.library !== adapter.name) {
-    runner.it(`is left out: ${REPLAY_VARIABLE} is a run of ${replay.library}`, async () => {});
+    runner.it(`is not replayed: ${REPLAY_VARIABLE} is for ${replay.library}`, async () => {});
     return;
   }
   const body = async () => {
@@ -188,7 +190,7 @@ function defineReplay(suite: Suite, runner: TestRunner, replay: Replay): void {
       command,
     );
   };
-  runner.it(`keeps its promises in the run of ${REPLAY_VARIABLE}`, body, SHRINKING_MS);
+  runner.it(`upholds its guarantees in the run from ${REPLAY_VARIABLE}`, body, SHRINKING_MS);
 }
 
 /**
@@ -260,7 +262,7 @@ function globalRunner(): TestRunner {
   const { describe, it } = globalThis as Partial<TestRunner>;
   if (describe === undefined || it === undefined)
     throw new TypeError(
-      'describe and it are not global: pass them, lockSafetySuite(library, { runner: { describe, it } })',
+      '`describe` and `it` are not global. Import them from your test runner and pass them: lockSafetySuite(adapter, { runner: { describe, it } })',
     );
   return { describe, it };
 }

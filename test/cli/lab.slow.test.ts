@@ -97,7 +97,7 @@ describe('tidelock lab run', () => {
     [
       'a cluster without real clients',
       ['-l', 'tidelock', '--topology', 'cluster'],
-      /a cluster redirects real clients: it needs the level socket/,
+      /The cluster topology requires the socket level/,
     ],
     ['too many instances', ['-l', 'tidelock', '-i', '10'], /Expected an integer from 1 to 9/],
     ['no library', [], /required option '-l, --library <name>' not specified/],
@@ -160,8 +160,8 @@ describe('tidelock lab explore', () => {
 
 describe('tidelock lab replay', () => {
   it.concurrent.each([
-    ['no token', 'nonsense', 'a replay token begins with tl1-'],
-    ['half a token', 'tl1-abcdefghijkl', 'the replay token is damaged'],
+    ['no token', 'nonsense', 'A replay token must start with tl1-'],
+    ['half a token', 'tl1-abcdefghijkl', 'The replay token has a wrong checksum'],
   ])('says what is wrong with %s', async (_title, token, text) => {
     const { code, stderr } = await tidelock.run(['lab', 'replay', token]);
     expect([code, stderr]).toEqual([1, expect.stringContaining(text)]);
@@ -194,7 +194,7 @@ describe('tidelock lab compare', () => {
     const { code, stdout } = await tidelock.run(['lab', 'compare', ...args, '--faults', 'failover']);
     expect([code, stdout]).toEqual([
       0,
-      expect.stringMatching(/^\| failover \| \*\*broken, \d+ of 30\*\* \[\d+\] \|$/m),
+      expect.stringMatching(/^\| failover \| \*\*violated in \d+ of 30 runs\*\* \[\d+\] \|$/m),
     ]);
   });
 
@@ -216,8 +216,8 @@ describe('tidelock lab compare', () => {
       ],
     ]);
     expect(code).toBe(0);
-    expect(stdout).toMatch(/^\| promise \| tidelock \| redlock@5 \|\n/);
-    expect(stdout).toMatch(/\| deadline \| kept \| \*\*broken, \d of 4\*\* \[1\] \|/);
+    expect(stdout).toMatch(/^\| guarantee \| tidelock \| redlock@5 \|\n/);
+    expect(stdout).toMatch(/\| deadline \| held \| \*\*violated in \d of 4 runs\*\* \[1\] \|/);
     expect(stdout).toMatch(/`tidelock lab replay tl1-/);
     expect(readFileSync(file('matrix.html'), 'utf8')).toContain('<td class="inside"><details>');
   });

@@ -63,7 +63,7 @@ describe('the suite', () => {
     const outcomes = await outcomesOf((runner) => lockSafetySuite(broken, { runner, seeds: 2 }));
     for (const outcome of outcomes.values())
       expect(String(outcome)).toBe(
-        `Error: ${library.name} got no lock in 2 runs, so no promise was tested. The first error was TypeError: no such method`,
+        `Error: ${library.name} never acquired a lock in 2 runs, so no guarantee was tested. The first error was: TypeError: no such method`,
       );
     expect(outcomes.size).toBe(14);
   });
@@ -74,7 +74,7 @@ describe('the suite', () => {
       lockSafetySuite({ ...plainLock(), readLock }, { runner, seeds: 2 }),
     );
     for (const outcome of outcomes.values())
-      expect(String(outcome)).toContain("readLock of plain-lock names the resource 'lock:r");
+      expect(String(outcome)).toContain("The readLock function for plain-lock returned the resource 'lock:r");
     expect(outcomes.size).toBe(14);
   });
 
@@ -84,7 +84,7 @@ describe('the suite', () => {
     );
     for (const outcome of onThree.values())
       expect(String(outcome)).toContain(
-        'If it is made for a single server, say so: space: { instances: [1] }',
+        'If it is designed for a single server, pass the option space: { instances: [1] }',
       );
     const onOne = await outcomesOf((runner) =>
       lockSafetySuite(plainLock(), { runner, seeds: 2, space: { instances: [1] } }),
@@ -99,16 +99,16 @@ describe('the suite', () => {
     };
     const outcomes = await outcomesOf((runner) => lockSafetySuite(broken, { runner, seeds: 2 }));
     for (const outcome of outcomes.values())
-      expect(String(outcome)).toMatch(/^Error: .* does not start: Cannot find module '.\/no-such-file.js'/);
+      expect(String(outcome)).toMatch(/^Error: .* failed to start: Cannot find module '.\/no-such-file.js'/);
     expect(outcomes.size).toBe(14);
   });
 
   it('asks for describe and it where there are none', () =>
-    expect(() => lockSafetySuite(tidelockAdapter())).toThrow('describe and it are not global: pass them'));
+    expect(() => lockSafetySuite(tidelockAdapter())).toThrow('`describe` and `it` are not global'));
 
   it('says where an option belongs that stands among the properties of the library', () =>
     expect(() => lockSafetySuite({ ...tidelockAdapter(), seconds: 5 } as LabAdapter)).toThrow(
-      "'seconds' is an option: lockSafetySuite(library, { seconds: … })",
+      "'seconds' is an option of the suite, not of the adapter. Pass it in the second argument: lockSafetySuite(adapter, { seconds: … })",
     ));
 
   it('refuses an option that nobody reads', () => {

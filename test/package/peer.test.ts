@@ -45,7 +45,7 @@ describe('with fast-check 5, which is for Node 22', () => {
   it('the lab says which fast-check an old version of Node takes', async () => {
     const old = ['--import', 'data:text/javascript,delete globalThis.Iterator'];
     await expect(run(folder, process.execPath, ...old, ...LAB)).rejects.toThrow(
-      /Iterator is not defined in this version of Node, which fast-check@4 supports/,
+      /this version of Node \(Iterator is not defined\)\. Install fast-check@4 instead/,
     );
   });
 });

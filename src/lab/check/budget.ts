@@ -75,7 +75,7 @@ export class Budget {
       // In binary floating point, 1.005 is a little more than 1 plus 0.005.
       if (event === undefined || Math.abs(event.rate - 1) <= this.#allowed.clockRateBound + 1e-9) return;
       const { at, node, rate } = event;
-      const sentence = `The clock of ${node} runs at ${rate} of true time from ${formatInstant(at)} on; 1 ± ${this.#allowed.clockRateBound} was declared.`;
+      const sentence = `From ${formatInstant(at)}, ${node}'s clock runs at ${rate} times normal speed (allowed: 1 ± ${this.#allowed.clockRateBound}).`;
       this.#single.push({ assumption: 'clockRateBound', atUs: at, untilUs, sentence });
     };
     for (const event of events) {
@@ -94,8 +94,8 @@ export class Budget {
       open.delete(link);
       const lengthUs = event === undefined ? 0 : event.kind === 'delay' ? event.byUs : untilUs - event.at;
       if (event === undefined || lengthUs <= this.#allowed.delayUs) return;
-      const what = event.kind === 'delay' ? 'is slower by' : 'is cut for';
-      const sentence = `The link from ${event.client} to ${event.instance} ${what} ${formatLength(lengthUs)} from ${formatInstant(event.at)} on; ${formatLength(this.#allowed.delayUs)} was declared.`;
+      const what = event.kind === 'delay' ? 'is slowed by' : 'is cut for';
+      const sentence = `At ${formatInstant(event.at)}, the network between ${event.client} and ${event.instance} ${what} ${formatLength(lengthUs)} (allowed: ${formatLength(this.#allowed.delayUs)}).`;
       this.#single.push({ assumption: 'delayUs', atUs: event.at, untilUs, sentence });
     };
     for (const event of events) {
@@ -114,7 +114,7 @@ export class Budget {
       const atUs = open.get(instance);
       open.delete(instance);
       if (atUs === undefined) return;
-      const sentence = `The master of ${instance} is cut off from its replicas from ${formatInstant(atUs)} on; ${this.#allowed.amnesia} instances that lose data were declared.`;
+      const sentence = `At ${formatInstant(atUs)}, ${instance} is cut off from its replicas, so it loses later writes (${allowedDataLoss(this.#allowed)}).`;
       this.#counted.amnesia.push({ atUs, untilUs, what: instance, sentence });
     };
     for (const event of events) {
@@ -129,7 +129,7 @@ export class Budget {
     for (const [client, spans] of pauses)
       for (const { fromUs, untilUs } of spans) {
         if (untilUs - fromUs <= pauseUs) continue;
-        const sentence = `${client} is paused for ${formatLength(untilUs - fromUs)} from ${formatInstant(fromUs)} on; ${formatLength(pauseUs)} was declared.`;
+        const sentence = `At ${formatInstant(fromUs)}, ${client} is paused for ${formatLength(untilUs - fromUs)} (allowed: ${formatLength(pauseUs)}).`;
         this.#single.push({ assumption: 'pauseUs', atUs: fromUs, untilUs, sentence });
       }
   }
@@ -149,16 +149,16 @@ const EVENT_CHECKS: { readonly [Kind in EventKind]?: EventCheck<Kind> } = {
   'clock-step': ({ at, node, byUs }, { allowed, single }) => {
     if (Math.abs(byUs) <= allowed.clockStepUs) return;
     const way = byUs < 0 ? 'back' : 'forward';
-    const sentence = `The clock of ${node} steps ${way} by ${formatLength(Math.abs(byUs))} at ${formatInstant(at)}; ${formatLength(allowed.clockStepUs)} was declared.`;
+    const sentence = `At ${formatInstant(at)}, ${node}'s clock jumps ${way} by ${formatLength(Math.abs(byUs))} (allowed: ${formatLength(allowed.clockStepUs)}).`;
     single.push({ assumption: 'clockStepUs', atUs: at, untilUs: at, sentence });
   },
   slow: ({ at, instance, forUs }, { allowed, single }) => {
     if (forUs <= allowed.delayUs) return;
-    const sentence = `${instance} does not answer for ${formatLength(forUs)} from ${formatInstant(at)} on; ${formatLength(allowed.delayUs)} was declared.`;
+    const sentence = `At ${formatInstant(at)}, ${instance} stops responding for ${formatLength(forUs)} (allowed: ${formatLength(allowed.delayUs)}).`;
     single.push({ assumption: 'delayUs', atUs: at, untilUs: at + forUs, sentence });
   },
   'key-evicted': ({ at, instance, key }, { allowed, counted }) => {
-    const sentence = `${instance} evicts the key of ${key} at ${formatInstant(at)}; ${allowed.evictions} evictions were declared.`;
+    const sentence = `At ${formatInstant(at)}, ${instance} evicts the key for ${key} (evictions allowed: ${allowed.evictions}).`;
     counted.evictions.push({ atUs: at, what: `${instance} ${at} ${key}`, sentence });
   },
   back: forgets,
@@ -172,6 +172,10 @@ function forgets(
 ): void {
   if (memory === 'kept' && lost.length === 0) return;
   const cause = { back: 'a restart', flush: 'a flush', failover: 'a failover' }[kind];
-  const sentence = `${instance} loses data by ${cause} at ${formatInstant(at)}; ${allowed.amnesia} instances that lose data were declared.`;
+  const sentence = `At ${formatInstant(at)}, ${instance} loses data in ${cause} (${allowedDataLoss(allowed)}).`;
   counted.amnesia.push({ atUs: at, what: instance, sentence });
+}
+
+function allowedDataLoss({ amnesia }: Assumptions): string {
+  return `servers allowed to lose data: ${amnesia}`;
 }

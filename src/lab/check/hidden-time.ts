@@ -41,7 +41,7 @@ export function hiddenTimes({ events, endAt }: RunFacts): readonly HiddenTime[] 
         assumption: 'clockStepUs' as const,
         fromUs: Math.max(at, fromUs),
         untilUs: Math.min(at, untilUs),
-        sentence: `The wall clock of ${node} steps back at ${formatInstant(at)}, and its machine is suspended from ${formatInstant(fromUs)} to ${formatInstant(untilUs)}: no clock of it shows how much time has passed.`,
+        sentence: `At ${formatInstant(at)}, ${node}'s wall clock jumps back, and its machine is suspended from ${formatInstant(fromUs)} to ${formatInstant(untilUs)}, so neither of its clocks shows how much time has passed.`,
       })),
   );
 }

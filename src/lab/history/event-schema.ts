@@ -121,16 +121,16 @@ const PROMISES: { readonly [Field in keyof Promises]-?: Validator } = {
 /** Validates a parsed event. Returns an error message, or undefined if it is valid. */
 export function checkEvent(row: Row): string | undefined {
   const { kind, at, ...rest } = row;
-  if (typeof kind !== 'string' || !Object.hasOwn(SHAPES, kind))
-    return `there is no event of kind ${quote(kind)}`;
-  if (!instant.accepts(at)) return `at is ${instant.is}`;
+  if (typeof kind !== 'string' || !Object.hasOwn(SHAPES, kind)) return `unknown event kind ${quote(kind)}`;
+  if (!instant.accepts(at)) return `at must be ${instant.is}`;
   return checkFields(rest, SHAPES[kind as EventKind]);
 }
 
 /** Validates a parsed header. Returns an error message, or undefined if it is valid. */
 export function checkHeader(row: Row): string | undefined {
   const { kind, version, assumptions, promises, ...rest } = row;
-  if (kind !== 'run' || version !== 1) return 'a history begins with a run of version 1';
+  if (kind !== 'run' || version !== 1)
+    return 'a history must start with a header of kind "run" and version 1';
   return (
     checkFields(rest, RUN) ??
     checkPart('assumptions', assumptions, ASSUMPTIONS) ??
@@ -143,7 +143,7 @@ function checkPart(
   part: unknown,
   fields: Readonly<Record<string, Validator>>,
 ): string | undefined {
-  if (!isRow(part)) return `${name} is an object`;
+  if (!isRow(part)) return `${name} must be an object`;
   const wrong = checkFields(part, fields);
   return wrong === undefined ? undefined : `${name}: ${wrong}`;
 }

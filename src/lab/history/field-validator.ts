@@ -13,16 +13,16 @@ export interface Validator {
   accepts(value: unknown): boolean;
 }
 
-export const text: Validator = validator(`text of at most ${MAX_TEXT} characters`, isText);
-export const instant: Validator = validator('a whole number of microseconds from 0', isCount);
-export const count: Validator = validator('a whole number from 0', isCount);
-export const whole: Validator = validator('a whole number', (value) => Number.isSafeInteger(value));
+export const text: Validator = validator(`a string of at most ${MAX_TEXT} characters`, isText);
+export const instant: Validator = validator('a non-negative integer (microseconds)', isCount);
+export const count: Validator = validator('a non-negative integer', isCount);
+export const whole: Validator = validator('an integer', (value) => Number.isSafeInteger(value));
 export const amount: Validator = validator(
-  'a number from 0',
+  'a non-negative number',
   (value) => Number.isFinite(value) && (value as number) >= 0,
 );
 export const claim: Validator = validator('true or false', (value) => typeof value === 'boolean');
-export const list: Validator = validator('a list of texts', isList);
+export const list: Validator = validator('an array of strings', isList);
 
 /** @param is describes a valid value, to complete the error message "FIELD must be …" */
 export function validator(is: string, accepts: (value: unknown) => boolean): Validator {
@@ -69,7 +69,7 @@ export function checkFields(
   for (const field in fields) {
     const validator = fields[field];
     if (validator === undefined || (validator.optional && row[field] === undefined)) continue;
-    if (!validator.accepts(row[field])) return `${field} is ${validator.is}`;
+    if (!validator.accepts(row[field])) return `${field} must be ${validator.is}`;
   }
   for (const field in row) if (!Object.hasOwn(fields, field)) return `unknown field ${quote(field)}`;
   return undefined;

@@ -100,7 +100,8 @@ export function readHistory(text: string): History {
   let last = 0;
   const events = lines.slice(1).map((line, index) => {
     const event = readRow(line, index + 2, checkEvent);
-    if ((event.at as number) < last) throw new HistoryError(index + 2, 'at never goes back');
+    if ((event.at as number) < last)
+      throw new HistoryError(index + 2, 'at must not be earlier than in the previous event');
     last = event.at as number;
     return event;
   });
@@ -112,9 +113,9 @@ function readRow(line: string, number: number, judge: (row: Row) => string | und
   try {
     row = JSON.parse(line);
   } catch {
-    throw new HistoryError(number, 'not JSON');
+    throw new HistoryError(number, 'invalid JSON');
   }
-  if (!isRow(row)) throw new HistoryError(number, 'an event is an object with a kind');
+  if (!isRow(row)) throw new HistoryError(number, 'each line must be a JSON object');
   const wrong = judge(row);
   if (wrong !== undefined) throw new HistoryError(number, wrong);
   return row;

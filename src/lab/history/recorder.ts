@@ -64,7 +64,8 @@ export class Recorder {
 
   /** Records an event. The object is mutated instead of copied, because copying took a tenth of a run's time. */
   write(newEvent: NewEvent): void {
-    if (this.#events.length >= MAX_EVENTS) throw new RangeError(`a run of more than ${MAX_EVENTS} events`);
+    if (this.#events.length >= MAX_EVENTS)
+      throw new RangeError(`The run exceeded ${MAX_EVENTS} events. Use fewer clients or rounds.`);
     const event = newEvent as { at?: number };
     event.at = this.#timeline.nowUs;
     this.#events.push(event as LabEvent);

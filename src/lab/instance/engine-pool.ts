@@ -146,7 +146,9 @@ export class EnginePool {
   promote(engine: Engine, loseLastMs: number): void {
     const replication = engine.core.replication.get();
     if (replication?.link?.isUp !== true)
-      throw new RangeError('a run that writes more than its replicas can keep');
+      throw new RangeError(
+        'The run wrote more data than a simulated replica can buffer. Use fewer clients or rounds.',
+      );
     replication.link.lag(0);
     replication.promote({ loseLastMs });
     this.#lentOf(engine).world.isStopped = false;
@@ -196,7 +198,7 @@ export class EnginePool {
 
   #lentOf(engine: Engine): Lent {
     const lent = this.#lent.get(engine);
-    if (lent === undefined) throw new Error('an engine that is not from this pool');
+    if (lent === undefined) throw new Error('The engine is not from this pool');
     return lent;
   }
 

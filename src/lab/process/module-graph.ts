@@ -169,7 +169,8 @@ export class ModuleGraph {
   }
 
   #load(file: string): Module {
-    if (this.#modules.size >= MAX_MODULES) throw new Error(`a graph holds at most ${MAX_MODULES} modules`);
+    if (this.#modules.size >= MAX_MODULES)
+      throw new Error(`A simulated process can't load more than ${MAX_MODULES} modules`);
     const given = this.#given(file);
     const module: Module = { exports: given ?? {}, filename: file, id: file };
     this.#modules.set(file, module);

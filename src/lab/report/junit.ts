@@ -1,5 +1,6 @@
 /** Writes the results of a search as JUnit XML for CI. */
 import { escapeMarkup } from '../picture/escape.ts';
+import { failureSentence } from './matrix.ts';
 import type { GuaranteeTally, LibraryTally } from './tally.ts';
 
 const US_PER_S = 1e6;
@@ -31,11 +32,12 @@ function testcase(library: string, tally: GuaranteeTally): string {
 }
 
 function inside({ outcome, first, promise }: GuaranteeTally): string {
-  if (outcome === 'unpromised') return '<skipped message="the library does not promise it"/>';
+  if (outcome === 'unpromised')
+    return '<skipped message="This guarantee does not apply to this library or these runs"/>';
   if (first === undefined) return '';
   const replay = first.replay === '' ? `seed ${first.seed}` : `tidelock lab replay ${first.replay}`;
-  const sentence = escapeMarkup(first.sentence);
+  const sentence = escapeMarkup(failureSentence(first));
   if (outcome === 'inside')
     return `<failure type="${promise}" message="${sentence}">${escapeMarkup(replay)}</failure>`;
-  return `<system-out>${sentence} Outside the assumptions: ${first.broken.join(', ')}. ${escapeMarkup(replay)}</system-out>`;
+  return `<system-out>${sentence} ${escapeMarkup(replay)}</system-out>`;
 }

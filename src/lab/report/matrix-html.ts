@@ -4,7 +4,7 @@
  */
 import { escapeMarkup } from '../picture/escape.ts';
 import { THEME } from '../picture/style.ts';
-import { type Cell, failureSentence, type MatrixRow, matrixOf } from './matrix.ts';
+import { type Cell, failureSentence, MATRIX_LEGEND, type MatrixRow, matrixOf } from './matrix.ts';
 import type { LibraryTally } from './tally.ts';
 
 const STYLE = `*{box-sizing:border-box}
@@ -42,15 +42,15 @@ export function matrixHtml(tallies: readonly LibraryTally[]): string {
 <meta charset="utf-8">
 <meta name="viewport" content="width=device-width, initial-scale=1">
 <meta http-equiv="Content-Security-Policy" content="default-src 'none'; style-src 'unsafe-inline'">
-<title>Lock libraries and their promises</title>
+<title>Lock libraries and their guarantees</title>
 <style>${THEME}
 ${STYLE}</style>
 </head>
 <body>
-<h1>Lock libraries and their promises</h1>
-<p>Broken: although all declared assumptions held. Outside: only where an assumption was broken. –: not promised. Open a cell for the first run that shows it.</p>
+<h1>Lock libraries and their guarantees</h1>
+<p>${MATRIX_LEGEND} Click a result to see the first run that shows it.</p>
 <div class="wide"><table>
-<thead><tr><th scope="col">promise</th>${heads.join('')}</tr></thead>
+<thead><tr><th scope="col">guarantee</th>${heads.join('')}</tr></thead>
 <tbody>
 ${matrixOf(tallies).map(row).join('\n')}
 </tbody>

@@ -1,5 +1,5 @@
 /** Renders the table of guarantees and libraries as Markdown. */
-import { failureSentence, matrixOf } from './matrix.ts';
+import { failureSentence, MATRIX_LEGEND, matrixOf } from './matrix.ts';
 import type { LibraryTally } from './tally.ts';
 
 /**
@@ -20,12 +20,13 @@ export function matrixMarkdown(tallies: readonly LibraryTally[]): string {
     return line([promise, ...shown]);
   });
   return [
-    line(['promise', ...heads]),
+    line(['guarantee', ...heads]),
     line(['---', ...heads.map(() => '---')]),
     ...lines,
-    line(['runs, acquisitions', ...tallies.map(({ runs, acquisitions }) => `${runs} runs, ${acquisitions}`)]),
+    line(['runs', ...tallies.map(({ runs }) => String(runs))]),
+    line(['acquisitions', ...tallies.map(({ acquisitions }) => String(acquisitions))]),
     '',
-    '**broken**: although all declared assumptions held. outside: only where an assumption was broken. –: not promised.',
+    MATRIX_LEGEND,
     ...(failures.length > 0 ? ['', ...failures] : []),
     '',
   ].join('\n');

@@ -1,6 +1,10 @@
 /** Builds the table of guarantees and libraries, which the Markdown and HTML reports then format. */
-import type { GuaranteeName } from '../check/promise/violation.ts';
+import { describeAssumptions, type GuaranteeName } from '../check/promise/violation.ts';
 import type { Failure, LibraryTally, Outcome } from './tally.ts';
+
+/** Explains the words in the cells. */
+export const MATRIX_LEGEND =
+  'Violated: a bug, because all assumptions held. Excused: violated only after an assumption was broken. –: does not apply.';
 
 /** The result of one library for one guarantee. */
 export interface Cell {
@@ -35,10 +39,10 @@ function cellOf({ promises, runs }: LibraryTally, promise: GuaranteeName): Cell 
   const { outcome, inside, outside, first } = found;
   const text = {
     unpromised: '–',
-    kept: 'kept',
+    kept: 'held',
     undecided: 'undecided',
-    outside: `outside, ${outside} of ${runs}`,
-    inside: `broken, ${inside} of ${runs}`,
+    outside: `excused in ${outside} of ${runs} runs`,
+    inside: `violated in ${inside} of ${runs} runs`,
   }[outcome];
   return { outcome, text, ...(first !== undefined && { first }) };
 }
@@ -47,5 +51,5 @@ function cellOf({ promises, runs }: LibraryTally, promise: GuaranteeName): Cell 
 export function failureSentence({ sentence, verdict, broken }: Failure): string {
   return verdict === 'inside'
     ? sentence
-    : `${sentence} (Outside the declared assumptions: ${broken.join(', ')}.)`;
+    : `${sentence} An assumption was broken first (${describeAssumptions(broken)}).`;
 }

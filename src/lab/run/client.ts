@@ -190,7 +190,7 @@ export class Client {
         await this.#workFor(machine, scope, { holding: mine, ms: workMs / 2 });
         if (this.#stillHolds(mine, scope)) mine.work();
         await this.#workFor(machine, scope, { holding: mine, ms: workMs / 2 });
-        if (mine.wasTold) own = new Error('the routine was cut short');
+        if (mine.wasTold) own = new Error('the work was interrupted');
         end(mine);
         if (own !== undefined) throw own;
       });
@@ -200,7 +200,7 @@ export class Client {
         this.#fail(pending.op, pending.isAborted() || library.isRefusal(error), error);
       else this.#fail(end(holding), false, error);
       if (own !== undefined && !containsError(error, own)) {
-        const text = `it threw "${own.message}", and the caller gets ${firstLine(error)}`;
+        const text = `the callback threw "${own.message}", but the caller got ${firstLine(error)}`;
         this.#write({ kind: 'lost-error', text });
       }
     } finally {

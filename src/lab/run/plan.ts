@@ -304,7 +304,8 @@ export const MOST = {
 /** @throws RangeError for a value that is out of bounds */
 export function checkPlan(plan: CompletePlan): void {
   const { instances, clients, workload, faults, network, clocks, healMs, topology = 'single' } = plan;
-  if (!TOPOLOGIES.includes(topology)) throw new RangeError(`topology is one of ${TOPOLOGIES.join(', ')}`);
+  if (!TOPOLOGIES.includes(topology))
+    throw new RangeError(`topology must be one of ${TOPOLOGIES.join(', ')}`);
   within('instances', instances, 1, MOST.instances);
   within('clients', clients, 1, MOST.clients);
   within('rounds', workload.rounds, 0, MOST.rounds);
@@ -336,17 +337,20 @@ function checkFault({ instances, clients, topology = 'single' }: Plan, fault: Fa
   const { kind } = fault;
   if (kind === 'isolate' && topology === 'single')
     throw new RangeError(
-      'isolate needs the topology sentinel or cluster: a single server has no others to lose',
+      'The isolate fault requires the sentinel or cluster topology, because a single server has no replicas',
     );
   if (topology !== 'single' && losesSome(fault))
-    throw new RangeError(`${kind} of a server in a group: it has all of its data afterwards, or none`);
+    throw new RangeError(
+      `A ${kind} fault that loses part of the data requires the single topology. With sentinel or cluster, a server restarts with all its data or none.`,
+    );
   const isThere = (node: NodeName) => {
     const number = /^[ci]([1-9]\d*)$/.exec(node)?.[1];
     return number !== undefined && Number(number) <= (node.startsWith('c') ? clients : instances);
   };
   const nodes = 'node' in fault ? [fault.node] : [fault.client, fault.instance];
   for (const node of nodes)
-    if (!isThere(node)) throw new RangeError(`${kind} needs ${node}, which does not exist`);
+    if (!isThere(node))
+      throw new RangeError(`The ${kind} fault targets ${node}, which does not exist in this plan`);
   within(`atMs of ${kind}`, fault.atMs, 0, MOST.ms);
   if ('forMs' in fault) within(`forMs of ${kind}`, fault.forMs, 0, MOST.ms);
   if ('byMs' in fault)
@@ -359,5 +363,5 @@ function checkFault({ instances, clients, topology = 'single' }: Plan, fault: Fa
 
 function within(name: string, value: number, least: number, most: number): void {
   if (!Number.isInteger(value) || value < least || value > most)
-    throw new RangeError(`${name} is a whole number from ${least} to ${most}, got ${String(value)}`);
+    throw new RangeError(`${name} must be an integer from ${least} to ${most}, got ${String(value)}`);
 }

@@ -145,7 +145,9 @@ export async function run(request: RunRequest): Promise<History> {
   const plan = completePlan(request.plan);
   checkPlan(plan);
   if (plan.topology === 'cluster' && request.sockets === undefined)
-    throw new RangeError('a cluster redirects real clients: it needs the level socket');
+    throw new RangeError(
+      'The cluster topology requires the socket level, because only real clients follow redirections',
+    );
   const world = new RunningWorld({ ...request, plan });
   return world.run();
 }
@@ -273,7 +275,7 @@ class RunningWorld {
   #watch(): () => void {
     if (!this.#runsGuests) return () => {};
     return watchForRealTime(this.#timeline, (name, kind) =>
-      this.#find(name, 'real-time', `it made a real ${kind}`),
+      this.#find(name, 'real-time', `it created a real ${kind}, outside the simulation`),
     );
   }
 
@@ -281,7 +283,8 @@ class RunningWorld {
     for (const client of this.#clients) client.close();
     await this.#drive({ untilUs: this.#timeline.nowUs + CLOSING_US });
     for (const { machine, name } of this.#clients)
-      if (machine.timerCount > 0) this.#find(name, 'leaked-timer', `${machine.timerCount} timers were left`);
+      if (machine.timerCount > 0)
+        this.#find(name, 'leaked-timer', `${machine.timerCount} still pending at the end of the run`);
     for (const server of this.#servers) server.close();
   }
 
@@ -351,7 +354,11 @@ class RunningWorld {
     const client = this.#clients.find((each) => each.name === name);
     // The rest of the turn may throw again after the process has been killed.
     if (client?.machine.state === 'dead') return;
-    this.#find(name, 'busy-loop', error instanceof BusyLoop ? error.message : 'a turn did not end by itself');
+    this.#find(
+      name,
+      'busy-loop',
+      error instanceof BusyLoop ? error.message : 'it ran past the real-time limit without yielding',
+    );
     this.#recorder.write({ kind: 'kill', client: name });
     client?.kill(true);
   }
@@ -363,7 +370,7 @@ class RunningWorld {
 
 /** Creates the error for a library that failed to start in every process. That is a setup problem, not a violation. */
 function notStarted({ name }: LabAdapter, cause: unknown): Error {
-  return new Error(`${name} does not start: ${isError(cause) ? cause.message : cause}`, { cause });
+  return new Error(`${name} failed to start: ${isError(cause) ? cause.message : cause}`, { cause });
 }
 
 function names(letter: string, count: number): readonly string[] {

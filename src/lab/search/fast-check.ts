@@ -19,7 +19,7 @@ async function loadAnyVersion(): Promise<Versioned> {
     // fast-check 5 has no default export, but a test runner's module interop may put all the exports under `default`.
     return module.default ?? module;
   } catch (cause) {
-    throw new Error(`the lab draws its plans with fast-check: ${reasonOf(cause)}`, { cause });
+    throw new Error(`The lab requires fast-check. ${reasonOf(cause)}`, { cause });
   }
 }
 
@@ -33,11 +33,11 @@ async function importFastCheck(): Promise<Versioned> {
   }
 }
 
-function reasonOf(cause: unknown): unknown {
+function reasonOf(cause: unknown): string {
   const { code, name, message = cause } = cause as NodeJS.ErrnoException;
-  if (code?.endsWith('MODULE_NOT_FOUND')) return 'npm install --save-dev fast-check';
+  if (code?.endsWith('MODULE_NOT_FOUND')) return 'Install it: npm install --save-dev fast-check';
   // fast-check 5 requires Node 22.12, and throws a ReferenceError on older versions.
   return name === 'ReferenceError'
-    ? `${message} in this version of Node, which fast-check@4 supports`
-    : message;
+    ? `The installed version doesn't run on this version of Node (${message}). Install fast-check@4 instead.`
+    : `It failed to load: ${message}`;
 }

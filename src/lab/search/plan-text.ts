@@ -39,7 +39,7 @@ const share: Validator = validator(
   (value) => amount.accepts(value) && (value as number) <= 1,
 );
 const loss: Validator = validator(
-  "a whole number from 0, or 'all'",
+  "a non-negative integer or 'all'",
   (value) => value === 'all' || count.accepts(value),
 );
 
@@ -120,17 +120,17 @@ export function changesOf(plan: Plan): PlanChanges {
  * @throws PlanError that names the invalid field
  */
 export function readPlan(changes: unknown): CompletePlan {
-  if (!isRow(changes)) throw new PlanError('a plan is an object');
+  if (!isRow(changes)) throw new PlanError('a plan must be an object');
   const { faults = [], late = [], instances, clients, healMs, topology = 'single', ...parts } = changes;
-  if (!topologies.accepts(topology)) throw new PlanError(`topology is ${topologies.is}`);
+  if (!topologies.accepts(topology)) throw new PlanError(`topology must be ${topologies.is}`);
   for (const [name, value] of Object.entries({ instances, clients, healMs }))
-    if (value !== undefined && !count.accepts(value)) throw new PlanError(`${name} is ${count.is}`);
+    if (value !== undefined && !count.accepts(value)) throw new PlanError(`${name} must be ${count.is}`);
   for (const [name, part] of Object.entries(parts)) readPart(name, part);
   if (!Array.isArray(faults) || faults.length > MOST.faults)
-    throw new PlanError(`faults is a list of at most ${MOST.faults}`);
+    throw new PlanError(`faults must be an array of at most ${MOST.faults} items`);
   faults.forEach(readFault);
   if (!Array.isArray(late) || late.length > MOST.faults)
-    throw new PlanError(`late is a list of at most ${MOST.faults}`);
+    throw new PlanError(`late must be an array of at most ${MOST.faults} items`);
   late.forEach(readLate);
   const calm = planOf() as unknown as Row;
   const whole: Record<string, unknown> = { ...calm, topology, faults, late };
@@ -149,8 +149,8 @@ export function readPlan(changes: unknown): CompletePlan {
 }
 
 function readPart(name: string, part: unknown): void {
-  if (!Object.hasOwn(PARTS, name)) throw new PlanError(`a plan has no ${quote(name)}`);
-  if (!isRow(part)) throw new PlanError(`${name} is an object`);
+  if (!Object.hasOwn(PARTS, name)) throw new PlanError(`unknown field ${quote(name)}`);
+  if (!isRow(part)) throw new PlanError(`${name} must be an object`);
   const validators = PARTS[name] ?? {};
   const known = Object.fromEntries(
     Object.entries(validators).filter(([field]) => Object.hasOwn(part, field)),
@@ -160,15 +160,15 @@ function readPart(name: string, part: unknown): void {
 }
 
 function readLate(late: unknown): void {
-  const wrong = isRow(late) ? checkFields(late, LATE) : 'each is an object';
+  const wrong = isRow(late) ? checkFields(late, LATE) : 'each item must be an object';
   if (wrong !== undefined) throw new PlanError(`late: ${wrong}`);
 }
 
 function readFault(fault: unknown): void {
-  if (!isRow(fault)) throw new PlanError('a fault is an object');
+  if (!isRow(fault)) throw new PlanError('a fault must be an object');
   const { kind } = fault;
   if (typeof kind !== 'string' || !Object.hasOwn(FAULTS, kind))
-    throw new PlanError(`there is no fault of kind ${quote(kind)}`);
+    throw new PlanError(`unknown fault kind ${quote(kind)}`);
   const wrong = checkFields(fault, FAULTS[kind as FaultKind]);
   if (wrong !== undefined) throw new PlanError(`${kind}: ${wrong}`);
 }

@@ -13,10 +13,7 @@ export class SetUpCheck {
   #strange: string | undefined;
   /** Whether `readLock` has returned any resource that a client did request. */
   #knowsKeys = false;
-  /**
-   * The number of runs with lock keys and several instances. `#usesSeveral` is true if any run had keys on more than
-   * one.
-   */
+  /** The number of runs that had both lock keys and several instances. */
   #withSeveral = 0;
   /** Whether any run had lock keys on more than one instance. */
   #usesSeveral = false;
@@ -46,13 +43,13 @@ export class SetUpCheck {
   get complaint(): string | undefined {
     const library = this.#library;
     if (this.#grants === 0) {
-      const why = this.#firstError === undefined ? '' : ` The first error was ${this.#firstError}`;
-      return `${library} got no lock in ${this.#runs} runs, so no promise was tested.${why}`;
+      const why = this.#firstError === undefined ? '' : ` The first error was: ${this.#firstError}`;
+      return `${library} never acquired a lock in ${this.#runs} runs, so no guarantee was tested.${why}`;
     }
     if (this.#strange !== undefined && !this.#knowsKeys)
-      return `readLock of ${library} names the resource '${this.#strange}', which no client has asked for: remove what the library adds to the name, such as a prefix`;
+      return `The readLock function for ${library} returned the resource '${this.#strange}', which no client requested. Make it strip what the library adds to the name, such as a prefix.`;
     if (this.#withSeveral > 0 && !this.#usesSeveral)
-      return `${library} was given several servers and had keys at one only. If it is made for a single server, say so: space: { instances: [1] }`;
+      return `${library} was given several servers but only used one. If it is designed for a single server, pass the option space: { instances: [1] }`;
     return undefined;
   }
 }

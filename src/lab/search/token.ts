@@ -66,15 +66,18 @@ export function writeToken({ library, level, seed, plan }: Replay): string {
  */
 export function readToken(token: string): CompleteReplay {
   const text = token.trim();
-  if (!text.startsWith(MARK)) throw new TokenError(`a replay token begins with ${MARK}`);
-  if (text.length > MAX_TOKEN) throw new TokenError(`a replay token has at most ${MAX_TOKEN} characters`);
+  if (!text.startsWith(MARK)) throw new TokenError(`A replay token must start with ${MARK}`);
+  if (text.length > MAX_TOKEN)
+    throw new TokenError(`A replay token can't be longer than ${MAX_TOKEN} characters`);
   const coded = text.slice(MARK.length);
   if (!/^[\w-]+$/.test(coded))
-    throw new TokenError('a replay token is letters, digits, - and _: is a part missing?');
+    throw new TokenError(
+      'A replay token contains only letters, digits, - and _. Check that you copied it completely, without line breaks.',
+    );
   const bytes = Buffer.from(coded, 'base64url');
   const packed = bytes.subarray(CHECK_BYTES);
   if (bytes.length <= CHECK_BYTES || !checkOf(packed).equals(bytes.subarray(0, CHECK_BYTES)))
-    throw new TokenError('the replay token is damaged: its checksum does not fit');
+    throw new TokenError('The replay token has a wrong checksum. Check that you copied it completely.');
   return read(unpack(packed));
 }
 
@@ -82,23 +85,24 @@ function unpack(packed: Buffer): unknown {
   try {
     return JSON.parse(inflateRawSync(packed, { maxOutputLength: MAX_BYTES }).toString('utf8'));
   } catch {
-    throw new TokenError('the replay token cannot be decompressed');
+    throw new TokenError("The replay token can't be decompressed");
   }
 }
 
 function read(content: unknown): CompleteReplay {
   if (!Array.isArray(content) || content.length !== 4)
-    throw new TokenError('the replay token holds no library, level, seed and plan');
+    throw new TokenError('The replay token must contain a library, level, seed and plan');
   const [library, level, seed, changes] = content as readonly unknown[];
   if (typeof library !== 'string' || library.length > MAX_NAME)
-    throw new TokenError('the replay token names no library');
-  if (level !== 'port' && level !== 'socket') throw new TokenError('the replay token names no level');
-  if (!Number.isSafeInteger(seed)) throw new TokenError('the replay token has no seed');
-  if (!isRow(changes)) throw new TokenError('the replay token has no plan');
+    throw new TokenError('The replay token has no valid library');
+  if (level !== 'port' && level !== 'socket') throw new TokenError('The replay token has no valid level');
+  if (!Number.isSafeInteger(seed)) throw new TokenError('The replay token has no valid seed');
+  if (!isRow(changes)) throw new TokenError('The replay token has no valid plan');
   try {
     return { library, level, seed: seed as number, plan: readPlan(changes) };
   } catch (error) {
-    if (error instanceof PlanError) throw new TokenError(`the plan of the replay token: ${error.message}`);
+    if (error instanceof PlanError)
+      throw new TokenError(`The replay token has an invalid plan: ${error.message}`);
     throw error;
   }
 }

@@ -33,7 +33,9 @@ export class BusyLoopGuard {
       this.#asked = 0;
     }
     if (++this.#asked > MOST_ASKED && this.#broken === undefined) {
-      this.#broken = new BusyLoop(`asked for the time or a tick more than ${MOST_ASKED} times in one turn`);
+      this.#broken = new BusyLoop(
+        `it read the clock or called nextTick more than ${MOST_ASKED} times without yielding`,
+      );
       this.#onBroken(this.#broken);
     }
     if (this.#broken !== undefined) throw this.#broken;

@@ -42,7 +42,9 @@ export class DriftingClock {
 
   setDrift(driftPpm: number, nowUs: number): void {
     if (!Number.isInteger(driftPpm) || Math.abs(driftPpm) > MAX_DRIFT_PPM) {
-      throw new RangeError(`not a drift within ${MAX_DRIFT_PPM} parts per million: ${driftPpm}`);
+      throw new RangeError(
+        `Drift must be an integer within ±${MAX_DRIFT_PPM} parts per million, got ${driftPpm}`,
+      );
     }
     this.#rebase(nowUs);
     this.#driftPpm = driftPpm;

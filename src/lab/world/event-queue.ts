@@ -44,7 +44,8 @@ export class EventQueue<Owner> {
   }
 
   plan(atUs: number, owner: Owner, action: () => void): PlannedEvent<Owner> {
-    if (!Number.isSafeInteger(atUs)) throw new RangeError(`not a whole microsecond: ${atUs}`);
+    if (!Number.isSafeInteger(atUs))
+      throw new RangeError(`An event's time must be a whole number of microseconds, got ${atUs}`);
     const place = this.#heap.length;
     const entry = { atUs, owner, action, rank: this.#drawRank(), sequence: this.#planned++, place };
     this.#heap.push(entry);

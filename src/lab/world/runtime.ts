@@ -8,5 +8,7 @@ export function checkRuntime(
   versions: Readonly<Record<string, string | undefined>> = process.versions,
 ): void {
   if (versions.bun !== undefined)
-    throw new Error('the lab does not run on Bun, whose event loop it cannot drive: use Node or Deno');
+    throw new Error(
+      "The lab does not run on Bun, because it can't control Bun's event loop. Use Node or Deno.",
+    );
 }

@@ -62,11 +62,11 @@ function describeBudgetGap(
   const covered = [
     bound > 0 && upTo(bound),
     pairBound > Math.max(0, bound) && `${upTo(pairBound)} for each pair of callers`,
-    randomSchedules > 0 && `${randomSchedules} random ones`,
+    randomSchedules > 0 && `${randomSchedules} random schedules`,
   ].filter((each) => each !== false);
   return (
     `the budget ran out after ${budget.used} schedules${covered.length > 0 ? `, which cover ${covered.join(', and ')}` : ''}. ` +
-    `Raise \`seconds\` or \`schedules\`, use fewer callers, or let them do less with what they share (${shortList(contention.contested)})`
+    `Raise \`seconds\` or \`schedules\`, use fewer callers, or reduce their steps on shared data (${shortList(contention.contested)})`
   );
 }
 

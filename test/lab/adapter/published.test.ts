@@ -58,7 +58,7 @@ describe('a library by its name', () => {
     const adapter = libraryOf('redlock@5').open();
     const packages = { folder: '/nowhere' };
     await expect(run({ seed: 1, plan: planOf({ clients: 1 }), adapter, packages })).rejects.toThrow(
-      "redlock@5 does not start: Cannot find module 'redlock'",
+      "redlock@5 failed to start: Cannot find module 'redlock'",
     );
   });
 });

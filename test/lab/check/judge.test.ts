@@ -120,7 +120,7 @@ describe('two holders at once are put down to a fault, or are a broken promise',
     const { violations } = judge(script(events, { promises: { ...promises, fenced: false } }));
     const found = violations.find(({ promise }) => promise === 'exclusion');
     expect(found?.broken.map(({ sentence }) => sentence)).toEqual([
-      'a is paused for 4.98 ms from 0.000020 s on; 1 ms was declared.',
+      'At 0.000020 s, a is paused for 4.98 ms (allowed: 1 ms).',
     ]);
   });
 });

@@ -30,19 +30,19 @@ const ROWS: readonly Row[] = [
     'exclusion',
     'an extension comes after the deadline',
     [bothHold, a.extend(80, 99, 150), b.granted(95, 190)],
-    'is told that it has',
+    'is told that it still holds',
   ],
   [
     'exclusion',
     'a lapsed lock is called held',
     [bothHold, b.granted(91, 190), a.asked(120, true)],
-    'a is told that it has r',
+    'a is told that it still holds r',
   ],
   [
     'exclusion',
     'a lock without a deadline',
     [a.acquire(0), a.granted(10), b.acquire(20), b.granted(500, 600), end(700)],
-    'to the end of the run',
+    'never released',
   ],
   [
     'exclusion',
@@ -69,7 +69,7 @@ const ROWS: readonly Row[] = [
     'readers-writers',
     'a writer among readers',
     [a.acquire(0, shared), a.granted(10, 90), b.acquire(20), b.granted(80, 99)],
-    'b is granted r',
+    'b acquires r',
   ],
   [
     'readers-writers',
@@ -101,7 +101,7 @@ const ROWS: readonly Row[] = [
       c.acquire(0, two),
       c.granted(89, 99),
     ],
-    '3 of 2 permits',
+    '3 holders for 2 permits',
   ],
 
   ['deadline', 'keys that stand to the deadline', [a.acquire(0), a.keys(5, 90), a.granted(10, 90), end(99)]],
@@ -115,19 +115,19 @@ const ROWS: readonly Row[] = [
     'deadline',
     'keys that fall before the grant',
     [a.acquire(0), a.keys(5, 9), a.granted(10, 90), end(99)],
-    'a is granted r at 0.000010 s, when its key stands at 0 of 3',
+    'a acquires r at 0.000010 s, but its key exists on 0 of 3',
   ],
   [
     'deadline',
     'a grant after its own deadline',
     [a.acquire(0), a.keys(5, 50), a.granted(60, 40), end(99)],
-    'a is granted r at 0.000060 s, when its time is over already',
+    'a acquires r at 0.000060 s, but the lock has already expired',
   ],
   [
     'deadline',
     'a grant at its own deadline, told at once',
     [a.acquire(0), a.keys(5, 80), a.granted(60, 60), a.told(60), end(99)],
-    'over already',
+    'already expired',
   ],
   ['deadline', 'a minority', [a.acquire(0), a.keys(5, 90, ['i1']), a.granted(10, 90), end(99)], '1 of 3'],
   [
@@ -146,7 +146,7 @@ const ROWS: readonly Row[] = [
     'deadline',
     'an instance that forgets',
     [a.acquire(0), a.keys(5, 90), a.granted(10, 80), forget('i1', 30), end(99)],
-    'at 1 of 3',
+    'on 1 of 3',
   ],
   [
     'deadline',
@@ -171,15 +171,15 @@ const ROWS: readonly Row[] = [
     'told',
     'told too late',
     [a.acquire(0), a.granted(10, 90), a.told(195), end(999)],
-    'a is told until 0.000195 s',
+    'a is only notified at 0.000195 s',
   ],
-  ['told', 'never told', [a.acquire(0), a.granted(10, 90), end(999)], 'is not told'],
+  ['told', 'never told', [a.acquire(0), a.granted(10, 90), end(999)], 'has still not been notified'],
   ['told', 'released in time', [a.acquire(0), a.granted(10, 90), a.release(150, 160), end(999)]],
   [
     'told',
     'released too late',
     [a.acquire(0), a.granted(10, 90), a.release(350, 360), end(999)],
-    'is not told',
+    'has still not been notified',
   ],
   [
     'told',
@@ -190,18 +190,18 @@ const ROWS: readonly Row[] = [
     'told',
     'paused, and then too late',
     [a.acquire(0), a.granted(10, 90), pause('a', 50, 500), a.told(605), end(999)],
-    'is told until',
+    'is only notified at',
   ],
   ['told', 'a history that ends too soon', [a.acquire(0), a.granted(10, 90), end(150)]],
   [
     'told',
     'no deadline, keys that fall',
     [a.acquire(0), a.keys(5, 90), a.granted(10), a.told(300), end(999)],
-    'is over at 0.000090 s',
+    'expires at 0.000090 s',
   ],
 
   ['tokens', 'rising', [bothHold.slice(0, 1), a.granted(10, 20, 1), b.acquire(20), b.granted(30, 90, 2)]],
-  ['tokens', 'none', [a.acquire(0), a.granted(10, 20)], 'without a token'],
+  ['tokens', 'none', [a.acquire(0), a.granted(10, 20)], 'without a fencing token'],
   [
     'tokens',
     'the same twice',
@@ -212,7 +212,7 @@ const ROWS: readonly Row[] = [
     'tokens',
     'falling',
     [a.acquire(0), a.granted(10, 20, 4), b.acquire(20), b.granted(30, 90, 3)],
-    'token 3 after token 4',
+    'token 3, but a already got token 4',
   ],
   ['tokens', 'crossing calls', [a.acquire(0), a.granted(10, 20, 4), b.acquire(5), b.granted(30, 90, 3)]],
   [
@@ -224,7 +224,7 @@ const ROWS: readonly Row[] = [
     'tokens',
     'a writer below a reader',
     [a.acquire(0, shared), a.granted(10, 20, 4), b.acquire(20), b.granted(30, 90, 3)],
-    'after token 4',
+    'already got token 4',
   ],
 
   [
@@ -236,7 +236,7 @@ const ROWS: readonly Row[] = [
     'lost-update',
     'a write over an unseen one',
     [a.acquire(0), a.granted(1, 9), b.acquire(0), b.granted(1, 9), a.write(2, 0, 1), b.write(3, 0, 2)],
-    'having read 0',
+    'b reads 0 from r and writes 2',
   ],
   [
     'lost-update',
@@ -253,19 +253,19 @@ const ROWS: readonly Row[] = [
   ],
 
   ['settles', 'in time', [a.acquire(0), a.refused(10_000), end(99_999)]],
-  ['settles', 'too late', [a.acquire(0), a.refused(10_001), end(99_999)], 'settles only then'],
-  ['settles', 'never', [a.acquire(0), end(99_999)], 'has not settled at all'],
+  ['settles', 'too late', [a.acquire(0), a.refused(10_001), end(99_999)], 'but it takes 10 ms'],
+  ['settles', 'never', [a.acquire(0), end(99_999)], 'is still pending'],
   [
     'settles',
     'a release too late',
     [a.acquire(0), a.granted(1, 9), a.release(5, 50_000), end(99_999)],
-    'The release of r',
+    'call to release r',
   ],
   ['settles', 'its client was paused', [a.acquire(0), pause('a', 10, 5_000), a.refused(14_990), end(99_999)]],
   ['settles', 'its client has died', [a.acquire(0), kill('a', 9_000), end(99_999)]],
 
   ['progress', 'one who waits is granted', [healed(0), a.acquire(5), a.granted(9_000, 9_500), end(99_999)]],
-  ['progress', 'nobody is granted', [healed(0), a.acquire(5), b.acquire(6), end(99_999)], 'nobody holds r'],
+  ['progress', 'nobody is granted', [healed(0), a.acquire(5), b.acquire(6), end(99_999)], 'r is free for'],
   [
     'progress',
     'all are refused again and again',
@@ -285,13 +285,13 @@ const ROWS: readonly Row[] = [
     'orphans',
     'stays after it',
     [a.acquire(0), a.refused(10), a.keys(5, 212, ['i1']), end(999)],
-    'stands until 0.000212 s, 1 µs too long',
+    'stays until 0.000212 s, 1 µs too long',
   ],
   [
     'orphans',
     'stays for ever',
     [a.acquire(0), a.refused(10), a.keys(5, 9_999).slice(0, 1), end(999)],
-    'to the end of the run',
+    'until the end of the run',
   ],
   ['orphans', 'granted after the client gave up', [a.acquire(0), a.refused(10), a.keys(500, 700), end(999)]],
   [
@@ -329,7 +329,7 @@ const ROWS: readonly Row[] = [
       [1, 2, 3].flatMap((i) => [lock('b', i).acquire(i * 9), lock('b', i).granted(i * 9 + 5, i * 9 + 7)]),
       a.granted(99, 120),
     ],
-    '3 of those have gone first',
+    'has been overtaken 3 times',
   ],
   [
     'bypass',
@@ -356,13 +356,13 @@ const ROWS: readonly Row[] = [
     'clean',
     'a timer left',
     [{ kind: 'leaked-timer', at: 5, client: 'a', text: '50 ms' }],
-    'leaves a timer behind: 50 ms',
+    'leaks a timer: 50 ms',
   ],
   [
     'clean',
     'a rejection',
     [{ kind: 'unhandled-rejection', at: 5, client: 'a', text: 'Error: x' }],
-    'unhandled: Error: x',
+    'unhandled rejection: Error: x',
   ],
 
   [
@@ -379,7 +379,7 @@ const ROWS: readonly Row[] = [
     'failover',
     'another client gets the vote that was lost',
     [bothHold, a.keys(5, 90, ['i1', 'i2']), promote('i1', 30), b.granted(50, 99)],
-    'a replica without its key becomes the master of i1 at 0.000030 s: b has r, too, from 0.000050 s on',
+    'i1 fails over at 0.000030 s to a replica that is missing the key, so b also holds r from 0.000050 s',
   ],
   [
     'failover',

@@ -79,41 +79,49 @@ describe('a history', () => {
   });
 
   it.each([
-    ['nothing', '', 'line 1: a history begins with a run of version 1'],
-    ['another version', '{"kind":"run","version":2}', 'line 1: a history begins with a run of version 1'],
+    ['nothing', '', 'line 1: a history must start with a header of kind "run" and version 1'],
+    [
+      'another version',
+      '{"kind":"run","version":2}',
+      'line 1: a history must start with a header of kind "run" and version 1',
+    ],
     [
       'a header that promises nothing',
       head.replace(/"promises":\{.*?\}/, '"promises":1'),
-      'line 1: promises is',
+      'line 1: promises must be',
     ],
     [
       'a header with a wrong budget',
       head.replace('"amnesia":0', '"amnesia":-1'),
-      'line 1: assumptions: amnesia is',
+      'line 1: assumptions: amnesia must be',
     ],
-    ['no JSON', `${head}{`, 'line 2: not JSON'],
-    ['a blank line', `${head}\n{"at":1,"kind":"end"}\n`, 'line 2: not JSON'],
-    ['null', `${head}null`, 'line 2: an event is an object with a kind'],
-    ['an unknown kind', `${head}{"at":0,"kind":"toString"}`, 'line 2: there is no event of kind "toString"'],
-    ['no time', `${head}{"kind":"pause"}`, 'line 2: at is a whole number'],
-    ['a field too few', `${head}{"at":0,"kind":"pause"}`, 'line 2: client is text'],
+    ['no JSON', `${head}{`, 'line 2: invalid JSON'],
+    ['a blank line', `${head}\n{"at":1,"kind":"end"}\n`, 'line 2: invalid JSON'],
+    ['null', `${head}null`, 'line 2: each line must be a JSON object'],
+    ['an unknown kind', `${head}{"at":0,"kind":"toString"}`, 'line 2: unknown event kind "toString"'],
+    ['no time', `${head}{"kind":"pause"}`, 'line 2: at must be a non-negative integer'],
+    ['a field too few', `${head}{"at":0,"kind":"pause"}`, 'line 2: client must be a string'],
     ['a field too many', `${head}{"at":0,"kind":"end","x":1}`, 'line 2: unknown field "x"'],
     [
       'a field of another type',
       `${head}{"at":0,"kind":"slow","instance":"i","forUs":0.5}`,
-      'line 2: forUs is',
+      'line 2: forUs must be',
     ],
     [
       'a word out of its list',
       `${head}{"at":0,"kind":"told","client":"a","lock":1,"cause":"x"}`,
-      'line 2: cause is one of',
+      'line 2: cause must be one of',
     ],
     [
       'a text without end',
       `${head}{"at":0,"kind":"pause","client":"${'x'.repeat(5000)}"}`,
-      'line 2: client is',
+      'line 2: client must be',
     ],
-    ['time going back', `${head}{"kind":"end","at":2}\n{"kind":"end","at":1}`, 'line 3: at never goes back'],
+    [
+      'time going back',
+      `${head}{"kind":"end","at":2}\n{"kind":"end","at":1}`,
+      'line 3: at must not be earlier than in the previous event',
+    ],
   ])('refuses %s', (_, text, message) => expect(() => readHistory(text)).toThrow(message));
 });
 

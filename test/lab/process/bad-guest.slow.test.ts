@@ -68,7 +68,7 @@ describe('a process that does not end its turn', () => {
   ])('is thrown out when it %s', async (_, body) => {
     const { found, turns } = await run(body);
     expect(found).toEqual([
-      'bad threw BusyLoop: asked for the time or a tick more than 100000 times in one turn',
+      'bad threw BusyLoop: it read the clock or called nextTick more than 100000 times without yielding',
     ]);
     expect(turns).toBe(10);
   });

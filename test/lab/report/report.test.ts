@@ -98,29 +98,30 @@ describe('a tally', () => {
 describe('the matrix', () => {
   it('has a row a promise and a cell a library', () =>
     expect(matrixOf(FIVE).map(({ promise, cells }) => [promise, ...cells.map(({ text }) => text)])).toEqual([
-      ['exclusion', 'kept', 'broken, 2 of 5', 'outside, 1 of 2', 'undecided', '–'],
+      ['exclusion', 'held', 'violated in 2 of 5 runs', 'excused in 1 of 2 runs', 'undecided', '–'],
     ]));
 
   it('is a table in Markdown, with each failure and its replay beneath', () =>
-    expect(matrixMarkdown(FIVE)).toBe(`| promise | good | bad | far | slow | humble |
+    expect(matrixMarkdown(FIVE)).toBe(`| guarantee | good | bad | far | slow | humble |
 | --- | --- | --- | --- | --- | --- |
-| exclusion | kept | **broken, 2 of 5** [1] | outside, 1 of 2 [2] | undecided | – |
-| runs, acquisitions | 2 runs, 2 | 5 runs, 5 | 2 runs, 2 | 2 runs, 2 | 1 runs, 1 |
+| exclusion | held | **violated in 2 of 5 runs** [1] | excused in 1 of 2 runs [2] | undecided | – |
+| runs | 2 | 5 | 2 | 2 | 1 |
+| acquisitions | 2 | 5 | 2 | 2 | 1 |
 
-**broken**: although all declared assumptions held. outside: only where an assumption was broken. –: not promised.
+Violated: a bug, because all assumptions held. Excused: violated only after an assumption was broken. –: does not apply.
 
 1. **bad, exclusion**, seed 2: Two hold it.
    \`tidelock lab replay t2\`
-2. **far, exclusion**, seed 0: Two hold it. (Outside the declared assumptions: clockStepUs.)
+2. **far, exclusion**, seed 0: Two hold it. An assumption was broken first (clock jumps).
    \`tidelock lab replay t0\`
 `));
 
   it('is a page whose broken cells open to the sentence and the replay', () => {
     const page = matrixHtml(FIVE);
     expect(page).toContain(
-      '<td class="inside"><details><summary>broken, 2 of 5</summary><div>Two hold it.<code>tidelock lab replay t2</code>',
+      '<td class="inside"><details><summary>violated in 2 of 5 runs</summary><div>Two hold it.<code>tidelock lab replay t2</code>',
     );
-    expect(page).toContain('<td class="kept">kept</td>');
+    expect(page).toContain('<td class="kept">held</td>');
   });
 });
 
@@ -134,7 +135,7 @@ describe('JUnit', () => {
       '<failure type="exclusion" message="Two hold it.">tidelock lab replay t2</failure>',
     );
     expect(xml).toContain(
-      '<system-out>Two hold it. Outside the assumptions: clockStepUs. tidelock lab replay t0</system-out>',
+      '<system-out>Two hold it. An assumption was broken first (clock jumps). tidelock lab replay t0</system-out>',
     );
     expect(xml).toContain('<testsuite name="humble" tests="1" failures="0" errors="0" skipped="1"');
     expect(xml.match(/<failure /g)).toHaveLength(1);

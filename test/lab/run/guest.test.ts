@@ -87,13 +87,18 @@ describe('a library in a run', () => {
   });
 
   it.each([
-    ['loops', 'for (;;);', 1_000, 'busy-loop: a turn did not end by itself'],
-    ['awaits nothing for ever', 'for (;;) await null;', 1_000, 'busy-loop: a turn did not end by itself'],
+    ['loops', 'for (;;);', 1_000, 'busy-loop: it ran past the real-time limit without yielding'],
+    [
+      'awaits nothing for ever',
+      'for (;;) await null;',
+      1_000,
+      'busy-loop: it ran past the real-time limit without yielding',
+    ],
     [
       'waits for the clock',
       'while (Date.now() < 1e15);',
       20_000,
-      'busy-loop: asked for the time or a tick more than 100000',
+      'busy-loop: it read the clock or called nextTick more than 100000',
     ],
   ])('that %s is ended', async (_, body, limitMs, text) => {
     const { said, violations } = await findings(body, { limitMs });
@@ -104,7 +109,7 @@ describe('a library in a run', () => {
 
   it.each(['port', 'socket'] as const)('that uses real time is found out (%s)', async (level) => {
     const { said, violations } = await findings("Function('return setTimeout')()(() => {}, 1)", { level });
-    expect(said).toEqual(['real-time: it made a real Timeout']);
+    expect(said).toEqual(['real-time: it created a real Timeout, outside the simulation']);
     expect(violations).toContain('clean');
   });
 
@@ -117,7 +122,7 @@ describe('a library in a run', () => {
 
   it('that leaks a timer is found out, and one that is unreferenced is not', async () => {
     const leaks = await findings('setInterval(() => {}, 1e6)');
-    expect(leaks.said).toEqual(['leaked-timer: 2 timers were left']);
+    expect(leaks.said).toEqual(['leaked-timer: 2 still pending at the end of the run']);
     const lets = await findings('setInterval(() => {}, 1e6).unref(); AbortSignal.timeout(1e6)');
     expect(lets.said).toEqual([]);
   });

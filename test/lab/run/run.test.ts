@@ -91,7 +91,7 @@ describe('a run', () => {
   it('takes no plan that is out of bounds', async () => {
     const plan = planOf({ instances: 0 });
     await expect(run({ seed: 1, plan, adapter })).rejects.toThrow(
-      'instances is a whole number from 1 to 9, got 0',
+      'instances must be an integer from 1 to 9, got 0',
     );
   });
 });
@@ -137,7 +137,7 @@ describe('our locks', () => {
     const plan = planOf({ clients: 4, workload: { rounds: 5, thinkMs: 2 } });
     const three = { ...tidelockAdapter({ kind: { permits: 3 } }), permits: 2 };
     const { violations } = judge(await run({ seed: 1, plan, adapter: three, pool }));
-    expect(violations[0]?.sentence).toMatch(/: 3 of 2 permits are out\.$/);
+    expect(violations[0]?.sentence).toMatch(/, so there are 3 holders for 2 permits\.$/);
   });
 
   it.each<[string, Plan, string]>([

@@ -106,9 +106,9 @@ describe('a master of a group', () => {
   it('needs others from which it can be cut off', async () => {
     const faults = [{ kind: 'isolate', node: 'i1', atMs: 20, forMs: 1_000 }] as const;
     await expect(at(plainLock(), { faults })).rejects.toThrow(
-      'isolate needs the topology sentinel or cluster',
+      'The isolate fault requires the sentinel or cluster topology',
     );
-    await expect(at(plainLock(), { topology: 'cluster' })).rejects.toThrow('it needs the level socket');
+    await expect(at(plainLock(), { topology: 'cluster' })).rejects.toThrow('requires the socket level');
   });
 
   it('has all data after a restart, or none', async () => {
@@ -119,7 +119,7 @@ describe('a master of a group', () => {
     };
     expect(await memoryAfter(0)).toMatchObject({ memory: 'kept', lost: [] });
     expect(await memoryAfter('all')).toMatchObject({ memory: 'empty', lost: ['r1'] });
-    await expect(memoryAfter(20)).rejects.toThrow('it has all of its data afterwards, or none');
+    await expect(memoryAfter(20)).rejects.toThrow('restarts with all its data or none');
   });
 });
 

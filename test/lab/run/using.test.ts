@@ -70,7 +70,7 @@ describe('a routine that the library runs', () => {
     });
     const { events } = await run({ seed: 1, plan: planOf(LONELY), adapter, pool });
     expect(events.find(({ kind }) => kind === 'lost-error')).toMatchObject({
-      text: 'it threw "the routine was cut short", and the caller gets Error: something went wrong',
+      text: 'the callback threw "the work was interrupted", but the caller got Error: something went wrong',
     });
   });
 

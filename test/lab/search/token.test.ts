@@ -44,32 +44,36 @@ describe('a replay token', () => {
   });
 
   const rows: readonly (readonly [string, string, string])[] = [
-    ['of another version', 'tl2-abc', 'begins with tl1-'],
-    ['too long', `tl1-${'a'.repeat(MAX_TOKEN)}`, 'at most 65536 characters'],
-    ['with other signs', 'tl1-ab c', 'is a part missing?'],
-    ['empty', 'tl1-', 'is a part missing?'],
-    ['damaged', `${writeToken({ library: 'x', level: 'port', seed: 1, plan: planOf() })}A`, 'damaged'],
-    ['with too few parts', forged(['x', 'port', 1]), 'holds no library, level, seed and plan'],
-    ['without a library', forged([1, 'port', 1, {}]), 'names no library'],
-    ['without a level', forged(['x', 'tcp', 1, {}]), 'names no level'],
-    ['without a seed', forged(['x', 'port', 1.5, {}]), 'has no seed'],
-    ['without a plan', forged(['x', 'port', 1, []]), 'has no plan'],
+    ['of another version', 'tl2-abc', 'must start with tl1-'],
+    ['too long', `tl1-${'a'.repeat(MAX_TOKEN)}`, 'longer than 65536 characters'],
+    ['with other signs', 'tl1-ab c', 'contains only letters, digits, - and _'],
+    ['empty', 'tl1-', 'contains only letters, digits, - and _'],
+    ['damaged', `${writeToken({ library: 'x', level: 'port', seed: 1, plan: planOf() })}A`, 'wrong checksum'],
+    ['with too few parts', forged(['x', 'port', 1]), 'must contain a library, level, seed and plan'],
+    ['without a library', forged([1, 'port', 1, {}]), 'has no valid library'],
+    ['without a level', forged(['x', 'tcp', 1, {}]), 'has no valid level'],
+    ['without a seed', forged(['x', 'port', 1.5, {}]), 'has no valid seed'],
+    ['without a plan', forged(['x', 'port', 1, []]), 'has no valid plan'],
     [
       'with a plan out of bounds',
       forged(['x', 'port', 1, { clients: 65 }]),
-      'clients is a whole number from 1 to 64',
+      'clients must be an integer from 1 to 64',
     ],
     [
       'that unfolds without end',
       forged(['x', 'port', 1, { a: ' '.repeat(2 ** 21) }]),
-      'cannot be decompressed',
+      "can't be decompressed",
     ],
-    ['with an unknown topology', forged(['x', 'port', 1, { topology: 'ring' }]), 'topology is one of single'],
-    ['with a foreign field', forged(['x', 'port', 1, { nothing: {} }]), 'a plan has no "nothing"'],
+    [
+      'with an unknown topology',
+      forged(['x', 'port', 1, { topology: 'ring' }]),
+      'topology must be one of single',
+    ],
+    ['with a foreign field', forged(['x', 'port', 1, { nothing: {} }]), 'unknown field "nothing"'],
     [
       'with a prototype',
       forged(['x', 'port', 1, JSON.parse('{"__proto__":{}}')]),
-      'a plan has no "__proto__"',
+      'unknown field "__proto__"',
     ],
   ];
   for (const [what, token, message] of rows)
@@ -100,21 +104,25 @@ describe('a replay token', () => {
 describe('a plan from outside', () => {
   const fault = { kind: 'pause', node: 'c1', atMs: 1, forMs: 1 };
   const rows: readonly (readonly [string, unknown, string])[] = [
-    ['a fault of no kind', { faults: [{ ...fault, kind: 'rain' }] }, 'there is no fault of kind "rain"'],
-    ['a fault without a time', { faults: [{ kind: 'pause', node: 'c1', forMs: 1 }] }, 'pause: atMs is'],
-    ['a fault of nobody', { faults: [{ ...fault, node: 'c9' }] }, 'pause needs c9, which does not exist'],
+    ['a fault of no kind', { faults: [{ ...fault, kind: 'rain' }] }, 'unknown fault kind "rain"'],
+    ['a fault without a time', { faults: [{ kind: 'pause', node: 'c1', forMs: 1 }] }, 'pause: atMs must be'],
+    [
+      'a fault of nobody',
+      { faults: [{ ...fault, node: 'c9' }] },
+      'pause fault targets c9, which does not exist',
+    ],
     ['a fault with more', { faults: [{ ...fault, also: 1 }] }, 'unknown field "also"'],
-    ['faults that are no list', { faults: {} }, 'faults is a list'],
-    ['a late message that is none', { late: [{ nth: 0, byMs: 1 }] }, 'nth of late is a whole number from 1'],
-    ['a late message of no number', { late: [{ byMs: 1 }] }, 'late: nth is a whole number from 0'],
-    ['late that is no list', { late: 7 }, 'late is a list of at most 1000'],
-    ['a share above one', { workload: { aborts: 1.5 } }, 'workload: aborts is a number from 0 to 1'],
-    ['a time too long', { faults: [{ ...fault, forMs: 1e9 }] }, 'forMs of pause is a whole number from 0'],
-    ['a clock that stands', { clocks: { driftPpm: 1e6 } }, 'driftPpm is a whole number from 0 to 500000'],
+    ['faults that are no list', { faults: {} }, 'faults must be an array'],
+    ['a late message that is none', { late: [{ nth: 0, byMs: 1 }] }, 'nth of late must be an integer from 1'],
+    ['a late message of no number', { late: [{ byMs: 1 }] }, 'late: nth must be a non-negative integer'],
+    ['late that is no list', { late: 7 }, 'late must be an array of at most 1000'],
+    ['a share above one', { workload: { aborts: 1.5 } }, 'workload: aborts must be a number from 0 to 1'],
+    ['a time too long', { faults: [{ ...fault, forMs: 1e9 }] }, 'forMs of pause must be an integer from 0'],
+    ['a clock that stands', { clocks: { driftPpm: 1e6 } }, 'driftPpm must be an integer from 0 to 500000'],
     [
       'a network without time',
       { network: { leastUs: 9, mostUs: 2 } },
-      'leastUs is a whole number from 1 to 2',
+      'leastUs must be an integer from 1 to 2',
     ],
   ];
   for (const [what, changes, message] of rows)

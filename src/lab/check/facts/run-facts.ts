@@ -120,7 +120,7 @@ class FactsReader {
 
   #ask(asked: Call['asked'], resource: string): void {
     const name = nameOf(asked.client, asked.op);
-    if (this.#calls.has(name)) throw new IncoherentHistory(asked, `${name} was called before`);
+    if (this.#calls.has(name)) throw new IncoherentHistory(asked, `the call ${name} appears twice`);
     const call: Call = { asked, resource };
     this.#calls.set(name, call);
     this.#pendingOf(asked.client).add(call);
@@ -128,7 +128,7 @@ class FactsReader {
 
   #settle(outcome: NonNullable<Call['outcome']>): Call {
     const call = this.#callOf(outcome);
-    if (call.outcome !== undefined) throw new IncoherentHistory(outcome, 'the call had settled');
+    if (call.outcome !== undefined) throw new IncoherentHistory(outcome, 'the call has already settled');
     call.outcome = outcome;
     this.#pendingOf(outcome.client).delete(call);
     return call;
@@ -138,7 +138,7 @@ class FactsReader {
     const { asked } = this.#settle(event);
     if (asked.kind === 'acquire') this.#claims.begin(asked, event);
     else if (asked.kind === 'extend') this.#claims.extend(asked, event);
-    else throw new IncoherentHistory(event, 'a release is settled, not granted');
+    else throw new IncoherentHistory(event, "the result of a release must be 'settled', not 'granted'");
   }
 
   #kill({ client, at }: EventOf<'kill'>): void {

@@ -12,8 +12,7 @@ import { stepsOf } from './mutex.ts';
 import { type Linearity, linearize } from './search.ts';
 
 /** The guarantee's description in reports. */
-export const LINEARIZABLE =
-  'What clients see of a mutex fits one order of grants and releases, tokens rising.';
+export const LINEARIZABLE = 'A mutex behaves as if grants and releases happened one at a time.';
 
 /** The result of the check. `undecided` lists the resources for which the search reached its size limit. */
 export interface LinearFinding {
@@ -43,11 +42,13 @@ function isMutex({ asked }: Hold): boolean {
 function explain(resource: string, { step, open }: Linearity & { kind: 'illegal' }): Violation {
   const { hold, fromUs } = step;
   const { token } = hold.granted;
-  const what = step.isGrant ? 'grant' : 'renewed claim';
-  const fence = token === undefined ? '' : ` with token ${token}`;
+  const what = step.isGrant ? 'grant' : 'renewal';
+  const fence = token === undefined ? '' : ` with fencing token ${token}`;
   const others = open.filter((other) => other !== step).map((other) => other.hold);
   const beside =
-    others.length === 0 ? '' : `, nor beside what ${others.map(({ name }) => name).join(', ')} asked`;
+    others.length === 0
+      ? ''
+      : `, including the concurrent calls of ${[...new Set(others.map(({ asked }) => asked.client))].join(', ')}`;
   return {
     promise: 'linearizable',
     // Losing the fencing counter can cause a violation at any later time, so any earlier fault may be the cause.
@@ -56,7 +57,7 @@ function explain(resource: string, { step, open }: Linearity & { kind: 'illegal'
     untilUs: fromUs,
     locks: [hold.name, ...others.map(({ name }) => name)],
     resource,
-    sentence: `The ${what} of ${resource} to ${hold.asked.client}${fence} at ${formatInstant(fromUs)} fits no order of what went before${beside}.`,
+    sentence: `The ${what} of ${resource} for ${hold.asked.client}${fence} at ${formatInstant(fromUs)} is impossible for a correct mutex, in any order of the earlier calls${beside}.`,
     reliesOn: leaseOf([hold, ...others]),
   };
 }

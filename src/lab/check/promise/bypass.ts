@@ -10,7 +10,7 @@ const RELIES_ON: readonly AssumptionName[] = [...LEASE, 'delayUs', 'pauseUs'];
 
 export const bypass: Checker = {
   promise: 'bypass',
-  about: 'A waiting caller is overtaken by a limited number that came later.',
+  about: 'Only a limited number of later callers overtake a waiting caller.',
   isMade: ({ header }) => header.promises.bypass !== undefined,
   *find(facts) {
     const bound = facts.header.promises.bypass ?? Number.POSITIVE_INFINITY;
@@ -76,7 +76,7 @@ function tooOften({ asked, resource }: Call, granted: Call, count: number): Viol
     untilUs: atUs,
     locks: [nameOf(asked.client, asked.op), nameOf(granted.asked.client, granted.asked.op)],
     resource,
-    sentence: `${asked.client} waits for ${resource} since ${formatInstant(asked.at)}; at ${formatInstant(atUs)} ${granted.asked.client}, who came later, is granted: ${count} of those have gone first.`,
+    sentence: `${asked.client} has been waiting for ${resource} since ${formatInstant(asked.at)}, but ${granted.asked.client} asked later and acquires it at ${formatInstant(atUs)}, so ${asked.client} has been overtaken ${count === 1 ? 'once' : `${count} times`}.`,
     reliesOn: RELIES_ON,
   };
 }

@@ -11,7 +11,7 @@ import { always, type Checker, LEASE, type Violation } from './violation.ts';
 
 export const deadline: Checker = {
   promise: 'deadline',
-  about: 'A majority of the keys exists until the promised deadline.',
+  about: "A lock's key stays on a majority of the servers until the lock's deadline.",
   isMade: always,
   *find(facts) {
     const watched = watchedResources(facts);
@@ -42,7 +42,7 @@ function dead({ asked: { client, resource, at }, granted, name }: Hold): Violati
     untilUs: granted.at,
     locks: [name],
     resource,
-    sentence: `${client} is granted ${resource} at ${formatInstant(granted.at)}, when its time is over already.`,
+    sentence: `${client} acquires ${resource} at ${formatInstant(granted.at)}, but the lock has already expired.`,
     // No fault excuses this, because the library only has to check its clock again before returning.
     reliesOn: [],
   };
@@ -103,8 +103,8 @@ function uncovered(hold: Hold, { fromUs, untilUs }: Span, { lives, of }: Evidenc
   ).size;
   const early =
     fromUs === hold.granted.at
-      ? `is granted ${resource} at ${formatInstant(fromUs)}`
-      : `has ${resource} by promise for another ${formatLength(untilUs - fromUs)} at ${formatInstant(fromUs)}`;
+      ? `acquires ${resource} at ${formatInstant(fromUs)}`
+      : `believes at ${formatInstant(fromUs)} that it holds ${resource} for another ${formatLength(untilUs - fromUs)}`;
   return {
     promise: 'deadline',
     sinceUs: at,
@@ -112,7 +112,7 @@ function uncovered(hold: Hold, { fromUs, untilUs }: Span, { lives, of }: Evidenc
     untilUs,
     locks: [hold.name],
     resource,
-    sentence: `${client} ${early}, when its key stands at ${count} of ${of} instances.`,
+    sentence: `${client} ${early}, but its key exists on ${count} of ${of} ${of === 1 ? 'server' : 'servers'}.`,
     reliesOn: LEASE,
   };
 }

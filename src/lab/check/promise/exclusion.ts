@@ -8,7 +8,7 @@ import { type AssumptionName, always, type Checker, LEASE, type Violation } from
 
 export const exclusion: Checker = {
   promise: 'exclusion',
-  about: 'No two exclusive locks of a resource are claimed at the same time.',
+  about: 'Two clients never hold the same lock at once.',
   isMade: always,
   *find({ holds }) {
     const mutexes = holds.filter(({ asked }) => asked.mode === 'exclusive' && asked.limit === 1);
@@ -31,31 +31,31 @@ export function overlap(promise: Violation['promise'], first: Claimed, second: C
     untilUs,
     locks: both.map(({ name }) => name),
     resource,
-    sentence: `${says(second)} ${resource} at ${formatInstant(second.fromUs)} while ${whose(first)}: two holders for ${length}.`,
+    sentence: `${says(second)} ${resource} at ${formatInstant(second.fromUs)} while ${whose(first)}, so there are two holders for ${length}.`,
     reliesOn: leaseOf(both),
   };
 }
 
 function says({ hold, fromUs }: Claimed): string {
   const { client } = hold.asked;
-  return fromUs === hold.granted.at ? `${client} is granted` : `${client} is told that it has`;
+  return fromUs === hold.granted.at ? `${client} acquires` : `${client} is told that it still holds`;
 }
 
 /** Describes how the earlier claim will end. */
 function whose({ hold, untilUs }: Claimed): string {
   const { client } = hold.asked;
   const last = hold.claims.at(-1)?.untilUs;
-  const word = last === untilUs ? END_WORDS[hold.end] : 'claims it';
-  return `${client}, granted at ${formatInstant(hold.granted.at)}, ${word} until ${formatInstant(untilUs)}`;
+  const word = last === untilUs ? END_WORDS[hold.end] : 'held until';
+  return `${client} holds it (acquired at ${formatInstant(hold.granted.at)}, ${word} ${formatInstant(untilUs)})`;
 }
 
 const END_WORDS: Readonly<Record<Hold['end'], string>> = {
-  deadline: 'is promised it',
-  told: 'is told of no loss',
-  released: 'works and does not release it',
-  killed: 'claims it',
-  denied: 'is not denied it',
-  open: 'claims it to the end of the run,',
+  deadline: 'valid until',
+  told: 'reported lost at',
+  released: 'released at',
+  killed: 'killed at',
+  denied: 'reported as held until',
+  open: 'never released, held until',
 };
 
 /**

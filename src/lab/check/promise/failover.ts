@@ -18,7 +18,7 @@ type Loss = EventOf<'failover' | 'back' | 'flush'>;
 
 export const failover: Checker = {
   promise: 'failover',
-  about: 'A lock is not lost when a replica that lacks the last writes becomes the master.',
+  about: 'A lock survives a failover to a replica that is missing the latest writes.',
   isMade: ({ header, events }) =>
     header.promises.failovers !== undefined && events.some(({ kind }) => kind === 'failover'),
   *find(facts) {
@@ -89,11 +89,11 @@ interface Cause {
 function violation({ asked, name }: Hold, { untilUs }: Claim, { lives, atUs, rival }: Cause): Violation {
   const { client, resource } = asked;
   const [first] = lives;
-  const cause = `a replica without its key becomes the master of ${first?.instance} at ${formatInstant(first?.untilUs ?? atUs)}`;
+  const cause = `${first?.instance} fails over at ${formatInstant(first?.untilUs ?? atUs)} to a replica that is missing the key`;
   const result =
     rival === undefined
-      ? 'no instance has the key any more'
-      : `${rival.asked.client} has ${resource}, too, from ${formatInstant(atUs)} on`;
+      ? 'no server has the key any more'
+      : `${rival.asked.client} also holds ${resource} from ${formatInstant(atUs)}`;
   return {
     promise: 'failover',
     sinceUs: asked.at,
@@ -101,7 +101,7 @@ function violation({ asked, name }: Hold, { untilUs }: Claim, { lives, atUs, riv
     untilUs: Math.max(atUs, untilUs),
     locks: rival === undefined ? [name] : [name, rival.name],
     resource,
-    sentence: `${client} has ${resource} until ${formatInstant(untilUs)}, but ${cause}: ${result}.`,
+    sentence: `${client} holds ${resource} until ${formatInstant(untilUs)}, but ${cause}, so ${result}.`,
     reliesOn: RELIES_ON,
   };
 }

@@ -8,17 +8,17 @@ import { always, type Checker, type Violation } from './violation.ts';
 
 /** The phrase that describes each kind of misbehaviour in a report. */
 const WORDS: Readonly<Record<FindingEvent['kind'], string>> = {
-  'leaked-timer': 'leaves a timer behind',
-  'unhandled-rejection': 'leaves a rejection unhandled',
+  'leaked-timer': 'leaks a timer',
+  'unhandled-rejection': 'causes an unhandled rejection',
   'real-time': 'uses real time',
-  'busy-loop': 'does not end its turn',
-  threw: 'throws an error that nothing catches',
-  'lost-error': "hides the routine's own error",
+  'busy-loop': 'blocks the event loop',
+  threw: 'throws an uncaught error',
+  'lost-error': "swallows the callback's error",
 };
 
 export const clean: Checker = {
   promise: 'clean',
-  about: 'The library leaves no timer and no unhandled rejection behind, and does not use real time.',
+  about: "The library doesn't leak timers, mishandle errors or bypass the simulation.",
   isMade: always,
   *find({ events }) {
     for (const event of events) if (isFinding(event)) yield found(event);
@@ -32,7 +32,7 @@ export function isFinding(event: LabEvent): event is FindingEvent {
 
 /** Describes the library's misbehaviour in a sentence. */
 export function findingSentence({ kind, client, text }: FindingEvent): string {
-  return `The library of ${client} ${WORDS[kind]}: ${text}`;
+  return `${client}'s library ${WORDS[kind]}: ${text}`;
 }
 
 function found(event: FindingEvent): Violation {
@@ -43,7 +43,7 @@ function found(event: FindingEvent): Violation {
     atUs: at,
     untilUs: at,
     locks: [],
-    sentence: `${findingSentence(event)}, at ${formatInstant(at)}.`,
+    sentence: `At ${formatInstant(at)}, ${findingSentence(event).replace(/\.$/, '')}.`,
     reliesOn: [],
   };
 }

@@ -6,7 +6,7 @@ import { type Checker, MEMORY, type Violation } from './violation.ts';
 
 export const lostUpdate: Checker = {
   promise: 'lost-update',
-  about: 'A fenced resource accepts no write that is based on an old value.',
+  about: 'A resource that checks fencing tokens never accepts a write based on a stale read.',
   isMade: ({ header }) => header.promises.fenced,
   *find({ events }) {
     const last = new Map<string, EventOf<'write'>>();
@@ -30,7 +30,7 @@ function lost(
     untilUs: at,
     locks: [nameOf(before.client, before.lock), nameOf(client, lock)],
     resource,
-    sentence: `${client} writes ${value} over ${before.value} of ${before.client} in ${resource} at ${formatInstant(at)}, having read ${read}: an update is lost.`,
+    sentence: `${client} reads ${read} from ${resource} and writes ${value} at ${formatInstant(at)}, but ${before.client} wrote ${before.value} in between, so that update is lost.`,
     reliesOn: MEMORY,
   };
 }

@@ -11,7 +11,7 @@ const RELIES_ON: readonly AssumptionName[] = [...CLOCKS, 'delayUs'];
 
 export const orphans: Checker = {
   promise: 'orphans',
-  about: 'No key is left behind after its TTL.',
+  about: 'No lock key outlives its TTL.',
   isMade: always,
   *find(facts) {
     const wanted = lastWanted(facts);
@@ -64,7 +64,7 @@ function orphan(
   dueUs: number,
 ): Violation {
   const atUs = Math.ceil(dueUs);
-  const end = Number.isFinite(untilUs) ? `until ${formatInstant(untilUs)}` : 'to the end of the run';
+  const end = Number.isFinite(untilUs) ? `until ${formatInstant(untilUs)}` : 'until the end of the run';
   const over = Number.isFinite(untilUs) ? `, ${formatLength(untilUs - atUs)} too long` : '';
   return {
     promise: 'orphans',
@@ -73,7 +73,7 @@ function orphan(
     untilUs: Number.isFinite(untilUs) ? untilUs : atUs,
     locks: [owner],
     resource: key,
-    sentence: `The key of ${asked.client} on ${key} should be gone from ${instance} by ${formatInstant(atUs)}; it stands ${end}${over}.`,
+    sentence: `${asked.client}'s key for ${key} should have expired on ${instance} by ${formatInstant(atUs)}, but it stays ${end}${over}.`,
     reliesOn: RELIES_ON,
   };
 }

@@ -6,7 +6,7 @@ import type { Checker, Violation } from './violation.ts';
 
 export const permits: Checker = {
   promise: 'permits',
-  about: 'A semaphore of k permits is claimed by at most k at the same time.',
+  about: 'A semaphore never has more holders than permits.',
   isMade: ({ holds }) => holds.some(({ asked }) => asked.limit > 1),
   *find({ holds }) {
     const semaphores = holds.filter(({ asked }) => asked.mode === 'exclusive' && asked.limit > 1);
@@ -28,7 +28,7 @@ function tooMany(entering: Claimed, others: readonly Claimed[]): Violation {
     untilUs: Math.min(...all.map(({ untilUs }) => untilUs)),
     locks: all.map(({ hold }) => hold.name),
     resource,
-    sentence: `${client} is granted a permit of ${resource} at ${formatInstant(entering.fromUs)} beside ${names}: ${all.length} of ${limit} permits are out.`,
+    sentence: `${client} acquires a permit for ${resource} at ${formatInstant(entering.fromUs)} while all are taken (by ${names}), so there are ${all.length} holders for ${limit} permits.`,
     reliesOn: leaseOf(all.map(({ hold }) => hold)),
   };
 }

@@ -6,7 +6,7 @@ import { type Checker, CLOCKS, type Violation } from './violation.ts';
 
 export const progress: Checker = {
   promise: 'progress',
-  about: 'After all faults have ended, a waiting caller gets a free resource in time.',
+  about: 'Once all faults have ended, a waiting caller soon gets a free lock.',
   isMade: ({ healedAt }) => healedAt !== undefined,
   *find(facts) {
     const { healedAt } = facts;
@@ -89,7 +89,7 @@ function stalled(resource: string, { sinceUs, atUs, waitedUs }: Stall, healedAt:
     untilUs: atUs,
     locks: [],
     resource,
-    sentence: `All is healed at ${formatInstant(healedAt)}, nobody holds ${resource}, and for ${formatLength(waitedUs)} since ${formatInstant(sinceUs)} nobody of those who wait is granted it.`,
+    sentence: `All faults end at ${formatInstant(healedAt)}, but from ${formatInstant(sinceUs)}, ${resource} is free for ${formatLength(waitedUs)} and no waiting caller acquires it.`,
     reliesOn: CLOCKS,
   };
 }

@@ -5,7 +5,7 @@ import type { Checker } from './violation.ts';
 
 export const readersWriters: Checker = {
   promise: 'readers-writers',
-  about: 'No shared lock of a resource is claimed while an exclusive one is.',
+  about: 'A reader and a writer never hold the same lock at once.',
   isMade: ({ holds }) => holds.some(({ asked }) => asked.mode === 'shared'),
   *find({ holds }) {
     for (const { entering, present } of claimsInOrder(holds)) {

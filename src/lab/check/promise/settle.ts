@@ -6,7 +6,7 @@ import { always, type Checker, CLOCKS, type Violation } from './violation.ts';
 
 export const settles: Checker = {
   promise: 'settles',
-  about: 'Every call settles within its limit, whatever happens to the network.',
+  about: 'Every call resolves or rejects in time, whatever happens to the network.',
   isMade: always,
   *find({ calls, header, pauses, endAt }) {
     const { settleUs } = header.promises;
@@ -20,7 +20,7 @@ export const settles: Checker = {
 
 function unsettled({ asked, resource, outcome }: Call, atUs: number, untilUs: number): Violation {
   const { client, op, kind, at } = asked;
-  const end = outcome === undefined ? 'has not settled at all' : 'settles only then';
+  const end = outcome === undefined ? 'is still pending after' : 'takes';
   return {
     promise: 'settles',
     sinceUs: at,
@@ -28,7 +28,7 @@ function unsettled({ asked, resource, outcome }: Call, atUs: number, untilUs: nu
     untilUs,
     locks: [nameOf(client, kind === 'acquire' ? op : asked.lock)],
     resource,
-    sentence: `The ${kind} of ${resource} that ${client} called at ${formatInstant(at)} should settle by ${formatInstant(atUs)}; ${formatLength(untilUs - at)} after the call it ${end}.`,
+    sentence: `${client}'s call to ${kind} ${resource} at ${formatInstant(at)} should resolve or reject by ${formatInstant(atUs)}, but it ${end} ${formatLength(untilUs - at)}.`,
     reliesOn: CLOCKS,
   };
 }

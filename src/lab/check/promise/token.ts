@@ -22,7 +22,7 @@ export const tokens: Checker = {
 
 function* missing(holds: readonly Hold[]): Iterable<Violation> {
   for (const hold of holds)
-    if (hold.granted.token === undefined) yield broken([hold], 'is granted without a token');
+    if (hold.granted.token === undefined) yield broken([hold], 'without a fencing token');
 }
 
 function* repeated(holds: readonly Hold[]): Iterable<Violation> {
@@ -31,7 +31,8 @@ function* repeated(holds: readonly Hold[]): Iterable<Violation> {
     const { token } = hold.granted;
     if (token === undefined) continue;
     const before = seen.get(token);
-    if (before !== undefined) yield broken([before, hold], `gets token ${token}, which ${whose(before)} has`);
+    if (before !== undefined)
+      yield broken([before, hold], `with fencing token ${token}, but ${whose(before)}`);
     seen.set(token, before ?? hold);
   }
 }
@@ -54,10 +55,7 @@ function* falling(holds: readonly Hold[]): Iterable<Violation> {
     }
     const before = mostBefore(hold, largest);
     if (before !== undefined)
-      yield broken(
-        [before, hold],
-        `gets token ${tokenOf(hold)} after token ${tokenOf(before)} of ${whose(before)}`,
-      );
+      yield broken([before, hold], `with fencing token ${tokenOf(hold)}, but ${whose(before)}`);
   }
 }
 
@@ -77,7 +75,7 @@ function tokenOf(hold: Hold | undefined): number {
 }
 
 function whose({ asked, granted }: Hold): string {
-  return `${asked.client}, granted at ${formatInstant(granted.at)},`;
+  return `${asked.client} already got token ${granted.token} at ${formatInstant(granted.at)}`;
 }
 
 function broken(holds: readonly Hold[], what: string): Violation {
@@ -91,7 +89,7 @@ function broken(holds: readonly Hold[], what: string): Violation {
     untilUs: last.granted.at,
     locks: holds.map(({ name }) => name),
     resource,
-    sentence: `${client} ${what.replace(/,$/, '')}: ${resource} at ${formatInstant(last.granted.at)}.`,
+    sentence: `${client} acquires ${resource} at ${formatInstant(last.granted.at)} ${what}.`,
     reliesOn: MEMORY,
   };
 }

@@ -9,7 +9,7 @@ import { type Checker, CLOCKS, type Violation } from './violation.ts';
 
 export const told: Checker = {
   promise: 'told',
-  about: 'A holder is notified by the deadline that its lock is over.',
+  about: 'A holder is notified promptly when its lock expires.',
   isMade: ({ header }) => header.promises.tellUs !== undefined,
   *find(facts) {
     for (const hold of facts.holds) {
@@ -47,7 +47,7 @@ function dueOf({ asked, granted }: Hold, deadlineUs: number, { header, pauses }:
 function late(hold: Hold, deadlineUs: number, endAt: number): Violation {
   const { client, resource, at } = hold.asked;
   const untilUs = Math.min(knewUs(hold), endAt);
-  const word = hold.told === undefined ? 'is not told' : 'is told';
+  const word = hold.told === undefined ? 'has still not been notified' : 'is only notified';
   return {
     promise: 'told',
     sinceUs: at,
@@ -55,7 +55,7 @@ function late(hold: Hold, deadlineUs: number, endAt: number): Violation {
     untilUs,
     locks: [hold.name],
     resource,
-    sentence: `The lock of ${client} on ${resource} is over at ${formatInstant(deadlineUs)}; ${client} ${word} until ${formatInstant(untilUs)}, ${formatLength(untilUs - deadlineUs)} later.`,
+    sentence: `${client}'s lock on ${resource} expires at ${formatInstant(deadlineUs)}, but ${client} ${word} at ${formatInstant(untilUs)}, ${formatLength(untilUs - deadlineUs)} later.`,
     reliesOn: CLOCKS,
   };
 }

@@ -29,6 +29,21 @@ export type PromiseName = GuaranteeName;
 /** The name of an assumption that a guarantee may rely on. See {@link Assumptions}. */
 export type AssumptionName = keyof Assumptions;
 
+/** The name of each assumption in reports. */
+const ASSUMPTION_LABELS: Readonly<Record<AssumptionName, string>> = {
+  clockRateBound: 'clock drift',
+  clockStepUs: 'clock jumps',
+  amnesia: 'data loss',
+  evictions: 'evictions',
+  pauseUs: 'pauses',
+  delayUs: 'network delays',
+};
+
+/** Lists assumptions for people, without duplicates, such as `clock jumps, data loss`. */
+export function describeAssumptions(names: readonly AssumptionName[]): string {
+  return [...new Set(names)].map((name) => ASSUMPTION_LABELS[name]).join(', ');
+}
+
 /** One violation of a guarantee. Times are in microseconds since the start of the run. */
 export interface Violation {
   /** The name of the violated guarantee. */

@@ -73,8 +73,8 @@ function loadEsbuild(file: string): Esbuild {
   try {
     esbuild = createRequire(import.meta.url)('esbuild');
   } catch (cause) {
-    const why = `${file} is no CommonJS, and the lab translates it with esbuild`;
-    throw new Error(`${why}: npm install --save-dev esbuild`, { cause });
+    const why = `Loading ${file} requires esbuild, because it is TypeScript or an ES module`;
+    throw new Error(`${why}. Install it: npm install --save-dev esbuild`, { cause });
   }
   checkPeerVersion(esbuild.version, {
     feature: `Loading ${file} in the lab`,
