@@ -44,7 +44,7 @@ function whyNothingWasChecked(
   if (needsSharing && contention.contested.length === 0) {
     const uses = scenario.callers
       .slice(0, MAX_NAMES_SHOWN)
-      .map((_, at) => `${callerLetter(at)} uses ${shortList(contention.usedBy(at)) || 'nothing'}`);
+      .map((_, at) => `caller ${callerLetter(at)} uses ${shortList(contention.usedBy(at)) || 'nothing'}`);
     return `no caller writes anything that another one uses, so they can't race (${uses.join('; ')}). Let them work on the same data, and add any database or mock that they share to \`steps\``;
   }
   if (coverage.interleavings > 0 || coverage.bound === Number.POSITIVE_INFINITY) return undefined;

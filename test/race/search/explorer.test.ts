@@ -44,7 +44,7 @@ describe('a search that proves nothing', () => {
   it('fails if the callers share nothing', async () => {
     const clients = ['x', 'y'].map((key) => (redis: Redis) => redis.incr(key));
     await expect(explore({ clients })).rejects.toThrow(
-      /^Nothing was checked: no caller writes .* \(a uses x; b uses y\)/,
+      /^Nothing was checked: no caller writes .* \(caller a uses x; caller b uses y\)/,
     );
   });
 
