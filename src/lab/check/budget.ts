@@ -26,7 +26,7 @@ interface Counted {
   readonly sentence: string;
 }
 
-/** The faults of a run, grouped by the assumptions that they concern. */
+/** Finds the faults in a run that exceeded its declared assumptions. */
 export class Budget {
   readonly #allowed: Assumptions;
   /** Faults that break an assumption on their own, however few there are. */

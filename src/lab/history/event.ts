@@ -231,5 +231,5 @@ export type LabEvent = Each<
 /** The `kind` of an event. */
 export type EventKind = LabEvent['kind'];
 
-/** The event of one kind. */
+/** The event type with a given `kind`. */
 export type EventOf<Kind extends EventKind> = Extract<LabEvent, { readonly kind: Kind }>;

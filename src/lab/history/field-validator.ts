@@ -29,7 +29,7 @@ export function validator(is: string, accepts: (value: unknown) => boolean): Val
   return { is, optional: false, accepts };
 }
 
-/** The same validator for a field that may be missing. */
+/** Returns a copy of a validator that also accepts a missing field. */
 export function optional({ is, accepts }: Validator): Validator {
   return { is, optional: true, accepts };
 }

@@ -212,7 +212,7 @@ export class EnginePool {
   }
 }
 
-/** The world of engines that are not in use. */
+/** An inert World for idle engines, with frozen clocks and no timers. */
 const NOWHERE: World = {
   nowMs: () => 0,
   nowMicros: () => 0,

@@ -34,7 +34,7 @@ export interface HeldKey {
   readonly name: string;
 }
 
-/** The sender for actions of the instance itself. */
+/** The sender recorded for writes that no client made, such as evictions. */
 export const NOBODY: Sender = { client: 'nobody', op: 0 };
 
 const US_PER_MS = 1000;

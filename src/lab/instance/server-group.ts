@@ -153,7 +153,7 @@ export class ServerGroup implements Deployment {
   }
 }
 
-/** The clocks and the address of a group. */
+/** The machine that a server group runs on, and its IP address. */
 interface Place {
   readonly world: Machine;
   readonly host: string;

@@ -36,7 +36,7 @@ interface Module {
   exports: unknown;
   readonly filename: string;
   readonly id: string;
-  /** The promise of a module with top-level await. */
+  /** For a module with top-level await, a promise that settles when it has finished evaluating. */
   evaluation?: unknown;
 }
 

@@ -1,4 +1,4 @@
-/** The interface between a simulated process and its network. All events arrive in turns of the process. */
+/** The interface between a simulated process and its network. Events are delivered asynchronously. */
 
 /** The IP address and port of a server. */
 export interface Peer {

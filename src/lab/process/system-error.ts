@@ -1,7 +1,7 @@
 /** Creates system errors with the same messages and fields as Node's, because clients inspect them. */
 import type { Peer, SocketFault } from './network.ts';
 
-/** The error numbers of Linux, as in Node. */
+/** The `errno` values that Node reports on Linux. */
 const NUMBERS = { ECONNREFUSED: -111, ECONNRESET: -104, ENOENT: -2, ENOTFOUND: -3008 };
 
 interface SystemFields {

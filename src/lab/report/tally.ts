@@ -92,7 +92,7 @@ export class Tally {
     for (const result of verdict.promises) this.#addPromise(history, result);
   }
 
-  /** The results so far. */
+  /** The totals of all runs added so far. */
   get sum(): LibraryTally {
     return {
       library: this.#library,

@@ -38,7 +38,7 @@ interface PendingAcquire {
 }
 
 const US_PER_MS = 1000;
-/** Work that overruns its lock takes at most this many TTLs. */
+/** The longest that a client works, in TTLs, when it deliberately outlasts its lock. */
 const OVERRUN_TTLS = 2;
 /** The fraction of `using` callbacks that may run longer than the TTL, to exercise automatic renewal. */
 const LONG_ROUTINES = 0.5;
@@ -77,7 +77,7 @@ export class Client {
     return this.#isGone || this.#roundsLeft.every((left) => left === 0);
   }
 
-  /** Starts the process, in a separate turn. */
+  /** Starts the library and the callers, in a new event on the client's machine. */
   start(): void {
     const machine = this.#machine;
     machine.after(1, () => {
@@ -107,7 +107,7 @@ export class Client {
     this.start();
   }
 
-  /** Closes the library, in a turn of the process. */
+  /** Closes the library, in a new event on the client's machine. */
   close(): void {
     this.#machine.after(1, () => void this.#library?.close?.());
   }

@@ -118,7 +118,7 @@ const STARTERS: { readonly [Kind in FaultKind]: FaultStarter<Kind> } = {
   },
 };
 
-/** The faults of a run. */
+/** A handle on the scheduled faults of a run. */
 export interface PlannedFaults {
   readonly areHealed: boolean;
   /** Ends all active faults, and cancels those that haven't started. */

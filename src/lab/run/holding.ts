@@ -81,7 +81,7 @@ export class Holding {
     return held;
   }
 
-  /** Writes to each protected resource, except as a reader. */
+  /** Writes to each protected resource. Does nothing under a read lock. */
   work(): void {
     const { lock, resources, token } = this.#facts;
     for (const [place, read] of this.#read.entries()) {

@@ -10,7 +10,7 @@ import type { ClientName, OpenClients } from '../network/redis-client.ts';
 import type { Machine } from '../world/machine.ts';
 import { instancesOf, openModules, openSockets, type ProcessTools } from './process.ts';
 
-/** The library, and how it is connected. */
+/** The library to start, and how it connects to Redis. */
 export interface Start {
   readonly adapter: LabAdapter;
   readonly terms: LibraryTerms;

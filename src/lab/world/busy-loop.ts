@@ -19,7 +19,7 @@ export class BusyLoopGuard {
   readonly #onBroken: (error: BusyLoop) => void;
   #broken: BusyLoop | undefined;
 
-  /** @param onBroken called once, even if the process catches the error */
+  /** @param onBroken called once when a busy loop is detected, even if the process catches the error */
   constructor(timeline: Timeline, onBroken: (error: BusyLoop) => void = () => {}) {
     this.#timeline = timeline;
     this.#onBroken = onBroken;

@@ -31,7 +31,7 @@ interface Watch {
 const watches = new Set<Watch>();
 const hook = createHook({
   init(_, kind, __, resource) {
-    // An AsyncResource of the code itself only carries a context, and does not wait for anything.
+    // An AsyncResource created by user code only carries context, and doesn't wait for anything.
     if (HARMLESS.has(kind) || resource instanceof AsyncResource) return;
     if (OWN_WORK in executionAsyncResource()) return;
     for (const watch of watches) look(watch, kind);

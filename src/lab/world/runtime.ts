@@ -3,7 +3,7 @@
  * not in Bun.
  */
 
-/** @throws Error on a runtime where runs would end early without finding anything */
+/** @throws Error on Bun, where runs would end early and wrongly pass */
 export function checkRuntime(
   versions: Readonly<Record<string, string | undefined>> = process.versions,
 ): void {

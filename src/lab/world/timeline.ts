@@ -7,14 +7,14 @@
 import type { Chance } from './chance.ts';
 import { EventQueue, type PlannedEvent } from './event-queue.ts';
 
-/** The owner of an event. */
+/** The machine or other party on whose behalf an event runs. */
 export interface Owner {
   readonly name: string;
   /** Returns whether the event may run now. If not, a paused owner keeps it for later and a dead one drops it. */
   admits(event: PlannedEvent<Owner>): boolean;
 }
 
-/** Owns events from outside the machines, such as faults. */
+/** The owner of events that belong to no machine, such as faults. */
 const EXTERNAL: Owner = { name: 'environment', admits: () => true };
 
 /** How an error was thrown. */

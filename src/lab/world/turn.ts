@@ -18,7 +18,7 @@ const LIMITED_TURNS_PER_ROUND = 16_384;
 const TURNS_PER_LOOK = 16;
 /** The default depth of stack traces: enough to show where an error was thrown. */
 const FRAMES = 1;
-/** The share of the time limit that a round may use, so that only a single long turn can exceed the limit. */
+/** The fraction of the time limit after which a round ends, so that only one very long turn can hit the limit. */
 const ROUND_SHARE = 0.02;
 
 /** Node's function that runs all ticks and microtasks; internal, but unchanged since Node 11. */

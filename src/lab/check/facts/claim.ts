@@ -128,7 +128,7 @@ function eachResource(hold: Hold): readonly Hold[] {
   return resources.map((resource) => ({ ...hold, asked: { ...hold.asked, resource } }));
 }
 
-/** Continues a claim with a new deadline. */
+/** Extends the lock's current claim to a new deadline, or starts a new claim if that one has expired. */
 function renew(hold: OpenHold, { askedUs, fromUs, untilUs }: Claim): void {
   const last = hold.claims.at(-1);
   if (last === undefined || hold.isOver) return;

@@ -46,7 +46,7 @@ export class IncoherentHistory extends Error {
   }
 }
 
-/** The name of a call or a lock, unique in the run. */
+/** Returns a name for a call or a lock that is unique in the run, such as `c1/3`. */
 export function nameOf(client: string, op: number): string {
   return `${client}/${op}`;
 }

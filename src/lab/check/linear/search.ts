@@ -23,7 +23,7 @@ interface Config {
 }
 
 interface Moment {
-  /** The step that returns now. */
+  /** The step whose return is being processed. */
   readonly step: Step;
   readonly open: readonly Step[];
   readonly maxStates: number;

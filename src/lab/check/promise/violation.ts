@@ -80,9 +80,9 @@ export const MAX_VIOLATIONS = 100;
 
 /** Assumptions about clocks. */
 export const CLOCKS: readonly AssumptionName[] = ['clockRateBound', 'clockStepUs'];
-/** Assumptions about the data that instances keep. */
+/** Assumptions about data loss and eviction. */
 export const MEMORY: readonly AssumptionName[] = ['amnesia', 'evictions'];
-/** The assumptions that a lease relies on. */
+/** The assumptions that any lock with a TTL relies on. */
 export const LEASE: readonly AssumptionName[] = [...CLOCKS, ...MEMORY];
 
 /** The `isMade` of a guarantee that applies to every library. */
