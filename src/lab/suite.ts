@@ -18,7 +18,7 @@ import { type Finding, repeat, type SearchResult, search } from './search/search
 import { DECLARED, type SpaceChanges } from './search/space.ts';
 import { type Replay, writeToken } from './search/token.ts';
 import { type ReplayCommand, replayCommand } from './story/replay-command.ts';
-import { tellStory } from './story/story.ts';
+import { tellStory, writeStory } from './story/story.ts';
 import { writeTimeline } from './story/text-timeline.ts';
 import { REPLAY_VARIABLE, readEnvironment, replayByTests } from './suite/environment.ts';
 
@@ -211,8 +211,8 @@ export class GuaranteeViolation extends Error {
   /** @param command builds the command that reproduces the run; by default, `tidelock lab replay TOKEN` */
   constructor(finding: Pick<Finding, 'history' | 'judged' | 'token' | 'promise'>, command = replayCommand) {
     const { history, judged } = finding;
-    const story = tellStory(history, judged).map(({ text }) => text);
-    super(`${writeTimeline(history, judged, { replayCommand: command })}\n${story.join('\n')}`);
+    const story = writeStory(tellStory(history, judged));
+    super(`${writeTimeline(history, judged, { replayCommand: command })}\n${story}`);
     this.token = finding.token;
     this.promise = finding.promise;
   }

@@ -217,7 +217,7 @@ describe('tidelock lab compare', () => {
     ]);
     expect(code).toBe(0);
     expect(stdout).toMatch(/^\| guarantee \| tidelock \| redlock@5 \|\n/);
-    expect(stdout).toMatch(/\| deadline \| held \| \*\*violated in \d of 4 runs\*\* \[1\] \|/);
+    expect(stdout).toMatch(/\| deadline \| kept \| \*\*violated in \d of 4 runs\*\* \[1\] \|/);
     expect(stdout).toMatch(/`tidelock lab replay tl1-/);
     expect(readFileSync(file('matrix.html'), 'utf8')).toContain('<td class="inside"><details>');
   });

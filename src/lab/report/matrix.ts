@@ -1,5 +1,6 @@
 /** Builds the table of guarantees and libraries, which the Markdown and HTML reports then format. */
 import { describeAssumptions, type GuaranteeName } from '../check/promise/violation.ts';
+import { spellOutNames } from '../story/name.ts';
 import type { Failure, LibraryTally, Outcome } from './tally.ts';
 
 /** Explains the words in the cells. */
@@ -39,7 +40,7 @@ function cellOf({ promises, runs }: LibraryTally, promise: GuaranteeName): Cell 
   const { outcome, inside, outside, first } = found;
   const text = {
     unpromised: '–',
-    kept: 'held',
+    kept: 'kept',
     undecided: 'undecided',
     outside: `excused in ${outside} of ${runs} runs`,
     inside: `violated in ${inside} of ${runs} runs`,
@@ -49,7 +50,8 @@ function cellOf({ promises, runs }: LibraryTally, promise: GuaranteeName): Cell 
 
 /** Describes the first violation. */
 export function failureSentence({ sentence, verdict, broken }: Failure): string {
+  const what = spellOutNames(sentence);
   return verdict === 'inside'
-    ? sentence
-    : `${sentence} An assumption was broken first (${describeAssumptions(broken)}).`;
+    ? what
+    : `${what} An assumption was broken first (${describeAssumptions(broken)}).`;
 }

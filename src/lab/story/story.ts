@@ -4,6 +4,7 @@
  * terminals.
  */
 import type { JudgedViolation, Verdict } from '../check/judge.ts';
+import { describeAssumptions } from '../check/promise/violation.ts';
 import type { LabEvent } from '../history/event.ts';
 import type { History } from '../history/history.ts';
 import { formatSeconds } from './duration.ts';
@@ -67,7 +68,7 @@ export function writeStory(lines: readonly StoryLine[]): string {
 export function explainViolation({ sentence, resource, verdict, broken }: JudgedViolation): string {
   const what = spellOutNames(sentence, resource);
   if (verdict === 'inside') return `${what} This is a bug: all assumptions held.`;
-  const names = [...new Set(broken.map((breach) => breach.assumption))].join(', ');
+  const names = describeAssumptions(broken.map((breach) => breach.assumption));
   const causes = broken.map((breach) => spellOutNames(breach.sentence, resource));
   return `${what} An assumption was broken first (${names}): ${causes.join(' ')}`;
 }

@@ -98,13 +98,13 @@ describe('a tally', () => {
 describe('the matrix', () => {
   it('has a row a promise and a cell a library', () =>
     expect(matrixOf(FIVE).map(({ promise, cells }) => [promise, ...cells.map(({ text }) => text)])).toEqual([
-      ['exclusion', 'held', 'violated in 2 of 5 runs', 'excused in 1 of 2 runs', 'undecided', '–'],
+      ['exclusion', 'kept', 'violated in 2 of 5 runs', 'excused in 1 of 2 runs', 'undecided', '–'],
     ]));
 
   it('is a table in Markdown, with each failure and its replay beneath', () =>
     expect(matrixMarkdown(FIVE)).toBe(`| guarantee | good | bad | far | slow | humble |
 | --- | --- | --- | --- | --- | --- |
-| exclusion | held | **violated in 2 of 5 runs** [1] | excused in 1 of 2 runs [2] | undecided | – |
+| exclusion | kept | **violated in 2 of 5 runs** [1] | excused in 1 of 2 runs [2] | undecided | – |
 | runs | 2 | 5 | 2 | 2 | 1 |
 | acquisitions | 2 | 5 | 2 | 2 | 1 |
 
@@ -121,7 +121,7 @@ Violated: a bug, because all assumptions held. Excused: violated only after an a
     expect(page).toContain(
       '<td class="inside"><details><summary>violated in 2 of 5 runs</summary><div>Two hold it.<code>tidelock lab replay t2</code>',
     );
-    expect(page).toContain('<td class="kept">held</td>');
+    expect(page).toContain('<td class="kept">kept</td>');
   });
 });
 

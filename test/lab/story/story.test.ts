@@ -71,7 +71,7 @@ describe('a story', () => {
     const broken = [{ assumption: 'pauseUs', atUs: 1, untilUs: 2, sentence: 'a stood still.' }] as const;
     if (violation === undefined) throw new Error('the example is broken');
     expect(explainViolation({ ...violation, verdict: 'outside', broken })).toMatch(
-      /An assumption was broken first \(pauseUs\): a stood still\.$/,
+      /An assumption was broken first \(pauses\): a stood still\.$/,
     );
   });
 
