@@ -1,0 +1,47 @@
+/** The lock in docs/lab.md fails and passes the suite exactly as the page says. */
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, it, onTestFinished } from 'vitest';
+import { CHECKERS } from '../../src/lab/check/judge.ts';
+import { LINEARIZABLE } from '../../src/lab/check/linear/linearizable.ts';
+import { GuaranteeViolation, lockSafetySuite } from '../../src/lab.ts';
+
+const PAGE = readFileSync(new URL('../../docs/lab.md', import.meta.url), 'utf8');
+const [LOCK = '', TEST = '', FIX = ''] = [...PAGE.matchAll(/^```js\n(.*?)^```/gms)].map(([, code]) => code);
+
+/** Runs the page's test file against a lock, and returns the guarantees that it violates. */
+async function violationsOf(lock: string): Promise<readonly string[]> {
+  const directory = mkdtempSync(join(tmpdir(), 'tidelock-guide-'));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
+  writeFileSync(join(directory, 'my-lock.mjs'), lock);
+  const suite: typeof lockSafetySuite = (adapter, options) =>
+    lockSafetySuite(adapter, { ...options, directory, seeds: 10, seconds: 100, shrinkRuns: 0 });
+  const tests: (() => Promise<void>)[] = [];
+  new Function('lockSafetySuite', 'describe', 'it', TEST.replace(/^import .*/gm, ''))(
+    suite,
+    (_: string, body: () => void) => body(),
+    (_: string, body: () => Promise<void>) => tests.push(body),
+  );
+  expect(tests).toHaveLength(CHECKERS.length + 1);
+  const violated: string[] = [];
+  for (const test of tests)
+    await test().catch((error: unknown) => {
+      if (!(error instanceof GuaranteeViolation)) throw error;
+      violated.push(error.promise);
+    });
+  return violated;
+}
+
+it('finds the bug in the first version of the lock', async () => {
+  expect(await violationsOf(LOCK)).toContain('deadline');
+});
+
+it('passes the lock once the fix is applied', async () => {
+  expect(await violationsOf(LOCK.replace(/^.*redis\.set.*\n.*\n/m, () => FIX))).toEqual([]);
+});
+
+it('lists every guarantee in the words of the reports', () => {
+  for (const { promise, about } of [...CHECKERS, { promise: 'linearizable', about: LINEARIZABLE }])
+    expect(PAGE).toContain(`| \`${promise}\` | ${about} |`);
+});
