@@ -173,7 +173,7 @@ describe('tidelock lab list', () => {
     const { code, stdout } = await tidelock.run(['lab', 'list']);
     expect(code).toBe(0);
     expect(stdout).toMatch(/tidelock +ours\n +redlock@4 +4\.2\.0\n/);
-    expect(stdout).toMatch(/pause, suspend, kill.*clock-rate, clock-step, amnesia.*exclusion +No two/s);
+    expect(stdout).toMatch(/pause, suspend, kill.*clock-rate, clock-step, amnesia.*exclusion +Two clients never/s);
   });
 });
 

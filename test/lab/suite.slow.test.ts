@@ -148,7 +148,7 @@ describe('the suite', () => {
 });`;
     testWith(failing, (file) => {
       const printed = run(file);
-      const story = /! Client \d is granted resource \d.*two holders.*/.exec(printed)?.[0];
+      const story = /! Client \d acquires resource \d.*two holders.*/.exec(printed)?.[0];
       const command = /To reproduce: (TIDELOCK_REPLAY=.*)/.exec(printed)?.[1] ?? '';
       expect(command).toContain(basename(file));
       const repeated = spawnSync(command, {
