@@ -50,7 +50,8 @@ function kindOf(value: unknown): string {
 function advice(name: string, known: readonly string[], aliases: Readonly<Record<string, string>>): string {
   const isAlias = Object.hasOwn(aliases, name);
   const meant = isAlias ? name : nearestName(name, [...known, ...Object.keys(aliases)]);
-  if (meant === undefined) return known.length === 0 ? 'it takes none' : `it takes ${known.join(', ')}`;
+  if (meant === undefined)
+    return known.length === 0 ? 'it accepts no options' : `valid options are ${known.join(', ')}`;
   const ours = known.includes(meant) ? meant : (aliases[meant] as string);
   return known.includes(ours) ? `did you mean '${ours}'?` : ours;
 }

@@ -1,18 +1,18 @@
 /** Short descriptions of operating system errors, for messages that show no error code or stack trace. */
 
 const REASONS: Readonly<Record<string, string>> = {
-  ENOENT: 'there is no such file',
+  ENOENT: 'no such file or directory',
   EACCES: 'permission denied',
-  EEXIST: 'a file is where a folder should be',
+  EEXIST: 'a file with that name already exists',
   EISDIR: 'it is a directory',
-  ENOTDIR: 'a file is where a folder should be',
-  EADDRINUSE: 'the address is taken (another server may be running)',
-  EADDRNOTAVAIL: 'this machine has no such address',
-  ECONNREFUSED: 'nothing listens there',
-  ECONNRESET: 'the connection was reset',
-  ENOTFOUND: 'there is no such host',
-  ENOSPC: 'no space is left',
-  ETIMEDOUT: 'no answer came in time',
+  ENOTDIR: 'part of the path is not a directory',
+  EADDRINUSE: 'address already in use (another server may be running)',
+  EADDRNOTAVAIL: 'address not available on this machine',
+  ECONNREFUSED: 'connection refused (is the server running?)',
+  ECONNRESET: 'connection reset',
+  ENOTFOUND: 'host not found',
+  ENOSPC: 'no space left on device',
+  ETIMEDOUT: 'timed out',
 };
 
 /** Describes an error in a few words. Falls back to its own message if its code isn't listed above. */

@@ -183,7 +183,8 @@ export class ManualWorld implements World {
 
   /** Moves all clocks forward by `ms`, firing the timers that become due in chronological order. */
   advance(ms: number): void {
-    if (!(ms >= 0)) throw new RangeError(`advance needs a number of milliseconds from 0 up, got ${ms}`);
+    if (!(ms >= 0))
+      throw new RangeError(`advance() requires a non-negative number of milliseconds, got ${ms}`);
     const untilMs = this.#nowMs + ms;
     for (let next = this.#nextDue(untilMs); next !== undefined; next = this.#nextDue(untilMs)) {
       this.#timers = this.#timers.filter((t) => t !== next);

@@ -36,7 +36,8 @@ const pfadd = command(
   {
     ...row,
     name: 'pfadd',
-    summary: 'Adds elements to a HyperLogLog, which counts different ones in 12 KB at most.',
+    summary:
+      'Adds elements to a HyperLogLog, which estimates the number of distinct elements in at most 12 KB.',
     complexity: 'O(1) for each element.',
     flags: 'write denyoom fast',
     acl: 'write hyperloglog fast',
@@ -99,8 +100,8 @@ const pfcount = command(
   {
     ...row,
     name: 'pfcount',
-    summary: 'Returns how many different elements one or several HyperLogLogs have seen, within about 1 %.',
-    complexity: 'O(1) for one key whose count is still known, else O(N) for N keys, with a large constant.',
+    summary: 'Estimates the number of distinct elements in one or more HyperLogLogs, to within about 1%.',
+    complexity: 'O(1) for one key with a cached count, otherwise O(N) for N keys, with a large constant.',
     flags: 'readonly may_replicate',
     acl: 'read hyperloglog slow',
     keys: [
@@ -139,7 +140,7 @@ const pfmerge = command(
   {
     ...row,
     name: 'pfmerge',
-    summary: 'Makes a HyperLogLog that has seen what several others have.',
+    summary: 'Merges several HyperLogLogs into one.',
     complexity: 'O(N) for N keys, with a large constant.',
     flags: 'write denyoom',
     acl: 'write hyperloglog slow',

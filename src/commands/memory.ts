@@ -28,8 +28,8 @@ const usage = command(
   {
     ...row,
     name: 'usage',
-    summary: 'Estimates how many bytes a key takes with its value.',
-    complexity: 'O(N), N being the number of samples',
+    summary: 'Estimates how many bytes a key and its value use.',
+    complexity: 'O(N) where N is the number of samples',
     arity: -3,
     flags: 'readonly',
     acl: 'read slow',
@@ -61,7 +61,7 @@ const stats = command(
   {
     ...row,
     name: 'stats',
-    summary: 'Returns what memory is used for.',
+    summary: 'Returns a breakdown of memory usage.',
     tips: ['nondeterministic_output', 'request_policy:all_shards', 'response_policy:special'],
   },
   ({ server }) => statistics(server),
@@ -71,7 +71,7 @@ const doctor = command(
   {
     ...row,
     name: 'doctor',
-    summary: 'Looks for problems with memory and says what helps.',
+    summary: 'Reports memory problems and suggests fixes.',
     tips: ['nondeterministic_output', 'request_policy:all_shards', 'response_policy:special'],
   },
   ({ server }) => new Verbatim(bytes(diagnosis(server))),
@@ -81,7 +81,7 @@ const mallocStats = command(
   {
     ...row,
     name: 'malloc-stats',
-    summary: "Returns the sizes of the spaces of V8's heap.",
+    summary: 'Returns the size of each V8 heap space.',
     tips: ['nondeterministic_output', 'request_policy:all_shards', 'response_policy:special'],
   },
   () => new Verbatim(bytes(heapReport())),
@@ -91,7 +91,7 @@ const purge = command(
   {
     ...row,
     name: 'purge',
-    summary: 'Makes V8 collect all garbage, which takes up to a second for each GB.',
+    summary: 'Forces a full garbage collection, which takes up to a second per GB.',
     tips: ['request_policy:all_shards', 'response_policy:all_succeeded'],
   },
   (): Reply => {
@@ -102,22 +102,22 @@ const purge = command(
 
 const help = helpCommand('MEMORY', { group: 'server', acl: 'slow', since: '4.0.0' }, [
   'DOCTOR',
-  '    Look for problems with memory.',
+  '    Report memory problems.',
   'MALLOC-STATS',
-  "    Show the sizes of the spaces of V8's heap.",
+  '    Show the size of each V8 heap space.',
   'PURGE',
-  '    Collect all garbage.',
+  '    Force a full garbage collection.',
   'STATS',
-  '    Show what memory is used for.',
+  '    Show a breakdown of memory usage.',
   'USAGE <key> [SAMPLES <count>]',
-  '    Estimate the size of a key, by up to <count> elements of its value (0: all).',
+  '    Estimate the size of a key by sampling up to <count> elements (0 samples all of them).',
 ]);
 
 export const memoryCommands: readonly Command[] = [
   container({
     ...row,
     name: 'memory',
-    summary: 'Returns how memory is used.',
+    summary: 'Reports on memory usage.',
     complexity: 'Depends on the subcommand',
     arity: -2,
     syntax: '',

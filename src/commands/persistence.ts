@@ -34,8 +34,8 @@ const save = command(
   {
     ...row,
     name: 'save',
-    summary: 'Writes a snapshot of the data to a file; other commands wait.',
-    complexity: 'O(n), n being the number of keys',
+    summary: 'Writes an RDB snapshot, blocking other commands until it is done.',
+    complexity: 'O(n) where n is the number of keys',
     arity: 1,
     flags: 'admin noscript no_async_loading no_multi',
     syntax: '',
@@ -50,7 +50,7 @@ const bgsave = command(
   {
     ...row,
     name: 'bgsave',
-    summary: 'Writes a snapshot of the data to a file, while commands go on.',
+    summary: 'Writes an RDB snapshot in the background.',
     complexity: 'O(1)',
     arity: -1,
     flags: 'admin noscript no_async_loading',
@@ -74,7 +74,7 @@ const bgrewriteaof = command(
   {
     ...row,
     name: 'bgrewriteaof',
-    summary: 'Writes the append-only log anew, as short as can be, while commands go on.',
+    summary: 'Rewrites the AOF in the background to make it smaller.',
     complexity: 'O(1)',
     arity: 1,
     flags: 'admin noscript no_async_loading',
@@ -90,7 +90,7 @@ const lastsave = command(
   {
     ...row,
     name: 'lastsave',
-    summary: 'Returns when the last snapshot was written, in seconds since the epoch.',
+    summary: 'Returns the time of the last snapshot, in Unix seconds.',
     complexity: 'O(1)',
     arity: 1,
     flags: 'loading stale fast',

@@ -39,7 +39,7 @@ const sort = command(
   {
     ...row,
     name: 'sort',
-    summary: 'Returns or stores the elements of a list, set or sorted set in order.',
+    summary: 'Sorts a list, set or sorted set, and returns or stores the result.',
     since: '1.0.0',
     flags: 'write denyoom movablekeys',
     acl: 'write set sortedset list slow dangerous',
@@ -54,7 +54,7 @@ const sortRo = command(
   {
     ...row,
     name: 'sort_ro',
-    summary: 'Returns the elements of a list, set or sorted set in order.',
+    summary: 'Sorts a list, set or sorted set, and returns the result.',
     since: '7.0.0',
     flags: 'readonly movablekeys',
     acl: 'read set sortedset list slow dangerous',

@@ -38,7 +38,7 @@ const multi = command(
   {
     ...row,
     name: 'multi',
-    summary: 'Starts a transaction: what follows is queued until EXEC.',
+    summary: 'Starts a transaction. The commands that follow are queued until EXEC.',
     since: '1.2.0',
     complexity: 'O(1)',
     arity: 1,
@@ -56,9 +56,9 @@ const exec: Command = command(
   {
     ...row,
     name: 'exec',
-    summary: 'Runs the queued commands as one unit.',
+    summary: 'Runs the queued commands atomically.',
     since: '1.2.0',
-    complexity: 'The sum of the queued commands',
+    complexity: 'The total cost of the queued commands',
     arity: 1,
     flags: 'noscript loading stale skip_slowlog',
     acl: 'slow transaction',
@@ -87,9 +87,9 @@ const discard = command(
   {
     ...row,
     name: 'discard',
-    summary: 'Drops the queued commands and ends the transaction.',
+    summary: 'Discards the queued commands and ends the transaction.',
     since: '2.0.0',
-    complexity: 'O(n), n being the number of queued commands',
+    complexity: 'O(n) where n is the number of queued commands',
     arity: 1,
     syntax: '',
   },

@@ -360,7 +360,7 @@ export class Database {
    * active at a time, so end it when you are done.
    */
   startWalk(visit: KeyVisitor): KeyWalk {
-    if (this.#walk !== undefined) throw new Error('a walk over this database is not over');
+    if (this.#walk !== undefined) throw new Error('another walk over this database is still in progress');
     return (this.#walk = new KeyWalk(this, visit));
   }
 

@@ -26,7 +26,7 @@ const DEPTH_LIMIT = 1024;
 const LINE_LIMIT = 1024 * 1024;
 
 /**
- * Thrown for input that isn't valid RESP; `message` describes what was found. The connection is unusable afterwards.
+ * Thrown for input that isn't valid RESP; `message` says what was wrong. The connection is unusable afterwards.
  */
 export class ReplyFormatError extends Error {
   override readonly name = 'ReplyFormatError';
@@ -78,7 +78,7 @@ export class ReplyDecoder {
       if (isFrame(current)) {
         if (current.left > 0) {
           if (this.#open.length >= DEPTH_LIMIT)
-            throw new ReplyFormatError(`a reply deeper than ${DEPTH_LIMIT}`);
+            throw new ReplyFormatError(`the reply is nested more than ${DEPTH_LIMIT} levels deep`);
           this.#open.push(current);
           return undefined;
         }
@@ -100,7 +100,7 @@ export class ReplyDecoder {
     const lineEnd = length === 0 ? -1 : buffer.indexOf(13, this.#at);
     if (lineEnd < 0 || lineEnd + 1 >= length) {
       if (length - this.#at > LINE_LIMIT)
-        throw new ReplyFormatError(`a line longer than ${LINE_LIMIT} bytes`);
+        throw new ReplyFormatError(`the reply has a line longer than ${LINE_LIMIT} bytes`);
       return undefined;
     }
     const type = String.fromCharCode(buffer[this.#at] as number);
@@ -117,7 +117,8 @@ export class ReplyDecoder {
       this.#at = start;
       return null;
     }
-    if (size > MAX_STRING_BYTES) throw new ReplyFormatError(`a string of ${size} bytes`);
+    if (size > MAX_STRING_BYTES)
+      throw new ReplyFormatError(`the reply has a string that is too long (${size} bytes)`);
     if (end > this.#input.length) return undefined;
     const text = textAt(this.#input.bytes, start, size);
     this.#at = end;
@@ -165,19 +166,19 @@ function scalarOf(type: string, line: ByteString): Reply {
     case '(':
       return new BigNumber(line);
     default:
-      throw new ReplyFormatError(`not a reply: ${JSON.stringify(type + line.slice(0, 80))}`);
+      throw new ReplyFormatError(`invalid RESP reply: ${JSON.stringify(type + line.slice(0, 80))}`);
   }
 }
 
 function countOf(type: string, line: string): number {
   if (!/^(-1|\d{1,15})$/.test(line))
-    throw new ReplyFormatError(`not a length: ${JSON.stringify(type + line.slice(0, 80))}`);
+    throw new ReplyFormatError(`invalid length in reply: ${JSON.stringify(type + line.slice(0, 80))}`);
   return Number(line);
 }
 
 function integerOf(line: string): number | bigint {
   if (!/^[+-]?\d+$/.test(line))
-    throw new ReplyFormatError(`not an integer: ${JSON.stringify(line.slice(0, 80))}`);
+    throw new ReplyFormatError(`invalid integer in reply: ${JSON.stringify(line.slice(0, 80))}`);
   const value = Number(line);
   return Number.isSafeInteger(value) ? value : BigInt(line.replace('+', ''));
 }
@@ -188,6 +189,6 @@ function doubleOf(line: string): number {
   if (/^-?nan$/i.test(line)) return Number.NaN;
   const value = Number(line);
   if (line === '' || Number.isNaN(value))
-    throw new ReplyFormatError(`not a double: ${JSON.stringify(line.slice(0, 80))}`);
+    throw new ReplyFormatError(`invalid double in reply: ${JSON.stringify(line.slice(0, 80))}`);
   return value;
 }

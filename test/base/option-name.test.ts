@@ -31,8 +31,11 @@ describe('the names of options', () => {
     [{ retryCont: 1 }, "TypeError: Thing has no option 'retryCont': did you mean 'waitMs'?"],
     [{ waitMss: 1 }, "TypeError: Thing has no option 'waitMss': did you mean 'waitMs'?"],
     [{ maxmemory: 1 }, "TypeError: Thing has no option 'maxmemory': set it with CONFIG SET maxmemory"],
-    [{ port: 1 }, `TypeError: Thing has no option 'port': it takes ${NAMES.join(', ')}`],
-    [{ constructor: 1 }, `TypeError: Thing has no option 'constructor': it takes ${NAMES.join(', ')}`],
+    [{ port: 1 }, `TypeError: Thing has no option 'port': valid options are ${NAMES.join(', ')}`],
+    [
+      { constructor: 1 },
+      `TypeError: Thing has no option 'constructor': valid options are ${NAMES.join(', ')}`,
+    ],
     [null, 'TypeError: Thing takes an object of options, not null'],
     [6379, 'TypeError: Thing takes an object of options, not 6379'],
     ['ttlMs', 'TypeError: Thing takes an object of options, not a string'],

@@ -121,12 +121,16 @@ describe('tidelock eval', () => {
   });
 
   it.concurrent.each([
-    ['a file that is not there', ['/none.lua'], 'cannot read the script /none.lua: there is no such file\n'],
+    [
+      'a file that is not there',
+      ['/none.lua'],
+      'cannot read the script /none.lua: no such file or directory\n',
+    ],
     ['a folder', [folder], `cannot read the script ${folder}: it is a directory\n`],
     [
       'a server that is not there',
       ['--url', `redis://${deserted}`, echo],
-      `cannot connect to ${deserted}: nothing listens there\n`,
+      `cannot connect to ${deserted}: connection refused (is the server running?)\n`,
     ],
     [
       'a URL of something else',

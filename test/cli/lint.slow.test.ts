@@ -125,7 +125,7 @@ ${at('parts/main.lua')}:3:24 error unknown global 'missing' (unknown-global)
     ]);
     expect(
       stderr,
-    ).toBe(`cannot read the script ${at('partly/none.lua')}: there is no such file (included from ${at('partly/b.lua')}:2)
+    ).toBe(`cannot read the script ${at('partly/none.lua')}: no such file or directory (included from ${at('partly/b.lua')}:2)
 1 file: 1 error, 0 warnings
 `);
   });

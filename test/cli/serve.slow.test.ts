@@ -109,7 +109,7 @@ describe('tidelock serve', () => {
   it.concurrent.each([
     [['--maxclient', '9'], /^error: unknown option '--maxclient'\n\(Did you mean --maxclients\?\)\n/],
     [['--maxclients', 'many'], /^--maxclients many: argument couldn't be parsed into an integer\n$/],
-    [['--import-mode', 'yes'], /^--import-mode yes: this server has no other value for it than 'no'\n$/],
+    [['--import-mode', 'yes'], /^--import-mode yes: only the value 'no' is supported\n$/],
   ])('refuses %j with what to do instead', async (args, text) => {
     const { code, stdout, stderr } = await tidelock.run(['serve', '--port', '0', ...args]);
     expect([code, stdout, stderr]).toEqual([1, '', expect.stringMatching(text)]);
@@ -124,12 +124,12 @@ describe('tidelock serve', () => {
     expect(taken).toEqual({
       code: 1,
       stdout: '',
-      stderr: `cannot listen on 127.0.0.1:${port}: the address is taken (another server may be running)\n`,
+      stderr: `cannot listen on 127.0.0.1:${port}: address already in use (another server may be running)\n`,
     });
     expect(foreign).toEqual({
       code: 1,
       stdout: '',
-      stderr: 'cannot listen on 192.0.2.1:0: this machine has no such address\n',
+      stderr: 'cannot listen on 192.0.2.1:0: address not available on this machine\n',
     });
   });
 });

@@ -111,17 +111,17 @@ describe('an engine with an option that it does not have', () => {
   it.each(['SUBSCRIBE', 'PSUBSCRIBE', 'SSUBSCRIBE'])('%s is left to clients, who can be told', (name) => {
     const engine = new Engine();
     expect(() => engine.call(name, 'news')).toThrow(
-      `${name} isn't allowed for a DENY BLOCKING client: a call in`,
+      `${name} isn't allowed for a DENY BLOCKING client: a synchronous call`,
     );
     expect(engine.call('PUBLISH', 'news', 'x')).toBe(0);
   });
 
   it('fork and snapshot take none', () => {
     expect(said('fork', { clock: 'manual' })).toBe(
-      "TypeError: engine.fork has no option 'clock': it takes none",
+      "TypeError: engine.fork has no option 'clock': it accepts no options",
     );
     expect(said('snapshot', { dir: 'x' })).toBe(
-      "TypeError: engine.snapshot has no option 'dir': it takes none",
+      "TypeError: engine.snapshot has no option 'dir': it accepts no options",
     );
   });
 

@@ -135,5 +135,5 @@ export function unseenBytes(): number {
 /** Call this before a single large allocation. @throws RangeError if the heap doesn't have enough space */
 export function checkHeapRoom(bytes: number): void {
   if (bytes > LIGHT_BYTES && heapRoomBytes(bytes) < bytes)
-    throw new RangeError('not enough room in the heap');
+    throw new RangeError('not enough free heap memory');
 }

@@ -13,7 +13,7 @@ const NOT_SAVED = new ErrorReply(
 );
 
 export const load = command(
-  { ...adminRow, name: 'load', summary: 'Reads the users from the ACL file again.', arity: 2, syntax: '' },
+  { ...adminRow, name: 'load', summary: 'Reloads the users from the ACL file.', arity: 2, syntax: '' },
   (ctx) => {
     const { files, users, clients } = ctx.server;
     const { sessions } = clients;
@@ -34,7 +34,7 @@ export const save = command(
     try {
       server.files.saveUsers();
     } catch (error) {
-      server.log.write('warning', `The users could not be saved: ${(error as Error).message}`);
+      server.log.write('warning', `Could not save the ACL file: ${(error as Error).message}`);
       throw NOT_SAVED;
     }
     return OK;

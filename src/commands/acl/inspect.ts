@@ -19,7 +19,13 @@ const BITS_OUT_OF_RANGE = new ErrorReply(
 const SHOWN_ENTRIES = 10;
 
 export const whoami = command(
-  { ...openRow, name: 'whoami', summary: 'Returns the user of this connection.', arity: 2, syntax: '' },
+  {
+    ...openRow,
+    name: 'whoami',
+    summary: 'Returns the user that this connection is authenticated as.',
+    arity: 2,
+    syntax: '',
+  },
   ({ session }) => session.userName,
 );
 
@@ -27,7 +33,7 @@ export const cat = command(
   {
     ...openRow,
     name: 'cat',
-    summary: 'Returns the categories of commands, or the commands of one.',
+    summary: 'Returns the command categories, or the commands in one category.',
     arity: -2,
     syntax: '[categoryname]',
   },
@@ -45,7 +51,7 @@ export const genpass = command(
   {
     ...openRow,
     name: 'genpass',
-    summary: 'Returns a password that nobody can guess.',
+    summary: 'Generates a secure random password.',
     arity: -2,
     syntax: '[bits]',
   },
@@ -62,7 +68,7 @@ export const log = command(
   {
     ...adminRow,
     name: 'log',
-    summary: 'Returns what was denied of late, or forgets it.',
+    summary: 'Returns recently denied requests, or clears that log.',
     arity: -2,
     syntax: '[operation(count|RESET)]',
   },
@@ -118,7 +124,7 @@ export const dryrun = command(
   {
     ...adminRow,
     name: 'dryrun',
-    summary: 'Says whether a user may run a command, without running it.',
+    summary: 'Checks whether a user may run a command, without running it.',
     since: '7.0.0',
     arity: -4,
     syntax: 'username command [arg ...]',

@@ -5,7 +5,7 @@ import type { CommandSpec } from '../../core/command/command.ts';
 export const adminRow = {
   group: 'server',
   since: '6.0.0',
-  complexity: 'O(n), n being the number of users or rules.',
+  complexity: 'O(n) where n is the number of users or rules.',
   flags: 'admin noscript loading stale',
   acl: 'admin slow dangerous',
 } as const satisfies Partial<CommandSpec>;

@@ -17,12 +17,12 @@ export const setuser = command(
   {
     ...adminRow,
     name: 'setuser',
-    summary: 'Makes a user, or changes what one may do.',
+    summary: 'Creates a user or changes its permissions.',
     arity: -3,
     syntax: 'username [rule ...]',
     history: [
-      '6.2.0 Patterns of channels.',
-      '7.0.0 Selectors, and separate rights to read and to write keys.',
+      '6.2.0 Added channel patterns.',
+      '7.0.0 Added selectors, and separate read and write permissions for keys.',
     ],
     secretsIn: (argv) => positionsFrom(2, argv),
   },
@@ -119,12 +119,12 @@ export const getuser = command(
   {
     ...adminRow,
     name: 'getuser',
-    summary: 'Returns what a user may do.',
+    summary: 'Returns the permissions of a user.',
     arity: 3,
     syntax: 'username',
     history: [
-      '6.2.0 Patterns of channels.',
-      '7.0.0 Selectors; patterns of keys and channels are shown as rules, no longer as lists.',
+      '6.2.0 Added channel patterns.',
+      '7.0.0 Added selectors. Key and channel patterns are returned as rules instead of lists.',
     ],
   },
   ({ server }, argv) => {
@@ -157,7 +157,7 @@ function selectorReply(selector: Selector): Reply[] {
 }
 
 export const list = command(
-  { ...adminRow, name: 'list', summary: 'Returns all users as rules.', arity: 2, syntax: '' },
+  { ...adminRow, name: 'list', summary: 'Returns all users in ACL rule format.', arity: 2, syntax: '' },
   ({ server }) => server.users.all.map((user) => bytes(`user ${user.name} ${user.describe()}`)),
 );
 

@@ -62,7 +62,7 @@ function newArguments(all: readonly Argument[], release: Release | undefined): r
     }
   };
   collect(all, undefined);
-  return [...found].map(([since, names]) => `${since} It takes ${names.join(', ')}.`);
+  return [...found].map(([since, names]) => `${since} Added ${names.join(', ')}.`);
 }
 
 function knownOf(args: readonly Argument[], release: Release | undefined): readonly Argument[] {

@@ -28,7 +28,7 @@ const INVALID_ARGUMENTS = new ErrorReply('ERR Invalid arguments specified for co
 const row = {
   group: 'server',
   since: '2.8.13',
-  complexity: 'O(n), n being the number of commands',
+  complexity: 'O(n) where n is the number of commands',
   flags: 'loading stale',
   acl: 'slow connection',
 } as const satisfies Partial<CommandSpec>;
@@ -47,11 +47,11 @@ const info = command(
   {
     ...row,
     name: 'info',
-    summary: 'Returns the rows of commands.',
+    summary: 'Returns the arity, flags and key positions of commands.',
     arity: -2,
     tips: UNORDERED,
     syntax: '[command-name ...]',
-    history: ['7.0.0 Without names it tells of all commands.'],
+    history: ['7.0.0 Describes all commands if no names are given.'],
   },
   ({ server }, argv) => {
     if (argv.length === 2) return allRows(server);
@@ -169,7 +169,7 @@ const getkeys = command(
   {
     ...row,
     name: 'getkeys',
-    summary: 'Returns the keys that a request names.',
+    summary: 'Returns the key arguments of a command.',
     arity: -4,
     syntax: '',
   },
@@ -180,7 +180,7 @@ const getkeysandflags = command(
   {
     ...row,
     name: 'getkeysandflags',
-    summary: 'Returns the keys that a request names, and what it does with them.',
+    summary: 'Returns the key arguments of a command, and how it accesses each one.',
     since: '7.0.0',
     arity: -4,
     syntax: '',
@@ -191,19 +191,19 @@ const getkeysandflags = command(
 
 const help = helpCommand('COMMAND', { group: 'server', acl: 'slow connection', since: '5.0.0' }, [
   '(no subcommand)',
-  '    Return the rows of all commands.',
+  '    Return the details of all commands.',
   'COUNT',
   '    Count the commands.',
   'LIST [FILTERBY (MODULE <name>|ACLCAT <category>|PATTERN <pattern>)]',
   '    List the names of commands.',
   'INFO [<command-name> ...]',
-  '    Return the rows of some commands, or of all.',
+  '    Return the details of the given commands (all by default).',
   'DOCS [<command-name> ...]',
-  '    Return the documentation of some commands, or of all.',
+  '    Return the documentation of the given commands (all by default).',
   'GETKEYS <full-command>',
-  '    Return the keys that a request names.',
+  '    Return the key arguments of a command.',
   'GETKEYSANDFLAGS <full-command>',
-  '    Return the keys that a request names, and what it does with them.',
+  '    Return the key arguments of a command, and how it accesses each one.',
 ]);
 
 export const commandCommand = container(

@@ -27,7 +27,7 @@ import { canMove, type Moves, movePorts, movesOf } from './move-ports.ts';
 const NO_CONFIG_FILE = new ErrorReply('ERR The server is running without a config file');
 
 const CANNOT_WAIT = new ErrorReply(
-  'ERR CONFIG SET waits until the server listens there: it needs a client, and cannot be called by scripts or synchronously',
+  'ERR CONFIG SET must wait for the server to listen on the new address, so it cannot run in a script or a synchronous call. Send it from a client.',
 );
 
 /** Parameters that contain credentials, which MONITOR and the slow log redact. */
@@ -38,7 +38,7 @@ type Assignments = ReadonlyMap<Parameter, Value>;
 const row = {
   group: 'server',
   since: '2.0.0',
-  complexity: 'O(n), n being the number of parameters',
+  complexity: 'O(n) where n is the number of parameters',
   flags: 'admin noscript loading stale',
   acl: 'admin slow dangerous',
 } as const satisfies Partial<CommandSpec>;
@@ -47,10 +47,10 @@ const get = command(
   {
     ...row,
     name: 'get',
-    summary: 'Returns the parameters that match.',
+    summary: 'Returns the configuration parameters that match a pattern.',
     arity: -3,
     syntax: 'parameter(parameter) ...',
-    history: ['7.0.0 It takes several patterns.'],
+    history: ['7.0.0 Accepts multiple patterns.'],
   },
   ({ server }, argv) => {
     const found = new Map<string, ByteString>();
@@ -77,11 +77,11 @@ const set = command(
   {
     ...row,
     name: 'set',
-    summary: 'Changes parameters, all or none.',
+    summary: 'Sets configuration parameters atomically.',
     arity: -4,
     tips: ['request_policy:all_nodes', 'response_policy:all_succeeded'],
     syntax: 'parameter_value(parameter value) ...',
-    history: ['7.0.0 It takes several parameters.'],
+    history: ['7.0.0 Accepts multiple parameters.'],
     secretsIn: (argv) => argv.flatMap((word, i) => (SECRET.test(word) && i % 2 === 0 ? [i + 1] : [])),
   },
   (ctx, argv) => {
@@ -185,7 +185,7 @@ function applyCertificates(server: Server, assignments: Assignments): void {
     server.files.applyCertificates();
   } catch (error) {
     Object.assign(config, before);
-    server.log.write('warning', `The TLS configuration cannot be changed: ${(error as Error).message}`);
+    server.log.write('warning', `Could not apply the TLS configuration: ${(error as Error).message}`);
     throw failure(bytes(first[0].name), 'Unable to update TLS configuration. Check server logs.');
   }
 }
@@ -198,7 +198,7 @@ const resetstat = command(
   {
     ...row,
     name: 'resetstat',
-    summary: 'Sets the counters of INFO to zero.',
+    summary: 'Resets the statistics that INFO reports.',
     complexity: 'O(1)',
     arity: 2,
     syntax: '',
@@ -231,11 +231,11 @@ const rewrite = command(
 
 const help = helpCommand('CONFIG', { group: 'server', acl: 'slow', since: '5.0.0' }, [
   'GET <pattern>',
-  '    Show the parameters that match.',
+  '    Show the parameters that match a pattern.',
   'SET <directive> <value>',
-  '    Change parameters, all or none.',
+  '    Set parameters atomically.',
   'RESETSTAT',
-  '    Set the counters of INFO to zero.',
+  '    Reset the statistics that INFO reports.',
   'REWRITE',
   '    Write the parameters to the configuration file.',
 ]);
@@ -243,7 +243,7 @@ const help = helpCommand('CONFIG', { group: 'server', acl: 'slow', since: '5.0.0
 export const config = container({
   ...row,
   name: 'config',
-  summary: 'Reads and changes parameters.',
+  summary: 'Reads and changes the server configuration.',
   complexity: 'Depends on the subcommand',
   arity: -2,
   flags: '',

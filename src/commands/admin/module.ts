@@ -29,7 +29,7 @@ const list = command(
   {
     ...row,
     name: 'list',
-    summary: 'Lists the modules that are part of the server.',
+    summary: 'Lists the built-in modules.',
     flags: 'admin noscript',
     arity: 2,
     tips: ['nondeterministic_output_order'],
@@ -40,13 +40,13 @@ const list = command(
 
 const help = helpCommand('MODULE', { group: 'server', acl: 'slow', since: '5.0.0' }, [
   'LIST',
-  '    List the modules that are part of the server. No others can be loaded.',
+  '    List the built-in modules. No others can be loaded.',
 ]);
 
 export const moduleCommand = container({
   ...row,
   name: 'module',
-  summary: 'Tells which modules are part of the server.',
+  summary: 'Shows the built-in modules.',
   arity: -2,
   flags: '',
   acl: 'slow',

@@ -37,9 +37,9 @@ export const shutdown = command(
   {
     group: 'server',
     name: 'shutdown',
-    summary: 'Closes the server and all its connections, without a reply.',
+    summary: 'Shuts down the server and closes all connections, without replying.',
     since: '1.0.0',
-    complexity: 'O(n), n being the number of connections',
+    complexity: 'O(n) where n is the number of connections',
     arity: -1,
     flags: 'admin noscript loading stale no_multi allow_busy',
     acl: 'admin slow dangerous',

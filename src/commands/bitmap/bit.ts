@@ -15,7 +15,7 @@ export const setbit = command(
   {
     ...row,
     name: 'setbit',
-    summary: 'Sets or clears one bit of a string value, which grows to reach it; returns what it was.',
+    summary: 'Sets or clears one bit of a string, growing the string if necessary, and returns the old bit.',
     arity: 4,
     flags: 'write denyoom',
     acl: 'write bitmap slow',
@@ -46,7 +46,7 @@ export const getbit = command(
   {
     ...row,
     name: 'getbit',
-    summary: 'Returns one bit of a string value, 0 beyond its end.',
+    summary: 'Returns one bit of a string, or 0 if the offset is past its end.',
     arity: 3,
     flags: 'readonly fast',
     acl: 'read bitmap fast',

@@ -39,7 +39,7 @@ export const bitfield = command(
   {
     ...row,
     name: 'bitfield',
-    summary: 'Reads, sets and adds to integers of any width inside a string value.',
+    summary: 'Reads, sets and increments integers of any width inside a string value.',
     since: '3.2.0',
     flags: 'write denyoom',
     acl: 'write bitmap slow',

@@ -44,9 +44,9 @@ export const bitop = command(
   {
     name: 'bitop',
     group: 'bitmap',
-    summary: 'Stores the AND, OR, XOR or NOT of string values, bit by bit, and returns its length.',
+    summary: 'Stores the bitwise AND, OR, XOR or NOT of strings, and returns the length of the result.',
     since: '2.6.0',
-    complexity: 'O(N), N being the length of the values together',
+    complexity: 'O(N) where N is the total length of the strings',
     arity: -4,
     flags: 'write denyoom',
     acl: 'write bitmap slow',

@@ -14,7 +14,7 @@ const NOT_BIT = new ErrorReply('ERR The bit argument must be 1 or 0.');
 
 const row = {
   group: 'bitmap',
-  complexity: 'O(N), N being the length of the part that is looked at',
+  complexity: 'O(N) where N is the length of the range examined',
   flags: 'readonly',
   acl: 'read bitmap slow',
   keys: [keyAt(1, 'RO ACCESS')],
@@ -24,7 +24,7 @@ export const bitcount = command(
   {
     ...row,
     name: 'bitcount',
-    summary: 'Counts the bits that are set in a string value, or in a part of it.',
+    summary: 'Counts the bits that are set in a string, or in a range of it.',
     since: '2.6.0',
     arity: -2,
     syntax: 'key [index(start end [index_unit(BYTE|BIT) +7.0.0])]',
@@ -69,7 +69,7 @@ export const bitpos = command(
   {
     ...row,
     name: 'bitpos',
-    summary: 'Finds the first bit that is set or clear in a string value, or in a part of it.',
+    summary: 'Finds the first bit that is set or clear in a string, or in a range of it.',
     since: '2.8.7',
     arity: -3,
     syntax: 'key bit [index(start [end_index(end [index_unit(BYTE|BIT) +7.0.0])])]',

@@ -9,8 +9,8 @@ const admin = { ...row, flags: 'admin stale', acl: 'admin slow dangerous' } as c
 const change = { ...admin, flags: 'admin stale no_async_loading' } as const;
 const UNSTEADY = { tips: ['nondeterministic_output'] } as const;
 const OF_VALKEY_9 = { since: '', valkeySince: '9.0.0' } as const;
-const PER_SLOT = { complexity: 'O(n), n being the number of slots' } as const;
-const PER_NODE = { complexity: 'O(n), n being the number of nodes' } as const;
+const PER_SLOT = { complexity: 'O(n) where n is the number of slots' } as const;
+const PER_NODE = { complexity: 'O(n) where n is the number of nodes' } as const;
 
 /** A subcommand: its shared base metadata, followed by its own name, arity, syntax and summary. */
 type Part = readonly [
@@ -31,7 +31,7 @@ const PARTS: readonly Part[] = [
     'Assigns ranges of slots to this node.',
   ],
   [{ ...change, ...UNSTEADY }, 'bumpepoch', 2, '', 'Advances the configuration epoch.'],
-  [{ ...change, ...OF_VALKEY_9 }, 'cancelslotmigrations', 2, '', 'Ends all moves of slots that have begun.'],
+  [{ ...change, ...OF_VALKEY_9 }, 'cancelslotmigrations', 2, '', 'Cancels all slot migrations in progress.'],
   [
     { ...admin, ...UNSTEADY },
     'count-failure-reports',
@@ -39,7 +39,7 @@ const PARTS: readonly Part[] = [
     'node-id',
     'Counts the nodes that report another as failing.',
   ],
-  [look, 'countkeysinslot', 3, 'slot', 'Counts the keys of a slot.'],
+  [look, 'countkeysinslot', 3, 'slot', 'Counts the keys in a slot.'],
   [{ ...change, ...PER_SLOT }, 'delslots', -3, 'slot ...', 'Removes slots from this node.'],
   [
     { ...change, ...PER_SLOT, since: '7.0.0' },
@@ -48,7 +48,7 @@ const PARTS: readonly Part[] = [
     'start-slot_end-slot(start-slot end-slot) ...',
     'Removes ranges of slots from this node.',
   ],
-  [change, 'failover', -2, '[options(FORCE|TAKEOVER)]', 'Makes this replica the master.'],
+  [change, 'failover', -2, '[options(FORCE|TAKEOVER)]', 'Promotes this replica to master.'],
   [
     {
       ...change,
@@ -60,21 +60,27 @@ const PARTS: readonly Part[] = [
     'flushslot',
     -3,
     'slot [flush-type(ASYNC|SYNC)]',
-    'Deletes all keys of a slot.',
+    'Deletes all keys in a slot.',
   ],
   [change, 'flushslots', 2, '', 'Removes all slots from this node.'],
   [change, 'forget', 3, 'node-id', 'Removes a node from the cluster.'],
-  [{ ...look, ...UNSTEADY }, 'getkeysinslot', 4, 'slot count', 'Returns keys of a slot.'],
-  [{ ...look, flags: 'loading stale', since: '5.0.0' }, 'help', 2, '', 'Explains the subcommands.'],
+  [{ ...look, ...UNSTEADY }, 'getkeysinslot', 4, 'slot count', 'Returns the keys in a slot, up to a limit.'],
+  [
+    { ...look, flags: 'loading stale', since: '5.0.0' },
+    'help',
+    2,
+    '',
+    'Lists the subcommands and what they do.',
+  ],
   [
     { ...change, ...OF_VALKEY_9 },
     'getslotmigrations',
     2,
     '',
-    'Lists moves of slots, also those that are over.',
+    'Lists slot migrations, including finished ones.',
   ],
   [{ ...look, ...UNSTEADY }, 'info', 2, '', 'Returns the state of the cluster.'],
-  [look, 'keyslot', 3, 'key<string>', 'Returns the slot of a key.'],
+  [look, 'keyslot', 3, 'key<string>', 'Returns the hash slot of a key.'],
   [
     { ...look, ...UNSTEADY, ...PER_NODE, since: '7.0.0' },
     'links',
@@ -82,16 +88,22 @@ const PARTS: readonly Part[] = [
     '',
     'Lists the connections between this node and others.',
   ],
-  [change, 'meet', -4, 'ip port [cluster_bus_port +4.0.0]', 'Joins a node to the cluster.'],
+  [change, 'meet', -4, 'ip port [cluster_bus_port +4.0.0]', 'Adds a node to the cluster.'],
   [
     { ...change, ...PER_SLOT, ...OF_VALKEY_9 },
     'migrateslots',
     -4,
     'migration-group(slotsrange-token=SLOTSRANGE range(start-slot end-slot) ... node-token=NODE node-id) ...',
-    'Moves slots with their keys to other masters.',
+    'Migrates slots and their keys to other masters.',
   ],
-  [look, 'myid', 2, '', 'Returns the id of this node.'],
-  [{ ...look, ...UNSTEADY, since: '7.2.0' }, 'myshardid', 2, '', 'Returns the id of the shard of this node.'],
+  [look, 'myid', 2, '', 'Returns the ID of this node.'],
+  [
+    { ...look, ...UNSTEADY, since: '7.2.0' },
+    'myshardid',
+    2,
+    '',
+    'Returns the ID of the shard that this node belongs to.',
+  ],
   [{ ...look, ...UNSTEADY, ...PER_NODE }, 'nodes', 2, '', 'Lists the nodes and their slots.'],
   [{ ...admin, ...UNSTEADY, since: '5.0.0' }, 'replicas', 3, 'node-id', 'Lists the replicas of a master.'],
   [change, 'replicate', 3, 'node-id', 'Makes this node a replica of another.'],
@@ -109,14 +121,14 @@ const PARTS: readonly Part[] = [
     'setslot',
     -4,
     'slot subcommand(IMPORTING node-id|MIGRATING node-id|NODE node-id|STABLE) [TIMEOUT timeout<integer> valkey+8.0.0]',
-    'Moves a slot to another node, step by step.',
+    'Sets the owner or migration state of a slot.',
   ],
   [
     { ...look, ...UNSTEADY, ...PER_NODE, since: '7.0.0' },
     'shards',
     2,
     '',
-    'Lists slots with the nodes that have them, by shard.',
+    'Lists the shards with their slots and nodes.',
   ],
   [
     { ...admin, ...UNSTEADY, deprecated: ['5.0.0', '`CLUSTER REPLICAS`'] },
@@ -137,27 +149,27 @@ const PARTS: readonly Part[] = [
     'slot-stats',
     -4,
     'filter(SLOTSRANGE slotsrange(start-slot end-slot)|ORDERBY orderby(metric [LIMIT limit] [order(ASC|DESC)]))',
-    'Tells how many keys the slots of this node have.',
+    'Returns the number of keys in the slots of this node.',
   ],
   [
     {
       ...look,
       ...UNSTEADY,
       ...PER_NODE,
-      history: ['4.0.0 The ids of nodes.', '7.0.0 Further addresses of nodes.'],
+      history: ['4.0.0 Includes node IDs.', '7.0.0 Includes additional node addresses.'],
       deprecated: ['7.0.0', '`CLUSTER SHARDS`'],
     },
     'slots',
     2,
     '',
-    'Lists slots with the nodes that have them.',
+    'Lists the slot ranges and the nodes that serve them.',
   ],
   [
     { ...change, ...OF_VALKEY_9, isInternal: true },
     'syncslots',
     -3,
     '',
-    'For servers, which move slots with it.',
+    'Used internally by servers to migrate slots.',
   ],
 ];
 

@@ -14,7 +14,7 @@ import { FILTER_SYNTAX, ID_NOT_POSITIVE, readFilters } from './client-filter.ts'
 const INVALID_ID = new ErrorReply('ERR Invalid client ID');
 const NO_SUCH_CLIENT = new ErrorReply('ERR No such client');
 
-const row = { group: 'connection', complexity: 'O(n), n being the number of connections' } as const;
+const row = { group: 'connection', complexity: 'O(n) where n is the number of connections' } as const;
 const adminRow = {
   ...row,
   flags: 'admin noscript loading stale',
@@ -25,7 +25,7 @@ export const clientInfo = command(
   {
     ...row,
     name: 'info',
-    summary: 'Shows the line of this connection in CLIENT LIST.',
+    summary: 'Returns the CLIENT LIST entry for this connection.',
     since: '6.2.0',
     complexity: 'O(1)',
     arity: 2,
@@ -41,7 +41,7 @@ export const clientList = command(
   {
     ...adminRow,
     name: 'list',
-    summary: 'Shows the connections, one a line.',
+    summary: 'Lists the client connections, one per line.',
     since: '2.4.0',
     arity: -2,
     tips: ['nondeterministic_output'],

@@ -20,7 +20,7 @@ export const clientPause = command(
   {
     ...row,
     name: 'pause',
-    summary: 'Holds back all requests, or the writing ones, for some milliseconds.',
+    summary: 'Pauses all commands, or only writes, for a number of milliseconds.',
     since: '2.9.50',
     arity: -3,
     syntax: 'timeout<integer> [mode(WRITE|ALL) +6.2.0]',
@@ -39,9 +39,9 @@ export const clientUnpause = command(
   {
     ...row,
     name: 'unpause',
-    summary: 'Ends a pause.',
+    summary: 'Resumes commands after CLIENT PAUSE.',
     since: '6.2.0',
-    complexity: 'O(n), n being the number of requests held back',
+    complexity: 'O(n) where n is the number of paused requests',
     arity: 2,
     syntax: '',
   },
@@ -55,7 +55,7 @@ export const clientUnblock = command(
   {
     ...row,
     name: 'unblock',
-    summary: 'Ends the wait of a blocked connection.',
+    summary: 'Unblocks a connection that is waiting in a blocking command.',
     since: '5.0.0',
     arity: -3,
     syntax: 'client-id [timeout_error(TIMEOUT|ERROR)]',

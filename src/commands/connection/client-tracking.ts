@@ -39,8 +39,8 @@ export const clientTracking = command(
   {
     ...row,
     name: 'tracking',
-    summary: 'Tells this connection when keys change that it has read.',
-    complexity: 'O(1); some of the work is done when keys change',
+    summary: 'Turns invalidation messages for client-side caching on or off.',
+    complexity: 'O(1); commands that modify tracked keys do some extra work',
     arity: -3,
     syntax: 'status(ON|OFF) [REDIRECT client-id] [PREFIX prefix ...PREFIX] [BCAST] [OPTIN] [OPTOUT] [NOLOOP]',
   },
@@ -126,7 +126,7 @@ export const clientCaching = command(
   {
     ...row,
     name: 'caching',
-    summary: 'Says whether the keys of the next request are tracked.',
+    summary: 'Controls whether the keys of the next command are tracked.',
     arity: 3,
     syntax: 'mode(YES|NO)',
   },
@@ -145,7 +145,7 @@ export const clientTrackingInfo = command(
   {
     ...row,
     name: 'trackinginfo',
-    summary: 'Shows what this connection has chosen with CLIENT TRACKING.',
+    summary: 'Returns the CLIENT TRACKING settings of this connection.',
     since: '6.2.0',
     arity: 2,
     syntax: '',
@@ -178,7 +178,7 @@ export const clientGetRedir = command(
   {
     ...row,
     name: 'getredir',
-    summary: 'Returns the id of the connection that gets the messages of CLIENT TRACKING.',
+    summary: 'Returns the ID of the connection that invalidation messages are redirected to.',
     arity: 2,
     syntax: '',
   },

@@ -37,7 +37,7 @@ export const auth = command(
     name: 'auth',
     summary: 'Authenticates the client.',
     since: '1.0.0',
-    complexity: 'O(n), n being the number of passwords of the user',
+    complexity: 'O(n) where n is the number of passwords of the user',
     arity: -2,
     syntax: '[username +6.0.0] password',
     secretsIn: (argv) => positionsFrom(1, argv),
@@ -61,7 +61,7 @@ export const hello = command(
     complexity: 'O(1)',
     arity: -1,
     syntax: '[arguments(protover [AUTH username_password(username password)] [SETNAME clientname])]',
-    history: ['6.2.0 Without a protocol version it tells of the present one.'],
+    history: ['6.2.0 The protocol version is optional, and defaults to the current one.'],
     secretsIn: (argv) => positionsAfter('AUTH', 2, argv),
   },
   (ctx, argv) => {

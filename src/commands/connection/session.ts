@@ -18,7 +18,7 @@ export const ping = command(
   {
     ...row,
     name: 'ping',
-    summary: 'Answers PONG, or the message that was sent.',
+    summary: 'Returns PONG, or the message if one is given.',
     since: '1.0.0',
     arity: -1,
     flags: 'fast',
@@ -52,7 +52,7 @@ export const select = command(
   {
     ...row,
     name: 'select',
-    summary: 'Chooses the database of this connection.',
+    summary: 'Selects the database for this connection.',
     since: '1.0.0',
     arity: 2,
     flags: 'loading stale fast',
@@ -72,7 +72,7 @@ export const quit = command(
   {
     ...row,
     name: 'quit',
-    summary: 'Ends the connection after this reply.',
+    summary: 'Closes the connection after replying.',
     since: '1.0.0',
     arity: -1,
     flags: 'noscript loading stale fast no_auth allow_busy',

@@ -28,7 +28,7 @@ export const geoadd = command(
   {
     ...row,
     name: 'geoadd',
-    summary: 'Adds members at places on the globe to a sorted set.',
+    summary: 'Adds members with geographic coordinates to a sorted set.',
     since: '3.2.0',
     complexity: 'O(log N) for each member given, where N is the size of the sorted set.',
     arity: -5,
@@ -88,7 +88,7 @@ export const geopos = command(
     ...reading,
     name: 'geopos',
     summary: 'Returns the longitude and latitude of members.',
-    complexity: 'O(1) for each member asked for.',
+    complexity: 'O(1) for each member requested.',
     arity: -2,
     syntax: 'key member!nothing ...',
   },
@@ -105,8 +105,8 @@ export const geohash = command(
   {
     ...reading,
     name: 'geohash',
-    summary: 'Returns the places of members as geohash strings.',
-    complexity: 'O(1) for each member asked for.',
+    summary: 'Returns the positions of members as geohash strings.',
+    complexity: 'O(1) for each member requested.',
     arity: -2,
     syntax: 'key member!nothing ...',
     reply: 'string?[n]',

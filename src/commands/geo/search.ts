@@ -47,7 +47,7 @@ export const geosearch = command(
     acl: 'read geo slow',
     keys: [keyAt(1, 'RO ACCESS')],
     syntax: `key ${SHAPE} ${LIMITED} ${SHOWN}`,
-    history: ['7.0.0 Units may be in upper case.'],
+    history: ['7.0.0 Units can be upper case.'],
   },
   (ctx, argv) => searchByOptions(ctx, argv, 1, undefined),
 );
@@ -56,7 +56,7 @@ export const geosearchstore = command(
   {
     ...row,
     name: 'geosearchstore',
-    summary: 'Stores the members within a circle or a box at a key.',
+    summary: 'Finds the members within a circle or a box, and stores them at a key.',
     since: '6.2.0',
     complexity: COMPLEXITY,
     arity: -8,
@@ -65,7 +65,7 @@ export const geosearchstore = command(
     keys: [keyAt(1, 'OW UPDATE'), keyAt(2, 'RO ACCESS')],
     syntax: `destination source@1 ${SHAPE} ${LIMITED} [STOREDIST]`,
     reply: 'integer',
-    history: ['7.0.0 Units may be in upper case.'],
+    history: ['7.0.0 Units can be upper case.'],
   },
   (ctx, argv) => searchByOptions(ctx, argv, 2, argv[1]),
 );
@@ -97,7 +97,7 @@ function radiusCommand(around: 'place' | 'member', isReadonly: boolean, instead:
     {
       ...row,
       name,
-      summary: `Returns the members around a ${around}; GEOSEARCH does the same.`,
+      summary: `Returns the members within a radius of a ${around === 'member' ? 'member' : 'position'}. Use GEOSEARCH instead.`,
       since: isReadonly ? '3.2.10' : '3.2.0',
       complexity: COMPLEXITY,
       arity: -options,
@@ -107,7 +107,7 @@ function radiusCommand(around: 'place' | 'member', isReadonly: boolean, instead:
       syntax: `key ${around === 'member' ? 'member' : 'longitude latitude'} radius unit(M|KM|FT|MI) ${SHOWN} [count(COUNT count [ANY${
         around === 'member' ? '' : ' +6.2.0'
       }])] [order(ASC|DESC)]${isReadonly ? '' : ' [STORE key@1] [STOREDIST key@2]'}`,
-      history: isReadonly ? [] : ['7.0.0 Units may be in upper case.'],
+      history: isReadonly ? [] : ['7.0.0 Units can be upper case.'],
       deprecated: ['6.2.0', instead],
     },
     (ctx, argv) => {

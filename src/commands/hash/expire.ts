@@ -44,7 +44,7 @@ export const hashExpireCommands: readonly Command[] = FORMS.map(([name, form, ti
     {
       ...row,
       name,
-      summary: `Sets when fields of a hash expire, in ${time.replaceAll('-', ' ')}.`,
+      summary: `Sets the expiry of hash fields, in ${time.replaceAll('-', ' ')}.`,
       arity: -6,
       flags: 'write denyoom fast',
       syntax: `key ${time} [condition(NX|XX|GT|LT)] FIELDS fields(numfields<integer> field ...)`,
@@ -133,7 +133,7 @@ export const hpersist = command(
   {
     ...row,
     name: 'hpersist',
-    summary: 'Drops the expiry of fields of a hash.',
+    summary: 'Removes the expiry from hash fields.',
     arity: -5,
     flags: 'write fast',
     syntax: 'key FIELDS fields(numfields<integer> field ...)',
@@ -156,10 +156,10 @@ export const hpersist = command(
 
 /** Commands that return a field's remaining TTL or absolute expire time, in seconds (rounded up) or milliseconds. */
 const TIMES: readonly (readonly [name: string, unitMs: number, isLeft: boolean, what: string])[] = [
-  ['httl', 1000, true, 'how long fields of a hash have to live, in seconds'],
-  ['hpttl', 1, true, 'how long fields of a hash have to live, in milliseconds'],
-  ['hexpiretime', 1000, false, 'when fields of a hash expire, in seconds since the epoch'],
-  ['hpexpiretime', 1, false, 'when fields of a hash expire, in milliseconds since the epoch'],
+  ['httl', 1000, true, 'the remaining TTL of hash fields, in seconds'],
+  ['hpttl', 1, true, 'the remaining TTL of hash fields, in milliseconds'],
+  ['hexpiretime', 1000, false, 'the expiry time of hash fields, in Unix seconds'],
+  ['hpexpiretime', 1, false, 'the expiry time of hash fields, in Unix milliseconds'],
 ];
 
 export const hashTimeCommands: readonly Command[] = TIMES.map(([name, unitMs, isLeft, what]) =>

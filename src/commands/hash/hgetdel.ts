@@ -10,7 +10,7 @@ export const hgetdel = command(
     group: 'hash',
     since: '8.0.0',
     valkeySince: '9.1.0',
-    summary: 'Returns the values of fields and deletes them.',
+    summary: 'Returns the values of hash fields and deletes the fields.',
     arity: -5,
     complexity: 'O(N) where N is the number of fields given.',
     flags: 'write fast',

@@ -20,7 +20,7 @@ const ZERO = bytes('0');
 export const hincrby = command(
   {
     name: 'hincrby',
-    summary: 'Adds an integer to the value of a field, which counts as 0 when it is not there.',
+    summary: 'Increments a hash field by an integer. A missing field counts as 0.',
     since: '2.0.0',
     group: 'hash',
     complexity: 'O(1)',
@@ -49,7 +49,7 @@ export const hincrby = command(
 export const hincrbyfloat = command(
   {
     name: 'hincrbyfloat',
-    summary: 'Adds a number to the value of a field, which counts as 0 when it is not there.',
+    summary: 'Increments a hash field by a floating-point number. A missing field counts as 0.',
     since: '2.6.0',
     group: 'hash',
     complexity: 'O(1)',

@@ -17,7 +17,7 @@ const MOST_WITH_VALUES = 2n ** 62n - 1n;
 export const hrandfield = command(
   {
     name: 'hrandfield',
-    summary: 'Returns random fields of a hash, with their values if asked.',
+    summary: 'Returns random fields of a hash, optionally with their values.',
     since: '6.2.0',
     group: 'hash',
     complexity: 'O(N) where N is the number of fields returned.',

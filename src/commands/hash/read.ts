@@ -15,7 +15,7 @@ const EMPTY_MAP = new MapReply(EMPTY_ARRAY);
 export const hget = command(
   {
     name: 'hget',
-    summary: 'Returns the value of a field.',
+    summary: 'Returns the value of a hash field.',
     since: '2.0.0',
     group: 'hash',
     complexity: 'O(1)',
@@ -32,7 +32,7 @@ export const hget = command(
 export const hmget = command(
   {
     name: 'hmget',
-    summary: 'Returns the values of several fields.',
+    summary: 'Returns the values of several hash fields.',
     since: '2.0.0',
     group: 'hash',
     complexity: 'O(N) where N is the number of fields given.',
@@ -111,7 +111,7 @@ export const hvals = command(
 export const hlen = command(
   {
     name: 'hlen',
-    summary: 'Returns the number of fields of a hash.',
+    summary: 'Counts the fields in a hash.',
     since: '2.0.0',
     group: 'hash',
     complexity: 'O(1)',
@@ -145,7 +145,7 @@ export const hexists = command(
 export const hstrlen = command(
   {
     name: 'hstrlen',
-    summary: 'Returns the length of the value of a field, in bytes.',
+    summary: 'Returns the length in bytes of the value of a hash field.',
     since: '3.2.0',
     group: 'hash',
     complexity: 'O(1)',
@@ -165,7 +165,7 @@ export const hscan = command(
     summary: 'Iterates over the fields and values of a hash.',
     since: '2.8.0',
     group: 'hash',
-    complexity: 'O(1) for each call, O(N) for a whole walk, where N is the size of the hash.',
+    complexity: 'O(1) for each call, O(N) for a full iteration, where N is the size of the hash.',
     arity: -3,
     flags: 'readonly',
     acl: 'read hash slow',

@@ -26,7 +26,7 @@ export const hgetex = command(
   {
     ...row,
     name: 'hgetex',
-    summary: 'Returns the values of fields and sets or drops their expiry.',
+    summary: 'Returns the values of hash fields, and sets or removes their expiry.',
     arity: -5,
     flags: 'write fast',
     keys: [keyAt(1, 'RW ACCESS UPDATE')],
@@ -79,7 +79,7 @@ export const hsetex = command(
   {
     ...row,
     name: 'hsetex',
-    summary: 'Sets fields of a hash with their expiry; can depend on whether they are there.',
+    summary: 'Sets hash fields and their expiry, optionally only if they do or do not exist.',
     arity: -6,
     flags: 'write denyoom fast',
     keys: [keyAt(1, 'RW UPDATE')],

@@ -13,7 +13,7 @@ import { expectClass } from '../../keyspace/value/value.ts';
 export const hset = command(
   {
     name: 'hset',
-    summary: 'Sets fields of a hash, which is made when the key is not there.',
+    summary: 'Sets hash fields, creating the hash if necessary.',
     since: '2.0.0',
     group: 'hash',
     complexity: 'O(N) where N is the number of pairs given.',
@@ -23,7 +23,7 @@ export const hset = command(
     keys: [keyAt(1, 'RW UPDATE')],
     syntax: 'key field_value(field value) ...',
     reply: 'integer',
-    history: ['4.0.0 It takes several fields, each with its value.'],
+    history: ['4.0.0 Accepts multiple field-value pairs.'],
   },
   (ctx, argv) => setFields(ctx, argv, 'hset'),
 );
@@ -31,7 +31,7 @@ export const hset = command(
 export const hmset = command(
   {
     name: 'hmset',
-    summary: 'Sets fields of a hash and answers OK; HSET has taken its place.',
+    summary: 'Sets hash fields and returns OK. Use HSET instead.',
     since: '2.0.0',
     group: 'hash',
     complexity: 'O(N) where N is the number of pairs given.',
@@ -66,7 +66,7 @@ function setFields(ctx: Context, argv: Argv<-4>, name: string): number {
 export const hsetnx = command(
   {
     name: 'hsetnx',
-    summary: 'Sets a field of a hash unless it is there already.',
+    summary: 'Sets a hash field unless it already exists.',
     since: '2.0.0',
     group: 'hash',
     complexity: 'O(1)',
@@ -90,7 +90,7 @@ export const hsetnx = command(
 export const hdel = command(
   {
     name: 'hdel',
-    summary: 'Deletes fields of a hash; removes the key when none is left.',
+    summary: 'Removes fields from a hash, and deletes the key if it becomes empty.',
     since: '2.0.0',
     group: 'hash',
     complexity: 'O(N) where N is the number of fields given.',
@@ -100,7 +100,7 @@ export const hdel = command(
     keys: [keyAt(1, 'RW DELETE')],
     syntax: 'key field ...',
     reply: 'integer',
-    history: ['2.4.0 It takes several fields.'],
+    history: ['2.4.0 Accepts multiple fields.'],
   },
   (ctx, argv) => {
     const key = argv[1];

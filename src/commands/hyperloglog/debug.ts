@@ -66,7 +66,7 @@ export const pfselftest = command(
   {
     ...row,
     name: 'pfselftest',
-    summary: 'Counts known elements in both encodings and says whether the counts are right.',
+    summary: 'Runs a self-test of both HyperLogLog encodings.',
     complexity: 'O(1), with a large constant.',
     arity: 1,
     flags: 'admin',

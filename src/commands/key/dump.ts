@@ -24,8 +24,8 @@ export const dump = command(
   {
     ...row,
     name: 'dump',
-    summary: 'Returns the value of a key as bytes that RESTORE takes.',
-    complexity: 'O(n), n being the size of the value',
+    summary: 'Serialises the value of a key for RESTORE.',
+    complexity: 'O(n) where n is the size of the value',
     arity: 2,
     flags: 'readonly',
     acl: 'keyspace read slow',
@@ -41,7 +41,7 @@ export const dump = command(
 );
 
 const restoreRow = {
-  complexity: 'O(n), n being the size of the value; O(n*log(n)) for a sorted set',
+  complexity: 'O(n) where n is the size of the value; O(n*log(n)) for a sorted set',
   arity: -4,
   acl: 'keyspace write slow dangerous',
   keys: [keyAt(1, 'OW UPDATE')],
@@ -54,7 +54,7 @@ export const restore = command(
     ...row,
     ...restoreRow,
     name: 'restore',
-    summary: 'Creates a key from the bytes that DUMP returned.',
+    summary: 'Creates a key from a DUMP payload.',
     flags: 'write denyoom',
     reply: 'OK',
   },
@@ -66,7 +66,7 @@ export const restoreAsking = command(
   {
     ...restoreRow,
     name: 'restore-asking',
-    summary: 'Creates a key that another node of a cluster has sent.',
+    summary: 'Restores a key that another cluster node is migrating to this one.',
     since: '3.0.0',
     group: 'server',
     flags: 'write denyoom asking',

@@ -40,14 +40,14 @@ export const pexpire = expireCommand(PX, {
 
 export const expireat = expireCommand(EXAT, {
   name: 'expireat',
-  summary: 'Sets when a key expires, in seconds since the epoch.',
+  summary: 'Sets the expiry time of a key, in Unix seconds.',
   since: '1.2.0',
   time: 'unix-time-seconds',
 });
 
 export const pexpireat = expireCommand(PXAT, {
   name: 'pexpireat',
-  summary: 'Sets when a key expires, in milliseconds since the epoch.',
+  summary: 'Sets the expiry time of a key, in Unix milliseconds.',
   since: '2.6.0',
   time: 'unix-time-milliseconds',
 });
@@ -87,7 +87,7 @@ export const persist = command(
   {
     ...row,
     name: 'persist',
-    summary: 'Drops the expiry of a key.',
+    summary: 'Removes the expiry from a key.',
     since: '2.2.0',
     arity: 2,
     syntax: 'key',

@@ -17,7 +17,7 @@ const KEY_AND_KEYS = new ErrorReply(
   'ERR When using MIGRATE KEYS option, the key argument must be set to the empty string',
 );
 const CANNOT_WAIT = new ErrorReply(
-  'ERR MIGRATE waits for another server: it needs a client, and cannot be called by scripts or synchronously',
+  'ERR MIGRATE waits for another server, so it cannot run in a script or a synchronous call. Send it from a client.',
 );
 
 const DEFAULT_TIMEOUT_MS = 1000;
@@ -38,7 +38,7 @@ export const migrate = command(
     summary: 'Moves keys to another server.',
     since: '2.6.0',
     group: 'generic',
-    complexity: 'That of DUMP and DEL here, and of RESTORE there, for each key',
+    complexity: 'For each key, the cost of DUMP and DEL on this server plus RESTORE on the target',
     arity: -6,
     flags: 'write movablekeys',
     acl: 'keyspace write slow dangerous',

@@ -28,13 +28,13 @@ const SHARED_COUNT = 2 ** 31 - 1;
 
 const row = { group: 'generic', since: '2.2.3', complexity: 'O(1)' } as const satisfies Partial<CommandSpec>;
 
-const encoding = objectCommand('encoding', 'Names the encoding of a value.', (ctx, argv, value) =>
+const encoding = objectCommand('encoding', 'Returns the internal encoding of a value.', (ctx, argv, value) =>
   bytes(encodingOf(value, ctx.server, { key: argv[2], expires: ctx.db.expiryOf(argv[2]) !== undefined })),
 );
 
 const idletime = objectCommand(
   'idletime',
-  'Returns for how many seconds a key was not used.',
+  'Returns the number of seconds since a key was last accessed.',
   (ctx, argv) => {
     const { idleSeconds } = useFactsOf(ctx.keyspace, ctx.db.useOf(argv[2]) ?? 0);
     if (idleSeconds === undefined) throw NO_LRU;
@@ -44,15 +44,19 @@ const idletime = objectCommand(
 
 const refcount = objectCommand(
   'refcount',
-  'Returns how often a value is referred to.',
+  'Returns the reference count of a value.',
   ({ compat }, _argv, value) => (isSharedInteger(value) && !compat.sharesNoIntegers ? SHARED_COUNT : 1),
 );
 
-const freq = objectCommand('freq', 'Returns how often a key is used, under an LFU policy.', (ctx, argv) => {
-  const { frequency } = useFactsOf(ctx.keyspace, ctx.db.useOf(argv[2]) ?? 0);
-  if (frequency === undefined) throw NO_LFU;
-  return frequency;
-});
+const freq = objectCommand(
+  'freq',
+  'Returns the access frequency of a key. Requires an LFU policy.',
+  (ctx, argv) => {
+    const { frequency } = useFactsOf(ctx.keyspace, ctx.db.useOf(argv[2]) ?? 0);
+    if (frequency === undefined) throw NO_LFU;
+    return frequency;
+  },
+);
 
 type Ask = (ctx: Context, argv: Argv<3>, value: Value) => Reply;
 
@@ -94,11 +98,11 @@ const help = helpCommand('OBJECT', { group: 'generic', acl: 'keyspace slow', sin
   'ENCODING <key>',
   '    Show the encoding of the value.',
   'FREQ <key>',
-  '    Return how often the key is used, under an LFU policy.',
+  '    Return the access frequency of the key. Requires an LFU policy.',
   'IDLETIME <key>',
-  '    Return for how many seconds the key was not used.',
+  '    Return the number of seconds since the key was last accessed.',
   'REFCOUNT <key>',
-  '    Return how often the value is referred to.',
+  '    Return the reference count of the value.',
 ]);
 
 export const object = container({

@@ -20,8 +20,8 @@ export const del = command(
   {
     ...row,
     name: 'del',
-    summary: 'Deletes keys and returns how many were there.',
-    complexity: 'O(N), N being the number of keys',
+    summary: 'Deletes keys and returns how many existed.',
+    complexity: 'O(N) where N is the number of keys',
     flags: 'write',
     acl: 'keyspace write slow',
     keys: [keyRange(1, -1, 1, 'RM DELETE')],
@@ -34,9 +34,9 @@ export const unlink = command(
   {
     ...row,
     name: 'unlink',
-    summary: 'Deletes keys as DEL does; their memory is given back later.',
+    summary: 'Deletes keys like DEL, and frees their memory later.',
     since: '4.0.0',
-    complexity: 'O(N), N being the number of keys',
+    complexity: 'O(N) where N is the number of keys',
     flags: 'write fast',
     acl: 'keyspace write fast',
     keys: [keyRange(1, -1, 1, 'RM DELETE')],
@@ -64,13 +64,13 @@ export const exists = command(
   {
     ...row,
     name: 'exists',
-    summary: 'Returns how many of the keys exist; one given twice counts twice.',
-    complexity: 'O(N), N being the number of keys',
+    summary: 'Returns how many of the keys exist. A key that is given twice counts twice.',
+    complexity: 'O(N) where N is the number of keys',
     flags: 'readonly fast',
     acl: 'keyspace read fast',
     keys: [keyRange(1, -1, 1, 'RO')],
     reply: 'integer',
-    history: ['3.0.3 It takes several keys.'],
+    history: ['3.0.3 Accepts multiple keys.'],
   },
   (ctx, argv) => {
     let found = 0;
@@ -83,9 +83,9 @@ export const touch = command(
   {
     ...row,
     name: 'touch',
-    summary: 'Sets the idle time of keys to zero and returns how many were there.',
+    summary: 'Resets the idle time of keys and returns how many exist.',
     since: '3.2.1',
-    complexity: 'O(N), N being the number of keys',
+    complexity: 'O(N) where N is the number of keys',
     flags: 'readonly fast',
     acl: 'keyspace read fast',
     keys: [keyRange(1, -1, 1, 'RO')],
@@ -111,7 +111,7 @@ const TYPE_STATUS: Readonly<Record<string, Status>> = {
 export const type = command(
   {
     name: 'type',
-    summary: 'Names the type of the value at a key.',
+    summary: 'Returns the type of the value at a key.',
     since: '1.0.0',
     group: 'generic',
     complexity: 'O(1)',

@@ -19,7 +19,7 @@ export const rename = command(
   {
     ...row,
     name: 'rename',
-    summary: 'Renames a key; an existing key of the new name is replaced.',
+    summary: 'Renames a key, replacing any key that has the new name.',
     since: '1.0.0',
     arity: 3,
     flags: 'write',
@@ -41,7 +41,7 @@ export const renamenx = command(
   {
     ...row,
     name: 'renamenx',
-    summary: 'Renames a key, unless there is a key of the new name.',
+    summary: 'Renames a key, unless the new name already exists.',
     since: '1.0.0',
     arity: 3,
     flags: 'write fast',
@@ -49,7 +49,7 @@ export const renamenx = command(
     keys: [keyAt(1, 'RW ACCESS DELETE'), keyAt(2, 'OW INSERT')],
     syntax: 'key newkey@1',
     reply: 'integer',
-    history: ['3.2.0 Both names may be the same.'],
+    history: ['3.2.0 The old and new names can be the same.'],
   },
   (ctx, argv) => {
     const [, key, newKey] = argv;
@@ -84,7 +84,7 @@ export const move = command(
   {
     ...row,
     name: 'move',
-    summary: 'Moves a key to another database, unless that one has such a key.',
+    summary: 'Moves a key to another database, unless it already exists there.',
     since: '1.0.0',
     arity: 3,
     flags: 'write fast',
@@ -123,7 +123,7 @@ export const copy = command(
     name: 'copy',
     summary: 'Copies the value of a key, with its expiry, to another key or database.',
     since: '6.2.0',
-    complexity: 'O(N), N being the number of elements; O(1) for strings',
+    complexity: 'O(N) where N is the number of elements; O(1) for strings',
     arity: -3,
     flags: 'write denyoom',
     acl: 'keyspace write slow',

@@ -28,10 +28,10 @@ export const ttl = command(
     ...row,
     ...remainingTips,
     name: 'ttl',
-    summary: 'Returns how long a key has to live, in seconds.',
+    summary: 'Returns the remaining TTL of a key, in seconds.',
     since: '1.0.0',
     reply: 'integer',
-    history: ['2.8.0 It answers -2 where there is no key.'],
+    history: ['2.8.0 Returns -2 if the key does not exist.'],
   },
   (ctx, argv) => lifetime(ctx, argv, secondsReply, ctx.nowMs()),
 );
@@ -41,10 +41,10 @@ export const pttl = command(
     ...row,
     ...remainingTips,
     name: 'pttl',
-    summary: 'Returns how long a key has to live, in milliseconds.',
+    summary: 'Returns the remaining TTL of a key, in milliseconds.',
     since: '2.6.0',
     reply: 'integer',
-    history: ['2.8.0 It answers -2 where there is no key.'],
+    history: ['2.8.0 Returns -2 if the key does not exist.'],
   },
   (ctx, argv) => lifetime(ctx, argv, millisecondsReply, ctx.nowMs()),
 );
@@ -53,7 +53,7 @@ export const expiretime = command(
   {
     ...row,
     name: 'expiretime',
-    summary: 'Returns when a key expires, in seconds since the epoch.',
+    summary: 'Returns the expiry time of a key, in Unix seconds.',
     since: '7.0.0',
     reply: 'integer',
   },
@@ -64,7 +64,7 @@ export const pexpiretime = command(
   {
     ...row,
     name: 'pexpiretime',
-    summary: 'Returns when a key expires, in milliseconds since the epoch.',
+    summary: 'Returns the expiry time of a key, in Unix milliseconds.',
     since: '7.0.0',
     reply: 'integer',
   },

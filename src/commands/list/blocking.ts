@@ -34,8 +34,8 @@ export const blpop = command(
   {
     ...popRow,
     name: 'blpop',
-    summary: 'Takes the first element of the first list that has one, or waits for it.',
-    history: ['6.0.0 The timeout may have a fraction.'],
+    summary: 'Pops from the head of the first non-empty list, blocking if all are empty.',
+    history: ['6.0.0 The timeout can be fractional.'],
   },
   (ctx, argv) => popOrWait(ctx, argv, 'left'),
 );
@@ -44,8 +44,8 @@ export const brpop = command(
   {
     ...popRow,
     name: 'brpop',
-    summary: 'Takes the last element of the first list that has one, or waits for it.',
-    history: ['6.0.0 The timeout may have a fraction.'],
+    summary: 'Pops from the tail of the first non-empty list, blocking if all are empty.',
+    history: ['6.0.0 The timeout can be fractional.'],
   },
   (ctx, argv) => popOrWait(ctx, argv, 'right'),
 );
@@ -74,7 +74,7 @@ export const blmpop = command(
   {
     ...row,
     name: 'blmpop',
-    summary: 'Takes elements from the first of several lists that exists, or waits for one.',
+    summary: 'Pops elements from the first non-empty list, blocking if all are empty.',
     since: '7.0.0',
     complexity: 'O(N+M) where N is the number of keys and M the number of elements returned.',
     arity: -5,
@@ -98,7 +98,8 @@ export const blmove = command(
   {
     ...row,
     name: 'blmove',
-    summary: 'Takes an element from an end of one list and adds it at an end of another, or waits for one.',
+    summary:
+      'Moves an element from either end of one list to either end of another, blocking if the source is empty.',
     since: '6.2.0',
     complexity: 'O(1)',
     arity: 6,
@@ -120,14 +121,14 @@ export const brpoplpush = command(
   {
     ...row,
     name: 'brpoplpush',
-    summary: 'Takes the last element of one list and makes it the first of another, or waits for one.',
+    summary: 'Moves the tail of one list to the head of another, blocking if the source is empty.',
     since: '2.2.0',
     complexity: 'O(1)',
     arity: 4,
     flags: 'write denyoom noscript blocking',
     keys: [keyAt(1, 'RW ACCESS DELETE'), keyAt(2, 'RW INSERT')],
     syntax: 'source destination@1 timeout',
-    history: ['6.0.0 The timeout may have a fraction.'],
+    history: ['6.0.0 The timeout can be fractional.'],
     deprecated: ['6.2.0', '`BLMOVE` from `RIGHT` to `LEFT`'],
   },
   (ctx, argv) => {

@@ -9,7 +9,7 @@ import { writeList } from './pop.ts';
 export const lset = command(
   {
     name: 'lset',
-    summary: 'Replaces the element at a position.',
+    summary: 'Replaces the list element at an index.',
     since: '1.0.0',
     group: 'list',
     complexity: 'O(1)',
@@ -33,7 +33,7 @@ export const lset = command(
 export const linsert = command(
   {
     name: 'linsert',
-    summary: 'Puts an element before or after another one.',
+    summary: 'Inserts a list element before or after another one.',
     since: '2.2.0',
     group: 'list',
     complexity: 'O(N) where N is the length of the list.',
@@ -59,7 +59,7 @@ export const linsert = command(
 export const lrem = command(
   {
     name: 'lrem',
-    summary: 'Removes elements that equal the one given; removes the key when none is left.',
+    summary: 'Removes matching elements from a list, and deletes the key if it becomes empty.',
     since: '1.0.0',
     group: 'list',
     complexity: 'O(N) where N is the length of the list.',
@@ -85,7 +85,7 @@ export const lrem = command(
 export const ltrim = command(
   {
     name: 'ltrim',
-    summary: 'Keeps only the elements between two positions, both included.',
+    summary: 'Trims a list to an inclusive range of indexes.',
     since: '1.0.0',
     group: 'list',
     complexity: 'O(N) where N is the number of elements removed.',

@@ -9,7 +9,7 @@ import { elementsRemoved, sideArg, writeList } from './pop.ts';
 export const lmove = command(
   {
     name: 'lmove',
-    summary: 'Takes an element from an end of one list and adds it at an end of another.',
+    summary: 'Moves an element from either end of one list to either end of another.',
     since: '6.2.0',
     group: 'list',
     complexity: 'O(1)',
@@ -26,8 +26,7 @@ export const lmove = command(
 export const rpoplpush = command(
   {
     name: 'rpoplpush',
-    summary:
-      'Takes the last element of one list and makes it the first of another; LMOVE has taken its place.',
+    summary: 'Moves the tail of one list to the head of another. Use LMOVE instead.',
     since: '1.2.0',
     group: 'list',
     complexity: 'O(1)',

@@ -27,7 +27,7 @@ export const lpop = command(
   {
     ...row,
     name: 'lpop',
-    summary: 'Takes elements from the head of a list; removes the key when none is left.',
+    summary: 'Pops elements from the head of a list, and deletes the key if it becomes empty.',
     since: '1.0.0',
     reply: 'string? | string[]? with count',
   },
@@ -38,7 +38,7 @@ export const rpop = command(
   {
     ...row,
     name: 'rpop',
-    summary: 'Takes elements from the tail of a list; removes the key when none is left.',
+    summary: 'Pops elements from the tail of a list, and deletes the key if it becomes empty.',
     since: '1.0.0',
     reply: 'string? | string[]? with count',
   },
@@ -63,7 +63,7 @@ function pop(ctx: Context, argv: Argv<-2>, side: Side): Reply {
 export const lmpop = command(
   {
     name: 'lmpop',
-    summary: 'Takes elements from the first of several lists that exists.',
+    summary: 'Pops elements from the first non-empty list.',
     since: '7.0.0',
     group: 'list',
     complexity: 'O(N+M) where N is the number of keys and M the number of elements returned.',

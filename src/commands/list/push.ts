@@ -20,10 +20,10 @@ export const lpush = command(
   {
     ...row,
     name: 'lpush',
-    summary: 'Adds elements one by one at the head of a list, which is made when the key is not there.',
+    summary: 'Pushes elements onto the head of a list one by one, creating the list if necessary.',
     since: '1.0.0',
     reply: 'integer',
-    history: ['2.4.0 It takes several elements.'],
+    history: ['2.4.0 Accepts multiple elements.'],
   },
   (ctx, argv) => {
     const list = expectClass(ctx.db.write(argv[1]), ListValue) ?? makeList(ctx, argv);
@@ -35,10 +35,10 @@ export const rpush = command(
   {
     ...row,
     name: 'rpush',
-    summary: 'Adds elements one by one at the tail of a list, which is made when the key is not there.',
+    summary: 'Pushes elements onto the tail of a list one by one, creating the list if necessary.',
     since: '1.0.0',
     reply: 'integer',
-    history: ['2.4.0 It takes several elements.'],
+    history: ['2.4.0 Accepts multiple elements.'],
   },
   (ctx, argv) => {
     const list = expectClass(ctx.db.write(argv[1]), ListValue) ?? makeList(ctx, argv);
@@ -50,10 +50,10 @@ export const lpushx = command(
   {
     ...row,
     name: 'lpushx',
-    summary: 'Adds elements at the head of a list, if it exists.',
+    summary: 'Pushes elements onto the head of a list, only if the list exists.',
     since: '2.2.0',
     reply: 'integer',
-    history: ['4.0.0 It takes several elements.'],
+    history: ['4.0.0 Accepts multiple elements.'],
   },
   (ctx, argv) => {
     const list = expectClass(ctx.db.write(argv[1]), ListValue);
@@ -65,10 +65,10 @@ export const rpushx = command(
   {
     ...row,
     name: 'rpushx',
-    summary: 'Adds elements at the tail of a list, if it exists.',
+    summary: 'Pushes elements onto the tail of a list, only if the list exists.',
     since: '2.2.0',
     reply: 'integer',
-    history: ['4.0.0 It takes several elements.'],
+    history: ['4.0.0 Accepts multiple elements.'],
   },
   (ctx, argv) => {
     const list = expectClass(ctx.db.write(argv[1]), ListValue);

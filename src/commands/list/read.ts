@@ -30,7 +30,7 @@ export const llen = command(
 export const lindex = command(
   {
     name: 'lindex',
-    summary: 'Returns the element at a position; negative positions count from the tail.',
+    summary: 'Returns the list element at an index. Negative indexes count from the tail.',
     since: '1.0.0',
     group: 'list',
     complexity: 'O(1)',
@@ -52,7 +52,7 @@ export const lindex = command(
 export const lrange = command(
   {
     name: 'lrange',
-    summary: 'Returns the elements between two positions, both included.',
+    summary: 'Returns the list elements in an inclusive range of indexes.',
     since: '1.0.0',
     group: 'list',
     complexity: 'O(N) where N is the number of elements returned.',
@@ -84,7 +84,7 @@ const NEGATIVE_MAXLEN = new ErrorReply("ERR MAXLEN can't be negative");
 export const lpos = command(
   {
     name: 'lpos',
-    summary: 'Returns the positions of the elements that equal the one given.',
+    summary: 'Returns the indexes of the list elements that equal a value.',
     since: '6.0.6',
     group: 'list',
     complexity: 'O(N) where N is the length of the list, or MAXLEN when that is less.',

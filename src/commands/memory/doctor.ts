@@ -17,20 +17,20 @@ interface Facts {
 const CHECKS: readonly ((facts: Facts) => string | undefined)[] = [
   () =>
     heapRoomBytes() < heapLimitBytes() / 10
-      ? `V8's heap is nearly full, and writes are refused when it is. Its limit is ${inMib(heapLimitBytes())}; node --max-old-space-size gives it more.`
+      ? `V8's heap is nearly full, and writes will be rejected once it fills up. The limit is ${inMib(heapLimitBytes())}; raise it with node --max-old-space-size.`
       : undefined,
   ({ core }) =>
     core.config.maxmemory > heapLimitBytes() / 2
-      ? `maxmemory is more than half of V8's heap (${inMib(heapLimitBytes())}). Garbage needs room beside the data: lower it, or start node with a greater --max-old-space-size.`
+      ? `maxmemory is more than half of V8's heap (${inMib(heapLimitBytes())}). The garbage collector needs headroom, so lower maxmemory or start node with a larger --max-old-space-size.`
       : undefined,
   ({ usage: { clientBytes, totalBytes } }) =>
     clientBytes > totalBytes / 4
-      ? `The buffers of clients take ${inMib(clientBytes)}. CLIENT LIST shows whose (qbuf, omem); maxmemory-clients limits them.`
+      ? `Client buffers use ${inMib(clientBytes)}. Check qbuf and omem in CLIENT LIST to find the clients, and set maxmemory-clients to limit them.`
       : undefined,
   ({ core }) => {
     const count = core.scripts.used?.usage().count ?? 0;
     return count > MANY_SCRIPTS
-      ? `${count} scripts are cached. Do not build a source for each call: pass what changes as KEYS and ARGV.`
+      ? `${count} scripts are cached. Instead of generating a script for each call, pass the values that change in KEYS and ARGV.`
       : undefined;
   },
 ];
@@ -39,8 +39,8 @@ export function diagnosis(server: Server): string {
   const usage = memoryUsage(server);
   const found = CHECKS.flatMap((check) => check({ core: server, usage }) ?? []);
   if (found.length > 0) return found.map((problem) => `* ${problem}\n`).join('');
-  if (usage.totalBytes < LITTLE_BYTES) return 'There is too little data to tell a problem.\n';
-  return `No problem was found. ${usage.keyCount} keys take ${inMib(usage.totalBytes)} of a heap of ${inMib(heapLimitBytes())}.\n`;
+  if (usage.totalBytes < LITTLE_BYTES) return 'There is too little data to diagnose memory problems.\n';
+  return `No problems found. ${usage.keyCount} keys use ${inMib(usage.totalBytes)}, and the heap limit is ${inMib(heapLimitBytes())}.\n`;
 }
 
 /** Lists the spaces of V8's heap, one per line. */

@@ -17,7 +17,7 @@ const row = {
   group: 'server',
   since: '',
   valkeySince: '8.1.0',
-  complexity: 'O(n), n being the number of entries',
+  complexity: 'O(n) where n is the number of entries',
   flags: 'admin loading stale',
   acl: 'admin slow dangerous',
 } as const satisfies Partial<CommandSpec>;
@@ -74,8 +74,8 @@ const reset = command(
 
 const help = helpCommand('COMMANDLOG', { group: 'server', acl: 'slow', since: '', valkeySince: '8.1.0' }, [
   'GET <count> <type>',
-  '    Show the newest entries of a log, -1 for all. Each has an id, the time, how long the command took in',
-  '    microseconds or how many bytes there were, its words, and the address and name of its client.',
+  '    Show the newest entries of a log, -1 for all. Each has an ID, a timestamp, the duration in',
+  '    microseconds or the size in bytes, the arguments, and the address and name of the client.',
   'LEN <type>',
   '    Count the entries of a log.',
   'RESET <type>',
@@ -86,7 +86,7 @@ const help = helpCommand('COMMANDLOG', { group: 'server', acl: 'slow', since: ''
 export const commandlog = container({
   ...row,
   name: 'commandlog',
-  summary: 'Shows the commands that took longest, or were largest.',
+  summary: 'Shows the slowest commands, and the largest requests and replies.',
   complexity: 'Depends on the subcommand',
   arity: -2,
   flags: '',

@@ -7,27 +7,27 @@ import type { Config } from '../../core/parameter/config.ts';
 const ADVICE: Readonly<Record<string, (config: Config) => string | undefined>> = {
   command: ({ 'slowlog-log-slower-than': slowerThan, 'latency-monitor-threshold': thresholdMs }) =>
     slowerThan < 0 || slowerThan > thresholdMs * 1000
-      ? `The slow log does not have all of these commands. CONFIG SET slowlog-log-slower-than ${thresholdMs * 1000} adds them.`
-      : 'SLOWLOG GET shows which commands these were.',
+      ? `The slow log misses some of these commands. To record them, run CONFIG SET slowlog-log-slower-than ${thresholdMs * 1000}.`
+      : 'Run SLOWLOG GET to see which commands were slow.',
   'fast-command': () =>
-    'Commands that do little took long: something else kept the process, such as garbage collection, other code in it, or a busy machine.',
+    'Commands that are normally fast were slow. The likely cause is garbage collection, other code in the process, or a busy machine.',
   'expire-cycle': ({ hz }) =>
-    `Many keys expired at once. A higher hz than ${hz} removes fewer at a time; expiries that differ a little spread the work.`,
+    `Many keys expired at once. Raise hz above ${hz} to expire fewer keys per cycle, or add jitter to your TTLs.`,
 };
 
 export function latencyReport({ isOn, series }: LatencyEvents, config: Config, nowSeconds: number): string {
   if (series.size === 0)
     return isOn
-      ? `Nothing has taken ${config['latency-monitor-threshold']} ms or longer.\n`
-      : 'Latency is not monitored. CONFIG SET latency-monitor-threshold <milliseconds> begins it.\n';
+      ? `No event has taken ${config['latency-monitor-threshold']} ms or longer.\n`
+      : 'Latency monitoring is off. To enable it, run CONFIG SET latency-monitor-threshold <milliseconds>.\n';
   const events = [...series].map(
     ([event, each], i) => `${i + 1}. ${event}: ${summaryOf(each, nowSeconds)}\n`,
   );
   const advice = [...series.keys()].flatMap((event) => ADVICE[event]?.(config) ?? []);
   return [
-    'These events took long:\n\n',
+    'These events caused latency spikes:\n\n',
     ...events,
-    ...(advice.length === 0 ? [] : ['\nWhat can be done:\n\n', ...advice.map((each) => `- ${each}\n`)]),
+    ...(advice.length === 0 ? [] : ['\nSuggestions:\n\n', ...advice.map((each) => `- ${each}\n`)]),
   ].join('');
 }
 
@@ -37,7 +37,7 @@ function summaryOf({ samples, maxMs }: LatencySeries, nowSeconds: number): strin
   const deviation = mean(latencies.map((ms) => Math.abs(ms - average)));
   const seconds = Math.max(1, nowSeconds - (samples[0]?.atSeconds ?? nowSeconds));
   const every = (seconds / samples.length).toFixed(2);
-  return `${samples.length} in ${seconds} s, one every ${every} s; average ${average} ms, mean deviation ${deviation} ms, longest ever ${maxMs} ms`;
+  return `${samples.length} in ${seconds} s, one every ${every} s; average ${average} ms, mean deviation ${deviation} ms, all-time maximum ${maxMs} ms`;
 }
 
 function mean(values: readonly number[]): number {

@@ -22,7 +22,7 @@ const latest = command(
   {
     ...row,
     name: 'latest',
-    summary: 'Returns the newest and the longest latency of each kind of event.',
+    summary: 'Returns the latest and the maximum latency of each event.',
     arity: 2,
     syntax: '',
   },
@@ -38,7 +38,7 @@ const history = command(
   {
     ...row,
     name: 'history',
-    summary: 'Returns the time and latency of the events of one kind.',
+    summary: 'Returns the timestamped latency samples of an event.',
     arity: 3,
     syntax: 'event',
   },
@@ -50,7 +50,7 @@ const graph = command(
   {
     ...row,
     name: 'graph',
-    summary: 'Draws the latency of the events of one kind.',
+    summary: 'Draws a text graph of the latency of an event.',
     arity: 3,
     syntax: 'event',
   },
@@ -65,7 +65,7 @@ const doctor = command(
   {
     ...row,
     name: 'doctor',
-    summary: 'Explains in words what took long, and what can be done.',
+    summary: 'Returns a readable latency report with suggestions.',
     arity: 2,
     syntax: '',
   },
@@ -81,7 +81,8 @@ const reset = command(
   {
     ...row,
     name: 'reset',
-    summary: 'Forgets the events of some kinds, or all. Returns how many kinds there were.',
+    summary:
+      'Clears the samples of the given events (all by default), and returns how many events were cleared.',
     arity: -2,
     tips: ['request_policy:all_nodes', 'response_policy:all_succeeded'],
     syntax: '[event ...]',
@@ -99,7 +100,7 @@ const histogram = command(
     name: 'histogram',
     summary: 'Returns how many calls of each command took up to 1, 2, 4 … microseconds.',
     since: '7.0.0',
-    complexity: 'O(n), n being the number of commands',
+    complexity: 'O(n) where n is the number of commands',
     arity: -2,
     syntax: '[command ...]',
   },
@@ -129,23 +130,23 @@ function histogramReply(histogram: Histogram): Reply {
 
 const help = helpCommand('LATENCY', { group: 'server', acl: 'slow', since: '2.8.13' }, [
   'DOCTOR',
-  '    Explain in words what took long, and what can be done.',
+  '    Show a readable latency report with suggestions.',
   'GRAPH <event>',
-  '    Draw the latency of the events of one kind.',
+  '    Draw a text graph of the latency of an event.',
   'HISTOGRAM [<command> ...]',
   '    Show how many calls of commands took up to 1, 2, 4 ... microseconds.',
   'HISTORY <event>',
-  '    Show the time and latency of the events of one kind.',
+  '    Show the timestamped latency samples of an event.',
   'LATEST',
-  '    Show the newest and the longest latency of each kind of event.',
+  '    Show the latest and the maximum latency of each event.',
   'RESET [<event> ...]',
-  '    Forget the events of some kinds, or all.',
+  '    Clear the samples of the given events (all by default).',
 ]);
 
 export const latencyCommand = container({
   ...row,
   name: 'latency',
-  summary: 'Shows what takes long in the server.',
+  summary: 'Reports on server latency.',
   complexity: 'Depends on the subcommand',
   arity: -2,
   flags: '',

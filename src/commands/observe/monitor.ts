@@ -7,7 +7,7 @@ const NO_LISTENER = new ErrorReply("ERR MONITOR isn't allowed for DENY BLOCKING 
 export const monitor = command(
   {
     name: 'monitor',
-    summary: 'Sends this connection every command that the server runs.',
+    summary: 'Streams every command that the server runs to this connection.',
     since: '1.0.0',
     group: 'server',
     complexity: '',

@@ -15,7 +15,7 @@ const INT64_MAX = 2 ** 63;
 const row = {
   group: 'server',
   since: '2.2.12',
-  complexity: 'O(n), n being the number of entries',
+  complexity: 'O(n) where n is the number of entries',
   flags: 'admin loading stale',
   acl: 'admin slow dangerous',
 } as const satisfies Partial<CommandSpec>;
@@ -28,7 +28,7 @@ const get = command(
     arity: -2,
     tips: ['request_policy:all_nodes', 'nondeterministic_output'],
     syntax: '[count]',
-    history: ['4.0.0 The address and the name of the client.'],
+    history: ['4.0.0 Entries include the address and name of the client.'],
   },
   ({ server }, argv) => {
     if (argv.length > 3) throw tooManyArguments('slowlog', argv[1]);
@@ -85,8 +85,8 @@ const reset = command(
 
 const help = helpCommand('SLOWLOG', { group: 'server', acl: 'slow', since: '6.2.0' }, [
   'GET [<count>]',
-  '    Show the newest entries: 10 unless told otherwise, -1 for all. Each has an id, the time, how long the',
-  '    command took in microseconds, its words, and the address and name of its client.',
+  '    Show the newest entries: 10 by default, -1 for all. Each has an ID, a timestamp, the',
+  '    duration in microseconds, the arguments, and the address and name of the client.',
   'LEN',
   '    Count the entries.',
   'RESET',
@@ -96,7 +96,7 @@ const help = helpCommand('SLOWLOG', { group: 'server', acl: 'slow', since: '6.2.
 export const slowlog = container({
   ...row,
   name: 'slowlog',
-  summary: 'Shows the commands that took longest.',
+  summary: 'Shows the log of slow commands.',
   complexity: 'Depends on the subcommand',
   arity: -2,
   flags: '',

@@ -15,9 +15,10 @@ export const publish = command(
   {
     ...row,
     name: 'publish',
-    summary: 'Sends a message to a channel and returns how many received it.',
+    summary: 'Sends a message to a channel and returns how many clients received it.',
     since: '2.0.0',
-    complexity: 'O(n+m), n subscribers of the channel and m patterns in use',
+    complexity:
+      'O(n+m) where n is the number of subscribers to the channel and m the number of subscribed patterns',
     arity: 3,
     flags: 'pubsub loading stale fast may_replicate',
     syntax: 'channel message',
@@ -34,9 +35,9 @@ export const spublish = command(
   {
     ...row,
     name: 'spublish',
-    summary: 'Sends a message to a shard channel and returns how many received it.',
+    summary: 'Sends a message to a shard channel and returns how many clients received it.',
     since: '7.0.0',
-    complexity: 'O(n), n subscribers of the channel',
+    complexity: 'O(n) where n is the number of subscribers to the channel',
     arity: 3,
     flags: 'pubsub loading stale fast may_replicate',
     keys: [keyAt(1, 'not_key')],
@@ -52,13 +53,13 @@ export const spublish = command(
 
 const help = helpCommand('PUBSUB', { group: 'pubsub', acl: 'slow', since: '6.2.0' }, [
   'CHANNELS [<pattern>]',
-  '    List the channels that have subscribers, all or those that match.',
+  '    List the channels that have subscribers, optionally filtered by a pattern.',
   'NUMPAT',
-  '    Count the patterns in use.',
+  '    Count the patterns that have subscribers.',
   'NUMSUB [<channel> ...]',
-  '    Count the subscribers of each channel, patterns left out.',
+  '    Count the subscribers of each channel, excluding pattern subscribers.',
   'SHARDCHANNELS [<pattern>]',
-  '    List the shard channels that have subscribers, all or those that match.',
+  '    List the shard channels that have subscribers, optionally filtered by a pattern.',
   'SHARDNUMSUB [<shardchannel> ...]',
   '    Count the subscribers of each shard channel.',
 ]);
@@ -75,7 +76,7 @@ function question(
       arity,
       ...details,
       group: 'pubsub',
-      complexity: 'O(n), n being the number of channels looked at',
+      complexity: 'O(n) where n is the number of channels examined',
       flags: 'pubsub loading stale',
       acl: 'pubsub slow',
     },
@@ -97,13 +98,13 @@ export const pubsub = container({
     question(
       'channels',
       -2,
-      { since: '2.8.0', summary: 'Lists the channels in use.', syntax: '[pattern]' },
+      { since: '2.8.0', summary: 'Lists the channels that have subscribers.', syntax: '[pattern]' },
       (ctx, argv) => matching(ctx.server.pubsub.channelNames(), argv),
     ),
     question(
       'numpat',
       2,
-      { since: '2.8.0', summary: 'Counts the patterns in use.', syntax: '' },
+      { since: '2.8.0', summary: 'Counts the patterns that have subscribers.', syntax: '' },
       (ctx) => ctx.server.pubsub.patternCount,
     ),
     question(
@@ -115,7 +116,7 @@ export const pubsub = container({
     question(
       'shardchannels',
       -2,
-      { since: '7.0.0', summary: 'Lists the shard channels in use.', syntax: '[pattern]' },
+      { since: '7.0.0', summary: 'Lists the shard channels that have subscribers.', syntax: '[pattern]' },
       (ctx, argv) => matching(ctx.server.pubsub.shardChannelNames(), argv),
     ),
     question(

@@ -51,7 +51,7 @@ export const subscribe = command(
     name: 'subscribe',
     summary: 'Subscribes to channels.',
     since: '2.0.0',
-    complexity: 'O(n), n being the number of channels',
+    complexity: 'O(n) where n is the number of channels',
     arity: -2,
     syntax: 'channel ...',
   },
@@ -62,9 +62,9 @@ export const unsubscribe = command(
   {
     ...row,
     name: 'unsubscribe',
-    summary: 'Unsubscribes from channels, or from all.',
+    summary: 'Unsubscribes from the given channels (all by default).',
     since: '2.0.0',
-    complexity: 'O(n), n being the number of channels',
+    complexity: 'O(n) where n is the number of channels',
     arity: -1,
     syntax: '[channel ...]',
   },
@@ -77,7 +77,7 @@ export const psubscribe = command(
     name: 'psubscribe',
     summary: 'Subscribes to all channels that match a pattern.',
     since: '2.0.0',
-    complexity: 'O(n), n being the number of patterns',
+    complexity: 'O(n) where n is the number of patterns',
     arity: -2,
     syntax: 'pattern(pattern) ...',
   },
@@ -88,9 +88,9 @@ export const punsubscribe = command(
   {
     ...row,
     name: 'punsubscribe',
-    summary: 'Unsubscribes from patterns, or from all.',
+    summary: 'Unsubscribes from the given patterns (all by default).',
     since: '2.0.0',
-    complexity: 'O(n), n being the number of patterns',
+    complexity: 'O(n) where n is the number of patterns',
     arity: -1,
     syntax: '[pattern ...]',
   },
@@ -101,9 +101,9 @@ export const ssubscribe = command(
   {
     ...row,
     name: 'ssubscribe',
-    summary: 'Subscribes to channels of one shard.',
+    summary: 'Subscribes to shard channels.',
     since: '7.0.0',
-    complexity: 'O(n), n being the number of channels',
+    complexity: 'O(n) where n is the number of channels',
     arity: -2,
     keys: shardKeys,
     syntax: 'shardchannel ...',
@@ -115,9 +115,9 @@ export const sunsubscribe = command(
   {
     ...row,
     name: 'sunsubscribe',
-    summary: 'Unsubscribes from shard channels, or from all.',
+    summary: 'Unsubscribes from the given shard channels (all by default).',
     since: '7.0.0',
-    complexity: 'O(n), n being the number of channels',
+    complexity: 'O(n) where n is the number of channels',
     arity: -1,
     keys: shardKeys,
     syntax: '[shardchannel ...]',
@@ -128,7 +128,7 @@ export const sunsubscribe = command(
 function joining(name: string, kind: Kind): Handler {
   const word = bytes(name);
   const noListener = new ErrorReply(
-    `ERR ${name.toUpperCase()} isn't allowed for a DENY BLOCKING client: a call in the process cannot receive messages, a client can`,
+    `ERR ${name.toUpperCase()} isn't allowed for a DENY BLOCKING client: a synchronous call cannot receive messages, so subscribe from a client instead`,
   );
   return (ctx: Context, argv: Argv) => {
     if (!ctx.session.mayBlock) throw noListener;

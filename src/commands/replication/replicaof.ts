@@ -42,7 +42,7 @@ export const replicaof = command(
   {
     ...row,
     name: 'replicaof',
-    summary: 'Makes this server a replica of another one, or a master.',
+    summary: 'Makes this server a replica of another server, or promotes it to master.',
     since: '5.0.0',
   },
   obey,
@@ -52,7 +52,7 @@ export const slaveof = command(
   {
     ...row,
     name: 'slaveof',
-    summary: 'The same as REPLICAOF, by its old name.',
+    summary: 'The old name of REPLICAOF.',
     since: '1.0.0',
     deprecated: ['5.0.0', '`REPLICAOF`'],
   },
@@ -63,7 +63,7 @@ export const failover = command(
   {
     ...row,
     name: 'failover',
-    summary: 'Makes a replica the master, and this server its replica, without losing a write.',
+    summary: 'Swaps roles with a replica without losing any writes.',
     since: '6.2.0',
     arity: -1,
     flags: 'admin noscript stale',

@@ -5,7 +5,7 @@ import { command } from '../../core/run/handler.ts';
 export const role = command(
   {
     name: 'role',
-    summary: 'Tells whether this server is a master or a replica, with its replicas or its master.',
+    summary: 'Returns the replication role of this server, along with its replicas or its master.',
     since: '2.8.12',
     group: 'server',
     complexity: 'O(1)',

@@ -17,7 +17,8 @@ const NO_WAIT = new ErrorReply(
 export const wait = command(
   {
     name: 'wait',
-    summary: 'Waits until replicas have the writes of this connection; returns how many have them.',
+    summary:
+      'Blocks until replicas have acknowledged the writes of this connection, and returns how many did.',
     since: '3.0.0',
     group: 'generic',
     complexity: 'O(1)',
@@ -45,8 +46,7 @@ const NOT_0_OR_1 = new ErrorReply('ERR value is out of range, value must between
 export const waitaof = command(
   {
     name: 'waitaof',
-    summary:
-      'Waits until the writes of this connection are in the append-only log on the disk, here or at replicas.',
+    summary: 'Blocks until the writes of this connection are fsynced to the AOF, locally or on replicas.',
     since: '7.2.0',
     group: 'generic',
     complexity: 'O(1)',

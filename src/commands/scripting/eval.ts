@@ -36,7 +36,7 @@ export const evaluate = command(
     ...callRow,
     name: 'eval',
     since: '2.6.0',
-    summary: 'Runs a Lua script as one unit.',
+    summary: 'Runs a Lua script atomically.',
     keys: notedKeys,
   },
   (ctx, argv) => evaluateSource(ctx, argv, READ_WRITE),
@@ -46,7 +46,7 @@ export const evaluateReadonly = command(
   {
     ...readonlyCallRow,
     name: 'eval_ro',
-    summary: 'Runs a Lua script that may not write.',
+    summary: 'Runs a read-only Lua script.',
     keys: notedReadonlyKeys,
   },
   (ctx, argv) => evaluateSource(ctx, argv, READ_ONLY),
@@ -57,7 +57,7 @@ export const evaluateSha = command(
     ...callRow,
     name: 'evalsha',
     since: '2.6.0',
-    summary: 'Runs a cached Lua script, named by its SHA1.',
+    summary: 'Runs a cached Lua script by its SHA1.',
     syntax: BY_SHA,
   },
   (ctx, argv) => {
@@ -71,7 +71,7 @@ export const evaluateShaReadonly = command(
   {
     ...readonlyCallRow,
     name: 'evalsha_ro',
-    summary: 'Runs a cached Lua script that may not write.',
+    summary: 'Runs a cached read-only Lua script by its SHA1.',
     syntax: BY_SHA,
   },
   (ctx, argv) => {

@@ -26,7 +26,7 @@ const row = {
 } as const;
 
 export const fcall = command(
-  { ...callRow, ...row, name: 'fcall', summary: 'Calls a function of a library.', keys: notedKeys },
+  { ...callRow, ...row, name: 'fcall', summary: 'Calls a function from a loaded library.', keys: notedKeys },
   (ctx, argv) => call(ctx, argv, READ_WRITE),
 );
 
@@ -35,7 +35,7 @@ export const fcallReadonly = command(
     ...readonlyCallRow,
     ...row,
     name: 'fcall_ro',
-    summary: 'Calls a function that does not write.',
+    summary: 'Calls a read-only function.',
     keys: notedReadonlyKeys,
   },
   (ctx, argv) => call(ctx, argv, READ_ONLY),

@@ -21,7 +21,7 @@ export const list = command(
     ...row,
     name: 'list',
     summary: 'Lists the libraries and their functions.',
-    complexity: 'O(n), n being the number of functions',
+    complexity: 'O(n) where n is the number of functions',
     arity: -2,
     tips: ['nondeterministic_output_order'],
     syntax: '[LIBRARYNAME library-name-pattern] [WITHCODE]',
@@ -76,7 +76,7 @@ export const stats = command(
   {
     ...row,
     name: 'stats',
-    summary: 'Returns which function is running, and how many there are.',
+    summary: 'Returns the running function, and the number of libraries and functions.',
     arity: 2,
     flags: 'noscript allow_busy',
     tips: ['nondeterministic_output', 'request_policy:all_shards', 'response_policy:special'],

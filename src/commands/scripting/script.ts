@@ -13,7 +13,7 @@ const DEBUG_OPTIONS = new ErrorReply('ERR Use SCRIPT DEBUG YES/SYNC/NO');
 const IN_PIPELINE = new ErrorReply('ERR SCRIPT DEBUG must be called outside a pipeline');
 /** The debugger is interactive. A synchronous in-process caller cannot send it commands while the script is paused. */
 const NO_DIALOG = new ErrorReply(
-  'ERR the debugger talks with its client: use a connection, as redis-cli --ldb does, or tidelock debug',
+  'ERR the debugger needs an interactive connection. Use redis-cli --ldb or tidelock debug.',
 );
 const DEBUG_MODES: Readonly<Record<string, 'copy' | 'sync' | 'no'>> = { YES: 'copy', SYNC: 'sync', NO: 'no' };
 
@@ -32,7 +32,7 @@ const load = command(
     ...row,
     name: 'load',
     summary: 'Compiles a script into the cache and returns its SHA1.',
-    complexity: 'O(n), n being the length of the script',
+    complexity: 'O(n) where n is the length of the script',
     arity: 3,
     flags: 'noscript stale',
     tips: EVERY_NODE,
@@ -45,8 +45,8 @@ const exists = command(
   {
     ...row,
     name: 'exists',
-    summary: 'Returns which SHA1s are in the cache.',
-    complexity: 'O(n), n being the number of SHA1s',
+    summary: 'Checks which SHA1s are in the script cache.',
+    complexity: 'O(n) where n is the number of SHA1s',
     arity: -3,
     tips: ['request_policy:all_shards', 'response_policy:agg_logical_and'],
     syntax: 'sha1 ...',
@@ -58,8 +58,8 @@ const flush = command(
   {
     ...row,
     name: 'flush',
-    summary: 'Empties the cache.',
-    complexity: 'O(n), n being the number of scripts',
+    summary: 'Empties the script cache.',
+    complexity: 'O(n) where n is the number of scripts',
     arity: -2,
     tips: EVERY_NODE,
     syntax: '[async(ASYNC|SYNC) +6.2.0]',
@@ -77,7 +77,7 @@ const kill = command(
   {
     ...row,
     name: 'kill',
-    summary: 'Stops the running script, if it has not written.',
+    summary: 'Stops the running script, unless it has already written data.',
     arity: 2,
     flags: 'noscript allow_busy',
     tips: ['request_policy:all_shards', 'response_policy:one_succeeded'],
@@ -90,7 +90,7 @@ const debug = command(
   {
     ...row,
     name: 'debug',
-    summary: 'Chooses how the next scripts of this connection are debugged.',
+    summary: 'Sets the debug mode for the scripts that this connection runs next.',
     since: '3.2.0',
     arity: 3,
     syntax: 'mode(YES|SYNC|NO)',
@@ -132,13 +132,13 @@ const show = command(
 
 const help = helpCommand('SCRIPT', { group: 'scripting', acl: 'slow scripting', since: '5.0.0' }, [
   'DEBUG (YES|SYNC|NO)',
-  '    Choose how the next scripts of this connection are debugged.',
+  '    Set the debug mode for the scripts that this connection runs next.',
   'EXISTS <sha1> [<sha1> ...]',
   '    Show which scripts are in the cache.',
   'FLUSH [ASYNC|SYNC]',
   '    Empty the cache.',
   'KILL',
-  '    Stop the script that is running, unless it has written.',
+  '    Stop the script that is running, unless it has already written data.',
   'LOAD <script>',
   '    Put a script into the cache without running it.',
   'SHOW <sha1>',
@@ -148,7 +148,7 @@ const help = helpCommand('SCRIPT', { group: 'scripting', acl: 'slow scripting', 
 export const script = container({
   ...row,
   name: 'script',
-  summary: 'Keeps the cache of scripts.',
+  summary: 'Manages the script cache.',
   complexity: 'Depends on the subcommand',
   arity: -2,
   flags: '',

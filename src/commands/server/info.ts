@@ -45,7 +45,7 @@ export const info = command(
     acl: 'slow dangerous',
     tips: ['nondeterministic_output', 'request_policy:all_shards', 'response_policy:special'],
     syntax: '[section ...]',
-    history: ['7.0.0 It takes several sections.'],
+    history: ['7.0.0 Accepts multiple sections.'],
   },
   (ctx, argv) => new Verbatim(render(ctx, wantedSections(ctx.server, argv.slice(1)))),
 );

@@ -14,7 +14,7 @@ export const time = command(
   {
     ...row,
     name: 'time',
-    summary: 'Returns the time of the server: seconds, and microseconds within the second.',
+    summary: 'Returns the server time as Unix seconds and microseconds.',
     since: '2.6.0',
     complexity: 'O(1)',
     arity: 1,
@@ -43,7 +43,7 @@ export const dbsize = command(
   {
     ...row,
     name: 'dbsize',
-    summary: 'Counts the keys of the database.',
+    summary: 'Counts the keys in the selected database.',
     complexity: 'O(1)',
     arity: 1,
     flags: 'readonly fast',
@@ -57,7 +57,7 @@ export const dbsize = command(
 
 const flushRow = {
   ...row,
-  complexity: 'O(n), n being the number of keys',
+  complexity: 'O(n) where n is the number of keys',
   arity: -1,
   flags: 'write',
   acl: 'keyspace write slow dangerous',
@@ -66,7 +66,7 @@ const flushRow = {
 } as const satisfies Partial<CommandSpec>;
 
 export const flushall = command(
-  { ...flushRow, name: 'flushall', summary: 'Removes every key of every database.', reply: 'OK' },
+  { ...flushRow, name: 'flushall', summary: 'Deletes all keys in all databases.', reply: 'OK' },
   (ctx, argv) => {
     const reply = flush(ctx, argv, ctx.keyspace.databases);
     const { persistence, stats, config } = ctx.server;
@@ -80,7 +80,7 @@ export const flushall = command(
 );
 
 export const flushdb = command(
-  { ...flushRow, name: 'flushdb', summary: 'Removes every key of the database.', reply: 'OK' },
+  { ...flushRow, name: 'flushdb', summary: 'Deletes all keys in the selected database.', reply: 'OK' },
   (ctx, argv) => flush(ctx, argv, [ctx.db]),
 );
 
@@ -108,7 +108,8 @@ export const swapdb = command(
     name: 'swapdb',
     summary: 'Exchanges the contents of two databases.',
     since: '4.0.0',
-    complexity: 'O(n), n being the number of clients that watch or wait on keys of them',
+    complexity:
+      'O(n) where n is the number of clients that are watching or blocked on keys in those databases',
     arity: 3,
     flags: 'write fast',
     acl: 'keyspace write fast dangerous',

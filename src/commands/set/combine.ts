@@ -86,7 +86,7 @@ function storing({ name, verb, complexity, destination }: Storing, operation: Op
 
 const INTERSECTION_COST =
   'O(N*M) at worst, where N is the size of the smallest set and M the number of sets.';
-const SUM_COST = 'O(N) where N is the number of members in all the sets together.';
+const SUM_COST = 'O(N) where N is the total number of members in all the sets.';
 
 export const sinter = reading('sinter', 'the intersection', INTERSECTION_COST, common);
 export const sunion = reading('sunion', 'the union', SUM_COST, listed(union));

@@ -9,7 +9,7 @@ import { readSet, SetValue, writeSet } from '../../keyspace/value/set.ts';
 export const sadd = command(
   {
     name: 'sadd',
-    summary: 'Adds members to a set, which is made when the key is not there.',
+    summary: 'Adds members to a set, creating the set if necessary.',
     since: '1.0.0',
     group: 'set',
     complexity: 'O(N) where N is the number of members given.',
@@ -19,7 +19,7 @@ export const sadd = command(
     keys: [keyAt(1, 'RW INSERT')],
     syntax: 'key member ...',
     reply: 'integer',
-    history: ['2.4.0 It takes several members.'],
+    history: ['2.4.0 Accepts multiple members.'],
   },
   (ctx, argv) => {
     const key = argv[1];
@@ -36,7 +36,7 @@ export const sadd = command(
 export const srem = command(
   {
     name: 'srem',
-    summary: 'Removes members from a set; removes the key when none is left.',
+    summary: 'Removes members from a set, and deletes the key if it becomes empty.',
     since: '1.0.0',
     group: 'set',
     complexity: 'O(N) where N is the number of members given.',
@@ -46,7 +46,7 @@ export const srem = command(
     keys: [keyAt(1, 'RW DELETE')],
     syntax: 'key member ...',
     reply: 'integer',
-    history: ['2.4.0 It takes several members.'],
+    history: ['2.4.0 Accepts multiple members.'],
   },
   (ctx, argv) => {
     const key = argv[1];
@@ -81,7 +81,7 @@ export const sismember = command(
 export const smismember = command(
   {
     name: 'smismember',
-    summary: 'Returns for each of several members whether it is in a set.',
+    summary: 'Returns whether each of several members is in a set.',
     since: '6.2.0',
     group: 'set',
     complexity: 'O(N) where N is the number of members given.',
@@ -171,7 +171,7 @@ export const sscan = command(
     summary: 'Iterates over the members of a set.',
     since: '2.8.0',
     group: 'set',
-    complexity: 'O(1) a call, O(N) for a whole walk, where N is the size of the set.',
+    complexity: 'O(1) per call, O(N) for a full iteration, where N is the size of the set.',
     arity: -3,
     flags: 'readonly',
     acl: 'read set slow',

@@ -73,7 +73,7 @@ export const srandmember = command(
     summary: 'Returns random members of a set without removing them.',
     since: '1.0.0',
     group: 'set',
-    complexity: 'O(1) without a count, otherwise O(N) where N is the size of the count.',
+    complexity: 'O(1) without a count, otherwise O(N) where N is the absolute value of the count.',
     arity: -2,
     flags: 'readonly',
     acl: 'read set slow',

@@ -29,7 +29,7 @@ export const xlen = command(
 const rangeRow = {
   since: '5.0.0',
   group: 'stream',
-  complexity: 'O(log m + n), m entries in the stream and n returned',
+  complexity: 'O(log m + n) where m is the length of the stream and n the number of entries returned',
   arity: -4,
   flags: 'readonly',
   acl: 'read stream slow',
@@ -40,9 +40,9 @@ export const xrange = command(
   {
     ...rangeRow,
     name: 'xrange',
-    summary: 'Returns the entries between two ids, in order.',
+    summary: 'Returns the stream entries between two IDs, oldest first.',
     syntax: 'key start<string> end<string> [COUNT count]',
-    history: ['6.2.0 Ends of the range may be excluded.'],
+    history: ['6.2.0 Range bounds can be exclusive.'],
   },
   (ctx, argv) => {
     const from = startArg(argv[2]);
@@ -58,9 +58,9 @@ export const xrevrange = command(
   {
     ...rangeRow,
     name: 'xrevrange',
-    summary: 'Returns the entries between two ids, the last first.',
+    summary: 'Returns the stream entries between two IDs, newest first.',
     syntax: 'key end<string> start<string> [COUNT count]',
-    history: ['6.2.0 Ends of the range may be excluded.'],
+    history: ['6.2.0 Range bounds can be exclusive.'],
   },
   (ctx, argv) => {
     const from = startArg(argv[3]);

@@ -13,10 +13,10 @@ import { idArg } from './id.ts';
 export const xdel = command(
   {
     name: 'xdel',
-    summary: 'Deletes entries of a stream by their ids and returns how many there were.',
+    summary: 'Deletes stream entries by ID and returns how many existed.',
     since: '5.0.0',
     group: 'stream',
-    complexity: 'O(log m) for each id, m entries in the stream',
+    complexity: 'O(log m) for each ID, where m is the length of the stream',
     arity: -3,
     flags: 'write fast',
     acl: 'write stream fast',
@@ -50,7 +50,7 @@ const BELOW_LENGTH = new ErrorReply(
 export const xsetid = command(
   {
     name: 'xsetid',
-    summary: 'Sets the last id of a stream, and the other counters that replicas must share.',
+    summary: 'Sets the last ID and the counters of a stream. Used for replication.',
     since: '5.0.0',
     group: 'stream',
     complexity: 'O(1)',

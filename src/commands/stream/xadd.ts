@@ -39,7 +39,7 @@ interface Request {
 export const xadd = command(
   {
     name: 'xadd',
-    summary: 'Appends an entry to a stream, which is created if need be, and returns its id.',
+    summary: 'Appends an entry to a stream, creating the stream if necessary, and returns the entry ID.',
     since: '5.0.0',
     group: 'stream',
     complexity: 'O(1), and O(n) for n entries removed by trimming',
@@ -56,7 +56,7 @@ export const xadd = command(
     syntax:
       'key [NOMKSTREAM +6.2.0] [trim(strategy(MAXLEN|MINID +6.2.0) [operator(equal==|approximately=~)] threshold [LIMIT count +6.2.0])] id_or_auto(auto_id=*|id) field_value(field value) ...',
     reply: 'string | string? with NOMKSTREAM',
-    history: ['7.0.0 Of an id, the time alone can be given: `<ms>-*`.'],
+    history: ['7.0.0 An ID can specify only the time, as `<ms>-*`.'],
   },
   (ctx, argv) => {
     const request = parse(argv);

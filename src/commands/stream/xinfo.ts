@@ -36,10 +36,13 @@ const ofStream = command(
   {
     ...row,
     name: 'stream',
-    summary: 'Returns the state of a stream, with its entries and groups if so asked.',
+    summary: 'Returns the state of a stream, optionally with its entries and consumer groups.',
     arity: -3,
     syntax: 'key [FULL full([COUNT count])]',
-    history: ['6.0.0 The option `FULL`.', '7.0.0 Counters of all entries ever added, read and deleted.'],
+    history: [
+      '6.0.0 Added the option `FULL`.',
+      '7.0.0 Added counters for the entries ever added, read and deleted.',
+    ],
   },
   (ctx, argv) => {
     const stream = find(ctx, argv);
@@ -52,7 +55,7 @@ const ofGroups = command(
   {
     ...row,
     name: 'groups',
-    summary: 'Lists the groups of a stream.',
+    summary: 'Lists the consumer groups of a stream.',
     arity: 3,
     syntax: 'key',
     history: ['7.0.0 The fields `entries-read` and `lag`.'],

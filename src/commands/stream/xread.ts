@@ -27,11 +27,10 @@ const NEW_ONLY_IN_GROUPS = new ErrorReply(
 export const xread = command(
   {
     name: 'xread',
-    summary:
-      'Returns the entries of several streams that come after given ids, waiting for some if asked to.',
+    summary: 'Reads the entries after the given IDs from streams, optionally blocking for new entries.',
     since: '5.0.0',
     group: 'stream',
-    complexity: 'O(n) for each stream, n being the number of entries returned',
+    complexity: 'O(n) for each stream, where n is the number of entries returned',
     arity: -4,
     flags: 'readonly blocking movablekeys',
     acl: 'read stream slow blocking',

@@ -113,10 +113,10 @@ export function exactTrim(argv: Argv, { keep, position }: Trim, stream: Stream):
 export const xtrim = command(
   {
     name: 'xtrim',
-    summary: 'Removes the oldest entries of a stream down to a length or up to an id.',
+    summary: 'Trims the oldest entries from a stream, by length or by ID.',
     since: '5.0.0',
     group: 'stream',
-    complexity: 'O(n), n being the number of entries removed',
+    complexity: 'O(n) where n is the number of entries removed',
     arity: -4,
     flags: 'write',
     acl: 'write stream slow',

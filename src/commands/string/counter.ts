@@ -30,7 +30,7 @@ export const incr = command(
   {
     ...row,
     name: 'incr',
-    summary: 'Adds one to the integer at a key; a missing key counts as 0.',
+    summary: 'Increments the integer at a key by one. A missing key counts as 0.',
     since: '1.0.0',
     arity: 2,
     syntax: 'key',
@@ -43,7 +43,7 @@ export const decr = command(
   {
     ...row,
     name: 'decr',
-    summary: 'Subtracts one from the integer at a key; a missing key counts as 0.',
+    summary: 'Decrements the integer at a key by one. A missing key counts as 0.',
     since: '1.0.0',
     arity: 2,
     syntax: 'key',
@@ -56,7 +56,7 @@ export const incrby = command(
   {
     ...row,
     name: 'incrby',
-    summary: 'Adds to the integer at a key; a missing key counts as 0.',
+    summary: 'Increments the integer at a key by an amount. A missing key counts as 0.',
     since: '1.0.0',
     arity: 3,
     syntax: 'key increment',
@@ -69,7 +69,7 @@ export const decrby = command(
   {
     ...row,
     name: 'decrby',
-    summary: 'Subtracts from the integer at a key; a missing key counts as 0.',
+    summary: 'Decrements the integer at a key by an amount. A missing key counts as 0.',
     since: '1.0.0',
     arity: 3,
     syntax: 'key decrement',
@@ -101,7 +101,7 @@ export const incrbyfloat = command(
   {
     ...row,
     name: 'incrbyfloat',
-    summary: 'Adds to the number at a key, with a fraction; a missing key counts as 0.',
+    summary: 'Increments the number at a key by a floating-point amount. A missing key counts as 0.',
     since: '2.6.0',
     arity: 3,
     syntax: 'key increment<double>',

@@ -42,7 +42,7 @@ export const delifeq = command(
   {
     ...row,
     name: 'delifeq',
-    summary: 'Deletes a key if it has this string value.',
+    summary: 'Deletes a key if its string value equals the given value.',
     since: '',
     valkeySince: '9.0.0',
     arity: 3,
@@ -65,8 +65,8 @@ export const delex = command(
   {
     ...row,
     name: 'delex',
-    summary: 'Deletes a key; can depend on its string value, or on the digest of it.',
-    complexity: 'O(1), and O(n) for a digest, n being the length of the string',
+    summary: 'Deletes a key, optionally only if its value or digest meets a condition.',
+    complexity: 'O(1), and O(n) for a digest, where n is the length of the string',
     since: '8.4.0',
     arity: -2,
     keys: [keyAt(1, 'RW DELETE')],
@@ -94,7 +94,7 @@ export const getex = command(
   {
     ...row,
     name: 'getex',
-    summary: 'Returns the string value of a key and sets or drops its expiry.',
+    summary: 'Returns the string value of a key and sets or removes its expiry.',
     arity: -2,
     keys: [{ ...keyAt(1, 'RW ACCESS UPDATE'), notes: 'RW and UPDATE because it changes the TTL' }],
     syntax: `key [expiration!one(${TIME_SYNTAX}|PERSIST)]`,

@@ -28,7 +28,7 @@ export const lcs = command(
     summary: 'Finds the longest common subsequence of two string values.',
     since: '7.0.0',
     group: 'string',
-    complexity: 'O(N*M), N and M being the lengths of the values',
+    complexity: 'O(N*M) where N and M are the lengths of the strings',
     arity: -3,
     flags: 'readonly',
     acl: 'read string slow',

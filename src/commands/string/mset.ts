@@ -13,7 +13,7 @@ import { expireAt, MSETEX_OPTIONS, OPTION, readOptions } from './option.ts';
 const row = {
   group: 'string',
   since: '1.0.1',
-  complexity: 'O(N), N being the number of keys',
+  complexity: 'O(N) where N is the number of keys',
   arity: -3,
   flags: 'write denyoom',
   acl: 'write string slow',
@@ -24,7 +24,7 @@ export const mset = command(
   {
     ...row,
     name: 'mset',
-    summary: 'Stores strings at several keys, all at once.',
+    summary: 'Sets several keys to string values atomically.',
     keys: [keyRange(1, -1, 2, 'OW UPDATE')],
     tips: ['request_policy:multi_shard', 'response_policy:all_succeeded'],
     reply: 'OK',
@@ -40,7 +40,7 @@ export const msetnx = command(
   {
     ...row,
     name: 'msetnx',
-    summary: 'Stores strings at several keys, all or, when one of the keys is there already, none.',
+    summary: 'Sets several keys to string values, only if none of them exists.',
     keys: [keyRange(1, -1, 2, 'OW INSERT')],
     tips: ['request_policy:multi_shard', 'response_policy:agg_min'],
     reply: 'integer',
@@ -60,7 +60,8 @@ export const msetex = command(
   {
     ...row,
     name: 'msetex',
-    summary: 'Stores strings at several keys, with one expiry; can depend on whether the keys are there.',
+    summary:
+      'Sets several keys to string values with one expiry, optionally only if they do or do not exist.',
     since: '8.4.0',
     valkeySince: '9.1.0',
     arity: -4,

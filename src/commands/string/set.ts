@@ -25,8 +25,7 @@ export const set = command(
   {
     ...row,
     name: 'set',
-    summary:
-      'Stores a string at a key, replacing any value; options can make that depend on the existing one.',
+    summary: 'Stores a string at a key, replacing any value. Options add an expiry or a condition.',
     since: '1.0.0',
     arity: -3,
     flags: 'write denyoom',
@@ -125,7 +124,7 @@ export const setnx = command(
   {
     ...row,
     name: 'setnx',
-    summary: 'Stores a string at a key that is not there yet.',
+    summary: 'Stores a string at a key, only if the key does not exist.',
     since: '1.0.0',
     arity: 3,
     flags: 'write denyoom fast',
@@ -184,7 +183,7 @@ export const getset = command(
   {
     ...row,
     name: 'getset',
-    summary: 'Stores a string at a key and returns the one before.',
+    summary: 'Stores a string at a key and returns the old value.',
     since: '1.0.0',
     arity: 3,
     flags: 'write denyoom fast',

@@ -16,9 +16,9 @@ export const append = command(
   {
     ...row,
     name: 'append',
-    summary: 'Adds to the end of a string value, which is made when the key is not there.',
+    summary: 'Appends to a string value, creating the key if necessary.',
     since: '2.0.0',
-    complexity: 'O(1) on average: the room for a value doubles as it grows',
+    complexity: 'Amortised O(1), because the capacity doubles as the string grows',
     arity: 3,
     flags: 'write denyoom fast',
     acl: 'write string fast',
@@ -47,9 +47,9 @@ export const setrange = command(
   {
     ...row,
     name: 'setrange',
-    summary: 'Writes over part of a string value from an offset on; a gap is filled with zero bytes.',
+    summary: 'Overwrites part of a string, starting at an offset. Any gap is filled with zero bytes.',
     since: '2.2.0',
-    complexity: 'O(N), N being the length of the value given',
+    complexity: 'O(N) where N is the length of the value given',
     arity: 4,
     flags: 'write denyoom',
     acl: 'write string slow',

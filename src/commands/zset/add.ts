@@ -37,7 +37,7 @@ const LONGEST_OPTION = 4;
 export const zadd = command(
   {
     name: 'zadd',
-    summary: 'Adds members to a sorted set, or gives them other scores.',
+    summary: 'Adds members to a sorted set, or updates their scores.',
     since: '1.2.0',
     group: 'sorted-set',
     complexity: 'O(log N) for each member given, where N is the size of the sorted set.',
@@ -48,7 +48,7 @@ export const zadd = command(
     syntax:
       'key [condition(NX|XX) +3.0.2] [comparison(GT|LT) +6.2.0] [change=CH +3.0.2] [increment=INCR +3.0.2] score_member(score member) ...',
     reply: 'integer | double? with INCR',
-    history: ['2.4.0 It takes several members.'],
+    history: ['2.4.0 Accepts multiple members.'],
   },
   (ctx, argv) => add(ctx, argv, 0),
 );
@@ -56,7 +56,7 @@ export const zadd = command(
 export const zincrby = command(
   {
     name: 'zincrby',
-    summary: 'Adds to the score of a member of a sorted set, which is made when it is not there.',
+    summary: 'Increments the score of a sorted set member, adding the member if necessary.',
     since: '1.2.0',
     group: 'sorted-set',
     complexity: 'O(log N) where N is the size of the sorted set.',

@@ -111,21 +111,21 @@ interface Way {
 
 const UNION: Way = {
   noun: 'union',
-  complexity: 'O(N + M*log M) where N is the size of all inputs together and M that of the result.',
+  complexity: 'O(N + M*log M) where N is the total size of the inputs and M the size of the result.',
   weighted: true,
   operation: union,
 };
 const INTERSECTION: Way = {
   noun: 'intersection',
   complexity:
-    'O(N*K + M*log M) where N is the size of the smallest input, K their number and M the size of the result.',
+    'O(N*K + M*log M) where N is the size of the smallest input, K the number of inputs and M the size of the result.',
   weighted: true,
   operation: intersection,
 };
 const DIFFERENCE: Way = {
   noun: 'difference',
   complexity:
-    'O(N*K + M*log M) where N is the size of the first input, K their number and M the size of the result.',
+    'O(N*K + M*log M) where N is the size of the first input, K the number of inputs and M the size of the result.',
   weighted: false,
   operation: difference,
 };
@@ -191,7 +191,7 @@ export const zintercard = command(
     summary: 'Returns how many members the intersection of several sorted sets has.',
     since: '7.0.0',
     group: 'sorted-set',
-    complexity: 'O(N*K) where N is the size of the smallest input and K their number.',
+    complexity: 'O(N*K) where N is the size of the smallest input and K the number of inputs.',
     arity: -3,
     flags: 'readonly movablekeys',
     acl: 'read sortedset slow',

@@ -72,7 +72,7 @@ export const zlexcount = counting(
   {
     name: 'zlexcount',
     since: '2.8.9',
-    summary: 'Counts the members of a sorted set between two members; all scores must be the same.',
+    summary: 'Counts the members of a sorted set in a lexicographic range. All scores must be equal.',
     syntax: 'key min max',
   },
   byLex,
@@ -130,7 +130,7 @@ export const zremrangebylex = removing(
   {
     name: 'zremrangebylex',
     since: '2.8.9',
-    summary: 'Removes the members of a sorted set between two members; all scores must be the same.',
+    summary: 'Removes the members of a sorted set in a lexicographic range. All scores must be equal.',
     syntax: 'key min max',
   },
   byLex,

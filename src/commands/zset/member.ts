@@ -20,7 +20,7 @@ const LARGEST_IN_LIST = 2 ** 62;
 export const zrem = command(
   {
     name: 'zrem',
-    summary: 'Removes members from a sorted set; removes the key when none is left.',
+    summary: 'Removes members from a sorted set, and deletes the key if it becomes empty.',
     since: '1.2.0',
     group: 'sorted-set',
     complexity: 'O(M*log N) where N is the size of the sorted set and M the number of members given.',
@@ -30,7 +30,7 @@ export const zrem = command(
     keys: [keyAt(1, 'RW DELETE')],
     syntax: 'key member ...',
     reply: 'integer',
-    history: ['2.4.0 It takes several members.'],
+    history: ['2.4.0 Accepts multiple members.'],
   },
   (ctx, argv) => {
     const key = argv[1];
@@ -166,7 +166,7 @@ export const zscan = command(
     summary: 'Iterates over the members of a sorted set and their scores.',
     since: '2.8.0',
     group: 'sorted-set',
-    complexity: 'O(1) a call, O(N) for a whole walk, where N is the size of the sorted set.',
+    complexity: 'O(1) per call, O(N) for a full iteration, where N is the size of the sorted set.',
     arity: -3,
     flags: 'readonly',
     acl: 'read sortedset slow',

@@ -54,7 +54,7 @@ function popping(where: Where): Command {
       summary: `Removes the members with the ${EXTREME[where]} scores from a sorted set and returns them.`,
       since: '5.0.0',
       group: 'sorted-set',
-      complexity: 'O(M*log N) where N is the size of the sorted set and M the number of members taken.',
+      complexity: 'O(M*log N) where N is the size of the sorted set and M the number of members popped.',
       arity: -2,
       flags: 'write fast',
       acl: 'write sortedset fast',
@@ -126,11 +126,11 @@ function popFirst(
 export const zmpop = command(
   {
     name: 'zmpop',
-    summary: 'Removes members from an end of the first sorted set that has any, and returns them.',
+    summary: 'Pops the lowest or highest scoring members from the first non-empty sorted set.',
     since: '7.0.0',
     group: 'sorted-set',
     complexity:
-      'O(K + M*log N) where K is the number of keys, N the size of the sorted set and M the number of members taken.',
+      'O(K + M*log N) where K is the number of keys, N the size of the sorted set and M the number of members popped.',
     arity: -4,
     flags: 'write movablekeys',
     acl: 'write sortedset slow',
@@ -162,7 +162,7 @@ function blockingPop(where: Where): Command {
   return command(
     {
       name: `bzpop${where}`,
-      summary: `Removes the member with the ${EXTREME[where]} score from the first sorted set that has any and returns it; waits for one to come.`,
+      summary: `Pops the member with the ${EXTREME[where]} score from the first non-empty sorted set, blocking if all are empty.`,
       since: '5.0.0',
       group: 'sorted-set',
       complexity: 'O(log N) where N is the size of the sorted set.',
@@ -171,7 +171,7 @@ function blockingPop(where: Where): Command {
       acl: 'write sortedset fast blocking',
       keys: [keyRange(1, -2, 1, 'RW ACCESS DELETE')],
       syntax: 'key ... timeout',
-      history: ['6.0.0 The timeout may have a fraction.'],
+      history: ['6.0.0 The timeout can be fractional.'],
     },
     (ctx, argv) => {
       const timeoutMs = timeoutArg(arg(argv, argv.length - 1), ctx);
@@ -186,11 +186,12 @@ export const bzpopmax = blockingPop('max');
 export const bzmpop = command(
   {
     name: 'bzmpop',
-    summary: 'Removes members from an end of the first sorted set that has any; waits for one to come.',
+    summary:
+      'Pops the lowest or highest scoring members from the first non-empty sorted set, blocking if all are empty.',
     since: '7.0.0',
     group: 'sorted-set',
     complexity:
-      'O(K + M*log N) where K is the number of keys, N the size of the sorted set and M the number of members taken.',
+      'O(K + M*log N) where K is the number of keys, N the size of the sorted set and M the number of members popped.',
     arity: -5,
     flags: 'write blocking movablekeys',
     acl: 'write sortedset slow blocking',

@@ -114,7 +114,7 @@ function showing(
 export const zrange = showing(
   {
     name: 'zrange',
-    summary: 'Returns a range of a sorted set, by rank, by score or by member.',
+    summary: 'Returns a range of a sorted set, by rank, by score or lexicographically.',
     since: '1.2.0',
     syntax:
       'key start<string> stop<string> [sortby(BYSCORE|BYLEX) +6.2.0] [REV +6.2.0] [LIMIT offset_count(offset count) +6.2.0] [WITHSCORES]',
@@ -154,7 +154,7 @@ export const zrevrangebyscore = showing(
     since: '2.2.0',
     syntax: 'key max<double> min<double> [WITHSCORES] [LIMIT offset_count(offset count)]',
     reply: WITH_SCORES,
-    history: ['2.1.6 Ends of the range may be excluded.'],
+    history: ['2.1.6 Range bounds can be exclusive.'],
     deprecated: ['6.2.0', '`ZRANGE` with `REV` and `BYSCORE`'],
   },
   { by: 'score', reverse: true },
@@ -163,7 +163,7 @@ export const zrevrangebyscore = showing(
 export const zrangebylex = showing(
   {
     name: 'zrangebylex',
-    summary: 'Returns the members of a sorted set between two members; all scores must be the same.',
+    summary: 'Returns the members of a sorted set in a lexicographic range. All scores must be equal.',
     since: '2.8.9',
     syntax: 'key min max [LIMIT offset_count(offset count)]',
     reply: 'string[]',
@@ -175,7 +175,7 @@ export const zrangebylex = showing(
 export const zrevrangebylex = showing(
   {
     name: 'zrevrangebylex',
-    summary: 'Returns the members of a sorted set between two members, from the last to the first.',
+    summary: 'Returns the members of a sorted set in a lexicographic range, in reverse order.',
     since: '2.8.9',
     syntax: 'key max min [LIMIT offset_count(offset count)]',
     reply: 'string[]',

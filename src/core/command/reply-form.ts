@@ -51,5 +51,5 @@ function readForm(text: string): ReplyForm {
   const status = text === 'OK' ? text : /^status\((.+)\)$/.exec(text)?.[1];
   if (status !== undefined) return { kind: 'status', words: status.split('|') };
   if (text.includes('|')) return { kind: 'choice', forms: text.split('|').map(readForm) };
-  throw new Error(`the form of a reply is unknown: ${text}`);
+  throw new Error(`unknown reply type: ${text}`);
 }

@@ -128,8 +128,8 @@ export function readParameter(
   return {
     problem:
       parameter.change === 'start'
-        ? 'this server takes it only when it starts'
-        : `this server has no other value for it than '${present}'`,
+        ? 'this parameter can only be set at startup'
+        : `only the value '${present}' is supported`,
   };
 }
 

@@ -22,7 +22,7 @@ export class RemoteFailure extends Error {
   readonly stage: 'writing' | 'reading';
 
   constructor(stage: RemoteFailure['stage'], cause: unknown) {
-    super(`a server that was called failed while ${stage}`, { cause });
+    super(`a request to a remote server failed while ${stage}`, { cause });
     this.stage = stage;
   }
 }

@@ -405,7 +405,7 @@ export class Executor implements CommandRunner {
 
   #enter(session: Session): void {
     const { ctx } = this;
-    if (this.#running) throw new Error('a command is running: the engine cannot be called before it is over');
+    if (this.#running) throw new Error('cannot call the engine while it is running another command');
     this.#running = true;
     this.#engine.keyspace.beginUnit();
     ctx.session = session;

@@ -29,7 +29,7 @@ export function helpCommand(container: string, row: HelpRow, lines: readonly str
     {
       ...row,
       name: 'help',
-      summary: 'Explains the subcommands.',
+      summary: 'Lists the subcommands and what they do.',
       complexity: 'O(1)',
       arity: 2,
       flags: 'loading stale',

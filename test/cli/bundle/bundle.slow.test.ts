@@ -212,7 +212,7 @@ it.each<[title: string, files: Record<string, string | Buffer>, words: readonly 
     'a part that is missing',
     { 'lua/a.lua': '--- @include "b"\nreturn 1' },
     ['--out', 'x.ts'],
-    'cannot read the script lua/b.lua: there is no such file (included from lua/a.lua:1)',
+    'cannot read the script lua/b.lua: no such file or directory (included from lua/a.lua:1)',
   ],
   [
     'two scripts with one name',
@@ -242,7 +242,7 @@ it.each<[title: string, files: Record<string, string | Buffer>, words: readonly 
     'what cannot be written',
     { 'lua/a.lua': 'return 1' },
     ['--out', 'lua/a.lua/x.ts'],
-    'cannot write lua/a.lua/x.ts: a file is where a folder should be',
+    'cannot write lua/a.lua/x.ts: a file with that name already exists',
   ],
   [
     'several scripts as one',

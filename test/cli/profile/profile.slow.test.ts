@@ -67,7 +67,7 @@ it('says what is wrong with a script', async () => {
   for (const [words, reason] of [
     [[count, 'n'], 'changed: 1'],
     [[library], 'name the function'],
-    [[join(folder, 'none.lua')], 'there is no such file'],
+    [[join(folder, 'none.lua')], 'no such file or directory'],
   ] as const)
     expect(await tidelock.run(['profile', ...words])).toMatchObject({
       code: 1,

@@ -240,7 +240,7 @@ primaryauth "voil\u00e0"
 
   it('that is not there is said to be missing', async () => {
     const { code, stderr } = await tidelock.run(['serve', join(dir, 'nosuch.conf')]);
-    expect([code, stderr]).toEqual([1, expect.stringContaining('there is no such file')]);
+    expect([code, stderr]).toEqual([1, expect.stringContaining('no such file or directory')]);
   });
 });
 
@@ -294,7 +294,7 @@ describe('a TLS port', () => {
     expect(await set('tls-cert-file', newCert, 'maxclients', '77')).toBe(refusal('tls-cert-file'));
     expect(await set('tls-cert-file', join(dir, 'nosuch'))).toBe(refusal('tls-cert-file'));
     expect(await set('tls-auth-clients', 'yes')).toBe(refusal('tls-auth-clients'));
-    expect(await set('tls-cluster', 'yes')).toContain("no other value for it than 'no'");
+    expect(await set('tls-cluster', 'yes')).toContain("only the value 'no' is supported");
     expect(await client.call('CONFIG', 'GET', 'tls-cert-file')).toContain(cert);
     expect(await client.call('CONFIG', 'GET', 'maxclients')).not.toContain('77');
     expect(await servedName()).toBe('localhost');

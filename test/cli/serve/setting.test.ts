@@ -17,7 +17,7 @@ describe('settings', () => {
     applySettings(core, read('--timeout', '7', '--notify-keyspace-events', 'KEA', '--save', ''));
     expect([core.config.timeout, core.keyspace.eventMask > 0]).toEqual([7, true]);
     expect(() => applySettings(core, read('--import-mode', 'yes'))).toThrow(
-      "--import-mode yes: this server has no other value for it than 'no'",
+      "--import-mode yes: only the value 'no' is supported",
     );
   });
 

@@ -59,9 +59,9 @@ describe('the settings of other versions', () => {
   it.each([
     ['set-max-listpack-entries', 'many', "argument couldn't be parsed into an integer"],
     ['hide-user-data-from-log', 'maybe', "argument must be 'yes' or 'no'"],
-    ['import-mode', 'yes', "this server has no other value for it than 'no'"],
-    ['preload-file', 'data.rdb', "this server has no other value for it than ''"],
-    ['tls-auth-clients-user', 'CN', "this server has no other value for it than 'off'"],
+    ['import-mode', 'yes', "only the value 'no' is supported"],
+    ['preload-file', 'data.rdb', "only the value '' is supported"],
+    ['tls-auth-clients-user', 'CN', "only the value 'off' is supported"],
   ])('%s %s is refused', (name, text, problem) => {
     expect(read(name, text)).toEqual({ problem });
     expect(isIgnored(find(name), text)).toBe(false);

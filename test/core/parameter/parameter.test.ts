@@ -78,7 +78,7 @@ describe('the parameters', () => {
   });
 
   it('let a server that starts ignore what harms nobody, and clients see what holds', () => {
-    const problem = "this server has no other value for it than 'no'";
+    const problem = "only the value 'no' is supported";
     expect(read('activedefrag', 'yes')).toEqual({ problem });
     expect(read('activedefrag', 'yes', true)).toEqual({ value: true });
     const { core } = new Engine();
@@ -87,7 +87,7 @@ describe('the parameters', () => {
   });
 
   it('let a server that starts choose what a running one cannot', () => {
-    expect(read('port', '7000')).toEqual({ problem: 'this server takes it only when it starts' });
+    expect(read('port', '7000')).toEqual({ problem: 'this parameter can only be set at startup' });
     expect(read('port', '7000', true)).toEqual({ value: 7000 });
     expect(read('tcp-backlog', '100', true)).toEqual({ value: 100 });
     expect(read('appendfilename', 'ours.aof', true)).toEqual({ value: 'ours.aof' });

@@ -129,7 +129,9 @@ describe('SCRIPT DEBUG', () => {
     expect(piped).toEqual(['+PONG\r\n', refused]);
     const queued = await client.pipeline([['MULTI'], ['SCRIPT', 'DEBUG', 'YES'], ['EXEC']]);
     expect(queued.at(-1)).toBe(`*1\r\n${refused}`);
-    expect(() => engine.call('SCRIPT', 'DEBUG', 'YES')).toThrow(/the debugger talks with its client/);
+    expect(() => engine.call('SCRIPT', 'DEBUG', 'YES')).toThrow(
+      /the debugger needs an interactive connection/,
+    );
     expect(engine.call('SCRIPT', 'DEBUG', 'NO')).toBe('OK');
   });
 });

@@ -55,7 +55,7 @@ it.concurrent('eval warns of a file that is not there', async () => {
   expect(await tidelock.run(['eval', at('left.lua')])).toEqual({
     code: 0,
     stdout: '5\n',
-    stderr: `Warning: cannot read the script ${at('none.lua')}: there is no such file (included from ${at('left.lua')}:1)\n`,
+    stderr: `Warning: cannot read the script ${at('none.lua')}: no such file or directory (included from ${at('left.lua')}:1)\n`,
   });
 });
 

@@ -14,7 +14,7 @@ const MOST_RINGS = 200;
 export const lolwut = command(
   {
     name: 'lolwut',
-    summary: 'Shows the version of Redis that this server is like, with a drawing if a version is named.',
+    summary: 'Shows the emulated Redis version, with a drawing if VERSION is given.',
     since: '5.0.0',
     group: 'server',
     complexity: '',

@@ -28,7 +28,7 @@ const OPTIONS = '[condition(KEEPREF|DELREF|ACKED)] IDS ids(numids<integer> id ..
 const row = {
   since: '8.2.0',
   group: 'stream',
-  complexity: 'O(g) for each id, g being the number of groups',
+  complexity: 'O(g) for each ID, where g is the number of groups',
   flags: 'write fast',
   acl: 'write stream fast',
   reply: 'integer[*]',
@@ -38,7 +38,7 @@ export const xdelex = command(
   {
     ...row,
     name: 'xdelex',
-    summary: 'Deletes entries of a stream, and optionally their references in consumer groups.',
+    summary: 'Deletes stream entries, and optionally their references in consumer groups.',
     arity: -5,
     keys: [keyAt(1, 'RW DELETE')],
     syntax: `key ${OPTIONS}`,

@@ -20,7 +20,7 @@ export const xack = command(
     summary: 'Acknowledges entries and returns how many of them were pending.',
     since: '5.0.0',
     group: 'stream',
-    complexity: 'O(log n) for each id, n being the number of pending entries',
+    complexity: 'O(log n) for each ID, where n is the number of pending entries',
     arity: -4,
     flags: 'write fast',
     acl: 'write stream fast',
@@ -51,10 +51,10 @@ interface Filter {
 export const xpending = command(
   {
     name: 'xpending',
-    summary: 'Returns the pending entries of a group: a summary, or a list.',
+    summary: 'Summarises or lists the pending entries of a consumer group.',
     since: '5.0.0',
     group: 'stream',
-    complexity: 'O(n), n being the entries looked at, or the consumers for the summary',
+    complexity: 'O(n) where n is the number of entries examined, or of consumers for the summary form',
     arity: -3,
     flags: 'readonly',
     acl: 'read stream slow',

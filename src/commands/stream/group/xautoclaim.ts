@@ -42,17 +42,17 @@ interface Claim extends Found, Options {
 export const xautoclaim = command(
   {
     name: 'xautoclaim',
-    summary: 'Makes a consumer the owner of the next pending entries that were idle for long enough.',
+    summary: 'Scans for pending entries that have been idle long enough, and transfers them to a consumer.',
     since: '6.2.0',
     group: 'stream',
-    complexity: 'O(n), n being the count',
+    complexity: 'O(n) where n is the count',
     arity: -6,
     flags: 'write fast',
     acl: 'write stream fast',
     tips: ['nondeterministic_output'],
     keys: [keyAt(1, 'RW DELETE')],
     syntax: 'key group consumer min-idle-time start<string> [COUNT count] [JUSTID]',
-    history: ['7.0.0 It names the entries that were pending and have been deleted.'],
+    history: ['7.0.0 Also returns the IDs of pending entries that were deleted from the stream.'],
   },
   (ctx, argv) => {
     const key = argv[1];

@@ -42,10 +42,10 @@ interface Claim extends Found {
 export const xclaim = command(
   {
     name: 'xclaim',
-    summary: 'Makes a consumer the owner of pending entries that were idle for long enough.',
+    summary: 'Transfers the given pending entries to a consumer if they have been idle long enough.',
     since: '5.0.0',
     group: 'stream',
-    complexity: 'O(log n) for each id, n being the number of pending entries',
+    complexity: 'O(log n) for each ID, where n is the number of pending entries',
     arity: -6,
     flags: 'write fast',
     acl: 'write stream fast',

@@ -37,12 +37,12 @@ const create = command(
   {
     ...row,
     name: 'create',
-    summary: 'Creates a group, and the stream if so asked.',
+    summary: 'Creates a consumer group, and optionally the stream.',
     arity: -5,
     flags: 'write denyoom',
     keys: [keyAt(2, 'RW INSERT')],
     syntax: 'key groupname id(id|new_id=$) [MKSTREAM] [ENTRIESREAD entries_read]',
-    history: ['7.0.0 The option `ENTRIESREAD`.'],
+    history: ['7.0.0 Added the option `ENTRIESREAD`.'],
   },
   (ctx, argv) => {
     const { mayCreate, entriesRead } = positionOptions(argv, true);
@@ -63,11 +63,11 @@ const setId = command(
   {
     ...row,
     name: 'setid',
-    summary: 'Sets the last delivered id of a group.',
+    summary: 'Sets the last delivered ID of a consumer group.',
     arity: -5,
     keys: [keyAt(2, 'RW UPDATE')],
     syntax: 'key groupname id(id|new_id=$) [ENTRIESREAD entries_read]',
-    history: ['7.0.0 The option `ENTRIESREAD`.'],
+    history: ['7.0.0 Added the option `ENTRIESREAD`.'],
   },
   (ctx, argv) => {
     const { entriesRead } = positionOptions(argv, false);
@@ -84,8 +84,8 @@ const destroy = command(
   {
     ...row,
     name: 'destroy',
-    summary: 'Deletes a group.',
-    complexity: 'O(n), n being the number of pending entries',
+    summary: 'Deletes a consumer group.',
+    complexity: 'O(n) where n is the number of pending entries',
     arity: 4,
     keys: [keyAt(2, 'RW DELETE')],
     syntax: 'key groupname',
@@ -124,7 +124,7 @@ const deleteConsumer = command(
   {
     ...row,
     name: 'delconsumer',
-    summary: 'Deletes a consumer of a group and returns how many entries it had pending.',
+    summary: 'Deletes a consumer from a group and returns how many entries it had pending.',
     arity: 5,
     keys: [keyAt(2, 'RW DELETE')],
     syntax: 'key groupname consumername',
@@ -140,7 +140,7 @@ const deleteConsumer = command(
 
 const help = helpCommand('XGROUP', { group: 'stream', acl: 'stream slow', since: '5.0.0' }, [
   'CREATE <key> <group> <id|$> [MKSTREAM] [ENTRIESREAD <count>]',
-  '    Create a group that has read up to the id; MKSTREAM creates the stream if need be.',
+  '    Create a group that starts reading after the ID. MKSTREAM creates the stream if necessary.',
   'CREATECONSUMER <key> <group> <consumer>',
   '    Create a consumer in the group.',
   'DELCONSUMER <key> <group> <consumer>',
@@ -148,12 +148,12 @@ const help = helpCommand('XGROUP', { group: 'stream', acl: 'stream slow', since:
   'DESTROY <key> <group>',
   '    Delete the group with its consumers.',
   'SETID <key> <group> <id|$> [ENTRIESREAD <count>]',
-  '    Set the last id that the group has read.',
+  '    Set the last delivered ID of the group.',
 ]);
 
 export const xgroup = container({
   name: 'xgroup',
-  summary: 'Groups of consumers of a stream.',
+  summary: 'Manages the consumer groups of a stream.',
   since: '5.0.0',
   group: 'stream',
   complexity: 'Depends on the subcommand',

@@ -31,10 +31,10 @@ interface Source extends Found {
 export const xreadgroup = command(
   {
     name: 'xreadgroup',
-    summary: 'Reads entries of several streams for a consumer of a group; may wait for new ones.',
+    summary: 'Reads from streams as a member of a consumer group, optionally blocking for new entries.',
     since: '5.0.0',
     group: 'stream',
-    complexity: 'O(n) for each stream, n being the number of entries returned',
+    complexity: 'O(n) for each stream, where n is the number of entries returned',
     arity: -7,
     flags: 'write blocking movablekeys',
     acl: 'write stream slow blocking',

@@ -332,7 +332,7 @@ it('speaks of the configuration when that is wrong', async () => {
   writeFileSync(library, "#!lua name=mylib\nredis.register_function('f', function() return 1 end)");
   const reasons = [
     [{}, /needs "program"/],
-    [{ program: join(folder, 'none.lua') }, /there is no such file/],
+    [{ program: join(folder, 'none.lua') }, /no such file or directory/],
     [{ program, function: 'f' }, /is no library: the configuration must not have "function"/],
     [{ program: library }, /is a library: the configuration needs "function"/],
     [{ program, keys: 'apples' }, /"keys" in the configuration is a list/],
