@@ -173,7 +173,9 @@ describe('tidelock lab list', () => {
     const { code, stdout } = await tidelock.run(['lab', 'list']);
     expect(code).toBe(0);
     expect(stdout).toMatch(/tidelock +ours\n +redlock@4 +4\.2\.0\n/);
-    expect(stdout).toMatch(/pause, suspend, kill.*clock-rate, clock-step, amnesia.*exclusion +Two clients never/s);
+    expect(stdout).toMatch(
+      /pause, suspend, kill.*clock-rate, clock-step, amnesia.*exclusion +Two clients never/s,
+    );
   });
 });
 
