@@ -202,7 +202,7 @@ describe('an engine made of a file', () => {
     const twice = Buffer.from('REDIS0010\xfe\x00\x00\x01a\x01b\x00\x01a\x01c\xff', 'latin1');
     const unchecked = Buffer.concat([twice, Buffer.alloc(8)]);
     await expect(Engine.load(unchecked)).rejects.toThrow(
-      'cannot read the given buffer: it has the key "a" twice in database 0',
+      'cannot read the bytes given: it has the key "a" twice in database 0',
     );
     await expect(Engine.load(join(dir, 'none.rdb'))).rejects.toThrow(/ENOENT/);
     await expect(Engine.load(gzipSync('no dump').subarray(0, 20))).rejects.toThrow(RdbFileError);

@@ -51,7 +51,7 @@ export async function readRdbBytes(
   visitor: RdbVisitor,
   options: ReadOptions = {},
 ): Promise<RdbParser> {
-  return named('the given buffer', async () => {
+  return named('the bytes given', async () => {
     const isCompressed = isGzip(content);
     const parser = new RdbParser(visitor, isCompressed ? options : { ...options, size: content.length });
     const pieces = slicesOf(content);
@@ -90,7 +90,7 @@ export function readRdbBytesNow(content: Buffer, visitor: RdbVisitor): RdbParser
     parser.end();
     return parser;
   } catch (error) {
-    throw failureOf('the given buffer', error);
+    throw failureOf('the bytes given', error);
   }
 }
 
