@@ -7,7 +7,7 @@ import { RdbDamage } from '../rdb-damage.ts';
  */
 export class RdbFileError extends Error {
   override readonly name = 'RdbFileError';
-  /** The file's path, or `the given buffer` if you passed the data directly. */
+  /** The file's path, or `the bytes given` if you passed the data directly. */
   readonly file: string;
   /** The byte offset at which parsing failed, or undefined if the failure wasn't a parse error. */
   readonly offset: number | undefined;
