@@ -6,58 +6,58 @@ import type { Rule } from './target/row.ts';
 interface Advice {
   readonly problem: string;
   /** The suggested fix. Undefined if it depends on the script. */
-  readonly cure?: string;
+  readonly fix?: string;
   /** The fix is a common hash tag, so it can be illustrated with the script's own keys. */
   readonly suggestsHashTag?: true;
 }
 
 const FOREIGN: Advice = {
   problem: 'the key is not in KEYS, and does not share a hash slot with a key that is',
-  cure: "pass it in KEYS, and give all the script's keys the same hash tag",
+  fix: "pass it in KEYS, and give all the script's keys the same hash tag",
   suggestsHashTag: true,
 };
 const OTHER_DATABASE: Advice = {
   problem: 'some servers only have database 0',
-  cure: 'use database 0, and separate your data with a key prefix',
+  fix: 'use database 0, and separate your data with a key prefix',
 };
 
 const ADVICE: Readonly<Record<Rule, Advice>> = {
   'keyless-call': {
     problem: 'the script is called without keys',
-    cure: 'pass at least one key; any name will do if the script uses none',
+    fix: 'pass at least one key; any name will do if the script uses none',
   },
   'several-slots': {
     problem: 'the keys in KEYS are in different hash slots',
-    cure: 'give all keys in the call the same hash tag',
+    fix: 'give all keys in the call the same hash tag',
     suggestsHashTag: true,
   },
-  function: { problem: 'some servers do not support Redis functions', cure: 'send the script with EVAL' },
+  function: { problem: 'some servers do not support Redis functions', fix: 'send the script with EVAL' },
   shebang: {
     problem: 'some servers do not support the #!lua line',
-    cure: 'remove the line, unless the script needs its flags',
+    fix: 'remove the line, unless the script needs its flags',
   },
   'no-cluster': {
     problem: 'the no-cluster flag prevents the script from running on a cluster',
-    cure: 'remove the flag, and pass every key in KEYS',
+    fix: 'remove the flag, and pass every key in KEYS',
   },
   'declared-key': { problem: 'the target inspects the source to see how keys are passed' },
-  'undeclared-key': { problem: 'the key is not in KEYS', cure: 'pass it in KEYS' },
+  'undeclared-key': { problem: 'the key is not in KEYS', fix: 'pass it in KEYS' },
   'foreign-key': FOREIGN,
   'foreign-key-of-strict': FOREIGN,
   'command-across-slots': {
     problem: 'the keys of this command are in different hash slots',
-    cure: "give the command's keys the same hash tag",
+    fix: "give the command's keys the same hash tag",
     suggestsHashTag: true,
   },
   'whole-keyspace': {
     problem: 'the command works on the whole keyspace',
-    cure: 'keep your key names in a set, or query each node from your client',
+    fix: 'keep your key names in a set, or query each node from your client',
   },
   'other-database': OTHER_DATABASE,
   'copy-to-database': OTHER_DATABASE,
   'sort-pattern': {
     problem: 'the SORT pattern refers to keys that may be in other hash slots',
-    cure: 'give the pattern the same hash tag as the key (Redis 8 or later), or sort in Lua',
+    fix: 'give the pattern the same hash tag as the key (Redis 8 or later), or sort in Lua',
   },
   'sort-pattern-in-slot': { problem: 'Redis 7 rejects patterns in SORT on a cluster' },
   command: { problem: 'some servers do not allow this command in scripts' },
@@ -75,10 +75,10 @@ export function problemOf(rule: Rule): string {
  * Returns the suggested fix, or undefined if there is no general one. If the fix is a hash tag, it is illustrated with
  * these keys.
  */
-export function cureOf(rule: Rule, keys: readonly ByteString[] = []): string | undefined {
-  const { cure, suggestsHashTag } = ADVICE[rule];
+export function suggestFix(rule: Rule, keys: readonly ByteString[] = []): string | undefined {
+  const { fix, suggestsHashTag } = ADVICE[rule];
   const example = suggestsHashTag ? taggedNames(keys) : undefined;
-  return example === undefined ? cure : `${cure}, as in ${example}`;
+  return example === undefined ? fix : `${fix}, as in ${example}`;
 }
 
 /**

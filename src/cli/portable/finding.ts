@@ -6,7 +6,7 @@
 import { createHash } from 'node:crypto';
 import type { ByteString } from '../../base/bytes.ts';
 import { codeOnly } from '../../lint/syntax/code-only.ts';
-import { cureOf } from '../../portable/explanation.ts';
+import { suggestFix } from '../../portable/explanation.ts';
 import { type Judgement, judge, worstOf } from '../../portable/judge.ts';
 import type { RecordedScript, SeenUse } from '../../portable/record/use-recorder.ts';
 import type { Rule, Target, Verdict } from '../../portable/target/row.ts';
@@ -87,7 +87,7 @@ export function findingsOf(scripts: JudgedScripts, placesOf: PlacesOf): readonly
     const { line, command = '', place } = others;
     const [column, another] = command === '' ? [] : columnsOf(place.textOf(line), command);
     return [
-      { ...others, column: another === undefined ? column : undefined, rule, cure: cureOf(rule, keys) },
+      { ...others, column: another === undefined ? column : undefined, rule, cure: suggestFix(rule, keys) },
     ];
   });
 }
@@ -102,7 +102,7 @@ function mainRuleOf(judgements: Judgements): Rule | undefined {
   );
   return (
     rules.find((rule) => rule.startsWith('foreign-key')) ??
-    rules.find((rule) => cureOf(rule) !== undefined) ??
+    rules.find((rule) => suggestFix(rule) !== undefined) ??
     rules[0]
   );
 }

@@ -1,6 +1,6 @@
 /** Finds code that may fail or behave differently on a `--target` service, where the source alone can't show that it will fail. */
 import type { Command } from '../../core/command/command.ts';
-import { cureOf } from '../../portable/explanation.ts';
+import { suggestFix } from '../../portable/explanation.ts';
 import { warning } from '../finding/rule.ts';
 import { describeAnswers, type Objection } from '../portable/answer.ts';
 import type { Services } from '../portable/services.ts';
@@ -30,7 +30,7 @@ export function checkKeylessCall(keys: WordUsage | undefined, services: Services
   if (usesKeys || source.includes(HOLE)) return;
   const answers = services.ask(at, (target) => target.rules['keyless-call']);
   const problem = 'this script uses no keys, but your target may require at least one';
-  report(problem, { at, answers, fix: cureOf('keyless-call') }, services);
+  report(problem, { at, answers, fix: suggestFix('keyless-call') }, services);
 }
 
 /** Finds numbers and hash fields that are passed in KEYS. A cluster hashes them like key names, usually to another slot. */

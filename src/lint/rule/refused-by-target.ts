@@ -5,7 +5,7 @@
 import { bytes } from '../../base/bytes.ts';
 import type { Command } from '../../core/command/command.ts';
 import { mayWrite } from '../../core/command/request.ts';
-import { cureOf } from '../../portable/explanation.ts';
+import { suggestFix } from '../../portable/explanation.ts';
 import { worstOf } from '../../portable/judge.ts';
 import type { Rule } from '../../portable/target/row.ts';
 import { refusalOf, refusalOfFlag, refusalOfMember } from '../../portable/target/target.ts';
@@ -48,7 +48,7 @@ export function checkRefusedCommand(
   });
   const fix =
     FIXES[fullName] ??
-    rules.map((rule) => cureOf(rule)).find((each) => each !== undefined) ??
+    rules.map((rule) => suggestFix(rule)).find((each) => each !== undefined) ??
     (mayWrite(command) ? undefined : 'call it with redis.pcall if the script can do without it');
   report(name, { at, answers, fix, command: name, cause: name }, services);
 }
@@ -70,7 +70,7 @@ export function checkRefusedHeader(isLibrary: boolean, services: Services): void
   const { source, start: at } = services.script;
   const check = (rule: Rule, subject: string): void => {
     const answers = services.ask(at, (target) => target.rules[rule]);
-    report(subject, { at, answers, fix: cureOf(rule) }, services);
+    report(subject, { at, answers, fix: suggestFix(rule) }, services);
   };
   if (isLibrary) check('function', 'a function library');
   if (hasHead(source)) check('shebang', 'the #!lua line');

@@ -2,7 +2,7 @@
  * Finds keys that are not passed in KEYS, on `--target` services that reject them. If such a key fails only sometimes, as on a
  * cluster, it is reported as `undeclared-key` instead.
  */
-import { cureOf } from '../../portable/explanation.ts';
+import { suggestFix } from '../../portable/explanation.ts';
 import { error } from '../finding/rule.ts';
 import { describeAnswers, failsOnAny } from '../portable/answer.ts';
 import { MadeKeys } from '../portable/made-key.ts';
@@ -54,7 +54,7 @@ export class RefusedKeys {
     const [problem, fix] =
       made === undefined
         ? ['this key is not written as a literal KEYS[n]', 'use KEYS[n] directly in the call']
-        : [describeKey({ text, value: made }), cureOf(rule)];
+        : [describeKey({ text, value: made }), suggestFix(rule)];
     const message = describeAnswers(problem, { at, answers, fix, key: text });
     services.report(failsOnAny(answers) ? 'refused-key' : 'undeclared-key', at, message, { cause: problem });
   }

@@ -102,7 +102,7 @@ it('a saved part is read again for the scripts that include it', async () => {
   expect(await again).toEqual([]);
 });
 
-it('a cure changes the text, also in a string of a program', async () => {
+it('a quick fix edits the script, also inside a JavaScript string', async () => {
   const text = 'const A = "return redis.call(\'GETT\', KEYS[1])";';
   await editor.open('a.ts', '');
   const start = { line: 0, character: 0 };

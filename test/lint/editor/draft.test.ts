@@ -47,7 +47,7 @@ it.each<[marked: string, index: number | undefined, ...words: (string | undefine
   expect(found?.words.map(({ text }) => text) ?? []).toEqual(words);
 });
 
-describe('a cure removes its finding', () => {
+describe('a quick fix removes its diagnostic', () => {
   it.each([
     ["return redis.call('GETT', KEYS[1])", "return redis.call('GET', KEYS[1])"],
     ["return redis.cal('GET', KEYS[1])", "return redis.call('GET', KEYS[1])"],
@@ -80,14 +80,14 @@ describe('a cure removes its finding', () => {
       "for _, x in redis.call('LRANGE', KEYS[1], 0, 9) do redis.call('DEL', x) end",
       "for _, x in ipairs(redis.call('LRANGE', KEYS[1], 0, 9)) do redis.call('DEL', x) end",
     ],
-  ])('in %s', (source, cured) => {
+  ])('in %s', (source, fixed) => {
     const [finding] = scriptLinter({})(fromText(source));
     const fix = finding?.fix && mapFix(finding.fix, ({ column }) => column - 1);
     const edits = [...(fix?.edits ?? [])].reverse();
     expect(
       edits.reduce((text, { start, end, text: by }) => text.slice(0, start) + by + text.slice(end), source),
-    ).toBe(cured);
-    expect(lintScript(cured).map(({ rule }) => rule)).not.toContain(finding?.rule);
+    ).toBe(fixed);
+    expect(lintScript(fixed).map(({ rule }) => rule)).not.toContain(finding?.rule);
   });
 });
 

@@ -66,7 +66,7 @@ it.each(ENDING)('is not found: %s', (row) => {
   expect(found(row)).toEqual([]);
 });
 
-it('is off by default, and names the cure', () => {
+it('is off by default, and names the fix', () => {
   const source = script("R('SET', K, 1) R('INCR', KEYS[2])");
   expect(lintScript(source)).toEqual([]);
   expect(lintScript(source, { rules: { 'persistent-key': 'error' } }).map(({ message }) => message)).toEqual([
