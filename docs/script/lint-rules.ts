@@ -45,8 +45,8 @@ An error fails when its line runs.
 ${await section('error')}
 ## Warnings
 
-A warning runs, but probably not as you intended. To turn on a rule that is off by default, give it a severity in
-[\`tidelock.lint.json\`](../lint.md#configuration).
+A warning marks code that fails only on some data, or that probably doesn't do what you intended. To turn on a rule that is off by
+default, give it a severity in [\`tidelock.lint.json\`](../lint.md#configuration).
 
 ${await section('warning')}`;
 }

@@ -177,7 +177,7 @@ await redis.eval(script, 1, key, value, 60);`,
     good: "redis.call('EXPIRE', KEYS[1], math.ceil(ARGV[1] / 1000))",
   },
   'lost-digits': {
-    why: 'A timestamp in microseconds has 16 digits, so it turns into a string such as `1.8e+15`, and different values become the same.',
+    why: 'A timestamp in microseconds has 16 digits, so it turns into a string such as `1.7983099736115e+15`, and nearby values become equal.',
     bad: "local t = redis.call('TIME')\nreturn 'at:' .. (t[1] * 1000000 + t[2])",
     good: "local t = redis.call('TIME')\nreturn 'at:' .. string.format('%.0f', t[1] * 1000000 + t[2])",
   },
