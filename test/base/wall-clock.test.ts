@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { WallClock } from '../../src/base/wall-clock.ts';
 
-/** A machine whose steady clock began at 5. */
+/** A fake machine whose monotonic clock starts at 5. */
 function machine() {
   const now = { wall: 1_700_000_000_000.25, steady: 5 };
   const asked = { times: 0 };

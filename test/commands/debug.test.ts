@@ -1,4 +1,4 @@
-/** What rows beside the real server cannot show of DEBUG. */
+/** Tests of DEBUG behaviour that the differential tests against redis-server cannot cover. */
 import { expect, it } from 'vitest';
 import { Engine } from '../../src/index.ts';
 

@@ -1,9 +1,9 @@
-/** What FUNCTION and FCALL send to replicas, beside redis-server. Requests are split at spaces. */
+/** Compares what FUNCTION and FCALL propagate with redis-server. Requests are split at spaces. */
 import { afterAll, beforeAll, describe, it } from 'vitest';
 import { sameEffects } from '../support/commands/side-by-side-effects.ts';
 import { type Oracle, oracleAvailable, requireOracle } from '../support/redis/oracle.ts';
 
-/** A source without spaces but for the one in its head. */
+/** Requests are split at spaces, so library sources use a tab in the shebang line. */
 const LOAD = 'FUNCTION LOAD';
 const source = (name: string, body: string) =>
   `#!lua\tname=${name}\nredis.register_function('${name}',function(keys)${body}end)`;

@@ -10,7 +10,7 @@ import { type Oracle, oracleAvailable, requireOracle } from '../support/redis/or
 const FIELDS = ['a', 'b', 'c', 'd', 'e', 'f'];
 const ROUNDS = 6000;
 
-/** Requests that change something, that change nothing, and that fail. */
+/** Requests that modify data, requests that modify nothing, and requests that fail. */
 const REQUESTS = [
   ...[
     'HSET h a 1',

@@ -7,7 +7,7 @@ import { type Oracle, oracleAvailable, requireOracle } from '../support/redis/or
 
 const NOW_MS = 1_700_000_000_000;
 
-/** The effects of some requests under a clock that stands at NOW_MS, one line a group. */
+/** Runs requests with the clock stopped at NOW_MS, and returns one line per effect group. */
 function effectsOf(requests: string): string[] {
   const engine = new Engine({ world: new ManualWorld({ startMs: NOW_MS }) });
   const lines: string[] = [];
@@ -100,7 +100,7 @@ describe('the life of a key', () => {
 });
 
 describe('SCAN', () => {
-  /** Walks to the end; `between` runs after each call. */
+  /** Scans until the cursor is 0 again, calling `between` after each step. */
   function walk(engine: Engine, options: readonly string[], between: () => void): Map<string, number> {
     const seen = new Map<string, number>();
     let cursor = '0';

@@ -6,7 +6,7 @@ import { type Move, sideBySide } from '../support/commands/side-by-side.ts';
 import { sameEffects } from '../support/commands/side-by-side-effects.ts';
 import { type Oracle, oracleAvailable, RawConnection, requireOracle } from '../support/redis/oracle.ts';
 
-/** Who waits for what, what is written then, and who waits for nothing more. */
+/** Scenarios in which clients block on lists and other clients write to them. */
 const SCENES: Readonly<Record<string, readonly Move[]>> = {
   'the first to wait is the first to be served': [
     ['a', 'BLPOP l 0'],

@@ -5,7 +5,7 @@ import { type Move, sideBySide } from '../support/commands/side-by-side.ts';
 import { sameEffects } from '../support/commands/side-by-side-effects.ts';
 import { type Oracle, oracleAvailable, requireOracle } from '../support/redis/oracle.ts';
 
-/** Requests that change something, that change nothing, and that fail. */
+/** Requests that modify data, requests that modify nothing, and requests that fail. */
 const REQUESTS = [
   ...[
     'RPUSH l a b c',

@@ -3,7 +3,7 @@ import { Engine } from '../../src/engine/engine.ts';
 import { COMPARED } from '../support/redis/compared-server.ts';
 import { type Oracle, oracleAvailable, RawConnection, requireOracle } from '../support/redis/oracle.ts';
 
-/** `HERE` stands for host and port of the target. */
+/** `HERE` is replaced by the host and port of the target. */
 const REQUESTS = `
   MSET a 1 b 2 c 3 d 4
   PEXPIRE b 100000
@@ -48,7 +48,7 @@ describe.skipIf(!oracleAvailable)('MIGRATE (needs redis-server)', () => {
     await target?.stop();
   });
 
-  /** What is answered, and what the target has afterwards. */
+  /** Returns the replies, followed by the final contents of the target. */
   async function run(port: number): Promise<readonly string[]> {
     const there = await RawConnection.connect(target.port);
     await there.call('FLUSHALL');

@@ -1,11 +1,11 @@
-/** A new command is its row and its handler: CONTRIBUTING.md says so, and here one is added in this way. */
+/** CONTRIBUTING.md says that a new command needs only its metadata and a handler. This test adds one that way. */
 import { readFileSync } from 'node:fs';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { build, type Plugin } from 'esbuild';
 import { expect, it } from 'vitest';
 
 const ROOT = fileURLToPath(new URL('../..', import.meta.url));
-/** Below node_modules, where it finds its packages. */
+/** The bundle goes under node_modules so that it can resolve its dependencies. */
 const BUNDLE = `${ROOT}node_modules/.cache/tidelock-new-command.mjs`;
 
 const ROW = `
@@ -42,7 +42,7 @@ await build({
   format: 'esm',
   packages: 'external',
   plugins: [addRow],
-  // The page is made of files that stand beside its script.
+  // The docs generator reads files that are next to its script.
   define: { 'import.meta.url': JSON.stringify(pathToFileURL(`${ROOT}docs/script/`)) },
   outfile: BUNDLE,
 });

@@ -1,8 +1,8 @@
-/** Options and commands that came after Redis 7.0, by their public documentation: no server here has them. */
+/** Tests of options and commands added after Redis 7.0, written from their public documentation. */
 import { describe, expect, it } from 'vitest';
 import { Engine } from '../../src/index.ts';
 
-/** What each request of a text gives, in turn; an error as its text. */
+/** Runs each request in `requests` and returns the replies, with errors as their messages. */
 function replies(engine: Engine, requests: string): readonly unknown[] {
   return requests
     .split(/\s*(?: \| |\n)\s*/)
@@ -52,7 +52,7 @@ describe('SET and DELEX', () => {
   it('compare the digest of the present value with the one given', () => {
     const [digest, other] = ['b6acb9d84a38ff74', 'B6ACB9D84A38FF75'];
     const engine = new Engine();
-    engine.call('SET', 'k', 'Hello world'); // The example of redis.io.
+    engine.call('SET', 'k', 'Hello world'); // The example from redis.io.
     expect(
       replies(
         engine,

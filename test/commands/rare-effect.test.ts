@@ -1,4 +1,4 @@
-/** What bitmaps, HyperLogLogs, places and SORT leave for replicas, beside what redis-server sends. */
+/** Compares what the bitmap, HyperLogLog, geo and SORT commands propagate with redis-server. */
 import { afterAll, beforeAll, describe, it } from 'vitest';
 import { inTurn } from '../support/commands/differential.ts';
 import { sameEffects } from '../support/commands/side-by-side-effects.ts';

@@ -1,4 +1,4 @@
-/** What scripts send to replicas, beside redis-server. Requests are split at spaces, so sources have none. */
+/** Compares what scripts propagate with redis-server. Requests are split at spaces, so the scripts contain none. */
 import { afterAll, beforeAll, describe, it } from 'vitest';
 import { sameEffects } from '../support/commands/side-by-side-effects.ts';
 import { type Oracle, oracleAvailable, requireOracle } from '../support/redis/oracle.ts';

@@ -5,7 +5,7 @@ import { OurConnection } from '../support/commands/differential.ts';
 import { type Move, sideBySide } from '../support/commands/side-by-side.ts';
 import { type Oracle, oracleAvailable, RawConnection, requireOracle } from '../support/redis/oracle.ts';
 
-/** The effects of each script, one line a group. */
+/** Runs the scripts and returns one line per effect group. */
 function effectsOf(...sources: readonly string[]): string[] {
   const engine = new Engine({ world: new ManualWorld({ seed: 3 }) });
   const lines: string[] = [];

@@ -6,7 +6,7 @@ import { Engine } from '../../src/engine/engine.ts';
 import { type Move, sideBySide } from '../support/commands/side-by-side.ts';
 import { type Oracle, oracleAvailable, requireOracle } from '../support/redis/oracle.ts';
 
-/** The effects of each request, one line a group. */
+/** Runs the requests and returns one line per effect group. */
 function effectsOf(...requests: readonly string[]): string[] {
   const engine = new Engine({ world: new ManualWorld({ seed: 3 }) });
   const lines: string[] = [];
@@ -49,7 +49,7 @@ describe('chance in sets', () => {
     return counts;
   }
 
-  /** Each of six members is expected `share` times; four standard deviations are allowed. */
+  /** Expects each of the six members to appear `share` times, within four standard deviations. */
   function expectEven(counts: Map<string, number>, share: number): void {
     expect(counts.size).toBe(MEMBERS.length);
     const tolerance = 4 * Math.sqrt(share * (1 - share / ROUNDS));

@@ -5,7 +5,7 @@ import { OurConnection } from '../support/commands/differential.ts';
 import { type Move, sideBySide } from '../support/commands/side-by-side.ts';
 import { type Oracle, oracleAvailable, requireOracle } from '../support/redis/oracle.ts';
 
-/** The effects of each request, one line a group. */
+/** Runs the requests and returns one line per effect group. */
 function effectsOf(...requests: readonly string[]): string[] {
   const engine = new Engine();
   const lines: string[] = [];

@@ -39,7 +39,7 @@ describe('a release', () => {
   });
 });
 
-/** Of these requests, the ones that a server does not know. */
+/** Requests that only some server versions understand. */
 const REQUESTS = [
   'HTTL h FIELDS 1 f',
   'SET k v IFEQ v',

@@ -1,6 +1,6 @@
 /**
- * Where memory is short: the same requests on redis-server over its `maxmemory`, and on an engine over its own, or in a
- * process without room.
+ * Tests behaviour when memory is short. The same requests run on redis-server above its `maxmemory`, and on an engine
+ * that is either above its own `maxmemory` or in a process with a full heap.
  */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { Room } from '../../src/base/memory/free-memory.ts';
@@ -13,7 +13,7 @@ redis.register_function('plain', function() return redis.call('SET','x','1') end
 redis.register_function{function_name='allowed', callback=function() return redis.call('SET','x','1') end, flags={'allow-oom'}}
 redis.register_function{function_name='reader', callback=function() return redis.call('GET','x') end, flags={'no-writes'}}`;
 
-/** Requests, and `full` and `free` between them. */
+/** Each step is a request, or `full` or `free` to change the memory state. */
 const ROWS: readonly (readonly [title: string, steps: readonly (string | readonly string[])[]])[] = [
   [
     'writes that take memory are refused, others are not',

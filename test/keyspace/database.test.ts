@@ -7,7 +7,7 @@ import { Database } from '../../src/keyspace/database.ts';
 import type { DatabaseHost } from '../../src/keyspace/database-host.ts';
 import type { Value } from '../../src/keyspace/value/value.ts';
 
-/** A host that writes down what it is told. */
+/** A database host that records its callbacks. */
 class Witness implements DatabaseHost<Database> {
   readonly isAwaited = true;
   readonly expiredKeys = 'removed';
@@ -43,7 +43,7 @@ interface Entry {
   usedAtMs: number;
 }
 
-/** What is tested, and beside it the model: a Map from which keys past their time are taken by hand. */
+/** The database under test and its model: a Map from which expired keys are removed explicitly. */
 class Pair {
   readonly host = new Witness();
   readonly db = new Database(0, this.host);
@@ -75,7 +75,7 @@ type Step = (pair: Pair) => void;
 
 const key = fc.integer({ min: 0, max: 24 }).map((n) => bytes(`key${n}`));
 const value = fc.integer({ min: 0, max: 1000 });
-/** From well past to well ahead of now, ms. */
+/** An offset from the current time, in ms, in the past or the future. */
 const offsetMs = fc.integer({ min: -50, max: 300 });
 
 const step: fc.Arbitrary<Step> = fc.oneof(

@@ -1,4 +1,7 @@
-/** Data, commands, scripts and engines run without Node: bundled for a browser, in one that is real. */
+/**
+ * Tests that data, commands, scripts and engines work without Node, by bundling them and running them in a real
+ * browser.
+ */
 import { fileURLToPath } from 'node:url';
 import { build } from 'esbuild';
 import { beforeAll, describe, expect, it } from 'vitest';

@@ -1,10 +1,10 @@
-/** Counting and finding bits, against the plainest way to do it. */
+/** Compares bit counting and searching with a naive implementation. */
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import { it } from 'vitest';
 import { countBits, findBit } from '../../src/structs/bit-set.ts';
 
-/** Long runs of equal bytes, so that words are skipped; at any distance from a word's border. */
+/** Long runs of equal bytes at any alignment, to exercise the code that skips whole words. */
 const bytes = fc
   .tuple(
     fc.array(fc.tuple(fc.constantFrom(0, 0xff, 0x10, 0x7f), fc.integer({ min: 1, max: 20 })), {

@@ -10,7 +10,7 @@ import {
   requireOracle,
 } from '../support/redis/oracle.ts';
 
-/** pattern, what it matches, what it rejects: as redis-server 7.0.15 answers KEYS. */
+/** Each row has a pattern, strings that match, and strings that don't, according to KEYS in redis-server 7.0.15. */
 const ROWS: readonly (readonly [pattern: string, yes: readonly string[], no: readonly string[]])[] = [
   ['*', ['', 'a', '***'], []],
   ['**', ['a', 'ab'], ['']],
@@ -83,7 +83,7 @@ describe('compileGlob', () => {
   });
 });
 
-/** Every string of up to three of a few bytes that mean something. */
+/** Returns every string of up to three bytes from an alphabet that includes the special glob characters. */
 function subjects(): string[] {
   const alphabet = ['a', 'b', '-', ']', '[', '\\', '^', '*', '\xff', '\0'];
   const two = alphabet.flatMap((x) => alphabet.map((y) => x + y));

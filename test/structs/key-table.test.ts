@@ -7,7 +7,7 @@ import { KeyTable } from '../../src/structs/key-table.ts';
 
 const names = (count: number): ByteString[] => Array.from({ length: count }, (_, i) => bytes(`key:${i}`));
 
-/** What a KeyTable should be: an array in which a removal moves the last into the hole. */
+/** The model of a KeyTable: an array in which a removal moves the last element into the gap. */
 class Model {
   readonly keys: ByteString[] = [];
   add(key: ByteString): void {
@@ -64,7 +64,7 @@ describe('KeyTable', () => {
         const model = new Model();
         for (const [ahead, calls] of steps) {
           const places = ahead.map((expected) => model.keys.indexOf(expected));
-          // A few may not be found at once; none is found where it is not.
+          // findAhead may miss a few keys, but must never return a wrong slot.
           const found = table.findAhead(ahead);
           for (const [at, place] of places.entries())
             if (found.slots[at] !== -1) assert.equal(found.slots[at], place);

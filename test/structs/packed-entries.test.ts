@@ -28,7 +28,7 @@ const entries = fc.array(fc.record({ step, seq: fc.oneof(fc.nat(200), fc.maxSafe
   maxLength: 30,
 });
 
-/** Entries in the order of their ids. */
+/** Builds entries with ascending IDs. */
 function inOrder(
   parts: readonly { step: number; seq: number; fields: StreamEntry['fields'] }[],
 ): StreamEntry[] {

@@ -28,7 +28,7 @@ function treeOf(entries: readonly Entry[]): RankedTree {
   return tree;
 }
 
-/** A tree and its model: a Map of scores, sorted when asked. */
+/** A tree and its model: a Map of scores that is sorted on demand. */
 class Pair {
   tree = new RankedTree();
   readonly scores = new Map<ByteString, number>();

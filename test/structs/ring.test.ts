@@ -3,7 +3,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { Ring } from '../../src/structs/ring.ts';
 
-/** Does the same to a ring and to an array; both answers must agree. */
+/** Applies the same operation to a ring and an array, and checks that the results agree. */
 type Step = (ring: Ring<number>, array: number[]) => void;
 
 const place = fc.nat(40);

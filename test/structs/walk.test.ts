@@ -1,4 +1,7 @@
-/** Walks over tables, rings and sorted sets that change meanwhile: each sees what was there at its beginning, once. */
+/**
+ * Tests gradual walks over tables, rings and sorted sets that change during the walk. Each walk must see its initial
+ * contents exactly once.
+ */
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
@@ -9,12 +12,12 @@ import type { GradualWalk } from '../../src/structs/hash-table/walk.ts';
 import { KeySet } from '../../src/structs/key-set.ts';
 import { Ring } from '../../src/structs/ring.ts';
 
-/** A change: what to do, where, and how much. */
+/** A random change: its kind, position and size. */
 const change = fc.record({ kind: fc.nat(11), at: fc.nat(60), count: fc.nat(5) });
 const run = fc.record({ size: fc.nat(50), changes: fc.array(change, { maxLength: 60 }) });
 type Change = { readonly kind: number; readonly at: number; readonly count: number };
 
-/** Makes the changes, and lets the walk do a few steps now and then. */
+/** Applies the changes, advancing the walk by a few steps in between. */
 function interleave(walk: GradualWalk, changes: readonly Change[], apply: (change: Change) => void): void {
   for (const each of changes) {
     if (each.kind === 0) {

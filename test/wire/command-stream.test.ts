@@ -8,7 +8,7 @@ const set = (db: number, only?: Destination) => ({
   argv: [bytes('SET'), bytes('k')] as ByteString[],
 });
 
-/** The first words of what is written. */
+/** Returns the command names that were written to the stream. */
 function namesIn(stream: CommandStream): string {
   const words =
     Buffer.from(stream.writer.view())

@@ -1,4 +1,4 @@
-/** Runs a decoder over a stream that arrives in pieces, each in one shared buffer that the next overwrites. */
+/** Runs a decoder over a stream that arrives in chunks. Each chunk overwrites the previous one in a shared buffer. */
 import type { ByteString } from '../../src/base/bytes.ts';
 import { RequestDecoder } from '../../src/wire/decoder.ts';
 import { NameTable } from '../../src/wire/name-table.ts';
@@ -11,7 +11,10 @@ export const NAMES = new NameTable<string>(
 
 const LOOKS_AHEAD_EVERY = 3;
 
-/** All that the pieces hold; `mayStop` says after which requests the reader pauses until the next piece. */
+/**
+ * Decodes all requests in the chunks. `mayStop` decides after each request whether the reader pauses until the next
+ * chunk.
+ */
 export function decodeInPieces(pieces: readonly string[], mayStop: () => boolean = () => false): Decoded {
   const decoder = new RequestDecoder(NAMES);
   const shared = Buffer.alloc(Math.max(0, ...pieces.map((piece) => piece.length)));
@@ -37,7 +40,7 @@ function drain(
       const name = decoder.argv[0] as ByteString;
       if (decoder.command !== NAMES.find(name)) throw new Error(`${name} resolved to ${decoder.command}`);
       into.push(decoder.argv);
-      // Looking ahead changes nothing.
+      // Looking ahead must not affect the result.
       if (into.length % LOOKS_AHEAD_EVERY === 0) decoder.lookAhead();
       if (mayStop()) return undefined;
     }

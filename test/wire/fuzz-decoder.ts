@@ -1,6 +1,7 @@
 /**
- * Fuzz of the request decoder: valid streams with a few wounds, cut into random chunks, read with random
- * pauses, against the model. Run: npx tsx test/wire/fuzz-decoder.ts [--chunks 1000000] [--seconds 600] [--seed 1]
+ * Fuzzes the request decoder against the model, using valid streams with a few corruptions, split into random chunks
+ * and read with random pauses.
+ * Run: npx tsx test/wire/fuzz-decoder.ts [--chunks 1000000] [--seconds 600] [--seed 1]
  */
 import { argv, memoryUsage } from 'node:process';
 import { pathToFileURL } from 'node:url';
@@ -10,7 +11,7 @@ import { SEED } from '../support/seed.ts';
 import { decodeInPieces } from './decode-in-pieces.ts';
 import { decodeModel } from './request-model.ts';
 
-/** When to stop: whichever comes first. */
+/** The fuzzer stops at whichever limit it reaches first. */
 export interface FuzzBudget {
   readonly seed: number;
   readonly chunks: number;
@@ -22,7 +23,7 @@ export interface FuzzResult {
   readonly chunks: number;
   readonly requests: number;
   readonly violations: number;
-  /** How much more memory was held at the worst moment than at the start. */
+  /** Peak memory use above the level at the start. */
   readonly peakGrowthBytes: number;
 }
 
@@ -63,13 +64,13 @@ const WOUNDS = [
   '\xff',
 ];
 
-/** Larger than any buffer that may stay behind, so that collecting and letting go are both exercised. */
+/** Larger than any buffer that the decoder keeps, to exercise both growing and releasing buffers. */
 const BIG_ARGUMENT_BYTES = 100_000;
 
-/** A leak of one small buffer a stream would pass this within a million chunks. */
+/** A leak of one small buffer per stream would exceed this within a million chunks. */
 const GROWTH_LIMIT_BYTES = 256 * 1024 * 1024;
 
-/** Throws at the first difference, naming the seed; the stream is part of the message. */
+/** Throws at the first mismatch. The message includes the seed and the stream. */
 export function fuzzDecoder({ seed, chunks, seconds }: FuzzBudget): FuzzResult {
   const world = new ManualWorld({ seed });
   const pick = (count: number) => Math.floor(world.random() * count);
@@ -100,7 +101,7 @@ export function fuzzDecoder({ seed, chunks, seconds }: FuzzBudget): FuzzResult {
   return sum;
 }
 
-/** Long words would hide what differs. */
+/** Truncates long strings, which would otherwise hide the difference. */
 function shortened(_: string, value: unknown): unknown {
   return typeof value === 'string' && value.length > 200
     ? `${value.slice(0, 80)}… (${value.length} bytes) …${value.slice(-80)}`

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { bytes } from '../../src/base/bytes.ts';
 import { NameTable } from '../../src/wire/name-table.ts';
 
-/** All words of two to five letters over three: far more alike than commands are. */
+/** All words of two to five letters from a three-letter alphabet, which are much more alike than real command names. */
 const WORDS = [2, 3, 4, 5].flatMap((length) =>
   Array.from({ length: 3 ** length }, (_, i) =>
     i

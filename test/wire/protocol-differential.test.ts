@@ -1,6 +1,6 @@
 /**
- * The same bytes to redis-server and to a toy server made of our decoder: replies, protocol errors and
- * whether the connection is closed must be equal.
+ * Sends the same bytes to redis-server and to a toy server built on our decoder. The replies, the protocol errors and
+ * whether the connection is closed must match.
  */
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { bytes } from '../../src/base/bytes.ts';
@@ -53,7 +53,9 @@ function ours(input: string, restricted: boolean): Conversation {
   return { output: writer.view().latin1Slice(), isClosed };
 }
 
-/** When it should stay open we close our half, upon which the server answers what it has and closes too. */
+/**
+ * If the connection should stay open, we half-close it, so that the server sends its remaining replies and closes too.
+ */
 async function theirs(port: number, input: string, shouldClose: boolean): Promise<Conversation> {
   const connection = await RawConnection.connect(port, 2000);
   connection.send(input);

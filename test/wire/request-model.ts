@@ -1,22 +1,22 @@
 /**
- * A reference for the request decoder: the whole stream at once, in a few lines of string handling, after
- * processInputBuffer of the server's networking.c. Slow and simple; what differs from it is a bug in one of them.
+ * A slow, simple reference for the request decoder, modelled on processInputBuffer in Redis's networking.c. It parses
+ * the whole stream at once with string operations. Any difference from the real decoder is a bug in one of the two.
  */
 import { splitQuotedWords } from '../../src/base/quoted-words.ts';
 
-/** What a stream of bytes holds: whole requests, then how it ends. */
+/** The result of decoding a stream: the complete requests, and how it ended. */
 export interface Decoded {
   readonly requests: readonly (readonly string[])[];
   /** The protocol error at which reading stopped, without `Protocol error: `. */
   readonly violation: string | undefined;
 }
 
-/** A line that has not ended by then is refused; a NUL hides its end. */
+/** A line that is still unterminated at this length is rejected. A NUL byte hides the terminator. */
 const LONGEST_LINE = 64 * 1024;
 
 /**
- * Decodes a whole stream, which arrives whole or in pieces that end at these offsets. The pieces matter in one case: a
- * longer line than that is accepted only if its end comes before anybody looks at how long it has become.
+ * Decodes a stream that arrives whole, or in chunks that end at the given offsets. The chunks matter in only one case:
+ * a line longer than LONGEST_LINE is accepted only if its terminator arrives before the length is checked.
  */
 export function decodeModel(stream: string, ends: readonly number[] = [stream.length]): Decoded {
   const requests: string[][] = [];

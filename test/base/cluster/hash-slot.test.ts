@@ -4,7 +4,7 @@ import { hashSlotOf, hashTagOf } from '../../../src/base/cluster/hash-slot.ts';
 
 describe('the slot of a key', () => {
   it.each([
-    // as CLUSTER KEYSLOT says
+    // Expected values from CLUSTER KEYSLOT.
     ['foo', 12182],
     ['123456789', 12739],
     ['{user1000}.following', 3443],

@@ -1,12 +1,12 @@
 import { expect, it } from 'vitest';
 import { checkStackRoom, STACK_ROOM } from '../../../src/base/memory/stack.ts';
 
-/** V8 may make the check a part of this. */
+/** A wrapper that V8 may inline the check into. */
 function look(): void {
   checkStackRoom();
 }
 
-/** How many calls are made when the stack is full, and when the check first complained. */
+/** Recurses until the stack overflows. Returns the final depth, and the depth at which the check first threw. */
 function fill(): { readonly calls: number; readonly complaint: number } {
   let calls = 0;
   let complaint = 0;

@@ -146,7 +146,10 @@ describe("doubles print as C's printf prints them", () => {
 
 const lua = spawnSync('lua5.1', ['-v']);
 
-/** Doubles of every kind: any bits, short decimals, sums of few powers of two (where ties live). */
+/**
+ * Arbitrary doubles: random bit patterns, short decimals, and sums of a few powers of two (which produce rounding
+ * ties).
+ */
 const anyDouble = fc.oneof(
   fc.double({ noNaN: true, noDefaultInfinity: true }),
   fc.tuple(fc.integer(), fc.integer({ min: -12, max: 12 })).map(([n, power]) => Number(`${n}e${power}`)),

@@ -38,7 +38,7 @@ it('leads back to the same double', () => {
   );
 });
 
-/** Of all sizes, with few digits and with many. */
+/** Returns numbers of all magnitudes, with few digits and with many. */
 function numbers(count: number): readonly number[] {
   const chance = seededDraw();
   const draw = (limit: number): number => Math.floor(chance() * limit);

@@ -1,4 +1,4 @@
-/** CLUSTERSCAN: a walk over the keys of all nodes, and its replies beside those of Valkey 9. */
+/** Tests that CLUSTERSCAN iterates over the keys of all nodes, and compares its replies with Valkey 9. */
 import Redis from 'ioredis';
 import { expect, it, onTestFinished } from 'vitest';
 import { Cluster } from '../../../src/group/cluster.ts';
@@ -32,7 +32,7 @@ it('finds each key once, on the node to which its cursor leads', async () => {
   expect(found.toSorted()).toEqual(keys.toSorted());
 });
 
-/** Both begin with the keys a, b and {a}0 to {a}4. */
+/** Both servers start with the keys a, b and {a}0 to {a}4. */
 const REQUESTS =
   `0 SLOT 15495|0 MATCH {a}*|0 MATCH a|x||-1|1|0-{a}|0-{a}-x|0-{a}-0-0|0-{a}-0 SLOT 5|0 SLOT x|0 SLOT 16384|0 SLOT 5 SLOT 6
 0 TYPE nosuch|0 COUNT 0|0 COUNT x|0 FOO|0 MATCH|0-{a}-0 SLOT 15495 COUNT 100|0-{a}-0 MATCH {b}* COUNT 100|0-{a}-0 COUNT 100

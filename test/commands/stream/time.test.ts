@@ -128,7 +128,7 @@ describe('time in streams', () => {
   });
 });
 
-/** Two entries that consumer c of group g has had for no time yet. */
+/** Returns an engine with two entries that were just delivered to consumer c of group g. */
 function withDelivery(): Engine {
   const engine = manual();
   engine.call('XADD', 's', '1-1', 'a', 'b');

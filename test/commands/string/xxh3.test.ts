@@ -1,4 +1,7 @@
-/** XXH3 gives what the reference implementation gives: a sum over all lengths up to 3,000, and a few of them for a start. */
+/**
+ * Compares XXH3 with the reference implementation, using a few sample hashes and a checksum over all lengths up to
+ * 3,000.
+ */
 import { createHash } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
 import { xxh3 } from '../../../src/commands/string/digest/xxh3.ts';

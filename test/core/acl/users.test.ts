@@ -1,9 +1,9 @@
-/** What rules do to connections that are there, and to copies of an engine. */
+/** Tests how ACL rules affect existing connections and copies of an engine. */
 import { expect, it } from 'vitest';
 import { Engine } from '../../../src/engine/engine.ts';
 import { OurConnection } from '../../support/commands/differential.ts';
 
-/** A connection that remembers whether it was closed. */
+/** Opens a connection that records whether it was closed. */
 function connect(engine: Engine): {
   readonly call: (request: string) => string;
   readonly isClosed: () => boolean;

@@ -43,7 +43,7 @@ redis.register_function('writing', function()
   redis.call('SET', 'a', 1) for i = 1, 3e7 do local x = i % 7 end return redis.call('INCR', 'a')
 end)`;
 
-/** What each new connection asks while a script runs, in turn; the last one ends it. */
+/** The requests that new connections send, in order, while a script is running. The last request ends the script. */
 interface Conversation {
   readonly title: string;
   readonly script: readonly string[];

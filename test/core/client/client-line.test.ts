@@ -1,4 +1,4 @@
-/** The line of a client, as CLIENT LIST and the ACL log show it. */
+/** Tests the client description that CLIENT LIST and the ACL log show. */
 import { expect, it } from 'vitest';
 import { clientLine } from '../../../src/core/client/client-line.ts';
 import { Engine } from '../../../src/engine/engine.ts';

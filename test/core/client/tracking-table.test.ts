@@ -1,4 +1,4 @@
-/** CLIENT TRACKING for a client with a cache of its own, and what is left of it afterwards. */
+/** Tests CLIENT TRACKING with a client-side cache, and that its state is cleaned up afterwards. */
 import { createClient } from 'redis';
 import { afterEach, expect, it } from 'vitest';
 import { Engine } from '../../../src/engine/engine.ts';
@@ -39,7 +39,7 @@ it('forgets the clients that leave', () => {
   expect(reader.received).toEqual([]);
 });
 
-// redis-server takes any key: no row can compare that.
+// redis-server evicts a random key, so a differential test cannot check this.
 it('forgets the key it has known longest when there are too many, and says so', async () => {
   const engine = new Engine();
   const reader = new OurConnection(engine);

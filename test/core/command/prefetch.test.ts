@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { Engine } from '../../../src/index.ts';
 
-/** Enough that the keys of one command are found together. */
+/** Enough keys for multi-key commands to use batched lookup. */
 const KEYS = 5000;
 
 const keys = fc.array(

@@ -1,4 +1,4 @@
-/** What rows say of replies, held against the replies. */
+/** Checks the reply types declared in the command table against real replies. */
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { commandTable } from '../../../src/commands/table.ts';
@@ -9,7 +9,7 @@ import { OurConnection } from '../../support/commands/differential.ts';
 import { SEED } from '../../support/seed.ts';
 import { parseFrame, type RespNode } from '../../support/wire/resp-frame.ts';
 
-/** Whether a reply in RESP3 has a form. */
+/** Whether a RESP3 reply matches a declared reply type. */
 function fits(form: ReplyForm, node: RespNode): boolean {
   const type = node.head.charAt(0);
   const items = node.kind === 'aggregate' ? node.items : [];
@@ -40,7 +40,7 @@ function fits(form: ReplyForm, node: RespNode): boolean {
   }
 }
 
-/** The key that commands of a group use; others use any of them. */
+/** The key to use for each command group. Commands of other groups can use any of these keys. */
 const KEYS: Readonly<Record<string, string>> = {
   bitmap: 'string',
   geo: 'places',
@@ -53,7 +53,7 @@ const KEYS: Readonly<Record<string, string>> = {
   string: 'string',
 };
 
-/** What makes a request right where others of this name mean something else. */
+/** Per-command argument values, for argument names that mean something different in other commands. */
 const OWN_WORDS: Readonly<Record<string, Vocabulary>> = {
   restore: { key: ['none'] },
   zrangestore: { min: ['0'], max: ['1'] },

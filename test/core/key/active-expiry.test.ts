@@ -1,4 +1,4 @@
-/** Keys that expire are removed although nobody looks them up. */
+/** Tests active expiry: expired keys are deleted even if nothing looks them up. */
 import { expect, it } from 'vitest';
 import { Engine } from '../../../src/index.ts';
 

@@ -1,4 +1,4 @@
-/** Hash fields that expire, by the public documentation of Redis 7.4 and 8: no server here has them. */
+/** Tests of hash field expiry, written from the public documentation of Redis 7.4 and 8. */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -11,7 +11,7 @@ function started(): Engine {
   return new Engine({ clock: 'manual', startMs: START_MS });
 }
 
-/** What each request of a text gives, in turn; an error as its text. */
+/** Runs each request in `requests` and returns the replies, with errors as their messages. */
 function replies(engine: Engine, requests: string): readonly unknown[] {
   return requests
     .split(/\s*(?: \| |\n)\s*/)

@@ -1,10 +1,10 @@
-/** maxmemory: which keys go, what is told of it, and that the data stay within the limit. */
+/** Tests maxmemory: which keys are evicted, how evictions are reported, and that the data stays within the limit. */
 import { describe, expect, it } from 'vitest';
 import { Engine } from '../../../src/index.ts';
 
 const LIMIT = 200_000;
 
-/** An engine with a limit that holds about a thousand keys. */
+/** Returns an engine whose memory limit fits about a thousand keys. */
 function limited(policy: string, ...more: string[]): Engine {
   const engine = new Engine({ clock: 'manual' });
   engine.call('CONFIG', 'SET', 'maxmemory', String(LIMIT), 'maxmemory-policy', policy, ...more);

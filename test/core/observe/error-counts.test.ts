@@ -1,4 +1,4 @@
-/** What INFO errorstats counts: as redis-server, and within a limit. */
+/** Tests that INFO errorstats counts errors as redis-server does, and that the number of codes is limited. */
 import { expect, it } from 'vitest';
 import { Engine } from '../../../src/engine/engine.ts';
 import { differential } from '../../support/commands/differential.ts';

@@ -1,4 +1,4 @@
-/** MONITOR for the clients that people use: ioredis and node-redis, over TCP and without a socket. */
+/** Tests MONITOR with ioredis and node-redis, both over TCP and in-process. */
 import { Redis } from 'ioredis';
 import { createClient } from 'redis';
 import { afterEach, describe, expect, it } from 'vitest';

@@ -1,4 +1,4 @@
-/** What the observer notices without being told to look at every command. */
+/** Tests what the observer records when it isn't configured to time every command. */
 import { expect, it } from 'vitest';
 import { Engine } from '../../../src/engine/engine.ts';
 import { OurConnection } from '../../support/commands/differential.ts';
@@ -18,12 +18,12 @@ it('logs a script that takes long, in every way to call it', async () => {
 
 it('logs nothing of a short script, and nothing at all when the log is off', () => {
   const engine = new Engine();
-  engine.eval('return 1'); // The first script makes the Lua VM, which may take long.
+  engine.eval('return 1'); // The first script creates the Lua VM, which can be slow.
   engine.call('SLOWLOG', 'RESET');
   engine.eval('return 1');
   expect(engine.call('SLOWLOG', 'LEN')).toBe(0);
   engine.call('CONFIG', 'SET', 'slowlog-log-slower-than', -1);
-  engine.call('SLOWLOG', 'RESET'); // On a busy machine, what came before may have taken long.
+  engine.call('SLOWLOG', 'RESET'); // On a busy machine, the earlier commands may have been slow.
   engine.eval(LONG_SCRIPT);
   expect(engine.call('SLOWLOG', 'LEN')).toBe(0);
 });

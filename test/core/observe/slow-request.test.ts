@@ -1,11 +1,11 @@
-/** The slow log misses nothing, although most commands are not timed one by one. */
+/** Tests that the slow log misses nothing, even though most commands are not timed individually. */
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { splitQuotedWords } from '../../../src/base/quoted-words.ts';
 import { ManualWorld } from '../../../src/base/world.ts';
 import { Engine } from '../../../src/engine/engine.ts';
 import { RawConnection } from '../../support/wire/raw-connection.ts';
 
-/** Where chance takes 20 ms whenever it `isSlow`: then the commands that need it are slow ones. */
+/** A world whose random number generator takes 20 ms while `isSlow` is set, which makes commands that use it slow. */
 class SlowChance extends ManualWorld {
   isSlow = false;
   #lateMs = 0;
@@ -29,7 +29,7 @@ afterEach(() => {
   engine.call('SLOWLOG', 'RESET');
 });
 
-/** Words, and µs, of the requests in the slow log, the oldest first. */
+/** Returns the arguments and duration (µs) of each slow log entry, oldest first. */
 function logged(): readonly (readonly [string, number])[] {
   const entries = engine.call('SLOWLOG', 'GET', -1) as readonly [number, number, number, readonly string[]][];
   return entries.map(([, , micros, words]): [string, number] => [words.join(' '), micros]).reverse();
@@ -59,7 +59,7 @@ describe('a slow request of a client is logged', () => {
   let client: RawConnection;
   beforeAll(async () => {
     client = await RawConnection.connect((await engine.listen()).port);
-    // More than the first calls, which are timed one by one.
+    // Get past the first calls, which are timed individually.
     await client.pipeline([...SHORT, ...SHORT.map(() => ['RANDOMKEY'])]);
   });
   afterAll(() => client.close());

@@ -7,7 +7,7 @@ afterEach(async () => {
   for (const close of closing.splice(0).reverse()) await close();
 });
 
-/** A cluster, and a connection to the node that does not have the key `a`. */
+/** Starts a cluster and connects to the node that does not own the key `a`. */
 async function wrongNode() {
   const cluster = await Cluster.start({ masters: 2 });
   const owner = cluster.masterOf('a');

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { Engine } from '../../../src/engine/engine.ts';
 import { OurConnection } from '../../support/commands/differential.ts';
 
-/** Groups of effects, each as its requests in words. */
+/** Records effect groups, with each effect formatted as its database and arguments. */
 function recorded(engine: Engine): string[][] {
   const groups: string[][] = [];
   engine.on('effect', (group) => groups.push(group.map(({ db, argv }) => `${db} ${argv.join(' ')}`)));
@@ -127,7 +127,7 @@ describe('WATCH', () => {
 });
 
 describe('CLIENT PAUSE', () => {
-  /** The requests that were held back run in the next turn of the event loop. */
+  /** Paused requests run in the next turn of the event loop. */
   const nextTurn = () => new Promise((resolve) => setImmediate(resolve));
 
   it('holds back everything, and then answers in order', async () => {

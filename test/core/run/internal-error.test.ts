@@ -1,4 +1,7 @@
-/** A bug in a command costs one error reply: the server carries on, and its copies of the data stay equal. */
+/**
+ * Tests that a bug in a command only causes an error reply: the server keeps running, and its copies of the data stay
+ * consistent.
+ */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -10,7 +13,7 @@ import { Engine } from '../../../src/engine/engine.ts';
 import { until } from '../../support/until.ts';
 import { RawConnection } from '../../support/wire/raw-connection.ts';
 
-/** Gives this engine a command that changes the data and then throws, before it has recorded its effect. */
+/** Replaces a command with one that changes the data and then throws before recording its effect. */
 function sabotage(engine: Engine, name: string): void {
   const broken = (command: Command): Command => {
     const handler: Handler = (ctx, argv) => {

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import type { CompatServer } from '../../../src/compat/compat.ts';
 import { Engine } from '../../../src/index.ts';
 
-/** The effects of requests that set a time in the past. */
+/** Returns the effects of requests that set an expiry in the past. */
 function effectsOf(compat: CompatServer): readonly string[] {
   const engine = new Engine({ compat });
   const effects: string[] = [];

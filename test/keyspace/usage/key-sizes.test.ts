@@ -1,4 +1,4 @@
-/** The size of the data as it is kept while commands run, beside the size that they have when all of them are measured. */
+/** Compares the incrementally tracked data size with the size measured from scratch. */
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { bytes } from '../../../src/base/bytes.ts';
@@ -6,7 +6,7 @@ import type { Command } from '../../../src/core/command/command.ts';
 import { Engine } from '../../../src/index.ts';
 import { OurConnection } from '../../support/commands/differential.ts';
 
-/** The size that is kept, and the one that is measured anew. */
+/** Returns the tracked size and the size measured from scratch. */
 function sizes(engine: Engine): { readonly kept: number; readonly measured: number } {
   const { core } = engine;
   const kept = core.limits.eviction?.dataBytes ?? Number.NaN;

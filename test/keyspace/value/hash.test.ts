@@ -37,7 +37,7 @@ const step = fc.oneof(
 );
 type Step = typeof step extends fc.Arbitrary<infer T> ? T : never;
 
-/** A Map keeps the order of insertion as a listpack does. */
+/** The model is a Map, which keeps insertion order like a listpack. */
 class Model {
   readonly map = new Map<ByteString, ByteString>();
   isListpack = true;

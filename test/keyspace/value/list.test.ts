@@ -18,7 +18,7 @@ const step = fc.oneof(
 );
 type Step = typeof step extends fc.Arbitrary<infer T> ? T : never;
 
-/** What one pop after another from an end of an array gives. */
+/** The model of popping `count` elements from one end of an array. */
 function popModel(model: ByteString[], from: Side, count: number): ByteString[] {
   return from === 'left' ? model.splice(0, count) : model.splice(Math.max(0, model.length - count)).reverse();
 }

@@ -22,7 +22,9 @@ const step = fc.tuple(fc.constantFrom('add', 'add', 'delete', 'take'), member, f
 
 const isInteger = (text: string): boolean => /^(0|-?[1-9]\d*)$/.test(text);
 
-/** The set and its model after the same writes; `wasTable` once anything made it one. */
+/**
+ * Applies the same writes to a set and to its model. `wasTable` is true if any write converted the set to a hash table.
+ */
 function written(steps: readonly (readonly [string, ByteString, number])[]) {
   const set = new SetValue();
   const model = new Set<ByteString>();

@@ -29,7 +29,7 @@ function apply(buffer: StringBuffer, each: Edit): void {
   else buffer.setByte(each.position, each.value);
 }
 
-/** The model: one string, cut and glued. */
+/** The model: applies an edit to a plain string. */
 function applied(text: string, each: Edit): string {
   if (each.kind === 'append') return text + each.content;
   const at = each.kind === 'write' ? each.offset : each.position;

@@ -15,7 +15,7 @@ import {
 } from '../../../src/keyspace/value/string.ts';
 import { StringBuffer } from '../../../src/keyspace/value/string-buffer.ts';
 
-/** A value in each of its three forms, with the text that it stands for. */
+/** A value in any of its three representations, paired with the string it represents. */
 const held: fc.Arbitrary<readonly [StringValue, string]> = fc.oneof(
   fc.string({ unit: 'binary-ascii' }).map((text) => [bytes(text), text] as const),
   fc.maxSafeInteger().map((value) => [value, String(value)] as const),

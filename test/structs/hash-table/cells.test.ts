@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { displace, place, probe, rename, slotsFor } from '../../../src/structs/hash-table/cells.ts';
 
-/** Cells of eight; keys are their own hashes. */
+/** Builds a table of eight cells in which each key is its own hash. */
 function cellsOf(keys: readonly number[]): { cells: Int32Array; hashes: Int32Array } {
   const cells = new Int32Array(8);
   const hashes = Int32Array.from(keys);

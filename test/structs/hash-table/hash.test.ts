@@ -29,7 +29,7 @@ describe('hashKey', () => {
         const cell = (hashKey(name, seedFrom(4)) >>> shift) & (count - 1);
         cells[cell] = (cells[cell] as number) + 1;
       }
-      // As many balls as boxes: 1/e of the boxes stay empty, none gets many.
+      // With as many balls as bins, about 1/e of the bins stay empty and no bin gets many.
       const empty = cells.filter((balls) => balls === 0).length / count;
       expect(empty).toBeGreaterThan(0.355);
       expect(empty).toBeLessThan(0.38);

@@ -11,7 +11,7 @@ const anyStep = fc.record({
   consumer: fc.constantFrom('a', 'b', 'c'),
 });
 
-/** What is pending, as `id owner`, told by the group and told by its consumers. */
+/** Returns the pending entries as `id owner`, once from the group and once from its consumers. */
 function bothViews(group: ConsumerGroup): [string[], string[]] {
   const own = [...group.pending].map(({ seq, consumer }) => `${seq} ${consumer.name}`);
   const theirs = [...group.consumers].flatMap(({ name, pending }) =>

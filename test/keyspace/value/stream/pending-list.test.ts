@@ -7,7 +7,7 @@ import { compareStreamIds, type StreamId, streamId } from '../../../../src/struc
 
 const consumer = new Consumer(bytes('c'), 0);
 
-/** Ids near each other, so that they meet, and some past the safe integers. */
+/** IDs that are close enough to collide, and some beyond the safe integer range. */
 const anyId = fc.oneof(
   fc.tuple(fc.nat(60), fc.nat(6)).map(([ms, seq]) => streamId(ms, seq)),
   fc.nat(5).map((seq) => streamId(2n ** 63n, 2n ** 60n + BigInt(seq))),

@@ -3,7 +3,10 @@ import { describe, expect, it } from 'vitest';
 import { radixNodeCount } from '../../../../src/keyspace/value/stream/radix.ts';
 import { compareStreamIds, type StreamId, streamId } from '../../../../src/structs/stream-id.ts';
 
-/** The same by building the tree: a node for each fork, each run of single children, and each end. */
+/**
+ * The model: counts nodes by building the radix tree, with one for each branch, each run of single children and each
+ * leaf.
+ */
 function nodesOf(keys: readonly string[], depth = 0): number {
   const first = keys[0];
   if (first === undefined || depth === first.length) return 1;
