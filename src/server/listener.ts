@@ -28,21 +28,22 @@ export class TcpListener {
   #terms: ListenerTerms;
   #place: Place = { port: 0, hosts: [] };
   #nets: readonly NetServer[] = [];
+  /** Kept here, because Node forgets a server's address when it closes. */
+  #address = '';
   #keepsProcess = true;
 
   constructor(terms: ListenerTerms) {
     this.#terms = terms;
   }
 
-  /** The port, or 0 while the listener is closed. */
+  /** The port, or 0 if the listener was never opened or has moved to port 0. */
   get port(): number {
     return this.#nets.length === 0 ? 0 : this.#place.port;
   }
 
-  /** The first address with its port, or an empty string while the listener is closed. */
+  /** The first address with its port, or an empty string if `port` is 0. */
   get address(): string {
-    const [first] = this.#nets;
-    return first === undefined ? '' : addressOf(first);
+    return this.#nets.length === 0 ? '' : this.#address;
   }
 
   /**
@@ -69,6 +70,7 @@ export class TcpListener {
       throw error;
     }
     this.#nets = opened;
+    this.#address = opened[0] === undefined ? '' : addressOf(opened[0]);
     this.#place = { port: found, hosts };
     if (!this.#keepsProcess) this.unref();
   }

@@ -43,6 +43,13 @@ function receiveAll(socket: Socket): Promise<string> {
 }
 
 describe('the server', () => {
+  it('keeps its URL after it has closed, so that a test can connect to the dead port', async () => {
+    const server = await new Engine().listen();
+    const { url } = server;
+    await server.close();
+    expect(server.url).toBe(url);
+  });
+
   it('answers pipelined requests in order, in one connection and in many', async () => {
     const { port } = await serve();
     const clients = await Promise.all(Array.from({ length: 20 }, () => dial(port)));
