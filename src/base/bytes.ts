@@ -34,7 +34,7 @@ export const EMPTY: ByteString = bytes('');
 /** Above this length, the native search is faster than a loop (measured: equal at 12–16 characters). */
 const LOOP_LIMIT = 16;
 
-/** True when every character is ASCII, so that text and bytes are the same string. */
+/** Whether every character is ASCII, in which case the string is its own UTF-8 encoding. */
 export function isAscii(value: string): boolean {
   if (value.length > LOOP_LIMIT) return Buffer.byteLength(value) === value.length;
   let bits = 0;

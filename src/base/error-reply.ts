@@ -41,7 +41,7 @@ export function noScript({ product }: Pick<ServerVersion, 'product'>): ErrorRepl
   return product === 'valkey' ? NO_SCRIPT_IN_VALKEY : NO_SCRIPT;
 }
 
-/** `ERR wrong number of arguments for 'get' command`; `fullName` is `config|get` for a subcommand. */
+/** Builds `ERR wrong number of arguments for 'get' command`. For a subcommand, `fullName` looks like `config|get`. */
 export function wrongArity(fullName: string): ErrorReply {
   return new ErrorReply(`ERR wrong number of arguments for '${fullName}' command`);
 }

@@ -56,7 +56,7 @@ function advice(name: string, known: readonly string[], aliases: Readonly<Record
   return known.includes(ours) ? `did you mean '${ours}'?` : ours;
 }
 
-/** The known name that is most similar to a misspelt one; undefined when none is similar. */
+/** Returns the known name that is most similar to a misspelt one, or undefined if none is similar. */
 export function nearestName(name: string, known: readonly string[]): string | undefined {
   const given = plain(name);
   if (given === '' || given.length > MAX_COMPARED) return undefined;

@@ -28,7 +28,7 @@ export interface WordRules {
   readonly goesOn?: boolean;
 }
 
-/** Splits a line into its words; undefined when a quote is not closed, or is not followed by a space. */
+/** Splits a line into arguments. Returns undefined if a quote is not closed, or is not followed by a space. */
 export function splitQuotedWords(line: string, rules: WordRules = {}): ByteString[] | undefined {
   const words: ByteString[] = [];
   let at = skipSpace(line, 0);

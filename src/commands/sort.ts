@@ -109,7 +109,7 @@ function sortableAt(ctx: Context, key: ByteString): Sortable | undefined {
 function arrange(ctx: Context, value: Sortable | undefined, options: SortOptions): readonly ByteString[] {
   if (value === undefined) return [];
   const { by, alpha, descending } = options;
-  // With BY and a pattern without an asterisk, the elements are not sorted.
+  // A BY pattern without an asterisk turns sorting off.
   const isUnsorted = by !== undefined && !by.includes('*');
   if (isUnsorted && !(value instanceof SetValue && (options.storeKey !== undefined || ctx.inScript)))
     return limited(inOwnOrder(value, descending), options);

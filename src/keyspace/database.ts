@@ -213,7 +213,7 @@ export class Database {
     if (slot >= 0) this.#use.setMark(slot, mark);
   }
 
-  /** Resets all marks, after the eviction policy switched between LRU and LFU. */
+  /** Resets the LRU/LFU data of all keys. Call this when the eviction policy switches between LRU and LFU. */
   restartUse(): void {
     this.#use.restart(this.#host);
   }
@@ -287,7 +287,7 @@ export class Database {
     }
   }
 
-  /** Removes up to `limit` expired keys and returns how many. */
+  /** Deletes up to `limit` expired keys and returns how many it deleted. */
   expireDue(limit: number): number {
     let removed = 0;
     while (removed < limit && this.#expiry.size > 0 && this.#expiry.peekAtMs() < this.#host.nowMs()) {
@@ -356,7 +356,7 @@ export class Database {
   }
 
   /**
-   * Starts an incremental walk that visits every key as it is now, while commands keep running. Only one walk can be
+   * Starts an incremental walk over a point-in-time view of the keys, while commands keep running. Only one walk can be
    * active at a time, so end it when you are done.
    */
   startWalk(visit: KeyVisitor): KeyWalk {
@@ -368,7 +368,7 @@ export class Database {
     if (this.#walk === walk) this.#walk = undefined;
   }
 
-  /** Returns the key in a slot, with its value, expire time and mark. */
+  /** Returns the key in a slot, with its value, expire time and LRU/LFU data. */
   keyInSlot(slot: number): WalkedKey {
     return {
       key: this.#table.keyAt(slot),
@@ -395,7 +395,7 @@ export class Database {
     return (this.#lastSlot = this.#table.find(key));
   }
 
-  /** The slot of a key that exists and has not expired, or -1. */
+  /** Returns the slot of a key, or -1 if the key is missing or has expired. */
   #liveSlot(key: ByteString): number {
     return this.#live(this.#slotOf(key));
   }

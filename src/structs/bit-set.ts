@@ -107,7 +107,7 @@ function skipBytes(bytes: Uint8Array, filler: number, start: number, end: number
   return at;
 }
 
-/** The bits by which the four words from `at` on differ from `full`. */
+/** Returns the bits in which any of the four words starting at `at` differs from `full`. */
 function differences(words: Int32Array, at: number, full: number): number {
   return (
     ((words[at] as number) ^ full) |

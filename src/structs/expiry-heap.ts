@@ -17,7 +17,7 @@ const MIN_CAPACITY = 16;
 export class ExpiryHeap {
   /** The number of slots that have a time. Treat this as read-only. */
   size = 0;
-  /** Times, in heap order. */
+  /** The expiry times, in heap order. */
   #atMs: Float64Array = NO_TIMES;
   /** The slot for each entry of `#atMs`. */
   #slots: Int32Array = NOTHING;
@@ -35,7 +35,7 @@ export class ExpiryHeap {
     return slot < this.#places.length && this.#places[slot] !== 0;
   }
 
-  /** Sets or changes the time of a slot. */
+  /** Sets or changes the expiry time of a slot. */
   set(slot: number, atMs: number): void {
     if (slot >= this.#places.length) this.#growPlaces(slot);
     const place = this.#places[slot] as number;

@@ -7,7 +7,10 @@
 import type { ByteString } from '../base/bytes.ts';
 
 export interface GlobOptions {
-  /** Ignore the case of ASCII letters. Default false. */
+  /**
+   * Ignore the case of ASCII letters.
+   * @defaultValue false
+   */
   readonly nocase?: boolean;
 }
 
@@ -116,7 +119,7 @@ function parse(pattern: ByteString, nocase: boolean): Part[] {
   return parts;
 }
 
-/** Makes a TextPart when each class accepts only one byte. */
+/** Builds a part from its character classes. It is a plain TextPart if every class accepts exactly one byte. */
 function toPart(classes: readonly ByteClass[]): Part {
   let text = '';
   for (const accepts of classes) {
@@ -142,7 +145,7 @@ function tokenAt(pattern: ByteString, at: number, nocase: boolean): Token {
   return { accepts, end: code + 1 };
 }
 
-/** Reads a class; `start` is the position after its `[`. */
+/** Parses a character class. `start` is the index after its `[`. */
 function classAt(pattern: ByteString, start: number, nocase: boolean): Token {
   const accepts = new Uint8Array(256);
   const negated = pattern[start] === '^';

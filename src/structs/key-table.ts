@@ -325,7 +325,7 @@ export class KeyTable {
     return this.#old;
   }
 
-  /** Adds a new slot, the last one, to the cells. */
+  /** Indexes the newly appended slot in the hash cells. */
   #enter(slot: number, hash: number): void {
     if (slot >= this.#hashes.length) this.#resize(this.#cells.length * 2, slot);
     this.#hashes[slot] = hash;
@@ -333,7 +333,7 @@ export class KeyTable {
     if (this.#old !== undefined) this.#carry(CARRIED_AT_ONCE);
   }
 
-  /** Removes `slot` from the cells and changes the entry of `last` to `slot`. */
+  /** Removes `slot` from the hash cells, and renumbers the entry for `last` to `slot`. */
   #leave(slot: number, last: number): void {
     const cells = this.#cellsOf(slot);
     displace(cells, slot, this.#hashes);
@@ -387,7 +387,7 @@ export class KeyTable {
     if (end >= all) this.#old = undefined;
   }
 
-  /** Makes new cells and computes the hashes of all keys. */
+  /** Allocates new hash cells and rehashes all keys. */
   #refill(cellCount: number): void {
     this.#ahead?.end(); // The batch may have been prefetched without hashes.
     const keys = this.#keys;

@@ -77,7 +77,7 @@ export class PackedEntries {
     return this.#idAt(this.#startOf(index));
   }
 
-  /** Undefined for a deleted entry. */
+  /** Returns the fields of an entry, or undefined if it was deleted. */
   fieldsAt(index: number): readonly ByteString[] | undefined {
     return this.#fieldsAt(this.#startOf(index));
   }

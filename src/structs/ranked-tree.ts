@@ -253,7 +253,10 @@ export class RankedTree {
     return true;
   }
 
-  /** How many entries satisfy a condition that is true for the first ones and false for all later ones. */
+  /**
+   * Counts the leading entries that satisfy a condition. The condition must be false for all entries after the first
+   * that fails it.
+   */
   #countWhile(isBefore: (node: RankedNode, at: number) => boolean): number {
     let node = this.#root;
     let rank = 0;
@@ -362,7 +365,7 @@ export class RankedTree {
     mend(node, firstTouched, height);
   }
 
-  /** Removes the root while it has at most one child. */
+  /** Reduces the tree's height by removing the root for as long as it has at most one child. */
   #lower(): void {
     while (this.#height > 0 && this.#root.children.length <= 1) {
       const only = this.#root.children[0];

@@ -176,7 +176,7 @@ export class Ring<T> {
     return -1;
   }
 
-  /** A new array of the values from `start` (default 0) up to, not including, `stop` (default the end). */
+  /** Copies the values from `start` (inclusive) to `stop` (exclusive) into a new array. */
   slice(start = 0, stop = this.#length): T[] {
     const from = Math.max(0, start);
     const to = Math.min(stop, this.#length);
@@ -255,7 +255,7 @@ export class Ring<T> {
     if (capacity < this.#cells.length) this.#resize(capacity);
   }
 
-  /** Copies the values to a new buffer, from cell 0 on. */
+  /** Copies the values to the start of a new buffer. */
   #resize(capacity: number): void {
     const old = this.#cells;
     const mask = old.length - 1;

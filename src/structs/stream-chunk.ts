@@ -81,7 +81,7 @@ export class StreamChunk {
     return this.#packed === undefined ? (this.#entries[at] as StreamEntry).id : this.#packed.idAt(at);
   }
 
-  /** Undefined for a deleted entry. */
+  /** Returns the fields of an entry, or undefined if it was deleted. */
   fieldsAt(at: number): readonly ByteString[] | undefined {
     return this.#packed === undefined ? this.#entries[at]?.fields : this.#packed.fieldsAt(at);
   }
@@ -212,7 +212,7 @@ function masterSize(fields: readonly ByteString[]): number {
   return size;
 }
 
-/** The difference as a signed 64-bit integer, as in C. */
+/** Returns the difference as a signed 64-bit integer, wrapping as in C. */
 function distance(to: Uint64, from: Uint64): Uint64 {
   if (typeof to === 'number' && typeof from === 'number') return to - from;
   return BigInt.asIntN(64, BigInt(to) - BigInt(from));

@@ -22,7 +22,10 @@ export interface StreamLimits {
 const DEFAULT_STREAM_LIMITS: StreamLimits = { maxPerChunk: 100, maxChunkBytes: 4096 };
 
 export interface TrimOptions {
-  /** Remove whole chunks only. Default false. */
+  /**
+   * Remove whole chunks only.
+   * @defaultValue false
+   */
   readonly approximate?: boolean;
   /**
    * The maximum number of entries to remove. Trimming stops before a chunk that would exceed it. Defaults to 0 (no
@@ -135,7 +138,7 @@ export class StreamLog {
     return true;
   }
 
-  /** The id of the first entry; undefined when there is none. */
+  /** Returns the ID of the first entry, or undefined if the log is empty. */
   firstId(): StreamId | undefined {
     let found: StreamId | undefined;
     for (let index = 0; found === undefined && index < this.#chunks.length; index++) {
@@ -145,7 +148,7 @@ export class StreamLog {
     return found;
   }
 
-  /** The id of the last entry; undefined when there is none. */
+  /** Returns the ID of the last entry, or undefined if the log is empty. */
   lastId(): StreamId | undefined {
     let found: StreamId | undefined;
     for (let index = this.#chunks.length - 1; found === undefined && index >= 0; index--) {
@@ -185,7 +188,9 @@ export class StreamLog {
     );
   }
 
-  /** Removes the entries before an id, or only whole chunks of them. Returns how many. */
+  /**
+   * Removes the entries before `minId` (only whole chunks if the trim is approximate), and returns how many it removed.
+   */
   trimBefore(minId: StreamId, options: TrimOptions = {}): number {
     return this.#trim(
       options,
@@ -200,7 +205,7 @@ export class StreamLog {
     this.#size = 0;
   }
 
-  /** A copy that shares nothing but the arrays of fields, which are never written. */
+  /** Returns a copy that shares only the field arrays, which are never modified. */
   clone(): StreamLog {
     const copy = new StreamLog(this.#limits);
     copy.#chunks = this.#chunks.clone((chunk) => chunk.clone());

@@ -92,7 +92,10 @@ export class ReplyWriter {
     return this.#buffer.subarray(0, this.#length);
   }
 
-  /** A copy of the bytes written so far. Creating a Buffer costs more than copying a short reply, so this makes only one. */
+  /**
+   * Returns a copy of the bytes written so far. Creating a Buffer object costs more than copying a short reply, so this
+   * creates just one.
+   */
   copy(): Buffer {
     const length = this.#length;
     const source = this.#buffer;

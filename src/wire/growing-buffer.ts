@@ -6,7 +6,7 @@
 const NOTHING: Buffer = Buffer.alloc(0);
 const FIRST_CAPACITY = 64;
 
-/** An emptied buffer above this size is freed rather than kept for the next time. */
+/** When a buffer larger than this is emptied, it is freed instead of being reused. */
 const RETAINED_CAPACITY = 4 * 1024;
 
 export class GrowingBuffer {

@@ -94,7 +94,9 @@ export class ReplyDecoder {
     }
   }
 
-  /** Reads a value or the start of an aggregate; undefined, with nothing consumed, when it is incomplete. */
+  /**
+   * Parses a value or the header of an aggregate. If the input is incomplete, returns undefined and consumes nothing.
+   */
   #readValue(): Reply | Frame | undefined {
     const { bytes: buffer, length } = this.#input;
     const lineEnd = length === 0 ? -1 : buffer.indexOf(13, this.#at);

@@ -2,7 +2,7 @@
 import type { ByteString } from '../base/bytes.ts';
 
 const FIRST_CAPACITY = 4096;
-/** An emptied buffer above this size is freed. */
+/** When a buffer larger than this is emptied, it is freed instead of being reused. */
 const RETAINED_CAPACITY = 1024 * 1024;
 /** The maximum size of an array or bulk string header, including the preceding CRLF. */
 const HEAD_BYTES = 16;
@@ -66,7 +66,7 @@ export class RequestWriter {
     this.length += bytes.length;
   }
 
-  /** The bytes from `start` on, valid until the next change. */
+  /** Returns a view of the bytes from `start` onwards, which is valid until the next write. */
   view(start = 0): Buffer {
     return this.#buffer.subarray(start, this.length);
   }

@@ -47,7 +47,7 @@ export function heapLimitBytes(): number {
   return v8.getHeapStatistics().heap_size_limit;
 }
 
-/** How many bytes are used now, garbage included. */
+/** Returns the number of heap bytes in use, including garbage. */
 export function heapUsedBytes(): number {
   return v8.getHeapStatistics().used_heap_size;
 }

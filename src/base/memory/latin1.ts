@@ -10,7 +10,7 @@ const C = String.fromCharCode as (...codes: readonly (number | undefined)[]) => 
 /** Up to this length, it is fastest to read with a single fromCharCode call and to write with a loop. */
 const SHORT_LIMIT = 24;
 
-/** Writes the text at a position. The buffer must be long enough. */
+/** Writes a string into the buffer at an offset. The buffer must be long enough. */
 export function writeLatin1(to: Buffer, text: ByteString, at: number): void {
   const { length } = text;
   if (length > SHORT_LIMIT) to.latin1Write(text, at, length);

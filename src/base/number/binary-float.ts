@@ -24,7 +24,9 @@ export interface BinaryFloat {
 export const DOUBLE_FORMAT: FloatFormat = { bits: 53, minExponent: -1074, maxExponent: 971 };
 export const LONG_DOUBLE_FORMAT: FloatFormat = { bits: 64, minExponent: -16445, maxExponent: 16320 };
 
-/** Beyond this power of ten or two every format overflows or underflows; keeps BigInts small. */
+/**
+ * Every format overflows or underflows beyond this exponent (decimal or binary). Stopping here keeps the BigInts small.
+ */
 const POWER_LIMIT = 40_000;
 
 const DECIMAL = /^([+-]?)(\d*)\.?(\d*)(?:e([+-]?\d+))?$/i;

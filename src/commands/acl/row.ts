@@ -10,7 +10,7 @@ export const adminRow = {
   acl: 'admin slow dangerous',
 } as const satisfies Partial<CommandSpec>;
 
-/** For subcommands that every user may call. */
+/** Metadata for the subcommands that every user may call. */
 export const openRow = {
   ...adminRow,
   flags: 'noscript loading stale',

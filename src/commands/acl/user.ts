@@ -41,7 +41,10 @@ export const setuser = command(
   },
 );
 
-/** Applies all rules or none. A new user is added only if all its rules are valid. @throws ErrorReply */
+/**
+ * Applies the rules atomically. A new user is added only if all its rules are valid.
+ * @throws ErrorReply if a rule is invalid
+ */
 function applyRules(user: User, rules: readonly string[], add: (user: User) => void): void {
   let applied = '';
   try {

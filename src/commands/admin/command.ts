@@ -160,7 +160,7 @@ function readLooseCount(
   return undefined;
 }
 
-/** Whether a request without keys is allowed, as with EVAL. */
+/** Whether the command may be called without keys, as EVAL can. */
 function mayNameNone(command: Command): boolean {
   return (command.mask & FLAGS.no_mandatory_keys) !== 0;
 }

@@ -66,7 +66,7 @@ const get = command(
   },
 );
 
-/** The names that a pattern matches. A plain name is returned as the client wrote it. */
+/** Returns the parameter names that match a pattern. A name without wildcards is returned as the client wrote it. */
 function matchingNames(server: Server, pattern: ByteString): readonly ByteString[] {
   if (!/[*?[]/.test(pattern)) return findParameterOf(server, pattern) === undefined ? [] : [pattern];
   const matches = compileGlob(pattern, { nocase: true });

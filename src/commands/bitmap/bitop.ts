@@ -89,7 +89,7 @@ function compute(operation: Operation, sources: readonly StringValue[], length: 
   return result;
 }
 
-/** The bits that are set in exactly one source. */
+/** Computes the bits that are set in exactly one source. */
 function setInOne(sources: readonly StringValue[], length: number): Buffer {
   const result = combineAll([], length, OPERATIONS.OR);
   const once = wordsOf(result, 0, result.length);

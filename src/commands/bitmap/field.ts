@@ -32,7 +32,7 @@ export function overflowArg(text: ByteString): Overflow {
   throw NOT_OVERFLOW;
 }
 
-/** The integer at a bit offset. Beyond the end of the value, `byteAt` must return 0. */
+/** Reads the integer at a bit offset. `byteAt` must return 0 past the end of the string. */
 export function readField(
   byteAt: (position: number) => number,
   offset: number,
@@ -79,7 +79,7 @@ export function fitGiven(value: bigint, type: FieldType, overflow: Overflow): bi
   return isTakenForHigh && overflow === 'SAT' ? greatest : fitField(value, type, overflow);
 }
 
-/** The number to store in the field; undefined when it does not fit and the option is FAIL. */
+/** Returns the number to store in the field, or undefined if it overflows and the OVERFLOW option is FAIL. */
 export function fitField(value: bigint, { signed, bits }: FieldType, overflow: Overflow): bigint | undefined {
   const fitted = signed ? BigInt.asIntN(bits, value) : BigInt.asUintN(bits, value);
   if (fitted === value || overflow === 'WRAP') return fitted;

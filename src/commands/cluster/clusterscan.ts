@@ -21,7 +21,7 @@ const INVALID = new ErrorReply('ERR Invalid cursor');
 const TWO_SLOTS = new ErrorReply('ERR SLOT option can only be specified once');
 const OTHER_SLOT = new ErrorReply('ERR Cursor slot mismatch with SLOT argument');
 const END = '0';
-/** The mark for a cursor at the start of a slot, which is valid on any node. */
+/** Replaces the node identifier in a cursor that is at the start of a slot, and is therefore valid on any node. */
 const ANY_NODE = '0';
 const CURSOR = /^([^-]+)-([^-]+)-(\d+)$/;
 

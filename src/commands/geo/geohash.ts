@@ -72,7 +72,7 @@ export function numberOf({ column, row }: Cell): number {
   return spread(column) * 2 + spread(row);
 }
 
-/** The score of a point. */
+/** Returns the sorted set score that encodes a point. */
 export function scoreAt(point: Point): number {
   return numberOf(cellAt(point, FINEST));
 }

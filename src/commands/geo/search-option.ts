@@ -31,7 +31,7 @@ export interface SearchForm {
   readonly hasPolygons?: boolean;
 }
 
-/** The parts of the search area that were read so far. */
+/** The parts of the search area that have been parsed so far. */
 interface Outline {
   center?: Point;
   /** Whether the centre was given with FROMMEMBER. `center` may still be unset if the key doesn't exist. */
@@ -72,7 +72,7 @@ export class SearchRequest {
   }
 }
 
-/** Reads `radius unit` at a position. */
+/** Parses the arguments `radius unit` at an index. */
 export function readRadius(request: SearchRequest, argv: Argv, at: number): void {
   request.outline.size = { kind: 'circle', radius: radiusArg(arg(argv, at)) };
   request.outline.unitM = unitArg(arg(argv, at + 1));
@@ -191,7 +191,10 @@ function readPolygon({ outline }: SearchRequest, argv: Argv, at: number): number
   return end - at;
 }
 
-/** Checks the combination of options after all were read. @throws ErrorReply */
+/**
+ * Validates the combination of options after parsing.
+ * @throws ErrorReply if they conflict
+ */
 export function checkRequest(request: SearchRequest, argv: Argv, form: SearchForm): void {
   const { outline, withDistance, withHash, withPoint } = request;
   if (request.storeKey !== undefined && (withDistance || withHash || withPoint)) {

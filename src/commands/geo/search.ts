@@ -149,10 +149,10 @@ function answer(ctx: Context, zset: ZSetValue | undefined, request: SearchReques
   return found.length === 0 ? EMPTY_ARRAY : found.map((each) => show(ctx, each, request));
 }
 
-/** The members of the result, in the requested order. */
+/** Returns the members inside the search area, in the requested order. */
 function search(zset: ZSetValue, request: SearchRequest): readonly Found[] {
   const { count, any } = request;
-  // With COUNT but without ANY, the nearest members are wanted, so they must be sorted.
+  // COUNT without ANY asks for the nearest members, so they must be sorted.
   const order = request.order ?? (count > 0 && !any ? 'asc' : undefined);
   const found = membersWithin(zset, request.shape, any ? count : Number.POSITIVE_INFINITY);
   if (order !== undefined) {

@@ -33,7 +33,7 @@ export function distanceM(a: Point, b: Point): number {
   );
 }
 
-/** The distance of a point from the centre; undefined when the point is outside of the area. */
+/** Returns the distance of a point from the centre, or undefined if the point is outside the area. */
 export function distanceWithinM(shape: Shape, point: Point): number | undefined {
   const { center } = shape;
   if (isTooFarNorth(shape, point)) return undefined;

@@ -11,7 +11,7 @@ export const MAX_VALUE = 32;
 export const MAX_VALUE_LENGTH = 4;
 const MAX_SHORT_ZEROS = 64;
 
-/** The size in bytes of the run at a position. */
+/** Returns the size in bytes of the sparse-encoding opcode at an offset. */
 export function sizeAt(bytes: Uint8Array, at: number): number {
   return isLongZeros(bytes[at] as number) ? 2 : 1;
 }

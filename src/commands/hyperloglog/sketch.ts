@@ -144,7 +144,7 @@ export class Sketch {
     forgetCardinality(this.#bytes);
   }
 
-  /** Copies borrowed bytes, with room to grow. */
+  /** Copies the buffer before the first write if it is shared, leaving room to grow. */
   #own(): void {
     if (!this.#isBorrowed) return;
     const own = Buffer.allocUnsafeSlow(this.#length + (this.isSparse ? GROWTH_BYTES : 0));

@@ -80,7 +80,7 @@ function objectCommand(name: string, summary: string, ask: Ask): Command {
   });
 }
 
-/** Counts a hit or a miss, but publishes no keymiss event and does not reset the idle time. */
+/** Looks up the key. This counts as a hit or a miss, but sends no keymiss event and does not reset the idle time. */
 function lookUp(ctx: Context, argv: Argv<-3>): Value | undefined {
   const value = ctx.db.peek(argv[2]);
   if (value === undefined) ctx.keyspace.hits.missed++;

@@ -1,4 +1,4 @@
-/** Key commands that go through the keyspace: KEYS, SCAN, RANDOMKEY. */
+/** Commands that iterate over the keyspace: KEYS, SCAN and RANDOMKEY. */
 import type { ByteString } from '../../base/bytes.ts';
 import { ErrorReply } from '../../base/reply.ts';
 import type { CommandSpec } from '../../core/command/command.ts';

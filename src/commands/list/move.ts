@@ -49,7 +49,10 @@ export interface Route {
   readonly to: Side;
 }
 
-/** Reads the arguments of LMOVE. @throws ErrorReply syntax error */
+/**
+ * Parses the arguments of LMOVE.
+ * @throws ErrorReply on a syntax error
+ */
 export function routeOf(
   source: ByteString,
   destination: ByteString,
@@ -60,9 +63,9 @@ export function routeOf(
 }
 
 /**
- * Moves one element and returns it; null when there is no source list. The event of the push comes before that of the
- * pop, and an empty source is removed last, because source and destination may be the same list.
- * @throws ErrorReply WRONGTYPE; then nothing has changed
+ * Moves one element and returns it, or returns null if the source list does not exist. The push event is sent before
+ * the pop event. An empty source is deleted last, because source and destination may be the same list.
+ * @throws ErrorReply WRONGTYPE, before anything has changed
  */
 export function moveElement(ctx: Context, route: Route): ByteString | null {
   const source = writeList(ctx, route.source);

@@ -21,7 +21,7 @@ const EXTREME = { min: 'lowest', max: 'highest' } as const;
 const EVENT = { min: 'zpopmin', max: 'zpopmax' } as const;
 const EFFECT = { min: 'ZPOPMIN', max: 'ZPOPMAX' } as const;
 
-/** How many members to take from which end, and whether the reply has pairs or one flat list. */
+/** How many members to pop from which end, and whether the reply is an array of pairs or a flat array. */
 interface Taking {
   readonly where: Where;
   readonly count: number;

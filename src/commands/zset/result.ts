@@ -25,7 +25,7 @@ export function storeResult(ctx: Context, key: ByteString, result: Result, event
   return members.length;
 }
 
-/** How ZRANGESTORE found its entries. */
+/** How ZRANGESTORE selected its entries. */
 export interface Gathered {
   readonly reverse: boolean;
   /** True for a range by rank, where Redis knows the number of entries before it stores them. */

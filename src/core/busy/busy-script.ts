@@ -74,7 +74,7 @@ export class BusyScriptRunner {
     return inWordsOf(this.#engine.compat, busy);
   }
 
-  /** Runs a command slice by slice; `end` is called with its outcome. */
+  /** Runs a command in time slices, and calls `end` with its outcome. */
   start(session: Session, { command, argv }: UnfinishedRequest, end: (outcome: Outcome) => void): void {
     this.#session = session;
     this.#argv = argv;

@@ -66,7 +66,7 @@ export class PubSub {
     return true;
   }
 
-  /** Removes all subscriptions of a session that closes. */
+  /** Removes all subscriptions of a session that is closing. */
   drop(session: Session): void {
     for (const channel of [...session.channels]) this.unsubscribe(session, channel);
     for (const channel of [...session.shardChannels]) this.unsubscribeShard(session, channel);

@@ -28,7 +28,7 @@ export interface Peer {
   send?(bytes: Buffer, sent?: () => void): void;
   /** Sends the delayed reply of a blocked or postponed command. The client's next request may then run. */
   answer(reply: Reply): void;
-  /** Closes the connection; with `flush`, after everything written so far has been sent. */
+  /** Closes the connection. With `flush`, pending output is sent first. */
   close(options: { flush: boolean }): void;
   /** Discards unsent replies and closes the connection. Used when the writes that they acknowledge have been lost. */
   revoke?(): void;

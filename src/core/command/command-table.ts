@@ -11,7 +11,7 @@ import { rowsOf } from './version-difference.ts';
 
 /** Describes a family's commands without loading them. */
 export interface FamilyContents {
-  /** The names of the commands in lower case, separated by spaces. */
+  /** The lowercase command names, separated by spaces. */
   readonly names: string;
   /** How many commands there are, subcommands included. */
   readonly count: number;

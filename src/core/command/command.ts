@@ -96,7 +96,7 @@ export interface CommandSpec extends Origin {
   readonly keys?: readonly KeySpec[] | undefined;
   /** Command tips for clients, such as `nondeterministic_output`. */
   readonly tips?: readonly string[] | undefined;
-  /** The arguments as the documentation writes them: `key value [NX|XX] [EX seconds|PX milliseconds]` (syntax.ts). */
+  /** The arguments in the notation of syntax.ts, such as `key value [NX|XX] [EX seconds|PX milliseconds]`. */
   readonly syntax: string;
   /**
    * The shape of the reply, such as `string? | string[] with count` (see reply-form.ts). Undefined if it is too complex

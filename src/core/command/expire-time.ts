@@ -58,7 +58,7 @@ function instantOf(time: number | bigint, form: TimeForm, origin: TimeOrigin): n
   return Number(atMs);
 }
 
-/** `ERR invalid expire time in 'set' command`. */
+/** Builds an error such as `ERR invalid expire time in 'set' command`. */
 export function invalidExpireTime(commandName: string): ErrorReply {
   return new ErrorReply(`ERR invalid expire time in '${commandName}' command`);
 }

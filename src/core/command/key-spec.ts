@@ -22,7 +22,7 @@ type Find =
 export interface KeySpec {
   /** Key flags, separated by spaces, such as `RW ACCESS UPDATE`. */
   readonly flags: string;
-  /** For commands whose flags depend on the request (VARIABLE_FLAGS), such as SET with GET or without it. */
+  /** Computes the flags when they depend on the request (VARIABLE_FLAGS), as for SET with or without GET. */
   readonly flagsOf?: (argv: readonly ByteString[]) => string;
   readonly begin: Begin;
   readonly find: Find;

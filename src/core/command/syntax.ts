@@ -33,14 +33,14 @@ export interface Argument extends Origin {
   readonly parts?: readonly Argument[];
 }
 
-/** The part of a command's row that describes its arguments. */
+/** The part of a command's metadata that describes its arguments. */
 export interface RowSyntax {
   readonly syntax: string;
   /** Cached by `readSyntax`, because the linter needs it for every call to the command. */
   parsedSyntax: readonly Argument[] | undefined;
 }
 
-/** Returns the arguments that a row's syntax describes. */
+/** Parses a command's syntax string into argument descriptions. */
 export function readSyntax(row: RowSyntax): readonly Argument[] {
   row.parsedSyntax ??= new Reader(row.syntax).sequence();
   return row.parsedSyntax;

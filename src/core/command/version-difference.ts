@@ -16,7 +16,7 @@ interface RowChange {
   readonly since?: Since;
   /** The first versions to which this change no longer applies. */
   readonly until?: Since;
-  /** Full names, separated by spaces. */
+  /** The full names of the affected commands, separated by spaces. */
   readonly commands: string;
   /** Flags to add and remove, such as `+blocking -noscript`. */
   readonly flags?: string;

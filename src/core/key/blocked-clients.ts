@@ -7,7 +7,7 @@ import type { Waiter } from '../client/session.ts';
 
 const NO_WAITERS: readonly Waiter[] = [];
 
-/** The sessions that wait for each key, in order of arrival, and the keys that are ready to serve them. */
+/** Tracks the sessions that are blocked on each key, in order of arrival, and the keys that are ready to serve them. */
 export class BlockedClients {
   readonly #waiters = new Map<Database, Map<ByteString, Set<Waiter>>>();
   #ready: { readonly db: Database; readonly key: ByteString }[] = [];

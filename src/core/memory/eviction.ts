@@ -54,7 +54,7 @@ export class Eviction {
     this.#besideData = bytesBesideData(engine);
   }
 
-  /** The size of all keys with their values. */
+  /** The total size of all keys and values. */
   get dataBytes(): number {
     return this.#data.bytes;
   }
@@ -214,7 +214,7 @@ class EvictionPolicy {
     return this.#pool.take(hasExpiry);
   }
 
-  /** Adds random keys of all databases to the pool. */
+  /** Samples random keys from all databases into the eviction pool. */
   #draw(hasExpiry: boolean): void {
     const { config, world } = this.#terms;
     const drawn = config['maxmemory-samples'] * DRAWN_FOR;

@@ -27,7 +27,7 @@ export class ErrorCounts {
     else this.#counts.set(OTHERS, (this.#counts.get(OTHERS) ?? 0) + 1);
   }
 
-  /** Codes with their counts, sorted. */
+  /** Returns the error codes and their counts, sorted. */
   entries(): readonly (readonly [code: string, count: number])[] {
     return [...this.#counts].sort();
   }

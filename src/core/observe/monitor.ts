@@ -58,7 +58,7 @@ export class Monitors {
   }
 }
 
-/** `lua` for the commands of scripts and functions, otherwise the address of the client. */
+/** Returns `lua` for commands called by scripts and functions, and the client's address otherwise. */
 function addressOf({ inScript, session }: Sender): string {
   if (inScript) return 'lua';
   const { addr } = session.peer.describe();

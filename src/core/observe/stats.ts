@@ -103,7 +103,7 @@ export class Stats {
     this.#add(command, micros, Math.max(1, untimed));
   }
 
-  /** Adds the time of a single call, µs. */
+  /** Records the duration of one call, in µs. */
   addCall(command: Command, micros: number): void {
     this.#add(command, micros, 1);
   }

@@ -81,7 +81,7 @@ export class Config {
   'repl-backlog-ttl' = 3600;
   'repl-ping-replica-period' = 10;
   'repl-timeout' = 60;
-  /** Address and port of the master, with a space between them. */
+  /** The master's host and port, separated by a space. */
   replicaof = '';
   masterauth = '';
   masteruser = '';

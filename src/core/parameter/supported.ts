@@ -140,7 +140,7 @@ export const SUPPORTED: Readonly<Record<Exclude<keyof Config, Newer>, SupportedP
   'replica-read-only': { rule: BOOLEAN },
   'replica-serve-stale-data': { rule: BOOLEAN },
   'propagation-error-behavior': { rule: oneOf('ignore', 'panic', 'panic-on-replicas') },
-  // These only change how redis-server works inside; clients see no difference.
+  // These parameters only affect redis-server's internals, so clients see no difference.
   'list-compress-depth': { rule: integer(0, INT_MAX) },
   activerehashing: { rule: BOOLEAN },
   'active-expire-effort': { rule: integer(1, '10') },

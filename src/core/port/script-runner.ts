@@ -31,7 +31,7 @@ export interface ScriptRunner {
   rest(): void;
   /** Returns the cached sources by SHA1, for copying to another engine. */
   sources(): ReadonlyMap<ByteString, ByteString>;
-  /** For INFO: the size of the cache. */
+  /** Returns the size of the script cache, for INFO. */
   usage(): ScriptUsage;
 }
 

@@ -74,7 +74,7 @@ function propagateKeys(ctx: Context, { command, argv }: Call): boolean {
   }
 }
 
-/** A command that gives the key its current value and expiry. */
+/** Returns a command that recreates the key's current value and expiry. */
 function currentState({ serializer, log }: Server, db: Database, key: ByteString): readonly string[] {
   if (serializer === undefined) throw new Error('this engine cannot serialise values');
   const value = db.peek(key);
@@ -91,7 +91,8 @@ function currentState({ serializer, log }: Server, db: Database, key: ByteString
 /** Writes the whole dataset to the AOF, and makes the replicas resynchronise. */
 function propagateEverything(server: Server): void {
   const { effects, persistence, replication } = server;
-  // Earlier writes of this script or transaction are part of the dataset, so they must not follow it.
+  // The dataset already includes the earlier writes of this script or transaction, so they must not be propagated after
+  // it.
   effects.flush();
   if (!server.keyspace.isApplying) replication.used?.dataReplaced();
   persistence.used?.dataReplaced();

@@ -87,7 +87,10 @@ export function checkRequest(
   return session.transaction?.refusalOf?.(command, argv) ?? 'queue';
 }
 
-/** A transaction has these flags only if all of its commands have them. */
+/**
+ * The flags that allow a command on a stale replica or during loading. A transaction has them only if all of its
+ * commands do.
+ */
 const ALLOWANCES = FLAGS.stale | FLAGS.loading;
 
 /**

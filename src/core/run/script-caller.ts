@@ -28,7 +28,7 @@ const STALE = new ErrorReply('ERR Can not execute the command on a stale replica
 /** Commands without any of these flags may be called by any script. */
 const CHECKED = FLAGS.noscript | FLAGS.write | FLAGS.may_replicate;
 
-/** Indexed by the argument of redis.set_repl. */
+/** Where effects are propagated, indexed by the argument of redis.set_repl. */
 const REACHES = ['none', 'aof', 'replicas', 'all'] as const;
 
 export class ScriptCaller {

@@ -74,7 +74,10 @@ export function deniedInScript(
 
 const WHILE_KEY_LOCKING = "in Lua scripts when 'allow-key-locking' flag is set";
 
-/** Upstash locks only the KEYS of a script with the flag allow-key-locking, and rejects whatever needs more. */
+/**
+ * For a script with the allow-key-locking flag, Upstash locks only the declared KEYS, and rejects commands that need
+ * any others.
+ */
 export function keyLockingRefusal(
   lockedKeys: readonly ByteString[],
   { name, keys = [] }: Command,

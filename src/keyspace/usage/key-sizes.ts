@@ -26,7 +26,7 @@ export const KEY_BYTES = 40;
 /** The extra overhead of a key that has a TTL. */
 export const EXPIRY_BYTES = 24;
 
-/** Collections of up to this many elements are measured after each change. */
+/** Collections with at most this many elements are measured again after every change. */
 const FEW = 24;
 /** Up to this size, a collection is measured in full whenever its element count crosses a power of two. */
 const MANY = 1024;

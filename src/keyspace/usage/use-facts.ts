@@ -1,4 +1,7 @@
-/** Converts between internal LRU/LFU marks and the idle time or frequency used by OBJECT, RESTORE and RDB files. */
+/**
+ * Converts between a key's stored LRU/LFU number (its "mark", see key-use.ts) and the idle time or access frequency
+ * used by OBJECT, RESTORE and RDB files.
+ */
 import type { ByteString } from '../../base/bytes.ts';
 import type { UseCount } from './lfu.ts';
 
@@ -9,7 +12,7 @@ export interface UseFacts {
   readonly frequency?: number | undefined;
 }
 
-/** The state needed to interpret marks. */
+/** The state needed to decode a key's LRU/LFU mark. */
 export interface MarkReader {
   readonly idleClock: number;
   /** Undefined unless an LFU policy is active. */

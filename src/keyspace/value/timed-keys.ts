@@ -17,7 +17,7 @@ export class TimedKeys {
     return this.#table.size;
   }
 
-  /** The earliest time, Infinity when there is none. */
+  /** The earliest time, or Infinity if there are no keys. */
   get firstMs(): number {
     return this.#times.peekAtMs();
   }

@@ -140,7 +140,7 @@ export class ZSetTree implements Entries {
     return this.#scores.valueAt(place);
   }
 
-  /** Visits about `count` entries and returns the next cursor, 0 at the end. */
+  /** Visits about `count` entries and returns the next cursor, which is 0 when the scan is complete. */
   scan(cursor: number, count: number, visit: EntryVisitor): number {
     return this.#scores.scan(cursor, count, (member, score) => visit(score, member));
   }

@@ -25,7 +25,7 @@ export class ZSetWalk implements GradualWalk {
     this.#visit = visit;
   }
 
-  /** Visits entries until `isFull` returns true; returns false when the walk is over. */
+  /** Visits entries until `isFull` returns true. Returns false once the walk has finished. */
   step(isFull: () => boolean): boolean {
     while (!this.#isOver && !isFull()) {
       const stop =

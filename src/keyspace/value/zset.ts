@@ -103,7 +103,7 @@ export class ZSetValue implements Held {
     return ADDED;
   }
 
-  /** Converts a list to a tree, which changes OBJECT ENCODING. */
+  /** Converts the listpack representation to a tree, which OBJECT ENCODING reports as `skiplist`. */
   becomeTree(): void {
     const list = this.#list;
     if (list === undefined) return;

@@ -22,7 +22,7 @@ export function processSeed(): HashSeed {
 }
 
 function drawSeed(): HashSeed {
-  const words = crypto.randomBytes(8); // The global Web Crypto would take 4 ms to load.
+  const words = crypto.randomBytes(8); // The global Web Crypto API is avoided here because it takes 4 ms to load.
   return { k0: words.readInt32LE(0), k1: words.readInt32LE(4) };
 }
 
@@ -79,7 +79,7 @@ function wordAt(key: string, at: number): number {
   );
 }
 
-/** The last word: the remaining characters, with the length in the top byte. */
+/** Returns the last input word of the hash: the remaining characters, with the length in the top byte. */
 function tailOf(key: string, at: number): number {
   const length = key.length;
   let word = length << 24;

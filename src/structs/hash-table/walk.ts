@@ -6,11 +6,13 @@
 
 /** An incremental iteration over a collection, which visits a few elements per step. */
 export interface GradualWalk {
-  /** Visits elements until `isFull` returns true; returns false when the walk is over. */
+  /** Visits elements until `isFull` returns true. Returns false once the walk has finished. */
   step(isFull: () => boolean): boolean;
 }
 
-/** The owner of the table must call `before`, `removed` and `added`. */
+/**
+ * An incremental walk over a table. The table's owner must report changes by calling `before`, `removed` and `added`.
+ */
 export class SlotWalk implements GradualWalk {
   readonly #owner: { readonly size: number };
   readonly #visit: (slot: number) => void;

@@ -55,7 +55,10 @@ export function lowerBound(node: RankedNode, score: number, member: ByteString):
   return low;
 }
 
-/** The child where (score, member) belongs: the last one whose bound is not after it, or the first. */
+/**
+ * Returns the child that (score, member) belongs in: the last child whose lower bound is not greater, or else the first
+ * child.
+ */
 export function childFor(node: RankedNode, score: number, member: ByteString): number {
   const { scores, members } = node;
   let low = 1;

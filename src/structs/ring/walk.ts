@@ -33,7 +33,7 @@ export class RingWalk<T> implements GradualWalk {
     this.#end = length;
   }
 
-  /** Visits values until `isFull` returns true; returns false when the walk is over. */
+  /** Visits values until `isFull` returns true. Returns false once the walk has finished. */
   step(isFull: () => boolean): boolean {
     if (this.#copy !== undefined) return this.#stepCopy(this.#copy, isFull);
     while (this.#next < this.#end) {

@@ -11,7 +11,7 @@ export function valueDigest(db: Database, key: ByteString, terms: DigestTerms): 
   return digest.hex();
 }
 
-/** The digest of every key of every database. */
+/** Computes the digest of all keys in all databases. */
 export function datasetDigest(databases: readonly Database[], terms: DigestTerms): ByteString {
   const total = new Digest();
   for (const db of databases) {

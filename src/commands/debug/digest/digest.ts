@@ -5,7 +5,7 @@ import { sha1 } from '../../../base/sha1.ts';
 
 const DIGEST_BYTES = 20;
 
-/** A running digest: `mix` depends on order, `add` does not. */
+/** An incremental digest. The result of `mix` depends on the order of the calls, but that of `add` does not. */
 export class Digest {
   readonly #state = Buffer.alloc(DIGEST_BYTES);
 

@@ -23,7 +23,7 @@ export class ConsumerGroup {
     this.entriesRead = entriesRead;
   }
 
-  /** Creates a consumer; the name must not be taken. */
+  /** Creates a consumer. The name must not be in use. */
   addConsumer(name: ByteString, nowMs: number): Consumer {
     const consumer = new Consumer(name, nowMs);
     this.consumers.add(consumer);

@@ -51,7 +51,7 @@ export class PendingList {
     return found !== undefined && compareStreamIds(found, id) === 0 ? found : undefined;
   }
 
-  /** The first entry at or after an id. */
+  /** Returns the first entry whose ID is at least `id`. */
   ceiling(id: StreamId): Nack | undefined {
     const index = this.#leafOf(id);
     const leaf = this.#leaves[index];
@@ -60,7 +60,7 @@ export class PendingList {
     return at < leaf.length ? leaf[at] : this.#leaves[index + 1]?.[0];
   }
 
-  /** The first entry after an id. */
+  /** Returns the first entry whose ID is greater than `id`. */
   after(id: StreamId): Nack | undefined {
     const index = this.#leafOf(id);
     const leaf = this.#leaves[index];

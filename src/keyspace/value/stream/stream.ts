@@ -79,7 +79,7 @@ export class Stream implements Held {
     return this.#groups?.get(name);
   }
 
-  /** Adds a group; the name must not be taken. */
+  /** Adds a group. The name must not be in use. */
   addGroup(group: ConsumerGroup): void {
     this.#groups ??= new NameList();
     this.#groups.add(group);
@@ -103,7 +103,7 @@ export class Stream implements Held {
     return true;
   }
 
-  /** The id of the first entry, `0-0` when there is none. */
+  /** Returns the ID of the first entry, or `0-0` if the stream is empty. */
   firstId(): StreamId {
     return this.log.firstId() ?? MIN_STREAM_ID;
   }
@@ -162,7 +162,7 @@ export class Stream implements Held {
     return copy;
   }
 
-  /** True when an entry at or after an id was deleted. */
+  /** Whether an entry with an ID of at least `id` has been deleted. */
   #hasGapAfter(id: StreamId): boolean {
     return this.size > 0 && !isZero(this.maxDeletedId) && compareStreamIds(id, this.maxDeletedId) <= 0;
   }
