@@ -33,7 +33,7 @@ export type { Assumptions, LabEvent, RunHeader } from './lab/history/event.ts';
 export { type History, HistoryError, hashHistory, readHistory, writeHistory } from './lab/history/history.ts';
 export { EnginePool } from './lab/instance/engine-pool.ts';
 export { renderPage, renderReport } from './lab/picture/page.ts';
-export type { JudgedRun, ReportOptions } from './lab/picture/run-section.ts';
+export type { CheckedRun, JudgedRun, ReportOptions } from './lab/picture/run-section.ts';
 export { reportJunit } from './lab/report/junit.ts';
 export { matrixHtml } from './lab/report/matrix-html.ts';
 export { matrixMarkdown } from './lab/report/matrix-markdown.ts';

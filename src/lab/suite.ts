@@ -10,7 +10,7 @@ import { CHECKERS, checkHistory } from './check/judge.ts';
 import { LINEARIZABLE } from './check/linear/linearizable.ts';
 import type { GuaranteeName } from './check/promise/violation.ts';
 import { renderReport } from './picture/page.ts';
-import type { JudgedRun } from './picture/run-section.ts';
+import type { CheckedRun } from './picture/run-section.ts';
 import { directoryOf } from './run/run.ts';
 import { loadFastCheck } from './search/fast-check.ts';
 import { planner } from './search/plan-arbitrary.ts';
@@ -254,7 +254,10 @@ async function searchFor(suite: Suite): Promise<SearchResult> {
   return result;
 }
 
-function writeReport({ options: { html }, replayCommand: command }: Suite, runs: readonly JudgedRun[]): void {
+function writeReport(
+  { options: { html }, replayCommand: command }: Suite,
+  runs: readonly CheckedRun[],
+): void {
   if (html !== undefined) writeFileSync(html, renderReport(runs, { replayCommand: command }));
 }
 

@@ -10,6 +10,7 @@ it('keeps the old exports as aliases', () => {
   expectTypeOf<lab.PromiseName>().toEqualTypeOf<lab.GuaranteeName>();
   expectTypeOf<lab.PromiseResult>().toEqualTypeOf<lab.GuaranteeResult>();
   expectTypeOf<lab.PromiseTally>().toEqualTypeOf<lab.GuaranteeTally>();
+  expectTypeOf<lab.JudgedRun>().toEqualTypeOf<lab.CheckedRun>();
   expectTypeOf<lab.JudgedViolation>().toEqualTypeOf<lab.CheckedViolation>();
 });
 

@@ -3,7 +3,7 @@
  * and events. All of it is readable without JavaScript, which only adds zooming and tooltips.
  */
 
-import type { JudgedViolation, Verdict } from '../check/judge.ts';
+import type { CheckedViolation, Verdict } from '../check/judge.ts';
 import { bySeverity } from '../check/severity.ts';
 import type { History } from '../history/history.ts';
 import { headlineOf } from '../story/headline.ts';
@@ -11,9 +11,9 @@ import { escapeJson, escapeMarkup } from './escape.ts';
 import { PAGE_SCRIPT } from './page-script.ts';
 import { PAGE_STYLE } from './page-style.ts';
 import {
+  type CheckedRun,
   count,
   factsOf,
-  type JudgedRun,
   type ReportOptions,
   type RunSection,
   runSection,
@@ -48,7 +48,7 @@ export function renderPage(history: History, verdict: Verdict, options: ReportOp
  * writeFileSync('report.html', renderReport(runs));
  * ```
  */
-export function renderReport(runs: readonly JudgedRun[], options: ReportOptions = {}): string {
+export function renderReport(runs: readonly CheckedRun[], options: ReportOptions = {}): string {
   const sections = sectionsOf(runs);
   const [first] = sections;
   if (first === undefined) throw new RangeError('renderReport needs at least one run');
@@ -80,7 +80,7 @@ ${body}
 `;
 }
 
-function sectionsOf(runs: readonly JudgedRun[]): readonly RunSection[] {
+function sectionsOf(runs: readonly CheckedRun[]): readonly RunSection[] {
   // Violations of different guarantees may have been shrunk to the same run.
   const distinct = new Map(runs.map((run) => [run.history.header.replay || run, run]));
   return [...distinct.values()].sort(byMostSevere).map((run, place) => ({
@@ -90,20 +90,20 @@ function sectionsOf(runs: readonly JudgedRun[]): readonly RunSection[] {
   }));
 }
 
-function byMostSevere(one: JudgedRun, other: JudgedRun): number {
+function byMostSevere(one: CheckedRun, other: CheckedRun): number {
   const [a, b] = [mostSevereOf(one), mostSevereOf(other)];
   if (a === undefined || b === undefined) return Number(a === undefined) - Number(b === undefined);
   return bySeverity(a, b);
 }
 
-function mostSevereOf({ judged }: JudgedRun): JudgedViolation | undefined {
+function mostSevereOf({ judged }: CheckedRun): CheckedViolation | undefined {
   return judged.violations.toSorted(bySeverity)[0];
 }
 
 /** Renders the table of contents, with one link for each violated guarantee in each run. */
 function contents(sections: readonly RunSection[]): string {
   const lines = sections.flatMap(({ history, judged, suffix }, place) => {
-    const promises = new Map<string, JudgedViolation[]>();
+    const promises = new Map<string, CheckedViolation[]>();
     for (const violation of judged.violations.toSorted(bySeverity)) {
       const kind = `${violation.promise} ${violation.verdict}`;
       promises.set(kind, [...(promises.get(kind) ?? []), violation]);
@@ -111,9 +111,9 @@ function contents(sections: readonly RunSection[]): string {
     return [...promises.values()].map((found) => ({ found, history, suffix, place }));
   });
   const items = lines
-    .sort((one, other) => bySeverity(one.found[0] as JudgedViolation, other.found[0] as JudgedViolation))
+    .sort((one, other) => bySeverity(one.found[0] as CheckedViolation, other.found[0] as CheckedViolation))
     .map(({ found, history, suffix, place }) => {
-      const first = found[0] as JudgedViolation;
+      const first = found[0] as CheckedViolation;
       const { promise, verdict } = first;
       const cause = verdict === 'inside' ? 'a bug' : 'an assumption was broken first';
       const more = found.length > 1 ? ` (and ${count(found.length - 1, 'similar violation')})` : '';

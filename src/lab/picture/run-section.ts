@@ -15,10 +15,19 @@ import { draw } from './timeline.ts';
 const MAX_BADGES = 12;
 
 /** A run together with the result of checking it, as `renderReport` takes it. */
-export interface JudgedRun {
+export interface CheckedRun {
+  /** The history of the run. */
   readonly history: History;
+  /** The result of `checkHistory(history)`. */
   readonly judged: Verdict;
 }
+
+/**
+ * The former name of {@link CheckedRun}.
+ *
+ * @deprecated Use {@link CheckedRun}.
+ */
+export type JudgedRun = CheckedRun;
 
 /** Options for `renderPage` and `renderReport`. */
 export interface ReportOptions {
@@ -31,7 +40,7 @@ export interface ReportOptions {
 }
 
 /** Everything needed to render one run. `suffix` is appended to element ids to keep them unique in the page. */
-export interface RunSection extends JudgedRun {
+export interface RunSection extends CheckedRun {
   readonly scene: Scene;
   readonly suffix: string;
 }

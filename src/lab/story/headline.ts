@@ -1,6 +1,6 @@
 /** Sums up a violation in one short sentence, for pictures. The checker's own sentence has the exact times. */
 import { isFinding } from '../check/promise/finding.ts';
-import type { PromiseName, Violation } from '../check/promise/violation.ts';
+import type { GuaranteeName, Violation } from '../check/promise/violation.ts';
 import type { LabEvent } from '../history/event.ts';
 import { formatLength } from '../history/instant.ts';
 import { capitalize, displayName } from './name.ts';
@@ -18,7 +18,7 @@ interface Details {
 const US_PER_MS = 1000;
 const LIST = new Intl.ListFormat('en-GB');
 
-const HEADLINES: Readonly<Record<PromiseName, (details: Details) => string>> = {
+const HEADLINES: Readonly<Record<GuaranteeName, (details: Details) => string>> = {
   exclusion: ({ first, last, all, resource, duration }) =>
     first === last
       ? `${first} holds the lock on ${resource} twice, for ${duration}.`

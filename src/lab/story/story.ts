@@ -3,7 +3,7 @@
  * run, only the events around the violations are kept. Control characters are removed, because the story is printed to
  * terminals.
  */
-import type { JudgedViolation, Verdict } from '../check/judge.ts';
+import type { CheckedViolation, Verdict } from '../check/judge.ts';
 import { describeAssumptions } from '../check/promise/violation.ts';
 import type { LabEvent } from '../history/event.ts';
 import type { History } from '../history/history.ts';
@@ -65,7 +65,7 @@ export function writeStory(lines: readonly StoryLine[]): string {
 }
 
 /** Describes a violation, and says whether it is a bug in the library or followed a broken assumption. */
-export function explainViolation({ sentence, resource, verdict, broken }: JudgedViolation): string {
+export function explainViolation({ sentence, resource, verdict, broken }: CheckedViolation): string {
   const what = spellOutNames(sentence, resource);
   if (verdict === 'inside') return `${what} This is a bug: all assumptions held.`;
   const names = describeAssumptions(broken.map((breach) => breach.assumption));
@@ -75,7 +75,7 @@ export function explainViolation({ sentence, resource, verdict, broken }: Judged
 
 const SIGNS = { event: ' ', violation: '!', omission: '…' } as const;
 
-function violationLine(violation: JudgedViolation): StoryLine {
+function violationLine(violation: CheckedViolation): StoryLine {
   return { kind: 'violation', atUs: violation.atUs, text: clean(explainViolation(violation)) };
 }
 
@@ -90,7 +90,7 @@ function pushOmission(lines: StoryLine[], count: number, atUs: number): void {
  */
 function keepAround(
   events: readonly LabEvent[],
-  violations: readonly JudgedViolation[],
+  violations: readonly CheckedViolation[],
   maxLines: number,
 ): ReadonlySet<number> {
   if (events.length <= maxLines) return new Set(events.keys());

@@ -5,7 +5,7 @@
 
 import { type RunFacts, readFacts } from '../check/facts/run-facts.ts';
 import type { Span } from '../check/facts/span.ts';
-import type { JudgedViolation, Verdict } from '../check/judge.ts';
+import type { CheckedViolation, Verdict } from '../check/judge.ts';
 import { bySeverity } from '../check/severity.ts';
 import type { History } from '../history/history.ts';
 import { formatLength } from '../history/instant.ts';
@@ -143,7 +143,7 @@ function letterOf(owner: string): string {
   return clean(clientOf(owner)).at(-1) ?? '?';
 }
 
-function spanOf({ atUs, untilUs }: JudgedViolation): Span {
+function spanOf({ atUs, untilUs }: CheckedViolation): Span {
   return { fromUs: atUs, untilUs };
 }
 

@@ -1,7 +1,7 @@
 /** Builds the scene of a run from its history and verdict: the lanes, their marks, and the violations. */
 
 import { type RunFacts, readFacts } from '../../check/facts/run-facts.ts';
-import type { JudgedViolation, Verdict } from '../../check/judge.ts';
+import type { CheckedViolation, Verdict } from '../../check/judge.ts';
 import { bySeverity } from '../../check/severity.ts';
 import type { History } from '../../history/history.ts';
 import { lengthOf } from '../../story/duration.ts';
@@ -106,7 +106,7 @@ function bandsOf({ violations }: Verdict, facts: RunFacts, index: LaneIndex): re
   return [...bands.values()];
 }
 
-function band(violation: JudgedViolation, index: LaneIndex, { events, endAt: endUs }: RunFacts): Band {
+function band(violation: CheckedViolation, index: LaneIndex, { events, endAt: endUs }: RunFacts): Band {
   const clients = new Set(violation.locks.map(clientOf));
   const fromUs = Math.min(violation.atUs, endUs);
   return {
