@@ -107,7 +107,7 @@ function callOver(socket: Socket): Remote['call'] {
     new Promise((resolve, reject) => {
       const onData = (chunk: Buffer): void => {
         decoder.feed(chunk);
-        const reply = decoder.next();
+        const reply = nextReply(decoder, socket);
         if (reply === undefined) return;
         settle();
         resolve(reply);
@@ -135,10 +135,21 @@ function followOver(
   return new Promise((resolve) => {
     socket.on('data', (chunk: Buffer) => {
       decoder.feed(chunk);
-      for (let reply = decoder.next(); reply !== undefined; reply = decoder.next()) onReply(reply);
+      for (let reply = nextReply(decoder, socket); reply !== undefined; reply = nextReply(decoder, socket))
+        onReply(reply);
     });
     // An error also ends the stream of replies, so treat it like a close.
     socket.on('error', () => resolve()).on('close', () => resolve());
     socket.write(encodeRequest(argv), 'latin1');
   });
+}
+
+/** Decodes the next reply, if it is complete. Anything that isn't RESP closes the socket with an error. */
+function nextReply(decoder: ReplyDecoder, socket: Socket): Reply | undefined {
+  try {
+    return decoder.next();
+  } catch (cause) {
+    socket.destroy(new Error("the server's reply is not in the Redis protocol; check the port", { cause }));
+    return undefined;
+  }
 }
