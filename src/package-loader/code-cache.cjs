@@ -25,7 +25,10 @@ const { runInThisContext, Script } = require('node:vm');
  * milliseconds.
  */
 const WRITERS = 4;
-/** If the cached code grows by more than this factor, the count of writers is reset. */
+/**
+ * If the cached code grows by more than this factor, the count of processes that have written it (see `WRITERS`) is
+ * reset.
+ */
 const MUCH = 1.01;
 /**
  * The cache is written twice: early, because test runners kill processes without notice, and later, when more functions
@@ -33,7 +36,10 @@ const MUCH = 1.01;
  */
 const SOON_MS = 100;
 const LATER_MS = 2_000;
-/** Stay clear of Node's MaxListenersExceededWarning, because tests may load the package many times in one process. */
+/**
+ * The exit listener is added only below this many listeners. Tests may load the package many times in one process,
+ * which would trigger Node's MaxListenersExceededWarning.
+ */
 const MOST_LISTENERS = 5;
 
 /** In a user's bundle, the package's files aren't next to this code. */
@@ -52,8 +58,8 @@ function cacheIn(parent) {
    */
   const place = (hashOf(__dirname) >>> 0).toString(36);
   /**
-   * The cache files to write. Each has the `Script`, the path, the source hash, the code that was read, and the count
-   * of writers.
+   * The cache files still to be written. Each entry has the `Script`, the cache file's path, the source hash, the
+   * cached code that was read, and the number of processes that have written the file.
    */
   const unwritten = [];
 

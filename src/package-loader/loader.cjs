@@ -10,7 +10,7 @@
 const loaded = new Map();
 /** The chunks of all files read so far, as functions that haven't necessarily run yet. */
 const chunks = {};
-/** The V8 code cache. Null if it is disabled, and undefined until that has been decided. */
+/** The V8 code cache. Null if caching is disabled, and undefined until the first lookup. */
 let codeCache;
 /** The contents of all files by name, once `retainFiles` has been called. */
 let retained;
@@ -41,7 +41,7 @@ const readInJest = isInJest ? createJestReader() : undefined;
  */
 function createJestReader() {
   const { getBuiltinModule } = require('node:vm').runInThisContext('process');
-  // Jest's own node:module creates a `require` that knows the test's mocks.
+  // Use Jest's version of node:module, because its `createRequire` respects the test's mocks.
   const jestModule = require('node:module');
   const requireAnyTime = (name) =>
     name === 'node:module' ? jestModule : (getBuiltinModule?.(name) ?? require(name));
@@ -68,7 +68,10 @@ function contentsOf(file) {
   }
 }
 
-/** Runs the copy in memory if the file is unreadable, or belongs to another version of the package by now. */
+/**
+ * Runs the in-memory copy of a file if the file on disk is unreadable, or has been replaced by another version of the
+ * package. Otherwise returns undefined.
+ */
 function runRetained(file) {
   const contents = retained?.get(file);
   if (contents === undefined || contentsOf(file)?.equals(contents)) return undefined;
@@ -83,7 +86,10 @@ function runRetained(file) {
   return exported;
 }
 
-/** See src/base/package-files.ts. */
+/**
+ * Reads all of the package's files into memory, so that they can still be loaded after an upgrade or uninstall. See
+ * src/base/package-files.ts.
+ */
 load.retainFiles = () => {
   // A bundle already contains the whole package.
   if (typeof __filename === 'undefined' || !/[\\/]part[\\/]loader\.cjs$/.test(__filename)) return;

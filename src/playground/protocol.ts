@@ -172,7 +172,7 @@ export type ToWorker =
 export type FromWorker =
   | { readonly kind: 'ready' }
   | { readonly kind: 'heard'; readonly client: number; readonly text: string; readonly isWaiting: boolean }
-  /** The console's clients have changed the data, or time has passed for them. */
+  /** The Data panel needs updating, because a console client has changed the data or a TTL has counted down. */
   | { readonly kind: 'data'; readonly data: KeyList }
   /** The console's clients were disconnected and their changes dropped, because another run or step is shown. */
   | { readonly kind: 'reset' }

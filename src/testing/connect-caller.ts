@@ -5,7 +5,10 @@
 import { dirname } from 'node:path';
 import { mainGlobal } from './realm.ts';
 
-/** `trusted` is Node itself, as in `http.get`, or tidelock, as in REPLICAOF. */
+/**
+ * The kind of code that opens a socket. `trusted` means Node itself (for example `http.get`) or tidelock (for example
+ * REPLICAOF).
+ */
 export type Caller = 'redis-client' | 'trusted' | 'unknown';
 
 /** The files in which ioredis, iovalkey and node-redis 4 or later open sockets. */
@@ -14,11 +17,11 @@ const CONNECTING_FILE =
 /** The function in which node-redis 2 and 3 open sockets. */
 const LEGACY_FUNCTION = /\bcreate_stream$/;
 /**
- * Frames at which the search stops: here a library or Node has called into the application, so the socket is the
- * application's.
+ * The stack search stops at a frame in one of these files. Such a frame means that Node or a library called application
+ * code, so the application opened the socket.
  */
 const CALLING_FILE = /^node:|\/built\/|\/dist\/lib\//;
-/** Leaves room for spies and instrumentation around `net.connect`. */
+/** The number of stack frames to inspect. It leaves room for spies and instrumentation that wrap `net.connect`. */
 const MAX_FRAMES = 12;
 
 /** @param hook the function that was called to open the socket */
@@ -40,7 +43,10 @@ function fileOf(frame: NodeJS.CallSite | undefined): string {
   return (frame?.getScriptNameOrSourceURL() ?? '').replaceAll('\\', '/');
 }
 
-/** Uses the main realm's `Error`, because the sandbox that loaded this file may have been torn down. */
+/**
+ * Captures the call stack. Uses the main realm's `Error`, because the test sandbox that loaded this file may have been
+ * torn down.
+ */
 function captureFrames(above: CallableFunction, limit: number): readonly NodeJS.CallSite[] {
   const { Error: MainError, Object: MainObject } = mainGlobal;
   const { prepareStackTrace, stackTraceLimit } = MainError;

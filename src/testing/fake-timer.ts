@@ -47,7 +47,7 @@ export class FakeTimerWorld extends RealWorld {
       },
       Math.min(Math.max(delayMs, 0), MAX_TIMEOUT_MS),
     );
-    // jsdom's timers are numbers. It cancels them itself when the test file ends.
+    // jsdom's timers are numbers, so they have no `unref`. jsdom cancels them itself when the test file ends.
     if (options?.keepsAlive !== true) handle?.unref?.();
     // Capture clearTimeout now, because the test may have replaced the globals by the time the timer is cancelled.
     const clear = clearTimeout;

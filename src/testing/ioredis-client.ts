@@ -39,7 +39,7 @@ export interface EmbeddedIoredis {
   readonly Cluster: typeof ioredis.Cluster;
 }
 
-/** The constructor of ioredis ignores further arguments. */
+/** The ioredis constructor ignores any arguments after the third. */
 const MAX_ARGUMENTS = 3;
 
 /**
@@ -75,7 +75,7 @@ export function redirectClients(Redis: typeof ioredis.Redis, servers: Servers): 
     if (options.Connector || (!options.sentinels && servers.isReal(toAddress(options)))) return;
     const group = groupOptions(options, servers);
     if (group !== undefined) Object.assign(options, group);
-    // Not enumerable, so the options still equal the ones that were given.
+    // Make `Connector` non-enumerable, so that tests can still compare `client.options` with the options they passed.
     else
       Object.defineProperty(options, 'Connector', {
         value: serverConnector(servers),
@@ -124,11 +124,11 @@ function prepare(engine: () => Engine, options: Options): void {
     engine().call('CONFIG', 'SET', 'notify-keyspace-events', options.notifyKeyspaceEvents);
   if (options.data === undefined) return;
   fill(engine(), options.data, { db: options.db ?? 0, keyPrefix: options.keyPrefix ?? '' });
-  // A duplicate gets the same options, and must not write the initial data again.
+  // `client.duplicate()` reuses these options, and must not write the initial data again.
   delete (options as { data?: InitialData }).data;
 }
 
-/** Options that only apply to the production servers. */
+/** Clears the options that only make sense for the application's real servers, such as credentials and TLS. */
 const PRODUCTION_OPTIONS = {
   username: undefined,
   password: undefined,
@@ -139,7 +139,9 @@ const PRODUCTION_OPTIONS = {
   natMap: undefined,
 };
 
-/** Returns the options that lead a Sentinel client to `servers.replicaSet`, if there is one. */
+/**
+ * Returns options that connect a Sentinel client to `servers.replicaSet`, or undefined if no replica set is reachable.
+ */
 function groupOptions(options: Options, servers: Servers): object | undefined {
   if (!options.sentinels || servers.replicaSet === undefined) return undefined;
   if (!servers.isReachable(sentinelAddresses(options))) return undefined;

@@ -1,6 +1,6 @@
 /**
- * Connects node-redis to the embedded servers. Its clients always use a socket, so each gets a `ROUTE` among its socket
- * options, which socket-hook.ts follows. The URL, host and port stay as given.
+ * Connects node-redis to the embedded servers. node-redis always opens a socket, so each client gets a `ROUTE` entry in
+ * its socket options, which tells socket-hook.ts where to connect instead. The URL, host and port are left unchanged.
  */
 import type * as redis from 'redis';
 import { type Address, type ConnectOptions, normalizeAddress, toAddress } from './address.ts';
@@ -80,7 +80,7 @@ function withDuplicates(client: object, embed: (options?: ClientOptions) => Clie
   return client;
 }
 
-/** Routes a cluster client to `servers.cluster`, or without one to a single node. */
+/** Routes a cluster client to `servers.cluster` if it is set, or else to an emulated single-node cluster. */
 export function embedClusterOptions(options: ClusterOptions, servers: Servers): ClusterOptions {
   const { cluster } = servers;
   const addresses = options.rootNodes.map(({ url, socket = {} }) => url ?? toAddress(socket));
@@ -97,7 +97,10 @@ export function embedClusterOptions(options: ClusterOptions, servers: Servers): 
   };
 }
 
-/** Routes a Sentinel client to `servers.replicaSet`, or without one to a master that is its own sentinel. */
+/**
+ * Routes a Sentinel client to `servers.replicaSet` if it is set, or else to one server that acts as both master and
+ * sentinel.
+ */
 export function embedSentinelOptions(options: SentinelOptions, servers: Servers): SentinelOptions {
   const {
     name,

@@ -32,15 +32,16 @@ export function registerRealm(registration: Registration): void {
 }
 
 /**
- * Finds the registration of the code that created `argument`. A client that outlives its test file thus keeps that file's
- * servers, and a file that hasn't loaded `tidelock/register` is left alone.
+ * Finds the registration for the realm in which `argument` was created. A client that outlives its test file therefore
+ * keeps using that file's servers, and a test file that hasn't loaded `tidelock/register` isn't redirected.
  */
 export function findRegistration(argument: unknown): Registration | undefined {
   const mainRealm = mainGlobal.Object.prototype;
   const realm = rootPrototype(argument) ?? mainRealm;
   const found = state.byRealm.get(realm) ?? state.byRealm.get(mainRealm);
   if (found !== undefined || realm !== mainRealm) return found;
-  // The argument doesn't reveal its sandbox, so assume the test file that is running.
+  // The argument is a primitive or comes from the main realm, so it doesn't identify a test sandbox. Assume the test
+  // file that is running.
   return state.latest?.hasEnded() ? undefined : state.latest;
 }
 

@@ -29,8 +29,8 @@ import { type Entrance, localSocket, socketPath } from './unix-socket.ts';
 import { gateOfParent } from './worker-thread.ts';
 
 /**
- * The address that is reported to cluster and Sentinel clients that connect over a socket. They are routed to that
- * socket regardless.
+ * The address that cluster and Sentinel clients are told to connect to. It is only a placeholder, because their
+ * connections are redirected to the engine's local socket anyway.
  */
 const NODE: Node = { host: 'localhost', port: 6379 };
 
@@ -284,7 +284,10 @@ export class Servers {
     await Promise.all(unused.flatMap((engine) => this.#entrancesOf(engine).map((each) => each.close())));
   }
 
-  /** Records a TCP address at which an engine listens. It exists even if `addresses` doesn't list it. @internal */
+  /**
+   * Records a TCP address at which an engine listens. Clients can connect to it even if the `addresses` option doesn't
+   * list it. @internal
+   */
   addListeningAddress(engine: Engine, address: Address): void {
     this.#engines.set(normalizeAddress(address), engine);
     this.#listening.add(normalizeAddress(address));
@@ -326,7 +329,8 @@ export class Servers {
     if (!this.isReachable(seeds)) return undefined;
     const node = nodes.find((each) => normalizeAddress(each) === place);
     if (node !== undefined) return { host: node.host, port: node.port };
-    // Any other address is a seed, or one that a node announces.
+    // The address isn't a node's own, so it is either one of the client's seed nodes or an address that a node
+    // announces.
     const announced = nodes.find(
       (each) => each.announced !== undefined && place.endsWith(`:${each.announced.port}`),
     );

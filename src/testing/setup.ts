@@ -17,7 +17,7 @@ export interface Hooks {
   afterEach(hook: () => void): void;
 }
 
-/** The host name under which the test file's engine is registered. No real configuration uses it. */
+/** The host name under which the test file's engine is registered, chosen so that it can't clash with a real host. */
 const TEST_SERVER = 'server-of-tests';
 
 /** The engine of the test server. */

@@ -42,7 +42,7 @@ function intercept(original: Connect, connectPlain: Connect): Connect {
       'write' in target ? (target as Socket) : connectPlain({ ...target, signal: options.signal });
     const listener = args.at(-1);
     if (typeof listener === 'function') socket.once('connect', () => listener.call(socket));
-    // Embedded servers have no certificates, so the handshake is skipped.
+    // Embedded servers have no certificates, so skip the TLS handshake and just emit `secureConnect`.
     if (original !== connectPlain) socket.once('connect', () => socket.emit('secureConnect'));
     return socket.prependOnceListener('error', (error) => nameRequestedAddress(error, options));
   };
@@ -74,7 +74,10 @@ function nameRequestedAddress(error: NodeJS.ErrnoException, options: ConnectOpti
   Object.assign(error, refusal, { message: refusal.message, stack });
 }
 
-/** Destroys the socket before anything is sent if it turns out to belong to a Redis client, such as a bundled ioredis. */
+/**
+ * Watches the first write to a socket, and destroys the socket if that write is a Redis command to a real server. This
+ * catches clients that can't be redirected, such as a bundled ioredis.
+ */
 function refuseRedisCommands(socket: Socket, options: ConnectOptions, servers: Router): Socket {
   const write = (...args: Parameters<Socket['write']>): boolean => {
     Reflect.deleteProperty(socket, 'write');

@@ -38,7 +38,7 @@ export function localSocket(
   return {
     path,
     async open() {
-      // The socket is bound within the call, although the promise only resolves a turn later.
+      // `listenAt` binds the socket synchronously, so clients can connect before its promise resolves.
       opening = listenAt({ path }, { accept: (socket) => acceptor.accept(socket, path), backlog: BACKLOG });
       (await opening).unref();
     },

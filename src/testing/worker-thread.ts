@@ -43,7 +43,10 @@ interface Parent {
 const KEY = 'tidelock.servers';
 const END_OF_WAY = '\n';
 
-/** Returns a function that opens the gate for a new thread, and returns the file that the thread must preload. */
+/**
+ * Shares this thread's servers with worker threads. Call the returned function for each new worker: it opens the socket
+ * that workers connect to, and returns the file that the worker must preload.
+ */
 export function shareWithThreads(paths: Paths): () => string {
   const open = gateOfParent() === undefined ? prepareGate(paths) : () => {};
   return () => {
@@ -64,12 +67,16 @@ function prepareGate(paths: Paths): () => void {
       .listen(path)
       .unref();
   };
-  // Covers code that took `Worker` before it was hooked. Sandboxes would add a listener for each test file.
+  // Also open the socket for code that imported `Worker` before it was patched. Skip this in test sandboxes, where it
+  // would add a listener for each test file.
   if (globalThis === mainGlobal) process.once('worker', open);
   return open;
 }
 
-/** Makes new threads load tidelock/register. They inherit it from Node's flags, but not from a test runner's setup files. */
+/**
+ * Patches `Worker` so that new threads load tidelock/register. Threads inherit it from Node's command-line flags, but
+ * not from a test runner's setup files.
+ */
 export function hookWorkers(): void {
   oncePerProcess('workers', () => {
     Object.assign(threads, { Worker: withPreload(threads.Worker) });
@@ -141,7 +148,7 @@ export class ThreadGate {
     this.#path = path;
   }
 
-  /** Returns ioredis options that connect through the gate. */
+  /** Returns ioredis options that connect to a server in the parent thread. */
   connector(...way: Way): SocketlessOptions {
     const open = (): Socket => this.#open(way);
     return {
@@ -165,8 +172,8 @@ export class ThreadGate {
   }
 
   /**
-   * Opens a local socket that forwards to the gate, and returns its path. This is for clients that can only connect to
-   * a path.
+   * Opens a local socket that forwards to a server in the parent thread, and returns its path. This is for clients that
+   * can only connect to a path.
    */
   path(...way: Way): string {
     const key = JSON.stringify(way);

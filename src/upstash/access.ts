@@ -1,4 +1,7 @@
-/** Decides who may use the HTTP server: holders of the token, and never a web page. */
+/**
+ * Access control for the HTTP server. Requests need the token, if one is set, and requests from web pages are always
+ * rejected.
+ */
 import type { IncomingMessage } from 'node:http';
 import type { Core } from '../core/core.ts';
 import { RestError, splitTarget } from './request.ts';

@@ -1,6 +1,6 @@
 /**
- * Translates between Upstash's commands and Redis's: commands that REST forbids, Upstash's extensions, and those that
- * tidelock lacks.
+ * Translates Upstash commands to Redis commands. It rejects commands that the REST API forbids or that tidelock doesn't
+ * support, and implements Upstash's extensions.
  */
 import { type ByteString, bytes } from '../base/bytes.ts';
 import { oneLine } from '../base/error-reply.ts';
@@ -33,7 +33,10 @@ const OUT_OF_SCOPE =
 /** The latest expiry of a hash field that Redis accepts, in the year 4199. */
 const MAX_FIELD_EXPIRY_SECONDS = Math.floor(2 ** 46 / 1000);
 
-/** Requests that Upstash treats differently, as the test suite of its SDK shows. Undefined leaves a request as it is. */
+/**
+ * Translators for commands that behave differently on Upstash, according to its SDK's test suite. A translator returns
+ * undefined to leave the command unchanged.
+ */
 const DIFFERENCES = new Map<string, (argv: Words) => Translation | undefined>([
   ['scan', translateScan],
   ['zrange', translateRange],
@@ -76,7 +79,7 @@ function isAllowed(name: string, argv: Words): boolean {
   if (name === 'client') return wordAt(argv, 1) === 'setinfo';
   if (name === 'script') return wordAt(argv, 1) !== 'debug';
   if (name !== 'xread' && name !== 'xreadgroup') return !NOT_OVER_REST.has(name);
-  // The options follow `GROUP group consumer`, and end at STREAMS.
+  // Look for BLOCK only among the options, which come after `GROUP group consumer` and before STREAMS.
   const options = argv.slice(name === 'xread' ? 1 : 4).map((word) => word.toLowerCase());
   return !options.slice(0, options.indexOf('streams')).includes('block');
 }

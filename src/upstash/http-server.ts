@@ -11,7 +11,10 @@ import { type RestResponse, responseHeaders, STREAM_HEADERS } from './response.t
 import { type EventSink, failureResponse, openEventStream, restSession } from './rest-session.ts';
 import { runCall } from './run-call.ts';
 
-/** Longer than clients keep an idle connection, so that we don't close one that they are about to reuse. */
+/**
+ * The keep-alive timeout is longer than that of clients, so that the server doesn't close a connection that a client is
+ * about to reuse.
+ */
 const KEEP_ALIVE_MS = 65_000;
 
 /** Resolves when the server accepts requests. @throws TypeError for unsafe options, or an Error of node:net */
@@ -78,7 +81,10 @@ interface Site {
   readonly idleSessions: Send[];
 }
 
-/** Never rejects. After an early error, Node discards the rest of the body, so the client can still read the response. */
+/**
+ * Handles one HTTP request, and never rejects. If an error is sent before the body has been read, Node discards the
+ * rest of the body, so the client can still read the response.
+ */
 async function serve(
   { core, checkAccess, idleSessions }: Site,
   request: IncomingMessage,
@@ -103,7 +109,7 @@ async function serve(
   }
 }
 
-/** Stays pending if the client disconnects first. */
+/** Reads the request body. The promise never settles if the client disconnects before sending all of it. */
 function readBody(request: IncomingMessage): Promise<Buffer> {
   if (Number(request.headers['content-length']) > MAX_BODY_BYTES) throw tooLarge();
   return new Promise((resolve, reject) => {
@@ -127,7 +133,7 @@ function eventSink(response: ServerResponse): EventSink {
       else response.write(event);
     },
     unreadBytes: () => response.writableLength,
-    // Ending gracefully would wait for a client that doesn't read.
+    // Destroy the response if it has unsent data, because `end()` would wait for a client that has stopped reading.
     end: () => void (response.writableLength > 0 ? response.destroy() : response.end()),
   };
 }

@@ -1,7 +1,10 @@
 /** Distinguishes requests to Upstash Redis from all other `fetch` calls, without reading their bodies. */
 import { upstashUrls } from './environment.ts';
 
-/** The hosts of databases. Upstash's other products (QStash, Vector, Search) share the domain. */
+/**
+ * Matches the host names of Upstash Redis databases, but not those of QStash, Vector and Search, which share the
+ * domain.
+ */
 const DATABASE_HOST = /^(?!qstash[.-]|.*-(vector|search)\.).*\.(upstash\.io|kv\.vercel-storage\.com)$/;
 
 /**

@@ -97,7 +97,7 @@ function commandInBody(body: Buffer): RestCommand {
 /** `/set/key?EX=100` with the body `value` is `SET key value EX 100`. */
 function commandInPath(path: string, query: string, body: Buffer): RestCommand {
   const words = path.slice(1).split('/').map(percentDecode);
-  // The SDK sends `[]` when it opens a stream.
+  // Ignore the body of a streaming command such as SUBSCRIBE, because the SDK sends `[]` there.
   if (body.length > 0 && !STREAMS.test(words[0] ?? '')) words.push(fromBuffer(body));
   for (const [name, value] of new URLSearchParams(query))
     if (name !== '_token') words.push(fromText(name), ...(value === '' ? [] : [fromText(value)]));
@@ -122,7 +122,8 @@ function parseJson(body: Buffer): readonly unknown[] {
   }
   if (!Array.isArray(value)) throw new RestError(400, 'ERR expected a JSON array, such as ["GET", "key"]');
   if (!value.some((item) => isRounded(item) || (Array.isArray(item) && item.some(isRounded)))) return value;
-  // Clients in other languages send 64-bit integers. Parse again, with the numbers as strings.
+  // JSON.parse has rounded a 64-bit integer, which clients in other languages can send. Parse again with all numbers
+  // quoted.
   return JSON.parse(text.replace(JSON_SCALAR, (token) => (token.startsWith('"') ? token : `"${token}"`)));
 }
 

@@ -1,4 +1,7 @@
-/** Encodes replies for Upstash's REST protocol: as JSON in the shapes of RESP2, as RESP2 itself, or as stream events. */
+/**
+ * Encodes replies for Upstash's REST protocol: as JSON (structured like RESP2 replies), as raw RESP2, or as server-sent
+ * events.
+ */
 import { type ByteString, toBuffer, toText } from '../base/bytes.ts';
 import { formatShortest } from '../base/number/shortest-double.ts';
 import {

@@ -38,7 +38,7 @@ export function restSession(core: Core): Send {
       // There is no reply yet while a long script runs, or while clients are paused.
       replies.push(reply === undefined ? await new Promise<Reply>((resolve) => (answer = resolve)) : reply);
     }
-    // A write is confirmed only when it is in the AOF.
+    // Flush the AOF before replying, so that a write is acknowledged only after it has been persisted.
     const refusal = core.logSync.beforeReplies?.();
     if (refusal !== undefined) throw new RestError(500, toText(refusal.text));
     return replies;

@@ -1,4 +1,7 @@
-/** Connects `@upstash/redis` and `@vercel/kv` to the embedded servers of tests. It is loaded only in projects that use them. */
+/**
+ * Connects `@upstash/redis` and `@vercel/kv` to the embedded test servers. This module is loaded only in projects that
+ * use one of those SDKs.
+ */
 import { RealWorld } from '../base/world.ts';
 import type { ListenOptions } from '../server/server.ts';
 import { isLoopback } from './access.ts';
@@ -32,7 +35,10 @@ interface Routing {
 const HOOK = Symbol.for('tidelock.fetch-hook');
 type Fetch = typeof fetch & { readonly [HOOK]?: { routing: Routing } };
 
-/** For `tidelock/register`: redirects the SDK, and sets the variables that the project hasn't set. */
+/**
+ * Sets up Upstash for `tidelock/register`: redirects the SDK's requests, and fills in any Upstash environment variables
+ * that are unset.
+ */
 export function registerUpstash(servers: Servers, environment: Environment): void {
   const [url = PLACEHOLDER_URL] = upstashUrls(environment);
   for (const [name, value] of Object.entries(upstashVariables(url, 'tidelock'))) environment[name] ||= value;
@@ -40,8 +46,8 @@ export function registerUpstash(servers: Servers, environment: Environment): voi
 }
 
 /**
- * For the setup files: points the variables at the test file's engine, on which `serve` opens a port. The port is for
- * child processes and fetch polyfills.
+ * Sets up Upstash for `tidelock/vitest` and `tidelock/jest`: calls `serve` to open an HTTP port on the test file's
+ * engine, and points the Upstash environment variables at it. Child processes and fetch polyfills need that real port.
  */
 export function serveUpstash(
   servers: Servers,

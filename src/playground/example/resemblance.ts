@@ -9,8 +9,8 @@ export function isSameSource(one: Source, other: Source): boolean {
 }
 
 /**
- * Whether a script still contains at least half of an example's lines. Fixing the example's bug changes fewer lines
- * than that; pasting another script changes more.
+ * Whether a script still contains at least half of an example's lines. That remains true when the visitor fixes the
+ * example's bug, but not when they paste a different script.
  */
 export function isBasedOn(script: string, example: Example): boolean {
   const present = new Set(significantLines(script));

@@ -37,7 +37,7 @@ export class ClientPanel {
     this.#add();
   }
 
-  /** Tells the visitor that earlier commands no longer apply. */
+  /** Tells the visitor that the console was reset, so the effects of their earlier commands are gone. */
   disconnected(): void {
     for (const { lines, state } of this.#clients) {
       state.textContent = '';
@@ -94,7 +94,7 @@ export class ClientPanel {
     const row = element('div', { class: 'prompt' }, prompt, script);
     this.#place.append(element('section', {}, head, lines, row, hint));
     this.#clients.push({ lines, state });
-    // The other clients have become narrower, which moves their last lines out of view.
+    // Adding a client makes the other panes narrower, so their text wraps. Scroll them back to their last line.
     for (const client of this.#clients) client.lines.scrollTop = client.lines.scrollHeight;
     return prompt;
   }

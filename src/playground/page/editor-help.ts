@@ -52,7 +52,7 @@ async function complete(context: CompletionContext, ask: Ask): Promise<Completio
   const found = await ask({ about: 'completion', script: state.doc.toString(), at: pos });
   if (found === undefined || !('names' in found)) return null;
   const word = state.sliceDoc(found.from, pos);
-  // Enter after a complete name starts a new line. It must not pick a longer name.
+  // Offer no completions once a name is complete, so that Enter starts a new line instead of picking a longer name.
   if (!explicit && found.names.some(({ name }) => name === word)) return null;
   const typed = word.toLowerCase();
   const options = found.names

@@ -6,8 +6,8 @@ import type { Dataset, Explanation, FromWorker, Input, Proposals, Question, ToWo
 import { startWorker } from './worker-start.ts';
 
 /**
- * How long the worker may take to stop a script, or to start a new one, before it is replaced. Starting gets longer
- * because setup commands may still be running.
+ * How long the worker may take to stop a script, or to start a new one, before it is replaced. Starting has a longer
+ * timeout because setup commands may still be running.
  */
 const STOP_MS = 1500;
 const BEGIN_MS = 5000;

@@ -23,7 +23,7 @@ export function showPreview({ reply = '', isError }: Run, { line }: Moment): voi
 /** Scrolls the reply into view and highlights it, so that Run has a visible effect even if the reply is the same. */
 export function revealReply(): void {
   const section = found('result', HTMLElement);
-  // In a frame, `start` would also scroll the surrounding page.
+  // Inside an iframe, `block: 'start'` would also scroll the surrounding page.
   section.scrollIntoView({ block: window.parent === window ? 'start' : 'nearest' });
   section.animate({ backgroundColor: ['var(--soft)', 'transparent'] }, HIGHLIGHT_MS);
 }

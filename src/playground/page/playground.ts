@@ -78,7 +78,7 @@ export class Playground {
     this.run();
   }
 
-  /** Opens an entry of the menu in a new history entry, so that the browser's Back button returns to the previous script. */
+  /** Opens a script from the menu. It pushes a browser history entry, so that Back returns to the previous script. */
   #switchTo(input: Partial<Input>): void {
     history.pushState(null, '', location.href);
     this.#open(input);

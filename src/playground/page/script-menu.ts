@@ -1,6 +1,6 @@
 /**
- * The menu of scripts, and the lesson above the editor. As soon as the visitor edits something, it becomes a draft with
- * its own menu entry, so choosing an example never destroys their work. Drafts last until the page is reloaded.
+ * The menu of scripts, and the lesson above the editor. An edited script becomes a draft with its own menu entry, so
+ * choosing an example never destroys the visitor's work. Drafts last until the page is reloaded.
  */
 import { EXAMPLES } from '../example/all.ts';
 import type { Example } from '../example/example.ts';
@@ -47,7 +47,7 @@ export class ScriptMenu {
     return input;
   }
 
-  /** Selects the entry for the input of a link, and adds one if there is none. */
+  /** Selects the menu entry that matches the input from a shared link. Adds a draft if no entry matches. */
   adopt(input: Input, exampleId: string | undefined): void {
     const known = this.#drafts.find((draft) => isSameSource(draft.input, input));
     this.choose(known?.option.value ?? exampleId);

@@ -11,7 +11,10 @@ export interface TimelineActions {
   go(step: number): void;
 }
 
-/** A read gets no tick if it is closer to the previous tick than this fraction of the slider's width. */
+/**
+ * To avoid clutter, a read command gets no tick mark if it is closer to the previous one than this fraction of the
+ * slider's width.
+ */
 const LEAST_DISTANCE = 1 / 400;
 
 export class Timeline {

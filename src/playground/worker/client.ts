@@ -39,7 +39,7 @@ export class ClientRoom {
   #isStale = true;
   #isOpen = true;
 
-  /** @param data the data to work on; closing the room also closes its engine */
+  /** @param data the data that the clients work on; `close()` also closes its engine */
   constructor(data: ConsoleData, listener: RoomListener) {
     this.#engine = data.engine;
     this.#data = data;

@@ -89,7 +89,10 @@ class PageWorker {
     return this.#room;
   }
 
-  /** The Data panel is about to show another state, so the console has to start from that state too. */
+  /**
+   * Disconnects the console's clients. The Data panel is about to show another run or step, and the console must start
+   * from that data too.
+   */
   #closeRoom(): void {
     if (this.#room === undefined) return;
     this.#room.close();

@@ -249,7 +249,10 @@ function listKeys(
   return { keys, hiddenKeys: names.length - chosen.length };
 }
 
-/** Lists the console's keys. A TTL that is only counting down is not a change, and is rounded up to whole seconds. */
+/**
+ * Lists the console's keys. TTLs are rounded up to whole seconds, and a key isn't marked as changed just because its
+ * TTL has counted down.
+ */
 function consoleKeys(
   data: Data,
   engine: Engine,
@@ -324,7 +327,7 @@ function open(input: Input, engine: Engine, print: (text: string) => void): Scri
 
 /** Runs the script to completion. If it is stopped early, returns a message that says why. */
 async function runToEnd(script: ScriptDebugger, goesOn: () => Promise<boolean>): Promise<string | undefined> {
-  // Pass a step number as the goal, so that breakpoints are ignored.
+  // Run towards an infinite step number, because moving to a step ignores breakpoints.
   const slices = script.forward(Number.POSITIVE_INFINITY);
   let slice = slices.next();
   while (slice.done !== true) {
