@@ -5,7 +5,7 @@
 
 /** Describes the class or function whose options are being checked. */
 export interface OptionOwner {
-  /** Its name in error messages, such as `Engine` or `engine.listen`. */
+  /** The name of the class or function in error messages, such as `Engine` or `engine.listen`. */
   readonly what: string;
   /** Maps option names from other libraries to our name, or to a sentence that says what to do instead. */
   readonly aliases?: Readonly<Record<string, string>>;

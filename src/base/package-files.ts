@@ -1,7 +1,8 @@
 /** Access to the loader of the built package (src/package-loader), which reads each file on first use. */
 
 /**
- * A parameter of the function that the build wraps around each chunk. Undefined in the sources and in users' bundles.
+ * The package loader. The build wraps each chunk in a function that receives it as a parameter. It is undefined when
+ * running from source and in users' bundles.
  */
 declare const $load: { retainFiles(): void };
 

@@ -16,8 +16,8 @@ export class WallClock {
   /** The offset that converts steady time to wall time. */
   #aheadMs = 0;
   /**
-   * The last wall clock reading. The next two fields are in steady time: when it was read, and until when it can't
-   * change.
+   * The last wall clock reading. `#askedAtMs` is when it was read, and `#sameUntilMs` is the earliest that the wall
+   * clock can tick again, both measured on the steady clock.
    */
   #ms = 0;
   #askedAtMs = Number.NEGATIVE_INFINITY;
@@ -39,8 +39,9 @@ export class WallClock {
   }
 
   /**
-   * Reads the wall clock. If the reading changed, its millisecond began after the previous read, so it stays valid for
-   * almost 1 ms from then. This saves a busy server from reading two clocks for every TIME.
+   * Reads the wall clock. If it has ticked since the previous read, it can't tick again until almost 1 ms after that
+   * previous read, so the reading is reused until then. This saves a busy server from reading two clocks for every
+   * TIME.
    */
   #ask(steady: number): void {
     const ms = this.#wallMs();

@@ -239,7 +239,7 @@ export const debugCommands: readonly Command[] = [debug];
 /** The maximum for DEBUG SLEEP, so that a mistyped number doesn't hang the process indefinitely. */
 const MAX_SLEEP_MS = 60 * 60 * 1000;
 
-/** Blocks the whole thread: DEBUG SLEEP is meant to stop the server. */
+/** Sleeps by blocking the whole thread, because DEBUG SLEEP is meant to make the server unresponsive. */
 function sleepSync(ms: number): void {
   if (!(ms > 0)) return;
   Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, Math.min(ms, MAX_SLEEP_MS));

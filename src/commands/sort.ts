@@ -1,6 +1,6 @@
 /**
- * SORT and SORT_RO: sort the elements of a list, set or sorted set, then return or store the elements or values looked
- * up with them.
+ * SORT and SORT_RO: sort the elements of a list, set or sorted set. They return or store either the elements
+ * themselves, or the values that GET patterns look up for each element.
  */
 import { type ByteString, EMPTY } from '../base/bytes.ts';
 import { WRONG_TYPE } from '../base/error-reply.ts';
@@ -99,7 +99,8 @@ function sortableAt(ctx: Context, key: ByteString): Sortable | undefined {
   if (value === undefined || value instanceof ListValue) return value;
   if (value instanceof SetValue) return value;
   if (!(value instanceof ZSetValue)) throw WRONG_TYPE;
-  // Redis can only sort a skiplist, so SORT converts a listpack permanently.
+  // Redis's SORT only works on skiplist-encoded sorted sets, so it permanently converts a listpack. Do the same,
+  // because OBJECT ENCODING shows it.
   ctx.db.willChange(key);
   value.becomeTree();
   return value;
@@ -113,7 +114,8 @@ function arrange(ctx: Context, value: Sortable | undefined, options: SortOptions
   const isUnsorted = by !== undefined && !by.includes('*');
   if (isUnsorted && !(value instanceof SetValue && (options.storeKey !== undefined || ctx.inScript)))
     return limited(inOwnOrder(value, descending), options);
-  // A set is sorted anyway if the result is stored or used by a script, because the result must be deterministic.
+  // Even if BY turns sorting off, a set is sorted alphabetically when the result is stored or used by a script, because
+  // the result must be deterministic.
   const weightOf = lookupBy(ctx, by === undefined || isUnsorted ? ('#' as ByteString) : by);
   const sortAll = alpha || isUnsorted ? sortByText : sortByNumber;
   return limited(

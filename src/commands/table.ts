@@ -34,7 +34,7 @@ import { vectorCommands } from './vector.ts';
 import { zsetCommands } from './zset.ts';
 import { zsetCombinationCommands } from './zset-combination.ts';
 
-/** To register a new command family, add a line here. */
+/** The loader of each command family. To register a new family, add a line here. */
 const FAMILIES = [
   () => stringCommands,
   () => bitmapCommands,
@@ -69,8 +69,8 @@ const FAMILIES = [
 ];
 
 /**
- * The contents of each family, injected by the build. It is a JSON string because esbuild would import an object into
- * every module.
+ * The contents of each command family, injected by the build. It is a JSON string, because if it were an object,
+ * esbuild would add an import of it to every module.
  */
 declare const __COMMAND_FAMILIES__: string | undefined;
 const BUILT: readonly FamilyContents[] =

@@ -157,7 +157,8 @@ function holdsExpiredWatch(session: Session): boolean {
  */
 function runQueue(ctx: Context, queue: readonly QueuedCommand[], replies: Reply[]): Outcome {
   while (replies.length < queue.length) {
-    // A debugging session closes the connection, so the replies that follow a debugged script are not sent.
+    // A SCRIPT DEBUG session closes the connection when it ends, so the replies to commands queued after a debugged
+    // script are not sent.
     const isSent = !ctx.session.hasLastReply;
     const outcome = runQueued(ctx, queue[replies.length] as QueuedCommand);
     if (outcome instanceof UnfinishedCommand)

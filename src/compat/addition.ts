@@ -1,7 +1,7 @@
 /**
- * Options that newer versions added to commands from Redis 7.0. Each row gives the Redis and Valkey versions that
- * introduced the option. An engine supports all of them, unless `compat` selects a server that doesn't. Entirely new
- * commands declare their versions in the command table instead.
+ * Options that newer versions added to commands that already existed in Redis 7.0. Each row gives the Redis and Valkey
+ * versions that introduced the option. An engine supports all of these options, unless `compat` selects a server that
+ * doesn't. Entirely new commands declare their versions in the command table instead.
  */
 import { NEVER, type Since } from './release.ts';
 

@@ -42,7 +42,7 @@ export type CompatServer = 'redis-7.0' | 'redis-8.0' | 'valkey-8.1' | 'valkey-9.
 /** Everything that depends on which server the engine imitates. */
 export interface Behaviour extends Compat, Differences, Additions, ServerVersion {
   readonly server: CompatServer;
-  /** Restricts the engine to the commands of this release. If undefined, the commands of all releases are available. */
+  /** The release whose commands are available. If undefined, the commands of all releases are available. */
   readonly release: Release | undefined;
 }
 
@@ -58,7 +58,10 @@ const VERSIONS: Readonly<Record<CompatServer, string>> = {
 
 export const COMPAT_SERVERS = Object.keys(VERSIONS) as readonly CompatServer[];
 
-/** Redis 7.0 has none of the differences. A missing flag reads as false, so most engines never load the table. */
+/**
+ * Redis 7.0 has none of the version differences. An empty object works because a missing flag is falsy, and it saves
+ * most engines from loading the table in difference.ts.
+ */
 const NONE = {} as Differences;
 
 /** Returns the behaviour of the given server. */

@@ -1,7 +1,7 @@
 /**
  * Behaviour that differs between versions of Redis and Valkey. Each row gives the Redis and Valkey versions that
- * introduced the behaviour. Valkey was forked from Redis 7.2, and its numbering starts there. The rows are grouped by
- * who can observe the difference; unobservable differences aren't imitated.
+ * introduced the behaviour. Valkey was forked from Redis 7.2, so its version numbers start at 7.2. The rows are grouped
+ * by who can observe the difference; unobservable differences aren't imitated.
  */
 import { isSince, NEVER, type Release, type Since } from './release.ts';
 
@@ -26,13 +26,19 @@ export const DIFFERENCES = {
   correctsScriptErrors: ['7.2', '7.2'],
   /** redis.error_reply doesn't trim line breaks from a message that has no error code. */
   keepsLineEndsOfErrors: [NEVER, '9.0'],
-  /** redis.acl_check_cmd also checks the command's arity. Debian's 8.0.2 does this, although upstream 8.0.6 doesn't. */
+  /**
+   * redis.acl_check_cmd also checks the command's arity. Debian's Redis 8.0.2 does this, although upstream 8.0.6
+   * doesn't.
+   */
   checksCountInScripts: ['8.0', NEVER],
   /**
    * In a cluster, a script gets a specific error if a command's keys span several slots, or are in an unassigned slot.
    */
   tellsSlotsInScripts: ['8.0', '8.0'],
-  /** A script gets the "non local key" error in all those cases, and the message no longer mentions scripts. */
+  /**
+   * In a cluster, a script gets the generic "non local key" error even if the keys span several slots or are in an
+   * unassigned slot. The message no longer mentions scripts.
+   */
   tellsNoSlotsInScripts: [NEVER, '9.0'],
   /** In the shebang line of a script or library, a word may continue after a closing quote. */
   joinsQuotedWords: [NEVER, '9.0'],
@@ -45,7 +51,7 @@ export const DIFFERENCES = {
   shortensDoubles: ['7.2', '7.2'],
   /** GEOPOS and geo searches print coordinates in their shortest form. */
   shortensPositions: ['8.0', NEVER],
-  /** A cursor must not be empty or negative. */
+  /** SCAN and its variants reject an empty or negative cursor. */
   refusesOddCursors: ['7.2', '7.2'],
   /** SCAN rejects an unknown TYPE. */
   refusesUnknownTypes: [NEVER, '8.0'],
@@ -55,7 +61,10 @@ export const DIFFERENCES = {
   sortsWithinSlot: ['8.0', '8.0'],
   /** In a cluster, COPY to another database fails with "out of range" instead of "not allowed". */
   limitsCopyInCluster: ['8.0', '8.0'],
-  /** In a cluster, SELECT and MOVE also fail with "out of range", since a cluster may have several databases. */
+  /**
+   * In a cluster, SELECT and MOVE fail with "out of range" instead of "not allowed", since a cluster may have several
+   * databases.
+   */
   limitsDatabasesInCluster: [NEVER, '9.0'],
   /** SORT treats a number that overflows a double as infinity, and an empty string as 0. */
   sortsBeyondRange: ['8.0', NEVER],
@@ -110,7 +119,8 @@ export const DIFFERENCES = {
   /** XREAD's "unbalanced" error also lists `+`. */
   listsPlusForRead: ['8.0', NEVER],
 
-  // Visible in what clients receive unprompted, and when: messages, keyspace notifications and unblocking.
+  // Visible in the content and timing of what clients receive without asking: messages, keyspace notifications and
+  // replies to blocked commands.
 
   /** A push caused by the client's own request (PUBLISH, DEBUG PROTOCOL) is sent after the reply. */
   pushesAfterReply: ['7.2', '7.2'],

@@ -10,9 +10,12 @@ export interface Release {
 
 /** The versions that introduced a command or an option. If neither is set, it has always existed. */
 export interface Origin {
-  /** The Redis version. Redis lacks the feature if this is empty, or if only `valkeySince` is set. */
+  /**
+   * The Redis version that introduced the feature. Redis lacks the feature if this is empty, or if only `valkeySince`
+   * is set.
+   */
   readonly since?: string | undefined;
-  /** The Valkey version, unless Valkey inherited the feature from Redis. */
+  /** The Valkey version that introduced the feature. Unset if Valkey inherited the feature from Redis. */
   readonly valkeySince?: string | undefined;
 }
 

@@ -149,8 +149,8 @@ export class Core implements RunningEngine {
   }
 
   /**
-   * Copies only the data and functions, as in a replica's full sync. @throws ErrorReply OOM if there isn't enough
-   * memory
+   * Copies only the data and functions, as in a replica's full sync.
+   * @throws ErrorReply OOM if there isn't enough memory
    */
   copyDataFrom(other: Core): void {
     other.replication.used?.settle();

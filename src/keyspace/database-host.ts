@@ -18,7 +18,8 @@ export interface DatabaseHost<Database> extends UseClock {
   /** Returns the Unix time in ms used to expire keys. It is frozen during each command, script or transaction. */
   nowMs(): number;
   /**
-   * How to treat expired keys. This depends on several parts of the engine, so it is only read once a key has expired.
+   * How to treat expired keys. Computing this consults several parts of the engine, so the database only reads it when
+   * it finds an expired key.
    */
   readonly expiredKeys: ExpiredKeys;
   /** Called after an expired key was deleted. */

@@ -239,8 +239,8 @@ export class Database {
   }
 
   /**
-   * Returns a uniformly random key, or undefined if the database is empty. May return an expired key if many are
-   * hidden.
+   * Returns a uniformly random key, or undefined if the database is empty. Where expired keys can't be deleted, as on a
+   * replica, it gives up after HIDDEN_ATTEMPTS tries and returns an expired key.
    */
   randomKey(random: () => number): ByteString | undefined {
     for (let attempt = 1; this.size > 0; attempt++) {
@@ -378,7 +378,10 @@ export class Database {
     };
   }
 
-  /** Hands the contents over to a temporary database before they are dropped, because a walk still needs them. */
+  /**
+   * Moves the contents to a temporary database instead of dropping them, because a snapshot in progress still has to
+   * read them.
+   */
   #setAside(): void {
     this.swapWith(new Database(this.index, this.#host, this.#table.emptied()));
   }
@@ -445,8 +448,8 @@ export class Database {
   }
 
   /**
-   * Replaces a value. The old one is only read if a client is blocked, since that costs a cache miss (0.1 of a SET's
-   * 1.6 µs).
+   * Replaces the value in a slot. The old value is only inspected (to see if it is a stream) while some client is
+   * blocked, because reading it costs a cache miss: 0.1 µs of the 1.6 µs that a SET takes.
    */
   #overwrite(slot: number, value: Value): void {
     if (this.#host.isAwaited && isStream(this.#values[slot]))

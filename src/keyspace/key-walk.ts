@@ -10,7 +10,7 @@ import type { Value } from './value/value.ts';
 /** A key visited by a walk. */
 export interface WalkedKey {
   readonly key: ByteString;
-  /** Read this immediately, because a later command may mutate it. */
+  /** The key's value. Visitors must read it immediately, because a later command may mutate it. */
   readonly value: Value;
   /** The expire time as Unix time in ms, if the key has a TTL. */
   readonly expiresAtMs: number | undefined;

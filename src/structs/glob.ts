@@ -1,8 +1,8 @@
 /**
  * Compiles glob patterns that match like Redis's stringmatchlen (util.c): `*`, `?`, `[abc]`, `[^a]`, `[a-z]` and `\x`.
  * Edge cases match Redis too: an unclosed class runs to the end of the pattern, a range may include `]`, bytes in
- * ranges are signed, `[]` matches nothing and `[^]` matches any byte. Each part between two stars has a fixed length,
- * so its first match can always be used, and no backtracking is needed.
+ * ranges are signed, `[]` matches nothing and `[^]` matches any byte. No backtracking is needed: each part between two
+ * stars has a fixed length, so taking its earliest match is always correct.
  */
 import type { ByteString } from '../base/bytes.ts';
 
@@ -24,8 +24,8 @@ type ByteClass = Uint8Array;
 type Part = TextPart | ClassPart;
 
 /**
- * Compiles a pattern. `*` alone matches everything, as in KEYS and SCAN. As in Redis, no other non-empty pattern
- * matches the empty string. (Redis's pub/sub doesn't match it for `*` either.)
+ * Compiles a pattern. `*` alone matches everything, including the empty string, as in KEYS and SCAN. As in Redis, no
+ * other non-empty pattern matches the empty string. (In Redis's pub/sub, not even `*` matches an empty channel name.)
  */
 export function compileGlob(pattern: ByteString, options: GlobOptions = {}): GlobMatcher {
   if (pattern === '*') return () => true;

@@ -23,7 +23,10 @@ const MIN_CELLS = 32;
  * once.
  */
 const GRADUAL_CELLS = 1 << 15;
-/** The number of slots that each write migrates to the new table. This finishes well before the next resize. */
+/**
+ * The number of slots that each write migrates to the new table during a rehash, enough to finish well before the next
+ * resize.
+ */
 const CARRIED_AT_ONCE = 16;
 const NO_CELLS = new Int32Array(0);
 
@@ -97,7 +100,8 @@ export class KeyTable {
 
   /**
    * Prefetches keys that will be looked up in this order. Call `next` on the result to advance to the following key. A
-   * slot in the result is -1 if the key is missing, or wasn't found at the first attempt.
+   * slot in the result is -1 if the key is missing, or if the first entry with a matching hash wasn't this key, in
+   * which case a normal lookup follows.
    *
    * A large table doesn't fit in the CPU cache, so each lookup incurs three cache misses. Doing each step for all keys
    * before the next step lets those misses overlap. For 16 SETs of random keys among 100,000, this saves 0.4 µs each.
@@ -260,8 +264,8 @@ export class KeyTable {
   }
 
   /**
-   * Adds a key to a small table. It allocates an exact-length array, because `push` would reserve 17 elements in each
-   * of many small sets.
+   * Adds a key to a table that is small enough to be searched linearly. It allocates an array of the exact length,
+   * because `push` would reserve 17 elements, which adds up when there are many small sets.
    */
   #addToFew(key: ByteString): void {
     const keys = this.#keys;
@@ -375,8 +379,8 @@ export class KeyTable {
   }
 
   /**
-   * Migrates up to `count` more slots to the new cells. They also stay in the old cells, which is harmless: probing
-   * compares keys, and migrated slots are found in the new cells first.
+   * Continues an incremental rehash by migrating up to `count` more slots to the new table. Their entries also remain
+   * in the old table, which is harmless: probing compares keys, and looks in the new table first.
    */
   #carry(count: number, size = this.#keys.length): void {
     if (this.#old === undefined) return;
@@ -389,7 +393,7 @@ export class KeyTable {
 
   /** Allocates new hash cells and rehashes all keys. */
   #refill(cellCount: number): void {
-    this.#ahead?.end(); // The batch may have been prefetched without hashes.
+    this.#ahead?.end(); // Drop prefetched keys: a table that was searched linearly computed no hashes for them.
     const keys = this.#keys;
     const seed = (this.#seed ??= processSeed());
     this.#cells = new Int32Array(cellCount);

@@ -287,7 +287,7 @@ export class RankedTree {
     return node.members.length <= MOST ? undefined : split(node, height, cutFor(node, at + 1));
   }
 
-  /** Inserts a node of this height as child `at`. */
+  /** Inserts `child`, whose height is `height`, into `parent` at index `at`. */
   #adopt(parent: RankedNode, at: number, child: RankedNode, height: number): void {
     insertScore(parent.scores, at, child.scores[0] as number);
     insertInto(parent.members, at, child.members[0] as ByteString);
@@ -310,7 +310,10 @@ export class RankedTree {
     return true;
   }
 
-  /** Visits and removes the entry of one rank under a node, in one descent. */
+  /**
+   * Removes the entry with the given rank from the subtree at `node`, calling `visit` on it first. Needs only one
+   * descent.
+   */
   #deleteAt(node: RankedNode, height: number, rank: number, visit: RankedVisitor | undefined): void {
     if (height === 0) {
       if (visit !== undefined) visit(node.scores[rank] as number, node.members[rank] as ByteString);

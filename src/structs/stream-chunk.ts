@@ -21,7 +21,8 @@ export interface ChunkParts {
 }
 
 /**
- * A full chunk is only packed if it has at least this many entries. With fewer, the buffer costs more than it saves.
+ * A full chunk is only packed into a buffer if it has at least this many entries. With fewer, the buffer's overhead
+ * exceeds the memory saved.
  */
 const MIN_PACKED = 16;
 
@@ -97,7 +98,8 @@ export class StreamChunk {
     if (this.#packed !== undefined) this.#unpack(this.#packed);
     if (this.#entries.length > 0) this.#entries.push(entry);
     else {
-      // Avoid `push`, which would allocate 17 elements. Applications with many streams mostly have short ones.
+      // Avoid `push`, which would allocate space for 17 elements. That matters to applications with many streams, most
+      // of which are short.
       this.#entries = [entry];
       this.#master = fields;
       this.bytes = masterSize(fields);

@@ -53,7 +53,7 @@ export class StreamLog {
     this.#limits = limits;
   }
 
-  /** Makes a log of chunks, which must be in order. */
+  /** Creates a log from chunks, which must be in ID order. */
   static fromChunks(chunks: readonly StreamChunk[], limits?: StreamLimits): StreamLog {
     const log = new StreamLog(limits);
     log.#chunks = Ring.from(chunks);

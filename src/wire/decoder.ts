@@ -29,12 +29,12 @@ const ZERO = 48;
 /** Bytes of the shortest request that is not inline: `*1\r\n$0\r\n\r\n`. */
 const SHORTEST_REQUEST = 10;
 
-/** Longer arguments take the general path, which checks the limits. */
+/** The longest argument that the fast path decodes. Longer ones take the general path, which checks the size limits. */
 const SHORT_ARGUMENT = 9_999;
 
 /**
- * Arguments up to this length, enough for a script's SHA1, are compared with the previous request's so that they can be
- * reused.
+ * Arguments up to this length (enough for a script's SHA1) are compared with the same argument of the previous request,
+ * so that an identical string can be reused.
  */
 const REPEATED_LENGTH = 40;
 
@@ -62,7 +62,7 @@ export class RequestDecoder<C> {
   readonly #backlog = new GrowingBuffer();
   /** The start of a line or argument that continues in the next chunk. */
   readonly #tail = new GrowingBuffer();
-  /** How much of `#tail` has already been searched for a line ending. 0 for a new tail. */
+  /** The number of bytes of `#tail` that have already been searched for a line ending. */
   #scanned = 0;
   /**
    * The number of arguments still missing from the current request. `#bulkLength` is the next one's length, or -1 if
@@ -190,8 +190,8 @@ export class RequestDecoder<C> {
   }
 
   /**
-   * Drops the decoded batch to free memory. Only the current request is kept, since the next one may reuse its
-   * arguments.
+   * Drops the batch of decoded requests to free memory. The current request is kept, because the next request may reuse
+   * its argument strings.
    */
   #forgetAhead(): void {
     if (this.#requests.length === 1 && this.#taken === 1) return;

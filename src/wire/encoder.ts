@@ -25,7 +25,8 @@ import {
 const FIRST_CAPACITY = 1024;
 
 /**
- * A buffer larger than this is only kept while replies fill a quarter of it. One above RETAINED_CAPACITY is never kept.
+ * When the writer is reset, a buffer larger than this is freed if less than a quarter of it was used. A buffer larger
+ * than RETAINED_CAPACITY is always freed.
  */
 const IDLE_CAPACITY = 64 * 1024;
 const RETAINED_CAPACITY = 1024 * 1024;
@@ -33,7 +34,7 @@ const RETAINED_CAPACITY = 1024 * 1024;
 /** Up to this length, a loop over the characters is faster than the native copy (measured: equal at 24–28). */
 const LOOP_LIMIT = 24;
 
-/** Like LOOP_LIMIT, for copying between buffers. */
+/** Up to this length, a loop is faster than the native copy between buffers. */
 const COPY_LOOP_LIMIT = 64;
 
 /** The longest header: type, sign, 19 digits, CRLF. */
@@ -93,8 +94,8 @@ export class ReplyWriter {
   }
 
   /**
-   * Returns a copy of the bytes written so far. Creating a Buffer object costs more than copying a short reply, so this
-   * creates just one.
+   * Returns a copy of the bytes written so far. It avoids an intermediate `view`, because creating a Buffer object
+   * costs more than copying a short reply.
    */
   copy(): Buffer {
     const length = this.#length;
@@ -301,7 +302,7 @@ export class ReplyWriter {
 
 type Rare = Exclude<Reply, null | number | string | Status | ErrorReply | readonly Reply[]>;
 
-/** Below this, a number with up to 7 binary places has at most 15 decimal digits, and String writes all of them. */
+/** Below this limit, a multiple of 1/128 has at most 15 significant digits, so `String` prints its exact value. */
 const EXACT_LIMIT = 1e8;
 const EXACT_FRACTION = 128;
 

@@ -14,7 +14,10 @@ export interface NameEntry<C> {
   readonly next: NameEntry<C> | undefined;
 }
 
-/** The number of buckets. There are at most about 500 spellings, so collisions are rare. */
+/**
+ * The number of hash buckets. The table holds at most about 500 names (each command in lowercase and uppercase), so
+ * collisions are rare.
+ */
 const SLOTS = 4096;
 
 /** The source of commands, keyed by lowercase name. A Map satisfies this interface. */

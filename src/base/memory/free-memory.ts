@@ -52,7 +52,9 @@ function machineLimit(): number {
 export class Room {
   readonly #gauge: MemoryGauge;
   #allowance: number;
-  /** Whether the last `take` failed. While this is true, callers must report freed data with `give`. */
+  /**
+   * Whether the last `take` failed for lack of memory. While this is true, callers must report freed data with `give`.
+   */
   isShort = false;
 
   /** @param allowance bytes that can be taken before memory is first measured */

@@ -1,6 +1,7 @@
 /**
  * Measures the free space in V8's heap. When the heap is full, V8 aborts the process with no catchable error, so
- * scripts and writes must be stopped before that. Garbage is collected first, so that it never causes a refusal.
+ * scripts and writes must be stopped before that. Garbage is collected before reporting a shortage, so that nothing is
+ * refused merely because of uncollected garbage.
  */
 import { v8, vm } from '../../platform/node.ts';
 import { RealWorld } from '../world.ts';
@@ -13,7 +14,10 @@ const RESERVED = 1 / 4;
  * always full: with 90 kB strings, a third of their space is wasted.
  */
 const RESERVED_PAGES = 1 / 10;
-/** Pages are only counted once they exceed this fraction of the limit, because counting them is slower. */
+/**
+ * Only check the free space in V8's pages once their total size exceeds this fraction of the heap limit, because that
+ * check is slower.
+ */
 const FEW_PAGES = 0.7;
 /** The young generation's share of the heap limit: three times V8's default semi-space size. */
 const YOUNG_BYTES = 48 * 2 ** 20;
@@ -124,7 +128,10 @@ function findCollect(): (() => void) | null {
   }
 }
 
-/** Smaller allocations aren't checked. This much is always free, because scripts are stopped before it runs out. */
+/**
+ * Allocations up to this size skip the heap check. That is safe because scripts are stopped while at least this much of
+ * the heap is still free.
+ */
 export const LIGHT_BYTES = 2 ** 21;
 
 /** Returns how many bytes may be allocated between two heap checks: half of the reserve. */

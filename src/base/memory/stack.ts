@@ -9,12 +9,12 @@ export const STACK_ROOM = 2 ** 16;
 /** Size of a local variable on the stack, in V8's interpreter. */
 const BYTES_PER_LOCAL = 8;
 
-/** V8 does not inline a function with this many assignments. */
+/** Number of dummy assignments in the generated function, enough to stop V8 from inlining it. */
 const BULK = 200;
 
 /**
- * After this many checks (2 µs each), switch to the faster function, which takes 30 ms to build. Most processes never
- * get that far.
+ * After this many stack checks (2 µs each), switch to `makeQuickCheck`, which takes 30 ms to build its function. Most
+ * processes never make that many checks.
  */
 const FEW_CHECKS = 2 ** 14;
 

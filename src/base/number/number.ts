@@ -1,6 +1,6 @@
 /**
- * Parses integers and doubles like Redis (string2ll, strtod), and formats doubles like C's printf. The only difference
- * to correct is in ties: JS's toExponential and toFixed round half up, while C rounds half to even. See long-double.ts
+ * Parses integers and doubles like Redis (string2ll, strtod), and formats doubles like C's printf. Formatting uses JS's
+ * toExponential and toFixed, and then corrects exact ties, which JS rounds up but C rounds to even. See long-double.ts
  * for the long double that INCRBYFLOAT uses.
  */
 
@@ -33,7 +33,8 @@ export function parseInt64(text: ByteString): number | bigint | undefined {
     if (digit < 0 || digit > 9) return undefined;
     value = value * 10 + digit;
   }
-  // Only the last step can have been rounded, and in that case the result exceeds the safe range too.
+  // Only the loop's last iteration can lose precision, and only if the value exceeds the safe range, so this check
+  // catches it.
   if (value > Number.MAX_SAFE_INTEGER) return parseLong(text);
   return negative ? -value : value;
 }
@@ -134,7 +135,7 @@ export function formatG(value: number, precision: number): ByteString {
   if (precision >= 14 && magnitude < 1e8 && Number.isInteger(value * 64)) return bytes(`${value}`);
   if (precision >= 17 && Number.isSafeInteger(value)) return bytes(`${value}`);
   if (magnitude >= 1e-4 && magnitude < 10 ** (precision - 1)) {
-    // For a rounding tie, this product would be an integer (see isTie).
+    // toPrecision matches C except on a rounding tie. A tie would make this product an integer (see isTie).
     if (!Number.isInteger(value * 2 ** (precision + 4)))
       return bytes(trimZeros(value.toPrecision(precision), false));
   }
@@ -225,7 +226,7 @@ const MAX_EXACT_POWER = 22;
 /** Whether rounding to `places` decimal places is an exact tie. Negative `places` means tens, hundreds and so on. */
 function isTie(value: number, places: number): boolean {
   if (places >= 0) {
-    // A double is halfway between two multiples of 10^-places exactly if it is an odd multiple of 2^-(places + 1).
+    // A double is halfway between two multiples of 10^-places if and only if it is an odd multiple of 2^-(places + 1).
     const scaled = Math.abs(value) * 2 ** (places + 1);
     return scaled <= Number.MAX_SAFE_INTEGER && scaled % 2 === 1;
   }

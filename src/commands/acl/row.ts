@@ -1,7 +1,7 @@
 /** Metadata shared by the ACL subcommands. */
 import type { CommandSpec } from '../../core/command/command.ts';
 
-/** For subcommands that manage users. */
+/** Metadata for the subcommands that manage users. */
 export const adminRow = {
   group: 'server',
   since: '6.0.0',

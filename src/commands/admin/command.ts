@@ -131,7 +131,10 @@ function requestKeys(server: Server, argv: Argv): readonly { key: ByteString; fl
   return keys;
 }
 
-/** Whether an XREAD request lacks an ID for each key. Only versions that mark the key spec as INCOMPLETE check this. */
+/**
+ * Whether an XREAD request has different numbers of keys and IDs. Only versions that mark the key spec as INCOMPLETE
+ * check this.
+ */
 function isUnbalanced({ begin, flags }: KeySpec, request: readonly ByteString[]): boolean {
   if (begin.kind !== 'keyword' || begin.keyword !== 'STREAMS' || !flags.includes('INCOMPLETE')) return false;
   const at = request.findIndex((word, i) => i >= begin.startFrom && isWord(word, 'STREAMS'));

@@ -96,7 +96,7 @@ const set = command(
 );
 
 /**
- * Applies settings that change the listening port or address. Other clients wait until that has succeeded or been
+ * Applies settings that change the listening port or address. Other clients wait until the change has succeeded or been
  * rolled back.
  */
 function assignAndMove(ctx: Context, assignments: Assignments, moves: Moves): Outcome {
@@ -141,8 +141,8 @@ function readAssignments({ server, session }: Context, argv: Argv): Assignments 
   }
   const assignments = new Map<Parameter, Value>();
   for (const [name, { parameter, text }] of given) {
-    // A server with a TLS port can reload its certificates at any time. Without one, they aren't in use, so any value
-    // is fine.
+    // TLS settings can be changed at runtime if the server can reload its certificates, or if it has no TLS port and so
+    // doesn't use them.
     const isFree = files?.applyCertificates !== undefined || config['tls-port'] === 0;
     const atStart =
       canMove(listening, parameter.name) ||

@@ -9,7 +9,7 @@ const PORT_NAMES = ['port', 'tls-port'] as const satisfies readonly PortName[];
 
 type Assignments = ReadonlyMap<Pick<Parameter, 'name'>, Value>;
 
-/** The ports to rebind, each with the parameter that caused it, for use in an error message. */
+/** Maps each port to rebind to the name of the parameter that requires it, for use in an error message. */
 export type Moves = ReadonlyMap<PortName, string>;
 
 export interface Problem {

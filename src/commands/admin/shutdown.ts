@@ -85,7 +85,7 @@ function endAfter(caughtUp: Promise<boolean>, { server, session, options }: Endi
     }
   };
   void caughtUp.then((isReady) => {
-    if (server.isClosed) return; // Another waiting client has already shut it down.
+    if (server.isClosed) return; // Another client's SHUTDOWN has already closed the server.
     const reply = replyTo(isReady);
     if (session.waiter?.block === block) server.executor.endWait(session, reply);
   });

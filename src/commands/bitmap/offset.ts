@@ -33,8 +33,8 @@ export interface OpenedBits {
 }
 
 /**
- * Looks up a string for writing, creating or extending it so that it contains bit `offset`. @throws ErrorReply
- * WRONGTYPE
+ * Looks up a string for writing, creating or extending it so that it contains bit `offset`.
+ * @throws ErrorReply WRONGTYPE if the key holds another type
  */
 export function openBits(ctx: Context, key: ByteString, offset: number): OpenedBits {
   const held = writeString(ctx, key);

@@ -1,6 +1,7 @@
 /**
  * Dispatches cluster commands. On a cluster node, src/cluster handles them. Otherwise they reply like a Redis server
- * with cluster support disabled, so that clients that probe first don't mistake the engine for a node.
+ * with cluster support disabled, so that a client that probes for cluster support doesn't mistake the engine for a
+ * cluster node.
  */
 import type { ByteString } from '../../base/bytes.ts';
 import { hashSlotOf } from '../../base/cluster/hash-slot.ts';

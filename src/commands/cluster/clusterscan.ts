@@ -1,7 +1,7 @@
 /**
  * CLUSTERSCAN (Valkey 9): scans the keys of a whole cluster, slot by slot. A cursor such as `x7Fk-{a}-12` has three
- * parts: the mark of the node that issued it, a hash tag for the slot to continue in (so that clients route it to the
- * right node), and an index within that slot, which is only meaningful to the issuing node.
+ * parts: an identifier (`mark`) of the node that issued it, a hash tag for the slot to continue in (so that clients
+ * route it to the right node), and an index within that slot, which is only meaningful to the issuing node.
  */
 import { type ByteString, bytes } from '../../base/bytes.ts';
 import { hashSlotOf, SLOT_COUNT } from '../../base/cluster/hash-slot.ts';
@@ -98,7 +98,10 @@ function patternIn(words: readonly ByteString[]): ByteString | undefined {
   return at < 0 ? undefined : words[at + 1];
 }
 
-/** Parses a cursor. An index issued by another node is meaningless here, so that slot is scanned from the start. */
+/**
+ * Parses a cursor. If another node issued it, its index is meaningless on this node, so its slot is scanned from the
+ * start.
+ */
 function placeOf(keys: SlotIndex, cursor: ByteString): Place {
   const [, mark, , index] = CURSOR.exec(cursor) ?? [];
   if (mark === undefined) throw INVALID;
@@ -110,8 +113,8 @@ function cursorAt(keys: SlotIndex, { slot, index }: Place, mark = keys.mark): By
 }
 
 /**
- * Collects about `count` keys from `start`, continuing into later slots if `isWhole` is set. Also returns where to
- * resume.
+ * Collects about `count` keys beginning at `start`, and returns them with the position to resume from. Continues into
+ * later slots only if `isWhole` is set.
  */
 function walk(
   cluster: Membership,

@@ -64,8 +64,8 @@ export const clientUnblock = command(
     if (argv.length > 4 && !server.compat.ignoresFurtherWords) throw tooManyArguments('client', argv[1]);
     if (argv.length > 3 && !isWord(argv[3], 'TIMEOUT') && !isWord(argv[3], 'ERROR')) throw UNBLOCK_REASON;
     const session = server.clients.sessions.get(integerArg(argv[2]));
-    // A client in SCRIPT DEBUG is also a waiter, but must not be unblocked, because its debug session would keep
-    // running.
+    // A client in a SCRIPT DEBUG session also counts as blocked, but must not be unblocked, because its debug session
+    // would keep running.
     if (session?.waiter === undefined || session.dialog !== undefined) return 0;
     server.executor.endWait(
       session,

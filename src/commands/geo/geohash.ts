@@ -28,7 +28,7 @@ export interface Cell {
 /** The `step` of the finest grid. */
 export const FINEST = 26;
 
-/** The area of the Mercator projection, which does not include the poles. */
+/** The area that the Mercator projection covers, which excludes the poles. */
 export const WORLD: Extent = {
   minLongitude: -180,
   maxLongitude: 180,
@@ -36,7 +36,7 @@ export const WORLD: Extent = {
   maxLatitude: 85.05112878,
 };
 
-/** The area of standard geohash strings. */
+/** The area that standard geohash strings cover, which includes the poles. */
 const WHOLE_GLOBE: Extent = { ...WORLD, minLatitude: -90, maxLatitude: 90 };
 const ALPHABET = '0123456789bcdefghjkmnpqrstuvwxyz';
 
@@ -89,7 +89,8 @@ export function pointOf(score: number): Point {
 }
 
 /**
- * Returns the centre of a column or row in the finest grid, which spans `min` to `max`. Each step rounds as in Redis.
+ * Returns the coordinate at the centre of a column or row in the finest grid, which spans `min` to `max`. The
+ * arithmetic follows Redis's order of operations, so that rounding errors are identical.
  */
 function middleOf(place: number, min: number, max: number): number {
   const cells = 1 << FINEST;
@@ -113,7 +114,7 @@ function within(value: number, min: number, max: number): number {
   return Math.min(Math.max(value, min), max);
 }
 
-/** Inserts a 0 before each bit of a number, which has at most 27 bits, so that the result is exact. */
+/** Inserts a 0 bit before each bit of `value`. `value` must have at most 27 bits for the result to be exact. */
 function spread(value: number): number {
   return spread16(Math.floor(value / 2 ** 16)) * 2 ** 32 + (spread16(value & 0xffff) >>> 0);
 }

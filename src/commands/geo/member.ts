@@ -69,7 +69,11 @@ function addOne(ctx: Context, argv: Argv): Reply {
   return did === ADDED ? 1 : 0;
 }
 
-/** Returns the index of the first argument after the options. @throws ErrorReply if the rest aren't triples */
+/**
+ * Returns the index of the first argument after the options.
+ * @throws ErrorReply if the remaining arguments aren't `longitude latitude member` triples, or if both NX and XX are
+ * given
+ */
 function firstPlace(argv: Argv): number {
   let first = 2;
   let isNew = false;

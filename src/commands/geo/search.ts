@@ -202,7 +202,8 @@ function store(
     return 0;
   }
   const stored = new ZSetValue();
-  // Choose the encoding up front, because a listpack would turn a score of -0 into 0 before it was converted.
+  // Choose the encoding before adding members. If the set started as a listpack and was converted later, a score of -0
+  // would already have become 0.
   const members = found.map(({ member }) => member);
   if (!fitsList(members, ctx.config)) stored.becomeTree();
   for (const { member, score, distanceM } of found)

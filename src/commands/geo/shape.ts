@@ -3,7 +3,7 @@ import { type Cell, cellAt, type Extent, extentOf, FINEST, type Point } from './
 
 /** The Earth's radius as used by Redis. */
 const EARTH_RADIUS_M = 6372797.560856;
-/** Half the width of the Mercator square. */
+/** Half the width of the world in the Mercator projection, in metres. */
 const MERCATOR_MAX_M = 20037726.37;
 
 /** A search area around a centre. */
@@ -183,8 +183,8 @@ function neighbour({ column, row, step }: Cell, east: number, north: number): Ce
 }
 
 /**
- * Moves along one axis, with wraparound. Longitude 180 is in a column just outside the grid, which is only wrapped if
- * `by` isn't 0.
+ * Moves `by` cells along one axis, wrapping around at the edges. Longitude 180 is in a column just outside the grid,
+ * and stays there if `by` is 0.
  */
 function moved(from: number, by: number, cells: number): number {
   return by === 0 ? from : (from + by + cells) % cells;

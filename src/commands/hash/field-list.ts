@@ -37,10 +37,10 @@ export function lookUpAndRead<Read>(
   return { hash, request: early ?? read() };
 }
 
-/** Error messages that differ between commands. */
+/** The errors that `fieldsArg` throws for an invalid field count, which differ between commands. */
 export interface FieldMessages {
   readonly noCount?: ErrorReply;
-  /** Only used when imitating Valkey. */
+  /** The error for any invalid count when imitating Valkey. Not used when imitating Redis. */
   readonly wrongCount?: ErrorReply;
 }
 

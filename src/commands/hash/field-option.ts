@@ -22,7 +22,7 @@ const TIMES: ReadonlyMap<string, TimeForm> = new Map([
 export interface Options {
   /** The fields' expire time, as Unix time in ms. */
   atMs?: number;
-  /** KEEPTTL or PERSIST. */
+  /** The TTL option that takes no time argument, if it was given: KEEPTTL or PERSIST. */
   other?: string;
   /** FNX or FXX. */
   condition?: string;
@@ -36,7 +36,10 @@ export interface Options {
 export interface Grammar {
   readonly name: 'hgetex' | 'hsetex';
   readonly other: 'KEEPTTL' | 'PERSIST';
-  /** The number of arguments per field. A command that takes values (2) also accepts FNX and FXX. */
+  /**
+   * The number of arguments per field: 1 for a name, or 2 for a name and a value. With 2, the command also accepts FNX
+   * and FXX.
+   */
   readonly width: 1 | 2;
 }
 

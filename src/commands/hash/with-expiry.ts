@@ -98,7 +98,8 @@ export const hsetex = command(
     const hash = found ?? openHash(ctx, key);
     hash.setPairs(words, 0, ctx.keyspace);
     if (other === undefined) for (const field of fields) hash.clearExpiry(field);
-    // Propagate HSET followed by the expire command, which Redis 7.4 understands. KEEPTTL has no such equivalent.
+    // Propagate as HSET plus a separate expire command, because Redis 7.4 doesn't know HSETEX. KEEPTTL can't be
+    // expressed that way, so it still uses HSETEX.
     if (other === undefined) ctx.effect('HSET', key, ...words);
     else ctx.effect('HSETEX', key, other, 'FIELDS', String(fields.length), ...words);
     ctx.wrote('h', 'hset', key, fields.length);

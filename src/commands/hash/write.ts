@@ -121,8 +121,8 @@ export function writeHash(ctx: Context, key: ByteString): HashValue | undefined 
 }
 
 /**
- * Looks up a hash for writing, creating it if it doesn't exist. @throws ErrorReply WRONGTYPE if the key holds another
- * type
+ * Looks up a hash for writing, creating it if it doesn't exist.
+ * @throws ErrorReply WRONGTYPE if the key holds another type
  */
 export function openHash(ctx: Context, key: ByteString): HashValue {
   const found = writeHash(ctx, key);

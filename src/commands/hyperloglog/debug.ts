@@ -58,7 +58,7 @@ function openDense(
   return { content: dense.view(), isNew: true };
 }
 
-/** How many elements the self-test adds, and the allowed error of the count: six times the standard error. */
+/** The number of elements that PFSELFTEST adds. The estimated count may be off by six times the standard error. */
 const TESTED = 100_000;
 const MAX_ERROR = (6 * 1.04) / Math.sqrt(REGISTERS);
 

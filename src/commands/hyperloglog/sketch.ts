@@ -1,7 +1,8 @@
 /**
  * A HyperLogLog (sketch) in Redis's format, which is stored as a string: `HYLL`, the encoding (0 for dense, 1 for
- * sparse), three unused bytes, the cached cardinality (whose highest bit marks it as stale), and the registers. These
- * take 6 bits each in the dense encoding, or are run-length encoded while that is smaller (sparse).
+ * sparse), three unused bytes, the cached cardinality (whose highest bit marks it as stale), and the registers. The
+ * dense encoding uses 6 bits per register. The sparse encoding is run-length encoded, and is used while the sketch is
+ * small.
  */
 import { type ByteString, bytes } from '../../base/bytes.ts';
 import { writeLatin1 } from '../../base/memory/latin1.ts';
@@ -33,8 +34,8 @@ const NOT_SKETCH = new ErrorReply('WRONGTYPE Key is not a valid HyperLogLog stri
 export const CORRUPTED = new ErrorReply('INVALIDOBJ Corrupted HLL object detected');
 
 /**
- * Scratch buffer for modifying small sketches. They are stored as strings, and allocating a Buffer would cost more than
- * the change.
+ * Scratch buffer for modifying small sketches, which are stored as strings. Allocating a new Buffer each time would
+ * take longer than the modification itself.
  */
 const workplace = Buffer.alloc(TEXT_LIMIT);
 
@@ -59,11 +60,12 @@ export class Sketch {
   /** Whether `#bytes` still belongs to a stored value, and must be copied before the first change. */
   #isBorrowed: boolean;
   /**
-   * A resume point for searches: the offset and first register of a run that changes to later registers don't affect.
+   * Where `#find` can resume its search instead of starting from the beginning: the byte offset of an earlier run, and
+   * that run's first register. The run is far enough back that the last change can't have moved it.
    */
   #passedAt = HEADER_BYTES;
   #passedFirst = 0;
-  /** Searches for this register or a later one can start at the resume point. */
+  /** The lowest register for which `#find` may resume from `#passedAt`. */
   #laterFirst = 0;
 
   private constructor(content: Buffer, length: number, isBorrowed = false) {
@@ -95,15 +97,15 @@ export class Sketch {
     return this.#bytes[FORM_AT] === SPARSE;
   }
 
-  /** Returns the content. The sketch must not be used afterwards. */
+  /** Returns the sketch's bytes as a value to store. The sketch must not be used afterwards. */
   take(): StringBuffer {
     this.#own();
     return StringBuffer.over(this.#bytes, this.#length);
   }
 
   /**
-   * Raises a register to `value`. Returns false if it was already that high. @throws ErrorReply if the sketch is
-   * corrupt
+   * Raises a register to `value`. Returns false if it was already at least that high.
+   * @throws ErrorReply if the sketch is corrupt
    */
   raise(register: number, value: number, maxSparseBytes: number): boolean {
     if (this.isSparse) {
@@ -173,8 +175,9 @@ export class Sketch {
   }
 
   /**
-   * Finds the run containing a register, that run's first register, and the previous run. @throws ErrorReply if the
-   * sketch is corrupt
+   * Finds the run containing a register. Returns the run's byte offset, its first register, and the offset of the
+   * previous run.
+   * @throws ErrorReply if the sketch is corrupt
    */
   #find(register: number): { readonly at: number; readonly first: number; readonly previousAt: number } {
     const content = this.#bytes;
@@ -193,7 +196,8 @@ export class Sketch {
       first = end;
       at += sizeAt(content, at);
     }
-    // The previous run may be merged by this change, so the next search must resume from the run before that.
+    // Setting this register may merge the previous run with its neighbour, so the next search must resume from the run
+    // before the previous one.
     const hasPassed = passedAt < previousAt;
     this.#passedAt = hasPassed ? passedAt : HEADER_BYTES;
     this.#passedFirst = hasPassed ? passedFirst : 0;

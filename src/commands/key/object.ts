@@ -21,7 +21,8 @@ const NO_LRU = new ErrorReply(
 );
 
 /**
- * Redis shares one object between all keys that hold an integer below this. REFCOUNT returns SHARED_COUNT for those.
+ * Redis shares one object between all keys that hold the same integer, if it is below this limit. OBJECT REFCOUNT
+ * returns SHARED_COUNT for those keys.
  */
 const SHARED_INTEGERS = 10_000;
 const SHARED_COUNT = 2 ** 31 - 1;

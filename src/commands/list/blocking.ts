@@ -1,7 +1,6 @@
 /**
  * Blocking list commands: BLPOP, BRPOP, BLMPOP, BLMOVE, BRPOPLPUSH. Each is propagated as its non-blocking form, such
- * as LPOP. A pop that follows a wait doesn't count as a separate change for WATCH, because the push that ended the wait
- * already did.
+ * as LPOP.
  */
 import type { ByteString } from '../../base/bytes.ts';
 import { NULL_ARRAY, type Reply } from '../../base/reply.ts';
@@ -147,8 +146,8 @@ interface Wait {
 }
 
 /**
- * Moves an element or blocks. Redis replies with a null bulk string if it can't block, but with a null array on
- * timeout.
+ * Moves an element, or blocks if the source is empty. Redis replies with a null bulk string where blocking isn't
+ * allowed (as in MULTI), but with a null array on timeout.
  */
 function moveOrWait(ctx: Context, route: Route, { timeoutMs, now, later }: Wait): Outcome {
   if (writeList(ctx, route.source) !== undefined) return moveNow(ctx, route, now);
@@ -163,7 +162,8 @@ function moveNow(ctx: Context, route: Route, effect: readonly string[]): Reply {
 }
 
 /**
- * Returns the list at a ready key, or undefined if the key holds another type, which other clients may be waiting for.
+ * Returns the list at a key that a blocked client is waiting on. Returns undefined instead of throwing if the key holds
+ * another type, because other clients may be waiting for that type.
  */
 function readyList(ctx: Context, key: ByteString): ListValue | undefined {
   const value = ctx.db.write(key);

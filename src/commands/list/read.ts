@@ -76,7 +76,7 @@ export const lrange = command(
 const ZERO_RANK = new ErrorReply(
   "ERR RANK can't be zero: use 1 to start from the first match, 2 from the second ... or use negative to start from the end of the list",
 );
-/** Negating this RANK overflows in Redis, so it stays negative and behaves like -1. */
+/** The most negative RANK. Redis's attempt to negate it overflows, so it behaves like -1. */
 const LEAST_RANK = -(2n ** 63n);
 const NEGATIVE_COUNT = new ErrorReply("ERR COUNT can't be negative");
 const NEGATIVE_MAXLEN = new ErrorReply("ERR MAXLEN can't be negative");

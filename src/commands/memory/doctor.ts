@@ -4,7 +4,7 @@ import { type MemoryUsage, memoryUsage } from '../../core/memory/used-memory.ts'
 import type { Server } from '../../core/run/server.ts';
 
 const MIB = 2 ** 20;
-/** Below this much data, the ratios are meaningless. */
+/** Below this much data, MEMORY DOCTOR reports that there is too little to diagnose. */
 const LITTLE_BYTES = 5 * MIB;
 const MANY_SCRIPTS = 1000;
 

@@ -1,6 +1,7 @@
 /**
- * MEMORY STATS, with the same fields as Redis 7.0. The allocator fields describe the Node process instead: `allocated`
- * is what V8 uses, `active` is what it has reserved, and `resident` is how much of that is in physical memory.
+ * MEMORY STATS, with the same fields as Redis 7.0. There is no jemalloc here, so the allocator fields describe the Node
+ * process: `allocated` is what V8 uses, `active` is what it has reserved, and `resident` is how much of that is in
+ * physical memory.
  */
 import { Double, MapReply, type Reply } from '../../base/reply.ts';
 import { isSince, NEVER, releaseOf, type Since } from '../../compat/release.ts';

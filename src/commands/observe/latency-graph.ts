@@ -1,6 +1,6 @@
 /**
  * Draws LATENCY GRAPH: one column per sample, four rows high, with each sample's age written vertically below it. The
- * output is identical to Redis's, because people already know how to read that.
+ * output is identical to Redis's, so that it looks familiar.
  */
 import type { LatencySample, LatencySeries } from '../../core/observe/latency-events.ts';
 

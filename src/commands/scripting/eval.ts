@@ -19,7 +19,7 @@ import {
 
 const BY_SHA = 'sha1 numkeys [key ...] [arg ...]';
 
-/** A SHA1 of any other length is rejected before anything else is checked. */
+/** The length of a SHA1 in hex. EVALSHA replies NOSCRIPT to any other length before checking the other arguments. */
 const SHA_LENGTH = 40;
 
 const NOT_BY_SHA = new ErrorReply('ERR Please use EVAL instead of EVALSHA for debugging');

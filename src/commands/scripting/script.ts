@@ -11,7 +11,10 @@ import { helpCommand } from '../../core/run/help.ts';
 const FLUSH_OPTIONS = new ErrorReply('ERR SCRIPT FLUSH only support SYNC|ASYNC option');
 const DEBUG_OPTIONS = new ErrorReply('ERR Use SCRIPT DEBUG YES/SYNC/NO');
 const IN_PIPELINE = new ErrorReply('ERR SCRIPT DEBUG must be called outside a pipeline');
-/** The debugger is interactive. A synchronous in-process caller cannot send it commands while the script is paused. */
+/**
+ * The error for SCRIPT DEBUG from a synchronous in-process caller, which couldn't send debugger commands while the
+ * script is paused.
+ */
 const NO_DIALOG = new ErrorReply(
   'ERR the debugger needs an interactive connection. Use redis-cli --ldb or tidelock debug.',
 );

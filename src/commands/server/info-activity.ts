@@ -13,7 +13,7 @@ export function replication({ server }: Context): Fields {
   return server.replication.used?.facts() ?? factsWithoutReplication(server);
 }
 
-/** Node 20 cannot measure the main thread separately. */
+/** `process.threadCpuUsage` is missing in Node 20, where the main thread's CPU time can't be measured separately. */
 interface NewerProcess {
   readonly threadCpuUsage?: typeof process.cpuUsage;
 }

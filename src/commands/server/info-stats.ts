@@ -67,8 +67,8 @@ function messages({ pubsub }: Server): Fields {
 }
 
 /**
- * Fields that are always 0 here, because the engine never forks and the garbage collector takes the place of active
- * defragmentation. The exception is `slave_expires_tracked_keys`, which comes between them in Redis's order.
+ * Stats fields that are always 0, because the engine never forks and has no active defragmentation.
+ * `slave_expires_tracked_keys` has a real value, and is only here to keep Redis's field order.
  */
 function absent({ expiry }: Server): Fields {
   return {

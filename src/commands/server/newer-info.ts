@@ -23,7 +23,10 @@ const REDIS_8: Since = ['8.0', NEVER];
 const VALKEY_8: Since = [NEVER, '8.0'];
 const VALKEY_9: Since = [NEVER, '9.0'];
 
-/** Fields to insert into a section, before the field `before`. An empty `before` appends them to the section. */
+/**
+ * Fields to insert into an INFO section, ahead of the existing field named by `before`, or at the end of the section if
+ * `before` is empty. `names` is space-separated.
+ */
 type Addition = readonly [section: string, before: string, since: Since, names: string];
 
 const ADDITIONS: readonly Addition[] = [
@@ -147,7 +150,7 @@ function withAdded(
   return [all];
 }
 
-/** The added sections, each with the name of the section that it follows. */
+/** The INFO sections added after Redis 7.0, each with the name of the section that it follows. */
 const SECTIONS: readonly (readonly [name: string, after: string, since: Since, section: Section])[] = [
   [
     'tls',

@@ -55,12 +55,12 @@ export function sortByText(
   return weighed.map(({ element }) => element);
 }
 
-/** A decimal number, which may be too large for a double. */
+/** Matches a decimal number, including one that is too large for a double. */
 const DECIMAL = /^[+-]?(\d+\.?\d*|\.\d+)(e[+-]?\d+)?$/i;
 
 /**
- * Parses a number like C's strtod: leading whitespace is ignored, and an empty string is 0. Newer versions accept
- * neither whitespace nor hexadecimal numbers.
+ * Parses a number like C's strtod: leading whitespace is ignored, and an empty string is 0. Newer server versions
+ * reject leading whitespace and hexadecimal numbers. Returns NaN for invalid input.
  */
 function numberOf(text: ByteString, { readsPlainScores, sortsBeyondRange }: Differences): number {
   if (readsPlainScores) {

@@ -26,7 +26,7 @@ export class ReadRequest {
   ids: readonly ByteString[] = [];
   /** The maximum number of entries per stream; 0 means no limit. */
   count = 0;
-  /** 0 blocks forever; undefined means the command does not block. */
+  /** The BLOCK timeout. 0 blocks forever, and undefined means that the command does not block. */
   timeoutMs: number | undefined = undefined;
   /** The group and consumer names. Both are empty for XREAD. */
   group: ByteString = EMPTY;
@@ -98,7 +98,7 @@ function readOption(
   return at + 1;
 }
 
-/** The error quotes the command name in the case that the script used. */
+/** Builds the error for BLOCK inside a script. The command name keeps the capitalisation that the script used. */
 function notInScript(name: ByteString): ErrorReply {
   return new ErrorReply(oneLine(`ERR ${name} command is not allowed with BLOCK option from scripts`));
 }

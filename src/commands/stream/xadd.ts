@@ -32,7 +32,7 @@ interface Request {
   readonly id: WantedId;
   readonly idPosition: number;
   readonly mayCreate: boolean;
-  /** Undefined when the request has no options. */
+  /** The trimming options. Undefined if `*` directly follows the key. */
   readonly options: TrimOptions | undefined;
 }
 

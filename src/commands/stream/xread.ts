@@ -69,8 +69,8 @@ function startingIds(ctx: Context, { keys, ids }: ReadRequest): readonly StreamI
 }
 
 /**
- * Resolves `+` to the ID just before the last entry. Valkey returns no entry if the most recently added one was
- * deleted.
+ * Resolves XREAD's `+` to the ID just before the last entry. If the most recently added entry was deleted, Redis 8
+ * reads the last remaining entry, but Valkey reads nothing.
  */
 function beforeLast(ctx: Context, stream: Stream | undefined): StreamId {
   const last = ctx.compat.findsLastEntryLeft ? stream?.log.lastId() : stream?.lastId;

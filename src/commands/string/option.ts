@@ -80,7 +80,10 @@ function conflictsOf(option: number): number {
   return option === OPTION.GET ? 0 : LIFETIME & ~option;
 }
 
-/** Setting this bit lowercases an ASCII letter. It maps no other byte to one of the letters below. */
+/**
+ * Setting this bit lowercases an ASCII letter. It never turns a non-letter into a letter, so case-insensitive
+ * comparisons with it are safe.
+ */
 const CASE_BIT = 0x20;
 const LOWER_N = 110;
 const LOWER_X = 120;

@@ -71,7 +71,8 @@ export const zincrby = command(
 );
 
 /**
- * Implements both commands, like zaddGenericCommand in Redis: ZINCRBY is ZADD with INCR, and parses the same options.
+ * Implements ZADD and ZINCRBY, like zaddGenericCommand in Redis. ZINCRBY is ZADD with INCR, and parses the same
+ * options.
  */
 function add(ctx: Context, argv: Argv<-4>, given: number): Reply {
   let first = 2;

@@ -40,7 +40,7 @@ interface Asked {
   readonly inputs: Input[];
   aggregate: Aggregate;
   withScores: boolean;
-  /** 0 means no limit. */
+  /** The LIMIT option of ZINTERCARD. 0 means no limit. */
   limit: number;
 }
 

@@ -1,6 +1,6 @@
 /**
- * Parses rank, score and lexicographic ranges. Scores are parsed like C's strtod, which is more lenient than other
- * commands: `''` is 0, leading whitespace is ignored, and values that overflow become infinite.
+ * Parses rank, score and lexicographic ranges. Score bounds are parsed like C's strtod, which is more lenient than the
+ * parsing of scores elsewhere: `''` is 0, leading whitespace is ignored, and values that overflow become infinite.
  */
 import { type ByteString, bytes } from '../../base/bytes.ts';
 import { parseDouble } from '../../base/number/number.ts';
@@ -12,7 +12,7 @@ import { type LexBound, type LexRange, NO_RANKS, type RankRange } from '../../ke
 const NOT_SCORES = new ErrorReply('ERR min or max is not a float');
 const NOT_MEMBERS = new ErrorReply('ERR min or max not valid string range item');
 
-/** Numbers for which `parseDouble` fails only if they are out of a double's range. */
+/** Matches a decimal number. If `parseDouble` rejects a string that matches, the number is outside a double's range. */
 const DECIMAL = /^[+-]?(?:\d+\.?\d*|\.\d+)(?:e[+-]?\d+)?$/i;
 
 /**

@@ -1,6 +1,6 @@
 /**
  * Commands that pop the members with the lowest or highest scores: ZPOPMIN, ZPOPMAX, ZMPOP, and the blocking BZPOPMIN,
- * BZPOPMAX and BZMPOP. The last four are propagated as ZPOPMIN or ZPOPMAX.
+ * BZPOPMAX and BZMPOP. ZMPOP and the blocking commands are propagated as ZPOPMIN or ZPOPMAX.
  */
 import type { ByteString } from '../../base/bytes.ts';
 import { NOT_POSITIVE, SYNTAX } from '../../base/error-reply.ts';

@@ -10,7 +10,10 @@ import { readZSet, type ZSetValue } from '../../keyspace/value/zset.ts';
 import { entriesReply } from './result.ts';
 
 const COUNT_OUT_OF_RANGE = new ErrorReply('ERR value is out of range');
-/** The largest count with WITHSCORES, where the reply has twice as many elements. */
+/**
+ * The limit on the count when WITHSCORES is given. It is half the 64-bit range, because the reply has two elements per
+ * member.
+ */
 const MOST_WITH_SCORES = 2 ** 62;
 
 export const zrandmember = command(

@@ -33,8 +33,9 @@ export interface Gathered {
 }
 
 /**
- * Returns the scores as ZRANGESTORE stores them. Redis starts with a listpack, which turns -0 into 0, and converts it
- * when an entry does not fit. It starts with a skiplist if it knows in advance that there are too many entries.
+ * Returns the scores as Redis's ZRANGESTORE would store them, which only matters for -0. Redis first adds entries to a
+ * listpack, which turns -0 into 0, and switches to a skiplist, which keeps -0, once an entry does not fit. It uses a
+ * skiplist from the start if it knows in advance that there are too many entries.
  */
 export function gatheredScores(
   { scores, members }: Result,

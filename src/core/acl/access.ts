@@ -20,7 +20,8 @@ export interface Denial {
 }
 
 /**
- * The order of the checks. If every selector denies a request, the one that passed the most checks provides the error.
+ * The order in which permissions are checked. If every selector denies a request, the error comes from the selector
+ * that passed the most checks.
  */
 const REACHED = { database: 0, command: 1, key: 2, channel: 3 } as const;
 

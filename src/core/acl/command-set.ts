@@ -1,7 +1,7 @@
 /**
  * The set of commands that an ACL selector allows. Some commands may be allowed only with specific first arguments.
- * `describe` produces the same rules as Redis 7.0, which looks for a short description: first categories, as long as
- * most of their commands match, then individual commands.
+ * `describe` produces the same rules as Redis 7.0, which keeps the description short: it first names the categories in
+ * which most commands need the same rule, then corrects individual commands.
  */
 
 import { CATEGORIES } from '../command/category.ts';
@@ -133,7 +133,9 @@ export class CommandSet {
   }
 
   /**
-   * Picks the category with the fewest mismatched commands. Ties go to the category with the most matching commands.
+   * Picks the next category for `describe` to name. A command matches if a rule for its category (`+` if `isAdded`,
+   * otherwise `-`) would give it the right permission. Among the categories in which most commands match, the one with
+   * the fewest mismatches wins, then the one with the most matches.
    */
   #bestCategory(categories: ReadonlySet<string>, isAdded: boolean): string | undefined {
     let best: string | undefined;

@@ -98,7 +98,10 @@ export class Selector {
     return this.#keys?.some(({ text, read }) => read && text === '*') ?? true;
   }
 
-  /** Whether a channel may be used. A pattern for PSUBSCRIBE is allowed only if the same pattern is in the list. */
+  /**
+   * Whether a channel may be used. A PSUBSCRIBE pattern is allowed only if it is identical to one of the selector's
+   * channel patterns.
+   */
   mayUseChannel(channel: ByteString, isPattern: boolean): boolean {
     if (this.#channels === undefined) return true;
     return this.#channels.some(({ text, matches }) => (isPattern ? text === channel : matches(channel)));

@@ -8,8 +8,9 @@ const NOTHING_DONE =
   'WARNING: ACL errors detected, no change to the previously active ACL rules was performed';
 
 /**
- * Returns the contents of an ACL file. An engine that supports the commands of all versions writes the rules as they
- * were given, because computed rules could name commands such as VADD, which would stop redis-server 7.0 from starting.
+ * Returns the contents of an ACL file. If the engine supports the commands of all versions (the default), rules are
+ * written as they were given. Recomputing them could name newer commands such as VADD, and redis-server 7.0 would then
+ * refuse to start with the file.
  */
 export function formatUsers({ all }: Users): ByteString {
   const format = (user: User): string =>

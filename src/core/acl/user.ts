@@ -176,7 +176,7 @@ export function joinSelectors(
   for (const word of words) {
     const isWhole = word.endsWith(')');
     const isInOpen = joinsOpenSelectors && open.length > 0;
-    // As in Redis 7.0, a selector that opens inside an unclosed selector replaces it.
+    // In Redis 7.0, a `(` inside an unclosed selector discards that selector and starts a new one.
     if (word.startsWith('(') && !isWhole && !isInOpen) open = [word];
     else if (open.length === 0) rules.push(word);
     else {

@@ -52,7 +52,10 @@ export function clientLine(terms: LineTerms, session: Session): ByteString {
   );
 }
 
-/** Most clients have no subscriptions, so a constant string saves several concatenations. */
+/**
+ * Formats the subscription counts. Most clients have none, and returning a constant for them saves several
+ * concatenations.
+ */
 function subscriptions({ channels, patterns, shardChannels }: Session): string {
   if (channels.size + patterns.size + shardChannels.size === 0) return ' sub=0 psub=0 ssub=0';
   return ` sub=${channels.size} psub=${patterns.size} ssub=${shardChannels.size}`;

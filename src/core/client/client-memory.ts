@@ -23,7 +23,10 @@ const LEAST_LIMIT_BYTES = 128 * 1024;
 
 export class ClientMemory {
   readonly #limited: LimitedClients;
-  /** Memory used by each client. Clients in the same size class are ordered by when they entered that class. */
+  /**
+   * Memory used by each client, in bytes. The Map's order breaks ties in eviction: within a size class (see
+   * `sizeClassOf`), the client that entered the class first is evicted first.
+   */
   readonly #bytes = new Map<Session, number>();
   #sum = 0;
 
@@ -71,7 +74,7 @@ export class ClientMemory {
   #evict(): void {
     const limitBytes = this.#limitBytes();
     if (this.#sum < limitBytes) return;
-    // Recount first, because idle clients have released their query buffers.
+    // Measure every client again before evicting, because idle clients may have released their query buffers.
     for (const session of [...this.#bytes.keys()]) this.#count(session);
     const largestFirst = [...this.#bytes].sort((a, b) => sizeClassOf(b[1]) - sizeClassOf(a[1]));
     const { log, stats } = this.#limited;

@@ -13,7 +13,10 @@ export const REPLY_ROOM_BYTES = 1024;
 const REQUEST_ROOM_BYTES = 20_474;
 const KEPT_MS = 3000;
 
-/** Overhead per item, not counting its strings. */
+/**
+ * Memory overhead per argument, queued command, watched key, pattern, channel and tracking prefix, not counting their
+ * strings.
+ */
 export const ARGUMENT_BYTES = 8;
 const QUEUED_BYTES = 24;
 const WATCHED_BYTES = 56;
@@ -50,7 +53,10 @@ export function bytesOfClient(terms: SizeTerms, session: Session, facts = sessio
   );
 }
 
-/** Returns the unused space in the query buffer (`qbuf-free`). A partially received argument is allocated in full. */
+/**
+ * Returns the unused space in the query buffer (`qbuf-free`). As in Redis, space for a partially received argument is
+ * allocated up front.
+ */
 export function freeRequestBytes(
   { compat, keyspace }: SizeTerms,
   session: Session,

@@ -114,8 +114,8 @@ export class Clients {
   }
 
   /**
-   * Recomputes the pause in effect: the strictest mode applies until its last pause ends. Postponed requests are then
-   * retried, and may be postponed again by a weaker pause.
+   * Recomputes the pause in effect from all active pauses: the strictest mode wins, until the last pause with that mode
+   * ends. If the pause has ended or weakened, postponed requests are retried, and writes may be postponed again.
    */
   #followPauses(): void {
     const { pause: before } = this;

@@ -30,7 +30,10 @@ export class PubSub {
     return this.#channels.size + this.#patterns.size + this.#shardChannels.size > 0;
   }
 
-  /** The subscribe and unsubscribe methods return false if the call changed nothing. */
+  /**
+   * Subscribes a session to a channel. Like the other subscribe and unsubscribe methods, it returns false if nothing
+   * changed.
+   */
   subscribe(session: Session, channel: ByteString): boolean {
     return join(this.#channels, session.channels, session, channel);
   }

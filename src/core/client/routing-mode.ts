@@ -5,7 +5,7 @@ export interface RoutingMode {
   isReadonly: boolean;
   /** Set by ASKING: the next request or transaction may access a slot that is being imported. */
   isAsking: boolean;
-  /** Set once the request after ASKING has arrived, so that the following request clears `isAsking`. */
+  /** Whether the one request that ASKING applies to has already arrived. If so, the next request clears `isAsking`. */
   isAskingOver: boolean;
   /** The slot of the current request, or -1 if it has no keys. A script may only access keys in this slot. */
   slot: number;

@@ -30,7 +30,10 @@ export interface Peer {
   answer(reply: Reply): void;
   /** Closes the connection. With `flush`, pending output is sent first. */
   close(options: { flush: boolean }): void;
-  /** Discards unsent replies and closes the connection. Used when the writes that they acknowledge have been lost. */
+  /**
+   * Discards unsent replies and closes the connection. Used when those replies would confirm writes that have been
+   * lost.
+   */
   revoke?(): void;
   /** Returns the connection's addresses and buffer sizes, for CLIENT LIST. */
   describe(): PeerFacts;
@@ -138,7 +141,10 @@ export class Session {
   hasLastReply = false;
   /** The interactive command that is receiving this client's requests, if any. */
   dialog: Dialog | undefined = undefined;
-  /** The CLIENT REPLY mode. `skip-next` suppresses the reply to the next request, and `skip` to the current one. */
+  /**
+   * The CLIENT REPLY mode. `skip-next` suppresses the reply to the next request, and `skip` suppresses the reply to the
+   * current one.
+   */
   replyMode: 'on' | 'off' | 'skip-next' | 'skip' = 'on';
   closing = false;
   /** The CLIENT TRACKING settings, or undefined while tracking is off. */

@@ -14,7 +14,10 @@ export interface SocketFacts {
   readonly fd: number;
 }
 
-/** Node only exposes the file descriptor through a private property. If that is missing, `fd` is -1. */
+/**
+ * Returns a socket's addresses and file descriptor. Node only exposes the descriptor through a private property, so
+ * `fd` is -1 if that is missing.
+ */
 export function factsOfSocket(socket: ConnectedSocket): SocketFacts {
   const { _handle: handle } = socket as { readonly _handle?: { readonly fd?: number } };
   return {

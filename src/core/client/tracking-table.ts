@@ -161,8 +161,8 @@ export class TrackingTable {
   }
 
   /**
-   * Enforces `tracking-table-max-keys` by invalidating the excess keys. This is deferred, so that NOLOOP doesn't treat
-   * the invalidations as changes made by the current client.
+   * Enforces `tracking-table-max-keys` by invalidating the excess keys. This runs in a microtask, because otherwise the
+   * invalidations would look like the current client's own writes, and NOLOOP would suppress them.
    */
   limit(): void {
     const isOver = (): boolean => {

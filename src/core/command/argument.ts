@@ -89,8 +89,8 @@ export function timeoutArg(text: ByteString, terms: TimeoutTerms): number {
 }
 
 /**
- * Converts seconds to milliseconds in long double precision, like Redis: -0.001 s is just above -1 ms, and rounds up to
- * 0.
+ * Converts seconds to milliseconds, rounding up. It uses long double precision like Redis, where -0.001 s comes to
+ * slightly more than -1 ms and so rounds up to a valid timeout of 0.
  */
 function fractionalMs(text: ByteString): number {
   const seconds = parseLongDouble(text);

@@ -44,7 +44,10 @@ interface Spelled {
 /** Size of the cache of recently used names. Must be a power of two. */
 const PLACES = 512;
 
-/** Hashes a name to a cache index. 54 of 189 commands collide with another, and a collision costs one Map lookup. */
+/**
+ * Hashes a command name to an index in the cache of recent names. 54 of 189 commands collide with another, but a
+ * collision only costs one Map lookup.
+ */
 function placeOf(name: string): number {
   return (name.charCodeAt(0) + 26 * name.charCodeAt(1) + 59 * name.length) & (PLACES - 1);
 }
@@ -189,7 +192,10 @@ export class CommandTable {
     return this.#commands.get(name);
   }
 
-  /** If the family's file cannot be read, the family stays unloaded, and the next request tries again. */
+  /**
+   * Loads a family of commands. If its file cannot be read, the family stays unloaded, and the next request tries
+   * again.
+   */
   #load(unloaded: Unloaded): void {
     const commands = unloaded.family.load();
     this.#unloaded = this.#unloaded.filter((each) => each !== unloaded);

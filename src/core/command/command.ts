@@ -143,7 +143,8 @@ export function declared(spec: CommandSpec, handler: Command['handler']): Comman
 }
 
 /**
- * Collects the commands that modules export, individually or in arrays, so that a new command needn't be registered.
+ * Collects the commands that the given modules export, individually or in arrays. Exporting a new command is therefore
+ * enough to register it.
  */
 export function commandsIn(...modules: readonly object[]): readonly Command[] {
   return modules.flatMap((each): readonly unknown[] => Object.values(each).flat()).filter(isCommand);
@@ -176,8 +177,8 @@ export function numbered(declared: Command, facts: TableFacts, prefix = ''): Com
 }
 
 /**
- * Gives every row the same properties in the same order, so that all rows share one V8 hidden class. With a class for
- * each combination of optional properties, a GET from a script takes 15 ns longer.
+ * Builds a Command with every property present and in a fixed order, so that all commands share one V8 hidden class.
+ * With a separate class for each combination of optional properties, a GET from a script takes 15 ns longer.
  */
 function makeRow(spec: CommandSpec, own: Pick<Command, 'fullName' | 'id' | 'handler'>): Command {
   return {

@@ -35,13 +35,13 @@ export type EffectListener = (group: EffectGroup) => void;
 
 /** Collects the effects of the current execution unit, and passes them to the listeners when the unit ends. */
 export class EffectStream {
-  /** Copied on every change, so that a listener can unsubscribe while it is being called. */
+  /** The array is replaced rather than mutated, so that a listener can unsubscribe while it is being called. */
   #listeners: readonly EffectListener[] = [];
   #pending: Effect[] = [];
   /** Where the running script's writes are propagated, as chosen with redis.set_repl. */
   reach: 'all' | 'none' | NonNullable<Effect['only']> = 'all';
 
-  /** If false, callers can skip recording effects. */
+  /** Whether anything listens for effects. If not, callers can skip recording them. */
   get hasListeners(): boolean {
     return this.#listeners.length > 0;
   }
@@ -67,19 +67,23 @@ export class EffectStream {
     this.#add({ db, argv, only: 'replicas' });
   }
 
-  /** Avoids `push` for the first effect: most units have only one, and V8 would allocate space for 17. */
+  /**
+   * Queues an effect. The first one uses an array literal, because most commands have only one effect and `push` would
+   * make V8 allocate space for 17.
+   */
   #add(effect: Effect): void {
     if (this.#pending.length === 0) this.#pending = [effect];
     else this.#pending.push(effect);
   }
 
-  /** Drops the current unit's effects. Used when its commands were replayed from the AOF. */
+  /** Drops the pending effects without delivering them. Used for commands replayed from the AOF. */
   discard(): void {
     this.#pending = [];
   }
 
   /**
-   * Ends the unit and passes its effects to the listeners as one group. @throws the first error that a listener threw
+   * Ends the current execution unit and passes its effects to the listeners as one group.
+   * @throws the first error that a listener threw
    */
   flush(): void {
     if (this.#pending.length === 0) return;

@@ -30,8 +30,8 @@ export interface KeySpec {
   /** Finds the positions of the keys, if `begin` and `find` cannot describe them. */
   readonly positionsOf?: (argv: readonly ByteString[]) => readonly number[];
   /**
-   * Returns false for requests that don't contain these keys, overriding `begin` and `find`. If omitted, every request
-   * does.
+   * Returns whether this key spec applies to a request. If it returns false, `begin` and `find` are ignored. If
+   * omitted, the spec applies to every request.
    */
   readonly isIn?: (argv: readonly ByteString[]) => boolean;
 }

@@ -21,7 +21,8 @@ export class Block {
    */
   readonly serve: (key: ByteString) => Reply | undefined;
   /**
-   * The request to re-execute in Redis 7.2 and later, if it differs from the original. XREAD replaces `$` with an ID.
+   * Redis 7.2 and later re-execute a blocked command when a key becomes ready. This is the request to run then, if it
+   * differs from the original: for example, XREAD replaces `$` with an ID.
    */
   repeated: readonly ByteString[] | undefined = undefined;
 

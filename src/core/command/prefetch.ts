@@ -11,7 +11,10 @@ import type { Argv } from './command.ts';
 export const LARGE_TABLE = 4096;
 /** With fewer keys than this, prefetching gains nothing. */
 const FEWEST = 4;
-/** The maximum batch size. Deleting a key scans the rest of the batch, so batches must stay small. */
+/**
+ * The maximum number of keys prefetched at once. Deleting a key scans the remaining prefetched keys, so the number must
+ * stay small.
+ */
 const MOST = 16;
 
 /** A cursor over a command's prefetched keys. */

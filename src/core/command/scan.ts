@@ -84,7 +84,8 @@ export function scanOptions(has: Additions, argv: readonly ByteString[], scanned
 }
 
 /**
- * Whether an argument is NOVALUES or NOSCORES. @throws ErrorReply if that option belongs to a different scan command
+ * Whether an argument is NOVALUES or NOSCORES.
+ * @throws ErrorReply if that option belongs to a different scan command
  */
 function isBriefOption(has: Additions, word: ByteString | undefined, scanned: Scanned): boolean {
   if (word?.length !== 'NOVALUES'.length) return false;

@@ -36,7 +36,10 @@ export interface Argument extends Origin {
 /** The part of a command's metadata that describes its arguments. */
 export interface RowSyntax {
   readonly syntax: string;
-  /** Cached by `readSyntax`, because the linter needs it for every call to the command. */
+  /**
+   * The parsed form of `syntax`. `readSyntax` caches it here, because the linter needs it for every call to the
+   * command.
+   */
   parsedSyntax: readonly Argument[] | undefined;
 }
 

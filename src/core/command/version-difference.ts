@@ -41,7 +41,7 @@ function incomplete(notes: string): NonNullable<RowChange['keys']> {
 }
 
 const CHANGES: readonly RowChange[] = [
-  // WITHSCORE was only added in 7.2.
+  // Before Redis 7.2 added WITHSCORE, these commands had a fixed arity.
   { until: REDIS_7_2, commands: 'zrank zrevrank', arity: 3 },
   {
     since: REDIS_7_2,
@@ -124,7 +124,7 @@ const CHANGES: readonly RowChange[] = [
           : spec,
       ),
   },
-  // Debian's 8.0.2 reports these specs as incomplete, although upstream 8.0.6 doesn't.
+  // Debian's Redis 8.0.2 reports these key specs as incomplete, although upstream 8.0.6 doesn't.
   {
     since: ['8.0', NEVER],
     commands: 'xread',

@@ -1,7 +1,7 @@
 /**
  * ActiveExpiry: deletes expired keys and hash fields that no client accesses (activeExpireCycle in Redis). The cron
- * starts each cycle. If very many expire at once, they are deleted in batches using at most 25% of the time, as in
- * Redis.
+ * starts each cycle. If very many expire at once, they are deleted in batches with pauses in between, so that expiry
+ * takes at most 25% of the server's time, as in Redis.
  */
 import type { ByteString } from '../../base/bytes.ts';
 import type { Timer, World } from '../../base/world.ts';
@@ -94,7 +94,8 @@ export class ActiveExpiry {
       for (let count = 0; count < AT_ONCE && keys.firstMs < this.#engine.keyspace.nowMs(); count++) {
         const key = keys.firstKey as ByteString;
         keys.delete(key);
-        // Check again, because the key's TTL may have been changed or removed since.
+        // Check that the key has really expired, because its TTL may have been changed or removed since it was tracked.
+        // Looking up an expired key for writing deletes it.
         if (!db.has(key)) db.write(key);
       }
   }

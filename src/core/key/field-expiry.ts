@@ -54,7 +54,7 @@ export class FieldExpiry {
     return isLeft;
   }
 
-  /** Deletes the expired fields of up to `limit` hashes. */
+  /** Deletes the expired fields of up to `limit` hashes in each database. */
   expireDue(limit: number): void {
     for (const [index, keys] of this.#keys.entries()) {
       const db = this.#engine.keyspace.databases[index] as Database;

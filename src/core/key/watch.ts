@@ -1,5 +1,5 @@
 /**
- * WATCH: which sessions watch which keys. When a key changes, EXEC fails in every session that watches it.
+ * WatchTable: records which sessions WATCH which keys. When a key changes, EXEC fails in every session that watches it.
  */
 import type { ByteString } from '../../base/bytes.ts';
 import type { Database } from '../../keyspace/database.ts';

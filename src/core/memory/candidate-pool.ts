@@ -2,13 +2,16 @@
  * CandidatePool: the best eviction candidates among all keys sampled so far, like the eviction pool in Redis's evict.c.
  * With it, a few samples per eviction are enough to find keys that are nearly the oldest.
  *
- * A candidate is a database slot plus the LRU/LFU mark of the key in it (see key-use.ts). If the slot still has that
- * mark later, its key is just as good a candidate, even if it is a different key. So the pool never needs to read or
- * compare key names.
+ * A candidate is a key's slot (its index in the database) plus its mark (its last access time or LFU counter, see
+ * key-use.ts). If the slot still has that mark later, its key is just as good a candidate, even if it is a different
+ * key. So the pool never needs to read or compare key names.
  */
 import type { KeyUse, UseClock } from '../../keyspace/usage/key-use.ts';
 
-/** Twice the number of evictions per sampling round. A smaller pool would lose good candidates from earlier rounds. */
+/**
+ * The pool size: twice the number of evictions per sampling round (DRAWN_FOR in eviction.ts). A smaller pool would lose
+ * good candidates from earlier rounds.
+ */
 const CAPACITY = 32;
 
 /** The access data that the pool needs from a database. */

@@ -17,8 +17,8 @@ import { bytesBesideData, type MemoryUsers } from './used-memory.ts';
 const TIMED_EVERY = 16;
 
 /**
- * Keys are sampled for this many evictions at once. They are scattered in memory, and the CPU can overlap the cache
- * misses, so many samples take about as long as one.
+ * The number of evictions for which keys are sampled in one round. Sampled keys are scattered in memory, and the CPU
+ * can overlap the cache misses, so taking many samples together costs about as much as taking one.
  */
 const DRAWN_FOR = 16;
 

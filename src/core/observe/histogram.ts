@@ -6,7 +6,10 @@
 /** The number of significant bits kept for each value. */
 const PRECISION = 8;
 const MAX_NANOS = 1e9;
-/** The first step returned by `steps` ends at 2^FIRST_STEP_POWER ns, and each later step doubles that. */
+/**
+ * `steps` groups durations into power-of-two ranges. The first range ends at 2^FIRST_STEP_POWER ns (about 1 µs), and
+ * each later range ends at twice the previous limit.
+ */
 const FIRST_STEP_POWER = 10;
 
 /** A cumulative count: `count` values took at most `micros`. */
@@ -18,7 +21,7 @@ export interface HistogramStep {
 export class Histogram {
   /** The count for each bucket, keyed by the bucket's highest value. */
   readonly #counts = new Map<number, number>();
-  /** The non-cumulative count for each power-of-two step. */
+  /** The number of durations in each power-of-two range (not cumulative). */
   readonly #steps: number[] = [];
   #total = 0;
 
@@ -47,7 +50,7 @@ export class Histogram {
     return 0;
   }
 
-  /** Returns cumulative counts up to 1 µs, 2 µs, 4 µs and so on, omitting empty steps. */
+  /** Returns cumulative counts up to 1 µs, 2 µs, 4 µs and so on, omitting ranges that contain no durations. */
   steps(): readonly HistogramStep[] {
     const steps: HistogramStep[] = [];
     let count = 0;
@@ -64,7 +67,7 @@ export class Histogram {
   }
 }
 
-/** Returns the index of the first step that covers the bucket with this highest value. */
+/** Returns the index of the power-of-two range that contains the bucket whose highest value is `highest`. */
 function stepOf(highest: number): number {
   const power = Math.max(FIRST_STEP_POWER, 31 - Math.clz32(highest));
   return power - FIRST_STEP_POWER + (highest > highestOfBucket(2 ** power) ? 1 : 0);

@@ -19,7 +19,7 @@ import { wordsOfShort } from './short-request.ts';
 import { type SlowRequest, slowestOf } from './slow-request.ts';
 import type { Stats } from './stats.ts';
 
-/** The first this many calls of each command are always timed. */
+/** The number of initial calls of each command that are always timed. */
 const FIRST_CALLS = 16;
 /** After FIRST_CALLS, one in this many calls is timed. Must be a power of two. */
 const SAMPLE_EVERY = 128;

@@ -21,8 +21,8 @@ export class ShortCalls {
   /** The client whose requests are being timed. */
   #session: Session | undefined;
   /**
-   * The requests since the clock was last read. Replaced for each batch, because V8 fills a new array faster than an
-   * old one.
+   * The requests since the clock was last read. Each batch gets a new array, because V8 writes to a newly allocated
+   * array faster than to a long-lived one.
    */
   #requests: (readonly ByteString[])[] = [];
   #sinceMs = 0;
@@ -50,7 +50,7 @@ export class ShortCalls {
     this.#session = undefined;
   }
 
-  /** Adds a finished request that wasn't timed individually to the batch. */
+  /** Adds a finished request to the current batch. Only for requests that weren't timed individually. */
   add(request: readonly ByteString[]): void {
     if (this.#requests.push(request) === MOST_CALLS) this.lap(this.#world.monotonicMs());
   }

@@ -1,12 +1,15 @@
 /** Identifies requests that are normally fast, and so don't need to be timed individually. */
 import { type Command, FLAGS } from '../command/command.ts';
 
-/** A request with this many arguments takes only microseconds, even if the command does work for each argument. */
+/**
+ * A request with up to this many arguments takes only microseconds, even if the command does work for each argument.
+ */
 const SHORT = 64;
 
 /**
- * Argument limits for commands whose `fast` flag is misleading. Some `fast` commands take a count, or do work for each
- * subscriber. Others lack the flag, although their cost only depends on the number of arguments.
+ * The most arguments (including the name) with which each command counts as fast, for commands whose `fast` flag is
+ * misleading. Some have the flag but can be slow, because they take a count or do work for each subscriber. Others lack
+ * the flag, although their cost only depends on the number of arguments.
  */
 const MOST_WORDS: Readonly<Record<string, number>> = {
   lpop: 2,
@@ -35,8 +38,8 @@ const MOST_WORDS: Readonly<Record<string, number>> = {
 };
 
 /**
- * Returns the most arguments with which a command counts as fast. Scripts always count, since they report their own
- * slowness.
+ * Returns the largest argument count for which a request counts as fast and needn't be timed individually. There is no
+ * limit for scripts, because the script runner itself reports a slow script.
  */
 export function wordsOfShort({ name, mask, complexity }: Command): number {
   if ((mask & FLAGS.skip_monitor) !== 0) return Number.POSITIVE_INFINITY;

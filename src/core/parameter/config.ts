@@ -103,8 +103,8 @@ export class Config {
   'replica-read-only' = true;
   'replica-serve-stale-data' = true;
   /**
-   * Whether to exit when a replicated command fails: `panic` for the master's and the AOF's, `panic-on-replicas` for
-   * the master's only.
+   * Whether to exit when a replayed command fails. `panic` exits if the command came from the master or the AOF, and
+   * `panic-on-replicas` only if it came from the master.
    */
   'propagation-error-behavior': 'ignore' | 'panic' | 'panic-on-replicas' = 'ignore';
   /** Whether the engine is a node of a cluster (src/cluster). */

@@ -22,8 +22,9 @@ const COUNT = integer(0);
 const PORT = integer(0, '65535');
 
 /**
- * Settings that have no effect in tidelock, with their defaults. Using the default isn't logged. Settings without the
- * `ignorable` mark would affect access control or the stored data, so other values are rejected.
+ * Settings that have no effect in tidelock, with their defaults. If a setting is marked `ignorable`, a non-default
+ * value is accepted and logged as ignored. For the rest, a non-default value is rejected, because ignoring it would
+ * affect access control or the stored data.
  */
 const SETTINGS: Readonly<Record<string, FixedParameter>> = {
   'active-defrag-cycle-us': [integer(0, '100000'), '500', 'ignorable'],
@@ -62,7 +63,8 @@ const SETTINGS: Readonly<Record<string, FixedParameter>> = {
   'hash-rdb-load-max-template-entries': [COUNT, '0', 'ignorable'],
   'hash-rdb-load-min-template-entries': [COUNT, '0', 'ignorable'],
   'hash-rdb-load-template-disassembly-threshold': [COUNT, '0', 'ignorable'],
-  // Valkey defaults to yes, but our log contains client and user names, so we warn when this is enabled.
+  // Valkey's default is yes. Ours is no, because tidelock's log does contain client and user names, so enabling this
+  // must trigger a warning.
   'hide-user-data-from-log': [BOOLEAN, 'no', 'ignorable'],
   'import-mode': [BOOLEAN, 'no'],
   'key-memory-histograms': [BOOLEAN, 'no', 'ignorable'],

@@ -150,8 +150,8 @@ function parsePercentiles(text: string): Parsed {
 }
 
 /**
- * The rule for `shutdown-on-sigint` and `shutdown-on-sigterm`: `default`, or several flags, which are output in this
- * order.
+ * The rule for `shutdown-on-sigint` and `shutdown-on-sigterm`, whose value is `default` or a list of flags. CONFIG GET
+ * lists the flags in the order of `words`.
  */
 export function shutdownWords(...further: readonly string[]): Rule {
   return { kind: 'shutdown', words: ['default', 'save', 'nosave', 'now', 'force', ...further] };

@@ -19,7 +19,9 @@ export interface Parameter {
   readonly fixedValue?: string;
   /** Whether other values are accepted at startup, even though they have no effect. */
   readonly isIgnorable?: boolean;
-  /** The default value as a string, for a parameter that is only added to Config once it has been set. */
+  /**
+   * The default value as a string, for a parameter that has no field in Config until it is first set (see stored.ts).
+   */
   readonly initial?: string;
 }
 
@@ -103,7 +105,10 @@ function formatValue(value: Value): string {
   return typeof value === 'boolean' ? (value ? 'yes' : 'no') : String(value);
 }
 
-/** Returns why a client can't set this parameter to any value, or undefined if it can. */
+/**
+ * Returns the error message if CONFIG SET may not change this parameter at all because it is immutable or protected.
+ * Otherwise returns undefined.
+ */
 export function lockOf(
   { change, isProtected = false }: Parameter,
   mayChangeProtected: boolean,

@@ -22,8 +22,8 @@ const PORT = integer(0, '65535');
 const CPUS: StoredParameter = [TEXT, '', 'immutable'];
 const FILE: StoredParameter = [TEXT, '', 'immutable'];
 /**
- * TLS settings. Each new connection to a master uses the current values; the listening port uses those from when it
- * opened.
+ * A TLS setting with a string value. Each new connection to a master uses the current value, whereas the TLS port uses
+ * the value that it had when it started listening.
  */
 const TLS_TEXT: StoredParameter = [TEXT, ''];
 

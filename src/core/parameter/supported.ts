@@ -8,8 +8,9 @@ import { BOOLEAN, fileName, INT_MAX, integer, memory, oneOf, type Rule, TEXT } f
 export interface SupportedParameter {
   readonly rule: Rule;
   /**
-   * Restricts when the parameter can be changed. `start`: only at startup; unlike in Redis, CONFIG SET then accepts
-   * only the current value. `never`: only the current value is accepted, even at startup.
+   * Restricts when the parameter can be changed. `immutable`: only at startup, and CONFIG SET rejects it. `start`: only
+   * at startup, although Redis can change it at runtime; CONFIG SET accepts only the current value. `never`: only the
+   * current value is accepted, even at startup.
    */
   readonly change?: 'immutable' | 'start' | 'never';
   /** Whether only the clients allowed by `enable-protected-configs` may change it. */
@@ -92,10 +93,10 @@ export const SUPPORTED: Readonly<Record<Exclude<keyof Config, Newer>, SupportedP
   'lfu-log-factor': { rule: integer(0, INT_MAX) },
   'lfu-decay-time': { rule: integer(0, INT_MAX) },
   'client-output-buffer-limit': { rule: { kind: 'output limits' } },
-  // The garbage collector frees the memory either way. These only decide whether UNLINK or DEL is propagated.
+  // These two only decide whether UNLINK or DEL is propagated. The garbage collector frees the memory either way.
   'lazyfree-lazy-eviction': { rule: BOOLEAN },
   'lazyfree-lazy-expire': { rule: BOOLEAN },
-  // An in-memory engine has no directory for an AOF, so the persistence layer rejects this setting there.
+  // An in-memory engine has no directory for an AOF, so the persistence layer refuses to enable `appendonly` on it.
   appendonly: { rule: BOOLEAN },
   appenddirname: { rule: fileName('appenddirname'), change: 'immutable' },
   appendfilename: { rule: fileName('appendfilename'), change: 'immutable' },
@@ -140,7 +141,8 @@ export const SUPPORTED: Readonly<Record<Exclude<keyof Config, Newer>, SupportedP
   'replica-read-only': { rule: BOOLEAN },
   'replica-serve-stale-data': { rule: BOOLEAN },
   'propagation-error-behavior': { rule: oneOf('ignore', 'panic', 'panic-on-replicas') },
-  // These parameters only affect redis-server's internals, so clients see no difference.
+  // These parameters tune redis-server's internals, so clients see no difference. `lazyfree-lazy-server-del` only
+  // decides whether UNLINK or DEL is propagated.
   'list-compress-depth': { rule: integer(0, INT_MAX) },
   activerehashing: { rule: BOOLEAN },
   'active-expire-effort': { rule: integer(1, '10') },
@@ -148,8 +150,8 @@ export const SUPPORTED: Readonly<Record<Exclude<keyof Config, Newer>, SupportedP
   'lazyfree-lazy-server-del': { rule: BOOLEAN },
   'lazyfree-lazy-user-del': { rule: BOOLEAN },
   'lazyfree-lazy-user-flush': { rule: BOOLEAN },
-  // A replica always receives the full dataset directly, without a file, and keeps its old data until the new data has
-  // loaded.
+  // These replication settings have no effect. A replica always receives the full dataset directly, without a file, and
+  // keeps its old data until the new data has loaded.
   'repl-disable-tcp-nodelay': { rule: BOOLEAN },
   'repl-diskless-load': { rule: oneOf('disabled', 'on-empty-db', 'swapdb') },
   'repl-diskless-sync': { rule: BOOLEAN },

@@ -56,8 +56,8 @@ export interface ScriptMode {
   /** Whether the script has the allow-oom flag, which lets it write when memory is full. */
   readonly allowsOom?: boolean;
   /**
-   * Whether, in a cluster, all keys must share a slot. True if the script declares flags, but not
-   * allow-cross-slot-keys.
+   * Whether, in a cluster, all of the script's keys must be in one slot. True if the script declares flags and
+   * allow-cross-slot-keys isn't among them.
    */
   readonly staysInSlot?: boolean;
   /** The only keys that the script may access, if it has Upstash's allow-key-locking flag. */

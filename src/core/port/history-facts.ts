@@ -1,6 +1,6 @@
 /**
- * The replication ID, offset and backlog fields of INFO replication, also for an engine that has never used
- * replication.
+ * Builds the replication ID, offset and backlog fields of INFO replication. They are needed even for an engine that has
+ * never used replication.
  */
 import type { Identity } from '../observe/identity.ts';
 import type { Config } from '../parameter/config.ts';

@@ -22,6 +22,6 @@ export class LogSync {
   lastMs = 0;
   /** The number of servers that will send replies, and therefore flush the AOF, at the end of this event loop turn. */
   turnsWithReplies = 0;
-  /** Returns undefined while the AOF is disabled. */
+  /** Returns how much of the AOF has been appended and fsynced, or undefined while the AOF is disabled. */
   progress: () => LogProgress | undefined = () => undefined;
 }

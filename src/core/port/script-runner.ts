@@ -26,7 +26,8 @@ export interface ScriptRunner {
   exists(sha: ByteString): boolean;
   flush(): void;
   /**
-   * Looks like `flush` to clients, but keeps the compiled code, so that sending a script again doesn't recompile it.
+   * Empties the script cache as far as clients can tell, like `flush`, but keeps the compiled code, so that sending a
+   * script again doesn't recompile it.
    */
   rest(): void;
   /** Returns the cached sources by SHA1, for copying to another engine. */

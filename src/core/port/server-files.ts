@@ -7,8 +7,8 @@ export interface ServerFiles {
   /** Implements CONFIG REWRITE. @throws Error if the file can't be written */
   readonly rewriteConfiguration?: () => void;
   /**
-   * Reloads the TLS port's certificates from the current settings. @throws Error, in which case the old ones stay in
-   * use
+   * Reloads the TLS port's certificates from the current settings.
+   * @throws Error if they can't be loaded, in which case the old certificates stay in use
    */
   readonly applyCertificates?: () => void;
   /** Implements ACL LOAD. Returns an error message if the file is invalid, in which case nothing has changed. */

@@ -15,7 +15,7 @@ import type { EventClass } from '../parameter/keyspace-event.ts';
 import type { Server } from './server.ts';
 
 export class Context {
-  /** For commands that operate on the server itself rather than on keys. */
+  /** The whole server, for commands that operate on the server itself rather than on keys. */
   readonly server: Server;
   readonly keyspace: Keyspace;
   readonly config: Config;
@@ -94,7 +94,8 @@ export class Context {
   }
 
   /**
-   * For `maxmemory` accounting: reports an element being added to a collection, if that element isn't in the request.
+   * Call this when a command adds an element that isn't among its arguments, as LMOVE does, so that `maxmemory`
+   * accounting knows the element's size.
    */
   adds(key: ByteString, element: ByteString): void {
     if (this.server.limits.eviction !== undefined) this.server.memory.stored = [key, key, element];

@@ -133,7 +133,10 @@ export class Executor implements CommandRunner {
     }
   }
 
-  /** Runs internal work, such as active expiry, as a unit. */
+  /**
+   * Runs internal work, such as active expiry, and then propagates its effects and serves blocked clients, as after a
+   * command. Does nothing if a command is running.
+   */
   background(work: () => void): void {
     if (this.#running) return;
     this.#engine.keyspace.beginUnit();
@@ -215,7 +218,10 @@ export class Executor implements CommandRunner {
       });
   }
 
-  /** Handlers throw an ErrorReply to reject a request. Anything else is a bug, which must not stop the server. */
+  /**
+   * Converts an exception from a handler to an error reply. Handlers throw an ErrorReply to reject a request. Anything
+   * else is a bug, which must not stop the server.
+   */
   #replyTo(thrown: unknown, call: Call): ErrorReply {
     return thrown instanceof ErrorReply ? thrown : recoverCommand(this.ctx, call, thrown);
   }
@@ -422,7 +428,8 @@ export class Executor implements CommandRunner {
   }
 
   /**
-   * Loops until no key is ready, because serving a BLMOVE writes to its destination, which may unblock other clients.
+   * Serves the clients blocked on keys that have become ready. It loops until no key is ready, because serving a BLMOVE
+   * writes to its destination, which may unblock other clients.
    */
   #serveReady(): void {
     const { waiting } = this.#engine;

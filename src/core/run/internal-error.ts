@@ -1,9 +1,9 @@
 /**
- * Recovery from an unexpected exception in a command: the client gets an error reply, the log gets the stack trace, and
- * the server carries on.
+ * Recovers from an unexpected exception in a command: the client gets an error reply, the log gets the stack trace, and
+ * the server keeps running.
  *
- * A write may have stopped halfway, and it cannot be rolled back. So the keys that it names are propagated as they are
- * now, which keeps the AOF and the replicas equal to the data in memory.
+ * A write command may have stopped halfway, and it cannot be rolled back. So the current values of its keys are
+ * propagated instead of the command, which keeps the AOF and the replicas consistent with the data in memory.
  */
 import { type ByteString, bytes, fromText } from '../../base/bytes.ts';
 import { isError, isRangeError } from '../../base/error.ts';
@@ -42,13 +42,14 @@ export function reportInternalError(
 
 /** Reports the exception that a command's handler threw, and propagates whatever the command may have changed. */
 export function recoverCommand(ctx: Context, call: Call, thrown: unknown): ErrorReply {
-  // If a script has filled the stack, this throws again, and the Lua VM handles the overflow.
+  // If the RangeError was a stack overflow caused by the script, this check throws it again, so that the Lua VM handles
+  // it.
   if (ctx.inScript && isRangeError(thrown)) checkStackRoom();
   const { server } = ctx;
   const { command } = call;
   const reply = reportInternalError(server, `'${command.fullName}'`, thrown);
   if (command.name === 'exec') ctx.inTransaction = false;
-  // The request itself must not be propagated: it might succeed elsewhere.
+  // Don't propagate the failed request itself, because it might succeed on a replica or when the AOF is replayed.
   ctx.effect();
   if ((command.mask & FLAGS.write) === 0 || server.keyspace.isLoading) return reply;
   ctx.dirty++;
@@ -58,7 +59,10 @@ export function recoverCommand(ctx: Context, call: Call, thrown: unknown): Error
   return reply;
 }
 
-/** Returns false if the keys are unknown or cannot be serialised. */
+/**
+ * Propagates the current values of the keys that a failed command may have written. Returns false if those keys can't
+ * be determined or serialised.
+ */
 function propagateKeys(ctx: Context, { command, argv }: Call): boolean {
   try {
     const keys = keysWrittenBy(ctx.server.commands, argv);
@@ -82,7 +86,8 @@ function currentState({ serializer, log }: Server, db: Database, key: ByteString
   const payload = serializer.dump(value);
   if (typeof serializer.restore(payload) === 'object')
     return ['RESTORE', key, bytes(String(db.expiryOf(key) ?? 0)), payload, 'REPLACE', 'ABSTTL'];
-  // Typically a collection that was created but never filled. It would make the AOF unloadable.
+  // The value can't be restored from its own dump, typically because it is a collection that was created but never
+  // filled. Delete it, since it would make the AOF unloadable.
   log.write('warning', `Removed the key ${JSON.stringify(key)}, which the failed command left invalid`);
   db.delete(key);
   return ['DEL', key];
@@ -91,8 +96,8 @@ function currentState({ serializer, log }: Server, db: Database, key: ByteString
 /** Writes the whole dataset to the AOF, and makes the replicas resynchronise. */
 function propagateEverything(server: Server): void {
   const { effects, persistence, replication } = server;
-  // The dataset already includes the earlier writes of this script or transaction, so they must not be propagated after
-  // it.
+  // Propagate the earlier writes of this script or transaction first. The full dataset already includes them, so
+  // sending them afterwards would apply them twice.
   effects.flush();
   if (!server.keyspace.isApplying) replication.used?.dataReplaced();
   persistence.used?.dataReplaced();

@@ -16,7 +16,10 @@ export function queueRequest(session: Session, command: Command, argv: readonly 
   return QUEUED;
 }
 
-/** Whether there is enough memory for EXEC. If not, it is rejected when any queued command has the denyoom flag. */
+/**
+ * Whether EXEC may run, as far as memory is concerned. False only if memory is full and a queued command has the
+ * denyoom flag.
+ */
 export function hasRoomToRun(memory: Memory, { transaction }: Session): boolean {
   const grows = transaction?.queue.some(({ command }) => (command.mask & FLAGS.denyoom) !== 0);
   return grows !== true || transaction?.broken === true || memory.admits([]);

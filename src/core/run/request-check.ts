@@ -61,8 +61,8 @@ export function checkRequest(
     });
     if (reason !== undefined) return noPermission(server, session, { reason, command });
   }
-  // EXEC checks its own slots (see commands/transaction), because it must fail with a cluster error instead of
-  // EXECABORT.
+  // EXEC's handler does its own cluster check (see commands/transaction.ts), because it must fail with a cluster error
+  // instead of EXECABORT.
   if ((session.guard & GUARD.cluster) !== 0 && command.name !== 'exec') {
     const refusal = server.cluster?.refusalOf(session, command, argv);
     if (refusal !== undefined) return refusal;

@@ -49,7 +49,8 @@ export class ScriptCaller {
   /** Whether the keys that the script reads must be recorded for CLIENT TRACKING. */
   #isTracked = false;
   /**
-   * Whether any condition above applies, or keys are locked, so that even commands without CHECKED flags need checking.
+   * Whether every command needs checking, not just those with CHECKED flags: true with ACL restrictions, cluster
+   * routing, a stale replica, client tracking or locked keys.
    */
   #isGuarded = false;
   /** Whether the script has called a write command. */
@@ -216,8 +217,8 @@ export class ScriptCaller {
   }
 
   /**
-   * As in Redis, a script that has already written may keep writing when memory is full. Its run budget stops it before
-   * the heap overflows.
+   * Returns an error if the script may not call this command now. As in Redis, a script that has already written may
+   * keep writing when memory is full. The script's own memory limit stops it before the JS heap overflows.
    */
   #refusalOf(command: Command, argv: readonly ByteString[]): ErrorReply | undefined {
     if (this.#isClosed(command)) return this.#refusals.notAllowed;

@@ -8,7 +8,7 @@ import type { DeniedAttempt } from '../acl/denial-log.ts';
 import type { Command } from '../command/command.ts';
 import { keyPositions } from '../command/key-spec.ts';
 
-/** The errors for requests that are invalid in any script. */
+/** The errors for an unknown command, a wrong argument count, and a command that scripts may not call. */
 interface Refusals {
   readonly unknown: ErrorReply;
   readonly wrongCount: ErrorReply;
@@ -85,7 +85,7 @@ export function keyLockingRefusal(
 ): ErrorReply | undefined {
   if (name === 'flushdb' || name === 'flushall')
     return new ErrorReply(`ERR ${name.toUpperCase()} is not allowed ${WHILE_KEY_LOCKING}`);
-  // Shard channels are declared like keys.
+  // Skip shard channels, which have key specs (flagged `not_key`) although they aren't keys.
   const specs = keys.filter(({ flags }) => !/not_key/i.test(flags));
   const key = keyPositions(specs, argv)
     ?.map((position) => argv[position] as ByteString)

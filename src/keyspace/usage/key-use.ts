@@ -3,11 +3,11 @@
  * in Redis). It holds the last access time, or the access frequency under an LFU policy. Eviction and OBJECT read it.
  */
 
-/** Determines how marks are updated: from the LRU clock, or by a UseRule. */
+/** Determines how a key's access data (its mark) is updated: from the LRU clock, or by a UseRule. */
 export interface UseClock {
   /** The LRU clock: Unix time in seconds, updated periodically. An accessed key gets this value as its mark. */
   readonly idleClock: number;
-  /** If set, computes the marks instead of the LRU clock. */
+  /** If set, this rule computes each key's access data (its mark), and the LRU clock isn't used. */
   readonly useRule: UseRule | undefined;
 }
 
@@ -23,7 +23,10 @@ export interface UseRule {
 
 const MIN_CAPACITY = 16;
 
-/** The owning database must report every slot that is added or moved. */
+/**
+ * Stores each key's last access time or LFU counter (its mark), by slot. The owning database must call `begin` for
+ * every new slot, and `move` for every slot that moves.
+ */
 export class KeyUse {
   #marks = new Uint32Array(MIN_CAPACITY);
 
@@ -38,7 +41,10 @@ export class KeyUse {
     this.#marks[slot] = rule === undefined ? clock.idleClock : rule.next(this.#marks[slot] as number);
   }
 
-  /** Records a write by a command that already looked up the key, so that LFU counts one access instead of two. */
+  /**
+   * Records a write by a command that has already looked up the key. Only the LRU time is updated, so that LFU counts
+   * one access instead of two.
+   */
   touchAgain(slot: number, clock: UseClock): void {
     if (clock.useRule === undefined) this.#marks[slot] = clock.idleClock;
   }

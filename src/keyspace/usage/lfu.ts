@@ -1,6 +1,6 @@
 /**
- * The two UseRule implementations (see key-use.ts): UseCount counts accesses for the LFU policies, and Untouched leaves
- * marks unchanged for CLIENT NO-TOUCH.
+ * The two rules for updating a key's access data (UseRule in key-use.ts): UseCount counts accesses for the LFU
+ * policies, and Untouched leaves the data unchanged for CLIENT NO-TOUCH.
  */
 import type { World } from '../../base/world.ts';
 import type { UseClock, UseRule } from './key-use.ts';
@@ -69,12 +69,15 @@ export class UseCount implements UseRule {
   }
 }
 
-/** A rule that leaves existing marks unchanged. New keys get their marks from the rule that it temporarily replaces. */
+/**
+ * The rule for CLIENT NO-TOUCH, which leaves the LRU/LFU data of existing keys unchanged. New keys are initialised by
+ * the rule that was active before.
+ */
 export class Untouched implements UseRule {
   readonly #clock: UseClock;
   readonly #replaced: UseRule | undefined;
 
-  /** @param clock provides the rule being replaced */
+  /** @param clock provides the LRU clock and the currently active rule, which this one temporarily replaces */
   constructor(clock: UseClock) {
     this.#clock = clock;
     this.#replaced = clock.useRule;

@@ -25,7 +25,10 @@ export class Memory {
   /** The cached process statistics (see core/memory/used-memory.ts). */
   ofProcess: ProcessMemory | undefined;
   #room: Pick<Room, 'take'> = processRoom;
-  /** Bytes left in the current batch, or negative if the heap is full. This keeps the check on each write to 3 ns. */
+  /**
+   * Bytes left from the last reservation of PIECE_BYTES, or negative if the next write must reserve more. Counting down
+   * locally keeps the check on each write to 3 ns.
+   */
   #leftBytes = 0;
   #isFull = false;
   #isLimited = false;

@@ -26,7 +26,8 @@ export function useFactsOf({ idleClock, useCount }: MarkReader, mark: number): U
 }
 
 /**
- * Encodes an idle time or frequency as a mark. Returns undefined if the one that the current policy uses is missing.
+ * Encodes an idle time or frequency as a key's mark (see key-use.ts). LFU policies need `frequency`, and the others
+ * need `idleSeconds`. Returns undefined if the needed value is missing.
  */
 export function markFrom(
   { idleClock, useCount }: MarkReader,
@@ -36,7 +37,10 @@ export function markFrom(
   return idleSeconds === undefined ? undefined : Math.max(0, idleClock - idleSeconds);
 }
 
-/** Sets the mark of an existing key. As in Redis, a value that the current policy doesn't use is ignored. */
+/**
+ * Sets an existing key's idle time or access frequency. As in Redis, whichever of the two the current eviction policy
+ * doesn't use is ignored.
+ */
 export function setUseFacts(
   reader: MarkReader,
   { db, key }: { readonly db: { setUse(key: ByteString, mark: number): void }; readonly key: ByteString },

@@ -225,7 +225,9 @@ export class HashValue implements Held {
     return this.#isTimed ? 'listpackex' : 'listpack';
   }
 
-  /** Interned field names are shared between small hashes, so they aren't counted. */
+  /**
+   * Estimates the heap size of the hash. Interned field names are shared between small hashes, so they aren't counted.
+   */
   heapBytes({ samples, names }: Measuring): number {
     const { size } = this;
     const times = this.#times === undefined ? 0 : 300 + 50 * this.#times.size;

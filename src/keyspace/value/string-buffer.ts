@@ -1,8 +1,11 @@
 /**
  * StringBuffer: a string value that was modified in place (APPEND, SETRANGE, SETBIT). As in Redis, its encoding is then
  * `raw`. A short value is stored as a JS string, which V8 can append to without copying, and a long one in a Buffer
- * with spare capacity. When single bytes are set, the switch happens at 64 bytes. Below that, a string uses half the
- * memory of a Buffer and is faster to access and create, although setting a byte takes 0.2 µs longer.
+ * with spare capacity.
+ *
+ * The value moves to a Buffer above TEXT_LIMIT, or above 64 bytes if single bytes are set (as by SETBIT). Up to 64
+ * bytes, a string uses half the memory of a Buffer and is faster to access and create, although setting a byte takes
+ * 0.2 µs longer.
  */
 import { type ByteString, bytes, EMPTY, MAX_STRING_BYTES, toBuffer } from '../../base/bytes.ts';
 import { isRangeError } from '../../base/error.ts';

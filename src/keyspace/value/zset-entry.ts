@@ -16,7 +16,7 @@ export type EntryVisitor = (score: number, member: ByteString) => void;
 /** One end of a lexicographical range: a member, `-` (before all members) or `+` (after all members). */
 export interface LexBound {
   readonly kind: 'member' | '-' | '+';
-  /** Empty for `-` and `+`. */
+  /** The member at this bound. Empty if `kind` is `-` or `+`. */
   readonly member: ByteString;
   /** Whether the member itself is in the range. */
   readonly inclusive: boolean;

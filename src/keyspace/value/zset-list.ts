@@ -115,8 +115,9 @@ export class ZSetList implements Entries {
   }
 
   /**
-   * Scans linearly, so that the result matches Redis even if the scores aren't all equal: the first member that
-   * satisfies one bound must be within the range, but skipped members needn't be.
+   * Returns the ranks of a lexicographical range. It scans linearly like Redis, so that the result is the same even if
+   * the scores aren't all equal. The range is empty unless the first member that satisfies the starting bound also
+   * satisfies the other bound. Members skipped by `offset` aren't checked.
    */
   lexRanks({ min, max }: LexRange, { reverse, offset }: Walk): RankRange {
     const members = this.#members;

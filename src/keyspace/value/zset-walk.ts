@@ -13,7 +13,7 @@ const AT_ONCE = 64;
 export class ZSetWalk implements GradualWalk {
   readonly #tree: RankedTree;
   readonly #visit: EntryVisitor;
-  /** The last entry that was visited in order. All lower entries are still pending. */
+  /** The score and member of the last entry that was visited in order. All lower entries are still to be visited. */
   #score = Number.POSITIVE_INFINITY;
   #member: ByteString | undefined;
   /** Pending members to skip, because they were added after the walk began or were already visited out of order. */

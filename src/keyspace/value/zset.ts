@@ -121,7 +121,8 @@ export class ZSetValue implements Held {
 
   /**
    * Converts a lexicographical range to ranks, skipping the first `offset` entries. A negative offset gives an empty
-   * range. As in Redis, the first and last members are checked first, which matters if the scores aren't all equal.
+   * range. As in Redis, the range is also empty if the first member is above it or the last member is below it, which
+   * only makes a difference if the scores aren't all equal.
    */
   lexRanks(range: LexRange, walk: Walk): RankRange {
     const { entries } = this;

@@ -14,7 +14,8 @@ export function slotsFor(cellCount: number): number {
 }
 
 /**
- * Returns a key's slot, or -1 if it isn't in these cells. Stale entries, whose slot now holds another key, are skipped.
+ * Returns a key's slot, or -1 if the key isn't in this table. During an incremental rehash, the old table may contain
+ * stale entries whose slot now holds another key, and these are skipped.
  */
 export function probe<K>(cells: Int32Array, keys: readonly K[], key: K, hash: number): number {
   const mask = cells.length - 1;
@@ -51,8 +52,8 @@ export function rename(cells: Int32Array, slot: number, hash: number, newSlot: n
 }
 
 /**
- * Removes an existing entry by backward-shift deletion: later entries move back toward their homes, so no tombstone is
- * needed. `hashes` contains the hash of each slot.
+ * Removes an existing entry by backward-shift deletion: later entries move back toward the cells that they hash to, so
+ * no tombstone is needed. `hashes` contains the hash of each slot.
  */
 export function displace(cells: Int32Array, slot: number, hashes: Int32Array): void {
   const mask = cells.length - 1;

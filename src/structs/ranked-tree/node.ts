@@ -20,9 +20,9 @@ export function noScores(): number[] {
 
 /** A leaf or an inner node. The node doesn't record which; the tree infers that from its height. */
 export class RankedNode {
-  /** In a leaf, the entries' scores. In an inner node, the score of each child's bound. */
+  /** In a leaf, the entries' scores. In an inner node, the score part of each child's separator key. */
   scores: number[] = noScores();
-  /** In a leaf, the entries' members. In an inner node, the member of each child's bound. */
+  /** In a leaf, the entries' members. In an inner node, the member part of each child's separator key. */
   members: ByteString[] = [];
   /** The number of entries under each child. */
   counts: number[] = [];
@@ -56,8 +56,8 @@ export function lowerBound(node: RankedNode, score: number, member: ByteString):
 }
 
 /**
- * Returns the child that (score, member) belongs in: the last child whose lower bound is not greater, or else the first
- * child.
+ * Returns the index of the child that (score, member) belongs in: the last child whose separator key is less than or
+ * equal to it, or else the first child.
  */
 export function childFor(node: RankedNode, score: number, member: ByteString): number {
   const { scores, members } = node;
@@ -84,7 +84,7 @@ export function insertInto<T>(array: T[], at: number, value: T): void {
   array[at] = value;
 }
 
-/** Removes from an array with a loop. The first element is removed with `shift`, which is twice as fast there. */
+/** Removes an array element with a loop. At index 0 it uses `shift` instead, which is twice as fast as the loop. */
 export function removeFrom<T>(array: T[], at: number): void {
   if (at === 0) {
     array.shift();
@@ -96,8 +96,8 @@ export function removeFrom<T>(array: T[], at: number): void {
 }
 
 /**
- * A copy of `insertInto` for scores. If V8 shared the code between arrays of doubles and of pointers, it would allocate
- * for each score.
+ * A copy of `insertInto` for scores. If one function handled both arrays of doubles and arrays of objects, V8 would
+ * allocate a heap number for each score.
  */
 export function insertScore(scores: number[], at: number, score: number): void {
   const last = scores.length - 1;
@@ -144,7 +144,9 @@ export function unlink(leaf: RankedNode): void {
   if (leaf.next !== undefined) leaf.next.previous = leaf.previous;
 }
 
-/** Removes children [from, to) of an inner node, whose leaves are unlinked already. */
+/**
+ * Removes children [from, to) of an inner node. The caller must already have unlinked their leaves from the leaf list.
+ */
 export function dropChildren(node: RankedNode, from: number, to: number): void {
   const count = to - from;
   if (count <= 0) return;
@@ -176,8 +178,9 @@ function sizeAt(node: RankedNode, at: number): number {
 }
 
 /**
- * Merges child `at + 1` into child `at`. An inner node's first bound is unused and may be stale. The merge starts using
- * it, so it is first replaced with the bound from the parent.
+ * Merges child `at + 1` into child `at`. The first separator key of an inner node is normally unused and may be stale.
+ * The right node's first key becomes significant after the merge, so it is first replaced with the parent's key for
+ * that node.
  */
 function join(node: RankedNode, at: number, height: number): void {
   const left = node.children[at] as RankedNode;

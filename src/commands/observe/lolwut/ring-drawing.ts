@@ -14,7 +14,10 @@ export interface RingOptions {
 const MOST_CHARACTERS = 2 ** 20;
 /** The margin on each side, in dots. */
 const MARGIN = 2;
-/** The maximum drift and gap for a ring in the last row, as fractions of its size and of a full circle. */
+/**
+ * For a ring in the last row: the maximum offset from its grid position (as a fraction of its size), and the maximum
+ * gap in its outline (as a fraction of the circle).
+ */
 const DRIFT = 0.6;
 const OPENING = 0.7;
 

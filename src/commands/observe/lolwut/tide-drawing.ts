@@ -1,4 +1,4 @@
-/** The moon over the sea, in the four greys that every terminal has. */
+/** Draws the moon over the sea for LOLWUT, in the four greys that every terminal supports. */
 
 export interface TideOptions {
   readonly columns: number;
@@ -13,7 +13,7 @@ const [BLACK, DARK, LIGHT, WHITE] = [0, 1, 2, 3] as const;
 type Grey = 0 | 1 | 2 | 3;
 
 const STARS = 0.015;
-/** The part of the picture above the sea. */
+/** The fraction of the picture's height that is sky. */
 const SKY = 0.6;
 
 export function drawTide({ columns, rows, random }: TideOptions): string {

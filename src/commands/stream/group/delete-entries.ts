@@ -128,7 +128,10 @@ class Deletion {
     return true;
   }
 
-  /** Applies the policy to the groups' references, and returns whether the entry may be deleted. */
+  /**
+   * Applies KEEPREF, DELREF or ACKED to the consumer groups' references to an entry, and returns whether the entry may
+   * be deleted.
+   */
   release(id: StreamId, policy: Policy): boolean {
     for (const group of policy === 'KEEPREF' ? [] : this.#stream.groups)
       if (policy === 'DELREF') this.acknowledge(group, id);

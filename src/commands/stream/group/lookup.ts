@@ -37,8 +37,8 @@ export function seeConsumer(ctx: Context, { key, group }: Found, name: ByteStrin
 }
 
 /**
- * Newer servers create the consumer at the start of a claim, even if there is nothing to claim. Returns undefined for
- * older ones.
+ * Returns the claiming consumer, creating it if necessary. Only newer servers do this up front, even if there is
+ * nothing to claim. For older ones this returns undefined, and the consumer is created when it first claims an entry.
  */
 export function firstConsumer(ctx: Context, found: Found, name: ByteString): Consumer | undefined {
   return ctx.compat.createsConsumersFirst ? seeConsumer(ctx, found, name) : undefined;

@@ -23,8 +23,8 @@ const DEFAULT_COUNT = 100;
 /** The scan examines at most COUNT times this many entries. */
 const ATTEMPTS_FACTOR = 10;
 /**
- * Redis multiplies COUNT by the larger of the factor above and the size of an ID (16 bytes), and the product must not
- * overflow.
+ * The largest valid COUNT. Redis multiplies it by 16 (the size of an ID in bytes, which exceeds ATTEMPTS_FACTOR), and
+ * the product must fit in a signed 64-bit integer.
  */
 const GREATEST_COUNT = (2n ** 63n - 1n) / 16n;
 

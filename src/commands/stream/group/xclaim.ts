@@ -21,7 +21,7 @@ const INVALID_TIME = new ErrorReply('ERR Invalid TIME option argument for XCLAIM
 const INVALID_COUNT = new ErrorReply('ERR Invalid RETRYCOUNT option argument for XCLAIM');
 
 interface Options {
-  /** Undefined means the current time. */
+  /** The delivery time given with IDLE or TIME. Undefined means the current time. */
   deliveredAtMs: number | undefined;
   deliveryCount: Uint64 | undefined;
   force: boolean;
@@ -35,7 +35,7 @@ interface Claim extends Found {
   readonly name: ByteString;
   readonly deliveredAtMs: number;
   readonly options: Options;
-  /** Undefined if the consumer is only to be created once an entry is claimed. */
+  /** The claiming consumer, or undefined if it should only be looked up or created once an entry is claimed. */
   readonly consumer?: Consumer | undefined;
 }
 

@@ -21,7 +21,7 @@ const KEY_NEEDED = new ErrorReply(
 const BUSY_GROUP = new ErrorReply('BUSYGROUP Consumer Group name already exists');
 const INVALID_READ = new ErrorReply('ERR value for ENTRIESREAD must be positive or -1');
 
-/** The argument count of a request that uses every option once. */
+/** The maximum argument counts of XGROUP CREATE and XGROUP SETID, reached when every option is given once. */
 const CREATE_LIMIT = 8;
 const SETID_LIMIT = 7;
 

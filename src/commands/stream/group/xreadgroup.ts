@@ -21,10 +21,10 @@ const BEFORE_LAST_IS_MEANINGLESS = new ErrorReply(LAST_IS_MEANINGLESS.text.repla
 const STREAM_GONE = new ErrorReply('UNBLOCKED the stream key no longer exists');
 const GROUP_GONE = new ErrorReply('NOGROUP the consumer group this client was blocked on no longer exists');
 
-/** One stream of a request: its group, and the id after which the consumer's pending entries are read. */
+/** One of the streams named in an XREADGROUP request, with its consumer group and the ID to read after. */
 interface Source extends Found {
   readonly request: ReadRequest;
-  /** The special ID `>`, which asks for new entries, is stored as the maximum ID. */
+  /** The ID to read after. The special ID `>`, which asks for new entries, is stored as MAX_STREAM_ID. */
   readonly after: StreamId;
 }
 

@@ -39,8 +39,8 @@ export class ConsumerGroup {
   }
 
   /**
-   * Records a first delivery of an entry to a consumer. If it was already pending (after XGROUP SETID), it is
-   * reassigned and reset.
+   * Records the first delivery of an entry to a consumer. If the entry is already pending (possible after XGROUP
+   * SETID), it moves to this consumer, and its delivery time and count are reset.
    */
   deliver(id: StreamId, consumer: Consumer, nowMs: number): Nack {
     consumer.activeAtMs = nowMs;

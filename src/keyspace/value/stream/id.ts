@@ -1,11 +1,12 @@
 /**
- * Parses and formats stream IDs (`ms-seq` in decimal). Parsing is as lenient as Redis's strtoull: it accepts leading
- * zeros, whitespace and a plus sign. A minus sign followed by zeros, or by a number too large for int64, wraps around.
+ * Parses and formats stream IDs (`ms-seq` in decimal). Parsing is as lenient as Redis's, which uses C's strtoull: it
+ * accepts leading zeros, whitespace and a plus sign. Negative numbers are rejected, unless they have a leading zero or
+ * are too large for an int64, in which case they wrap around.
  */
 import { type ByteString, bytes } from '../../../base/bytes.ts';
 import { canonicalUint64, type StreamId, type Uint64 } from '../../../structs/stream-id.ts';
 
-/** The longest ID that fits in the buffer that Redis parses it in. */
+/** The maximum length of a stream ID argument, set by the size of the buffer that Redis parses it in. */
 const LONGEST_ID = 127;
 /** A number of up to this many digits is always a safe integer. */
 const SAFE_DIGITS = 15;

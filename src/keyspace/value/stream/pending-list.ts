@@ -148,7 +148,10 @@ export class Consumer {
   readonly name: ByteString;
   /** The Unix time in ms at which a command last used this consumer. */
   seenAtMs: number;
-  /** The Unix time in ms at which it last received an entry that became pending. */
+  /**
+   * The Unix time in ms at which this consumer last read or claimed an entry, not counting NOACK reads. Undefined if it
+   * never has.
+   */
   activeAtMs: number | undefined = undefined;
   readonly pending = new PendingList();
 

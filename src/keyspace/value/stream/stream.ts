@@ -48,7 +48,7 @@ export class Stream implements Held {
   maxDeletedId: StreamId = MIN_STREAM_ID;
   /** How many entries were ever added. */
   entriesAdded: Uint64 = 0;
-  /** Undefined until the first group is created. */
+  /** The consumer groups. Undefined until the first one is created. */
   #groups: NameList<ConsumerGroup> | undefined;
 
   constructor(log: StreamLog) {
@@ -135,8 +135,8 @@ export class Stream implements Held {
   }
 
   /**
-   * Like `positionOf`, but newer versions return unknown for any ID below a deleted entry, even if that was the first
-   * entry.
+   * Like `positionOf`, but follows the imitated version. Newer versions return undefined (unknown) for any ID lower
+   * than the highest deleted ID, even if the deleted entry was at the start of the stream.
    */
   #positionBy({ countsReadFromLast }: LagRule, id: StreamId): Uint64 | undefined {
     const isBeforeGap = this.size > 0 && !isZero(id) && compareStreamIds(id, this.maxDeletedId) < 0;
