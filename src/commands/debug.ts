@@ -30,7 +30,7 @@ interface Subcommand {
 const HELP = [
   'DEBUG <subcommand> [<arg> [value] [opt] ...]. Subcommands are:',
   'CONFIG-REWRITE-FORCE-ALL',
-  '    Do as CONFIG REWRITE.',
+  '    Same as CONFIG REWRITE.',
   'DIGEST',
   '    Show a digest of the whole dataset.',
   'DIGEST-VALUE <key> [<key> ...]',

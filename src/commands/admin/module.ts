@@ -53,15 +53,15 @@ export const moduleCommand = container({
   syntax: '',
   subcommands: [
     list,
-    refused({ name: 'load', summary: 'Is refused.', arity: -3, syntax: 'path [arg ...]' }),
+    refused({ name: 'load', summary: 'Not supported.', arity: -3, syntax: 'path [arg ...]' }),
     refused({
       name: 'loadex',
-      summary: 'Is refused.',
+      summary: 'Not supported.',
       since: '7.0.0',
       arity: -3,
       syntax: 'path [CONFIG configs(name value) ...CONFIG] [ARGS args(arg) ...]',
     }),
-    refused({ name: 'unload', summary: 'Is refused.', arity: 3, syntax: 'name' }),
+    refused({ name: 'unload', summary: 'Not supported.', arity: 3, syntax: 'name' }),
     help,
   ],
 });

@@ -14,6 +14,7 @@ const UNITS: Readonly<Record<string, number>> = {
 /** Returns the size in bytes, or undefined if it is invalid. As in Redis, a value without digits is zero. */
 export function parseMemory(text: string): number | undefined {
   const match = /^(\d{0,15})([a-z]*)$/i.exec(text);
-  const unit = UNITS[(match?.[2] ?? '').toLowerCase()];
+  const suffix = (match?.[2] ?? '').toLowerCase();
+  const unit = Object.hasOwn(UNITS, suffix) ? UNITS[suffix] : undefined;
   return match === null || unit === undefined ? undefined : Number(match[1]) * unit;
 }

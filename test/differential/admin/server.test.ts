@@ -92,6 +92,7 @@ differential('server', [
     'CONFIG SET hash-max-ziplist-entries 512',
     'CONFIG SET stream-node-max-bytes 100kb',
     'CONFIG GET stream-node-max-bytes',
+    'CONFIG SET maxmemory 1constructor',
     'CONFIG SET stream-node-max-bytes 1k maxmemory-policy allkeys-lru',
     'CONFIG GET stream-node-max-bytes',
     'CONFIG SET stream-node-max-bytes 4096 maxmemory 0 maxmemory-policy noeviction',
