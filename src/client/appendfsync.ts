@@ -1,6 +1,6 @@
 /**
  * Detects whether a server syncs every write to disk before it replies, in which case a restart from its AOF loses
- * nothing. The result only applies to one run of the server, because the next run may have different settings.
+ * nothing. The result is only valid until the server restarts, because it may come back with different settings.
  */
 import type { Instance } from './instance.ts';
 
@@ -20,7 +20,8 @@ export function factsOf(send: Send): Required<Pick<Instance, 'syncedRun' | 'info
 }
 
 /**
- * Returns the server's run ID if it syncs every write. Returns undefined if it doesn't, or if this user may not check.
+ * Returns the server's run ID if it syncs every write. Returns undefined if it doesn't, or if its settings can't be
+ * read, for example because an ACL forbids CONFIG GET.
  */
 export async function syncedRunOf(send: Send): Promise<string | undefined> {
   try {

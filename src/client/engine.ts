@@ -1,8 +1,9 @@
 /**
- * Adapts an embedded engine to `Instance`. Scripts run synchronously, without a promise or a socket. The engine may
- * come from another copy of this package, so its objects are never checked with `instanceof`. For the same reason its
- * core is typed as `object`: the ESM and CommonJS typings each declare their own `Core`, and an application may use
- * both.
+ * Adapts an embedded engine to `Instance`. Scripts run synchronously, without a promise or a socket.
+ *
+ * The engine may come from another copy of this package, so its objects are never checked with `instanceof`. For the
+ * same reason, its `core` is typed as `object`: the ESM and CommonJS typings each declare their own `Core`, and an
+ * application may use both.
  */
 import { type ByteString, fromText, toText } from '../base/bytes.ts';
 import type { Push, Reply } from '../base/reply.ts';

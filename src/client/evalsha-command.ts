@@ -1,7 +1,7 @@
 /**
- * Builds EVALSHA command objects for ioredis and iovalkey directly. The client would flatten the arguments and encode
- * the request once per instance, which takes longer than everything else it does for a command. Here the arguments are
- * already flat, and instances that get the same arguments share one encoded string.
+ * Builds EVALSHA command objects for ioredis and iovalkey directly, for speed. The client's own `evalsha()` flattens
+ * the arguments and encodes the request again for each server, which takes longer than everything else it does for a
+ * command. Here the arguments are already flat, and a request that goes to several servers is encoded once.
  */
 
 /** The command class of ioredis 5 and 6 and of iovalkey, which users may instantiate and extend. */
@@ -69,12 +69,12 @@ export function evalshaMaker(Command: CommandClass, keyPrefix?: string): MakeEva
 }
 
 /**
- * Creates one subclass for all clients. With a subclass per client, V8 couldn't optimise the code that handles
- * commands.
+ * Creates an EVALSHA factory whose commands reuse the encoding of an identical recent request. All clients share one
+ * command subclass, because with a subclass per client V8 couldn't optimise the code that handles commands.
  */
 function sharingText(Command: CommandClass): MakeEvalsha {
   class Evalsha extends Command {
-    /** Declared without an initialiser, because V8 would initialise a class field in a separate call. */
+    /** The encoded request. It uses `declare`, because V8 would initialise a real class field in a separate call. */
     declare readonly text: string;
 
     constructor({ words, text }: Encoded) {
@@ -107,7 +107,8 @@ function sharingText(Command: CommandClass): MakeEvalsha {
 function encode(sha1: string, keys: readonly string[], args: readonly string[]): Encoded {
   const words = [sha1, String(keys.length), ...keys, ...args];
   let text = textOf(words, false);
-  // Nearly all requests are ASCII, where each character is one byte, so try that first and check the total length once.
+  // RESP lengths are in bytes. Nearly all requests are ASCII, so use the string lengths first, and only encode again
+  // with byte lengths if the result contains other characters.
   if (Buffer.byteLength(text) > text.length) text = textOf(words, true);
   return { sha1, keys, args, words, text };
 }

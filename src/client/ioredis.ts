@@ -84,8 +84,8 @@ function diskOf(client: IoredisClient, evaluate: Instance['evaluate']) {
 
 /**
  * Returns a function that sends EVALSHA, and falls back to EVAL on NOSCRIPT. Each call falls back independently, even
- * in a pipeline. It uses our own command objects, unless the client doesn't support them or its options require the
- * client's own.
+ * in a pipeline. It uses the faster command objects from evalsha-command.ts, unless the client doesn't support them or
+ * has `enableAutoPipelining` or `showFriendlyErrorStack` set.
  */
 function evaluator(client: EvalClient): Instance['evaluate'] {
   const { options } = client as { options?: IoredisOptions };
@@ -134,7 +134,7 @@ function asNodeMap(client: IoredisClient): NodeMap {
   return client as unknown as NodeMap;
 }
 
-/** The default name of a Sentinel master, which many groups use. */
+/** The default name of a Sentinel master. Unrelated Sentinel groups often share it. */
 const DEFAULT_MASTER = 'mymaster';
 
 /**

@@ -96,7 +96,7 @@ function plainInstance(client: PlainClient, name: string): Instance {
   };
 }
 
-/** Each call has a connection of the pool to itself until its writes are on disk. */
+/** Adapts a connection pool. `evaluateOnDisk` reserves one pooled connection until the script's writes are on disk. */
 function poolInstance(pool: Pool, name: string): Instance {
   const onDisk = new WeakMap<PlainClient, EvaluateOnDisk>();
   return {

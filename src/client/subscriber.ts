@@ -65,7 +65,7 @@ export class Subscriber {
 
   /**
    * Listens to a channel. Resolves when the server has confirmed the subscription.
-   * @param onLost called once when messages may have been missed; the subscription has ended then
+   * @param onLost called once if messages may have been missed, after which the subscription is closed
    */
   async listen(
     channel: string,
@@ -156,7 +156,7 @@ function leave(connection: Connection, name: string, channel: Channel): void {
   }
   const left = channel.confirmed
     .then(async () => (await opened).unsubscribe(name))
-    // The subscription was never confirmed, or the connection is lost and the subscription with it.
+    // Ignore errors: either the subscription was never confirmed, or it has already been lost with the connection.
     .catch(() => {})
     .finally(() => {
       if (leaving.get(name) === left) leaving.delete(name);
@@ -164,7 +164,7 @@ function leave(connection: Connection, name: string, channel: Channel): void {
   leaving.set(name, left);
 }
 
-/** Removes a channel; false if it was removed already, or replaced by a new subscription. */
+/** Removes a channel. Returns false if it was already removed, or has been replaced by a new subscription. */
 function forget({ channels }: Connection, name: string, channel: Channel): boolean {
   return channels.get(name) === channel && channels.delete(name);
 }
@@ -198,8 +198,8 @@ export function namesAt(
 }
 
 /**
- * Uses sharded pub/sub, or plain pub/sub if the server does not have it (Redis before 7.0). Releases are published
- * for both (release-v2.lua).
+ * Uses sharded pub/sub, and falls back to plain pub/sub if the server doesn't support it (Redis before 7.0).
+ * release-v2.lua announces releases with both kinds.
  */
 export function shardedOr(plain: SubscribedConnection, sharded: SubscribedConnection): SubscribedConnection {
   let chosen = sharded;

@@ -20,7 +20,10 @@ interface Requester {
   }): Promise<{ readonly result?: unknown; readonly error?: string }>;
 }
 
-/** The SDK appends the request to a server's error. That includes the whole script, and the lock's secret value. */
+/**
+ * Matches the copy of the request that the SDK appends to a server error. It is stripped, because it contains the whole
+ * script and the lock's secret value.
+ */
 const ECHOED_REQUEST = /, command was: \[.*$/s;
 
 /** Whether this is a client or a pipeline of the SDK. */
@@ -30,7 +33,9 @@ export function isUpstash(client: unknown): client is UpstashClient {
   );
 }
 
-/** The instance has no `subscribe`, so it keeps no connection open, and waiting callers poll. */
+/**
+ * Adapts an Upstash client. The adapter has no `subscribe`, so it keeps no connection open, and waiting callers poll.
+ */
 export function upstashInstance(client: UpstashClient, name: string): Instance {
   const { baseUrl = '' } = requesterOf(client);
   return {

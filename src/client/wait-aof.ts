@@ -15,12 +15,9 @@ export interface AofConnection {
 
 /** The capabilities that `waitingForDisk` needs from a client. */
 export interface AofWaiter {
-  /**
-   * Reserves one connection. With several connections, only the one that wrote can tell whether the writes are on
-   * disk.
-   */
+  /** Reserves one connection while `use` runs. WAITAOF must be sent on the connection that made the writes. */
   readonly lend: <T>(use: (connection: AofConnection) => Promise<T>) => Promise<T>;
-  /** Registers a callback for every loss of a connection. */
+  /** Registers a callback that runs whenever a connection is lost. */
   readonly onLost: (callback: () => void) => void;
 }
 
@@ -46,8 +43,8 @@ export function waitingForDisk({ lend, onLost }: AofWaiter): NonNullable<Instanc
     return lend(async (connection) => {
       const before = losses;
       const evaluated = connection.evaluate(script, keys, args, signal);
-      // The check runs concurrently with the script, so it adds no latency. It is repeated until it passes, because an
-      // operator may fix the setting.
+      // Check that the server's WAITAOF is reliable. This runs concurrently with the script, so it adds no latency. It
+      // is repeated on every call until it passes, because an operator may fix `appendfsync`.
       const objection = trustedAfter === before ? undefined : objectionTo(connection);
       const answer = await evaluated;
       const acknowledged = await waitAof(connection, timeoutMs);

@@ -19,15 +19,17 @@ import { sleep, wakerOf } from './wait/sleep.ts';
 import { Waiter, type WaiterServices } from './wait/waiter.ts';
 
 /**
- * How many times a round is retried immediately because instances have recovered. Starting a new quorum takes one
- * retry.
+ * How many times a round is retried immediately after instances have rejoined the quorum. The very first lock on new
+ * servers needs one such retry, because it initialises them.
  */
 const MAX_RECOVERIES = 3;
 /** How many times a non-waiting call retries after a split vote, in which no contender may have reached a quorum. */
 const MAX_SPLITS = 3;
-/** The most random jitter added to a lock's remaining TTL, so that waiting clients don't all retry at once. */
+/**
+ * The maximum random delay added when waiting for a lock to expire, so that waiting clients don't all retry at once.
+ */
 const JITTER_MS = 10;
-/** The longest grace period that the default `waitMs` is extended for. */
+/** The default `waitMs` is only extended to outlast a grace period that has at most this much time left. */
 const MAX_GRACE_MS = 30_000;
 
 /** The services that all acquisitions of one quorum share. */
@@ -44,7 +46,10 @@ export interface AcquisitionTerms {
   readonly resources: readonly string[];
   readonly terms: Terms;
   readonly lockKind: LockKind;
-  /** Set if the fast path has already taken the caller's turn and lost the first round. */
+  /**
+   * Set if the fast path in QuorumLocks has already taken the caller's place in the LocalQueue, and lost the first
+   * round.
+   */
   readonly begun: { readonly turn: Turn; readonly lost: RoundRunner } | undefined;
 }
 
@@ -58,7 +63,7 @@ export interface Acquired {
   readonly wasFree: boolean;
 }
 
-/** A no-op turn for calls that don't wait, and so needn't queue behind other callers. */
+/** A placeholder Turn for calls with `waitMs: 0`, which skip the LocalQueue of callers in this process. */
 const NO_TURN: Turn = { yieldsToOthers: () => false, leave: () => {} };
 
 export class Acquisition {
@@ -89,7 +94,8 @@ export class Acquisition {
   }
 
   /**
-   * Acquires the lock. On failure the caller's turn ends immediately; on success it ends when the lock does.
+   * Acquires the lock. If that fails, the next caller in this process's LocalQueue may proceed immediately. If it
+   * succeeds, that caller usually has to wait until the lock is released (see `LockKind.keepsTurn`).
    * @throws LockUnavailable if `waitMs` runs out, or the signal's reason if it aborts
    */
   async run(): Promise<Acquired> {
@@ -131,12 +137,16 @@ export class Acquisition {
     return turn;
   }
 
-  /** @param lost a round that was lost before this acquisition began */
+  /**
+   * Retries until a round is won or the wait times out.
+   * @param lost a round that the fast path has already lost, which counts as the first attempt
+   */
   async #askUntilWon(lost: RoundRunner | undefined): Promise<RoundRunner> {
     const { releaseFeed } = this.#services;
     if (lost === undefined && this.#terms.waitMs > 0 && releaseFeed.isActive) {
       this.#waiter.resume();
-      // Readers don't compete with each other, and fair locks have their own queue, so neither needs to yield.
+      // If this process has just released the lock, give waiters in other processes a head start. Readers don't compete
+      // with each other, and fair locks have their own queue, so neither needs to.
       const { isFair, isShared } = this.#terms;
       const yieldMs = isFair || isShared ? 0 : releaseFeed.yieldMs(this.#given.lockKind.channels);
       if (yieldMs > 0) await this.#sleep(Math.min(yieldMs, this.#leftMs()), false);
@@ -223,7 +233,8 @@ export class Acquisition {
 
   /** Whether the caller is first in a fair lock's queue. */
   async #isFirstInLine(): Promise<boolean> {
-    // Rearm first, so that a release published while the position is being read still wakes the caller.
+    // Reset the wake-up flag first, so that a release published while the queue position is being read still wakes the
+    // caller.
     this.#waiter.rearm();
     const isFirst = (await this.#given.lockKind.mayAsk?.()) !== false;
     this.#cancellation.throwIfCancelled();
@@ -252,8 +263,8 @@ export class Acquisition {
   }
 
   /**
-   * After a split vote, the backoff grows with the number of splits only. Attempts that failed because the lock was
-   * held say nothing about how many contenders there are.
+   * Returns the delay before the next round. After a split vote, it grows with the number of splits rather than of all
+   * attempts, because attempts that found the lock held say nothing about how many contenders there are.
    */
   #backoffMs(): number {
     const { world } = this.#services.context.settings;

@@ -46,7 +46,10 @@ export function isPlainMutex({ terms, keys }: LockRequest): boolean {
   return !terms.isShared && terms.permits === 0 && !terms.isFair && keys.length === 1 && terms.waitMs > 0;
 }
 
-/** @param nextName returns a unique name for a waiter in a fair lock's queue */
+/**
+ * Creates the LockKind for a request.
+ * @param nextName returns a unique name for a waiter in a fair lock's queue
+ */
 export function kindOf(context: QuorumContext, request: LockRequest, nextName: () => string): LockKind {
   const { keys, terms, resources } = request;
   const { ttlMs, permits, isShared, waitMs } = terms;

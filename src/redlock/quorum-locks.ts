@@ -49,7 +49,8 @@ export class QuorumLocks {
       this.#held.delete(held);
       // Check for instances that need recovery again, because those outside the quorum have replied by now.
       this.#recover(held.won);
-      // If the turn must yield, it ends later in `onNotified`, so that waiters in other processes go first.
+      // Let the next caller in this process proceed. If it has to yield to waiters in other processes, `onNotified`
+      // does this later instead.
       if (reason !== 'released' || !turn.yieldsToOthers()) turn.leave();
     },
     onNotified: ({ terms, claim }, listeners) => {
@@ -61,7 +62,7 @@ export class QuorumLocks {
   #closing: Promise<void> | undefined;
   #claims = 0;
 
-  /** @param without safety measures to turn off. Only this package's tests use it */
+  /** @param without safety measures to turn off, which only this package's tests do */
   constructor(
     instances: readonly Instance[],
     options: RedlockOptions = {},
@@ -227,7 +228,8 @@ export class QuorumLocks {
     const run = async () => this.#hold(request, await acquisition.run(), lockKind.channels);
     const { reporter } = this.context;
     if (!reporter.hasSpans) return run();
-    // A single attempt that finds the lock taken is no error.
+    // For `tryAcquire`, don't record contention as an error in the span. Keep the error, and rethrow it after the span
+    // has ended.
     let refusal: unknown;
     const traced = () =>
       run().catch((error: unknown) => {
@@ -300,7 +302,7 @@ export class QuorumLocks {
         finish();
       }
     };
-    // Registered before the callback starts, which may call `close`.
+    // Register the call before the callback starts, because the callback may call `close`.
     let finish = () => {};
     const finished = new Promise<void>((resolve) => (finish = resolve));
     this.#running.add(finished);

@@ -2,10 +2,16 @@
 import type { Verdict } from './round/error.ts';
 import type { Quorum } from './round/quorum.ts';
 
-/** The default grace period after a failover is shorter than this. */
+/**
+ * A grace period longer than this gets an extra explanation in the message. With default options, even the one after a
+ * failover is shorter.
+ */
 const LONG_GRACE_MS = 30_000;
 
-/** How long grace periods will keep a quorum from granting locks, ms; 0 if they don't. */
+/**
+ * Returns the milliseconds until enough grace periods have ended for a quorum to grant locks, or 0 if grace periods
+ * aren't what prevents that.
+ */
 export function graceLeftMs(verdicts: readonly Verdict[], quorum: Quorum): number {
   const endsMs = verdicts.flatMap((verdict) => {
     if (verdict.kind === 'quarantined') return [verdict.leftMs];

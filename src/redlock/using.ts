@@ -1,4 +1,4 @@
-/** Runs callbacks under a lock that is renewed for them, and knows which callbacks are running. */
+/** Runs a callback while its lock is renewed, and detects calls that come from inside such a callback. */
 import { isError } from '../base/error.ts';
 import type { Timer, World } from '../base/world.ts';
 import type { HeldLock } from './hold/held-lock.ts';
@@ -13,7 +13,7 @@ const EXTEND_AFTER_SHARE = 0.5;
 const SHORTEST_DELAY_MS = 5;
 /** When its lock is lost, a callback has this long to stop by itself, so that its own error can be reported. */
 const LOSS_GRACE_MS = 1_000;
-/** How many causes are followed to find the last one. */
+/** How many levels of `error.cause` are followed to find the end of the chain. */
 const MAX_CAUSES = 16;
 /** How many async frames `isAwaitedByCallback` looks at. */
 const MAX_FRAMES = 200;
@@ -31,7 +31,8 @@ export function keepAlive(held: HeldLock, world: World): () => void {
     try {
       await held.extend({ signal: stopping.signal });
     } catch (error) {
-      // The lock's own signal reports a loss. After any other error, there is another attempt in the remaining time.
+      // Stop if the lock is lost, which its own signal reports. After any other error, try again within the remaining
+      // time.
       if (error instanceof LockLost) return;
     }
     if (!stopping.signal.aborted) schedule();
@@ -76,7 +77,10 @@ export async function runWhileHeld<T>(lock: Lock, world: World, callback: LockCa
   }
 }
 
-/** Defined as a method, because minifiers preserve method names, and `isAwaitedByCallback` looks for this one. */
+/**
+ * Wraps the call of a user's callback in a frame with a known name, which `isAwaitedByCallback` looks for in the stack
+ * trace. It is a method, because minifiers preserve method names.
+ */
 const marked = {
   async tidelockCallback<T>(lock: Lock, callback: LockCallback<T>): Promise<T> {
     return await callback(lock);
@@ -101,7 +105,7 @@ export async function isAwaitedByCallback(): Promise<boolean> {
   return stack.includes(marked.tidelockCallback.name);
 }
 
-/** Reports both errors: the loss is added as the cause at the end of the callback's own chain of causes. */
+/** Appends the lock's loss to the end of an error's `cause` chain, so that the caller sees both errors. */
 function addCause(error: unknown, loss: unknown): void {
   let last = error;
   for (let depth = 0; depth < MAX_CAUSES && isError(last); depth++) {

@@ -78,8 +78,9 @@ export class StaleToken extends Error {
 }
 
 /**
+ * Checks that the argument has a valid fencing token.
  * @throws TypeError if there is no lock, as when `tryAcquire` returned undefined, or if its token isn't a non-negative
- * integer, which would make comparisons meaningless
+ * integer
  */
 export function assertFenced(fenced: Pick<Fenced, 'token'> | null | undefined): void {
   if (fenced === undefined || fenced === null)

@@ -1,6 +1,7 @@
 /**
- * A fence for data in one Redis server or cluster. Each write is a script that first checks the mark. The mark is
- * stored with the data, so neither can be lost without the other. The server doesn't have to belong to the quorum.
+ * A fence for data in one Redis server or cluster. Each write is a script that first checks the *mark*, the largest
+ * fencing token seen so far. The mark is stored with the data, so neither can be lost without the other. The server
+ * doesn't have to belong to the quorum.
  */
 
 import { createHash } from 'node:crypto';
@@ -21,8 +22,8 @@ export interface RedisFenceOptions {
    */
   readonly prefix?: string;
   /**
-   * How long to keep the token of an unused resource, in milliseconds. Choose longer than any holder could be paused.
-   * With 0, tokens are kept forever.
+   * How long to keep the token of an unused resource, in milliseconds. Choose a time longer than any holder could be
+   * paused. With 0, tokens are kept forever.
    * @defaultValue `0`
    */
   readonly idleMs?: number;
@@ -113,7 +114,10 @@ export class RedisFence {
     }
   }
 
-  /** @throws RangeError if a key is in a different hash slot than the marks */
+  /**
+   * Returns the script's keys: for each resource, the key that stores its largest token, followed by `keys`.
+   * @throws RangeError on a cluster, if they aren't all in the same hash slot
+   */
   #marksOf({ resources }: Fenced, keys: readonly string[]): readonly string[] {
     const all = [...resources.map((resource) => this.#markOf(resource)), ...keys];
     const [first = ''] = all;

@@ -1,7 +1,7 @@
 /**
- * A fence for SQL rows. Each protected row stores its mark in a column, and every statement has a condition on that
- * column. Because the mark and the data are in the same row, the database orders the statements of two holders at every
- * isolation level. Works with any driver that supports parameters.
+ * A fence for SQL rows. Each protected row has a column with the largest fencing token that it has seen, and every
+ * statement has a condition on that column. Because the token and the data are in the same row, the database orders the
+ * statements of two holders at every isolation level. Works with any driver that supports parameters.
  */
 import { assertFenced, type Fenced, StaleToken } from './fence.ts';
 
@@ -91,8 +91,8 @@ export class SqlFence {
 
   /**
    * Writes the lock's fencing token to the row, which shuts out all earlier holders. Call it before your first read,
-   * either in its own transaction or in the one that reads. Until it is committed, it only stops holders that wait for
-   * that transaction.
+   * either in its own transaction or in the one that reads. Until that transaction commits, it only stops holders whose
+   * statements block on the row.
    *
    * @throws {@link StaleToken} if the row has already seen a larger token, or doesn't exist.
    */

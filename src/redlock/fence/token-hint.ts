@@ -9,9 +9,9 @@
 import type { World } from '../../base/world.ts';
 
 /**
- * How far the first hint is set behind the clock. After losing all data, servers restart their tokens from their
- * clocks. Tokens only keep increasing if no client has pushed them past that time, even a client whose clock is off by
- * a time zone.
+ * How far behind this client's clock the first hint is set. After losing all data, servers restart their counters from
+ * their own clocks, so tokens only keep increasing if no hint has pushed them past the real time. A day's margin covers
+ * even a client whose clock is set to the wrong time zone.
  */
 const WRONG_CLOCK_MS = 86_400_000;
 /** How many resources have their own hint. All others use the highest counter seen for any resource. */

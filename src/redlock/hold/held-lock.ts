@@ -32,14 +32,14 @@ import { formatTicket } from './ticket.ts';
 /** The deadline is checked at least this often, because a timer does not notice when the wall clock jumps. */
 const CHECK_EVERY_MS = 1_000;
 /**
- * After this delay, the lock is copied to the instances that didn't take part in its round. Most short locks are
- * released before then.
+ * After this delay, a lock is copied to the instances that weren't needed to acquire it. Most short locks are released
+ * before then.
  */
 const JOIN_REMAINING_AFTER_MS = 10;
 
 /**
- * The most rounds for one extension. Retries help when an instance needed for the quorum has only just received the
- * lock.
+ * The maximum number of rounds for one extension. A retry helps when an instance that is needed for the quorum has only
+ * just been sent a copy of the lock.
  */
 const MAX_EXTENSION_TRIES = 3;
 
@@ -65,7 +65,7 @@ export interface HeldLockTerms {
   readonly resources: readonly string[];
   /** The channels on which waiters for this lock listen. */
   readonly channels: readonly string[];
-  /** The caller's turn in this process's LocalQueue. */
+  /** The caller's place at the head of this process's LocalQueue. Other local callers wait until it is given up. */
   readonly turn: Turn;
   readonly owner: HeldLockOwner;
   /** Whether this is a mutex on one resource that was won in the first round. */
@@ -91,7 +91,10 @@ export class HeldLock implements Timed {
   /** The round that acquired the lock. */
   readonly won: RoundRunner;
   readonly claim: Claim;
-  /** When `onDue` starts the deadline timer and background work. Most locks are released before then. */
+  /**
+   * When the shared timer calls `onDue`, which starts the deadline timer and background work. Most locks are released
+   * before then.
+   */
   readonly dueAtMs: number;
   readonly #context: QuorumContext;
   /** Whether the lock has been transferred to another process. */
@@ -197,7 +200,10 @@ export class HeldLock implements Timed {
     this.#signal.abort(new Ending(this.resources, { reason: 'released', verdicts: [], at, detail }).loss);
   }
 
-  /** Confirms the lock now, which reclaims it on any server that has lost it. */
+  /**
+   * Checks with the servers now that the lock is still held, and restores it on any server that has lost it in a
+   * restart.
+   */
   reassert(): void {
     if (this.#checkDeadline() || !this.#context.safeguards.reasserts) return;
     this.#reassertionOf().send();
@@ -238,8 +244,8 @@ export class HeldLock implements Timed {
       const runner = this.#extension({ ttlMs, minValidityMs, cancellation });
       await this.#runExtension(runner);
       const { round } = runner;
-      // Instances may have granted the extension by letting us reclaim the lock, which is only safe while the old lease
-      // is still valid.
+      // Only accept the extension if the old lease is still valid. A restarted instance may have granted it by
+      // recreating the lock, which is unsafe once the lock has expired.
       if (!this.#checkDeadline() && round.phase === 'won') {
         const leftMs = this.#take(runner);
         reportExtension(this.#context, this, { runner, outcome: 'extended' });
@@ -277,7 +283,8 @@ export class HeldLock implements Timed {
   }
 
   /**
-   * Reports that the release has been published. @param listeners the number of subscribers, or 0 if that is unknown
+   * Reports that the release has been published.
+   * @param listeners the number of subscribers that received it, or 0 if that is unknown
    */
   notified(listeners: number): void {
     this.terms.owner.onNotified(this, listeners);

@@ -58,7 +58,7 @@ export function reportExtension(
   }));
 }
 
-/** Reports nothing for a lock that was released. */
+/** Reports that a lock has expired or was lost. Does nothing for a lock that was released. */
 export function reportLoss(
   { reporter }: QuorumContext,
   lock: ReportedLock,

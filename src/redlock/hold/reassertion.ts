@@ -10,7 +10,10 @@ import type { Verdict } from '../round/error.ts';
 import { readExtension } from '../round/vote.ts';
 
 const MAX_INTERVAL_MS = 2_000;
-/** With a short grace period, a holder still gets this many chances within it. */
+/**
+ * The interval is shortened if necessary, so that a holder confirms its lock at least this many times within one grace
+ * period.
+ */
 const CHANCES_IN_GRACE = 4;
 /** An instance that has left this many requests unanswered is skipped, so that they don't pile up in its client. */
 const MAX_UNANSWERED = 8;

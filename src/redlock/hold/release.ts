@@ -23,7 +23,7 @@ export interface Release {
   readonly verdicts: readonly ReleaseVerdict[];
 }
 
-/** How long the notifier has to answer. */
+/** How long the instance that publishes the release has to reply, before the others are asked to publish it instead. */
 const NOTIFIER_TIMEOUT_MS = 10;
 
 /** The lock being released. */
@@ -41,7 +41,10 @@ export interface ReleaseTerms {
   readonly asked: readonly number[];
   /** The instance that publishes the release. It is one that is believed to hold the lock. */
   readonly notifier: number;
-  /** Tracks the releases in case a grant arrives late. Undefined if no instance can still grant the claim. */
+  /**
+   * Tracks the releases, so that they can be repeated if an instance grants the lock afterwards. Undefined if no
+   * request for the lock is still in flight.
+   */
   readonly pendingReleases: PendingReleases | undefined;
   /** Whether this is an exclusive lock on one resource that was free when requested and has only been held briefly. */
   readonly isUncontended: boolean;
@@ -84,7 +87,8 @@ class ClaimRelease implements Timed {
   }
 
   /**
-   * Sends to the notifier last, so that the clients that it wakes find the lock already free on the other instances.
+   * Sends the release. The instance that publishes it (the notifier) is last, so that the clients that it wakes find
+   * the lock already free on the other instances.
    */
   send(): void {
     const { lock, notifier, ttlMs, isUncontended } = this.#terms;
@@ -114,8 +118,8 @@ class ClaimRelease implements Timed {
   }
 
   /**
-   * Returns the final deadline. Slow replies are waited for, unless too many clients are known to be disconnected for a
-   * quorum to reply.
+   * Returns the final deadline for the release. It is extended for slow replies, unless so many instances are known to
+   * be disconnected that a quorum can't reply.
    */
   #patientEndMs(): number {
     const { batchers, settings } = this.#context;

@@ -2,9 +2,9 @@
  * Parses script replies. A reply has one line per request: either the granted token, or a keyword followed by numbers
  * (`held 500 1795706613003`).
  *
- * A flat string costs the server half as much as nested arrays, which it builds from 16 KiB blocks. If every request
- * gets the result that it proposed, the reply is just the number of requests, because clients allocate a buffer for
- * each string.
+ * A flat string costs the server half as much time as nested arrays, for which it allocates 16 KiB blocks. In the
+ * common case, where every request gets exactly the result that it expected (see `Request.usual`), the reply is just
+ * the number of requests. That saves the buffer that clients allocate for each string reply.
  */
 import { textOf } from '../../client/reply-word.ts';
 
@@ -18,7 +18,7 @@ const NUMBER = /^\d+$/;
 /**
  * Splits a reply into one answer per request. Returns undefined if the reply is malformed. Integers may arrive as
  * strings or bigints, depending on the client.
- * @param usual the result that each request proposed
+ * @param usual the expected answer to each request, which applies if the reply is just the number of requests
  */
 export function answersOf(reply: unknown, usual: readonly number[]): readonly Answer[] | undefined {
   const text = typeof reply === 'number' || typeof reply === 'bigint' ? String(reply) : textOf(reply);

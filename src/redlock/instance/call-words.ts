@@ -9,12 +9,18 @@ import type { ScriptName } from './script.ts';
 
 /** The keys and arguments that begin every call of a script, and how to treat its reply. */
 export interface CallHead {
-  /** The leading keys: none, the instance's record, or the record and its witness key. */
+  /**
+   * The keys that precede those of the requests: none, the instance's restart record, or that record and its witness
+   * key (see key.ts).
+   */
   readonly keys?: 'record' | 'witness';
   readonly args: readonly string[];
-  /** Whether a reply shows that the instance is usable for rounds again. */
+  /** Whether the script votes on a lock. A reply to such a script shows that a suspected instance is working again. */
   readonly isVote?: boolean;
-  /** The answer is only valid if it comes from the server process that the client has checked. */
+  /**
+   * Whether the reply is only valid if check.lua has run since the server last restarted or the client last
+   * reconnected.
+   */
   readonly needsCheck?: boolean;
   /** If set, the reply only counts once the writes are on disk, and this is the timeout for that. */
   readonly onDiskWithinMs?: number | undefined;
@@ -23,12 +29,15 @@ export interface CallHead {
 export type CallHeads = Readonly<Record<Exclude<ScriptName, 'check'>, CallHead>>;
 
 /**
- * Returns the heads for a restart sign. Instances with the same sign share their heads, and therefore their encoded
- * calls.
+ * Returns the CallHeads for one method of detecting restarts (a `Sign`). Instances that use the same method get the
+ * same objects, so a call to all of them is only encoded once.
  */
 export type HeadsBySign = (sign: Sign) => CallHeads;
 
-/** @param record the key of the instance's record, which is ignored if the script doesn't need it */
+/**
+ * Builds the keys and arguments of a call.
+ * @param record the key of the instance's restart record, which is ignored if the script doesn't need it
+ */
 export function wordsOf(request: Request, head: CallHead, record: string): CallWords {
   const { keys } = request;
   return {

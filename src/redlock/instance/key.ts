@@ -17,8 +17,8 @@ export interface ResourceKeys {
 }
 
 /**
- * A resource without a hash tag is itself used as the tag: `lock:{orders}`. A resource with a hash tag keeps it,
- * after an additional colon, so that no other resource has the same key: `lock::{user:1}:orders`.
+ * Returns the keys of a resource. If its name has no hash tag, the whole name becomes the tag: `lock:{orders}`. If it
+ * has one, it is kept, and an extra colon prevents collisions with other names: `lock::{user:1}:orders`.
  */
 export function keysOf(prefix: string, resource: string): ResourceKeys {
   const hasBraces = resource.includes('{') || resource.includes('}');
@@ -74,7 +74,10 @@ export class SlotRecords {
     for (let slot = 0; slot < SLOT_COUNT; slot++) yield this.#of(slot);
   }
 
-  /** Searches for the slot's tag. The loop ends, because the numbers below 110,000 cover every slot. */
+  /**
+   * Returns a slot's record key, after searching for a number that hashes to the slot. The search always ends, because
+   * the numbers below 110,000 cover every slot.
+   */
   #of(slot: number): string {
     while (this.#tags[slot] === 0) this.#tags[slotOf(String(this.#nextTag++))] ||= this.#nextTag;
     return recordKey(this.#prefix, String((this.#tags[slot] ?? 0) - 1));

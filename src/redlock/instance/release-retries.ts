@@ -5,7 +5,10 @@
 import type { Timer, World } from '../../base/world.ts';
 import type { Request } from './request.ts';
 
-/** The most releases to retry. Later ones are dropped, because the oldest belong to locks granted before the outage. */
+/**
+ * The maximum number of releases waiting for a retry. Newer ones are dropped, because the oldest matter most: their
+ * locks were granted before the outage.
+ */
 const MAX_RETRIES = 1_024;
 const FIRST_DELAY_MS = 50;
 const MAX_DELAY_MS = 1_000;

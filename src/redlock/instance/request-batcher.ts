@@ -17,11 +17,14 @@ import type { CallWords, Request } from './request.ts';
 import { isUnchecked, RestartCheck, type RestartPolicy } from './restart-check.ts';
 import type { Scripts } from './script.ts';
 
-/** The most requests in one script call. Each takes about 10 µs of the server's time. */
+/** The maximum number of requests in one script call. Each takes about 10 µs of the server's time. */
 const MAX_REQUESTS_IN_CALL = 128;
 /** How many requests may be unanswered, which allows for a burst; each takes about 3 KiB. */
 const MAX_UNANSWERED = 8_192;
-/** The lower limit for an instance that has gone silent. It keeps the client's queue below 1 MiB. */
+/**
+ * The limit on unanswered requests for an instance that hasn't replied for SILENT_AFTER_MS. It keeps the client's queue
+ * below 1 MiB.
+ */
 const MAX_UNANSWERED_WHEN_SILENT = 256;
 const SILENT_AFTER_MS = 250;
 /**
@@ -29,7 +32,10 @@ const SILENT_AFTER_MS = 250;
  * in the usual case.
  */
 const NOTED_FROM = 128;
-/** How often a call is repeated after its record was checked: the server may have restarted once more in between. */
+/**
+ * How many times a call is retried after a restart check. One retry isn't always enough, because the server may restart
+ * again in between.
+ */
 const MAX_CHECKS = 3;
 /** The settings of a server with `appendfsync always` are read again after this many calls, in case they have changed. */
 const REREAD_EVERY_CALLS = 4_096;
@@ -54,8 +60,8 @@ export interface BatcherOptions {
 }
 
 /**
- * How often a suspected instance is probed, by including it in a round's first requests in addition to a quorum of
- * others.
+ * How often an instance that timed out or couldn't vote is tried again. It is then asked at the start of a round, in
+ * addition to a quorum of healthy instances.
  */
 const PROBE_EVERY_MS = 250;
 
@@ -81,12 +87,15 @@ export class RequestBatcher {
   readonly #record: string;
   readonly #restartCheck: RestartCheck;
   readonly #releaseRetries: ReleaseRetries;
-  /** Set on a cluster, and behind a proxy that has refused keys in several slots. */
+  /**
+   * The restart record of each hash slot. Only set for a cluster, or for a proxy that has rejected keys in several
+   * slots.
+   */
   #slotRecords: SlotRecords | undefined;
   #heads: CallHeads;
   /**
-   * Whether a lone request can be sent immediately. That requires a single, already checked record, and no waiting for
-   * the disk.
+   * Whether a single request can skip batching and be sent immediately. This requires that the instance isn't sharded,
+   * has passed its restart check, and needn't wait for the disk.
    */
   #isDirect = false;
   #calls = 0;
@@ -243,7 +252,10 @@ export class RequestBatcher {
     this.#evaluate(batch, 0);
   }
 
-  /** @param checks how often the record has been checked for this call */
+  /**
+   * Sends a batch as one script call.
+   * @param checks how many times this call has already been retried after a restart check
+   */
   #evaluate(batch: readonly Queued[], checks: number): void {
     const { request } = batch[0] as Queued;
     const restartCheck = this.#restartCheck;
@@ -268,7 +280,10 @@ export class RequestBatcher {
     return request.alone;
   }
 
-  /** Delivers a reply, unless the call has to be repeated: for each slot separately, or after a check of the record. */
+  /**
+   * Delivers a reply to the batch's listeners, unless the call must be retried: split by slot after a CROSSSLOT error,
+   * or after running the restart check.
+   */
   #receive(batch: readonly Queued[], record: string, reply: unknown, checks: number): void {
     const head = this.#heads[(batch[0] as Queued).request.script];
     if (isError(reply)) {

@@ -12,14 +12,16 @@ export interface Request {
   readonly script: Exclude<ScriptName, 'check'>;
   readonly keys: readonly string[];
   readonly args: readonly string[];
-  /** The answer if the request succeeds as proposed: the token, or the number of resources released. Default 1. */
+  /**
+   * The expected answer if the request succeeds: the proposed token, or the number of resources released. Default 1.
+   */
   readonly usual?: number;
   /**
    * Caches the full call for when the request is sent unbatched. All instances get the same arrays, so that clients
    * encode them only once.
    */
   alone?: CallWords | undefined;
-  /** A release that fails is repeated for this long, ms. */
+  /** For a release: how long to keep retrying it if it fails, in milliseconds. */
   readonly retryForMs?: number;
   /** The request to send instead if the script answers `again`. */
   readonly fallback?: () => Request;
@@ -45,7 +47,9 @@ export interface Claim {
 }
 
 /**
- * @param hint the highest known fencing counter. The token will exceed it, so that all instances grant the same token
+ * Requests an exclusive lock.
+ * @param hint the highest known fencing counter. The token will exceed it, so that all instances usually grant the same
+ * token
  */
 export function acquireRequest(claim: Claim, ttlMs: number, hint: number): Request {
   return {
@@ -57,7 +61,11 @@ export function acquireRequest(claim: Claim, ttlMs: number, hint: number): Reque
   };
 }
 
-/** @param token 0 for a new token; otherwise the existing token, for an instance that does not have the lock yet */
+/**
+ * Requests a read lock.
+ * @param token 0 to get a new token, or the lock's existing token when copying the lock to an instance that doesn't
+ * have it yet
+ */
 export function shareRequest(claim: Claim, ttlMs: number, hint: number, token = 0): Request {
   return {
     script: 'share',
@@ -83,7 +91,8 @@ export function lookRequest(resources: readonly ResourceKeys[]): Request {
 }
 
 /**
- * @param ticket the waiter's ticket: 0 to get a new one, -1 to leave the queues with the lock, -2 to leave without it
+ * Takes, renews or gives up a waiter's place in the queues of a fair lock.
+ * @param ticket the waiter's ticket: 0 to get a new one, -1 to leave after acquiring the lock, -2 to leave without it
  */
 export function queueRequest(
   queues: readonly { readonly queue: string; readonly alive: string }[],
@@ -193,7 +202,10 @@ const AUDIENCE_WORDS: Readonly<Record<Audience, string>> = {
   always: '3',
 };
 
-/** @param ttlMs the lock's TTL. A failed release is retried for this long */
+/**
+ * Releases a lock on one instance.
+ * @param ttlMs the lock's TTL. A failed release is retried for this long
+ */
 export function releaseRequest(claim: Claim, audience: Audience, ttlMs: number): Request {
   return {
     script: 'release',

@@ -11,12 +11,15 @@ import { evaluate } from './call.ts';
 import { witnessKey } from './key.ts';
 import { warnOfEviction, warnOfUnknownServer } from './warning.ts';
 
-/** How scripts verify that the data is still the data that was checked (part/record.lua). */
+/** How the lock scripts detect that the server has restarted or changed since the last check (see part/record.lua). */
 export type Sign = 'witness' | 'id' | 'record' | 'nothing';
 
 /** The options of the locks that concern restarts. */
 export interface RestartPolicy {
-  /** `disk`: stored data is never out of date. `run-id`: every call compares the server's id. */
+  /**
+   * The effective `restart` option. `disk` assumes that stored data is never out of date, and `run-id` compares the
+   * server's run ID in every call.
+   */
   readonly mode: 'record' | 'run-id' | 'disk' | 'nothing';
   readonly graceMs: number;
   /** How long a replaced master may keep accepting writes. */
@@ -36,7 +39,7 @@ export interface RestartCheckTools {
 
 /** The result of the last check of one record. */
 interface Seen {
-  /** Empty if the server doesn't identify itself. */
+  /** The server's run ID or replication ID, or an empty string if the server reveals neither. */
   readonly id: string;
   readonly since: string;
   /** The number of reconnects before the check. */
@@ -65,8 +68,8 @@ type Facts = readonly [info: string, syncedRun: string];
 
 const NO_FACTS: Facts = ['', ''];
 /**
- * Facts are looked up again if the server restarts meanwhile. The last attempt sends none, which check.lua always
- * accepts.
+ * How many times check.lua is rerun when it asks for fresh `Facts`, which it does again if the server restarts during
+ * the lookup. The last attempt sends empty facts, which it always accepts.
  */
 const MAX_LOOK_UPS = 3;
 /**
@@ -131,8 +134,8 @@ export class RestartCheck {
   }
 
   /**
-   * Checks a record. Resolves to the error if that fails, and never rejects. @param rereads whether to read the
-   * server's settings again
+   * Runs check.lua on a record. Resolves to the error if that fails, and never rejects.
+   * @param rereads whether to read the server's settings again
    */
   check(record: string, rereads = false): Promise<Error | undefined> {
     const nowMs = this.#tools.world.monotonicMs();
@@ -183,7 +186,7 @@ export class RestartCheck {
   }
 
   async #lookUpFacts(): Promise<Facts> {
-    // If the user may not call INFO or CONFIG, the facts stay empty, which check.lua accepts.
+    // If the ACL forbids INFO or CONFIG, use empty strings, which check.lua accepts.
     const [info, syncedRun] = await Promise.all([
       this.#instance.info?.().catch(() => undefined),
       this.#instance.syncedRun?.().catch(() => undefined),

@@ -10,7 +10,10 @@ export function warnOfEviction(instance: string, policy: string): void {
   );
 }
 
-/** @param hasId whether the client's own INFO identifies the server, although scripts can't */
+/**
+ * Warns that scripts can't detect a restart of this server.
+ * @param hasId whether the client can identify the server with its own INFO command, although scripts can't
+ */
 export function warnOfUnknownServer(instance: string, hasId: boolean): void {
   const when = hasId ? 'when a client connects or reconnects' : 'by a lost connection';
   warnOnce(

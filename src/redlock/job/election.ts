@@ -21,8 +21,8 @@ export interface ElectOptions extends Pick<LockOptions, 'ttlMs' | 'label' | 'max
 }
 
 /**
- * Each wait for the leadership times out after this long and starts over, so that an outage gets reported. The process
- * loses its place in the queue at that point.
+ * Each attempt to become the leader times out after this long and starts over, so that an outage gets reported. The
+ * process then loses its place in the queue.
  */
 const CAMPAIGN_MS = 10_000;
 /** After its callback has thrown, a process lets the others go first for this long. */
@@ -119,8 +119,8 @@ export class Election {
           () => undefined,
           (error: unknown) => (cancellation.isCancelled || isExpected(error) ? undefined : { error }),
         );
-      // `using` stops waiting for the callback soon after a loss. Wait for it here, so that two terms of one process
-      // never overlap.
+      // After the lock is lost, `using` soon stops waiting for the callback. Wait for it here, so that this process
+      // never runs two leader callbacks at once.
       const failure = (await term) ?? outage;
       this.#lock = undefined;
       if (failure === undefined) continue;

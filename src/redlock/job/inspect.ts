@@ -38,7 +38,10 @@ export interface ForceReleaseOptions extends InspectOptions {
 
 type Sighting = (LockHolder & { readonly value: string }) | 'free';
 
-/** @throws LockUnavailable if no quorum answers, or during a grace period in which the holder may still come back */
+/**
+ * Returns the lock's holder, or undefined if the lock is free.
+ * @throws LockUnavailable if no quorum answers, or during a grace period in which the holder may still reclaim the lock
+ */
 export async function inspect(
   locks: QuorumLocks,
   name: string,

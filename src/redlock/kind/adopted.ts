@@ -20,8 +20,8 @@ const MAX_SPLITS = 3;
 export class AdoptedKind implements LockKind {
   readonly channels: readonly string[];
   /**
-   * Empty, so that the adopter skips the local queue. The callers in that queue can't get the lock before the adopter
-   * is done.
+   * Empty, so that the adopter skips this process's LocalQueue. Waiting there would be pointless, because the callers
+   * in it can't get the lock until the adopter has released it.
    */
   readonly queues: readonly string[] = [];
   readonly keepsTurn = false;

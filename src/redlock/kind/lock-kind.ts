@@ -1,6 +1,7 @@
 /**
- * Defines what differs between the kinds of locks during acquisition. An Acquisition runs the rounds and waits (see
- * redlock/acquisition.ts). The LockKind decides what each round requests, and what to do after a refusal.
+ * Defines `LockKind`, the part of acquiring a lock that differs between mutexes, read locks, semaphores and fair locks.
+ * An Acquisition runs the rounds and waits (see redlock/acquisition.ts). The LockKind decides what each round requests,
+ * and what to do after a refusal.
  */
 
 import type { ResourceKeys } from '../instance/key.ts';
@@ -68,7 +69,8 @@ export class ExclusiveKind implements LockKind {
   #hasWanted = false;
 
   /**
-   * @param want asks all instances to admit no new readers for the given time. Undefined for callers that don't wait
+   * @param want asks all instances to admit no new readers for the given time. It is undefined for callers with
+   * `waitMs: 0`
    */
   constructor(terms: LockKindTerms, want: ((ms: number) => void) | undefined, queued?: ResourceKeys) {
     this.queued = queued;
@@ -96,13 +98,19 @@ export class ExclusiveKind implements LockKind {
     return false;
   }
 
-  /** Lets readers in again if the writer gives up. If it got the lock, that has already overwritten its marker. */
+  /**
+   * If the writer gives up, lets readers in again. If it got the lock, that has already removed its "writer waiting"
+   * marker.
+   */
   over(isAcquired: boolean): void {
     if (this.#hasWanted && !isAcquired) this.#want?.(0);
   }
 }
 
-/** Added to the last reader's remaining time, to cover the jitter and network delay of the writer's next round. */
+/**
+ * Readers are kept out for this much longer than the last reader's remaining time, to cover the jitter and network
+ * delay of the writer's next round.
+ */
 const WANT_GRACE_MS = 100;
 
 /** The reader's side of a read/write lock. */

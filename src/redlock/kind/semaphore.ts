@@ -17,7 +17,7 @@ import { type Ask, type LockKind, type LockKindTerms, MAX_SILENCE_MS } from './l
 /** How many times the slots are read in one attempt. Other clients may take the free slots after each read. */
 const MAX_LOOKS = 3;
 
-/** The keys of all slots of a semaphore, which share one hash slot. */
+/** Returns the keys of all permits of a semaphore. They are all in the same hash slot. */
 export function slotsOf(prefix: string, resource: string, permits: number): readonly ResourceKeys[] {
   return Array.from({ length: permits }, (_, slot) => permitKeysOf(prefix, resource, slot));
 }
@@ -37,7 +37,7 @@ export class PermitKind implements LockKind {
   #looks = 0;
   #soonestMs = MAX_SILENCE_MS;
 
-  /** @param terms its `keys` are the keys of the semaphore's slots */
+  /** @param terms the lock's terms, in which `keys` has one entry for each permit of the semaphore */
   constructor(context: QuorumContext, terms: LockKindTerms) {
     this.#context = context;
     this.#terms = terms;
@@ -73,7 +73,10 @@ export class PermitKind implements LockKind {
 
   over(): void {}
 
-  /** Finds the slots that are free on a majority, and the time until the first of the others will be. */
+  /**
+   * Finds the permits that are free on a majority of instances, and how long it will be until the next of the others
+   * expires.
+   */
   async #look(): Promise<void> {
     const { quorum } = this.#context;
     const { keys } = this.#terms;

@@ -101,6 +101,6 @@ export async function askQuorum<Answer>(
 }
 
 const ANSWERED: Vote = { kind: 'granted', token: 0 };
-/** Used for instances that answered correctly, so that the error message doesn't list them as failing. */
+/** The verdict reported for instances that did answer, so that the error message doesn't list them as failing. */
 const UNANSWERED = { kind: 'unanswered' } as const;
 const KEEPS_ALIVE = { keepsAlive: true };

@@ -16,7 +16,7 @@ export class Cancellations {
   readonly #callbacks = new Set<() => void>();
   readonly #bySignal = new WeakMap<AbortSignal, Set<() => void>>();
   readonly #withoutSignal: Cancellation = new CancellationOfCall(this, undefined);
-  /** Read by others, but only set by `close`. */
+  /** Whether `close` has been called. Don't set it from outside this class. */
   isClosed = false;
 
   get closedError(): Error {

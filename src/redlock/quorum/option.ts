@@ -207,7 +207,10 @@ export interface Settings {
   readonly restart: RestartSign;
   readonly waitForDisk: boolean;
   readonly maxTtlMs: number;
-  /** The longest TTL that survives data loss without its holder's help, ms. */
+  /**
+   * The longest TTL for which a lock survives a server's data loss even if its holder never reclaims it, in
+   * milliseconds.
+   */
   readonly protectedTtlMs: number;
   /** Whether a grace period extends `waitMs`. False if the user has set `waitMs`. */
   readonly waitsOutGrace: boolean;
@@ -241,19 +244,23 @@ export interface Terms {
   readonly maxHoldMs: number;
 }
 
-/** The most permits for one semaphore. Each permit needs a key, and a channel while clients wait. */
+/** The maximum number of permits for one semaphore. Each permit needs a key, and a channel while clients wait. */
 export const MAX_PERMITS = 128;
-/** The most resources in one lock. */
+/** The maximum number of resources in one lock. */
 export const MAX_RESOURCES = 256;
 /** The longest resource name, in characters. */
 export const MAX_RESOURCE_LENGTH = 1_024;
 export const SHORTEST_TTL_MS = 5;
 const DEFAULT_TTL_MS = 10_000;
 const MAX_LABEL_LENGTH = 200;
-/** Even a call that is short of time waits this long for an answer that it needs, unless its TTL is shorter. */
+/**
+ * The shortest wait for a reply that is needed for a quorum, even if less of the caller's `waitMs` is left. A shorter
+ * TTL still ends the wait earlier.
+ */
 const MIN_PATIENCE_MS = 1_000;
 /**
- * The longest wait for a needed answer. It applies in full to calls without their own time limit, such as `tryAcquire`.
+ * The longest wait for a reply that is needed for a quorum. Calls without their own time limit, such as `tryAcquire`,
+ * wait this long.
  */
 const MAX_PATIENCE_MS = 10_000;
 /** The upper limit for all durations. More than a year is probably a mix-up of units. */
@@ -408,7 +415,7 @@ export function instanceTimeoutOf(settings: Settings, ttlMs: number): number {
   return Math.min(settings.instanceTimeoutMs ?? usual, ttlMs);
 }
 
-/** Percent-encodes whatever the scripts could take for a separator. */
+/** Validates a label, and percent-encodes any characters that the scripts could mistake for a separator. */
 function labelOf(label: string): string {
   if (typeof label !== 'string') throw new TypeError(`label must be a string, got ${typeof label}`);
   if (label.length > MAX_LABEL_LENGTH)

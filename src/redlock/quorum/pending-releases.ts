@@ -34,7 +34,8 @@ export class PendingReleases {
     this.#context.batchers[instance]?.send(request, (answer) => {
       this.#underWay[instance] = undefined;
       if (this.#retries[instance] !== undefined) this.#endRetry(instance, answer);
-      // A release that found the lock leaves no tombstone, so send a second one to block the duplicate request.
+      // The request for the lock was sent twice, and its duplicate may still arrive. A release only leaves a tombstone
+      // if it doesn't find the lock, so release again to block the duplicate.
       else if (this.expectsCopies && (releasedIn(answer) ?? 0) > 0) this.releaseUnused(instance);
       listener?.(answer, instance);
     });

@@ -17,17 +17,23 @@ import { assertDisks, headsOf, OVERLAP_MS, policyOf } from './restart.ts';
 
 /** The safety measures of rounds and scripts. Tests turn them off one by one to show that each is needed. */
 export interface Safeguards {
-  /** A round that took too long is lost. */
+  /** Whether a round fails if its replies arrive too late for the TTL. */
   readonly validity: boolean;
-  /** The allowance for clock drift is subtracted from the TTL. */
+  /** Whether the allowance for clock drift is subtracted from the TTL. */
   readonly drift: boolean;
-  /** A lost round is released at every instance, not only at those that granted it. */
+  /**
+   * Whether a failed round sends its release to every instance that was asked, rather than only to those that granted
+   * the lock.
+   */
   readonly releaseOnAll: boolean;
   /** How long a replaced master may keep accepting writes. */
   readonly overlapMs: number;
-  /** The longest TTL that survives data loss without its holder's help, ms. The lab scales it down with its TTLs. */
+  /**
+   * The longest TTL for which a lock survives a server's data loss even if its holder never reclaims it, in
+   * milliseconds. The lock-safety lab lowers it to match its short TTLs.
+   */
   readonly protectedTtlMs: number;
-  /** Holders confirm their locks in the background, and reclaim them during a grace period. */
+  /** Whether holders confirm their locks in the background, and reclaim them during a grace period. */
   readonly reasserts: boolean;
   /** The Lua scripts, which tests can replace with broken versions. */
   readonly scripts: Scripts;

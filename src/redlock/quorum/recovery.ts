@@ -29,7 +29,7 @@ import type { QuorumContext } from './quorum-context.ts';
 
 /** The average pause before the records are read again, if the last read changed nothing. */
 const CHECK_EVERY_MS = 250;
-/** The size of the nonce that makes each read's marks unique. */
+/** The size of the nonce in the marker that each read leaves on an instance without a record. */
 const NONCE_BYTES = 9;
 
 /** The state of an instance's record. */
@@ -80,9 +80,9 @@ function isAmnesiac(state: RecordState): state is Amnesiac {
 }
 
 /**
- * Plans the start of a new quorum. All instances get the same counter, so that their first tokens agree: the latest
- * time on any of their clocks. A later value would be unsafe, because a quorum that soon lost all its data would
- * restart below tokens that it had granted.
+ * Plans the start of a new quorum. All instances get the same fencing counter, so that their first tokens agree: the
+ * latest time on any of their clocks. A larger value would be unsafe, because if the quorum soon lost all its data, it
+ * would restart from the clock, below tokens that it had already granted.
  */
 function bootstrap(states: readonly Amnesiac[], earlier: readonly RecordState[]): readonly RecoveryStep[] {
   if (!isSteady(states, earlier)) return [];
@@ -91,7 +91,10 @@ function bootstrap(states: readonly Amnesiac[], earlier: readonly RecordState[])
   return marks.map((_, instance) => ({ instance, step: 'bootstrap', reach, marks }));
 }
 
-/** Whether each instance still has the mark from the previous read. */
+/**
+ * Whether every instance still has the marker that the previous read left, which shows that none has been initialised
+ * in between.
+ */
 function isSteady(states: readonly Amnesiac[], earlier: readonly RecordState[]): boolean {
   return states.every(({ mark }, instance) => {
     const before = earlier[instance];
@@ -99,7 +102,10 @@ function isSteady(states: readonly Amnesiac[], earlier: readonly RecordState[]):
   });
 }
 
-/** Starts an instance late, if the other instances' records show that its mark was part of their bootstrap. */
+/**
+ * Plans the initialisation of an instance that was missed when the quorum was started. This is safe if another
+ * instance's record lists this instance's marker, which proves that it hasn't changed since.
+ */
 function bootstrapWith(
   states: readonly RecordState[],
   instance: number,
@@ -205,7 +211,7 @@ export class Recovery {
       },
     });
     await Promise.all(steps.map((step) => this.#ask(step.instance, key, 'admit', wordsOf(step))));
-    // Another client may have started the instance meanwhile.
+    // Another client may have initialised the instance meanwhile, in which case a retry is worthwhile too.
     const hasBegun = states.some(
       ({ kind }, instance) => kind === 'voting' && earlier[instance]?.kind === 'amnesiac',
     );

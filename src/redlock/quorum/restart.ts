@@ -22,7 +22,10 @@ export function policyOf(
   };
 }
 
-/** @param publish the command that notifies waiting clients */
+/**
+ * Returns the fixed keys and arguments with which each script is called.
+ * @param publish the command that notifies waiting clients: PUBLISH, or SPUBLISH on a cluster
+ */
 export function headsOf(settings: Settings, policy: RestartPolicy, publish: string): HeadsBySign {
   const idle = String(settings.counterIdleMs);
   const onDiskWithinMs = settings.waitForDisk ? instanceTimeoutOf(settings, settings.maxTtlMs) : undefined;

@@ -44,7 +44,7 @@ export interface RoundTerms {
   readonly cancellation: Cancellation | undefined;
   /** The instances to ask first. The others are asked later, if they are still needed. */
   readonly asked: readonly number[];
-  /** How long to wait for answers that are still needed, ms. */
+  /** How long to wait for replies that are still needed for a quorum, in milliseconds. */
   readonly patienceMs: number;
   /** The start of the lease, if that is before this round. */
   readonly since?: Moment;
@@ -74,8 +74,8 @@ export class RoundRunner implements Timed {
   #timeouts = 0;
   #repeatAtTimeout = FIRST_REPEAT_AFTER_TIMEOUTS;
   /**
-   * Instances that hadn't replied when the round was lost to a holder. They only need a release if they don't refuse
-   * too.
+   * Instances that hadn't replied yet when the round failed because someone else holds the lock. Their release is put
+   * off, because it is unnecessary if they refuse too.
    */
   #undecided: Set<number> | undefined;
   /** The proposed token, or after the first grant, the token that was granted. */
@@ -110,7 +110,8 @@ export class RoundRunner implements Timed {
     const lease = { since: terms.since ?? momentOf(settings.world), ttlMs, driftMs: driftOf(context, ttlMs) };
     this.lease = lease;
     const validMs = ttlMs - lease.driftMs - Math.max(minValidityMs, LEAST_VALIDITY_MS);
-    // An instance may restart right after its vote. A long lock must be confirmed there before the grace period ends.
+    // An instance may restart right after its vote. A lock with a TTL longer than the grace period must be reclaimed
+    // there before that period ends, so its round may only take half of the period.
     const isLong = terms.givesBack && ttlMs > safeguards.protectedTtlMs;
     const budgetMs = isLong ? Math.min(validMs, safeguards.protectedTtlMs / 2) : validMs;
     this.#budgetMs = safeguards.validity ? budgetMs : Number.POSITIVE_INFINITY;
@@ -239,8 +240,8 @@ export class RoundRunner implements Timed {
   }
 
   /**
-   * Returns false if the missing instances are known to be disconnected, or if this round and a contender are keeping
-   * each other from a quorum.
+   * Whether to keep waiting for slow instances. It isn't worthwhile if too many are known to be disconnected, or if the
+   * votes are split between this round and another client.
    */
   #isWorthWaiting(): boolean {
     const { batchers, quorum, sharedTimer } = this.#context;
@@ -293,8 +294,8 @@ export class RoundRunner implements Timed {
   }
 
   /**
-   * Counts a grant with the same token as the others. The reducer gets any other answer, and a grant that comes too
-   * late to win the round or to be used.
+   * Handles a reply. A timely grant with the same token as the earlier ones is just counted. Everything else goes to
+   * the reducer, including a grant that arrives too late to win the round or after the lock has ended.
    */
   #weigh(answer: unknown, instance: number): void {
     const { votes } = this.#context.quorum;
@@ -401,8 +402,8 @@ export class RoundRunner implements Timed {
   }
 
   /**
-   * Releases the claim of a lost round on one instance, unless that instance refused it, because a refusal writes
-   * nothing.
+   * Undoes a lost round on one instance by sending a release. It skips an instance that replied `held`, because that
+   * instance wrote nothing.
    */
   #giveBack(instance: number): void {
     const { states } = this.round;

@@ -2,7 +2,7 @@
  * Quorum arithmetic: how many instances must grant a lock, given how many there are and how many may lose their data.
  */
 
-/** The most instances in one quorum. It is more than anyone uses, and bounds the cost of a round. */
+/** The maximum number of instances in one quorum. It is more than anyone uses, and bounds the cost of a round. */
 export const MAX_INSTANCES = 64;
 
 /** The faults that a quorum must survive without granting a lock twice. See the option `tolerate`. */

@@ -244,7 +244,10 @@ function lose(round: Round, isLate: boolean): Step {
   return [{ rule, phase: 'lost', token, states, isLate }, [{ kind: 'decide' }, ...releases]];
 }
 
-/** The release that was sent when the round was lost may itself have been lost, so a late grant is released again. */
+/**
+ * Releases a grant that arrives after the round has failed. A release was already sent at that point, but it may never
+ * have reached the instance.
+ */
 function giveBackLate(round: Round, instance: number): readonly RoundEffect[] {
   return round.rule.givesBack === 'all' ? [{ kind: 'release', instance }] : NONE;
 }

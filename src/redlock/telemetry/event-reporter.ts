@@ -1,6 +1,6 @@
 /**
  * Reports what happens to the locks of one quorum: events are counted, published and passed to telemetry. Without
- * listeners, this costs one addition.
+ * listeners, reporting an event only increments a counter.
  */
 import { type Channel, channel } from 'node:diagnostics_channel';
 import { LOCK_CHANNELS, type LockEvent, type LockEvents } from './event.ts';

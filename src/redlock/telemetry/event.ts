@@ -10,7 +10,7 @@ export interface RoundEvent {
   readonly kind: 'round';
   /** The names of the lock's resources. */
   readonly resources: readonly string[];
-  /** The value that identifies the holder in Redis, if the round was won. */
+  /** The value that this round asked the servers to store. If the round was won, it identifies the holder in Redis. */
   readonly value: string;
   /** The number of this attempt within the call, starting at 1. */
   readonly attempt: number;

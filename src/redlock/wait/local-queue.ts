@@ -56,15 +56,19 @@ export class LocalQueue {
     });
   }
 
-  /** @param handovers how many more local turns may follow before yielding. Undefined for the first turn of a series */
+  /**
+   * Marks the resources as taken, and returns the Turn for them.
+   * @param handovers how many more callers in this process may follow before it yields to other processes, or undefined
+   * if that isn't decided yet
+   */
   #take(resources: readonly string[], handovers: number | undefined): Turn {
     for (let i = 0; i < resources.length; i++) this.#taken.add(resources[i] as string);
     return new TakenTurn(this, resources, handovers);
   }
 
   /**
-   * Ends a turn and passes its resources to the next callers. @param handovers how many more local turns may follow
-   * before yielding
+   * Ends a turn and passes its resources to the next callers.
+   * @param handovers how many more callers in this process may follow before it yields to other processes
    */
   giveBack(resources: readonly string[], handovers: number): void {
     for (let i = 0; i < resources.length; i++) this.#taken.delete(resources[i] as string);

@@ -18,7 +18,10 @@ import type { Vote } from '../round/vote.ts';
 /** After the first hand-over message, the caller waits this long for the others before it asks again. */
 const GRANTS_WITHIN_MS = 20;
 
-/** The head start given to waiters that can't join the queue, such as readers. */
+/**
+ * When told to retry later, a queued caller waits this long, so that waiters that can't join the queue, such as
+ * readers, go first.
+ */
 const OTHERS_FIRST_MS = 5;
 
 /** A hand-over message from part/hand-over.lua. */
@@ -45,7 +48,7 @@ export interface QueuePlaceTerms {
   readonly keys: ResourceKeys;
   readonly client: string;
   readonly ttlMs: number;
-  /** Ends the caller's wait. */
+  /** Wakes the waiting caller, so that it takes the lock or asks again. */
   readonly wake: () => void;
   /** Releases a grant that no caller is waiting for. */
   readonly onStray: (message: string, instance: number) => void;

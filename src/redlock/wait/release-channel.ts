@@ -30,7 +30,7 @@ export class ReleaseChannel {
   uses = 0;
   #isClosed = false;
 
-  /** @param afterwards gets the messages that arrive while there is no listener */
+  /** @param afterwards receives the messages that arrive while the channel has no listeners */
   constructor(context: QuorumContext, name: string, afterwards?: ChannelListener['hear']) {
     this.#afterwards = afterwards;
     this.#context = context;

@@ -9,7 +9,10 @@ import { type ChannelListener, ReleaseChannel } from './release-channel.ts';
 import { sleep, wakerOf } from './sleep.ts';
 
 const KEEP_OPEN_MS = 5_000;
-/** How long this process lets others go first after it has released a lock that they wait for. Allows for one round. */
+/**
+ * After releasing a lock that other processes are waiting for, this process waits this long before it asks for the lock
+ * again. That is enough for one of them to complete a round.
+ */
 const YIELD_MS = 3;
 /** The most locks for which a recent contended release is remembered. */
 const MAX_CONTENDED = 256;
@@ -19,8 +22,8 @@ export interface Subscription {
   /** Whether a quorum has confirmed the subscription, so that messages can be expected to arrive. */
   readonly hearsQuorum: boolean;
   /**
-   * Resolves once the subscription attempts have finished or timed out. @param ttlMs the TTL of the awaited lock, from
-   * which the timeout is derived
+   * Resolves once the subscription attempts have finished or timed out.
+   * @param ttlMs the TTL of the awaited lock, from which the timeout is derived
    */
   ready(ttlMs: number): Promise<void>;
   close(): void;
@@ -30,14 +33,20 @@ export class ReleaseFeed {
   readonly #context: QuorumContext;
   readonly #channels = new Map<string, ReleaseChannel>();
   readonly #closeTimers = new Map<string, Timer>();
-  /** When this process released a lock that other processes were waiting for, by the lock's first channel. */
+  /**
+   * For locks that other processes were waiting for, when this process last released them. The key is the name of the
+   * lock's first channel.
+   */
   readonly #contended = new Map<string, number>();
 
   constructor(context: QuorumContext) {
     this.#context = context;
   }
 
-  /** False until some caller has had to wait. Uncontended locks check only this. */
+  /**
+   * Whether there are any subscriptions or recently contended locks. If not, an acquisition can skip all other checks
+   * of this class.
+   */
   get isActive(): boolean {
     return this.#channels.size > 0 || this.#contended.size > 0;
   }
@@ -55,7 +64,10 @@ export class ReleaseFeed {
     return atMs === undefined ? 0 : atMs + YIELD_MS - this.#context.settings.world.monotonicMs();
   }
 
-  /** @param afterwards gets the messages that arrive while the channels have no listener */
+  /**
+   * Adds a listener to these channels, and subscribes to any that aren't open yet.
+   * @param afterwards receives the messages that arrive while a channel has no listeners
+   */
   subscribe(
     names: readonly string[],
     listener: ChannelListener,

@@ -6,7 +6,10 @@ const CAP_MS = 1_000;
 /** Limits the exponent. After 30 doublings, the delay has long since reached its cap. */
 const MAX_DOUBLINGS = 30;
 
-/** The delay after round number `attempt` (from 1), ms; 0 if the caller's function returns an invalid value. */
+/**
+ * Returns the delay in milliseconds after round number `attempt`, which starts at 1. It is 0 if the user's function
+ * returns an invalid value.
+ */
 export function retryDelayMs(retry: Backoff | RetryDelay, attempt: number, random: () => number): number {
   if (typeof retry === 'function') {
     const delayMs = retry(attempt);

@@ -1,7 +1,7 @@
 /**
- * Listens for whatever can end one caller's wait for a lock. A caller in the lock's queue gets a hand-over or an
- * invitation to retry in its inbox. All other kinds of waiters are woken together by a release on the lock's own
- * channel.
+ * Listens for the events that can end one caller's wait for a lock. A caller in the lock's queue has its own channel,
+ * its *inbox*, on which it is handed the lock or told to retry. All other waiters are woken together by a release on
+ * the lock's channel.
  */
 import { microtask } from '../../base/event-loop.ts';
 import type { ResourceKeys } from '../instance/key.ts';
@@ -86,7 +86,10 @@ export class Waiter implements Waker {
     return opened.some(({ hearsQuorum }) => hearsQuorum);
   }
 
-  /** Forgets earlier wake-ups. One that comes during the next round is kept for the wait after it. */
+  /**
+   * Clears the wake-up flag before a round. A wake-up that arrives during the round sets it again, so that the next
+   * wait ends immediately.
+   */
   rearm(): void {
     this.#isWoken = false;
   }
