@@ -67,7 +67,10 @@ export class ReplicationNode {
   }
 }
 
-/** @param counter records what runs, for `engine.coverage` */
+/**
+ * Creates an engine's script runner, without the hooks that require Node.js.
+ * @param counter records which lines run, for `engine.coverage`
+ */
 export function scriptRunner(
   core: Core,
   counter: ScriptCounter | undefined,

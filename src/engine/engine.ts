@@ -553,7 +553,10 @@ export class Engine {
       throw new Error('a script is still running: wait for it to finish, or stop it');
   }
 
-  /** Whether this SHA1 is already known to be ASCII. Checking it again would take as long as a short script. */
+  /**
+   * Whether this SHA1 has been seen before and is ASCII, so that it needs no encoding. The result is cached, because
+   * the check takes as long as running a short script.
+   */
   #isKnownDigest(sha1: string): boolean {
     const digests = this.#digests;
     if (digests.has(sha1)) return true;
@@ -574,11 +577,15 @@ export class Engine {
     }
   }
 
-  /** Runs a command. The arguments from index `ready` on are converted in place, so the array must not be shared. */
+  /**
+   * Runs a command. The first `ready` elements of `words` are already byte strings. The others are converted in place,
+   * so the array must not be shared.
+   */
   #run(words: Word[], ready = 0): Reply {
     if (words.length === 0) throw new TypeError('call() needs a command name');
     const core = this.#core;
-    // The command name is often half of a request's text, and a known name needs no encoding.
+    // A known command name is ASCII, so skip encoding it. This is worthwhile because the name is often half of a
+    // request's text.
     const known = typeof words[0] === 'string' ? core.commands.findSpelled(words[0]) : undefined;
     for (let i = known === undefined ? ready : ready || 1; i < words.length; i++)
       words[i] = toWord(words[i] as Word);

@@ -1,7 +1,7 @@
 /**
- * Parses the arguments of `engine.eval`, which has two forms: arrays of keys and arguments, or the EVAL command's own
- * arguments, as in other clients. Anything else is rejected, because a string in place of an array would be split into
- * characters.
+ * Parses the arguments of `engine.eval`, which has two forms: arrays of keys and arguments, or the number of keys
+ * followed by the keys and arguments, as in other clients. Anything else is rejected, because a string in place of an
+ * array would be split into characters.
  */
 import type { Word } from './plain-reply.ts';
 import type { ScriptOptions } from './script-options.ts';
@@ -12,9 +12,9 @@ export type EvaluationTail = readonly (Word | readonly Word[] | ScriptOptions | 
 const NONE: readonly Word[] = [];
 
 /**
- * Builds the command's argument array at its exact length. (Spreading is slower, and `push` would reserve room for 17
- * elements.)
- * @throws TypeError with a message that shows both forms
+ * Builds the argument array of an EVAL or EVALSHA command. It is allocated at its exact length, because spreading is
+ * slower and `push` would reserve room for 17 elements.
+ * @throws TypeError if the arguments are invalid, with a message that shows both valid call forms
  */
 export function evaluation(
   name: 'EVAL' | 'EVALSHA',

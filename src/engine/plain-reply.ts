@@ -44,7 +44,7 @@ export type Plain<Text> =
   | readonly Plain<Text>[]
   | { readonly [key: string]: Plain<Text> };
 
-/** The peer of synchronous callers, which cannot receive messages. */
+/** A stand-in connection for synchronous callers, which can't receive push messages. */
 export const SYNCHRONOUS_PEER: Peer = {
   ...SILENT_PEER,
   describe: () => ({ addr: 'in-process', laddr: 'in-process', fd: -1, inputBytes: 0, outputBytes: 0 }),
@@ -121,8 +121,8 @@ function toObject<Text>(
 }
 
 /**
- * Decodes a field name. Passing a third `decode` function to `convert` would make that call polymorphic, and slow down
- * every element of every reply by a third.
+ * Decodes a field name. It is a separate function because passing `convert` a third kind of `decode` callback would
+ * make V8 treat that call as polymorphic, and slow down the conversion of all replies by a third.
  */
 function toName(name: Reply): string {
   if (typeof name !== 'string') return String(convert(name, toText));

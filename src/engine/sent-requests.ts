@@ -2,9 +2,12 @@
 import { nextTurn } from '../base/event-loop.ts';
 import type { Core } from '../core/core.ts';
 
-/** A client may write in one turn of the event loop; the server reads in the second and replies by the third. */
+/**
+ * How many event loop turns must pass without input. A client may write in the first turn; the server then reads in the
+ * second and replies by the third.
+ */
 const QUIET_TURNS = 3;
-/** Stops waiting for clients that keep sending. */
+/** The most event loop turns to wait, so that clients that keep sending can't delay closing forever. */
 const MAX_TURNS = 32;
 
 /** Resolves when no more input arrives. */

@@ -1,6 +1,6 @@
 /**
  * Defines `Host`, which creates the servers of a ReplicaSet or a Cluster. By default they are engines that listen on
- * TCP. The lab has its own host, with reused engines and a simulated network.
+ * TCP. The lock-safety lab supplies its own host, which reuses engines and simulates the network.
  */
 import type { Core } from '../core/core.ts';
 import type { ServerAddress } from '../core/port/replication.ts';

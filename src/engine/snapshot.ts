@@ -40,7 +40,7 @@ export function contentsOf(snapshot: Snapshot): Core {
 export function copyInto(copy: Core, original: Core): void {
   try {
     copy.copyFrom(original);
-    // Keep the run ID, or locks would see a restart and wait for a grace period.
+    // Keep the run ID. Otherwise, lock clients would assume that the server has restarted, and quarantine it.
     copy.identity.runId = original.identity.runId;
   } catch (error) {
     throw error instanceof ErrorReply ? new CommandError(error) : error;

@@ -4,10 +4,10 @@ import { Session } from '../core/client/session.ts';
 import type { Core } from '../core/core.ts';
 import { SYNCHRONOUS_PEER } from './plain-reply.ts';
 
-/** The script terms for synchronous callers: a script must run to completion without being suspended. */
+/** The script settings for synchronous callers: a script must run to completion without being suspended. */
 export const RUN_THROUGH = { maySuspend: false };
 
-/** The session of `call`. It is not registered as a client, so CLIENT LIST does not show it. */
+/** Creates the session that `engine.call` uses. It is not registered as a client, so CLIENT LIST doesn't show it. */
 export function synchronousSession(core: Core): Session {
   const session = new Session(
     0,

@@ -29,7 +29,7 @@ export interface NodeRedisCluster {
 /** Options for {@link Cluster.failover}. */
 export interface FailoverOptions {
   /**
-   * Loses the writes of the last so many milliseconds, as if they hadn't been replicated yet.
+   * Discards the writes made in this many milliseconds before the failover, as if they hadn't been replicated yet.
    * @defaultValue `0`
    */
   readonly loseLastMs?: number;

@@ -38,7 +38,10 @@ function connectorTo(nodes: readonly ConnectableNode[]): new (address: ClusterAd
   });
 }
 
-/** Returns a connector class that calls `find` for each connection, and is refused if that returns nothing. */
+/**
+ * Returns an ioredis connector class that calls `find` for each connection. If `find` returns undefined, the connection
+ * is refused.
+ */
 export function ioredisConnector(
   find: (address: ClusterAddress) => Connector | undefined,
 ): new (

@@ -1,6 +1,6 @@
 /**
  * The stream that an in-process client gets for a node that is down. It fails like a socket whose connection is
- * refused. ioredis only tries another node after such a failure, not when its connector returns no stream.
+ * refused, because that makes ioredis try another node. If the connector returned no stream, ioredis wouldn't.
  */
 import { EventEmitter } from 'node:events';
 import { nextTurn } from '../base/event-loop.ts';

@@ -175,8 +175,8 @@ export class ReplicaSet {
   /**
    * Immediately promotes the best replica. The old master becomes a replica.
    *
-   * With `loseLastMs`, the writes of the last so many milliseconds are lost as if they hadn't been replicated yet,
-   * except those that a client has already read from the replica.
+   * With `loseLastMs`, recent writes are lost as if they hadn't been replicated yet, except those that a client has
+   * already read from the replica.
    *
    * @returns The new master.
    * @throws Error if no sentinel is running, or no replica can be promoted.

@@ -19,9 +19,9 @@ const ID_BYTES = 20;
 export class SentinelNode {
   /** The IP address or host name. */
   readonly host: string;
-  /** Assigned when the sentinel first listens, if it was started with port 0. */
+  /** The TCP port. If it is 0, it is replaced by a free port when the sentinel first listens. */
   #port: number;
-  /** @internal For the other sentinels. */
+  /** @internal This sentinel's monitoring state, which the other sentinels query. */
   readonly monitor: Monitor;
   readonly #world: World;
   readonly #commands: CommandTable;

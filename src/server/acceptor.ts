@@ -83,8 +83,8 @@ export class Acceptor {
 }
 
 /**
- * Adapts a socket to `Transport`. It is a class because each object literal with a getter has its own hidden class,
- * which makes V8 look up every property again (5% of the server's CPU at 16 requests per packet).
+ * Adapts a socket to `Transport`. It is a class rather than an object literal, because V8 gives each literal with a
+ * getter its own hidden class, which slows down property access (5% of the server's CPU at 16 requests per packet).
  */
 class SocketTransport implements Transport {
   readonly addr: string;

@@ -28,7 +28,10 @@ import { Prefetch } from './prefetch.ts';
  * reading stopped early.
  */
 const MAX_UNREAD_BYTES = 256 * 1024 * 1024;
-/** While a client waits for a reply, this many bytes of further input are read; the rest stays in the socket. */
+/**
+ * While a client is blocked on a command, the server reads at most this many bytes of further input from it. The rest
+ * stays in the socket.
+ */
 const MAX_WAITING_INPUT_BYTES = 1024 * 1024;
 
 /** The interface that a Connection needs from a socket or its in-process replacement. */
@@ -53,9 +56,12 @@ export interface Transport {
   readonly fd: number;
 }
 
-/** Replies are sent before the end of the turn when there are this many bytes of them. */
+/** Once this many reply bytes are buffered, they are sent without waiting for the end of the event loop turn. */
 const FLUSH_BYTES = 256 * 1024;
-/** First words of HTTP requests: a web page must not be able to run commands by sending a request to this port. */
+/**
+ * A connection is closed if a request starts with one of these words, which indicate HTTP. Otherwise a web page could
+ * run commands by sending a request to this port.
+ */
 const HTTP_WORDS: ReadonlySet<string> = new Set(['post', 'host:']);
 
 export class Connection implements Peer {
@@ -123,8 +129,9 @@ export class Connection implements Peer {
   }
 
   /**
-   * Called when the client closes its sending side, before input from other clients is read. A blocked or subscribed
-   * client then gets no more elements or messages, which would be lost. Replies to earlier requests are still sent.
+   * Called when the client closes its sending side. The session is closed before any other client's input is read, so
+   * that a blocked or subscribed client isn't given elements or messages that would be lost. Replies to earlier
+   * requests are still sent.
    */
   ended(): void {
     this.#hasEnded = true;
@@ -141,8 +148,8 @@ export class Connection implements Peer {
   }
 
   /**
-   * Whether requests are still pending that redis-server would have answered before noticing the EOF. They are delayed
-   * by a long script or a full socket.
+   * Whether the client has sent requests that are still waiting, behind a long script or a full socket, and that
+   * redis-server would answer before noticing the EOF.
    */
   get #hasRequests(): boolean {
     const { dialog, isSuspended, isWaiting, postponed } = this.session;
@@ -308,7 +315,10 @@ export class Connection implements Peer {
     while (this.session.dialog !== undefined && decoder.next()) this.session.dialog.hear(decoder.argv);
   }
 
-  /** CLIENT REPLY suppresses replies, but not push messages, such as the confirmation of SUBSCRIBE. */
+  /**
+   * Writes a reply, unless CLIENT REPLY has turned replies off. Push messages, such as the confirmation of SUBSCRIBE,
+   * are always written.
+   */
   #reply(reply: Reply): void {
     const { session } = this;
     const mode = session.replyMode;
@@ -331,7 +341,7 @@ export class Connection implements Peer {
     }
   }
 
-  /** Sends later in this turn of the event loop, so that several messages need one write. */
+  /** Flushes in a microtask, so that several messages share one write. */
   #flushSoon(): void {
     if (this.#flushScheduled) return;
     this.#flushScheduled = true;

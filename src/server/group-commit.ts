@@ -11,11 +11,17 @@ export interface Flushable {
   flush(): void;
 }
 
-/** If an fsync is faster than this, waiting doesn't pay: clients do their own work while other requests are synced. */
+/**
+ * If an fsync takes less than this, don't wait for more clients: it is faster to let some clients do their own work
+ * while the others' writes are synced.
+ */
 const QUICK_MS = 0.5;
-/** The fraction of expected clients that may be missing when the group closes. */
+/** The fsync stops waiting once at most this fraction of the expected clients is still missing. */
 const LATE = 1 / 8;
-/** After a wait times out, the next groups skip waiting. Their number doubles each time, up to this limit. */
+/**
+ * After a wait for more clients times out, the next few fsyncs don't wait. Their number doubles with each timeout, up
+ * to this limit.
+ */
 const MOST_UNWAITING = 64;
 
 export class GroupCommit {

@@ -64,7 +64,10 @@ export class InProcessSocket extends Duplex {
     return ms > 0 ? this.once('timeout', listener) : this.off('timeout', listener);
   }
 
-  /** Connecting never hangs, so a timeout before then only means that the process was busy. */
+  /**
+   * Emits `timeout`, unless the socket is still connecting. An in-process connection never hangs, so a timeout at that
+   * stage only means that the process was busy.
+   */
   #timeOut(): void {
     if (this.connecting) this.#idleTimer?.refresh();
     else this.emit('timeout');

@@ -129,7 +129,7 @@ export class SocketlessStream extends EventEmitter implements Runnable {
     return true;
   }
 
-  /** Commands that were already written still run, as they would over a socket. */
+  /** Closes the connection. Commands that were already written still run, as they would over a socket. */
   end(): this {
     this.#input.drainInto(this.#connection);
     this.#connection.lost();
@@ -217,7 +217,7 @@ export class SocketlessStream extends EventEmitter implements Runnable {
     this.#output = undefined;
     if (output !== undefined) this.emit('data', output);
     if (more !== undefined) for (const bytes of more) this.emit('data', bytes);
-    // A socket reports its end in a later turn of the event loop than the last reply, and clients rely on that.
+    // Emit `end` in a later event loop turn than the last reply. Real sockets behave that way, and clients rely on it.
     if (this.#ending && this.#output === undefined) nextTurn(() => this.#finish(false));
     else this.#updateKeepAlive();
   }

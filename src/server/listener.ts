@@ -28,7 +28,7 @@ export class TcpListener {
   #terms: ListenerTerms;
   #place: Place = { port: 0, hosts: [] };
   #nets: readonly NetServer[] = [];
-  /** Kept here, because Node forgets a server's address when it closes. */
+  /** The listening address. It is stored here because Node forgets a server's address when the server closes. */
   #address = '';
   #keepsProcess = true;
 
@@ -47,8 +47,8 @@ export class TcpListener {
   }
 
   /**
-   * Listens on all hosts. With port 0, they all use the free port that the first one gets. @throws Error from node:net,
-   * leaving nothing open
+   * Listens on all hosts. With port 0, they all use the free port that the first one gets.
+   * @throws Error from node:net, leaving nothing open
    */
   async open({ port, hosts }: Place): Promise<void> {
     const opened: NetServer[] = [];
@@ -76,8 +76,8 @@ export class TcpListener {
   }
 
   /**
-   * Moves to another port or address. Port 0 stops listening. @throws Error from node:net, after trying to listen at
-   * the old place again
+   * Moves to another port or address. Port 0 stops listening.
+   * @throws Error from node:net, after trying to reopen the previous port and addresses
    */
   async move(place: Place): Promise<void> {
     const before = this.#place;

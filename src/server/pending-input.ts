@@ -39,7 +39,8 @@ export class PendingInput {
       const scratch = this.#scratch ?? Buffer.allocUnsafeSlow(SCRATCH_BYTES);
       const length = scratch.write(this.#text);
       this.#text = '';
-      // Taken while in use, because a listener of the engine may write to this connection and drain it.
+      // Detach the scratch buffer while it is in use, because an engine event listener may write to this connection and
+      // re-enter this method.
       this.#scratch = undefined;
       receiver.receive(scratch, 0, length);
       this.#scratch = scratch;

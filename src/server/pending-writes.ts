@@ -1,7 +1,7 @@
 /**
- * Delays replies until all readable sockets have been read in this event loop turn, as redis-server does. A write wakes
- * the client's process if it is asleep, which costs more than the write itself. With consecutive writes, only the first
- * pays that cost.
+ * Delays replies until all readable sockets have been read in this event loop turn, as redis-server does. Writing to a
+ * socket wakes the client's process if it is asleep, which costs more than the write itself. When the writes are sent
+ * together, only the first pays that cost.
  */
 import { nextTurn, rest } from '../base/event-loop.ts';
 import type { Core } from '../core/core.ts';

@@ -19,7 +19,7 @@ export function readInto(accepted: Socket, buffer: Buffer, onRead: OnRead): Sock
     return accepted;
   }
   inner._handle = null;
-  accepted.destroy(); // Its handle has been taken away, and the server must stop counting it as a connection.
+  accepted.destroy(); // Makes the server stop counting this socket, whose handle has been detached.
   const options = {
     handle,
     allowHalfOpen: true,

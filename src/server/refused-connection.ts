@@ -1,4 +1,4 @@
-/** The error of a TCP connection to a port where nothing listens, for connections that have no socket. */
+/** Builds the ECONNREFUSED error that a real socket would get, for in-process connections. */
 import { constants } from 'node:os';
 
 /** The address that a client has asked for. */

@@ -83,7 +83,7 @@ export interface Server {
   unref(): void;
 }
 
-/** Servers listen only on this machine unless they are told otherwise. */
+/** By default, servers only accept connections from this machine. */
 export const DEFAULT_HOST = '127.0.0.1';
 const RETAIN_AFTER_MS = 1_000;
 
@@ -149,8 +149,8 @@ export async function listen(
 }
 
 /**
- * Soon loads the package's lazy files into memory, so that a running server survives their removal or upgrade. Servers
- * in tests are usually closed by then, and skip the work.
+ * Schedules loading the package's lazily loaded files into memory, so that a running server keeps working if the
+ * package is removed or upgraded. The delay lets servers in tests, which are usually closed sooner, skip the work.
  */
 export function retainFilesSoon(): Timer {
   return new RealWorld().setTimer(retainPackageFiles, RETAIN_AFTER_MS);
@@ -185,8 +185,9 @@ function movePort({ log }: Core, tcp: TcpListener): MovePort {
 }
 
 /**
- * Removes a leftover socket file. @throws Error if the directory is missing or another kind of file is there, which the
- * OS would only report as EACCES or EADDRINUSE
+ * Prepares the path of a Unix socket by removing any leftover socket file.
+ * @throws Error if the directory is missing or another kind of file is there, which the OS would only report as EACCES
+ * or EADDRINUSE
  */
 function makeWay(path: string): void {
   const folder = path.slice(0, path.lastIndexOf('/') + 1) || '.';

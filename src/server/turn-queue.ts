@@ -6,7 +6,10 @@
  */
 import { dateNow, nextTick, nextTurn } from '../base/event-loop.ts';
 
-/** Bounds the ticks between two turns of the event loop even if the clock is frozen. */
+/**
+ * The maximum number of `process.nextTick` runs between two event loop turns. It guarantees that timers and I/O run
+ * even if the clock is frozen.
+ */
 const MAX_TICKS = 1_024;
 
 export interface Runnable {
@@ -43,7 +46,8 @@ export class TurnQueue {
   readonly #onTurn = (): void => {
     this.#ticksLeft = -1;
     if (this.#first === undefined) return;
-    // Scheduled before the replies go out, so that the time that callers spend on them is measured.
+    // Schedule the next turn before sending the replies, so that the time that callers spend handling them counts
+    // towards the one-millisecond budget.
     this.#scheduleTurn();
     this.#runReady();
   };

@@ -10,8 +10,8 @@ import type { CommandSpec } from '../core/command/command.ts';
 const NAN = bytes('nan');
 
 /**
- * The arity is -1 because Redis implements these commands in a module, where each command checks its own argument
- * count.
+ * The command table fields that all vector set commands share. The arity is -1 because Redis implements these commands
+ * in a module, where each command checks its own argument count.
  */
 export const row = { since: '8.0.0', group: 'vector-set', arity: -1 } as const satisfies Partial<CommandSpec>;
 

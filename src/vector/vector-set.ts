@@ -34,7 +34,7 @@ export interface NewElement {
   readonly vector: Float32Array;
   /** The search effort for finding the element's neighbours (the EF option). */
   readonly effort: number;
-  /** Undefined keeps an existing element's attributes. */
+  /** The element's JSON attributes. If undefined, an existing element keeps its current attributes. */
   readonly attributes: ByteString | undefined;
 }
 

@@ -15,9 +15,9 @@ export interface DebuggedScript {
   readonly args: readonly ByteString[];
   /** The function to call, if the source is a library. */
   readonly functionName?: ByteString;
-  /** By default, the caller is an unrestricted user in database 0. */
+  /** The user, database and mode to run the script with. By default, it runs as an unrestricted user in database 0. */
   readonly terms?: ScriptTerms;
-  /** The state of math.random. By default, it is that of a new server. */
+  /** The initial state of math.random. By default, it is the same as on a newly started server. */
   readonly random?: NonNullable<Invocation['random']>;
 }
 

@@ -14,7 +14,8 @@ export interface OpenedCall {
 }
 
 /**
- * @param data the path of an RDB file with the engine's data
+ * Loads the copied data into a new engine, and opens the debugger on the call.
+ * @param data the path of an RDB file with the original engine's data
  * @param print receives the output of redis.debug and redis.log
  */
 export async function openHandedCall(

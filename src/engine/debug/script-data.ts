@@ -57,7 +57,10 @@ export class ScriptData implements DebugData {
   }
 }
 
-/** Runs a debugged script's commands. Each is a separate execution unit, because the script may pause between them. */
+/**
+ * Runs a debugged script's commands. Each runs separately rather than as part of one atomic script call, because the
+ * debugger may pause between them.
+ */
 class UnitHost implements ScriptHost {
   readonly #core: Core;
   readonly #caller: ScriptCaller;

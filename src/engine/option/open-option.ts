@@ -61,8 +61,8 @@ export function checkOpenOptions(options: StorageOptions): void {
 }
 
 /**
- * Returns the unknown names, except for known options in the wrong case, for which `checkOptions` suggests the
- * spelling.
+ * Returns the unknown option names. Known options in the wrong case, such as `appendOnly`, are left out, so that
+ * `checkOptions` suggests the correct spelling for them.
  */
 function unknownOf(options: StorageOptions): readonly string[] {
   return Object.keys(options).filter((name) => !NAMES.includes(name.toLowerCase()));

@@ -17,7 +17,10 @@ interface Called<Kept extends Text> {
   readonly call: ScriptCall;
 }
 
-/** @param keep creates the value to cache for a source. It is called once per script */
+/**
+ * Returns a function that looks up the source and flags for a call, and describes the call.
+ * @param keep builds the value that is returned for a source. It is cached for scripts, but not for functions
+ */
 export function callReader<Kept extends Text>(
   { scripts }: Core,
   keep: (source: ByteString, flags: readonly string[]) => Kept,
@@ -26,7 +29,7 @@ export function callReader<Kept extends Text>(
   const scriptNamed = (sha: ByteString): Kept => {
     let text = known.get(sha);
     if (text === undefined) {
-      // A script that is called is in the cache.
+      // The lookup always succeeds, because a script is cached before it is called.
       const source = scripts.get()?.sources().get(sha) ?? EMPTY;
       known.set(sha, (text = keep(source, flagsIn(source))));
     }

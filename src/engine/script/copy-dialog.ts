@@ -17,7 +17,10 @@ import { endDebugging } from './ldb-dialog.ts';
 
 type MakeScripts = (core: Core) => ScriptRunner;
 
-/** Runs the request on a copy. Only its client waits, except in a transaction, where all clients do. */
+/**
+ * Debugs the script on a copy of the data. Only the calling client waits for the session to end, unless the script is
+ * inside a transaction, in which case all clients wait.
+ */
 export function debugOnCopy(core: Core, argv: Argv, makeScripts: MakeScripts): Outcome {
   const { executor, world } = core;
   const { client, mayBlock } = executor.ctx;

@@ -28,7 +28,7 @@ export interface HandedCall {
   /** Whether the call is read-only. */
   readonly isReadonly: boolean;
   readonly random: CalledScript['random']['state'];
-  /** The PID of the waiting process. */
+  /** The PID of the engine's process, which waits for the result. */
   readonly process: number;
   readonly nowMs: number;
   readonly db: number;
@@ -48,7 +48,10 @@ export interface CallOutcome {
 /** Settings that are reset, because they must not carry over to the debugger's copy. */
 const OWN_SETTINGS: Partial<Config> = { appendonly: false, dir: '', requirepass: '', masterauth: '' };
 
-/** Returns a hook that hands the calls that the debugger asks for over to it. */
+/**
+ * Returns a `takeOver` hook that passes a call to the `tidelock debug` process, if that process wants to debug the
+ * script.
+ */
 export function handsCallsTo(path: string, core: Core): NonNullable<RunnerOptions['takeOver']> {
   const folder = new CallFolder(path);
   return (call) => {

@@ -63,7 +63,8 @@ export function luaScriptRunner(core: Core, given?: RunnerOptions): ScriptRunner
 
   function run(script: Script, words: ScriptWords, mode: ScriptMode): Outcome {
     const { terms } = ctx.session;
-    // Check the flag again, because an Upstash client may have put the script into the cache.
+    // Check `allow-key-locking` on every run, because an Upstash client may have cached a script that this client isn't
+    // allowed to use.
     if (script.locksKeys && !options.acceptsKeyLocking()) return unexpectedFlag('allow-key-locking');
     const refusal = enter(caller, script, words, mode);
     if (refusal !== undefined) return refusal;
@@ -109,8 +110,9 @@ export function luaScriptRunner(core: Core, given?: RunnerOptions): ScriptRunner
 }
 
 /**
- * Like redis-server, an engine rejects Upstash's flag when a Redis client sends it. It accepts the flag over HTTP, and
- * in everything that it has accepted before: a snapshot (also by DEBUG RELOAD), the AOF or its master's stream.
+ * Whether scripts may use Upstash's `allow-key-locking` flag. Like redis-server, an engine rejects it from a Redis
+ * client. It accepts the flag over HTTP, and in scripts that were accepted earlier and now come from a snapshot
+ * (including DEBUG RELOAD), the AOF or a master.
  */
 function acceptsKeyLocking({ executor: { client }, keyspace }: Core): boolean {
   if (client === undefined || client.isUpstash) return true;
@@ -121,7 +123,7 @@ function lockingKeys(mode: ScriptMode, { argv, firstKey, firstArg }: ScriptWords
   return { ...mode, lockedKeys: argv.slice(firstKey, firstArg) };
 }
 
-/** Begins a run. Returns an error if the script may not run. */
+/** Prepares `caller` to run a script. Returns an error if the script isn't allowed to run. */
 function enter(
   caller: ScriptCaller,
   script: Script,
@@ -156,7 +158,9 @@ function refusalByRole(
   return (isRouted ? cluster?.movedTo(routing.slot) : undefined) ?? refusal;
 }
 
-/** Applies `refusalByRole` before a debugging session. Compile errors are left for the debugger to report. */
+/**
+ * Runs the `refusalByRole` check before a debugging session starts. Compile errors are left for the debugger to report.
+ */
 function refusalBefore({ server, session }: Context, find: () => Script): ErrorReply | undefined {
   if (!server.executor.mayRefuse) return undefined;
   try {
@@ -196,7 +200,7 @@ function declarationOf(find: () => Script): boolean | undefined {
   }
 }
 
-/** Ends a run that was not sliced. */
+/** Cleans up after a script that finished without being suspended, and reports its duration if it was timed. */
 function leave(caller: ScriptCaller, argv: readonly ByteString[]): void {
   caller.leave();
   const { ctx } = caller;

@@ -5,7 +5,10 @@ import type { ScriptRunner } from '../../core/port/script-runner.ts';
 import type { ScriptProfiler } from '../../script/profile/script-profiler.ts';
 import { luaScriptRunner, type RunnerOptions } from './lua-script-runner.ts';
 
-/** @param options the runner's other options, to which the profiler is added */
+/**
+ * Creates a script runner with the profiler attached.
+ * @param options the runner's other options
+ */
 export function profiledScripts(core: Core, profiler: ScriptProfiler, options?: RunnerOptions): ScriptRunner {
   const runner = luaScriptRunner(core, {
     ...options,

@@ -7,7 +7,10 @@ import { withCall } from '../../script/host.ts';
 import { callReader } from './called-text.ts';
 import { luaScriptRunner, type RunnerOptions } from './lua-script-runner.ts';
 
-/** @param options the runner's other options, to which the recorder is added */
+/**
+ * Creates a script runner with the recorder attached.
+ * @param options the runner's other options
+ */
 export function recordedScripts(core: Core, recorder: UseRecorder, options?: RunnerOptions): ScriptRunner {
   const read = callReader(core, (source, flags) => recorder.scriptOf(source, flags));
   let called: ReturnType<typeof read>;

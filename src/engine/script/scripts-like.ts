@@ -16,8 +16,9 @@ import { callReader } from './called-text.ts';
 import type { RunnerOptions } from './lua-script-runner.ts';
 
 /**
+ * Returns runner options that enforce the script restrictions of the service or server called `name`.
  * @param options the runner's other options
- * @throws RangeError if `name` isn't a known target
+ * @throws RangeError if `name` is unknown
  */
 export function scriptsLike(name: string, core: Core, options?: VmOptions): RunnerOptions {
   const target = targetNamed(name);

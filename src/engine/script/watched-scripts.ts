@@ -24,7 +24,10 @@ export const CALL_FOLDER = 'TIDELOCK_DEBUG';
 /** The environment variable that names the directory for recordings of non-portable script behaviour. */
 export const USE_FOLDER = 'TIDELOCK_PORTABLE';
 
-/** @param counter the engine's own coverage counter, if it has one */
+/**
+ * Creates the script runner for an engine.
+ * @param counter the engine's own coverage counter, if it has one
+ */
 export function scriptRunner(
   core: Core,
   counter: ScriptCounter | undefined,

@@ -12,7 +12,10 @@ import { type Found, linkNearest, relink } from './link.ts';
 import { NearestFirst } from './nearest.ts';
 import type { VectorRows } from './rows.ts';
 
-/** More layers would never be needed: with the default of 16 links, only one row in 16 reaches the next layer. */
+/**
+ * The maximum number of layers. More would never be needed: with the default of 16 links, only one row in 16 reaches
+ * the next layer.
+ */
 const MOST_LAYERS = 16;
 /** Each search marks the rows it visits with a new number. When the numbers reach this limit, all marks are cleared. */
 const LAST_MARK = 2 ** 16 - 1;

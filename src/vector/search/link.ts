@@ -16,7 +16,7 @@ export interface LinkedLayer {
 
 /** The number of candidates to consider for each link wanted. */
 const CONSIDERED = 4;
-/** A row never loses a link to a newcomer while at most a quarter of its slots are in use. */
+/** A row never gives up a link to make room for a new row if at most 1 / LEAST_PART of its link slots are in use. */
 const LEAST_PART = 4;
 
 /**
@@ -62,9 +62,9 @@ function compareWith(vectors: VectorRows, row: number, others: ArrayLike<number>
 }
 
 /**
- * Links two rows. If `other` has no free slot, it drops its farthest neighbour among those that are closer to `row`,
- * since the search can still reach that neighbour by way of `row`. If there is no such neighbour, no link is made,
- * which preserves the long links between clusters.
+ * Links two rows. If `other` has no free slot, it drops the farthest of those neighbours that are closer to `row` than
+ * to itself, since a search can still reach that neighbour by way of `row`. If there is no such neighbour, no link is
+ * made, which preserves the long links between clusters.
  */
 function join({ layer, vectors }: LinkedLayer, row: number, other: number): void {
   if (layer.isFull(row)) return;
