@@ -383,8 +383,8 @@ export class Snapshots implements Persistence {
   }
 
   /**
-   * Whether the snapshot failed because the directory was deleted. That isn't an error: tests delete it when they no
-   * longer want the data.
+   * Whether the snapshot failed because the data directory was deleted. That only logs a warning, because tests often
+   * delete the directory before they close the engine.
    */
   #isFolderGone(): boolean {
     const isGone = (this.#writer.failure as NodeJS.ErrnoException).code === 'ENOENT';
@@ -412,8 +412,8 @@ export class Snapshots implements Persistence {
   }
 
   /**
-   * Turns the AOF off. It writes a snapshot first, so that the directory contains the current data at every moment. @throws
-   * ErrorReply
+   * Turns the AOF off. It writes a snapshot first, so that the directory contains the current data at every moment.
+   * @throws ErrorReply if a rewrite is running, or the snapshot can't be written
    */
   #endLog(): void {
     const log = this.#appendLog;

@@ -15,8 +15,9 @@ const MAX_MATCH = 2 ** 8 + 2 ** 3;
 /** References whose length minus 2 is at least this have an additional byte for the length. */
 const LONG_REFERENCE = 7;
 /**
- * Limits that reproduce LibLZF's matches. A match normally stops two bytes before the end of the input. But if at least
- * 17 bytes are available, LibLZF's unrolled loop matches up to 19 without checking that limit.
+ * Limits that reproduce LibLZF's match lengths exactly. A match normally stops two bytes before the end of the input.
+ * But if there is room for at least 17 bytes, LibLZF's unrolled loop matches up to 19 bytes without checking that
+ * limit.
  */
 const UNTOUCHED_TAIL = 2;
 const UNCHECKED_FROM = 17;
@@ -26,7 +27,10 @@ export const MAX_EXPANSION = MAX_MATCH / 3;
 /** Positions are stored as 32-bit integers, so the table is cleared before they would overflow. */
 const MAX_POSITION = 2 ** 31 - 1;
 
-/** How many bytes may be written beyond the limit before it is checked. */
+/**
+ * Extra space in the output buffer, because the compressor can write this many bytes past the size limit before it
+ * checks.
+ */
 const SPARE = 4;
 /** Output buffers larger than this aren't kept for reuse. */
 const MOST_KEPT = 2 ** 16;
@@ -77,8 +81,9 @@ interface Earlier {
 }
 
 /**
- * Compresses `input` into `output` and returns the compressed size, or 0 if it doesn't fit. A run of literals is always
- * open, and `run` is the byte reserved for its length. Keeping all state in local variables makes this twice as fast.
+ * Compresses `input` into `output` and returns the compressed size, or 0 if that would exceed `limit`. `run` is the
+ * index of the byte reserved for the length of the current run of literals. Keeping all state in local variables makes
+ * this twice as fast.
  */
 function compressInto(
   output: Uint8Array,

@@ -75,8 +75,8 @@ export const TYPE = {
   stream5: 27,
   array: 28,
   /**
-   * A hash that shares its field names through a template. DUMP includes the names, so the payload looks like that of
-   * an ordinary hash.
+   * A hash that shares its field names with other hashes through a template. In a DUMP payload, the names are included,
+   * as for an ordinary hash.
    */
   hashTemplateListpackDump: 29,
   hashTemplateListpack: 30,

@@ -9,7 +9,10 @@ import { decompressLzf, MAX_EXPANSION } from './lzf.ts';
 import { RdbDamage, Shortage } from './rdb-damage.ts';
 import { LENGTH_32, LENGTH_64, LENGTH_KIND, STRING_ENCODING } from './rdb-format.ts';
 
-/** `#lengthOrEncoding` returns this minus the encoding, to distinguish it from a length. */
+/**
+ * For a specially encoded string, `#lengthOrEncoding` returns `ENCODED - encoding`, which is negative and so can't be
+ * mistaken for a length.
+ */
 const ENCODED = -1;
 
 export class RdbReader {
@@ -99,8 +102,8 @@ export class RdbReader {
   }
 
   /**
-   * Reads a string as a Buffer. A raw string isn't copied, so the result shares memory with the input. @throws
-   * RdbDamage
+   * Reads a string as a Buffer. A raw string isn't copied, so the result shares memory with the input.
+   * @throws RdbDamage
    */
   binary(): Buffer {
     const value = this.#lengthOrEncoding();

@@ -2,7 +2,7 @@
 
 /** Thrown by {@link Engine.open} when another running engine or server is using the data directory. */
 export class DirectoryInUse extends Error {
-  /** The class's former name, which existing programs may compare with. */
+  /** The error keeps its former name, because existing programs may check `error.name`. */
   override readonly name = 'FolderInUse';
   /** The path of the directory. */
   readonly dir: string;

@@ -4,7 +4,8 @@
  * - A lock file in the directory, whose modification time the owner renews. It is a regular file, because `fs.cp` and
  *   many backup tools refuse sockets.
  * - A socket in the temporary directory, named in the lock file. The kernel closes it when the owner dies, so the next
- *   start takes over immediately. A process that cannot see this socket (in another container) watches the time instead.
+ *   process can take over immediately. A process that can't reach this socket (from another container) checks the lock
+ *   file's modification time instead.
  *
  * Each contender creates its own lock file first and then looks for others, so two can never both succeed.
  */
@@ -35,7 +36,7 @@ const RENEW_MS = 1_000;
 /** An unreachable owner is considered dead when it has not renewed its lock file for this long. */
 const STALE_MS = 10_000;
 const POLL_MS = 20;
-/** How often a contender checks whether the others have given way. */
+/** How many times a process checks whether its competitors for the lock have backed off, before it gives up. */
 const MAX_POLLS = 10;
 const IS_WINDOWS = process.platform === 'win32';
 
@@ -55,7 +56,7 @@ export async function lockFolder(folder: string, world: World = new RealWorld())
     for (let polls = 0; ; polls++) {
       const rivals = await findRivals(folder, id, world);
       if (rivals.length === 0) return lock;
-      // Of contenders that start at the same time, the one with the smallest id stays.
+      // If several processes start at the same time, the one with the smallest ID wins, and the others back off.
       if (polls === MAX_POLLS || rivals.some(({ mayGiveWay }) => !mayGiveWay))
         throw new DirectoryInUse(folder);
       await pause(world);
@@ -75,7 +76,8 @@ async function createLock(folder: string, id: string, world: World): Promise<Fol
   try {
     writeSync(fd, `${identityOf(folder, fstatSync(fd).ino)}\n${server === undefined ? '' : socketFolder}\n`);
   } catch {
-    // The disk is full. The modification time still protects the directory.
+    // The disk is probably full. The lock still works, because other processes fall back on the file's modification
+    // time.
   }
   let timer: Timer | undefined;
   const renew = (): void => {
@@ -83,7 +85,7 @@ async function createLock(folder: string, id: string, world: World): Promise<Fol
     try {
       futimesSync(fd, world.nowMs() / 1000, world.nowMs() / 1000);
     } catch {
-      // The disk is failing, which the next write of data reports.
+      // Ignore the error. If the disk is failing, the next data write will report it.
     }
   };
   renew();
@@ -97,7 +99,8 @@ async function createLock(folder: string, id: string, world: World): Promise<Fol
         rmSync(path, { force: true });
         if (!IS_WINDOWS) rmSync(socket, { force: true });
       } catch {
-        // The directory has become read-only. The next owner sees that the socket is dead.
+        // The directory may have become read-only. A leftover lock file is harmless, because the next process finds its
+        // socket closed.
       }
       if (server !== undefined) await new Promise((resolve) => server.close(resolve));
     },
@@ -117,7 +120,10 @@ async function findRivals(folder: string, ownId: string, world: World): Promise<
   return rivals;
 }
 
-/** `renewing`: the owner is alive, but only its lock file shows that. */
+/**
+ * Checks whether the owner of a lock file is alive. `renewing` means that its socket is unreachable, but it is still
+ * updating the lock file.
+ */
 async function checkOwner(folder: string, id: string, world: World): Promise<'alive' | 'renewing' | 'dead'> {
   const path = lockPath(folder, id);
   const startMs = world.monotonicMs();
@@ -126,7 +132,7 @@ async function checkOwner(folder: string, id: string, world: World): Promise<'al
     const file = await stat(path).catch(() => undefined);
     if (file === undefined) break;
     const [identity = '', socketFolder = ''] = (await readFile(path, 'utf8').catch(() => '')).split('\n');
-    // A backup contains the lock file of the original directory.
+    // Treat a copied lock file as stale: a backup of the directory includes the original's lock file.
     if (identity !== '' && identity !== identityOf(folder, file.ino)) break;
     const socket = socketPath(socketFolder, id);
     const state = socketFolder === '' ? 'unreachable' : await probe(socket);
@@ -140,7 +146,10 @@ async function checkOwner(folder: string, id: string, world: World): Promise<'al
   return 'dead';
 }
 
-/** Inode numbers, which differ in a copy but are the same under every path that leads to the directory. */
+/**
+ * Identifies a lock file by the inode numbers of the directory and the file. These differ in a copy, but are the same
+ * whichever path leads to the directory.
+ */
 function identityOf(folder: string, fileInode: number): string {
   return `${statSync(folder).ino}:${fileInode}`;
 }
@@ -157,10 +166,14 @@ function fitsSocket(path: string): boolean {
   return Buffer.byteLength(path) <= MAX_SOCKET_PATH_BYTES;
 }
 
-/** Resolves to undefined if there is no writable temporary directory. */
+/**
+ * Listens on the socket that shows that this process is alive. Resolves to undefined if that fails, for example without
+ * a writable temporary directory.
+ */
 async function listen(path: string): Promise<Server | undefined> {
   const server = createServer((socket) => socket.destroy()).unref();
-  // Node unlinks a socket when its thread stops. Under a new name it stays, as proof that its owner is dead.
+  // Bind to a temporary name and then rename the socket, because Node unlinks the bound path when its thread stops. The
+  // renamed socket stays behind, and proves to others that its owner is dead.
   const bound = IS_WINDOWS ? path : `${path}~`;
   try {
     await new Promise<void>((resolve, reject) =>
@@ -180,7 +193,7 @@ function probe(path: string): Promise<'alive' | 'dead' | 'unreachable'> {
       socket.destroy();
       resolve('alive');
     });
-    // A named pipe disappears with its owner.
+    // On Windows, a named pipe disappears when its owner exits, so ENOENT means that the owner is dead.
     const deadCode = IS_WINDOWS ? 'ENOENT' : 'ECONNREFUSED';
     socket.on('error', ({ code }: NodeJS.ErrnoException) =>
       resolve(code === deadCode ? 'dead' : 'unreachable'),

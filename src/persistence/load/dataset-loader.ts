@@ -25,7 +25,7 @@ export interface LoadReport {
   readonly keysExpired: number;
   /** The names of the Redis modules whose data was skipped. */
   readonly modules: readonly string[];
-  /** Always 0. Earlier versions counted the hash fields whose TTL was dropped here. */
+  /** Always 0. In earlier versions, this was the number of hash fields whose TTL was dropped during loading. */
   readonly persistedFields: number;
 }
 
@@ -53,8 +53,8 @@ export class DatasetLoader implements RdbVisitor {
   /** Hashes with fields that expire. */
   readonly #expiringHashes: { readonly index: number; readonly key: ByteString }[] = [];
   /**
-   * Whether to load expired keys too. An AOF's base needs them, because the AOF's later commands decide what has
-   * expired.
+   * Whether to load expired keys too. An AOF's base file needs them, because later commands in the AOF may still use
+   * those keys or extend their TTL.
    */
   readonly #keepsExpired: boolean;
   /** The file's `repl-*` auxiliary fields, which give its replication ID and offset. */
@@ -62,7 +62,10 @@ export class DatasetLoader implements RdbVisitor {
   /** The expired keys that were skipped, to be reported to replicas. */
   readonly #expired: { readonly index: number; readonly key: ByteString }[] = [];
 
-  /** The context for building values. Its clock makes expired hash fields be skipped, unless `keepsExpired` is set. */
+  /**
+   * The context for building values. Hash fields that have expired by its clock are skipped. With `keepsExpired`, the
+   * clock is fixed at 0, so none are.
+   */
   readonly #home: ValueHome;
 
   constructor(core: Core, options: { readonly keepsExpired?: boolean } = {}) {

@@ -3,8 +3,8 @@ import type { Core } from '../../core/core.ts';
 import { DatasetLoader } from './dataset-loader.ts';
 
 /**
- * Returns a function that restores the old data. Call it in the same event loop turn, because that data doesn't expire
- * meanwhile.
+ * Empties the engine, and returns a function that restores the old data. Call that function in the same event loop
+ * turn, because keys don't expire while they are set aside.
  */
 export function setAside(core: Core): () => void {
   const libraries = [...(core.scripts.used?.functions.libraries() ?? [])];

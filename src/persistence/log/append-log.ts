@@ -34,9 +34,9 @@ export interface AppendLogOptions {
   readonly disk: Disk;
   /** Receives the messages that redis-server would log. */
   readonly log: (message: string, level?: LogLevel) => void;
-  /** Whether a snapshot is being written. Only one walk over the data can run at a time. */
+  /** Whether a snapshot is being written. A snapshot and an AOF rewrite can't run at the same time. */
   readonly isSaving: () => boolean;
-  /** Called when `refusal` has changed. */
+  /** Called when the AOF starts or stops rejecting writes because of a disk error. */
   readonly onRefusal: () => void;
 }
 
@@ -162,7 +162,7 @@ export class AppendLog {
     await this.#folder.removeLeftovers(this.#manifest);
     this.#listen();
     if (this.#manifest !== undefined) return this.#continue(this.#manifest, report?.cut);
-    // Register it as a rewrite, so that no other one starts meanwhile.
+    // Register the writing of the first base file as a rewrite, so that no other rewrite starts meanwhile.
     this.#rewrite = { startedAtMs: this.#core.world.nowMs(), over: Promise.resolve(true), isAborted: false };
     try {
       await this.#writeBase(this.#rewrite);
@@ -172,7 +172,8 @@ export class AppendLog {
   }
 
   /**
-   * Turns the AOF on in the background. It becomes valid once its base is written, which is retried until it succeeds.
+   * Turns the AOF on. Its base file is written in the background, with retries until that succeeds. Only then is the
+   * AOF valid.
    */
   turnOn(): void {
     if (this.isOn) return;
@@ -202,8 +203,8 @@ export class AppendLog {
   }
 
   /**
-   * Starts a background rewrite, or with `schedules`, schedules one for later. If the AOF is off, redis-server writes a
-   * base that it never reads, whereas this writes nothing.
+   * Starts a background rewrite, or schedules one for later if `schedules` is set or a snapshot is running. If the AOF
+   * is off, this does nothing, unlike redis-server, which writes a base file that it never reads.
    * @throws ErrorReply if a rewrite is already in progress
    */
   rewriteInBackground({ schedules }: { readonly schedules: boolean }): 'started' | 'scheduled' {
@@ -224,7 +225,10 @@ export class AppendLog {
     if (isWanted || this.#growth.isTooLarge(this.#size)) this.#begin();
   }
 
-  /** Writes the whole dataset to the AOF, because it was replaced without commands, as by `restore` or a full sync. */
+  /**
+   * Appends the whole dataset to the AOF. Call it when the data was replaced without running commands, as by `restore`
+   * or a full sync.
+   */
   dataReplaced(): void {
     if (!this.isOn) return;
     try {
@@ -374,8 +378,8 @@ export class AppendLog {
   }
 
   /**
-   * Rewrites the AOF. New writes go to a new incremental file from the moment that the new base captures. Once the base
-   * is written, the manifest lists only these two files.
+   * Rewrites the AOF. It writes a snapshot of the data as the new base file, and sends all writes after that snapshot
+   * to a new incremental file. Once the base is on disk, it replaces the manifest with one that lists these two files.
    */
   async #writeBase(rewrite: Rewrite): Promise<void> {
     const { disk, folder } = this.#options;
@@ -403,8 +407,8 @@ export class AppendLog {
       this.#settledBytes += size;
     } else {
       this.#writer.begin(file, 0);
-      // A failed rewrite may have left a file with this name, which has received writes until now. The new base
-      // includes those writes.
+      // If an earlier rewrite failed, writes may have gone to a file with this name until now. Discard them, because
+      // the new base includes them.
       file.truncate(0);
     }
     const form = hasPreamble ? new RdbForm(core, { isLogBase: true }) : new CommandForm(core);
@@ -431,7 +435,7 @@ export class AppendLog {
     if (this.#manifest !== undefined) await this.#forget(this.#manifest);
     if (this.#isSingle) await disk.remove(this.#folder.singlePath).later();
     this.#isSingle = false;
-    await this.#folder.removeLeftovers(this.#manifest).catch(() => {}); // The next start tries again.
+    await this.#folder.removeLeftovers(this.#manifest).catch(() => {}); // Retried at the next startup.
   }
 
   /** Deletes obsolete files. Any that can't be deleted now are deleted at the next start. */

@@ -4,7 +4,7 @@
  */
 import type { Core } from '../../core/core.ts';
 
-/** From the third failure on, the next attempt waits 1, 2, 4 … minutes, and at most an hour. */
+/** After this many consecutive failures, rewrites back off exponentially: 1, 2, 4 … minutes, up to an hour. */
 const PATIENT_FAILURES = 3;
 const LONGEST_WAIT_MINUTES = 60;
 

@@ -122,8 +122,8 @@ export class LogFolder {
   }
 
   /**
-   * Older versions could write a garbled name into the manifest. If no such file exists, rebuild the name from its
-   * suffix.
+   * Returns the real name of a file in the manifest. Older versions could write a garbled name, so if no such file
+   * exists, the name is rebuilt from its suffix.
    */
   #storedPart(name: string): string {
     const [end = ''] = /\.\d+\.\w+\.\w+$/.exec(name) ?? [];
@@ -155,8 +155,8 @@ export class LogFolder {
 }
 
 /**
- * Decodes a file name as UTF-8. Older versions decoded it as Latin-1, so that spelling is kept if only such a file
- * exists.
+ * Decodes a file name as UTF-8. Older versions decoded it as Latin-1, so if only a file with the Latin-1 spelling
+ * exists, that spelling is returned.
  */
 function storedName(folder: string, name: string, end = ''): string {
   const text = toText(bytes(name));

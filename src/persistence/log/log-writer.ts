@@ -40,7 +40,7 @@ export class LogWriter {
   /** The file's size up to the last complete batch. `#syncedBytes` is how much of that has been synced. */
   #size = 0;
   #syncedBytes = 0;
-  /** How many bytes were accepted before this file began. */
+  /** The offset of this file's start in the count of all bytes ever added to the AOF (see `#takenBytes`). */
   #before = 0;
   /** Whether the base and all earlier files are on disk. */
   #hasBase = false;
@@ -65,7 +65,7 @@ export class LogWriter {
     return { takenBytes: this.#takenBytes, syncedBytes };
   }
 
-  /** The total bytes accepted across all files, including those not yet written. */
+  /** The total number of bytes added to the AOF, across all files, including those not yet written. */
   get #takenBytes(): number {
     return this.#before + this.#size + this.#batch.length;
   }
@@ -141,8 +141,8 @@ export class LogWriter {
   }
 
   /**
-   * Syncs the file, and appends a note that all of it is on disk. @throws Error if the sync fails, after which it can
-   * be called again
+   * Syncs the file, and appends an annotation that says that all of it is on disk.
+   * @throws Error if the sync fails, after which it can be called again
    */
   close(): void {
     this.flush();
@@ -153,7 +153,7 @@ export class LogWriter {
       this.#write(file);
       file.sync().now();
     } catch {
-      // The note isn't data, so it doesn't matter if a full disk has no room for it.
+      // Ignore the error: the annotation isn't data, so nothing is lost if a full disk has no room for it.
       if (this.#hasRemains) this.#cutRemains();
     }
   }
@@ -239,8 +239,8 @@ export class LogWriter {
   }
 
   /**
-   * Fails the batch. Buffered replies would confirm writes that weren't persisted, so those clients are disconnected
-   * instead.
+   * Handles a failure to write or sync a batch. Clients with buffered replies are disconnected, because those replies
+   * would confirm writes that weren't persisted.
    */
   #refuse(error: Error, isLost: boolean): ErrorReply {
     const refusal = this.#fail(error, isLost);

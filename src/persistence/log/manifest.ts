@@ -33,8 +33,8 @@ export function formatManifest({ base, increments, history }: Manifest): string 
 }
 
 /**
- * Quotes a name like `aofInfoFormat` in aof.c, but also if it contains a single quote. redis-server forgets that case,
- * and then can't read its own manifest.
+ * Quotes a file name as `aofInfoFormat` in aof.c does. Unlike redis-server, it also quotes names that contain a single
+ * quote; redis-server doesn't, and then can't read its own manifest.
  */
 function formatName(name: string): string {
   return /[^!-~]|["'\\]/.test(name) ? quoteWord(fromText(name)) : name;

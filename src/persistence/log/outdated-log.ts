@@ -26,15 +26,15 @@ export async function isOutdated(log: LogFolder, snapshot: string): Promise<bool
   const notes = await notesOf(snapshot);
   const lastWriteSeconds = Math.max(...paths.map(writtenSeconds)) - clockError(notes, snapshot);
   if (notes.has(OWN_NOTE) || begunSeconds(notes) <= lastWriteSeconds) return false;
-  // Some copy and archive tools reset modification times. If even the AOF's base seems newer than its last write, the
-  // times can't be trusted.
+  // Some copy and archive tools reset modification times. If the creation time recorded in the AOF's own base file is
+  // also later than the AOF's last write, the times can't be trusted.
   return begunSeconds(await notesOf(paths[0] as string)) <= lastWriteSeconds;
 }
 
 /**
- * Estimates the error of the files' modification times, in seconds. ZIP archives store local times, so unpacking them
- * in another time zone shifts them. The sign of that is a snapshot that seems to have been written before it was
- * started.
+ * Estimates the error in the files' modification times, in seconds. ZIP archives store local times, so unpacking them
+ * in another time zone shifts the times. This is detected when the snapshot's modification time is earlier than the
+ * creation time recorded in it.
  */
 function clockError(notes: ReadonlyMap<string, string>, snapshot: string): number {
   const aheadSeconds = writtenSeconds(snapshot) - begunSeconds(notes);
@@ -57,7 +57,10 @@ export interface OutdatedLog {
   setAside(): Promise<void>;
 }
 
-/** Returns undefined if there is no AOF, or it isn't outdated. @throws AofFileError */
+/**
+ * Checks whether the AOF is older than the snapshot. Returns undefined if it isn't, or if there is no AOF.
+ * @throws AofFileError
+ */
 export async function findOutdated(
   { folder, disk, log }: { folder?: string; disk: Disk; log?: (message: string) => void },
   snapshot: string | undefined,

@@ -2,7 +2,7 @@
 import type { WalkedKey } from '../../keyspace/key-walk.ts';
 import type { Crc64 } from '../../rdb/crc64.ts';
 
-/** A form buffers its output until `take` is called. */
+/** An output format for the dataset. It buffers its output until `take` is called. */
 export interface DatasetForm extends PieceSource {
   /** The checksum of the whole file, if the format has one. The caller must update it with each chunk, in order. */
   readonly sum: Crc64 | undefined;
@@ -22,7 +22,10 @@ export interface DatasetForm extends PieceSource {
 }
 
 export interface PieceSource {
-  /** Returns the bytes written since the last call, which will not change; undefined if there are none. */
+  /**
+   * Returns the bytes written since the last call, or undefined if there are none. The returned buffer is never
+   * modified.
+   */
   take(): Buffer | undefined;
 }
 

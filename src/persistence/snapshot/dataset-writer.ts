@@ -53,7 +53,8 @@ export class DatasetWriter {
       .filter((db) => db.size > 0)
       .map((db) => {
         const visit = (found: WalkedKey): void => this.#key(db.index, found);
-        // A synchronous walk finishes before anything can change, so it needn't register for changes.
+        // When everything is written synchronously, no command can run meanwhile, so the walk needn't be notified of
+        // changes.
         return atOnce ? new KeyWalk(db, visit) : db.startWalk(visit);
       });
   }
@@ -71,7 +72,7 @@ export class DatasetWriter {
     return piece;
   }
 
-  /** Releases the data. It must be called at the end, even after a failure. */
+  /** Stops tracking changes to the data. It must be called at the end, even after a failure. */
   end(): void {
     this.#isWritten = true;
     this.#open?.end();

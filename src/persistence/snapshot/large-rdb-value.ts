@@ -1,6 +1,6 @@
 /**
- * Writes a large value to an RDB file incrementally. The output reflects the value when the walk reached it or a
- * command was about to change it, whichever came first. The value may keep changing meanwhile.
+ * Writes a large value to an RDB file incrementally. The output is the value as it was when the snapshot began, even if
+ * commands keep modifying it while it is being written.
  */
 import { type ByteString, bytes } from '../../base/bytes.ts';
 import type { Config } from '../../core/parameter/config.ts';
@@ -165,8 +165,8 @@ function withEnd(walk: GradualWalk, end: () => void): Content {
 }
 
 /**
- * Strings are immutable, so no copy is needed. The string isn't compressed, because that would take as long as the rest
- * of the file.
+ * Writes a long string in chunks. Strings are immutable, so no copy is needed. It isn't compressed, because that would
+ * take as long as writing the rest of the file.
  */
 function textContent(text: ByteString, writer: RdbWriter): Content {
   let at = 0;

@@ -1,6 +1,7 @@
 /**
  * Builds engine values from parsed RDB values, with the encodings that Redis 7.0 chooses on load. A value that was
- * stored packed stays packed unless it has too many elements. For other values, the size of the elements matters too.
+ * stored as a listpack stays one unless it has too many elements. Any other value only becomes a listpack if its
+ * elements are both few and short.
  */
 import type { ByteString } from '../../base/bytes.ts';
 import { parseInt64 } from '../../base/number/number.ts';

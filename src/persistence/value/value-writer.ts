@@ -136,7 +136,7 @@ export class ValueWriter {
     }
   }
 
-  /** Writes the fields in order of expiry. Fields without a TTL come last, with time 0. */
+  /** Writes a hash with field TTLs as a listpack, in order of expiry. Fields without a TTL come last, with time 0. */
   #packedExpiringHash(value: HashValue): void {
     const fields = value.fields();
     const timeOf = (field: ByteString): number => value.expiryOf(field) ?? Number.POSITIVE_INFINITY;
@@ -180,8 +180,8 @@ export class ValueWriter {
   }
 
   /**
-   * A skiplist is written from the highest score down, so that redis-server can insert each member at the head without
-   * searching.
+   * Writes a sorted set. A skiplist is written from the highest score down, so that redis-server can insert each member
+   * at the head without searching.
    */
   #zset(value: ZSetValue): void {
     const { writer } = this;

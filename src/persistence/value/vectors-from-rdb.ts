@@ -9,7 +9,7 @@ import type { MadeValue } from './made-value.ts';
 const MOST_LINKS = 4096;
 const MOST_HEIGHT = 64;
 
-/** `id` is the new set's unique number within its engine. */
+/** Builds the vector set, or reports why its data is invalid. `id` is the new set's unique number within its engine. */
 export function vectorSetOf(rdb: RdbVectorSet, id: number): MadeValue {
   const problem = problemOf(rdb);
   if (problem !== undefined) return { problem };

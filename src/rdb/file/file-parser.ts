@@ -290,9 +290,9 @@ export class RdbParser {
   #moduleAux(): void {
     const reader = this.#reader;
     const module = readModuleName(reader);
-    reader.length(); // The type tag of the next number, which says whether the data was saved before or after the keys.
+    reader.length(); // Skip a type tag, then the flag for whether the data was saved before or after the keys.
     reader.length();
-    // Redis Stack writes an entry for each of its modules even if it is empty. Those can be ignored.
+    // Redis Stack writes an entry for each of its modules, even one without data. Ignore those empty entries.
     if (skipModuleItems(reader) > 0) this.#skipped(module, undefined);
   }
 

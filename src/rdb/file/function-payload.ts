@@ -10,7 +10,10 @@ import { type RdbDialect, REDIS_7_0 } from '../rdb-version.ts';
 import { RdbWriter } from '../rdb-writer.ts';
 import { readCandidateLibrary } from '../value/library.ts';
 
-/** Only Redis 7.0 accepts the format of its own release candidates. Later versions reply with this error. */
+/**
+ * The error for a library in the format of the Redis 7.0 release candidates. Redis 7.0 accepts that format, but later
+ * versions don't.
+ */
 const CANDIDATE = new ErrorReply('ERR Pre-GA function format not supported');
 const NOT_A_FUNCTION = new ErrorReply('ERR given type is not a function');
 

@@ -9,7 +9,7 @@ import { RdbDamage } from '../rdb-damage.ts';
 
 const HEADER = 6;
 const END = 0xff;
-/** The item count in the header if the real count doesn't fit in 16 bits. */
+/** The header contains this value instead of the item count if the count doesn't fit in 16 bits. */
 const UNCOUNTED = 0xffff;
 
 /** A listpack item: a string or an integer. */

@@ -103,7 +103,7 @@ export interface RdbStream {
   readonly kind: 'stream';
   readonly nodes: readonly RdbStreamNode[];
   readonly lastId: RdbStreamId;
-  /** Undefined in files of Redis 5 and 6. */
+  /** The stream's counters, which files from Redis 5 and 6 don't have. */
   readonly counters: { readonly maxDeletedId: RdbStreamId; readonly entriesAdded: Uint64 } | undefined;
   readonly groups: readonly RdbGroup[];
 }

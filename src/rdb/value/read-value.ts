@@ -140,7 +140,10 @@ function readZSet(reader: RdbReader, readScore: (reader: RdbReader) => number): 
   return { kind: 'zset', members, scores, isPacked: false };
 }
 
-/** A score that is stored as text starts with its length. These lengths stand for NaN and the infinities instead. */
+/**
+ * A score that is stored as text starts with a length byte. These three values of that byte mean NaN and the infinities
+ * instead.
+ */
 const SPECIAL_SCORES: Readonly<Record<number, number>> = {
   253: Number.NaN,
   254: Number.POSITIVE_INFINITY,

@@ -81,7 +81,10 @@ class ItemReader {
     return this.#reader.uint64();
   }
 
-  /** Reads an integer that must be a safe integer, unlike those that hold the bits of floats. */
+  /**
+   * Reads an integer that must fit in a JavaScript number. Use `unsigned` for the 64-bit integers that contain packed
+   * floats.
+   */
   count(): number {
     const value = this.unsigned();
     if (typeof value === 'bigint') throw this.damage('a vector set has a count that is too large');

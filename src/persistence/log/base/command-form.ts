@@ -30,7 +30,7 @@ export class CommandForm implements DatasetForm {
   readonly sum = undefined;
   readonly #core: Core;
   readonly #batch = new Batch();
-  /** One writer per database. */
+  /** For each database, a function that adds a command to the batch. */
   readonly #writers: readonly WriteCommand[];
   readonly isFull = (): boolean => this.#batch.length >= PIECE_BYTES;
 
@@ -44,8 +44,8 @@ export class CommandForm implements DatasetForm {
   }
 
   /**
-   * Each chunk starts with its own SELECT, because a long string from another database may be written between two
-   * chunks.
+   * Returns the buffered chunk. Each chunk starts with its own SELECT, because a long string from another database may
+   * be written between two chunks.
    */
   take(): Buffer | undefined {
     const batch = this.#batch;

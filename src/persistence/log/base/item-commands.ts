@@ -10,7 +10,9 @@ export type WriteCommand = (argv: readonly ByteString[]) => void;
 
 /** The most items per command, as in redis-server. */
 const MOST_ITEMS = 64;
-/** A command is also ended once it has this many bytes, so that none takes long to write. */
+/**
+ * A command is also written out once its items reach this many bytes, so that no single command takes long to write.
+ */
 const MOST_BYTES = 64 * 1024;
 /** The number of arguments before the items: the command name and the key. */
 const HEAD_WORDS = 2;

@@ -1,6 +1,6 @@
 /**
- * Writes a very long string to an AOF base in chunks, as a batch of its own. The string is read twice, because the
- * checksum precedes it.
+ * Writes a very long string to an AOF base file in chunks, as a batch of its own. This takes two passes over the
+ * string, because the batch's checksum must be written before it.
  */
 import { type ByteString, bytes } from '../../../base/bytes.ts';
 import { Crc64 } from '../../../rdb/crc64.ts';

@@ -1,6 +1,6 @@
 /**
- * Writes the commands that recreate a stream, as redis-server does in an AOF rewrite. Deleted entries are only counted,
- * and their pending-list entries are lost, as in redis-server.
+ * Writes the commands that recreate a stream, as redis-server does in an AOF rewrite. As in redis-server, deleted
+ * entries survive only in the stream's counters, and pending entries that refer to them are lost.
  */
 import { type ByteString, bytes } from '../../../base/bytes.ts';
 import type { ConsumerGroup } from '../../../keyspace/value/stream/group.ts';

@@ -5,7 +5,7 @@
  * position, the problem and the repair. The files are left unchanged.
  */
 export class AofFileError extends Error {
-  /** The class's former name, which existing programs may compare with. */
+  /** The error keeps its former name, because existing programs may check `error.name`. */
   override readonly name = 'LogFileError';
   /** The path of the file. */
   readonly file: string;

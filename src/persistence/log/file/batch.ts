@@ -12,14 +12,14 @@ export const SUM_HEAD = '#SUM:';
 export const SUM_LINE = /^#SUM:([0-9a-f]{8}):([0-9a-f]{8})\r\n$/;
 export const SUM_LINE_LENGTH = 24;
 /**
- * Matches the note that says how many bytes were synced when the batch was written. An error before that offset is
- * corruption, not a truncated write.
+ * Matches the annotation that records how much of the file had been synced when a batch was written. Unreadable data
+ * before that offset is corruption, not a truncated write.
  */
 export const SYNCED_LINE = /^#SYNCED:(\d+)\r\n/;
 
 /** The annotations that an AOF can contain besides commands. */
 export interface BatchNotes {
-  /** When the commands were run, seconds since the epoch. */
+  /** When the commands were run, in seconds since the epoch. */
   readonly seconds?: number | undefined;
   /** How many bytes of the file have been synced to disk. */
   readonly syncedBytes?: number;
@@ -45,8 +45,8 @@ export class Batch {
   }
 
   /**
-   * Adds the effects of one command, script or transaction. Several effects are wrapped so that they are replayed
-   * atomically.
+   * Adds the effects of one command, script or transaction. Several effects are wrapped in MULTI and EXEC, so that they
+   * are replayed atomically.
    */
   add(group: EffectGroup, { seconds, syncedBytes }: BatchNotes = {}): void {
     const count = this.#commands.count(group);
@@ -63,7 +63,10 @@ export class Batch {
     this.#writer.text(`#TS:${seconds}\r\n`);
   }
 
-  /** Writes a note of how many bytes have been synced. It is only written at the start of a batch. */
+  /**
+   * Writes an annotation with the number of bytes synced so far. It is skipped unless the batch is still empty and the
+   * number has changed.
+   */
   synced(size: number): void {
     if (!this.isEmpty || size === this.#toldSynced) return;
     this.#toldSynced = size;

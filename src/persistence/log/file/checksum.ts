@@ -5,7 +5,10 @@ import { Crc64 } from '../../../rdb/crc64.ts';
 export const checksumOf: (content: Uint8Array) => number =
   (zlib as Partial<typeof zlib>).crc32 ?? makeChecksum();
 
-/** Verifies a checksum. Batches written by the first version used the low 32 bits of the RDB's CRC-64 instead. */
+/**
+ * Verifies a batch's checksum. It accepts CRC-32, and also the low 32 bits of the RDB's CRC-64, which tidelock's first
+ * version wrote and `LongText` still writes.
+ */
 export function hasChecksum(content: Uint8Array, sum: number): boolean {
   return checksumOf(content) === sum || new Crc64().update(content).digest().readUInt32LE(0) === sum;
 }

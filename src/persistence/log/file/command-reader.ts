@@ -8,7 +8,10 @@ const NOTE = 35;
 /** The longest header or annotation line, which is the size of redis-server's line buffer. */
 const LONGEST_LINE = 1024;
 
-/** `cut` means that the buffer ends in the middle of an item, and at least `missing` more bytes are needed. */
+/**
+ * The result of parsing one item. `note` is an annotation. `cut` means that the buffer ends in the middle of an item,
+ * and `CommandReader.missing` says at least how many more bytes are needed.
+ */
 export type Found = 'command' | 'note' | 'cut' | 'end' | 'malformed';
 
 export class CommandReader {

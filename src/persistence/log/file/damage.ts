@@ -11,15 +11,15 @@ import { CommandReader } from './command-reader.ts';
 /** The disk sector size. After a power loss, each sector is either fully written or all zeros. */
 const SECTOR_BYTES = 512;
 /**
- * The search for an intact batch gives up after checksumming this many times the remaining length. Only a crafted file
- * needs more.
+ * Limits the search for an intact batch: it stops after checksumming this many times as many bytes as remain in the
+ * file. Only a maliciously crafted file reaches the limit.
  */
 const MOST_SUMS = 8;
 const MORE_COMMANDS = /\r\n\*\d{1,7}\r\n\$\d/;
 
 /**
- * Whether the unreadable part of a file is just a truncated write. @param rest the file's contents from `offset` to the
- * end
+ * Whether the unreadable part of a file is just a truncated write.
+ * @param rest the file's contents from `offset` to the end
  */
 export function wasCutOff(rest: Buffer, offset: number): boolean {
   const content = withoutZeros(rest);
@@ -50,9 +50,9 @@ export interface BrokenBatch {
 }
 
 /**
- * Whether the intact commands of a broken batch should be replayed. That is so if redis-server has loaded the file
- * after a truncated write: it keeps those commands and appends after them. The rest of the batch is then replaced by
- * redis-server's commands, or by a later batch of ours.
+ * Whether redis-server has continued this file after a crash truncated the batch. redis-server ignores our checksums,
+ * so it keeps the batch's complete commands and appends after them, and we must replay those commands too. Where the
+ * rest of the batch should be, the file then has redis-server's commands, or a later batch of ours.
  */
 export function wasContinued({ content, length, selected }: BrokenBatch): boolean {
   const reader = new CommandReader(content);
@@ -64,8 +64,8 @@ export function wasContinued({ content, length, selected }: BrokenBatch): boolea
     if (found === 'cut' && content.length > length) return !holdsCommands(content.subarray(reader.at));
     // The file ends inside the batch, so the checksum can't verify these commands.
     if (found !== 'command' && found !== 'note') return !holdsEmptySector(content, 0);
-    // redis-server starts its writes with a SELECT. We only repeat a SELECT in the first batch after a restart, and
-    // there it follows an annotation.
+    // A redundant SELECT marks the start of redis-server's writes. tidelock only writes one in the first batch after a
+    // restart, and there it follows an annotation.
     if (found === 'command' && !isNoted && isSelect(reader.argv) && reader.argv[1] === selected) return true;
     isNoted = found === 'note';
   }
@@ -77,8 +77,8 @@ export function isSelect(argv: readonly ByteString[]): boolean {
 }
 
 /**
- * Whether the file ends in the middle of a command or transaction. If further commands follow inside it, its length is
- * corrupt instead.
+ * Whether the file ends in the middle of a command or transaction. If the incomplete command seems to contain further
+ * commands, then its length field is corrupt, and the file wasn't truncated.
  */
 function isCutCommand(content: Buffer): boolean {
   const reader = new CommandReader(content);

@@ -13,7 +13,10 @@ import { isSelect, wasContinued, wasCutOff } from './damage.ts';
 const PIECE_BYTES = 1024 * 1024;
 /** An unreadable tail longer than this can't result from one crash, so it is treated as corruption. */
 const LONGEST_REST = 256 * 1024 * 1024;
-/** The longest command that is recognised if it starts inside a broken batch and extends past its end. */
+/**
+ * How far to read past the end of a batch with a bad checksum, to find the end of a command that starts inside the
+ * batch.
+ */
 const LONGEST_COMMAND = 16 * 1024 * 1024;
 const NOTE = 35;
 
@@ -101,7 +104,10 @@ class FileView {
   }
 }
 
-/** The end of the last intact command group, and whether the file ends inside that group's batch. */
+/**
+ * The offset after the last intact command group, and whether the file ends inside a batch that was only partly
+ * written.
+ */
 interface GroupsEnd {
   readonly wholeBytes: number;
   readonly endsInBatch: boolean;
