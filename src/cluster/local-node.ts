@@ -33,7 +33,7 @@ import type { Message } from './state/message.ts';
 import { type NodeData, Step } from './state/step.ts';
 import { CLUSTER_HANDLERS } from './subcommand/table.ts';
 
-/** The most arguments for subcommands whose arity in the command table has no upper bound. */
+/** The maximum number of arguments for subcommands whose arity in the command table has no upper bound. */
 const MAX_WORDS: ReadonlyMap<string, number> = new Map([
   ['failover', 1],
   ['meet', 3],
@@ -282,8 +282,8 @@ export class LocalNode implements Membership, Receiver {
 }
 
 /**
- * Clears ASKING, which lasts for one request. `isWhole` is false inside a transaction, which counts as a single
- * request.
+ * Resets the per-request routing state, including the ASKING flag, which lasts for one request. `isWhole` is false for
+ * MULTI and queued commands, because a whole transaction counts as one request.
  */
 function beginRequest(mode: RoutingMode, isWhole: boolean): void {
   if (mode.isAskingOver) mode.isAsking = false;

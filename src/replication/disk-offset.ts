@@ -1,6 +1,7 @@
 /**
- * Tracks the replication offset up to which an engine's AOF is on disk, for WAITAOF. The AOF only counts its own bytes,
- * so this class occasionally records both counts together to map one to the other.
+ * Tracks the replication offset up to which an engine's AOF is on disk, for WAITAOF. The AOF reports its progress in
+ * its own bytes, not in replication offsets, so this class occasionally records both numbers together to map one to the
+ * other.
  */
 import type { Core } from '../core/core.ts';
 

@@ -11,8 +11,8 @@ interface Claim {
 }
 
 /**
- * Assigns a master the slots that it claims, unless their current owner has a newer epoch. If this node or its master
- * loses its last slot that way, this node becomes a replica of the claimant.
+ * Assigns a master the slots that it claims, unless their current owner has the same or a newer epoch. If this node or
+ * its master loses its last slot that way, this node becomes a replica of the claimant.
  */
 export function applyClaim(step: Step, claimant: Member, claim: Claim): void {
   const { state } = step;

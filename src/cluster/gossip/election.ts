@@ -4,9 +4,9 @@ import type { Member } from '../state/member.ts';
 import type { Step } from '../state/step.ts';
 
 /**
- * Before an election, a replica waits this long plus a random delay of up to the same length, so that the others learn
- * of the failure. With a short node timeout, these delays are shorter than in redis-server, because in-process messages
- * are instant.
+ * Before an election, a replica waits this long plus a random delay of up to the same length, so that the other nodes
+ * learn of its master's failure. The delay is capped at half the node timeout. redis-server has no such cap, but
+ * in-process messages arrive instantly.
  */
 const MAX_DELAY_MS = 500;
 /** The additional delay for each replica that has newer data. */
@@ -14,7 +14,10 @@ const MAX_RANK_DELAY_MS = 1000;
 const MIN_ELECTION_MS = 400;
 /** A failed election is retried after this many election timeouts. */
 const RETRY_TIMES = 2;
-/** The default `repl-ping-replica-period`. A replica's data may be this much older and still be eligible. */
+/**
+ * The default `repl-ping-replica-period`. It is added to the maximum age that a replica's data may have for the replica
+ * to stand for election.
+ */
 const REPLICATION_PING_MS = 10_000;
 
 /** Advances a replica's election. Called on every tick. */

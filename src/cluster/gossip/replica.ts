@@ -19,8 +19,8 @@ export function actAsReplica(step: Step): void {
 }
 
 /**
- * Replica migration: among the replicas of the masters that have the most, the one with the smallest ID moves to an
- * orphaned master.
+ * Replica migration: moves a spare replica to an orphaned master (one without working replicas). The candidates are the
+ * replicas of the masters with the most replicas, and the candidate with the smallest ID moves.
  */
 function helpOrphan(step: Step): void {
   const { state, nowMs } = step;

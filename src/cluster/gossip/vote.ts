@@ -4,7 +4,10 @@ import type { Header, Message } from '../state/message.ts';
 import { claimedSlots } from '../state/slot-set.ts';
 import type { Step } from '../state/step.ts';
 
-/** For this many node timeouts a master votes for only one replica of the same master. */
+/**
+ * After voting for a replica, a master waits this many node timeouts before it votes again to replace the same failed
+ * master.
+ */
 const VOTE_TIMEOUTS = 2;
 
 export function answerVoteRequest(

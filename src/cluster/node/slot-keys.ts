@@ -7,7 +7,7 @@ import { hashSlotOf, SLOT_COUNT } from '../../base/cluster/hash-slot.ts';
 import type { World } from '../../base/world.ts';
 import type { Database } from '../../keyspace/database.ts';
 
-/** The length of `mark`, in random bytes. */
+/** The number of random bytes in `SlotKeys.mark`. */
 const MARK_BYTES = 3;
 
 /** The index is compacted when its deleted keys outnumber the live ones by this many. */
@@ -22,7 +22,10 @@ export class SlotKeys {
   /** The number of entries in the index, including deleted keys. */
   #length = 0;
 
-  /** Changes whenever keys move to other positions in the index, which invalidates scan cursors. */
+  /**
+   * A random version tag for scan cursors. It changes whenever keys move within the index, which invalidates older
+   * cursors.
+   */
   mark: string;
 
   constructor(db: Database, world: Pick<World, 'randomName'>) {
@@ -99,7 +102,7 @@ export class SlotKeys {
     this.mark = this.#world.randomName(MARK_BYTES);
   }
 
-  /** Returns a slot's keys, after dropping deleted keys from the end, so that the last one exists. */
+  /** Returns a slot's entries, after trimming deleted keys from the end. Earlier entries may still be deleted keys. */
   #live(slot: number): ByteString[] {
     const keys = this.#index()[slot] ?? [];
     while (keys.length > 0 && this.#db.peek(keys.at(-1) as ByteString) === undefined) {

@@ -71,12 +71,12 @@ export class SlotMigrations {
     return waiting.length > 0;
   }
 
-  /** Remembers a migration that this node takes part in. */
+  /** Records a migration that this node takes part in. */
   note(migration: SlotMigration): void {
     this.#known = [migration, ...this.#known].slice(0, KEPT);
   }
 
-  /** Runs `work` once no script is running in slices. */
+  /** Runs `work` once the engine is no longer busy with a long-running script. */
   #whenFree(work: () => void): void {
     this.#mover.core.executor.slices.whenFree(work);
   }

@@ -1,4 +1,4 @@
-/** Traffic: how many messages of each type a node has sent and received, for CLUSTER INFO. */
+/** Counts the messages of each type that a node has sent and received, for CLUSTER INFO. */
 import type { MessageType } from '../state/message.ts';
 
 type Direction = 'sent' | 'received';

@@ -74,8 +74,8 @@ export function routeOf(
 }
 
 /**
- * Finds the slot of the requests' keys, or returns undefined if they have none. Only the first key is checked for an
- * unserved slot.
+ * Finds the slot of the requests' keys, or returns undefined if they have no keys. Returns an error if the first key's
+ * slot has no owner, or if another key is in a different slot.
  */
 function keysOf(
   state: ClusterState,

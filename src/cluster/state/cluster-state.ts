@@ -1,6 +1,6 @@
 /**
- * One node's view of the cluster: members, slot owners, epochs and overall health. Messages, ticks and commands change
- * it through code that does no I/O.
+ * One node's view of the cluster: members, slot owners, epochs and overall health. It is updated by the handlers for
+ * messages, ticks and commands, none of which do any I/O.
  */
 import { isMaster, type Member, type NodeAddress, type NodeId } from './member.ts';
 import { SlotOwners } from './slot-owners.ts';
@@ -162,7 +162,10 @@ export class ClusterState {
     this.version++;
   }
 
-  /** The majority of masters with slots that is needed to win an election or to mark a node as failed. */
+  /**
+   * The number of votes needed to win an election or to mark a node as failed: a majority of the masters that own
+   * slots.
+   */
   get quorum(): number {
     return Math.floor(this.size / 2) + 1;
   }

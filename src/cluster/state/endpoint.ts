@@ -6,7 +6,8 @@ import type { ClusterState } from './cluster-state.ts';
 import type { Member } from './member.ts';
 
 /**
- * An empty string tells the client to reuse the host that it connected to. `?` means that the node has no host name.
+ * Returns the host that clients should use for a node. An empty string tells the client to reuse the host that it
+ * connected to, and `?` means that the node has no host name.
  */
 export function endpointOf({ settings }: Pick<ClusterState, 'settings'>, { address }: Member): string {
   switch (settings.preferredEndpoint) {

@@ -30,9 +30,15 @@ export interface Member {
    */
   health: 'ok' | 'suspected' | 'failed';
   failedAtMs: number;
-  /** Not `none` while the node's real ID is still unknown. It is the type of message to send to the node next. */
+  /**
+   * The type of message (MEET or PING) to send while a handshake is in progress, or `none` once the node's real ID is
+   * known.
+   */
   handshake: 'none' | 'meet' | 'ping';
-  /** Set if another node's ID was found at this node's address, so that it can't be reached. */
+  /**
+   * The `noaddr` flag, which redis-server sets when a different node answers at this node's address. tidelock never
+   * sets it.
+   */
   hasNoAddress: boolean;
   /** Set for a replica that never starts an automatic failover. */
   noFailover: boolean;
@@ -43,7 +49,7 @@ export interface Member {
   dataReceivedAtMs: number;
   /** When we last voted for one of this member's replicas. */
   votedAtMs: number;
-  /** Since when this master has had slots but no working replica, or 0 if it has one. */
+  /** When this master was first seen with slots but without a working replica, or 0 if it has a working replica. */
   orphanedAtMs: number;
   /** The masters that report this node as failing, with the time of each one's last report. */
   readonly reports: Map<NodeId, number>;
@@ -63,8 +69,8 @@ export function busPortOf(port: number): number {
 }
 
 /**
- * The lowest offset reported for a synced replica. Replicas at offset 0 are hidden from clients, and the master may not
- * have sent anything yet.
+ * The lowest replication offset reported for a synced replica. Replicas at offset 0 are hidden from clients, so this
+ * keeps a replica visible even if its master hasn't written anything yet.
  */
 export const FIRST_OFFSET = 1;
 

@@ -12,7 +12,7 @@ import type { Body, Gossip, Message } from './message.ts';
 export interface NodeData {
   /** The node's replication offset. */
   readonly offset: number;
-  /** How long ago a replica heard from its master, ms; 0 while they are connected. */
+  /** The milliseconds since a replica last heard from its master, or 0 while they are connected. */
   readonly ageMs: number;
   /**
    * Whether a node is known to be running and reachable, so that it needn't be pinged. Only the in-process bus can know
@@ -128,7 +128,7 @@ export class Step {
   }
 }
 
-/** The parts of a World that the rules use. */
+/** The parts of a World that the cluster logic uses. */
 export interface StepWorld {
   nowMs(): number;
   random(): number;

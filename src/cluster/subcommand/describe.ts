@@ -177,7 +177,10 @@ export const info: ClusterHandler = ({ step, traffic }) => {
   );
 };
 
-/** Reports two links per node, one outgoing and one incoming, as redis-server has. */
+/**
+ * Handles CLUSTER LINKS. Like redis-server, it reports two links for each connected node: one outgoing and one
+ * incoming.
+ */
 export const links: ClusterHandler = ({ step, isConnected }) =>
   step
     .others()

@@ -35,7 +35,7 @@ const ALONE = error(
 );
 
 const MAX_PORT = 65_535;
-/** How long gossip can't add a node again after CLUSTER FORGET. */
+/** After CLUSTER FORGET, gossip about the forgotten node is ignored for this long, so that it isn't added back. */
 const FORGOTTEN_MS = 60_000;
 
 export const meet: ClusterHandler = ({ step, words }) => {
@@ -79,7 +79,7 @@ export const replicate: ClusterHandler = ({ step, core, words }) => {
   return OK;
 };
 
-/** @throws ErrorReply when no member has this id */
+/** Returns the member with this ID. @throws ErrorReply if there is none */
 function named({ state }: Step, id: ByteString | undefined): Member {
   const member = id === undefined ? undefined : state.members.get(id);
   if (member === undefined) throw error(`Unknown node ${id}`);

@@ -16,7 +16,9 @@ const BAD_LIMIT = new ErrorReply(
   `ERR Limit has to lie in between 1 and ${SLOT_COUNT} (maximum number of slots).`,
 );
 
-/** Reports only the key count, as Valkey does unless `cluster-slot-stats-enabled` is set. */
+/**
+ * Handles CLUSTER SLOT-STATS. It reports only the key count, as Valkey does unless `cluster-slot-stats-enabled` is set.
+ */
 export const slotStats: ClusterHandler = ({ step, words }) => {
   const { owners, myMaster } = step.state;
   const [first, ...others] = words;

@@ -145,7 +145,10 @@ function recover(step: Step): void {
   if (!step.state.isOk) updateHealth(step);
 }
 
-/** Gives the new owner a new config epoch, so that the other nodes accept its claim. */
+/**
+ * After importing a slot, takes a new config epoch and broadcasts it, so that the other nodes accept this node's claim
+ * to the slot.
+ */
 function announceImport(step: Step): void {
   takeNewestEpoch(step);
   step.mustAnnounce = true;

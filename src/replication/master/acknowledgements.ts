@@ -12,7 +12,7 @@ export interface Progress {
 }
 
 export interface Wish {
-  /** With 0, the client waits forever. */
+  /** How long the client waits, in milliseconds. With 0, it waits forever. */
   readonly timeoutMs: number;
   readonly look: () => Progress;
 }

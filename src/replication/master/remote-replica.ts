@@ -40,8 +40,8 @@ export class RemoteReplica {
   #snapshot: Buffer[] = [];
   #mark = '';
   /**
-   * Whether to wait for an ACK before sending the stream. The replica only looks for the EOF marker at the end of each
-   * read, so nothing may follow the marker until then.
+   * Whether to wait for the replica's ACK before sending it the stream. A replica only looks for the snapshot's EOF
+   * marker at the end of each read, so nothing may be sent after the marker until it has been seen.
    */
   #mustAnswer = false;
 

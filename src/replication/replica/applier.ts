@@ -74,8 +74,8 @@ export class Applier {
   }
 
   /**
-   * The commands already run atomically. MULTI and EXEC are only counted in the statistics and shown in MONITOR,
-   * because the master sent them.
+   * Applies a transaction. The commands run atomically anyway, so MULTI and EXEC aren't executed, but only counted in
+   * the statistics and shown in MONITOR.
    */
   #applyTransaction(unit: QueuedCommand[]): void {
     const { executor } = this.#core;

@@ -56,8 +56,8 @@ export class Follower {
   }
 
   /**
-   * Applies one unit of the stream, and relays it to this engine's own replicas. @throws Error if there isn't enough
-   * memory
+   * Applies one command or transaction from the master, and relays it to this engine's own replicas.
+   * @throws Error if there isn't enough memory
    */
   receive(unit: StreamUnit): void {
     this.#applier.apply(unit.group);

@@ -1,7 +1,7 @@
 /**
- * Connects a replica to a master in the same process. The master's writes are queued here until the replica gets a
- * request or the queue grows large. So when a test fails the master, it can still decide that the last writes never
- * arrived.
+ * Connects a replica to a master in the same process. The master's writes are queued here, and only applied when the
+ * replica gets a request or the queue grows large. That lets a test simulate a failover in which the last writes never
+ * reached the replica.
  */
 import type { Timer } from '../../base/world.ts';
 import { SILENT_PEER } from '../../core/client/session.ts';

@@ -12,8 +12,9 @@ export interface OpeningSocket {
 }
 
 /**
- * Like redis-server, this verifies who signed the master's certificate, but not its host name. @throws Error if a
- * certificate or key file can't be read
+ * Connects to the master. With TLS, it verifies who signed the master's certificate but not its host name, like
+ * redis-server.
+ * @throws Error if a certificate or key file can't be read
  */
 export function openSocket(config: Config, { host, port }: ServerAddress): OpeningSocket {
   const localAddress = config['bind-source-addr'];

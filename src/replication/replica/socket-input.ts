@@ -2,7 +2,7 @@
 import type { Socket } from 'node:net';
 
 const LF = 10;
-/** A line of the handshake is no longer than this. */
+/** The maximum length of a line during the handshake. */
 const LONGEST_LINE = 64 * 1024;
 
 export class SocketInput {

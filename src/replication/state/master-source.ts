@@ -13,9 +13,9 @@ export interface TransferProgress {
 export interface MasterSource {
   readonly address: ServerAddress;
   readonly state: LinkState;
-  /** When something last came from the master, ms since the epoch. */
+  /** When data last arrived from the master, in milliseconds since the epoch. */
   readonly lastContactMs: number;
-  /** When the connection was lost, or the first attempt began, ms since the epoch. */
+  /** When the connection was lost, or the first attempt to connect began, in milliseconds since the epoch. */
   readonly downSinceMs: number;
   /** The progress of the full sync, while one is running. */
   readonly transfer?: TransferProgress | undefined;
@@ -28,8 +28,8 @@ export interface MasterSource {
   /** Reconnects, because the replica's data no longer matches the master's. */
   reconnect(): void;
   /**
-   * Applies the writes that had arrived `agoMs` ago, and closes the link permanently. Returns how many later units were
-   * dropped.
+   * Applies the writes that had arrived `agoMs` ago, and closes the link permanently. Returns how many later commands
+   * or transactions were dropped.
    */
   end(agoMs?: number): number;
 }

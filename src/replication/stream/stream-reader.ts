@@ -1,4 +1,6 @@
-/** Parses a replication stream into units, from chunks that may end anywhere. */
+/**
+ * Parses a replication stream into single commands and transactions (`StreamUnit`), from chunks that may end anywhere.
+ */
 import { type ByteString, toUpper } from '../../base/bytes.ts';
 import type { Effect } from '../../core/command/effect.ts';
 import { ANY_DATABASE } from '../../wire/command-stream.ts';

@@ -194,7 +194,8 @@ export class Monitor {
   }
 
   /**
-   * The replica that a client has promoted by hand, with FAILOVER or REPLICAOF, if the old master now replicates it.
+   * The new master after a manual switch with FAILOVER or REPLICAOF: the former replica that the old master now
+   * replicates. Undefined if there was no such switch.
    */
   get #successor(): WatchedServer | undefined {
     const { master } = this;
@@ -298,8 +299,8 @@ export class Monitor {
   }
 
   /**
-   * Formats an endpoint for Sentinel events: its type, name and address, followed by the master's unless it is the
-   * master.
+   * Formats an endpoint for Sentinel events: its type, name and address. For a replica or a sentinel, the master's name
+   * and address follow.
    */
   #describe(endpoint: Endpoint): string {
     const { name } = this.settings;
