@@ -9,8 +9,8 @@ export function readOrderVariable(): string | undefined {
 }
 
 /**
- * Explains a replay code that doesn't fit. The variable is usually meant for one test, but applies to all tests that
- * run.
+ * Builds the error for a replay code in TIDELOCK_ORDER that doesn't match the test's callers. The variable is usually
+ * meant for one test, but applies to every test that runs.
  */
 export function explainMisfit(code: string, error: { readonly reason: string }): RangeError {
   return new RangeError(

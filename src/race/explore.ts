@@ -109,7 +109,8 @@ async function exploreInSandbox(options: ExploreOptions, stack: string): Promise
   const hasReplica = faults.includes('lag') || schedule?.includes('~') === true;
   const sandbox = await Sandbox.open({ hasReplica, sharesClient, environment: environment() });
   try {
-    // Under Jest this loads modules, whose clients must not connect to a real server.
+    // Under Jest, `prepare` loads the application's modules. Do that inside the sandbox, so that their clients can't
+    // connect to a real server.
     await loader?.prepare();
     const runner = new Runner(
       sandbox,
@@ -133,7 +134,8 @@ async function exploreInSandbox(options: ExploreOptions, stack: string): Promise
     const gaps = findGaps(runner, result, explorer.skippedWork);
     if (gaps.length === 0) return { ...counts, isComplete: true, summary: 'all orders' };
     const summary = gaps.join('. Also, ');
-    // Test runners show a warning under the test's name, whereas nobody would see a passing test's return value.
+    // Log a warning, because test runners show it under the test's name. The return value of a passing test is easy to
+    // miss.
     console.warn(
       `explore() at ${findCallSite({ error: { stack }, previous: undefined }, mapper).user ?? 'this test'} found no race, but the search is incomplete: ${summary}.`,
     );

@@ -25,8 +25,8 @@ interface Lock5 {
 type Constructor = new (clients: readonly unknown[], options: object) => Redlock5;
 
 /**
- * By default, `using` extends a lock this long before it expires. It throws unless the TTL is at least LEAST_OVER_MS
- * longer than this threshold.
+ * By default, `using` extends a lock this long before it expires. `using` throws unless the TTL exceeds this threshold
+ * by at least LEAST_OVER_MS.
  */
 const SHIPPED_THRESHOLD_MS = 500;
 const LEAST_OVER_MS = 100;

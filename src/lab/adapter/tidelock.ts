@@ -33,7 +33,7 @@ export interface TidelockOptions {
   readonly name?: string;
 }
 
-/** `maxTtlMs` as a multiple of the plan's TTL. An instance that has lost data is quarantined for that long. */
+/** `maxTtlMs` as a multiple of the plan's TTL. An instance that has lost data is quarantined for `maxTtlMs`. */
 const LIVES = 2;
 /** The extra grace period after a failover, in TTLs. This matches the real defaults of 15 s and a 10 s TTL. */
 const OVERLAP_TTLS = 1.5;

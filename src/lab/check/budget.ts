@@ -29,7 +29,10 @@ interface Counted {
 /** Finds the faults in a run that exceeded its declared assumptions. */
 export class Budget {
   readonly #allowed: Assumptions;
-  /** Faults that break an assumption on their own, however few there are. */
+  /**
+   * Faults that each break an assumption by themselves, unlike data loss and evictions, which are counted against a
+   * limit.
+   */
   readonly #single: Breach[] = [];
   readonly #counted: Readonly<Record<'amnesia' | 'evictions', Counted[]>> = { amnesia: [], evictions: [] };
 
@@ -72,7 +75,7 @@ export class Budget {
   #readRates({ events, endAt }: RunFacts): void {
     const last = new Map<string, EventOf<'clock-rate'>>();
     const close = (event: EventOf<'clock-rate'> | undefined, untilUs: number) => {
-      // In binary floating point, 1.005 is a little more than 1 plus 0.005.
+      // The 1e-9 allows for floating-point error, so that a rate exactly at the bound, such as 1.005, is accepted.
       if (event === undefined || Math.abs(event.rate - 1) <= this.#allowed.clockRateBound + 1e-9) return;
       const { at, node, rate } = event;
       const sentence = `From ${formatInstant(at)}, ${node}'s clock runs at ${rate} times normal speed (allowed: 1 ± ${this.#allowed.clockRateBound}).`;

@@ -3,7 +3,7 @@ import { isError } from '../../base/error.ts';
 import type { Ending } from '../runtime/actor.ts';
 import { isPlainObject, OpaqueValue, showValue, showValueExactly } from '../runtime/value-text.ts';
 
-/** The HTTP statuses that count as refusals: Conflict, Locked and Too Many Requests. */
+/** The HTTP statuses which mean that a call was refused and did nothing: Conflict, Locked and Too Many Requests. */
 const REFUSAL_STATUSES: ReadonlySet<unknown> = new Set([409, 423, 429]);
 /** How deep arrays and objects are searched for HTTP responses. */
 const MAX_DEPTH = 3;

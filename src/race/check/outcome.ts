@@ -6,12 +6,17 @@ import type { Execution } from '../schedule/execution.ts';
 import type { CallResult } from './call-result.ts';
 
 export interface Outcome {
-  /** Each caller's result, or `throws`; undefined if the caller has not run, or has crashed. */
+  /**
+   * Each caller's result as a string, or `'throws'`. Undefined if the caller hasn't finished, has crashed, or runs in
+   * the background.
+   */
   readonly results: readonly (string | undefined)[];
-  /** Which results look like refusals. */
+  /**
+   * For each caller, whether its result looks like a refusal ("I did nothing, try again"), such as `false` or HTTP 409.
+   */
   readonly refusals: readonly boolean[];
   readonly data: FinalData;
-  /** The calls in `steps` that changed something, sorted. */
+  /** The calls to objects in the `steps` option that changed something, sorted. */
   readonly writes: readonly string[];
   readonly hasCrash: boolean;
   /** Returns everything that the callers sent, which shows which caller generated a random ID. */

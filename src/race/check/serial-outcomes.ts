@@ -73,8 +73,8 @@ export class SerialOutcomes {
   }
 
   /**
-   * Whether a caller's result is a refusal. It isn't if the call returns the same when it runs alone, where `false` may
-   * simply mean "go ahead".
+   * Whether a caller's result means that the call was refused and did nothing. A result doesn't count if the call also
+   * returns it when it runs alone, because `false` may then be an ordinary answer.
    */
   #isRefusal({ results, refusals }: Outcome, caller: number, group: readonly number[]): boolean {
     if (refusals[caller] !== true) return false;

@@ -97,7 +97,7 @@ export class ModuleLoader {
     if (mock !== undefined || isBuiltin(file) || isShared(file) || /\.(json|node)$/.test(file)) return;
     const { loader, isEsModule } = kindOf(file);
     const source = readFileSync(file, 'utf8').replace(/^#!.*/, '');
-    // An import that fails here may never be needed. If it is, loading reports the error.
+    // Ignore errors in this scan, because the import may never run. If it does, `load` reports the error.
     const code =
       loader === undefined ? source : attempt(() => this.#translator.translate(source, loader, file));
     for (const [, , name = ''] of code?.matchAll(REQUIRE) ?? []) {

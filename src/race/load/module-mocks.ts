@@ -31,8 +31,8 @@ export async function findMock(file: string): Promise<{ readonly exports: unknow
 }
 
 /**
- * Jest has no API to list mocks. But its `require` returns the mock if there is one, and only real modules appear in
- * its cache.
+ * Detects a Jest mock. Jest has no API to list mocks, but its `require` returns the mock if there is one, and only real
+ * modules appear in `require.cache`.
  */
 function findJestMock(file: string): { readonly exports: unknown } | undefined {
   const require = createRequire(import.meta.url);

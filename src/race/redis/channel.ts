@@ -35,7 +35,7 @@ export class Channel implements Peer {
     return this.#isBlocked;
   }
 
-  /** `receive` gets the reply, and any messages that arrive until the next request. */
+  /** Runs a request. `receive` is called with the reply, and with any pushed messages until the next request. */
   run(request: Request, step: Step | undefined, receive: Receiver): void {
     this.#receive = receive;
     if (step !== undefined) this.#noteWatches(commandName(request.argv[0]), step);

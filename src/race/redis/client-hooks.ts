@@ -188,7 +188,10 @@ interface IoredisCommand {
   readonly promise: Promise<unknown>;
 }
 
-/** Bypasses sentinels and custom connectors during the exploration, and defers to them afterwards. */
+/**
+ * Wraps an ioredis connector so that it connects to the embedded server during the exploration, bypassing sentinels and
+ * custom connectors. Afterwards it delegates to the original connector.
+ */
 function connectorFor(current: Connector, { host }: SharedClients, state: { isActive: boolean }): Connector {
   const original = current.original ?? current;
   let socket: { end(): void } | undefined;
@@ -211,7 +214,8 @@ function controlIoredis(client: Ioredis): ClientControl {
     redial: () => {
       if (client.reconnectTimeout) clearTimeout(client.reconnectTimeout);
       client.reconnectTimeout = null;
-      // This makes ioredis restore the selected database and subscriptions, as it does after a lost connection.
+      // Setting `prevCondition` makes ioredis restore the selected database and subscriptions, as it does after a lost
+      // connection.
       if (client.status === 'ready') client.prevCondition ??= client.condition;
       discard(client.stream);
       client.status = 'reconnecting';

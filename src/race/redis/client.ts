@@ -16,7 +16,7 @@ interface NodeRedisClient extends AnyClient {
   connect(): Promise<unknown>;
 }
 
-/** Connection errors also reject the client's commands, so the events are not needed. */
+/** Ignores a client's `error` events. Connection errors also reject its commands, so nothing is lost. */
 function silence<Client extends AnyClient>(client: Client): Client {
   client.on('error', () => {});
   return client;
@@ -24,7 +24,10 @@ function silence<Client extends AnyClient>(client: Client): Client {
 
 const WORLD = Symbol.for('tidelock.world');
 
-/** tidelock's locks use the clock of their client, if it has one (see redlock/followed-clock.ts). */
+/**
+ * Attaches the virtual clock to a client, so that tidelock locks which use that client run on virtual time (see
+ * redlock/followed-clock.ts).
+ */
 export function attachWorld(client: unknown, world: World): unknown {
   if (typeof client === 'object' && client !== null)
     Object.defineProperty(client, WORLD, { value: world, configurable: true });
@@ -32,8 +35,9 @@ export function attachWorld(client: unknown, world: World): unknown {
 }
 
 /**
- * Without a choice, uses ioredis, or node-redis if only that is installed.
- * @throws Error that says what to install, if the package is missing
+ * Returns a function that creates the callers' clients. The default is ioredis, or node-redis if only that is
+ * installed.
+ * @throws Error with installation advice, if the package is missing
  */
 export function createClientFactory(choice: ClientChoice | undefined): () => unknown {
   if (typeof choice === 'function') return choice;

@@ -1,6 +1,6 @@
 /**
- * The server's end of a client's virtual socket. Handshake commands are answered at once. Any other command of a caller becomes
- * an operation that waits for the scheduler, unless it has waited inside the client already (see shared-clients.ts).
+ * The server's end of a client's virtual socket. Handshake commands are answered immediately. Any other command from a
+ * caller is held until the scheduler picks it, unless it was already held inside the client (see shared-clients.ts).
  */
 import { nextTick, nextTurn } from '../../base/event-loop.ts';
 import type { Reply } from '../../base/reply.ts';
@@ -102,7 +102,7 @@ export class Connection implements ClientConnection {
       lane: this,
       isReady: () => this.#queue[0] === queued && !this.channel.isBlocked,
       run: (step) => {
-        // The client has closed the connection in the middle of the step.
+        // The request is no longer queued if the client closed the connection earlier in this step.
         if (this.#queue[0] !== queued) return;
         this.#queue.shift();
         this.#run(queued, step);
@@ -168,7 +168,10 @@ export class Connection implements ClientConnection {
     });
   }
 
-  /** Frees the session without telling the client, which would reconnect. The client's next write resumes it. */
+  /**
+   * Frees the server's session without notifying the client, because the client would reconnect. The client's next
+   * write opens a new session.
+   */
   suspend(): void {
     this.close();
     this.#isSuspended = true;

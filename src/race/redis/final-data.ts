@@ -22,7 +22,7 @@ const READERS: Readonly<Record<string, (key: ByteString) => readonly string[]>> 
   stream: (key) => ['XRANGE', key, '-', '+'],
 };
 
-/** Values by the resource names of their keys. */
+/** The value of each key, indexed by `resourceName` (database number and key). */
 export type FinalData = ReadonlyMap<string, Value>;
 
 /**

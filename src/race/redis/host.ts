@@ -18,7 +18,10 @@ import { type Argv, RedisServer, SERVER_ADDRESS } from './server.ts';
 
 /** Recognises a client library in a call stack. */
 const CLIENT_LIBRARY = /[\\/]node_modules[\\/][^:]*(redis|valkey)/i;
-/** The host of the latest exploration. Connections that an earlier one has left behind move to it. */
+/**
+ * The global slot for the `RedisHost` of the latest exploration. Connections left over from an earlier exploration
+ * switch to that host.
+ */
 const LATEST = Symbol.for('tidelock.race.host');
 const home = globalThis as { [LATEST]?: RedisHost };
 
@@ -35,7 +38,7 @@ export class RedisHost {
   readonly network: Network;
   /** Whether several callers have queued commands on one connection, where the explorer can't reorder them. */
   hasFixedOrder = false;
-  /** Called before a client connects. Its library may have been loaded only just now. */
+  /** Called before a client connects, so that a client library that has just been loaded can be hooked. */
   onConnect = (): void => {};
   readonly #sharesClient: boolean;
   /** The environment of the virtual sockets. Its clock never advances, so they never time out. */
@@ -43,7 +46,7 @@ export class RedisHost {
   /** With `sharesClient`, the callers whose first connection has already been attached to the shared channel. */
   readonly #pooledActors = new WeakSet<Actor>();
   #pool: Channel | undefined;
-  /** Commands that a shared client is about to send for a step. */
+  /** Commands that the scheduler has already picked, and that a shared client is about to write to its socket. */
   #released: { readonly name: string; readonly step: Step }[] = [];
   /** The call stacks of commands that are on their way from a client to its socket. */
   #stacks: { readonly actor: Actor; readonly name: string; readonly stack: CallStack }[] = [];
@@ -121,7 +124,10 @@ export class RedisHost {
     if (stack !== undefined) this.#stacks.push({ actor, name, stack });
   }
 
-  /** Whether a lane is the connection that all callers share because of `sharesClient`. */
+  /**
+   * Whether `lane` (the connection that an operation is queued on) is the one that all callers share with
+   * `sharesClient`.
+   */
   isPooled(lane: object | undefined): boolean {
     return lane instanceof Connection && lane.pooled !== undefined;
   }

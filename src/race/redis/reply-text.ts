@@ -50,7 +50,10 @@ function showPairs(flat: readonly Reply[]): string {
   return pairs.join(', ');
 }
 
-/** Quotes an argument that is binary, or that contains spaces or punctuation. JSON stays readable. */
+/**
+ * Formats an argument, and quotes it if it is binary or contains spaces or punctuation. JSON gets single quotes, so
+ * that it needs no escaping.
+ */
 export function showWord(word: ByteString): string {
   const text = toText(word);
   if (/^[[{][^\x00-\x1f\x7f\ufffd]*[\]}]$/.test(text)) return `'${text}'`;

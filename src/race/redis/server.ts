@@ -59,7 +59,8 @@ export class RedisServer {
     const commands = commandsOfServer(core);
     const cluster = clusterCommand(SERVER_ADDRESS);
     this.names = namesOf({ get: (name) => (name === 'cluster' ? cluster : commands.get(name)) });
-    // Every command passes here, including those of transactions and scripts.
+    // Record keys in `invoke`, because every command passes through it, including those inside transactions and
+    // scripts.
     const invoke = core.executor.invoke.bind(core.executor);
     core.executor.invoke = (command, argv) => {
       if (this.#footprint !== undefined)
@@ -171,7 +172,7 @@ function engineWorld(stage: Stage): World {
     nowMs: () => stage.clock.nowMs,
     nowMicros: () => stage.clock.nowMs * 1000,
     monotonicMs: () => stage.clock.elapsedMs,
-    // Constant, so that the choice of SPOP depends on the data alone.
+    // Return a constant, so that random commands such as SPOP depend only on the data.
     random: () => 0.5,
     randomName: (size) => '00'.repeat(size),
     setTimer: () => ({ cancel: () => {} }),

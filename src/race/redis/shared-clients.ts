@@ -1,9 +1,9 @@
 /**
  * Schedules the commands of clients that several callers share, such as an application's module-level client.
  *
- * Replies on a connection come in the order of requests, so commands can't be reordered once they are on the socket. They are
- * therefore held inside the client, by hooks in its library, and sent only when the scheduler picks them. A client that
- * connected before the exploration is redialled to the embedded server at its first command, and back again at the end.
+ * Replies on a connection come in request order, so commands can't be reordered once they are on the socket. Hooks in
+ * the client library therefore hold them inside the client until the scheduler picks them. A client that connected
+ * before the exploration is reconnected to the embedded server at its first command, and to its own server at the end.
  */
 import { type ByteString, fromBuffer, fromText } from '../../base/bytes.ts';
 import type { Actor } from '../runtime/actor.ts';
@@ -46,7 +46,7 @@ export class SharedClients {
   readonly host: RedisHost;
   /** Clients that are connected to the embedded server. */
   readonly #usages = new WeakMap<object, Usage>();
-  /** Clients that outlive the exploration, and whether they had a server before it. */
+  /** The application's long-lived clients, and whether each was connected to a server before the exploration. */
   readonly #borrowed = new Map<object, { readonly control: ClientControl; readonly hadServer: boolean }>();
 
   constructor(host: RedisHost) {
@@ -59,8 +59,8 @@ export class SharedClients {
   }
 
   /**
-   * Makes sure that a client is connected to the embedded server. Returns true unless the running actor created the
-   * client.
+   * Makes sure that a client is connected to the embedded server. Returns whether the client is shared, meaning that it
+   * was connected by someone other than the running actor.
    */
   adopt(control: ClientControl): boolean {
     const { stage } = this.host;
@@ -78,13 +78,17 @@ export class SharedClients {
     return usage.owner !== stage.context.actor;
   }
 
-  /** Returns whether the command is held. If it is not, the client must send it now. */
+  /**
+   * Holds a shared client's command until the scheduler picks it. Returns false if the command isn't held, in which
+   * case the client must send it now.
+   */
   intercept(control: ClientControl, command: OutgoingCommand): boolean {
     const { host } = this;
     const name = commandName(command.name);
     const actor = host.stage.scheduled;
     const lane = control.client;
-    // A PING must not overtake the caller's held commands, but the handshake of a reconnecting client must.
+    // Connection commands such as PING normally bypass the scheduler. They must still queue behind the caller's held
+    // commands, unless the client is reconnecting and needs its handshake first.
     const mustQueue = control.isReady() && actor?.pending.some((each) => each.lane === lane) === true;
     if ((isHandshake(name) && !mustQueue) || control.isClosed()) return false;
     const isShared = this.adopt(control);

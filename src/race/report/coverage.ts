@@ -5,7 +5,10 @@ import type { Runner } from '../search/runner.ts';
 
 const MAX_NAMES_SHOWN = 5;
 
-/** Explains everything that makes the search incomplete. @throws Error if the test can't have found a race */
+/**
+ * Returns a message for each reason why the search was incomplete.
+ * @throws Error if the test checked nothing, so that it couldn't have found a race
+ */
 export function findGaps(
   runner: Runner,
   coverage: Coverage,

@@ -1,4 +1,4 @@
-/** Draws a schedule as a self-contained SVG, in the colours of the lab. */
+/** Draws a schedule as a self-contained SVG, with the same colours as the lab's diagrams. */
 import { escapeMarkup } from '../../lab/picture/escape.ts';
 import { COLOURS, THEME } from '../../lab/picture/style.ts';
 import type { Row, Table } from './row.ts';
@@ -9,7 +9,7 @@ const LEFT = 34;
 const LINE = 26;
 const BOX = 20;
 const GAP = 24;
-/** The width of a character of the font for code. */
+/** The width of one character in the monospace font, in pixels. */
 const LETTER = 6.7;
 const TITLE_LETTER = 7.2;
 const TITLE_HEIGHT = 18;

@@ -6,13 +6,13 @@ import type { TraceEvent } from '../schedule/execution.ts';
 import type { Run } from '../search/runner.ts';
 import { excerpt } from './excerpt.ts';
 
-/** A loop of up to MAX_PERIOD steps is folded if it runs at least MIN_ROUNDS times. */
+/** A loop of up to MAX_PERIOD steps is collapsed in the report if it repeats at least MIN_ROUNDS times. */
 const MIN_ROUNDS = 3;
 const MAX_PERIOD = 8;
 const FAULT_REMARKS = { 'lost reply': ', but the reply is lost', lag: ' from a lagging replica' } as const;
 
 export interface Row {
-  /** The number of the step; empty for a folded loop. */
+  /** The step number. Empty for the row that summarizes a collapsed loop. */
   readonly mark: string;
   /** The index into `Table.callers`; undefined if the row concerns all of them. */
   readonly column: number | undefined;
@@ -63,7 +63,8 @@ export function buildTable(
     };
   };
   const rows = events.map((event, at) => ({ mark: String(at + 1), ...toRow(event) }));
-  // Reading a stack is slow, so only the steps that remain after folding are located.
+  // Formatting a call stack is slow, so look up source locations only for the rows that remain after loops are
+  // collapsed.
   const folded = foldLoops(rows, events);
   const shown = folded.map(({ mark }) => events[Number(mark) - 1]);
   const locations = locate(

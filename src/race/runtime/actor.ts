@@ -17,13 +17,16 @@ export interface CallStack {
 
 /** A Redis command, or a call of a method in `steps`, that has been issued but has not run yet. */
 export interface Operation {
-  /** A connection or resource. An actor's operations on one lane run in the order in which they were issued. */
+  /**
+   * The connection or object that the operation is queued on. An actor's operations on the same lane run in the order
+   * in which they were issued.
+   */
   readonly lane: object;
-  /** The command in lower case, or `db.query`. */
+  /** The Redis command in lower case, or the name of the method, such as `db.query`. */
   readonly name: string;
   /** Redis commands that were issued together, as in a pipeline, have the same number. */
   readonly batch?: number;
-  /** The call stack, which is recorded only when a failure is confirmed. */
+  /** The call stack. It is recorded only when a failing schedule is rerun for the report. */
   readonly stack: CallStack | undefined;
   /** Returns false while the operation's connection is blocked or reconnecting. */
   isReady(): boolean;
@@ -40,7 +43,9 @@ export type OperationFault = 'lost reply' | 'lag';
 export class Footprint {
   readonly reads = new Set<string>();
   readonly writes = new Set<string>();
-  /** Resources that the step might have written in another state, such as the key of a failed `SET NX`. */
+  /**
+   * Resources that the step could have written if the data had been different, such as the key of a failed `SET NX`.
+   */
   readonly intents = new Set<string>();
   /**
    * Whether the step may affect any other step, because it woke another caller, advanced the clock or used all keys.
@@ -64,7 +69,7 @@ export class Step {
   readonly kind = 'step';
   readonly footprint = new Footprint();
   readonly actor: Actor;
-  /** The index of the step's lane among the actor's lanes that were ready. */
+  /** Which of the actor's ready operations this step runs, as an index into `actor.ready`. */
   readonly choice: number;
   readonly fault: OperationFault | undefined;
   operations: readonly Operation[] = [];
@@ -88,7 +93,7 @@ export class Step {
 export type Role = 'client' | 'background' | 'hook';
 
 export class Actor {
-  /** The position among the callers; -1 for a hook. */
+  /** The caller's index, or -1 for `setup` and `finally`. */
   readonly index: number;
   readonly role: Role;
   /** Each caller has its own seed. With a shared seed, two locks would get the same random value. */
@@ -100,15 +105,23 @@ export class Actor {
   readonly calls = new Set<Step>();
   /** The calls in `steps` that changed something, described for the default check. */
   readonly writes: string[] = [];
-  /** Releases what a server would release if the process died: its connections and transactions. */
+  /**
+   * Callbacks that simulate the death of the caller's process, by releasing its database connections and transactions.
+   */
   readonly onCrash: (() => unknown)[] = [];
   ending: Ending | undefined;
-  /** The stack at which the actor last created a promise. Only recorded while a failure is being confirmed. */
+  /**
+   * The call stack at which the actor last created a promise. Only recorded when a failing schedule is rerun for the
+   * report.
+   */
   lastStack: CallStack | undefined;
   hasStarted = false;
   hasCrashed = false;
   isSubscribed = false;
-  /** Whether the actor's operations wait for the scheduler. They don't in hooks, or once the schedule is over. */
+  /**
+   * Whether the actor's operations wait for the scheduler. False for `setup` and `finally`, and once the schedule is
+   * over.
+   */
   isScheduled: boolean;
   /** Whether the actor's run is over. Sockets and servers that it opened may outlive it and serve later actors. */
   isRetired = false;
@@ -131,7 +144,7 @@ export class Actor {
     this.pending = this.pending.filter((each) => !operations.includes(each));
   }
 
-  /** The first operation of each lane, if it can run now. */
+  /** The operations that can run now: the oldest pending one on each connection or object, unless it is blocked. */
   get ready(): readonly Operation[] {
     if (this.hasCrashed) return [];
     return this.pending.filter(

@@ -1,4 +1,4 @@
-/** The virtual clock of one schedule. It moves only when the scheduler says so. */
+/** The virtual clock of one schedule. Only the scheduler advances it. */
 import type { Timer } from '../../base/world.ts';
 import type { Actor } from './actor.ts';
 
@@ -64,7 +64,7 @@ export class VirtualClock {
     return atMs;
   }
 
-  /** When the next referenced timer fires, whoever has set it. */
+  /** When the next timer of any actor fires, ignoring timers that were `unref`ed. */
   get nextAtMs(): number {
     const timers = [...this.#timers].filter(({ isReferenced, owner }) => isReferenced && !owner.hasCrashed);
     return Math.min(...timers.map(({ atMs }) => atMs));

@@ -1,4 +1,7 @@
-/** Replaces the process's clocks, timers and random numbers with deterministic ones, wherever code can find them. */
+/**
+ * Replaces the process's clocks, timers and random numbers with deterministic ones, both in the globals and in Node's
+ * built-in modules.
+ */
 import { AsyncResource } from 'node:async_hooks';
 import crypto from 'node:crypto';
 import timers from 'node:timers';
@@ -91,7 +94,7 @@ export function patchRealWorld(stage: Stage, world: World, patches: Patches): vo
       name,
       (real) =>
         function (this: RealWorld, ...args: unknown[]) {
-          // Embedded servers that run beside the exploration keep real time.
+          // Use real time for code that no caller or hook started, such as other embedded servers in this process.
           return stage.origin?.hasStarted
             ? Reflect.apply(virtual[name], virtual, args)
             : real.apply(this, args);

@@ -12,15 +12,21 @@ import type { Actor } from './actor.ts';
 import type { RealIo } from './real-io.ts';
 import type { Stage } from './stage.ts';
 
-/** The longest wait for a caller that nobody else can unblock. */
+/** How long to wait for a caller that no other caller can be blocking, before reporting that it hangs. */
 export const MAX_WAIT_MS = 5_000;
 /** The shortest wait before a query to another process counts as blocked. */
 const MIN_BLOCKED_MS = 15;
-/** How long a socket outside `steps` may delay a caller that has something else to do. */
+/**
+ * How long to wait for a reply on a real socket outside `steps`, if the caller has already returned or has other
+ * operations pending.
+ */
 const MAX_SIDE_WAIT_MS = 200;
 /** A reply from another process may come in several chunks, so a timer fires only after this much silence. */
 const SILENCE_MS = 3;
-/** The longest timer that is assumed to batch the work of several callers. */
+/**
+ * Timers up to this long are assumed to possibly batch the work of several callers, so one caller may be waiting for
+ * another's timer.
+ */
 export const MAX_BATCHING_MS = 100;
 /** After this many turns of the event loop without progress, the explorer sleeps between turns. */
 const MAX_SPINS = 20;
@@ -76,7 +82,10 @@ export class Quiescence {
     }
   }
 
-  /** Waits in real time for silent actors when no move is left. Returns whether anything happened. */
+  /**
+   * When the scheduler has no move left, waits in real time for actors that are stuck on something outside its control.
+   * Returns whether any of them made progress.
+   */
   async awaitProgress(actors: readonly Actor[], limitMs: number): Promise<boolean> {
     const progress = () => actors.reduce((sum, { activity }) => sum + activity, 0);
     const before = progress();
@@ -84,7 +93,9 @@ export class Quiescence {
     return progress() !== before;
   }
 
-  /** Whether the actor waits for something that the scheduler can't provide. */
+  /**
+   * Whether the actor is waiting for something outside the scheduler's control, such as a database reply or a mutex.
+   */
   isSilent(actor: Actor): boolean {
     if (!actor.hasStarted || actor.hasCrashed) return false;
     if (actor.calls.size > 0) return true;
@@ -100,7 +111,9 @@ export class Quiescence {
     );
   }
 
-  /** Whether another caller may hold a lock or other resource that the silent actors are waiting for. */
+  /**
+   * Whether another caller may hold a lock or other resource that the `silent` actors (see `isSilent`) are waiting for.
+   */
   canBeBlocked(silent: readonly Actor[], actors: readonly Actor[]): boolean {
     const isUnderWay = (actor: Actor) =>
       actor.hasStarted && (actor.role === 'background' || !actor.isFinished);

@@ -37,14 +37,16 @@ export class RealIo {
     return this.#cryptoJobs > 0 || process.getActiveResourcesInfo().some((each) => SHORT_WORK.test(each));
   }
 
-  /** The sockets that wait for another process, with the code that used them. */
+  /**
+   * The sockets that are waiting for a reply from another process, each with the context of the code that wrote to it.
+   */
   get awaited(): readonly (Context & { readonly address: string })[] {
     for (const socket of this.#unanswered.keys())
       if (socket.destroyed || this.#isLocal(socket)) this.#unanswered.delete(socket);
     return [...this.#unanswered].map(([socket, context]) => ({ ...context, address: addressOf(socket) }));
   }
 
-  /** Stops waiting for answers that may never come, as from a metrics collector. */
+  /** Stops waiting on real sockets outside `steps`. Some peers, such as a metrics collector, never reply. */
   giveUp(): void {
     for (const [socket, { isInsideCall }] of this.#unanswered) if (!isInsideCall) this.#answered(socket);
   }
@@ -131,7 +133,10 @@ export class RealIo {
     );
   }
 
-  /** Node lists no crypto jobs among its active resources. An asynchronous job is one that gets an `ondone` callback. */
+  /**
+   * Counts pending asynchronous crypto jobs, which `getActiveResourcesInfo` doesn't list. A job is asynchronous if Node
+   * assigns it an `ondone` callback.
+   */
   #watchCrypto(patches: Patches): void {
     const hook = createHook({
       init: (_id, type, _trigger, job: object) => {

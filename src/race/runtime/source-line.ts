@@ -49,7 +49,7 @@ export interface CallSite {
   readonly user: string | undefined;
   /** The line of a package that has issued the operation on the user's behalf. */
   readonly library: string | undefined;
-  /** Whether the user's code wasn't on the stack, so that `user` is the last line of it that ran earlier. */
+  /** Whether the user's code wasn't on the stack. `user` is then the user's line that ran most recently. */
   readonly isIndirect: boolean;
 }
 
@@ -66,8 +66,8 @@ export function findCallSite(stack: CallStack | undefined, mapper: SourceMapper)
 }
 
 /**
- * Returns the frames that belong to the caller. V8 appends the awaiting async functions, and those after the explorer's
- * own frames belong to the test.
+ * Returns the stack frames that belong to the caller. V8 appends the async functions that are awaiting it, so the stack
+ * is cut at the first such frame in tidelock: the rest belongs to the test.
  */
 function callerFrames(stack: CallStack | undefined): readonly Frame[] {
   const lines = stack?.error.stack?.split('\n') ?? [];

@@ -27,7 +27,8 @@ export class Stage {
   /** Whether the run records what a report needs: call stacks, replies and the names of scripts. */
   isTracing = false;
   /**
-   * Set when an operation escaped the scheduler in this run but will be caught next time, so the run must be repeated.
+   * Set when an operation bypassed the scheduler in this run, but is now known and will be intercepted next time. The
+   * search then restarts.
    */
   hasLearned = false;
   hasDrawnRandom = false;
@@ -36,7 +37,7 @@ export class Stage {
   /** Counts all observable events. */
   activity = 0;
   readonly #storage = new AsyncLocalStorage<Context>();
-  /** Runs the explorer's own work with clients, such as reconnecting them. */
+  /** The actor for the explorer's own client operations, such as reconnecting. */
   readonly #housekeeper = new Actor(-1, 'hook');
   #tracedPromises = 0;
   #wake: (() => void) | undefined;

@@ -13,7 +13,10 @@ export function showValue(value: unknown): string {
   }
 }
 
-/** @throws OpaqueValue if two different values could have the same string */
+/**
+ * Formats a value for comparison between schedules.
+ * @throws OpaqueValue if the value's contents can't be serialized, so that different values would look equal
+ */
 export function showValueExactly(value: unknown): string {
   if (typeof value === 'function') throw new OpaqueValue('a function');
   try {
@@ -41,7 +44,7 @@ function serialize(root: unknown, isExact: boolean): string {
   return JSON.stringify(root, replace) ?? String(root);
 }
 
-/** Whether it is an object literal, from any realm. */
+/** Whether a value is a plain object, even one from another realm. */
 export function isPlainObject(value: unknown): value is Readonly<Record<string, unknown>> {
   if (typeof value !== 'object' || value === null) return false;
   const prototype: unknown = Object.getPrototypeOf(value);

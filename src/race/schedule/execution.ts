@@ -18,7 +18,7 @@ const MAX_IDLE_POLLS = 10;
 const BACKGROUND_GRACE_MS = 1_000;
 /** How long to wait for deadlocked callers to recover. PostgreSQL detects a deadlock after 1 s. */
 const DEADLOCK_WAIT_MS = 1_500;
-/** Limits for letting unfinished callers run to their end after the schedule. */
+/** Limits for the cleanup after a schedule, which lets unfinished callers run to completion. */
 const MAX_CLEANUP_ROUNDS = 20;
 const MAX_CLEANUP_WAIT_MS = 500;
 
@@ -48,7 +48,7 @@ export class Execution {
   readonly #sandbox: Sandbox;
   readonly #options: ExecutionOptions;
   #hasFault = false;
-  /** The number of consecutive sleeps between which the callers sent commands but changed nothing. */
+  /** How many times in a row the callers have polled: sent commands that changed nothing, and then slept. */
   #idlePolls = 0;
   #writesAtLastWait: number;
   #hasSteppedSinceWait = false;
@@ -84,7 +84,10 @@ export class Execution {
     );
   }
 
-  /** The caller that must run next, because it has just started or is in the middle of a pipeline. */
+  /**
+   * The caller that must run next, because it has just started or is in the middle of a pipeline. Undefined if any
+   * caller may run.
+   */
   get pinned(): { readonly caller: number; readonly choice: number | undefined } | undefined {
     const move = this.moves.at(-1);
     if (move?.kind === 'start')
@@ -110,7 +113,8 @@ export class Execution {
       .map(({ index }): Move => ({ kind: 'start', caller: index }));
     const steps = this.actors.flatMap((actor) => (actor === this.#spinning ? [] : this.#stepsOf(actor)));
     const wait = steps.length > 0 ? undefined : this.#nextWait(starts.length > 0);
-    // Starting another caller has the same effect in every iteration of a polling loop, so it isn't offered again.
+    // While a caller is polling, don't offer to start another caller: the result would be the same in every iteration
+    // of the loop.
     const isPolling = this.#idlePolls > 0 && this.#writesAtLastWait === this.#writes;
     const moves = wait === undefined ? [...steps, ...starts] : [wait, ...(isPolling ? [] : starts)];
     if (moves.length === 0 && this.#spinning !== undefined) moves.push(...this.#stepsOf(this.#spinning));
@@ -210,7 +214,8 @@ export class Execution {
     for (let parts = 0; next !== undefined && parts < MAX_MOVES; parts++) {
       const { lane } = next;
       const group = this.#atomicGroup(actor.pending.filter((each) => each.lane === lane));
-      // After NOSCRIPT, a client may load the script in a command that later schedules won't need.
+      // After NOSCRIPT, a client may send SCRIPT LOAD. Later schedules find the script cached and skip that command, so
+      // restart the search.
       if (step.continuation === 'script' && next.name === 'script') stage.hasLearned = true;
       step.operations = step.continuation === 'transaction' ? [...step.operations, ...group] : group;
       step.continuation = undefined;
@@ -224,9 +229,9 @@ export class Execution {
     return step.footprint;
   }
 
-  /** The operations at the head of a lane that run as one step. */
+  /** Returns the operations at the head of a connection's queue that run as one atomic step, such as MULTI to EXEC. */
   #atomicGroup(queue: readonly Operation[]): readonly Operation[] {
-    // A client that all callers share writes each caller's queued commands to the socket together.
+    // With `sharesClient`, all of a caller's queued commands are written to the socket together, so they form one step.
     if (this.#sandbox.host.isPooled(queue[0]?.lane)) return queue;
     const size =
       queue[0]?.name === 'multi'

@@ -1,9 +1,13 @@
 /**
- * The replay code of a schedule, such as `abbbaa`: one letter for each step of a caller.
+ * Formats and parses replay codes. A replay code such as `abbbaa` describes a schedule, with the caller's letter for
+ * each step.
  *
- * After a letter, `!` crashes the caller, `?` loses the reply, `~` reads from a lagging replica, a number from 2 picks another of
- * its connections, and `0` only starts it. `+50` lets 50 ms pass, and `-key` expires a key. A final `.` leaves out the callers
- * that have no letter. Users keep these codes in their tests, so their meaning must never change.
+ * - After a letter, `!` crashes the caller, `?` loses the reply, and `~` reads from a lagging replica.
+ * - After a letter, a number from 2 up picks another of the caller's connections, and `0` only starts the caller.
+ * - `+50` lets 50 ms pass, and `-key` expires a key.
+ * - A final `.` leaves out the callers whose letter doesn't appear.
+ *
+ * Users keep these codes in their tests, so their meaning must never change.
  */
 import { toText } from '../../base/bytes.ts';
 import { callerIndex, callerLetter } from '../runtime/actor.ts';
@@ -13,7 +17,7 @@ export type Token = Exclude<Move, { kind: 'expiry' }> | { readonly kind: 'expiry
 
 export interface ReplayCode {
   readonly tokens: readonly Token[];
-  /** Whether callers that don't appear in the code are left out. */
+  /** Whether callers that don't appear in the replay code are left out. */
   readonly omitsOthers: boolean;
 }
 
@@ -25,7 +29,8 @@ const TOKEN =
 
 export function formatCode(moves: readonly Move[], { omitsOthers = false, isEndless = false } = {}): string {
   const code = moves.map((move, at) => formatMove(move, moves[at + 1])).join('');
-  // Callers keep running after the code's last letter, so one iteration is enough to reproduce an endless polling loop.
+  // Callers keep running after the replay code's last letter, so one iteration is enough to reproduce an endless
+  // polling loop.
   return `${isEndless ? code.replace(REPETITION, '$1') : code}${omitsOthers ? '.' : ''}`.trim();
 }
 
@@ -48,7 +53,7 @@ function formatMove(move: Move, next: Move | undefined): string {
   }
 }
 
-/** @throws TypeError that shows where the code is wrong */
+/** @throws TypeError that quotes the invalid part of the replay code */
 export function parseCode(code: string): ReplayCode {
   const tokens: Token[] = [];
   let omitsOthers = false;

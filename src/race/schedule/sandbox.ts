@@ -1,4 +1,7 @@
-/** Takes over the process for one exploration, and runs the user's functions in it. */
+/**
+ * Patches the process's clocks, random numbers and sockets for one exploration, and runs the user's functions in that
+ * environment.
+ */
 import { syncBuiltinESMExports } from 'node:module';
 import { nextTurn } from '../../base/event-loop.ts';
 import type { World } from '../../base/world.ts';
@@ -81,7 +84,10 @@ export class Sandbox {
       );
   }
 
-  /** Runs `setup` or `finally` to its end. Its commands run at once, and time passes whenever it sleeps. */
+  /**
+   * Runs `setup` or `finally` to completion. Its commands run immediately, and virtual time advances whenever it
+   * sleeps.
+   */
   async runHook(name: string, work: () => unknown): Promise<Ending> {
     const actor = new Actor(-1, 'hook');
     this.start(actor, work);

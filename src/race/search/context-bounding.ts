@@ -1,12 +1,14 @@
 /**
- * Explores interleavings by iterative context bounding (Musuvathi and Qadeer, 2007): first all schedules with no preemption,
- * then those with one, and so on. So the first failure has the fewest preemptions. A fault counts as one.
+ * Explores interleavings by iterative context bounding (Musuvathi and Qadeer, 2007): first all schedules with no
+ * preemption, then those with one, and so on. So the first failure has the fewest preemptions. A fault counts as one
+ * preemption.
  *
  * Schedules with no preemption are the serial ones, and their outcomes define what the default check accepts.
  *
- * Every schedule is a real run, so the search keeps a graph of the states it has seen and runs only to discover a new edge.
- * Three reductions avoid most runs:
- * - Two independent steps lead to the same state in either order, so the fourth edge of such a diamond is inferred.
+ * Every schedule is a real run, so the search keeps a graph of the states it has seen and runs only to discover a new
+ * edge. Three reductions avoid most runs:
+ * - Two independent steps lead to the same state in either order, so once one order has run, the other's last edge is
+ *   inferred.
  * - A caller is not preempted around steps that no other caller conflicts with.
  * - Callers that are the same function start in order, except in serial schedules.
  */
@@ -26,7 +28,10 @@ interface State {
   readonly isPinned: boolean;
   readonly edges: Map<string, Edge>;
   readonly incoming: Edge[];
-  /** The contexts in which this state's moves have been queued. A move's cost depends on which caller ran last. */
+  /**
+   * The search contexts (last caller, and `isMirror`) for which this state's moves have already been queued. A state
+   * can be expanded more than once, because a move's cost depends on which caller ran last.
+   */
   readonly expanded: Set<string>;
 }
 
@@ -35,7 +40,10 @@ interface Edge {
   readonly move: Move;
   readonly to: State;
   readonly footprint: Footprint;
-  /** The caller's next action, which reveals shared state that the footprint doesn't show. */
+  /**
+   * What the caller does next after this move. If that differs between two orders, the callers share state that the
+   * footprint doesn't show.
+   */
   readonly reaction: string;
 }
 
@@ -58,7 +66,7 @@ export interface SearchOptions {
   readonly hasStableValues: boolean;
 }
 
-/** Thrown when a known prefix has led to an unexpected state. */
+/** Thrown when replaying a schedule prefix leads to a different state than it did before. */
 export class Divergence extends Error {
   readonly run: Run;
 
@@ -165,7 +173,10 @@ export class ContextBoundedSearch {
     );
   }
 
-  /** Whether the branch preempts a caller whose next step is private, or that has made only private steps so far. */
+  /**
+   * Whether the branch needn't be explored: it preempts a caller whose next step, or every step so far, conflicts with
+   * no other caller.
+   */
   #isRedundant({ from, move, parent, last }: Branch): boolean {
     const preempted = parent?.last;
     // Nothing is redundant with `always`, because it may read keys that only one caller uses.
@@ -193,7 +204,10 @@ export class ContextBoundedSearch {
     this.skipped = Math.max(this.skipped, this.#deferred.length);
   }
 
-  /** The edge of a branch, if it is known or can be inferred. */
+  /**
+   * Returns the state-graph edge for a branch's last move, if it has been run before or can be inferred from two steps
+   * that commute.
+   */
   #findEdge({ from, move }: Branch): Edge | undefined {
     const id = moveId(move);
     const known = from.edges.get(id);
@@ -295,7 +309,7 @@ function cost({ moves, running }: State, move: Move, last: number | undefined): 
   const couldGoOn =
     last !== undefined &&
     moves.some((each) => runner(each) === last || (each.kind === 'wait' && running.includes(last)));
-  // Expiry between two calls is free, because it can also happen in a serial execution.
+  // A key expiring between two calls doesn't count as a preemption, because that can also happen in a serial execution.
   const interrupts = isFault(move) && !(move.kind === 'expiry' && running.length === 0);
   return Number(couldGoOn && (runner(move) ?? last) !== last) + Number(interrupts);
 }

@@ -18,15 +18,18 @@ import { replay } from './replay.ts';
 import { type Detail, follow, Restart, type Run, type Runner, type Scope } from './runner.ts';
 import { dropCallers, removeSwitches } from './shrink.ts';
 
-/** With more callers than this, pairs are explored first. */
+/** With more callers than this, the search first tries the callers two at a time. */
 const MAX_CALLERS_WITHOUT_PAIRS = 3;
 const MAX_PAIR_PREEMPTIONS = 2;
-/** The shares of the budget at which the pairs and the systematic search stop. Random schedules get the rest. */
+/**
+ * The fractions of the budget at which the pairwise search and the systematic search stop. Random schedules get the
+ * rest.
+ */
 const PAIR_SHARE = 0.5;
 const SEARCH_SHARE = 0.7;
 /**
- * Invariants may read process memory, which the reductions can't see, so a few random schedules double-check a complete
- * search.
+ * The number of random schedules that double-check a complete search. Invariants may read in-memory state, which the
+ * search's partial-order reductions can't see.
  */
 const MAX_EXTRA_SCHEDULES = 10;
 const MAX_RESTARTS = 100;
@@ -46,7 +49,10 @@ export interface Coverage {
 }
 
 export class Explorer {
-  /** Set if later schedules have skipped work that the first one did. */
+  /**
+   * A warning, set if later schedules skipped a Redis command that the first one sent, for example because of an
+   * in-memory cache.
+   */
   skippedWork: string | undefined;
   readonly #runner: Runner;
   readonly #options = { reduces: true, hasStableValues: true };
@@ -108,7 +114,11 @@ export class Explorer {
     return this.#runner.run(scope, follow(moves), detail);
   }
 
-  /** @throws Restart after adapting to a difference between two runs of a schedule, or Error if that is impossible */
+  /**
+   * Compares two runs of the same schedule, and returns normally if they agree.
+   * @throws Restart if they differ, after adjusting the search to tolerate the difference
+   * @throws Error if the test is not deterministic
+   */
   #compareRuns(first: Run, second: Run): void {
     const { sandbox, randomNames } = this.#runner;
     const difference = findDifference(first, second, 'names');
@@ -133,7 +143,8 @@ export class Explorer {
     if (!(error instanceof Divergence)) throw error;
     this.#compareRuns(await this.#repeat(error.run), await this.#repeat(error.run));
     const { quiescence } = this.#runner.sandbox;
-    // The schedule is repeatable, so either a wait was misjudged once, or callers share state that no footprint shows.
+    // The schedule is repeatable. So either a slow caller was once mistaken for a blocked one, or the callers share
+    // state that the footprints don't show.
     if (quiescence.hasGuessed && quiescence.patience === 1) quiescence.patience *= 4;
     else if (this.#options.reduces) this.#options.reduces = false;
     else throw nondeterminismError('the callers behaved differently from before');
@@ -175,8 +186,8 @@ export class Explorer {
   }
 
   /**
-   * Returns one pair of callers for each combination of functions. An invariant may need all callers, so with one, the
-   * others run after the pair.
+   * Returns one pair of callers for each combination of functions. If the user has given an invariant, the other
+   * callers run after the pair, because the invariant may depend on all of them.
    */
   #pairs(): readonly Scope[] {
     const { everyone, scenario, usesDefaultCheck } = this.#runner;
@@ -209,7 +220,8 @@ export class Explorer {
   /** Runs random schedules. Returns how many have passed, or the first that fails. */
   async #sample({ bound, skipped }: ContextBoundedSearch): Promise<Run | number> {
     const runner = this.#runner;
-    // The default check needs all serial outcomes.
+    // With the default check, skip random schedules if the search is already complete, or if some serial outcomes to
+    // compare with are still unknown.
     if (runner.usesDefaultCheck && (bound < 0 || bound === UNLIMITED)) return 0;
     const limit = bound === UNLIMITED ? Math.min(skipped, MAX_EXTRA_SCHEDULES) : UNLIMITED;
     const strategy = randomStrategy();
@@ -253,7 +265,8 @@ export class Explorer {
     const traced = await this.#repeat(shrunk, 'report');
     const isRepeated =
       traced.outcome && shrunk.outcome && findOutcomeDifference(traced.outcome, shrunk.outcome) === undefined;
-    // The outcome may differ from all serial ones only because it contains something random.
+    // The rerun had a different outcome, so the mismatch with the serial outcomes may come from a random value rather
+    // than a race.
     if (problem?.kind === 'not serializable' && !isRepeated) throw new Divergence(shrunk);
     const checked = await this.#check(traced);
     if (checked.problem?.kind !== problem?.kind) throw new Divergence(shrunk);

@@ -16,7 +16,7 @@ export class ScheduleMismatch extends RangeError {
   }
 }
 
-/** @throws ScheduleMismatch if the code doesn't fit the callers */
+/** @throws ScheduleMismatch if the replay code asks for a step that the callers can't make */
 export async function replay(runner: Runner, { tokens, omitsOthers }: ReplayCode): Promise<Run> {
   const isMentioned = (caller: number) =>
     tokens.some((token) => 'caller' in token && token.caller === caller);
@@ -32,7 +32,7 @@ export async function replay(runner: Runner, { tokens, omitsOthers }: ReplayCode
 }
 
 class Replay implements Strategy {
-  /** Why the replay code doesn't fit the callers, if it doesn't. */
+  /** Explains why the replay code can't be followed, if it asks for a step that the callers can't make. */
   misfit: string | undefined;
   /** A caller that was started after time had passed, and then had nothing to run because it was sleeping. */
   lateSleeper: number | undefined;
@@ -58,7 +58,9 @@ class Replay implements Strategy {
     return this.choose(moves, execution);
   }
 
-  /** Converts a token to a move, or returns a string that explains why it doesn't fit. */
+  /**
+   * Converts a token of the replay code to a move, or returns a string that explains why that move is impossible now.
+   */
   #toMove(token: Token, { actors, events, moves, nowMs }: Execution): Move | string {
     const { host, stage } = this.#runner.sandbox;
     if (token.kind === 'wait') return token;

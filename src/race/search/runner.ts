@@ -11,7 +11,7 @@ import type { Budget } from './budget.ts';
 import { Contention } from './contention.ts';
 import { describeActor } from './state-key.ts';
 
-/** The user's test, as the runner needs it. */
+/** The user's callers, hooks and invariants, in the form that the runner calls them. */
 export interface Scenario extends ExecutionOptions {
   /** For each caller, the index of the first caller with the same function. */
   readonly twins: readonly number[];
@@ -63,7 +63,10 @@ export interface Strategy {
   observe?(move: Move, footprint: Footprint): void;
 }
 
-/** Thrown when the run has taught the explorer to control something new, so earlier results are out of date. */
+/**
+ * Thrown to restart the search after a run has discovered something new to intercept, such as a shared client or an
+ * async method. Earlier results are then out of date.
+ */
 export class Restart extends Error {}
 
 export class Runner {
@@ -72,7 +75,7 @@ export class Runner {
   readonly budget: Budget;
   readonly contention = new Contention();
   readonly randomNames = new RandomNames();
-  /** How often a caller has been run. */
+  /** The total number of caller runs, over all schedules. */
   callerRuns = 0;
   /** The very first run, even if it was discarded. */
   first: Run | undefined;
@@ -112,7 +115,7 @@ export class Runner {
     }
     this.budget.used++;
     this.callerRuns += execution.actors.filter(({ hasStarted }) => hasStarted).length;
-    // The first run may load modules and open connections.
+    // Don't charge the first run to the time budget, because it may load modules and open connections.
     if (this.first === undefined) this.budget.restartClock();
     this.first ??= run;
     if (!stage.hasLearned) return run;
@@ -212,7 +215,10 @@ export function lastRunner(moves: readonly Move[]): number | undefined {
   return runner(moves.findLast((move) => runner(move) !== undefined));
 }
 
-/** Makes the planned moves that are possible, skips the others, and then avoids context switches. */
+/**
+ * Returns a strategy that follows a plan, skipping moves that aren't possible. After the plan, it continues with as few
+ * context switches as possible.
+ */
 export function follow(plan: readonly Move[]): Strategy {
   let at = 0;
   return {

@@ -5,7 +5,7 @@ import type { Run, Scope } from './runner.ts';
 /** The maximum number of schedules to run while shrinking. */
 const MAX_ATTEMPTS = 300;
 
-/** Runs a plan as far as it is possible, and checks the result. */
+/** Runs a planned schedule, skipping moves that aren't possible, and checks the result. */
 export type Attempt = (scope: Scope, plan: readonly Move[]) => Promise<Run>;
 
 /** Leaves out the callers that a race doesn't need. */
@@ -15,7 +15,8 @@ export async function dropCallers(failure: Run, everyone: Scope, attempt: Attemp
     const scope = { callers, othersFollow: false };
     const run = await attempt(scope, best.moves);
     if (run.problem?.kind !== best.problem?.kind) return;
-    // An invariant may fail merely because a caller is missing.
+    // Keep the callers if the invariant also fails when the remaining ones run serially: it then fails only because a
+    // caller is missing.
     if (run.problem?.kind === 'invariant' && (await attempt(scope, [])).problem !== undefined) return;
     best = run;
   };
@@ -46,8 +47,8 @@ export async function removeSwitches(failure: Run, attempt: Attempt, isLate: () 
 }
 
 /**
- * Returns simpler plans: without the fault at `at`, or with the run of steps that starts there joined to the same
- * caller's later steps.
+ * Returns simpler variants of a schedule. If the move at index `at` is a fault, it is removed. Otherwise the
+ * consecutive steps that start there are merged with the same caller's later steps.
  */
 function simplerPlans(moves: readonly Move[], at: number): readonly (readonly Move[])[] {
   const move = moves[at] as Move;

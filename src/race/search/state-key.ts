@@ -33,7 +33,10 @@ export class StateKey {
   readonly #usesValues: boolean;
   readonly #histories: number[];
   readonly #lastWrites = new Map<string, number>();
-  /** The history number of the last global move, on which all later steps depend. */
+  /**
+   * The history number of the last move that can affect every caller, such as advancing the clock. All later steps
+   * depend on it.
+   */
   #barrier = 0;
 
   constructor(table: HistoryTable, execution: Execution, usesValues: boolean) {
@@ -47,7 +50,7 @@ export class StateKey {
     return `${this.#histories} ${this.#barrier} ${this.#execution.pinned?.caller}`;
   }
 
-  /** Records a move that has been made, and returns how the callers have reacted. */
+  /** Records a move, and returns a description of what the affected callers do next. */
   advance(move: Move, footprint: Footprint): string {
     const { actors } = this.#execution;
     if (footprint.isGlobal || !('caller' in move)) {

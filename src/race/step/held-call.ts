@@ -75,7 +75,8 @@ export class HeldCall {
 
   #noteFootprint({ reads, writes, intents }: Footprint): void {
     const { name, text, isOwnConnection } = this.#terms;
-    // Other connections can't notice a transaction before its first statement.
+    // BEGIN touches no shared resource, because other connections aren't affected until the transaction's first
+    // statement.
     if (isOwnConnection && /^(begin|start transaction)\b/i.test(text.sql ?? '')) return;
     if (/\.(connect|getConnection)$/.test(name)) writes.add(POOL_RESOURCE);
     else if (text.isPureRead) reads.add(STEPS_RESOURCE);
@@ -104,12 +105,12 @@ export class HeldCall {
       const result = await this.#stage.run({ actor: this.#actor, isInsideCall: true, step }, () => {
         const returned = invoke(given);
         this.#returnsPromise = isThenable(returned);
-        // A lazy query starts in `then`, which must be called in this context.
+        // A lazy query only starts when `then` is called, so call it here, inside the async context of this step.
         return isThenable(returned)
           ? new Promise((resolve, reject) => returned.then(resolve, reject))
           : returned;
       });
-      // A Node-style call is over only when it calls back.
+      // A method that takes a Node-style callback finishes when it calls the callback, not when it returns.
       if (given !== args && !this.#returnsPromise) return result;
       if (isConnection(result)) onConnection(result);
       if (text.isWrite && given === args && !changedNothing(result)) this.#actor.writes.push(text.text);
@@ -135,7 +136,8 @@ export class HeldCall {
       const isNodeStyle = error === undefined || error === null;
       if (isNodeStyle && text.isWrite && !changedNothing(result)) actor.writes.push(text.text);
       this.#end(() => (isNodeStyle ? describeResult(text, result) : 'begins'));
-      // A transaction that was blocked when its caller crashed must not keep its locks.
+      // The caller crashed while this transaction was waiting to start. Reject, so that it rolls back and releases its
+      // locks.
       if (actor.hasCrashed && this.#returnsPromise) return Promise.reject(new Error(CRASHED));
       for (const each of args) if (isConnection(each)) onConnection(each);
       const writesBefore = actor.writes.length;

@@ -18,7 +18,7 @@ import { type CallTerms, HeldCall } from './held-call.ts';
  */
 export type StepTargets = readonly object[] | Readonly<Record<string, object>>;
 
-/** How deep mocks such as `{ users: { find } }` are searched. */
+/** How many levels of a nested mock, such as `{ users: { find } }`, are searched for methods. */
 const MAX_DEPTH = 3;
 const IGNORED_METHODS = new Set([
   ...Object.getOwnPropertyNames(EventEmitter.prototype),
@@ -30,7 +30,7 @@ const IGNORED_METHODS = new Set([
 
 interface Target {
   readonly name: string;
-  /** The object in `steps` that this one belongs to. */
+  /** The top-level object in `steps` that this nested object or connection came from. */
   readonly lane: object;
   readonly isOwnConnection?: boolean;
 }
@@ -54,7 +54,10 @@ export class StepInstruments {
     this.#patches = patches;
   }
 
-  /** Called again after each `setup`, which may have replaced a mock. @throws TypeError for a target that can't be used */
+  /**
+   * Wraps the methods of the objects in `steps`. Called again after each `setup`, which may have replaced a mock.
+   * @throws TypeError if an object has no methods that can be replaced
+   */
   instrument(targets: StepTargets): void {
     for (const [key, value] of Object.entries(targets)) {
       const name = Array.isArray(targets) ? defaultName(value) : key;
@@ -87,7 +90,7 @@ export class StepInstruments {
     this.#replace(client, '_request', (original, self, args) => {
       const { clientMethod, args: query, transaction } = args[0] as PrismaRequest;
       const actor = this.#stage.scheduled;
-      // The queries of `$transaction([…])` wait for each other and run as one.
+      // The queries of `$transaction([…])` wait for each other and run as one batch, so only the first is held.
       if (actor === undefined || (transaction?.kind === 'batch' && transaction.index !== 0))
         return this.#runUnscheduled(() => original.apply(self, args));
       const name = `${target.name}.${clientMethod}`;
@@ -233,7 +236,7 @@ function unwrapOrm(value: object): object {
   return '$client' in value ? (value.$client as object) : value;
 }
 
-/** Uses `in`, because a module mocked by Vitest throws when a missing export is read. */
+/** Detects a Prisma client. Uses `in`, because a module mocked by Vitest throws when a missing export is read. */
 function isPrisma(value: object): boolean {
   return '_request' in value && '$transaction' in value;
 }

@@ -43,7 +43,7 @@ interface OpenHold extends Hold {
   isOver: boolean;
 }
 
-/** The shortest possible claim. */
+/** The minimum length of a claim (a period during which a client is told that it holds a lock). */
 const INSTANT_US = 1;
 
 export class ClaimTracker {
@@ -137,7 +137,10 @@ function renew(hold: OpenHold, { askedUs, fromUs, untilUs }: Claim): void {
   else hold.claims.push(claimFrom(askedUs, fromUs, untilUs));
 }
 
-/** Ends a claim without a deadline at the end of the history. Other claims keep their deadline, even if it is later. */
+/**
+ * At the end of the history, closes the lock's last claim if it has no deadline. Claims with a deadline keep it, even
+ * if it is later.
+ */
 function finishClaim({ claims }: OpenHold, endAt: number): void {
   const last = claims.at(-1);
   if (last?.untilUs === Number.POSITIVE_INFINITY) last.untilUs = Math.max(last.fromUs, endAt) + INSTANT_US;

@@ -69,7 +69,10 @@ export class KeyTracker {
   }
 }
 
-/** Returns the lifetimes of a lock's keys. For a multi-resource lock, returns only those for this hold's resource. */
+/**
+ * Returns the lifetimes of a lock's keys. For a multi-resource lock, returns only the keys of the resource in
+ * `asked.resource`.
+ */
 export function livesOf(
   keys: ReadonlyMap<string, readonly KeyLife[]>,
   { name, asked }: Hold,

@@ -2,7 +2,7 @@
 import type { Hold } from './claim.ts';
 import type { Span } from './span.ts';
 
-/** A claim and its lock. */
+/** A claim (a period during which a client is told that it holds a lock), together with that lock. */
 export interface Claimed extends Span {
   readonly hold: Hold;
 }

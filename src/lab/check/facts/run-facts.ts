@@ -8,7 +8,7 @@ import { ClaimTracker, type Hold } from './claim.ts';
 import { type KeyLife, KeyTracker } from './key-life.ts';
 import type { Span } from './span.ts';
 
-/** A call of a client and its result. */
+/** A client's call to the lock library, and its result. */
 export interface Call {
   readonly asked: EventOf<'acquire' | 'extend' | 'release'>;
   readonly resource: string;

@@ -47,7 +47,10 @@ export function linearize(steps: readonly Step[], maxStates = MAX_STATES): Linea
   return { kind: 'legal' };
 }
 
-/** All configurations in which the step has taken effect; undefined if there are too many. */
+/**
+ * Returns all reachable configurations in which the returning step has taken effect, or undefined if there are too many
+ * to explore.
+ */
 function afterReturn(configs: readonly Config[], moment: Moment): readonly Config[] | undefined {
   const { number } = moment.step;
   const seen = new Set<string>();

@@ -55,8 +55,8 @@ function turnsOf({ calls, endAt }: RunFacts): readonly Turn[] {
 }
 
 /**
- * Charges a grant to every earlier caller that is still waiting, and yields a violation for each that exceeds the
- * bound.
+ * Counts a grant as overtaking every earlier caller that is still waiting, and yields a violation for each caller that
+ * is now overtaken more than `bound` times.
  */
 function* passed(granted: Call, queue: Map<Call, number>, bound: number): Iterable<Violation> {
   if (granted.outcome?.kind !== 'granted') return;

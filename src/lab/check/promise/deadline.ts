@@ -86,7 +86,10 @@ function firstUncovered(hold: Hold, standing: readonly Span[]): Span | undefined
   return undefined;
 }
 
-/** Returns the part of a claim during which the keys must exist. Without a deadline, that is only its first instant. */
+/**
+ * Returns the period during which a held lock's keys must exist in Redis. If the library reports no deadline, that is
+ * only the first instant.
+ */
 function promised({ fromUs, untilUs }: Span, { deadlineUs }: Hold): Span {
   return { fromUs, untilUs: Number.isFinite(deadlineUs) ? untilUs : Math.min(untilUs, fromUs + 1) };
 }

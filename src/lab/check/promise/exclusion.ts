@@ -41,7 +41,7 @@ function says({ hold, fromUs }: Claimed): string {
   return fromUs === hold.granted.at ? `${client} acquires` : `${client} is told that it still holds`;
 }
 
-/** Describes how the earlier claim will end. */
+/** Describes the earlier holder: when it acquired the lock, and when and how it stopped holding it. */
 function whose({ hold, untilUs }: Claimed): string {
   const { client } = hold.asked;
   const last = hold.claims.at(-1)?.untilUs;
@@ -59,8 +59,8 @@ const END_WORDS: Readonly<Record<Hold['end'], string>> = {
 };
 
 /**
- * Returns the assumptions that these locks rely on. A lock without a deadline also needs a holder that isn't paused,
- * because only a notification can end its claim.
+ * Returns the assumptions that these locks rely on. A lock without a deadline also assumes that its holder isn't
+ * paused, because the holder only learns of a loss through a notification.
  */
 export function leaseOf(holds: readonly Hold[]): readonly AssumptionName[] {
   return holds.some(({ deadlineUs }) => deadlineUs === Number.POSITIVE_INFINITY)
