@@ -23,7 +23,7 @@ export interface Directives {
   isIgnored(rule: RuleName, line: number): boolean;
 }
 
-/** The rules that a comment names, or undefined for all rules. */
+/** The rules that an `ignore` comment names, or undefined for all rules. */
 type Rules = ReadonlySet<string> | undefined;
 
 export function readDirectives(remarks: readonly Remark[], places: Places): Directives {
@@ -34,7 +34,7 @@ export function readDirectives(remarks: readonly Remark[], places: Places): Dire
   for (const { text, start } of remarks) {
     for (const { index, 1: kind, 2: rest = '' } of text.matchAll(DIRECTIVE)) {
       const at = start + index;
-      // Ignore the text after a second `--`, which is the author's explanation, and after the end of a block comment.
+      // Drop everything after a second `--` (the author's explanation) or after the end of a block comment.
       const words = rest.split(/--|\]\]|\*\//)[0]?.match(/[\w-]+/g) ?? [];
       if (kind === 'globals') {
         globals.push(...words);

@@ -32,7 +32,9 @@ export interface Finding {
   readonly line: number;
   /** The column in characters, starting at 1. */
   readonly column: number;
-  /** An `error` fails when the line runs. A `warning` runs, but probably not as you intended. */
+  /**
+   * An `error` marks code that fails when it runs. A `warning` marks code that runs, but probably not as you intended.
+   */
   readonly severity: Severity;
   /** The rule that reported the problem. Use this name to configure the rule, or in a `-- tidelock: ignore` comment. */
   readonly rule: RuleName;
@@ -245,7 +247,7 @@ class Linter {
     return groupByCause(revise === undefined ? found : this.#shown(revise(found), directives));
   }
 
-  /** Returns the function that records diagnostics whose offsets count from `offset`. */
+  /** Returns a function that records diagnostics. The positions passed to that function are relative to `offset`. */
   #reporter(offset: number): Report {
     const placeOf = (at: number): Place => this.#places.of(at + offset);
     return (rule, at, message, { fix, ...details } = {}) => {
@@ -264,7 +266,9 @@ class Linter {
     };
   }
 
-  /** `offset` is where the parsed text starts in the source, after any `#!lua` line. */
+  /**
+   * Runs the rules on a parsed script. `offset` is where the parsed text starts in the source, after any `#!lua` line.
+   */
   #analyze(
     chunk: Chunk,
     directives: Directives,
@@ -319,7 +323,7 @@ class Linter {
   }
 }
 
-/** Keeps the first of the diagnostics that have one cause, and drops those that another rule explains better. */
+/** Collapses diagnostics with the same cause into the first one, and drops any that another rule explains better. */
 function groupByCause(found: readonly Diagnostic[]): readonly Diagnostic[] {
   const places = new Set(found.map(({ line, column, rule }) => `${line}:${column} ${rule}`));
   const counts = new Map<string, number>();

@@ -1,6 +1,7 @@
 /**
- * Finds tests that would be reported on their own, but are fine as part of a larger condition. In `v == nil or v ==
- * false`, the first half is never true, and in `list and #list > 0` it is always true.
+ * Finds tests that would be reported on their own, but are fine as part of a larger condition.
+ * For a GET reply `v`, the test `v == nil` is never true, but `v == nil or v == false` is correct. Likewise, an array
+ * reply `list` is always truthy, but `list and #list > 0` is correct.
  */
 
 import { isSame, textOf } from '../syntax/request.ts';
@@ -9,7 +10,7 @@ import { calledName } from '../syntax/variable-use.ts';
 import { walk } from '../syntax/walk.ts';
 
 interface Tests {
-  /** Tests that another part of the condition makes correct. */
+  /** Tests that would be a mistake alone, but not together with the rest of the condition. */
   readonly completed: readonly Expression[];
   /** Comparisons with nil or false that guard a value which another part of the condition uses. */
   readonly guards: readonly Expression[];

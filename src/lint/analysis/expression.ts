@@ -65,7 +65,9 @@ export class ExpressionAnalyzer {
   readonly values = new Map<Expression, Value>();
   /** Comparisons that always have the same result. */
   readonly settled = new Set<Expression>();
-  /** Tests that another part of their condition makes correct, so they aren't reported. */
+  /**
+   * Tests that aren't reported, because the rest of the condition covers the case they miss: `v == nil or v == false`.
+   */
   readonly #careful = new Set<Expression>();
   /** Comparisons with nil or false whose subject is used again in the same condition. */
   readonly #guards = new Set<Expression>();
@@ -76,13 +78,13 @@ export class ExpressionAnalyzer {
   readonly arrays = new GrowingArrays();
   environment: Environment = new Map();
   /**
-   * Local functions that are never reassigned. They are kept out of `environment`, because that is copied on every
+   * Local functions that are never reassigned. They are kept out of `environment`, because that map is copied on every
    * change and large scripts have dozens of functions.
    */
   functions = new Map<Variable, Value>();
   frame: Frame;
 
-  /** `define` analyses the body of a function. */
+  /** The `define` callback analyses the body of each function expression. */
   constructor(settings: Settings, frame: Frame, define: (body: FunctionBody) => Definition) {
     this.#settings = settings;
     this.#names = new GlobalNames(settings);
@@ -319,7 +321,8 @@ export class ExpressionAnalyzer {
       for (const value of [left, right]) this.absences.use(value, e.at);
     if (e.operator === '..') for (const side of [e.left, e.right]) this.#settings.helpers?.addPlainUse(side);
     else if (/[<>]/.test(e.operator)) this.arrays.compare(e);
-    // Digit strings of the same length are in numerical order.
+    // Comparing two numeric strings is fine if the script has checked their lengths, because digit strings of equal
+    // length sort in numerical order.
     const areLengthsKnown = [e.left, e.right].every(
       (side) => side.kind === 'name' && side.variable && this.#measured.has(side.variable),
     );
@@ -330,7 +333,10 @@ export class ExpressionAnalyzer {
     return operate(e, left, right, isHarmless ? () => {} : this.#settings.report);
   }
 
-  /** A nil check before a use of the same value is merely redundant, unless the value can be false instead. */
+  /**
+   * Whether a comparison with nil or false is only a redundant guard, which isn't worth reporting. It is a real mistake
+   * if it tests for nil where the value can be false.
+   */
   #isRedundant(e: Operation, left: Value, right: Value): boolean {
     if (!this.#guards.has(e) && this.#settings.isFollowingCalls !== true) return false;
     const isNilCheck = [left, right].some(({ types }) => (types & ~FALSY) === 0);

@@ -10,7 +10,10 @@ import type { Environment, HelperCalls, Settings } from '../value/frame.ts';
 import { changed, FALSY, NIL, SOURCE, TYPE, UNKNOWN, union, type Value } from '../value/value.ts';
 import type { StatementAnalyzer } from './statement.ts';
 
-/** Rules that only depend on values. The others also need the order of commands, which a second pass does not see. */
+/**
+ * The rules that run in the second pass, because they only depend on values. The other rules also need the order of
+ * commands, which the second pass does not see.
+ */
 const FOLLOWING_RULES: ReadonlySet<RuleName> = new Set([
   'type-error',
   'never-equal',
@@ -43,7 +46,7 @@ export class CallFollower implements HelperCalls {
     this.#calls.set(body, (this.#calls.get(body) ?? new Map()).set(call, args));
   }
 
-  /** Runs the second pass. `first` has analysed the whole script with these settings. */
+  /** Runs the second pass. `first` is the analyzer that ran the first pass, with the same `settings`. */
   follow(first: StatementAnalyzer, settings: Settings): void {
     const report: Report = (rule, ...rest) => {
       if (FOLLOWING_RULES.has(rule)) settings.report(rule, ...rest);
@@ -91,8 +94,8 @@ function joinArguments(values: readonly Value[]): Value {
 }
 
 /**
- * Whether analysing a function again with this argument could find anything new. Key names and the script's own tables
- * can't.
+ * Whether analysing a function again with this argument could produce new diagnostics. It can't if the argument is a
+ * key name or a table that the script built.
  */
 function isInformative(value: Value, isOnlyPassedOn: boolean): boolean {
   const { types, sources, table, growsWith, json, fraction, size } = value;

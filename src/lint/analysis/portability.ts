@@ -41,7 +41,7 @@ export class Portability implements ServiceCheck {
     checkRefusedMember(name, at, this.#services);
   }
 
-  /** Runs the checks that need the whole script to have been analysed. */
+  /** Runs the checks that must wait until the whole script has been analysed. */
   end({ isLibrary, keys }: { readonly isLibrary: boolean; readonly keys: WordUsage | undefined }): void {
     this.#keys.end();
     this.#values.end();

@@ -26,9 +26,11 @@ import type { Word, Words } from '../value/word.ts';
 export interface CommandSurroundings {
   readonly report: Report;
   readonly target: Target | undefined;
-  /** The `no-writes` flag applies here. */
+  /** Whether the calling script or function has the `no-writes` flag. */
   readonly isReadonly: boolean;
-  /** Undefined unless `target` names a service or another kind of server. */
+  /**
+   * The portability checks. Undefined unless `--target` names a service or another kind of server, such as Dragonfly.
+   */
   readonly portability?: ServiceCheck | undefined;
   readonly validRequests?: Set<string> | undefined;
   /** The command is called with `redis.pcall`. */

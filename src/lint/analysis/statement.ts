@@ -235,8 +235,8 @@ export class StatementAnalyzer {
         const before = this.#expressions.environment;
         const { whenTrue, whenFalse } = this.#expressions.branches(condition);
         if (whenTrue !== undefined) through(block, whenTrue);
-        // Don't report the code after `if true` as unreachable, because such a condition is usually a switch that
-        // people edit.
+        // Don't report the code after `if true` as unreachable, because such a condition is usually a toggle that
+        // people edit by hand.
         this.#expressions.environment = whenFalse ?? before;
       }
       const rest = this.#expressions.environment;

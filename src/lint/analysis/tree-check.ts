@@ -29,7 +29,7 @@ import type { Around } from '../syntax/walk.ts';
 const MAX_STEPS = 6;
 
 interface TreeOptions {
-  /** Whether a rule is enabled. Optional rules are skipped entirely to save time. */
+  /** Whether a rule is enabled. The checks of optional rules don't run at all when they are off, to save time. */
   readonly isOn: (rule: RuleName) => boolean;
   readonly calls: readonly CallSite[];
 }
@@ -64,7 +64,7 @@ export function checkTree(block: Block, report: Report, { isOn, calls: callSites
   const lists = madeLists(uses);
   checkEmptyObject(lists, report);
   checkEmptyList(lists, uses, report);
-  // An unknown command, perhaps a misspelt EXPIRE, may be the one that sets its key's TTL. So the TTL rules skip that
+  // A command that we can't identify, perhaps a misspelt EXPIRE, may set a TTL on its key, so the TTL rules skip that
   // key.
   const isUnknown = (name: string): boolean => commandTable.get(name) === undefined;
   const unknown = requestCalls.filter(({ args }, i) => {
@@ -99,7 +99,7 @@ function possibleCommands(e: Expression | undefined, uses: Uses, steps = MAX_STE
 
 /**
  * Reports a command argument that is a variable which only ever holds tables. The value analysis misses this if a loop
- * reassigns the variable, as it does with a batch.
+ * reassigns the variable, as in `batch = {}` after each batch is sent.
  */
 function checkTableArguments({ args }: Request, uses: Uses, report: Report): void {
   for (const arg of args) {
@@ -115,8 +115,8 @@ function checkTableArguments({ args }: Request, uses: Uses, report: Report): voi
  * is, one of the two calls fails.
  */
 function checkUsedAsTables(calls: readonly Call[], uses: Uses, report: Report): void {
-  // Only compare uses in the same branch, or the same operand of `and` or `or`, because a type test may guard one of
-  // them.
+  // Only compare two uses of a variable if they are in the same block, or under the same `and` or `or`. Otherwise a
+  // type check may guard one of them.
   const placeOf = (name: Name): Around | undefined =>
     [...uses.allAround(name)].find((around) => 'statements' in around || around.kind === 'binary');
   const tables = new Map<Variable, Name[]>();

@@ -14,7 +14,7 @@ export interface KnownName {
 /** Appended to the text, so that it ends in a name token even if the user hasn't typed a letter yet. */
 const LETTER = 'x';
 
-/** Returns the names that can complete the end of a text. There are none inside a string or comment. */
+/** Returns the completions for the name being typed at the end of `text`. There are none inside a string or comment. */
 export function namesAfter(text: string, globals: LuaTable): readonly KnownName[] {
   const tokens = readDraftTokens(`${text}${LETTER}`);
   const [owner, dot, last] = [undefined, undefined, undefined, ...tokens].slice(-4);

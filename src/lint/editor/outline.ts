@@ -47,7 +47,7 @@ export function outlineOf(source: string, sandboxes: Sandboxes): readonly NameUs
   };
   new StatementAnalyzer(settings, main).block(chunk.block);
   return chunk.names
-    .filter(({ at, variable }) => source.startsWith(variable.name, at)) // `self` and `arg` are declared implicitly.
+    .filter(({ at, variable }) => source.startsWith(variable.name, at)) // Skips implicit `self` and `arg`.
     .map(({ at, variable }) => ({
       at,
       variable,

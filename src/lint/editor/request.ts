@@ -27,7 +27,8 @@ export interface DraftRequest {
 type Opened = 'function' | 'bracket' | { readonly index: number };
 
 /**
- * Keywords that can't appear in an expression. If a bracket is still open before one, the user hasn't closed it yet.
+ * Keywords that can't appear in an expression. A bracket that is still open at such a keyword is one that the user
+ * hasn't closed yet, so we treat it as ending there.
  */
 const OF_STATEMENTS = new Set<number>([
   TOKEN.LOCAL,
@@ -105,7 +106,7 @@ function wordOf(
 ): DraftWord {
   const first = tokens[from] as Token;
   const before = (tokens[from - 1] as Token).end;
-  // The lexer stops at an unterminated string, so read that directly from the source.
+  // The lexer stops at an unterminated string, so read such a string directly from the source.
   const isOpen = from === to && first.kind === TOKEN.EOS && /^['"]/.test(source.slice(first.start));
   if (isOpen) {
     const [text = ''] = /^[^\r\n]*/.exec(source.slice(first.start)) ?? [];

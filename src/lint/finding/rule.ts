@@ -5,7 +5,8 @@
 import type { Fix } from './fix.ts';
 
 /**
- * How serious a diagnostic is. An `error` fails when its line runs. A `warning` runs, but probably not as you intended.
+ * How serious a diagnostic is. An `error` marks code that fails when it runs. A `warning` marks code that runs, but
+ * probably not as you intended.
  */
 export type Severity = 'error' | 'warning';
 
@@ -83,7 +84,10 @@ export interface Details {
   readonly cause?: string | undefined;
   /** The variable or function concerned, or the token at a syntax error. */
   readonly name?: string | undefined;
-  /** The name is a feature that scripts lack, such as `print`, so other code is unlikely to declare it. */
+  /**
+   * Whether `name` is a well-known feature that Redis scripts lack, such as `print`. If so, it is unlikely to be a
+   * variable that another script fragment declares.
+   */
   readonly isKnownMistake?: boolean | undefined;
   /** The script does not compile, so no other rule has run. */
   readonly isFatal?: boolean | undefined;

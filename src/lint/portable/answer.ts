@@ -6,7 +6,7 @@ export interface Answer {
   readonly fact: Fact;
 }
 
-/** The targets' answers about one place in a script. */
+/** How each target responds to the code at one offset in a script, such as the error that it returns. */
 export interface Objection {
   readonly at: number;
   readonly answers: readonly Answer[];
@@ -22,7 +22,7 @@ export function failsOnAny(answers: readonly Answer[]): boolean {
   return answers.some(({ fact }) => fact.verdict === 'fails');
 }
 
-/** Builds a message from the problem, each target's answer and the suggested fix. */
+/** Builds a diagnostic's message from the problem, how each target responds to it, and the suggested fix. */
 export function describeAnswers(
   problem: string,
   { answers, fix, key = '...', command = '' }: Objection,

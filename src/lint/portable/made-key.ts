@@ -6,8 +6,8 @@ import type { Variable } from '../syntax/tree.ts';
 import { isMade, TYPE, type Value } from '../value/value.ts';
 
 /**
- * Receives the key's value if the script builds it, and undefined otherwise. For a parameter, the value is what a
- * caller passes.
+ * A callback that receives the key's value if the script builds the key itself, and undefined otherwise. If the key is
+ * a function parameter, the value is the argument that a caller passes.
  */
 type Found = (made: Value | undefined) => void;
 
@@ -29,7 +29,10 @@ export class MadeKeys {
     }
   }
 
-  /** Checks a key that is passed to a command. If the key is a parameter, `found` is not called until `end`. */
+  /**
+   * Checks a key that is passed to a command. If the key is a function parameter, the `found` callback is deferred
+   * until `end()` is called.
+   */
   look(key: Value, found: Found): void {
     if (key.parameter !== undefined) this.#waiting.push([key.parameter, found]);
     else found(isMade(key) ? key : undefined);

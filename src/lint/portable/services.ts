@@ -1,4 +1,7 @@
-/** Looks up how the `--target` services treat something in a script. The rules for services share this. */
+/**
+ * Looks up how the `--target` services treat a command or feature that a script uses. All portability rules use this
+ * class.
+ */
 import type { ByteString } from '../../base/bytes.ts';
 import type { Fact, Target } from '../../portable/target/row.ts';
 import { allowsAllKeys, refusalOfMember } from '../../portable/target/target.ts';
@@ -11,7 +14,10 @@ import { Guards } from './guard.ts';
 
 export interface Script {
   readonly source: ByteString;
-  /** The offset of the script's first character. It is negative after a `#!lua` line, which the syntax tree doesn't count. */
+  /**
+   * The offset of the script's first character, in the syntax tree's coordinates. It is negative if the script has a
+   * `#!lua` line, because the tree's offsets start after that line.
+   */
   readonly start: number;
   readonly block: Block;
 }
@@ -37,7 +43,10 @@ export class Services {
     this.checksServer = /\b(?:REDIS|VALKEY|SERVER)_(?:VERSION|NAME)/.test(script.source);
   }
 
-  /** Collects the targets' objections to the code at an offset. Targets that a feature check keeps from reaching it are skipped. */
+  /**
+   * Collects the targets on which the code at an offset fails or behaves differently. A target is skipped if it never
+   * reaches that code because of a feature check, such as `if redis.set_repl then`.
+   */
   ask(at: number, answerOf: (target: Target) => Fact | undefined): readonly Answer[] {
     const needed = this.guards.neededAt(at);
     return this.#targets.flatMap((target) => {

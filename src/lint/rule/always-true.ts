@@ -1,6 +1,6 @@
 /**
- * Finds conditions that test a reply for truthiness, although the command's "no" (0 or an empty array) is truthy in
- * Lua.
+ * Finds conditions that test a reply for truthiness, although the command's negative reply (0 or an empty array) is
+ * also truthy in Lua.
  */
 import { wrap } from '../finding/fix.ts';
 import { type Report, warning } from '../finding/rule.ts';
@@ -12,7 +12,10 @@ export const ALWAYS_TRUE = warning(
   'a condition that is always true, such as `if redis.call("EXISTS", key) then`',
 );
 
-/** `isNegated`: the condition is the operand of `not`, which binds tighter than the comparison that the fix adds. */
+/**
+ * Reports a condition that is always true. `isNegated` means that it is the operand of `not`, so the quick fix must put
+ * parentheses around the comparison that it adds.
+ */
 export function checkAlwaysTrue(
   value: Value,
   { condition, isNegated }: { readonly condition: Expression; readonly isNegated: boolean },

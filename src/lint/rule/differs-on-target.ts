@@ -56,7 +56,10 @@ export class ValuesInKeys {
     this.#report(positionInKeys(value), at, 'a number');
   }
 
-  /** Reports the hash fields. This waits for the end of the script, because a later command may use one as a key. */
+  /**
+   * Reports KEYS entries that are used as hash fields or values. This runs after the whole script has been analysed,
+   * because a later command may also use the entry as a key.
+   */
   end(): void {
     for (const { value, at } of this.#fields) {
       const position = positionInKeys(value);

@@ -25,7 +25,10 @@ export function checkEmptyList(lists: readonly MadeList[], uses: Uses, report: R
   }
 }
 
-/** `count` is the number of arguments, including the command name, if the array is empty. */
+/**
+ * Reports a command that gets too few arguments if the unpacked array is empty. `count` is the number of arguments in
+ * that case, including the command name.
+ */
 export function checkUnpacked(
   { arity, fullName }: Command,
   { at, count }: { readonly at: number; readonly count: number },

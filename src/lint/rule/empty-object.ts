@@ -17,7 +17,10 @@ export function checkEmptyObject(lists: readonly MadeList[], report: Report): vo
       );
 }
 
-/** Reports an array reply, which has no variable name to show. */
+/**
+ * Reports an array reply that may be empty when it is encoded. Unlike `checkEmptyObject`, this has no variable name to
+ * show.
+ */
 export function reportEmptyObject(at: number, report: Report): void {
   report(
     'empty-object',

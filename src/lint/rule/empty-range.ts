@@ -1,6 +1,6 @@
 /**
- * Finds ranges whose bounds are reversed. Constant bounds are compared by value, and others are judged by how they are
- * written.
+ * Finds ranges whose bounds are reversed. Constant bounds are compared by value. For other bounds, heuristics look at
+ * the expressions and the variable names.
  */
 import { type Report, warning } from '../finding/rule.ts';
 import { lastName } from '../syntax/json.ts';
@@ -97,7 +97,10 @@ function isShiftedTurned(low: Expression, high: Expression): boolean {
   return isSame(low.right, high.right) && Number(textOf(low.left)) > Number(textOf(high.left));
 }
 
-/** Returns the first operator that `sum` applies to `start`: `-` for `now` and `now - window + 1`. */
+/**
+ * Returns the first operator that the expression `sum` applies to `start`. For example, it returns `-` if `start` is
+ * `now` and `sum` is `now - window + 1`.
+ */
 function stepFrom(start: Expression, sum: Expression): string | undefined {
   const e = resolved(sum);
   // Look inside a clamped upper bound, such as `math.min(first + 99, last)`.

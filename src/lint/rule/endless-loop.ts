@@ -4,7 +4,10 @@ import type { Expression, Loop } from '../syntax/tree.ts';
 
 export const ENDLESS_LOOP = error('an infinite loop, which blocks the server');
 
-/** `cursor` is the loop's exit condition, if the problem is that this comparison can never succeed. */
+/**
+ * Reports an infinite loop. Pass the loop's exit condition as `cursor` if the cause is a comparison that can never
+ * succeed, such as a SCAN cursor compared with the number 0.
+ */
 export function reportEndlessLoop(loop: Loop, cursor: Expression | undefined, report: Report): void {
   const advice = cursor
     ? " because a string never equals a number; compare a SCAN cursor with '0', not 0"

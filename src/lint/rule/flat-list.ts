@@ -19,8 +19,8 @@ export function reportFlatList(
 }
 
 /**
- * Checks a field access on an array reply from `redis.pcall`. That may be an error table instead, so fields such as
- * `err` are fine.
+ * Checks a field access on an array reply from `redis.pcall`. The reply may be an error table instead of an array, so
+ * fields such as `err` are fine.
  */
 export function checkCaughtList(
   { command, form }: Value,

@@ -43,7 +43,10 @@ function becomesText(e: Expression, uses: Uses): boolean {
   return isRequest(around) || (around?.kind === 'binary' && around.operator === '..') || isEncoded(e, uses);
 }
 
-/** Whether the script does arithmetic or ordering with a variable. Then it is a small counter, not a long ID. */
+/**
+ * Whether the script uses a variable in arithmetic or with `<` or `>`. If so, we assume that it is a small counter, not
+ * a long ID.
+ */
 function isCounted(variable: Variable, uses: Uses): boolean {
   return uses.of(variable).some((name: Name) => {
     const around = uses.around(name);
@@ -52,8 +55,8 @@ function isCounted(variable: Variable, uses: Uses): boolean {
 }
 
 /**
- * Whether the script indexes or iterates over a variable. Decoded JSON with a name such as `byId` is then a table, not
- * an ID.
+ * Whether the script indexes or iterates over a variable. If so, the variable holds a table and not an ID, even if it
+ * has a name such as `byId`.
  */
 function isTable(variable: Variable, uses: Uses): boolean {
   return uses.of(variable).some((name) => {

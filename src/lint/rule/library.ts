@@ -1,4 +1,7 @@
-/** Loads a library as FUNCTION LOAD does. That runs its top level, which cannot call commands. */
+/**
+ * Checks a function library by loading it as FUNCTION LOAD does. Loading runs the library's top-level code, which is
+ * safe because that code cannot call commands.
+ */
 import type { ByteString } from '../../base/bytes.ts';
 import { ErrorReply } from '../../base/reply.ts';
 import { Functions } from '../../script/function/functions.ts';
@@ -15,8 +18,8 @@ export function checkLibrary(
   { places, acceptsKeyLocking }: { readonly places: Places; readonly acceptsKeyLocking: boolean },
   report: Report,
 ): void {
-  // Skip libraries that can't be loaded here: we load them as Redis 7.0 does, without Valkey's `server` table, and
-  // can't fill in placeholders.
+  // Skip libraries that we can't load: those that use Valkey's `server` table, which our Redis 7.0 sandbox lacks, and
+  // those with placeholders for text that the application inserts at run time.
   if (/\bserver\s*\./.test(source) || source.includes(HOLE)) return;
   try {
     new Functions(NO_HOST, new Random(), { acceptsKeyLocking: () => acceptsKeyLocking }).load(source, {

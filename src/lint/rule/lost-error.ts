@@ -31,8 +31,8 @@ export function checkLostError(calls: readonly Call[], uses: Uses, report: Repor
 }
 
 /**
- * Whether a command's error is safe to ignore. EXPIRE only qualifies with a constant TTL: it rejects a non-integer, and
- * the key then never expires.
+ * Whether a command's error is safe to ignore. EXPIRE only qualifies if its TTL is a constant, because a computed TTL
+ * may not be an integer. EXPIRE would then fail, and the key would never expire.
  */
 function isHarmless(request: Request | undefined): boolean {
   if (request === undefined) return true;
@@ -78,9 +78,9 @@ function isUnlooked([ok, result]: readonly Variable[], uses: Uses): boolean {
 }
 
 /**
- * Whether this use of a reply would treat an error as a normal value. Passing the reply on doesn't, because the
- * receiver may check it. An equality test is accepted for a read, where an error simply means no match, but not for a
- * write.
+ * Whether this use of a `redis.pcall` reply would treat an error as a normal value. Passing the reply to other code is
+ * fine, because that code may check it. An equality test is fine after a read command, where an error simply means no
+ * match, but not after a write command.
  */
 function takesError(e: Expression, how: { readonly uses: Uses; readonly isWrite: boolean }): boolean {
   const around = how.uses.around(e);

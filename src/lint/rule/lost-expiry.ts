@@ -56,7 +56,10 @@ export function checkLostExpiry(requests: readonly Request[], uses: Uses, report
   }
 }
 
-/** Whether the caller chooses this SET with an option, as in `if options.keep then SET … else … end`. */
+/**
+ * Whether the script only runs this SET when its caller asks for it with an option, as in `if options.keep then SET …
+ * else … end`.
+ */
 function isOption({ call }: Request, uses: Uses): boolean {
   const [branch] = branchesAround(call, uses);
   const test = branch?.clause?.condition;
@@ -84,8 +87,8 @@ export function isChoice({ name, args, call }: Request, plain: Request, uses: Us
     statement.clauses.some((each) => {
       const outcome = outcomeOf(each.condition, (e) => presenceOf(e, isTime));
       if (outcome !== undefined) return outcome !== (each === clause);
-      // Give an unrecognised condition on the TTL the benefit of the doubt, if the command that sets the TTL is in the
-      // same `if`.
+      // We don't recognise this condition. Assume that omitting the TTL is deliberate if the condition involves the TTL
+      // value, and the same `if` contains the command that sets the TTL.
       return (
         isTime(each.condition) && branchesAround(call, uses).some((other) => other.statement === statement)
       );
@@ -95,7 +98,10 @@ export function isChoice({ name, args, call }: Request, plain: Request, uses: Us
   return branchesAround(plain.call, uses).some(isWithout) || branchesAround(call, uses).some(isInstead);
 }
 
-/** Returns the outcome of a test that means "the value is set": true for `ttl > 0`, false for `ttl == 0`. */
+/**
+ * Returns which result of a test implies that a value is set: true for `ttl > 0`, false for `ttl == 0`, and undefined
+ * if we can't tell.
+ */
 function presenceOf(e: Expression, isValue: (e: Expression) => boolean): boolean | undefined {
   // A helper such as `is_nil(ttl)` could test for presence or for absence.
   if (e.kind === 'call' && isCallOfOwn(e)) return undefined;
@@ -150,7 +156,7 @@ function isUpdate({ args: [key], call }: Request, ends: readonly Request[], uses
   return isOtherBranch || [...uses.allAround(call)].some((part) => 'statements' in part && isBefore(part));
 }
 
-/** Returns the outcome of a test that means "the key exists", or undefined if the test says nothing about that. */
+/** Returns which result of a test (true or false) implies that the key exists, or undefined if neither does. */
 function existenceOf(e: Expression, key: Expression | undefined): boolean | undefined {
   if (e.kind !== 'binary') return asks(e, key, 'get') ? true : undefined;
   if (e.operator !== '==' && e.operator !== '~=') return undefined;
@@ -158,7 +164,7 @@ function existenceOf(e: Expression, key: Expression | undefined): boolean | unde
   if (e.right.kind === 'false' || e.right.kind === 'nil')
     return asks(e.left, key, 'get') ? !isEqual : undefined;
   const count = textOf(e.right);
-  // If the key's value equals some other value, the key exists.
+  // If the GET reply equals anything other than false or nil, the key exists.
   if (asks(e.left, key, 'get') || asks(e.right, key, 'get')) return isEqual;
   return (count === '0' || count === '1') && asks(e.left, key, 'exists')
     ? (count === '1') === isEqual

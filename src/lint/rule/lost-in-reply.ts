@@ -9,8 +9,8 @@ export const LOST_IN_REPLY = warning(
 );
 
 /**
- * Checks a `return` statement. `value` is the value of its first expression, and `values` has those of the items in
- * table constructors.
+ * Checks a `return` statement. `value` is the inferred value of its first expression, and `values` holds the inferred
+ * values of the items in table constructors.
  */
 export function checkLostInReply(
   [e, second]: readonly Expression[],

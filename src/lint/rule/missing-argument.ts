@@ -6,7 +6,10 @@ import type { Around } from '../syntax/walk.ts';
 
 export const MISSING_ARGUMENT = warning('a call that passes fewer keys or arguments than the script uses');
 
-/** A place where the application runs the script. A count is undefined unless the source shows it. */
+/**
+ * A place where the application runs the script, with the number of keys and arguments that it passes. A number is
+ * undefined if it is only known at run time.
+ */
 export interface CallSite {
   /** `file:line`, for messages. */
   readonly place: string;
@@ -23,7 +26,7 @@ export function checkMissingArguments(calls: readonly CallSite[], uses: Uses, re
   for (const [table, field, noun] of TABLES) {
     const names = uses.nodes.filter((node) => node.kind === 'name' && node.name === table && !node.variable);
     const parents = names.map((name) => uses.around(name));
-    // A script that counts its arguments expects some to be missing.
+    // Skip a script that reads `#KEYS` or `#ARGV`, because it probably handles missing elements.
     if (parents.some((parent) => parent?.kind === 'unary')) continue;
     const elements = parents.filter((parent): parent is Index => parent?.kind === 'index');
     for (const position of new Set(elements.map(positionOf))) {
@@ -33,8 +36,8 @@ export function checkMissingArguments(calls: readonly CallSite[], uses: Uses, re
       const own = elements.filter((element) => positionOf(element) === position);
       const reads = own.flatMap((element) => followAliases(element, uses));
       if (reads.some((read) => isTested(read, uses))) continue;
-      // If some calls do pass this element, only report reads that always run. A conditional read may be meant for
-      // those calls.
+      // If only some call sites omit this element, only report it if the script always reads it. A read inside a
+      // condition may only run for the call sites that do pass it.
       const needed = short.length === calls.length ? reads : reads.filter((read) => alwaysRuns(read, uses));
       if (needed.length === 0) continue;
       const passed = `${call[field]} ${noun}${call[field] === 1 ? '' : 's'}`;
@@ -46,7 +49,7 @@ export function checkMissingArguments(calls: readonly CallSite[], uses: Uses, re
 
 const positionOf = ({ key }: Index): number => (key.kind === 'number' ? key.value : 0);
 
-/** The places that use a value, through `tonumber` and local variables. */
+/** Returns the expressions that use a value, following it through `tonumber` and local variables. */
 function followAliases(e: Expression, uses: Uses): readonly Expression[] {
   const parent = uses.around(e);
   if (calledName(parent) === 'tonumber') return followAliases(parent as Expression, uses);

@@ -53,8 +53,8 @@ export class Absences {
   /** The offsets of range commands whose LIMIT skips the first elements. */
   readonly #laterPages = new Set<number | undefined>();
   /**
-   * The hash fields that the script has written or tested, in any key, because a function may know the same key by
-   * another name.
+   * The hash fields that the script has written or tested. They aren't tracked per key, because a helper function may
+   * refer to the same key by another variable name.
    */
   readonly #fields = new Set<string>();
 
@@ -76,9 +76,10 @@ export class Absences {
   }
 
   /**
-   * Analyses an `if` statement by calling `choice`. If the statement neither returns nor runs a command on a hash, the
-   * script continues whether or not the tested field exists. So `if mode == false or mode == 'LRU'` proves nothing
-   * about the hash's other fields.
+   * Analyses an `if` statement by calling `choice`.
+   * Testing a hash field normally marks the hash as existing. This undoes that if the statement neither returns nor
+   * runs a command on the hash, because the script then continues even if the field is missing. For example, `if mode
+   * == false or mode == 'LRU'` proves nothing about the hash's other fields.
    */
   inChoice(choice: () => { readonly hasExit: boolean }): void {
     const unknown = this.#hashes
@@ -90,8 +91,8 @@ export class Absences {
   }
 
   /**
-   * Analyses a function body, then forgets the keys that it refers to by a plain name. Outside the function, that name
-   * may be another key.
+   * Analyses a function body, then forgets the keys that it refers to by a plain variable name. Outside the function,
+   * the same name may refer to another key.
    */
   inFunction<Result>(body: () => Result): Result {
     const count = this.#keys.length;
@@ -109,8 +110,8 @@ export class Absences {
   }
 
   /**
-   * Records an `==` or `~=` comparison. A reply that equals a string exists, but that proves nothing about the key's
-   * other fields. `v ~= ''` proves nothing at all, because it is also true for false.
+   * Records an `==` or `~=` comparison. If a reply equals a string, its key or field exists, but the other fields of
+   * the hash may not. `v ~= ''` proves nothing at all, because it is also true if `v` is false.
    */
   compare(e: Operation, left: Value, right: Value): void {
     this.#compareWith(e.left, left, right);
@@ -118,7 +119,8 @@ export class Absences {
   }
 
   #compareWith(e: Expression, value: Value, other: Value): void {
-    // For a variable, type narrowing is more precise: it is only a string in the branch where the two sides are equal.
+    // Leave variables to type narrowing, which is more precise: it only treats the variable as a string in the branch
+    // where the two sides are equal.
     const isNarrowed = e.kind === 'name' && (other.types & TYPE.false) === 0;
     if (value.repliedAt === undefined) return;
     const isOfList = this.#keyOf(value.repliedAt)?.commands.includes('hmget') === true;
@@ -134,8 +136,8 @@ export class Absences {
     if (key === undefined || !isEither || this.#present.has(repliedAt as number)) return;
     const field = this.#fieldAt.get(repliedAt);
     if (field !== undefined && key.lookedFor.has(field)) return;
-    // If a script tests several fields one by one, it doesn't assume that one field implies the others, so neither do
-    // we.
+    // Testing one field normally counts for the whole hash. But a script that tests several fields separately evidently
+    // expects any of them to be missing, so each field then needs its own test.
     if (key.isKnown && (field === undefined || key.lookedFor.size < 2)) return;
     if (key.isReported) return;
     key.isReported = true;
@@ -203,7 +205,10 @@ export class Absences {
     if (!known.commands.includes(done)) known.commands = [...known.commands, done];
   }
 
-  /** `args` contains the key, followed by alternating fields and values. */
+  /**
+   * Records the hash fields that a command writes or tests. `args` contains the key, followed by alternating fields and
+   * values.
+   */
   #noteFields(key: Key, args: readonly Expression[]): void {
     for (const field of args.filter((_, i) => i % 2 === 1).map(textOf)) {
       if (field === undefined) key.hasAnyField = true;

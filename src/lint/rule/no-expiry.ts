@@ -23,8 +23,8 @@ const counts = ({ name, args }: Request): boolean =>
   name === 'incr' || (name === 'incrby' && !isNegative(args[1]));
 
 export function checkNoExpiry(requests: readonly Request[], uses: Uses, report: Report): void {
-  // A TTL on a different key doesn't help this one. But if the script decrements or deletes any key, other scripts may
-  // do the same to this one.
+  // A TTL on a different key doesn't make this counter expire. But if the script decrements, deletes or overwrites any
+  // key, we assume that the application also resets this counter by hand.
   const hasEnd = ({ args: [key] }: Request): boolean =>
     requests.some((other) => ENDS.test(other.name) && !(givesEnd(other) && areDifferent(key, other.args[0])));
   for (const [i, { name, args, at }] of requests.entries()) {
@@ -79,8 +79,8 @@ function isNamed(e: Expression | undefined, word: RegExp, steps = MAX_STEPS): bo
 }
 
 /**
- * Whether a counter is meant to expire, judging by its name or because the script reads its TTL. A key that is known to
- * exist is skipped, because it got its TTL elsewhere.
+ * Whether a counter is meant to expire, judging by its name or because the script reads its TTL. Returns false if the
+ * key is known to exist already, because the code that created it may have set a TTL.
  */
 function isWindow({ call, args: [key] }: Request, requests: readonly Request[], uses: Uses): boolean {
   const readsEnd = ({ name, args }: Request): boolean => /^p?ttl$/.test(name) && isSame(args[0], key);
@@ -118,9 +118,11 @@ function comesFrom(
 }
 
 /**
- * Whether the count (the reply of INCR, or of an earlier GET) is compared with a limit. A count that is passed to a
- * command is taken to be an ID. One that is compared with another key's value is taken to be an inventory count, unless
- * that value is named like a limit.
+ * Whether a counter's value (the reply of INCR, or of an earlier GET) is compared with a limit, as in a rate limiter.
+ * There are two exceptions:
+ * - If the value is passed to a command, we assume that it is a generated ID.
+ * - If it is compared with another key's value, we assume that it is a stock level, unless that other value has a name
+ *   such as `limit`.
  */
 function isLimited({ call, args: [key] }: Request, uses: Uses): boolean {
   const variable = uses.variableFor(call);

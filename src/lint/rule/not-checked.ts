@@ -1,6 +1,6 @@
 /**
- * Messages that explain why a script was skipped. The project-level checks report them, because only they know where a
- * script comes from.
+ * Messages that explain why a script was skipped. The checks in `src/project` report them, because only those checks
+ * know which file or string a script comes from.
  */
 import { warning } from '../finding/rule.ts';
 

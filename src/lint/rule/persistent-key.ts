@@ -23,7 +23,7 @@ const MOVES = /^(?:rpoplpush|[ls]move)$/;
 const REPLACES = /^(?:m?set|getset|persist|[sz](?:union|inter|diff|range)store)$/;
 
 /**
- * One command applied to one key. A command inside a helper function also yields a step at each call of that function,
+ * One command applied to one key. A command inside a helper function also gets a `Step` for each call of that function,
  * with the key that the call passes.
  */
 interface Step {
@@ -130,7 +130,10 @@ function isSettled(step: Step, { steps, ends, uses }: Script): boolean {
   );
 }
 
-/** Whether `ended` may refer to `key`. A key that depends on a loop variable may be any key. */
+/**
+ * Whether `ended`, a key that the script expires or deletes, may be the same as `key`. If `ended` depends on a loop
+ * variable, it may be any key.
+ */
 function mayBe(ended: Expression, key: Expression): boolean {
   const e = resolved(ended);
   const position = e.kind === 'index' ? e.key : e;

@@ -1,6 +1,6 @@
 /**
- * Finds commands, `redis.*` functions and `#!lua` headers that a `--target` service rejects. If a target only treats one
- * differently, it is reported as `differs-on-target` instead.
+ * Finds commands, `redis.*` functions and `#!lua` headers that a `--target` service rejects. Code that the service
+ * accepts but runs differently is reported as `differs-on-target` instead.
  */
 import { bytes } from '../../base/bytes.ts';
 import type { Command } from '../../core/command/command.ts';
@@ -20,7 +20,10 @@ import { reportDifference } from './differs-on-target.ts';
 
 export const REFUSED_BY_TARGET = error('a command or function that a `--target` service rejects');
 
-/** Placeholder for an argument that is only known at run time. It selects no other database and is not a pattern. */
+/**
+ * Placeholder for an argument that is only known at run time. '0' triggers no portability rule, because it is the
+ * default database for SELECT and is not a SORT pattern.
+ */
 const UNKNOWN_ARGUMENT = bytes('0');
 
 const FIXES: Readonly<Record<string, string>> = { time: 'pass the time in ARGV' };
@@ -95,7 +98,8 @@ function report(subject: string, objection: Objection, services: Services): void
 function rulesOf({ words }: Words, keys: readonly Word[]): readonly Rule[] {
   const argv = words.map(({ text }) => text ?? UNKNOWN_ARGUMENT);
   const known = keys.flatMap(({ text }) => (text === undefined ? [] : [text]));
-  // If the key is unknown, a SORT pattern with a hash tag may well have the key's tag.
+  // If a SORT pattern has a hash tag and the key isn't a constant, the two may well share that tag, so don't report the
+  // pattern.
   const isUnsure = known.length === 0 && argv.some((word) => word.includes('{'));
   return touchedByCommand({ declared: [] }, { argv, keys: known })
     .filter(({ key, rule }) => key === undefined && !(isUnsure && rule === 'sort-pattern'))

@@ -39,12 +39,16 @@ export class RefusedKeys {
     this.#keys.end();
   }
 
-  /** `made` is the key's value if the script builds it, and undefined if it may be an element of KEYS. */
+  /**
+   * Reports a key if a target rejects it. `made` is the key's value if the script builds it, and undefined if it may be
+   * an element of KEYS.
+   */
   #report({ at, text, written }: Word, made: Value | undefined, handlesErrors: boolean): void {
     const services = this.#services;
     const rule = made === undefined || mayHaveTagOfKeys(made) ? 'undeclared-key' : 'foreign-key';
     const answers = services.ask(at, (target) => {
-      // These targets inspect the source, and only accept a literal `KEYS[n]`.
+      // Targets with the `declared-key` rule inspect the script's source, and only accept keys that are written as a
+      // literal `KEYS[n]`.
       if (target.rules['declared-key'] !== undefined)
         return written === undefined || isElementOfKeys(written) ? undefined : target.rules['undeclared-key'];
       const isAllowed = made === undefined || handlesErrors || services.allowsAllKeys(target);

@@ -42,8 +42,8 @@ export function checkStringOrder(e: Operation, left: Value, right: Value, report
 }
 
 /**
- * Returns the types that a value is known to have in at least one run. Nil and false are ignored, unless they are its
- * only types.
+ * Returns the types that a value is expected to have at run time (`Value.likely`). Nil and false are ignored, unless
+ * they are its only types.
  */
 function comparedTypes({ types, likely }: Value): number {
   return (types & ~FALSY) === 0 ? types : likely & ~FALSY;

@@ -19,7 +19,7 @@ export function checkTooNew(
   report('too-new', at, `${name} is not available in ${target.text}; it requires ${describeOrigin(command)}`);
 }
 
-/** `text` is an argument that a newer server would accept. */
+/** Reports an option that the target version lacks. `text` is that option, as written in the script. */
 export function reportTooNewOption(
   { fullName }: Command,
   { at, text, target }: Pick<Word, 'at' | 'text'> & { readonly target: Target },

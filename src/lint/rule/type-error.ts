@@ -11,8 +11,8 @@ export const TYPE_ERROR = error(
 type Action = 'index' | 'call' | 'concatenate' | 'get length of' | 'perform arithmetic on';
 
 /**
- * Reports an operation on the wrong type. `types` are the TYPE bits that it rejects, and nothing is reported if that is
- * 0.
+ * Reports an operation on a value of the wrong type. `types` contains the offending types as TYPE bits. If it is 0,
+ * nothing is reported.
  */
 export function checkAttempt(
   action: Action,

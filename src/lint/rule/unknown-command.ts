@@ -1,6 +1,6 @@
 /**
- * Reports commands and subcommands that don't exist. One that may come from a module or a newer server is only a
- * warning, `unfamiliar-command`.
+ * Reports commands and subcommands that don't exist. A command that may come from a module or a newer server only gets
+ * the `unfamiliar-command` warning.
  */
 import { nearestName } from '../../base/option-name.ts';
 import { commandTable } from '../../commands/table.ts';
@@ -55,8 +55,8 @@ export function reportUnknownSubcommand(
 }
 
 /**
- * Whether two names differ by one substitution, insertion, deletion or transposition (a Damerau-Levenshtein distance of
- * 1).
+ * Whether two names differ by at most one substitution, insertion, deletion or transposition (a Damerau-Levenshtein
+ * distance of at most 1).
  */
 function isMisspelt(name: string, right: string): boolean {
   let start = 0;

@@ -9,7 +9,10 @@ import type { Settings } from '../value/frame.ts';
 
 export const UNKNOWN_GLOBAL = error('a global that does not exist in scripts, such as `os` or `print`');
 
-/** `globals` are the globals that exist at this point. There are fewer while a library loads. */
+/**
+ * Reports a global that doesn't exist. `globals` contains those that exist at this point in the script; there are fewer
+ * while a function library loads.
+ */
 export function reportUnknownGlobal(
   { name, written }: { readonly name: string; readonly written: Expression },
   globals: LuaTable,

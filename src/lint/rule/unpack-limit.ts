@@ -13,7 +13,10 @@ export const UNPACK_LIMIT = warning(
 
 /** Tracks the arrays of a script whose length depends on the data. */
 export class GrowingArrays {
-  /** Arrays that get an element for each element of an unbounded reply, and that reply's command. */
+  /**
+   * Arrays that the script fills while looping over an unbounded reply, each mapped to the command that returned the
+   * reply.
+   */
   readonly #filled = new Map<Variable, string>();
   /** Arrays whose length is compared with a limit. */
   readonly #capped = new Set<Variable>();
@@ -33,8 +36,8 @@ export class GrowingArrays {
   }
 
   /**
-   * Records that the script appends to an array. An array whose variable is ever reassigned is treated as a batch of
-   * limited size.
+   * Records that the script appends to an array. If the array's variable is ever reassigned, as in `batch = {}`, we
+   * assume that the array is a batch of limited size.
    */
   add(array: Expression | undefined): void {
     const variable = variableIn(array);
@@ -58,7 +61,10 @@ export class GrowingArrays {
     }
   }
 
-  /** Updates `growsWith` in a variable's value with what this class has learned about the array. */
+  /**
+   * Returns a variable's value with `growsWith` updated: set if the array is filled from an unbounded reply, and
+   * cleared if the script limits its length.
+   */
   annotate(variable: Variable, value: Value): Value {
     if (this.#filled.size === 0 && value.growsWith === undefined) return value;
     const growsWith = this.#capped.has(variable)

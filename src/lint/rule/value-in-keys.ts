@@ -8,7 +8,10 @@ export const VALUE_IN_KEYS = warning(
   'an element of KEYS that is only used as a hash field, a member or a value',
 );
 
-/** Commands with one key, followed by fields or values. Sets and lists are left out: they often hold the names of keys. */
+/**
+ * Commands that take one key, followed by fields or values. Set and list commands are left out, because their elements
+ * are often key names.
+ */
 const TAKES_VALUES = /^(?:h(?:m?[gs]et|setnx|del|exists|incrby(?:float)?)|p?expire(?:at)?|(?:in|de)crby)$/;
 
 export function checkValueInKeys(requests: readonly Request[], uses: Uses, report: Report): void {
@@ -30,7 +33,10 @@ export function checkValueInKeys(requests: readonly Request[], uses: Uses, repor
   }
 }
 
-/** A variable such as `workerKey` holds the name of a key that the script stores on purpose. */
+/**
+ * Whether a variable has a name such as `workerKey`. Such a variable holds a key name that the script stores as data on
+ * purpose.
+ */
 const isNamedAsKey = (e: Expression): boolean => e.kind === 'name' && /key/i.test(e.name);
 
 /** Returns 2 for `KEYS[2]`, or for a variable that holds it. */

@@ -9,7 +9,7 @@ export const WHOLE_COLLECTION = optional(
 );
 
 export function checkWholeCollection({ growsWith, table }: Value, request: Words, report: Report): void {
-  // `slow-command` covers KEYS.
+  // The `slow-command` rule already reports the KEYS command.
   if (growsWith === undefined || growsWith === 'keys') return;
   const isWhole = table?.kind === 'list' && table.length === 'unbounded';
   const text = isWhole

@@ -31,7 +31,7 @@ const INSTEAD: Readonly<Record<string, string>> = {
 };
 
 export interface Advice {
-  /** Goes at the end of the message; empty if there is no advice. */
+  /** The text to append to the diagnostic's message. It is empty if there is no advice. */
   readonly suffix: string;
   readonly details: Details;
 }

@@ -39,9 +39,10 @@ export function areApart(first: Call, second: Call, uses: Uses): boolean {
 }
 
 /**
- * Whether a fact is certain to hold at a call, given the enclosing branches, earlier branches that return, and earlier
- * `assert` calls. `ofPart` takes a simple test and returns the outcome that implies the fact, or undefined if neither
- * does.
+ * Whether some fact, such as "the key exists", is certain to be true when a call runs. This looks at the enclosing
+ * branches, earlier branches that return, and earlier `assert` calls.
+ * `ofPart` defines the fact: given a simple test, it returns which result of that test (true or false) implies the
+ * fact, or undefined if neither does.
  */
 export function holdsAt(part: Call, ofPart: (part: Expression) => boolean | undefined, uses: Uses): boolean {
   const says = ({ condition }: If['clauses'][number]): boolean | undefined => outcomeOf(condition, ofPart);
@@ -63,8 +64,8 @@ export function holdsAt(part: Call, ofPart: (part: Expression) => boolean | unde
 }
 
 /**
- * Returns the outcome of a condition that implies some fact, or undefined if neither does. `ofPart` answers this for
- * simple tests, and this function handles `and`, `or` and `not`.
+ * Returns which result of a condition (true or false) implies some fact, such as "the key exists", or undefined if
+ * neither does. `ofPart` answers this for simple tests, and this function handles `and`, `or` and `not`.
  */
 export function outcomeOf(
   e: Expression,

@@ -2,7 +2,7 @@
 import { TOKEN } from '../../vm/code/token.ts';
 import { readTokens } from './token-list.ts';
 
-/** After this many lexical errors the text is hardly Lua, and the rest is returned as it is. */
+/** After this many lexical errors, the text is probably not Lua, so the rest of it is returned unchanged. */
 const MAX_FAULTS = 100;
 
 const blank = (text: string): string => text.replace(/[^\r\n]/g, ' ');

@@ -22,8 +22,8 @@ import {
  */
 const MAX_LEVELS = 250;
 /**
- * In a longer chain of operators or calls, the earlier part becomes an opaque node, so that the tree doesn't get too
- * deep.
+ * The maximum length of a chain of operators or calls. In a longer chain, the earlier part becomes an opaque node, so
+ * that the tree doesn't get too deep.
  */
 const MAX_CHAIN = 200;
 

@@ -28,8 +28,8 @@ export function madeLists(uses: Uses): readonly MadeList[] {
     if (added.length === 0 || roles.some(({ role }) => role === 'unknown')) continue;
     const isFiltered = (used: Name): boolean =>
       added.every(({ name }) => aroundOnly(name, used, uses).some(isFilter));
-    // A condition around the use alone often tests a flag, or the length of another array that is filled together with
-    // this one.
+    // Assume that the array isn't empty if it is used inside an `if` that doesn't also contain the code that fills it.
+    // Such an `if` often tests a flag, or the length of another array that is filled at the same time.
     const isFlagged = (used: Name): boolean =>
       added.every(({ name }) => aroundOnly(used, name, uses).some(({ kind }) => kind === 'if'));
     const isSafe = (used: Name): boolean =>
@@ -73,8 +73,8 @@ function unpackedParameter(parameter: Variable, uses: Uses): readonly Name[] {
 }
 
 /**
- * Finds unchecked `unpack` calls on replies that the value analysis misses: those from `redis.pcall`, and those whose
- * length is only used in a sum.
+ * Finds `unpack` calls on array replies that may be empty. It covers two cases that the value analysis misses: replies
+ * from `redis.pcall`, and replies whose length is only used in a sum.
  */
 function unpackedReply(variable: Variable, uses: Uses): readonly Name[] {
   const names = uses.of(variable);
@@ -98,7 +98,10 @@ function isOpenList(e: Expression | undefined, uses: Uses): boolean {
 
 const isEmptyTable = (e: Expression | undefined): boolean => e?.kind === 'table' && e.items.length === 0;
 
-/** Whether a node is an `if` that may reject every element. A modulo test such as `i % 2 == 1` doesn't count. */
+/**
+ * Whether a node is an `if` inside a loop that may filter out every element. A modulo test such as `i % 2 == 1` doesn't
+ * count.
+ */
 function isFilter(part: Around): boolean {
   const condition = part.kind === 'if' ? part.clauses[0]?.condition : undefined;
   const left = condition?.kind === 'binary' ? condition.left : undefined;
@@ -109,7 +112,7 @@ type Role = 'added' | 'encoded' | 'unpacked' | 'read' | 'unknown';
 
 /**
  * Classifies one use of an array. A use that may be a test for emptiness is `unknown`, which exempts the array from the
- * rules.
+ * `empty-list` and `empty-object` rules.
  */
 function roleOf(name: Name, uses: Uses): { readonly role: Role } {
   const around = uses.around(name);
@@ -146,8 +149,9 @@ function roleOf(name: Name, uses: Uses): { readonly role: Role } {
 const MIN_BATCH = 10;
 
 /**
- * Whether a use of `#list`, directly or through a variable, may be a test for emptiness. These uses are not: an index,
- * a loop bound, a comparison with a batch size, `total + #list`, `limit - #list` and `#list > limit`.
+ * Whether a use of `#list`, directly or through a variable, may be a test for emptiness. It isn't one if the length is
+ * used as an index or a loop bound, is compared with a batch size, or appears in `total + #list`, `limit - #list` or
+ * `#list > limit`.
  */
 function mayAskForNone(length: Expression, uses: Uses): boolean {
   const around = uses.around(length);
@@ -219,8 +223,9 @@ function aroundOnly(part: Name, other: Name, uses: Uses): readonly Around[] {
 }
 
 /**
- * Whether an enclosing condition or loop checks the length of this array, or of one that it may be built from. Another
- * array's length doesn't count if the elements are filtered, and neither does an upper limit.
+ * Whether an enclosing condition or loop checks that an array isn't empty. Checking the length of another array also
+ * counts, because this one may be built from it, unless the elements are filtered (`isFiltered`). An upper limit such
+ * as `#list < 100` doesn't count.
  */
 function isGuarded(part: Name, isFiltered: boolean, uses: Uses): boolean {
   for (const around of uses.allAround(part)) {

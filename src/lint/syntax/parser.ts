@@ -189,7 +189,7 @@ class StatementParser {
       for (const [i, variable] of variables.entries()) variable.initial = values[i];
       return { kind: 'local', at, variables, values };
     } finally {
-      this.#scopes.show(...variables); // Also if the value is still incomplete.
+      this.#scopes.show(...variables); // Even if the value failed to parse.
     }
   }
 

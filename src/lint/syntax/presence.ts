@@ -6,7 +6,8 @@ import { calledName, type Uses } from './variable-use.ts';
 import type { Around } from './walk.ts';
 
 export function isPresent(call: Call, key: Expression, uses: Uses): boolean {
-  // `<` and `>` raise an error on the reply for a missing key, so the key exists in every branch of that `if`.
+  // Comparing the reply for a missing key with `<` or `>` raises an error. So if an `if` starts with such a comparison,
+  // the key exists in all of its branches.
   const isRead = (e: Expression): boolean =>
     READS.test(commandFor(e, key)) && !(e.kind === 'name' && e.variable?.assignments.some((at) => at < e.at));
   const isOrdered = (e: Expression | undefined): boolean =>
@@ -26,11 +27,11 @@ function goesThrough(part: Around, key: Expression): boolean {
   return list ? LISTS.test(commandFor(list, key)) : false;
 }
 
-/** If the key is missing, the READS commands return nothing, and the NUMBERS commands return 0 or less. */
+/** For a missing key, the commands in `READS` return nothing, and those in `NUMBERS` return 0 or less. */
 const READS = /^(?:h?get|hmget|hgetall|getex|zscore|zrank|lindex)$/;
 const NUMBERS = /^(?:h?exists|sismember|p?ttl|p?expire|[hlx]len|[sz]card|zcount|[szl]rem|hdel)$/;
 
-/** Returns the outcome of a test that proves that the key exists, or undefined if neither does. */
+/** Returns which result of a test (true or false) proves that the key exists, or undefined if neither does. */
 function presenceOf(e: Expression, key: Expression): boolean | undefined {
   if (e.kind !== 'binary') return READS.test(commandFor(e, key)) ? true : undefined;
   const { left, operator, right } = e;
@@ -55,8 +56,8 @@ function presenceOf(e: Expression, key: Expression): boolean | undefined {
 }
 
 /**
- * Returns the name of the command on this key whose reply, or an element of it, is the given value. Returns '' if there
- * is none.
+ * If `e` is the reply of a command on `key`, or an element of that reply, returns the command's name. Otherwise returns
+ * ''.
  */
 function commandFor(e: Expression, key: Expression): string {
   const value = unwrapped(e);

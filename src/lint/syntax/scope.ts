@@ -4,14 +4,15 @@ import type { Variable, VariableName } from './tree.ts';
 export class Scopes {
   /** The variables in scope, innermost last. */
   readonly #visible: Variable[] = [];
-  /** The numbers of the enclosing functions, ending with the one being parsed. */
+  /** The IDs of the enclosing functions, ending with the one being parsed. */
   readonly #functions = [0];
   #count = 1;
   /** Every declaration and use of a local variable so far. */
   readonly names: VariableName[] = [];
 
   /**
-   * Creates a variable. It only comes into scope with `show`, because in `local x = x` the second `x` is the outer one.
+   * Creates a variable without bringing it into scope. Call `show` for that afterwards, because in `local x = x` the
+   * second `x` refers to the outer variable.
    */
   declare(name: string, kind: Variable['kind'], at: number): Variable {
     const owner = this.#functions.at(-1) as number;

@@ -8,7 +8,7 @@ export interface Variable {
   readonly name: string;
   readonly kind: 'local' | 'function' | 'parameter' | 'loop';
   readonly at: number;
-  /** The number of the function that declares it. Functions are numbered in source order. */
+  /** The ID of the function that declares this variable. Functions are numbered in source order. */
   readonly owner: number;
   /** The number of places that read the variable. */
   reads: number;
@@ -18,7 +18,7 @@ export interface Variable {
    * The initialiser in its `local` statement. For the value variable of a `pairs` or `ipairs` loop, this is `list[i]`.
    */
   initial: Expression | undefined;
-  /** It is the variable of a numeric `for`, or the index of an `ipairs` loop. */
+  /** Whether this is the variable of a numeric `for`, or the index of an `ipairs` loop. */
   isCounter: boolean;
   /** An inner function assigns to the variable, so any call may change it. */
   isChangedInside: boolean;

@@ -53,7 +53,7 @@ const always =
   (args) =>
     changed(value, { sources: sourcesOf(args), isMade: true });
 
-/** Returns a number that has a fractional part only if an argument has one. */
+/** Infers a numeric result that has a fractional part only if one of the arguments does. */
 const likeArguments: Result = (args) =>
   changed(NUMBER, {
     sources: sourcesOf(args),
@@ -87,7 +87,10 @@ function encode(args: Arguments): Value {
   return changed(STRING, { sources: sourcesOf(args), isMade: true, json });
 }
 
-/** Unpacked data comes from wherever the packed string came from. */
+/**
+ * Infers the result of a decoding function such as `cjson.decode`. The result has the same origin (SOURCE bits) as the
+ * encoded string.
+ */
 function decode(name: string, args: Arguments): Value {
   const sources = sourcesOf(args);
   const isStored = name === 'cjson.decode' && (sources & (SOURCE.reply | SOURCE.unknown)) !== 0;
@@ -156,7 +159,7 @@ export function elementOf({ table }: Value): Value {
   return table?.kind === 'words' ? changed(STRING, { sources: SOURCE[table.usage.source] }) : UNKNOWN;
 }
 
-/** The approximate number of seconds that TIME returns nowadays. */
+/** Roughly the current Unix time in seconds, used to estimate the magnitude of the TIME reply. */
 const SECONDS_NOW = 1.8e9;
 
 /** Returns the element at an index. Unlike with `elementOf`, it may be nil. */

@@ -17,9 +17,9 @@ export interface Frame {
   readonly globals: LuaTable;
   /** The function's return value becomes the reply to the client. */
   readonly isReply: boolean;
-  /** The `no-writes` flag applies. */
+  /** Whether the script or function has the `no-writes` flag. */
   readonly isReadonly: boolean;
-  /** The union of the values in its `return` statements so far. */
+  /** The union of the values in the function's `return` statements so far. */
   returns: Value | undefined;
   /** The first write command in the function. */
   writes: string | undefined;
@@ -30,7 +30,7 @@ export interface Callback {
   readonly isReadonly: boolean;
 }
 
-/** Hooks that the analysis calls if `target` names a service or another kind of server. */
+/** Hooks that the analysis calls if `--target` names a service or another kind of server, such as Dragonfly. */
 export interface ServiceCheck {
   /**
    * Called for each command, with its keys. `isCaught` means that the script uses `redis.pcall`, and so can continue
@@ -63,7 +63,10 @@ export interface HelperCalls {
 /** The settings that stay fixed while a script is analysed. */
 export interface Settings {
   readonly report: Report;
-  /** Called for each value that the script returns. `values` has the values of the items in table constructors. */
+  /**
+   * Called for each value that the script returns. `values` holds the inferred values of the items in table
+   * constructors.
+   */
   readonly onReply?: (
     e: Expression | undefined,
     value: Value,
@@ -72,9 +75,14 @@ export interface Settings {
   /** Called with the value of a local variable at each occurrence of its name. */
   readonly onVariable?: (at: number, value: Value) => void;
   readonly target: Target | undefined;
-  /** Undefined unless `target` names a service or another kind of server. */
+  /**
+   * The portability checks. Undefined unless `--target` names a service or another kind of server, such as Dragonfly.
+   */
   readonly portability?: ServiceCheck | undefined;
-  /** The requests that are known to match their command's syntax. Scripts of one project repeat them often. */
+  /**
+   * A cache of command calls that are known to match their command's syntax, because the scripts of a project often
+   * repeat the same calls.
+   */
   readonly validRequests?: Set<string> | undefined;
   /** Collects the arguments that are passed to the script's own functions. */
   readonly helpers?: HelperCalls;

@@ -26,7 +26,7 @@ export function replyOf(command: Command, request: Words): Value {
   return changed(value, { command: command.fullName, repliedAt, growsWith });
 }
 
-/** Commands that return everything that matches, and the option that limits them. */
+/** Commands that return every matching element, each paired with the option that limits the size of the reply. */
 const LIMITED_BY: readonly (readonly [commands: RegExp, option: string])[] = [
   [/^(?:z(?:rev)?rangeby(?:score|lex)|sort(?:_ro)?|z(?:diff|inter|union))$/, 'LIMIT'],
   [/^(?:x(?:rev)?range|geosearch|georadius\w*)$/, 'COUNT'],
@@ -112,7 +112,10 @@ function isWholeRange({ words }: Words): boolean {
 interface Options {
   /** Whether all options of the call are constants. */
   readonly isKnown: boolean;
-  /** Whether the call has this option (upper case) or this optional argument (lower case). */
+  /**
+   * Whether the call has an option such as `GET`. A lower-case name refers to an optional argument such as `count`,
+   * which is assumed to be present if the call has any optional arguments.
+   */
   readonly has: (name: string) => boolean;
 }
 
@@ -126,8 +129,8 @@ function optionsOf(command: Command, { words, isOpen }: Words): Options {
     .slice(first + (fullName.includes('|') ? 2 : 1))
     .map(({ text }) => text?.toUpperCase())
     .filter((_, i, all) => !taking.has(all[i - 1] ?? ''));
-  // Some commands take elements after their options. If the first word here is a constant, assume that later
-  // non-constant ones are elements and not options.
+  // Some commands, such as ZADD, take elements after their options. If the first argument that could be an option is a
+  // constant, assume that later non-constant arguments are elements, not options.
   const hasMore = args.slice(first).some((each) => !isOptional(each));
   const isKnown = hasMore ? found[0] !== undefined : !found.includes(undefined);
   return { isKnown: isKnown && !isOpen, has: (name) => name === name.toLowerCase() || found.includes(name) };
@@ -153,8 +156,8 @@ function whatever(values: readonly Value[]): Value {
 }
 
 /**
- * Adapts a reply for `redis.pcall`, which returns errors as tables. Callers are expected to check for them, so the
- * table is a possible type but not a likely one.
+ * Adapts a reply for `redis.pcall`, which returns errors as tables. Scripts are expected to check for errors, so the
+ * table type is added to `types` but not to `likely`, where it would trigger type errors.
  */
 export function orError(value: Value): Value {
   if (value.types === UNKNOWN.types) return value;

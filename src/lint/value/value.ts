@@ -33,23 +33,31 @@ export const SOURCE = { unknown: 1, keys: 2, args: 4, reply: 8 } as const;
 export interface Value {
   /** All types that the value may have, as TYPE bits. */
   readonly types: number;
-  /** The types that the value is known to have in at least one run. This is 0 for an unknown value. */
+  /**
+   * The types that the value is expected to have in at least some runs, such as string and false for a GET reply. This
+   * is 0 for an unknown value.
+   */
   readonly likely: number;
   /** Where the value comes from, as SOURCE bits. This is 0 for a literal in the script. */
   readonly sources: number;
   /** The script built the value or read it from data, so it neither is nor contains an element of KEYS. */
   readonly isMade?: true | undefined;
-  /** The function parameter that this value is, or is a member of. */
+  /** Set if the value is a function parameter, or a member of one. */
   readonly parameter?: Variable | undefined;
   /** The value itself, if it is a constant. */
   readonly constant?: string | number | undefined;
   /** The table's structure, if it is known. */
   readonly table?: TableFacts | undefined;
-  /** For a table without `table` facts: the kinds of reply that it can become, as FORM bits. */
+  /** The kinds of reply that the table can become, as FORM bits. Only used if the `table` field is undefined. */
   readonly form?: number | undefined;
-  /** The element of KEYS or ARGV that this value is. It is only nil if the caller doesn't pass it. */
+  /**
+   * Set if the value is an element of KEYS or ARGV. Such a value is only nil if the caller doesn't pass that element.
+   */
   readonly word?: GivenWord | undefined;
-  /** The name of a built-in function, such as `redis.call`. For nil, the name of the missing member. */
+  /**
+   * The name of a built-in function, such as `redis.call`. If the value is nil because a library member doesn't exist,
+   * this is that member's name.
+   */
   readonly name?: string | undefined;
   /** Set if the value is one of the script's own functions. */
   readonly definition?: Definition | undefined;
@@ -60,9 +68,15 @@ export interface Value {
    * reply that may be false.
    */
   readonly repliedAt?: number | undefined;
-  /** The command that makes this array grow with the data: it is that reply, or was built from it. */
+  /**
+   * Set if the array's length grows with the stored data. It names the command whose unbounded reply the array is, or
+   * was built from.
+   */
   readonly growsWith?: string | undefined;
-  /** Marks a table decoded from stored JSON, and the string that it is encoded to. */
+  /**
+   * `decoded` marks a table that was decoded from stored JSON. `encoded again` marks the string that results from
+   * encoding such a table.
+   */
   readonly json?: 'decoded' | 'encoded again' | undefined;
   /** The approximate magnitude of a number or numeric string. */
   readonly size?: number | undefined;
@@ -72,7 +86,7 @@ export interface Value {
   readonly fraction?: 'likely' | 'possible' | undefined;
   /** For an iterator: the values of the loop variables. */
   readonly elements?: readonly Value[] | undefined;
-  /** Marks the result of `unpack` on an array whose length wasn't checked, which may be no values at all. */
+  /** Marks the result of `unpack` on an array whose length wasn't checked. That call may return no values at all. */
   readonly mayBeNothing?: true | undefined;
   /** The further values of an expression with multiple results, or `unknown` if their number isn't known. */
   readonly rest?: readonly Value[] | 'unknown' | undefined;
@@ -154,7 +168,7 @@ export function changed(value: Value, facts?: Partial<Value>): Value {
 
 export const UNKNOWN = changed({ types: ANY, likely: 0, sources: SOURCE.unknown });
 
-/** Creates a value of the given types, all of which count as likely. */
+/** Creates a value whose possible types (`types`) and expected types (`likely`) are both the given ones. */
 export function ofType(types: number, more?: Partial<Value>): Value {
   return changed({ types, likely: types, sources: 0 }, more);
 }
@@ -178,7 +192,7 @@ export function fractionOf(values: readonly Value[]): Value['fraction'] {
   return values.some(({ fraction }) => fraction === 'possible') ? 'possible' : undefined;
 }
 
-/** Whether a value is certain neither to be nor to contain an element of KEYS. */
+/** Whether a value definitely isn't an element of KEYS, and doesn't contain one. */
 export function isMade({ isMade, sources, types, table }: Value): boolean {
   const isOwnTable = types === TYPE.table && table === undefined;
   return isMade === true || (!isOwnTable && (sources & (SOURCE.unknown | SOURCE.keys)) === 0);
@@ -204,8 +218,8 @@ export function union(a: Value, b: Value): Value {
     command: same('command'),
     repliedAt: a.repliedAt ?? b.repliedAt,
     growsWith: a.growsWith ?? b.growsWith,
-    // Keep the mark only if both values have it, or one is nil or false. A table that the script may have created
-    // itself is already in cjson's format.
+    // Keep the `json` marker only if both values have it, or one of them is nil or false. If the script may have
+    // created the table itself, cjson also wrote the stored JSON, so a round trip won't change it.
     json: (a.types & ~FALSY) === 0 ? b.json : (b.types & ~FALSY) === 0 ? a.json : same('json'),
     size: same('size'),
     fraction: fractionOf([a, b]),
@@ -215,7 +229,7 @@ export function union(a: Value, b: Value): Value {
   };
 }
 
-/** Merges the table facts of two values. They survive if only one of the values can be a table. */
+/** Merges the `table` facts of two values. The facts are kept if only one of the values can be a table. */
 function tableOf(a: Value, b: Value): TableFacts | undefined {
   if (a.table !== undefined) return (b.types & TYPE.table) === 0 ? a.table : undefined;
   return (a.types & TYPE.table) === 0 ? b.table : undefined;
@@ -229,8 +243,8 @@ export function formOf({ types, table, form = FORM.other }: Value): number {
 }
 
 /**
- * Returns the types that an operation rejects and that the value is known to have in at least one run, or 0 if there
- * are none.
+ * Returns the types that an operation rejects and that the value is expected to have in at least some runs, or 0 if
+ * there are none.
  */
 export function refusedTypes(value: Value, accepted: number, refused = ~accepted & ~FALSY): number {
   if ((value.types & accepted) === 0) return value.likely & ~FALSY || value.types;
