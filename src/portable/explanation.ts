@@ -7,7 +7,10 @@ interface Advice {
   readonly problem: string;
   /** The suggested fix. Undefined if it depends on the script. */
   readonly fix?: string;
-  /** The fix is a common hash tag, so it can be illustrated with the script's own keys. */
+  /**
+   * Set if the fix is to give the keys a common hash tag. The message then shows an example that uses the script's own
+   * keys.
+   */
   readonly suggestsHashTag?: true;
 }
 
@@ -72,8 +75,8 @@ export function problemOf(rule: Rule): string {
 }
 
 /**
- * Returns the suggested fix, or undefined if there is no general one. If the fix is a hash tag, it is illustrated with
- * these keys.
+ * Returns the suggested fix for a rule, or undefined if there is no general one. If the fix is to add a hash tag, it
+ * includes an example that is built from `keys`.
  */
 export function suggestFix(rule: Rule, keys: readonly ByteString[] = []): string | undefined {
   const { fix, suggestsHashTag } = ADVICE[rule];

@@ -31,7 +31,7 @@ export function worstOf<Judged extends { readonly verdict: Verdict }>(
   );
 }
 
-/** The thing to judge: a script call, or one command that the script ran. */
+/** The action to check against a target: a script call, or one command that the script ran. */
 export interface Doing {
   /** The command's name. Undefined for the script call itself. */
   readonly command?: string | undefined;
@@ -61,7 +61,8 @@ export function judge(
     return worstOf([...ofRules, ...ofFlags]) ?? FINE;
   }
   const refusal = refusalOf(target, command);
-  // A target that rejects a command doesn't check its keys.
+  // The script catches the error for a rejected command. The target never gets as far as checking that command's keys,
+  // so the rules about keys don't apply.
   if (isProtected && refusal?.verdict === 'fails') return FINE;
   const ofCommand = judgementOf(target, 'command', isProtected ? undefined : refusal);
   const worst = worstOf([ofCommand, ...ofRules]) ?? FINE;

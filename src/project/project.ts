@@ -123,8 +123,8 @@ export class Project {
     });
     const maps = inLua.map((file) => file.lines);
     if (maps.length > 0 && hasAllCode(maps, lines)) return inLua;
-    // The remaining lines may be in a file that is too short to recognise on its own, or in a string that interpolates
-    // the Lua files.
+    // Some of the script's lines have no file yet. They may come from an included file that is too short to recognise
+    // on its own, or from a string in the application that interpolates the Lua files.
     const rest = this.#withIncluded(lines) ?? inPrograms(text, this.#patterns);
     const all = [...inLua, ...rest.filter(({ path }) => !inLua.some((file) => file.path === path))];
     return all.length > 0 ? all : inPrograms(text, this.#otherPatterns(text));
@@ -159,8 +159,8 @@ export class Project {
   }
 
   /**
-   * The last resort: patterns for all strings, even those that don't look like scripts, in the source files that
-   * contain part of this text.
+   * The last resort for locating a script: builds patterns for every string, even those that don't look like Lua, in
+   * the source files that contain part of the script's text.
    */
   #otherPatterns(text: string): readonly Pattern[] {
     const longest = text.split(/[\n\r\\'"`]/).sort((a, b) => b.length - a.length)[0] ?? '';

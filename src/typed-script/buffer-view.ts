@@ -7,15 +7,15 @@ import type { ScriptClient } from './call.ts';
 
 /** The client-specific members that `ScriptClient` doesn't declare. */
 interface Views {
-  /** Identifies an Engine. `callBuffer` alone isn't enough, because ioredis has it too. */
+  /** Only an Engine has this member. Testing for `callBuffer` alone isn't enough, because ioredis has that too. */
   ioredis?: unknown;
   callBuffer?(name: string, ...words: readonly Word[]): Plain<Buffer>;
-  /** ioredis and iovalkey. */
+  /** Provided by ioredis and iovalkey. */
   evalshaBuffer?(...words: readonly unknown[]): Promise<unknown>;
   evalBuffer?(...words: readonly unknown[]): Promise<unknown>;
-  /** node-redis 5 and later. */
+  /** Provided by node-redis 5 and later. */
   withTypeMapping?(types: Readonly<Record<number, unknown>>): ScriptClient;
-  /** node-redis 4. Its cluster client also takes the first key, for routing. */
+  /** Used for node-redis 4. On its cluster client, this method also takes the first key, for routing. */
   sendCommand?(...given: readonly unknown[]): Promise<unknown>;
   getSlotMaster?: unknown;
   readonly options?: { readonly legacyMode?: boolean };

@@ -28,7 +28,10 @@ export type ScriptPipeline =
 /** Casts to `string[]`. The clients also accept Buffers, but each declares that differently in its types. */
 const asText = (words: Words['keys']): string[] => words as unknown as string[];
 
-/** Upstash's requests are JSON, which cannot carry arbitrary bytes. */
+/**
+ * Converts Buffers to strings for Upstash, whose JSON requests cannot carry arbitrary bytes. Throws unless they are
+ * valid UTF-8.
+ */
 function asJsonText(words: Words['keys']): string[] {
   const decoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
   try {

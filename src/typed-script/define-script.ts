@@ -21,10 +21,10 @@ export interface ScriptDefinition {
    */
   readonly keys: number | 'list';
   /**
-   * The number of arguments (`ARGV`) that every call must pass. Later arguments are optional: trailing `undefined`
-   * values there are left out.
+   * The number of arguments (`ARGV`) that every call must pass. Arguments after those are optional, and trailing
+   * `undefined` values among them aren't sent.
    *
-   * @defaultValue `undefined` is rejected in every position.
+   * @defaultValue No argument is optional, so passing `undefined` for any of them throws.
    */
   readonly requiredArgs?: number;
   /**

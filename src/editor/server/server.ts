@@ -48,7 +48,7 @@ const CAPABILITIES: InitializeResult['capabilities'] = {
   workspace: { workspaceFolders: { supported: true } },
 };
 
-/** The state of the protocol's life cycle, and what the editor supports. */
+/** The LSP lifecycle state, and the capabilities of the editor. */
 interface Session {
   phase: 'new' | 'running' | 'shut down';
   client: ClientCapabilities;

@@ -1,6 +1,6 @@
 /**
- * Starts the language server from the project's own tidelock. If there is none, it tells the user as soon as they open
- * a Redis script.
+ * Starts the language server from the copy of tidelock in the user's project. If tidelock isn't installed there, the
+ * user is told so as soon as they open a Redis script.
  */
 import type { Disposable, TextDocument } from 'vscode';
 import type { Code, Tell } from './code.ts';

@@ -10,7 +10,7 @@ import { MISSING } from './language-server.ts';
 
 const TYPE = 'tidelock';
 
-/** The dependencies of the prompt for keys and arguments. */
+/** What the prompt for a script's keys and arguments needs from the rest of the extension. */
 export interface Answers {
   /** Stores the user's input for the next run. */
   readonly memory: Memento;

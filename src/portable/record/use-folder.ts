@@ -1,6 +1,6 @@
 /**
- * Writes what this process's scripts do to the directory that `tidelock portable` provides, soon after each new kind of
- * use is seen.
+ * Records how this process's scripts use keys and commands, in the directory that `tidelock portable` provides. The
+ * results are written soon after each new kind of use is seen.
  */
 import { nextTurn } from '../../base/event-loop.ts';
 import { type ResultFolder, sharedTool } from '../../script/coverage/result-folder.ts';

@@ -1,6 +1,7 @@
 /**
- * Records the things that scripts do which some servers don't allow, once per line and kind of use. The recorder knows
- * nothing about targets: the code that reads its results decides where each use matters.
+ * Records the actions of scripts that some servers don't allow, such as using a key that is not in KEYS. Each kind of
+ * use is recorded once per line. The recorder knows nothing about targets: the code that reads its results decides
+ * which targets each use affects.
  */
 
 import type { ByteString } from '../../base/bytes.ts';
@@ -46,7 +47,10 @@ export interface Recorded {
   readonly uses: Map<string, SeenUse>;
   /** A bit set of the kinds of call seen so far: no keys, one key, several slots, or several keys in one slot. */
   calls: number;
-  /** For each line, the commands already seen there whose only key was in KEYS. */
+  /**
+   * For each line, the single-key commands that have already run there with a key from KEYS. Repeats of these are
+   * skipped quickly.
+   */
   readonly plain: (ByteString[] | undefined)[];
   isNew: boolean;
 }
@@ -71,7 +75,8 @@ export class UseRecorder implements Probe {
   before({ proto: { chunk, lines, code }, pc, isBeginning, name }: Point): string {
     // Code that a script compiles with `loadstring` has no lines in the user's file, so it isn't instrumented.
     const isUsers = chunk.name === '@user_script' || chunk.name === '@user_function';
-    // Set the line again before each call, because a helper that computed an argument may have changed it.
+    // Set the line again before each call, because a Lua function that computed one of the arguments may have
+    // overwritten it.
     const op = opOf(code[pc] as number);
     const isCall = op === OP.CALL || op === OP.TAILCALL;
     return (isBeginning || isCall) && isUsers ? `${name(this.#cells)}[0]=${lines[pc]};` : '';
@@ -86,8 +91,8 @@ export class UseRecorder implements Probe {
     return script;
   }
 
-  // Applications call a few scripts very often. So the methods below recognise a repeated use without allocating, which
-  // takes a fifth of the time.
+  // Applications call a few scripts very often, so the methods below recognise a repeated use without allocating
+  // memory. That makes them five times as fast.
 
   /** Records a script call. */
   addCall(script: Recorded, call: ScriptCall): void {

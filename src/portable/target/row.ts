@@ -103,11 +103,11 @@ export interface Target {
   readonly source: Source;
   /** The rules that this target enforces. Anything that isn't listed is allowed. */
   readonly rules: Readonly<Partial<Record<Rule, Fact>>>;
-  /** Commands that scripts can't call on this target. A container such as `memory` covers all its subcommands. */
+  /** Commands that scripts can't call on this target. Listing a command such as `memory` covers all its subcommands. */
   readonly commands?: Named;
   /** Members of `redis` that are missing, such as `set_repl`. */
   readonly members?: Named;
-  /** Fields that INFO doesn't have. */
+  /** Fields that are missing from this target's INFO reply. */
   readonly missingInfo?: readonly string[];
   /** The `#!lua` flags that the target rejects. */
   readonly flags?: Named;
@@ -115,7 +115,7 @@ export interface Target {
   readonly release?: Release;
   /** The flag in a `--!df flags=…` comment that allows keys that are not in KEYS. */
   readonly flagForKeys?: string;
-  /** The SHA1s of scripts that may use such keys without that flag. */
+  /** The SHA1s of scripts that may use keys outside KEYS even without `flagForKeys`. */
   readonly scriptsForKeys?: readonly string[];
   /** A note for reports that applies to all scripts on this target. */
   readonly remark?: string;

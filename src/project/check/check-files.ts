@@ -77,8 +77,8 @@ function isLuaFile({ pieces }: ProgramScript): boolean {
 }
 
 /**
- * Returns the function that adjusts a Lua file's diagnostics if the file is a fragment or isn't for Redis. A file that
- * the user names is always treated as a complete script.
+ * Returns the function that adjusts a Lua file's diagnostics if the file is a fragment or isn't written for Redis. A
+ * file that the user names explicitly is never treated as a fragment.
  */
 function reviserFor(
   text: string,
@@ -131,7 +131,8 @@ interface ReadFiles {
 }
 
 /**
- * Reads and classifies the files. One that can't be read is recorded in `failures`, and the others are still checked.
+ * Reads and classifies the files. A file that can't be read is recorded in `failures`, and the others are still
+ * checked.
  */
 async function readFiles(
   files: readonly FoundFile[],
@@ -156,7 +157,8 @@ async function readFiles(
       if (!isNamed && !isOfRedis(script.text)) {
         if (DEFINITIONS.test(script.text)) continue;
         if (findOtherHost(script.text) === undefined) others.push(script.text);
-        // Lua for another program that calls commands may be, or contain, a script. It is reported as not checked.
+        // This Lua is written for another host, such as nginx, but it calls Redis commands, so it may be or contain a
+        // script. Keep it, so that it is reported as `not-checked`.
         else if (CALLS_COMMANDS.test(script.text)) scripts.set(path, script);
         continue;
       }

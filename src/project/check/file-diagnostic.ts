@@ -15,7 +15,7 @@ export interface FileDiagnostic extends Finding {
   readonly fix?: Fix<FilePlace>;
 }
 
-/** `locate` translates a position in the script. */
+/** Maps a diagnostic to the user's file. `locate` converts a position in the script to a position in a file. */
 export function placeInFile(diagnostic: Diagnostic, locate: (place: Place) => FilePlace): FileDiagnostic {
   const { severity, rule, message, isFatal, fix } = diagnostic;
   const { file, line, column } = locate(diagnostic);

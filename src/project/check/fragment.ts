@@ -1,8 +1,10 @@
 /**
- * Recognises fragments: pieces of Lua that an application joins in a way the linter can't follow. A text counts as a
- * fragment if it is visibly joined to other code, uses a name that a header declares, is itself a header, or uses
- * several undeclared names. A header is a text that only declares things. Fragments are still linted, but the names
- * they get from elsewhere are reported as `not-checked` instead of as errors.
+ * Recognises fragments: pieces of Lua that an application joins into a script in a way the linter can't follow.
+ * Fragments are still linted, but names that they get from other fragments are reported as `not-checked` instead of as
+ * errors.
+ *
+ * A "header" is Lua that only contains declarations. Lua counts as a fragment if it is a header, uses a name that a
+ * header declares, uses several undeclared names, or is visibly concatenated with other code.
  */
 import { readDraftTokens } from '../../lint/editor/token.ts';
 import type { Place } from '../../lint/finding/place.ts';
@@ -24,13 +26,17 @@ const FORMAT =
   /(?:\b(?:if|not|and|or|while|until|then|do|else)\s+|\w\.)\{\w+\}|\.p?call\([^()]*,\s*\{\w+\}|^[ \t]*\{\w+\}[ \t]*$/m;
 /** The first token of a placeholder such as `%s` or `@key`. */
 const PLACEHOLDER = /^[%@$?{]/;
-/** Characters that aren't valid in Lua. They mark a template even if the text appears to be run directly. */
+/**
+ * Characters that aren't valid in Lua. A syntax error at one of them indicates a template, even if the application
+ * appears to run the string unchanged.
+ */
 const FOREIGN = /^[@$]/;
 /**
- * This many undeclared names are unlikely to be typos, so the application probably prepends code that declares them.
+ * The number of undeclared names at which we stop assuming typos, and assume that the application prepends code that
+ * declares them.
  */
 const MANY_NAMES = 3;
-/** Setup calls that a header may contain without counting as a complete script. */
+/** Setup calls that are allowed in a header (Lua that otherwise only contains declarations). */
 const PREPARES = /^(?:table\.\w+|setmetatable|(?:redis|server)\.(?:replicate_commands|setresp)|cjson\.\w+)$/;
 
 const MISSING: ReadonlySet<RuleName> = new Set(['unknown-global', 'unknown-function', 'global-write']);
@@ -42,8 +48,8 @@ export function notChecked({ line, column }: Place, message: string): Diagnostic
 }
 
 /**
- * Returns the names that a header declares. The result is empty if the text does any work itself, and so isn't a
- * header.
+ * Returns the names that a header (Lua that only contains declarations) declares. The result is empty if the code also
+ * runs other statements, and so isn't a header.
  */
 export function declaredByHeader(text: string): readonly string[] {
   const { block } = parseDraft(readDraftTokens(text));
@@ -127,8 +133,8 @@ export class Fragments {
   }
 
   /**
-   * Whether something reported as unused may be used by other code. A header declares names for other scripts, and a
-   * text without `return` may be one statement of a longer script.
+   * Whether something reported as unused may be used by other code. A file of declarations exists for other scripts to
+   * use, and Lua without a `return` may be just one part of a longer script.
    */
   #mayBeUsedElsewhere({ rule, name = '' }: Diagnostic, text: string): boolean {
     if (rule === 'unused-local') return this.#declaredBy(text).includes(name);
@@ -166,12 +172,12 @@ export class Fragments {
   }
 
   /**
-   * Whether the application's source mentions a function that the text calls, and so may generate it. Only snake_case
-   * names count, because short names would match by chance.
+   * Whether the application may generate the definition of a function that this Lua calls, because its source mentions
+   * the function's name. Only snake_case names count, because short names would match by chance.
    */
   #isGenerated(name: string, text: string): boolean {
     if (!/^\w*[a-z]_[a-z]\w*$/.test(name) || !new RegExp(`\\b${name}\\s*\\(`).test(text)) return false;
-    // Ignore calls, because the source file that embeds this text contains the call itself.
+    // Don't count calls of the function, because the source file that embeds the Lua always contains those.
     const named = new RegExp(`\\b(?:function|def)\\s+${name}\\b|${name}\\b(?!\\s*\\()`);
     return this.#sources.some((source) => source.includes(name) && named.test(source));
   }

@@ -47,8 +47,9 @@ export class ProgramComments {
   }
 
   /**
-   * Returns the line of the `=` or bracket that opens the concatenation or array containing this string. Returns
-   * nothing if that line's comment follows the first string, because it then applies to that string only.
+   * Returns the line of the `=` or bracket that opens the concatenation or array containing this string. The result is
+   * empty if the `tidelock:` comment on that line comes after the first string, because the comment then only applies
+   * to that string.
    */
   #beginningOfAll(piece: Known): readonly number[] {
     const { file, tokens } = this.#program;
@@ -66,13 +67,14 @@ export class ProgramComments {
 }
 
 /**
- * Matches the end of a line that introduces a string on the next line. A line that itself starts with a string doesn't
- * match: it is the previous array element, and its comment is its own.
+ * Matches the end of a line that introduces a string on the next line, such as `const script =`. A line that starts
+ * with a string doesn't match, because it is the previous array element and a comment there only applies to that
+ * element.
  */
 const OPENS = /(?:[=([{:]|(?<!\n[ \t]*['"`].*),)[ \t]*(?:\/\/.*|\/\*.*\*\/)?\r?\n\s*$/;
 /** The tokens that can separate the strings of one script. */
 const JOINS = /^[+,]$/;
-/** The number of characters before a string to search for its opening line. */
+/** How many characters to look back from a string for the line that introduces it. */
 const BEFORE = 200;
 
 /** Returns the gaps between tokens (whitespace and comments) that contain `tidelock:`. */

@@ -3,13 +3,18 @@ import { readDraftTokens } from '../../lint/editor/token.ts';
 import { codeOnly } from '../../lint/syntax/code-only.ts';
 import { parseDraft } from '../../lint/syntax/parser.ts';
 
-/** A Lua file without any of these is not a Redis script. */
+/**
+ * Matches signs of a Redis script: a `redis.*` call, KEYS, ARGV or a `#!lua` line. A Lua file without any is not one.
+ */
 const OF_REDIS =
   /\b(?:redis|server)\s*\.\s*\w+\s*\(|\b(?:KEYS|ARGV)\s*\[|\b(?:KEYS|ARGV)\b(?=\s*[),])|^#!lua\b/;
 /** A command call, also through an alias. */
 export const CALLS_COMMANDS = /\b(?:redis|server)\s*\.\s*p?call\b/;
 const REQUIRE = /\brequire\s*\(?\s*['"[]/;
-/** Servers whose Lua often uses a client called `redis`. */
+/**
+ * Matches the APIs of nginx and Kong. Lua for these servers often has a Redis client called `redis`, and so looks like
+ * a script.
+ */
 const SERVER = /\b(ngx|kong)\s*\.\s*\w/;
 /** The globals of other Lua hosts. A Redis script may also use these names for its own variables. */
 const HOST = /\b(?:vim|love|box)(?=\s*\.\s*\w)/g;
@@ -26,8 +31,8 @@ export function isOfRedis(text: string): boolean {
 }
 
 /**
- * Returns the word that shows the code to be for another Lua host, such as `ngx` or `require`. Comments and strings are
- * ignored.
+ * Returns a word that shows that the code is written for another Lua host, such as `ngx` or `require`, or undefined if
+ * there is none. Comments and strings are ignored.
  */
 export function findOtherHost(text: string): string | undefined {
   if (![REQUIRE, SERVER, HOST, NOTES].some((pattern) => text.search(pattern) >= 0)) return undefined;

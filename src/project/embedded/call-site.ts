@@ -1,4 +1,7 @@
-/** Counts the keys and arguments in the calls that run a script. A count stays undefined unless the source shows it. */
+/**
+ * Counts the keys and arguments in the application's calls that run a script. A count is undefined if it is only known
+ * at run time.
+ */
 import type { CallSite } from '../../lint/rule/missing-argument.ts';
 import { isJavaScriptFile } from '../../script/program-word.ts';
 import { type Position, textOf } from './declaration.ts';

@@ -27,8 +27,8 @@ import {
 } from './value.ts';
 
 /**
- * How far names are followed. `scripts` only follows imports into the few files that may contain a script, and `all`
- * follows every import. `exact` is like `all`, but never guesses.
+ * How far the evaluator follows imports to resolve a name. `scripts` only follows them into the few files that may
+ * contain a script, and `all` follows every import. `exact` is like `all`, but never guesses a value.
  */
 export type Reach = 'scripts' | 'all' | 'exact';
 
@@ -41,7 +41,7 @@ export interface Evaluated {
 const NO_VALUES: ReadonlyMap<string, Value> = new Map();
 /** The maximum depth of names that refer to other names. Anything deeper is unknown, as is a circular definition. */
 const MAX_DEPTH = 30;
-/** An expression that is nested more deeply, or that needs more terms in total, is unknown. */
+/** Limits on an expression's nesting depth and total number of terms. An expression that exceeds either is unknown. */
 const [MAX_NESTING, MAX_TERMS] = [200, 20_000];
 /**
  * The longest array that is spread into another. Without a limit, arrays that each spread the previous one twice would
@@ -347,7 +347,8 @@ export class Constants {
     const result = replaced(pieces, { sought, by, isAll });
     const [text, replacement] = [plainText(before), plainText(value)];
     if (!this.#isExact || plainText(result) === undefined) return result;
-    // `$&` in the replacement, or a placeholder that spans two pieces, makes JavaScript's result differ.
+    // Compare our result with JavaScript's own `replace`. They differ if the replacement contains `$&`, or if the
+    // placeholder spans two concatenated strings.
     const real =
       replacement === undefined ? text : text?.[isAll ? 'replaceAll' : 'replace'](sought, replacement);
     return real === plainText(result) && !/\\\w/.test(word ?? '') ? result : UNKNOWN;
@@ -367,7 +368,8 @@ export class Constants {
     { value, name }: { readonly value: Value; readonly name: string },
     scope: Scope,
   ): Value {
-    // Most calls in a file have nothing to do with scripts, and their arguments are the bulk of the work.
+    // Skip unrelated calls early. Most calls in a file have nothing to do with scripts, and evaluating their arguments
+    // would take most of the time.
     if (value.kind !== 'function' && !KNOWN_CALLS.some((pattern) => pattern.test(name))) return UNKNOWN;
     const args = this.#list(tokens, open, scope).value;
     const items = args.kind === 'list' ? args.items : [];
@@ -582,7 +584,7 @@ function isFalsy(value: Value): boolean {
   return plainText(value) === (value.kind === 'text' && value.isNumber ? '0' : '');
 }
 
-/** Whether a spread or a computed key follows the property at this index. */
+/** Whether a spread or a computed key follows the property at this index, and so may override it. */
 function mayBeOverridden(tokens: readonly Token[], property: number, end: number): boolean {
   for (let i = property; i < end; i = nextAfter(tokens, i, end) + 1)
     if (/^(?:\.\.\.|\[)$/.test(textOf(tokens[i]) ?? '')) return true;

@@ -1,6 +1,7 @@
 /**
- * Decides whether a name is certain to have the value that its declaration shows. The evaluator works on tokens and knows
- * neither parameters nor mutation, so these checks are conservative: in doubt, a value is not exact.
+ * Decides whether a variable is certain to still have the value in its declaration. The evaluator in constant.ts works
+ * on tokens and doesn't track parameters or mutation, so these checks are conservative: when in doubt, they treat a
+ * value as unknown.
  */
 import { type Declaration, textOf } from './declaration.ts';
 import type { Program } from './program.ts';
@@ -12,7 +13,10 @@ const ASSIGNS = /^(?:(?:[-+*/%&|^]|\*\*|&&|\|\||\?\?)?=|\+\+|--)$/;
 const DECLARES = /^(?:const|let|var)$/;
 const MUTATES = /^(?:push|pop|shift|unshift|splice|sort|reverse|fill|copyWithin)$/;
 
-/** Whether an expression ends before the token at this index, so that no operator was overlooked. */
+/**
+ * Whether the token at this index ends an expression. If it doesn't, the evaluator stopped at an operator that it
+ * doesn't understand.
+ */
 export function endsExpression(tokens: readonly Token[], index: number): boolean {
   const token = tokens[index];
   if (token === undefined) return true;
@@ -20,7 +24,7 @@ export function endsExpression(tokens: readonly Token[], index: number): boolean
   return /^[;,)\]}]$/.test(textOf(token) ?? '');
 }
 
-/** Whether the variable used at `offset` is this declaration, and nothing has changed it. */
+/** Whether the name used at `offset` refers to this declaration, and the variable is never modified. */
 export function isFixedVariable(
   { tokens }: Program,
   name: string,
@@ -51,7 +55,10 @@ export function isHidden({ tokens }: Program, name: string, offset: number): boo
   );
 }
 
-/** Whether `owner.name` at `offset` is a field with an initialiser, of the enclosing or the named class. */
+/**
+ * Whether `owner.name` at `offset` is a class field that has an initialiser and is never modified. `owner` must be
+ * `this` inside that class, or the class's name.
+ */
 export function isFixedField(
   { tokens }: Program,
   owner: string,
@@ -86,7 +93,7 @@ function isStatementStart(tokens: readonly Token[], index: number): boolean {
   return tokens[index - 1]?.kind === 'string' || /^[;}]$/.test(textOf(tokens[index - 1]) ?? '');
 }
 
-/** The index of the parenthesis that opens the parameter list with this token, or -1. */
+/** Returns the index of the parenthesis that opens the parameter list containing this token, or -1 if there is none. */
 function findParameterList(tokens: readonly Token[], index: number): number {
   let open = findEnclosing(tokens, index);
   // Step out of destructuring patterns, to the parenthesis that encloses them.
@@ -108,7 +115,7 @@ function isBinding(tokens: readonly Token[], index: number): boolean {
   );
 }
 
-/** Whether the binding at this index may be in scope at `offset`, and is nearer than the declaration. */
+/** Whether the binding at this index may be in scope at `offset`, and so may shadow `declaration`. */
 function shadows(
   tokens: readonly Token[],
   index: number,
@@ -126,14 +133,14 @@ function shadows(
   return block < 0 || offset < (tokens[endOf(tokens, block) - 1] as Token).end;
 }
 
-/** The offset at which a function ends at the latest, given the index after its parameters. */
+/** Returns an upper bound for the offset where a function ends, given the token index after its parameters. */
 function findFunctionEnd(tokens: readonly Token[], after: number): number {
   for (let i = after; i < tokens.length; i++) {
     const token = tokens[i] as Token;
     const text = textOf(token) ?? '';
     if (/^[;)\]}]$/.test(text)) return token.start;
     if (!/^[([{]$/.test(text)) continue;
-    // Braces after these marks belong to the return type.
+    // A brace after one of these characters is part of the return type, not the function body.
     const isBody = text === '{' && !/^[:<|&,?]$/.test(textOf(tokens[i - 1]) ?? '');
     i = endOf(tokens, i) - 1;
     if (isBody) return (tokens[i] as Token).end;

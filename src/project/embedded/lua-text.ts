@@ -23,7 +23,10 @@ const LINES: readonly RegExp[] = [
 const SHARE = 0.6;
 /** Syntax that exists in JavaScript but not in Lua. */
 const NO_LUA = /(?:^|[;{}\n])\s*(?:const|let|var|import|export|await)\s|=>|===|!==|\/\/ |&&|\|\||\{\s*\w+: /;
-/** Signs of a Redis script. If they are present, `&&` and `const` are probably mistakes by a JavaScript developer. */
+/**
+ * Signs of a Redis script. If one is present, JavaScript syntax such as `&&` or `const` is probably just a mistake in
+ * the Lua.
+ */
 const ONLY_LUA = /\b(?:KEYS|ARGV)\b|\b(?:local|then)\s[^;]{0,200}\bredis\.p?call\(/;
 /**
  * Signs of real JavaScript, which override ONLY_LUA: code that embeds a script, or browser code where KEYS means

@@ -21,7 +21,7 @@ export interface ProgramScript extends WholeScript {
   /** `name`, plus the names of custom commands and other variables that hold the same script. */
   readonly names: readonly string[];
   readonly pieces: readonly Piece[];
-  /** The pieces that are only known at run time. `text` contains `${…}` in their place. */
+  /** The parts of the script that are only known at run time. `text` contains `${…}` in their place. */
   readonly unknown: readonly Unknown[];
   /** The string is certainly Lua: it is run as a script, is named like one, or reads like Lua. */
   readonly isCertain: boolean;

@@ -10,8 +10,8 @@ import { SourceFile } from './text.ts';
 import { readTokens, type Token } from './token.ts';
 
 /**
- * A file with a script contains one of these words. They are checked before the regular expression, because that takes
- * a tenth of the time.
+ * A file with a script contains at least one of these words. We search for them before running the regular expression
+ * below, because a plain search is ten times as fast.
  */
 const WORDS = ['redis', 'server', '#!lua', 'KEYS', 'ARGV'];
 const MAY_HAVE_SCRIPT = /\b(?:redis|server)\s*\.\s*p?call\b|#!lua\b|\bKEYS\s*\[|\bARGV\b/;
@@ -86,8 +86,8 @@ export class Programs {
     if (path.startsWith('.')) return this.#fileAt(join(folder, path));
     const key = `${folder}\0${path}`;
     if (!this.#imported.has(key)) {
-      // Keep the path absolute or relative like the importer's. If a file were loaded under two paths, its scripts
-      // would be counted twice.
+      // Make the path absolute only if the importing file's path is. Otherwise a file could be loaded under two paths,
+      // and its scripts would be counted twice.
       const paths = this.#aliases
         .pathsOf(path, folder)
         .map((each) => (isAbsolute(folder) ? resolve(this.#root, each) : each));

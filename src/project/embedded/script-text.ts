@@ -51,7 +51,7 @@ const LUA_NAME = /lua|script/i;
 /** Functions that search for their argument, often in a test. That argument is an excerpt, not a script. */
 const SEARCHES =
   /^(?:to(?:Contain|Match|Include)|stringContaining|includes?|[cC]ontains?|(?:last)?[iI]ndexOf|(?:starts|ends)[wW]ith)$/;
-/** The number of tokens before a string to search for a REQUEST word. */
+/** How many tokens to look back from a string for a command name that matches `REQUEST`. */
 const BEFORE = 4;
 
 /** Returns a function that finds the scripts and script fragments in a source file. */
@@ -113,8 +113,8 @@ function textsOf(program: Program, [near, all]: readonly [Constants, Constants])
 }
 
 /**
- * Whether a string with unknown pieces is worth following all imports for. Its command calls may all be in a fragment
- * that is re-exported by a file without scripts, such as an index.ts.
+ * Whether a string with unknown parts should be evaluated again, following all imports. Its `redis.call`s may all be in
+ * a fragment that it imports through a file without scripts, such as an index.ts.
  */
 function mayBeMore(script: ScriptText): boolean {
   const hasArguments = ({ value }: Known): boolean => /\b(?:KEYS|ARGV)\b/.test(value);
@@ -156,7 +156,10 @@ function textAt(
   return { script: { program, pieces: value.pieces, name: owner || name, evidence, position }, next };
 }
 
-/** If an unknown method follows a string, as in `'…'.format(…)`, the string is still worth checking. */
+/**
+ * Falls back to the string literal alone if an unknown method follows it, as in `'…'.format(…)`, because the literal is
+ * still worth checking.
+ */
 function orStringAlone(
   found: Evaluated,
   { tokens, index }: Position,

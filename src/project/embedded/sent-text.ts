@@ -1,6 +1,6 @@
 /**
  * Matches a script that the server received against a script embedded in a source file. Whitespace is ignored, because
- * applications trim and reindent scripts. An interpolated value matches any text.
+ * applications trim and reindent scripts. A value that is interpolated at run time acts as a wildcard.
  */
 import { type Known, offsetIn, type Piece } from './text.ts';
 
@@ -66,7 +66,7 @@ export function patternOf(pieces: readonly Piece[]): Pattern {
   return { runs, isOpenAtStart: isUnsure(pieces[0]), isOpenAtEnd: isUnsure(pieces.at(-1)) };
 }
 
-/** Like `compact`, but for a later piece, where a leading `#!` is not a header. */
+/** Like `compact`, but for any piece of a script after the first, where a leading `#!` is not a `#!lua` line. */
 function compactPart(text: string): Compact {
   const { text: rest, indices } = compact(`x${text}`);
   return { text: rest.slice(1), indices: indices.slice(1).map((index) => index - 1) };

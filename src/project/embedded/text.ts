@@ -1,6 +1,6 @@
 /**
- * Represents a string that an application assembles as known and unknown pieces, and tracks the file position of each
- * character.
+ * Represents a string that an application assembles as a list of "pieces", each either constant (known) or only known
+ * at run time (unknown). It also tracks the file position of each character.
  */
 
 /** A position in one of your files. */
@@ -72,7 +72,7 @@ export interface Known {
    * non-contiguous.
    */
   readonly offsets?: readonly number[];
-  /** This is one of several alternatives, as in `${isFast ? 'a' : 'b'}`, so the actual text may differ. */
+  /** Set if this piece is one of several alternatives, as in `${isFast ? 'a' : 'b'}`, so the actual text may differ. */
   readonly mayDiffer?: boolean;
 }
 

@@ -35,9 +35,11 @@ export interface Span {
 /** Type parameters, which js-tokens would read as a JSX tag: `<T,>`, `<T extends U>`, `<T>(`. */
 const TYPE_PARAMETERS = /<(?=(?:const )?[A-Z]\w*(?:,| extends | = )|(?:[A-Z]|T[A-Z]\w*)>\()/g;
 
-/** `mayHaveJsx` must be false for .ts files, where `<T>value` is a type assertion. */
+/**
+ * Tokenises JavaScript or TypeScript. `mayHaveJsx` must be false for .ts files, where `<T>value` is a type assertion.
+ */
 export function readTokens(source: string, mayHaveJsx = false): readonly Token[] {
-  // Every JSX element ends with one of these.
+  // Only try JSX if the file contains `</` or `/>`, because every JSX element ends with one of them.
   if (mayHaveJsx && /<\/|\/>/.test(source)) {
     const reader = new TokenReader(source);
     const tokens = reader.read(jsTokens(source.replace(TYPE_PARAMETERS, '^'), { jsx: true }));
@@ -51,7 +53,7 @@ interface Level {
   readonly tokens: Token[];
   /** The indexes of the open brackets. */
   readonly open: number[];
-  /** The template that the expression is in. */
+  /** The template literal that contains this `${…}` expression. */
   readonly template?: { readonly start: number; readonly parts: (Span | readonly Token[])[] };
 }
 
@@ -90,7 +92,7 @@ class TokenReader {
         break;
       case 'Punctuator':
       case 'JSXPunctuator':
-        // `>>` closes two lists of type arguments.
+        // Split `>>` into single characters, because it may close two lists of type arguments, as in `Map<K, Set<V>>`.
         if (token.value === '>>' || token.value === '>>>')
           for (let at = start; at < end; at++) this.#mark('>', at);
         else this.#mark(token.value, start);

@@ -20,7 +20,7 @@ export interface Scope {
   readonly program: Program;
   /** The arguments of the function being evaluated, by parameter name. */
   readonly given: ReadonlyMap<string, Value>;
-  /** The number of names that were followed to get here. */
+  /** The number of variable references that were followed to reach this expression. */
   readonly depth: number;
 }
 

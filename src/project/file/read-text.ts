@@ -1,6 +1,6 @@
 /**
- * Reads text files for the command line, in any encoding that an editor may have used. The result is bytes without a
- * byte-order mark; a file without such a mark is returned unchanged.
+ * Reads text files for the command line, in any encoding that an editor may have used. UTF-16 is converted to UTF-8,
+ * and a byte-order mark is removed. Other bytes are returned unchanged.
  */
 import { readFileSync } from 'node:fs';
 import { type ByteString, fromBuffer, fromText, isAscii, toText } from '../../base/bytes.ts';
@@ -48,8 +48,8 @@ export async function readEncoded(
 }
 
 /**
- * Whether the bytes are valid UTF-8. A failure is only a warning, because a legacy code page can't be told apart from
- * binary data in a script.
+ * Whether the bytes are valid UTF-8. Invalid UTF-8 only gets a warning, because we can't tell text in a legacy code
+ * page from binary data that a script contains on purpose.
  */
 function isUtf8(text: ByteString): boolean {
   return isAscii(text) || fromText(toText(text)) === text;

@@ -13,7 +13,8 @@ export function nameInComments(
   list: 'KEYS' | 'ARGV',
   position: number,
 ): string | undefined {
-  // The entry starts a line, or follows another entry, as in `KEYS[1] the bucket, KEYS[2] the queue`.
+  // `KEYS[n]` or `ARGV[n]` must start a line or follow another description, as in `KEYS[1] the bucket, KEYS[2] the
+  // queue`.
   const begin = '(?:^[-\\s*[=]*(?:(?:@\\w+|\\w+:|Input)[ \\t]+)?|[,;][ \\t]*(?:and[ \\t]+)?)';
   const type = '(?:(?:\\([^()\\n]*\\)|\\{[^{}\\n]*\\})[ \\t:=-]*)?';
   const element = `${begin}${list}\\[${position}\\][ \\t:=-]*${type}`;

@@ -5,13 +5,13 @@ import { type Node, walk } from '../../lint/syntax/walk.ts';
 export type List = 'KEYS' | 'ARGV';
 
 export interface Found {
-  /** The name of the first variable or table field that it is assigned to. */
+  /** The name of the first variable or table field that this key or argument is assigned to. */
   name: string | undefined;
-  /** The script converts it to a number. */
+  /** Whether the script converts the value to a number. */
   isNumber: boolean;
-  /** It may be a non-numeric string, such as `''` or `+inf`. */
+  /** Whether the value may be a non-numeric string, such as `''` or `+inf`. */
   isText: boolean;
-  /** The script handles the case where it is missing. */
+  /** Whether the script handles the value being missing. */
   isOptional: boolean;
 }
 
@@ -20,7 +20,8 @@ interface Use extends Partial<Omit<Found, 'name'>> {
   readonly list: List;
   readonly position: number;
   /**
-   * The expression is a decoded or stringified form of the element, so testing it doesn't make the element optional.
+   * Set if the expression is the result of a function such as `cjson.decode` or `tostring`. Testing that result doesn't
+   * make the key or argument optional.
    */
   readonly isDecoded?: boolean;
 }
@@ -32,7 +33,10 @@ export class WordUses {
   /** Nodes that were already handled as part of their parent. */
   readonly #known = new Set<Expression>();
   readonly #counts = { KEYS: 0, ARGV: 0 };
-  /** The first index that the script only uses after checking the length of KEYS or ARGV. */
+  /**
+   * For KEYS and ARGV, the index from which elements are optional because the script checks the length, as in `#ARGV >
+   * 2`.
+   */
   readonly #optionalFrom = { KEYS: Number.POSITIVE_INFINITY, ARGV: Number.POSITIVE_INFINITY };
   readonly #whole = new Set<List>();
 
@@ -43,8 +47,8 @@ export class WordUses {
   at(list: List, position: number): Found {
     const found = this.#entry(list, position);
     const isOptional = found.isOptional || position >= this.#optionalFrom[list];
-    // If the script also uses the whole list, an optional element may be the first of many variadic ones, so don't
-    // restrict it to numbers.
+    // If the script also uses KEYS or ARGV as a whole, an optional element may be the first of a variadic list with
+    // mixed types, so don't restrict it to numbers.
     return { ...found, isOptional, isText: found.isText || (isOptional && this.#whole.has(list)) };
   }
 

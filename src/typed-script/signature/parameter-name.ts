@@ -9,9 +9,9 @@ import type { List, WordUses } from './infer.ts';
 export interface Parameter {
   /** In camel case, unique within the script. */
   readonly name: string;
-  /** The script only accepts a number here. */
+  /** Whether the script only accepts a number for this parameter. */
   readonly isNumber: boolean;
-  /** The script handles its absence, and no required parameter follows it. */
+  /** Whether callers may omit it: the script handles a missing value, and no required parameter follows. */
   readonly isOptional: boolean;
 }
 

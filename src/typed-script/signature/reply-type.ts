@@ -69,7 +69,7 @@ function listOf(element: string): string {
 function tupleOf({ items }: TableConstructor, facts: ReplyFacts): string {
   const elements = items.filter(({ key }) => key === undefined).map((item) => item.value);
   const last = elements.at(-1);
-  // `{}` is usually filled later, and the last expression may have several values.
+  // The length is unknown for `{}`, which is usually filled later, and if the last item may expand to several values.
   if (last === undefined || facts.values.get(last)?.rest !== undefined) return LIST;
   const types: string[] = [];
   let mayEnd = false;

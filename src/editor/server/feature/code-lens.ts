@@ -30,7 +30,7 @@ function runnables(path: string, project: Project): readonly Runnable[] {
     .filter(({ unknown, isCertain }) => isCertain && unknown.length === 0);
   return scripts.flatMap(({ name, origins }) => {
     const first = origins.find(({ file }) => file === path);
-    // An unnamed script can only be addressed if it is the only one in its file.
+    // The debugger selects a script by name, so an unnamed script can only be run if it is the only one in its file.
     const program = scripts.length === 1 ? path : `${path}:${name}`;
     return first === undefined || (name === '' && scripts.length > 1) ? [] : [{ program, line: first.line }];
   });

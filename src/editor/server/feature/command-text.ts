@@ -6,7 +6,10 @@ import type { Command } from '../../../core/command/command.ts';
 import { replyText } from '../../../lint/editor/command.ts';
 import { usageOf } from '../../../lint/finding/usage.ts';
 
-/** `words` are the command's arguments, because options such as GET can change the return type. */
+/**
+ * Returns a command's documentation as Markdown. It needs the call's arguments (`words`), because options such as GET
+ * can change the return type.
+ */
 export function commandText(command: Command, words: readonly (string | undefined)[]): MarkupContent {
   const { summary, complexity, since, valkeySince, deprecated } = command;
   const origin = since === '' ? `Valkey ${valkeySince}` : `Redis ${since}`;
@@ -21,7 +24,7 @@ export function commandText(command: Command, words: readonly (string | undefine
   };
 }
 
-/** The same content for an editor that cannot render Markdown. */
+/** Converts Markdown to plain text, for an editor that cannot render Markdown. */
 export function toPlainText({ value }: MarkupContent): MarkupContent {
   return {
     kind: 'plaintext',

@@ -11,7 +11,7 @@ import { includedBy } from '../../../script/include/expand.ts';
 import { rangeOf } from '../project/location.ts';
 import type { Project } from '../project/project.ts';
 
-/** A file that many scripts include is checked in at most this many of them. */
+/** If many scripts include a file, lint it as part of at most this many of them. */
 const MAX_WHOLES = 5;
 /** Rules that report unnecessary code, which editors grey out. */
 const UNNECESSARY = new Set<RuleName>(['unused-local', 'unreachable']);

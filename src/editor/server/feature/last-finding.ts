@@ -1,7 +1,7 @@
 /**
- * A script that doesn't compile can't be linted, which is often the case while the user types. To keep diagnostics from
- * flickering with each keystroke, this remembers the last successful check and keeps its diagnostics on unchanged
- * lines.
+ * Keeps diagnostics from flickering while the user types. A half-typed script often doesn't compile, and then the lint
+ * rules can't run. So this module remembers the diagnostics from the last version that compiled, and keeps showing
+ * those on unchanged lines.
  */
 import type { Diagnostic } from 'vscode-languageserver/node';
 

@@ -8,8 +8,8 @@ import { type Script, spanOf } from '../project/script.ts';
 import { declarationAt, extentOf } from './definition.ts';
 
 /**
- * The uses of a variable in one script. `names` lists all variable names in the script, and `own` those of this
- * variable.
+ * The uses of a variable in one script. `names` lists the occurrences of all variables in the script, and `own` only
+ * the occurrences of this variable.
  */
 export interface Occurrence {
   readonly script: Script;

@@ -1,14 +1,15 @@
 /**
- * Handles our custom `tidelock/words` request. It returns the names of a script's keys and arguments, such as `stock ,
- * count`, as a hint for a user who is about to run the script.
+ * Handles our custom `tidelock/words` request, which returns the names of a script's keys and arguments as a hint for a
+ * user who is about to run it.
+ * The format is that of `redis-cli --eval`, with the keys before the comma: `stock , count`.
  */
 
 import { namedScript } from '../../../project/project.ts';
 import { signatureReader } from '../../../typed-script/signature/signature.ts';
 
 /**
- * `program` names the script, as in the debugger's launch options. Returns null if the script takes no keys or
- * arguments, or if it can't be read (running it will report why).
+ * Returns the names of a script's keys and arguments. `program` identifies the script, as in the debugger's launch
+ * options. Returns null if the script takes no keys or arguments, or if it can't be read (running it will report why).
  */
 export async function wordNames(program: string): Promise<string | null> {
   const script = await namedScript(program).catch(() => undefined);

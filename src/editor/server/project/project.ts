@@ -24,8 +24,8 @@ export class Project {
   readonly #textOf: TextOf;
   readonly #warn: (message: string) => void;
   /**
-   * The last warning about the configuration. The file is reread on every save, and the same warning shouldn't be
-   * repeated.
+   * The last warning about `tidelock.lint.json`. That file is reread on every save, and the same warning shouldn't be
+   * shown again each time.
    */
   #warning: string | undefined;
   #folders: readonly string[] = [];

@@ -46,8 +46,8 @@ export function spanOf(
 }
 
 /**
- * Returns the position right after the character at `end - 1`. The offset `end` itself may already map to another
- * string.
+ * Returns the file position right after the character at `end - 1`. We can't simply map the offset `end`, because it
+ * may belong to the next string literal that the script is assembled from.
  */
 function after(script: Script, end: number): FilePlace {
   const last = script.placeOf(end - 1);
