@@ -10,7 +10,10 @@ import { fieldTable, LuaError, LuaTable, type LuaValue, type LuaVm, listOf, Unwi
 import { errorLine } from './from-lua.ts';
 import { sourceOf } from './sandbox.ts';
 
-/** The part of redis-server's error handler that a metatable can observe: two assignments, on lines 10 and 11. */
+/**
+ * The part of redis-server's Lua error handler that can trigger metamethods: two assignments to the error object. The
+ * blank lines put them on lines 10 and 11, as in the original.
+ */
 const HANDLER = `local error, source, line = ...${'\n'.repeat(9)}error.source = source
 error.line = line`;
 export const HANDLER_NAME = '@err_handler_def';
@@ -20,14 +23,14 @@ const READER =
 /** A handler that fails is called again with its own error. redis-server repeats this until the C stack overflows. */
 const MOST_FAILURES = 99;
 /**
- * Fuel limit for a metamethod, after which it is stopped and ignored. SCRIPT KILL couldn't stop it, because the script
- * has ended.
+ * The most work, in units of VM fuel, that an error object's metamethod may do before it is stopped and ignored. SCRIPT
+ * KILL couldn't stop it, because the script has already ended.
  */
 const FUEL = 1_000_000;
 
 /**
- * Builds the error reply for such an object. `who` is the script's SHA1 or the function's name, as formatted in error
- * messages.
+ * Builds the reply for an error object that has a metatable or is read-only. `who` is the script's SHA1 or the
+ * function's name, as formatted in error messages.
  */
 export function objectReply(vm: LuaVm, error: LuaError, who: string): ErrorReply {
   vm.onFuel = () => {

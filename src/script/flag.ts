@@ -6,7 +6,7 @@ export const SCRIPT_FLAGS = [
   'allow-stale',
   'no-cluster',
   'allow-cross-slot-keys',
-  // Only Upstash has this flag. The script may then use only the keys in KEYS.
+  // Only Upstash has this flag. A script that sets it may only use the keys in KEYS.
   'allow-key-locking',
 ] as const;
 

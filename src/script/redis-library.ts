@@ -190,7 +190,10 @@ function singleField(field: 'err' | 'ok', args: readonly LuaValue[], compat: Scr
   return fieldTable(field, field === 'ok' ? text : errorText(text, compat));
 }
 
-/** Removes a leading dash, adds ERR before a single word, and removes line breaks around the text after the code. */
+/**
+ * Normalises the message for `redis.error_reply`: removes a leading dash, adds the code ERR if the message is a single
+ * word, and trims line breaks from the text after the code.
+ */
 function errorText(text: string, { keepsLineEndsOfErrors }: ScriptCompat): ByteString {
   const body = untilNul(text.startsWith('-') ? text.slice(1) : text);
   const space = body.indexOf(' ');

@@ -15,7 +15,9 @@ export class Stop {
   }
 }
 
-/** The reason of an `Unwind` that restarts the run in resumable mode. */
+/**
+ * Passed to `Unwind` to abandon a run in the fast plain mode, and restart it in resumable mode (see run/lua-runner.ts).
+ */
 export const SWITCH = Symbol('switch');
 
 /** How much fuel is granted at a time. Tests override these values to force a mode switch at any point in a run. */
@@ -37,17 +39,17 @@ export interface HeapGauge {
 
 /** Enough fuel for at most a few milliseconds of work. */
 const RATION = 100_000;
-/** The initial fuel. A script is only timed once it has used this up. */
+/** The fuel that a run starts with. The clock isn't read until the script has used this up. */
 const FIRST_RATION = 20_000;
 const FAST_MS = 40;
 const SLICE_MS = 5;
 /**
- * Limits on the number of rations in a fast run and in a slice. They apply when the clock doesn't advance, as with a
- * manual clock.
+ * The most fuel refills (rations) in a run in plain mode, and in one time slice of resumable mode. These limits take
+ * effect if the clock doesn't advance, as with a manual clock.
  */
 const MAX_FAST_RATIONS = 100;
 const MAX_SLICE_RATIONS = 20;
-/** With less free heap than this, rations are shortened so that the heap is checked more often. */
+/** If less heap than this is free, fuel is granted in smaller amounts, so that the heap is checked more often. */
 const SCARCE_BYTES = 256 * 1024 * 1024;
 const SHORT_RATION = RATION / 10;
 /** Lua's own out-of-memory message. Unlike in Lua, the script can't catch it. */
@@ -72,15 +74,17 @@ export class RunBudget {
   readonly #heap: HeapGauge;
   #limits: ScriptLimits | undefined;
   /**
-   * `unbroken` runs to completion without pausing. `fast` is plain mode, and may switch. `sliced` is resumable mode,
-   * and pauses.
+   * How the script is being run:
+   * - `unbroken`: to completion, without pausing.
+   * - `fast`: in plain mode, but it restarts in resumable mode if it runs long.
+   * - `sliced`: in resumable mode, pausing after each time slice.
    */
   #mode: 'unbroken' | 'fast' | 'sliced' = 'unbroken';
   /** Total fuel granted in this run, which `maxSteps` limits. */
   #given = 0;
   /**
-   * Number of rations used in the fast run or current slice, and when timing started: at the first refill, or the
-   * slice's start.
+   * `#rations` counts the fuel refills in the plain-mode run or the current time slice. `#sinceMs` is when timing
+   * started: at the first refill of a plain-mode run, or at the start of the slice.
    */
   #rations = 0;
   #sinceMs = 0;
@@ -124,7 +128,10 @@ export class RunBudget {
     return this.#rations === 0 ? this.#clock() : this.#sinceMs;
   }
 
-  /** Switches to resumable mode, which pauses unless the run is unbroken. The step count restarts at 0. */
+  /**
+   * Switches to resumable mode, where the script pauses after each time slice if its caller allows that. The count for
+   * `maxSteps` restarts at 0.
+   */
   beginSlices(): void {
     if (this.#mode === 'fast') this.#mode = 'sliced';
     this.#given = 0;
@@ -145,8 +152,8 @@ export class RunBudget {
   }
 
   /**
-   * Called when the fuel runs out. Terminates the run, switches its mode, ends the slice by returning 0, or returns the
-   * next ration.
+   * Called when the VM's fuel runs out. Returns the amount of new fuel, or 0 to end the time slice. Throws to terminate
+   * the run, or to restart it in resumable mode.
    */
   #next(): number {
     this.#onRefill();
@@ -159,8 +166,8 @@ export class RunBudget {
   }
 
   /**
-   * Whether the current slice has used up its time.
-   * @throws Unwind to switch to resumable mode, if a fast run has used up its time
+   * Whether the current time slice is over.
+   * @throws Unwind to restart in resumable mode, if a run in plain mode has taken too long
    */
   #isSliceOver(): boolean {
     const nowMs = this.#clock();

@@ -70,8 +70,8 @@ export function makeSandbox({ compat, clockMs, redis, random, showsErrorHandler 
   vm.register('table', tableLibrary(vm.host));
   vm.host.stringMetatable.set('__index', vm.register('string', stringLibrary(vm.host)));
   vm.register('math', mathLibrary(random));
-  // Added and then removed, as in redis-server, because it grows the globals table and so changes the order of
-  // `pairs(_G)`.
+  // redis-server adds `debug` and later removes it. We do the same, because that grows the globals table and so changes
+  // the order of `pairs(_G)`.
   vm.register('debug', {});
   if (compat.hasClockInScripts) vm.register('os', { clock: () => clockMs() / 1000 });
   vm.register(
@@ -192,8 +192,9 @@ export function sourceOf(position: LuaPosition | undefined): string {
 }
 
 /**
- * The results of a failed `pcall`. For a command's error table, the second result is the message. For any other table,
- * the second result is the table and the third is its `err` field, which luaRedisPcall leaves on the stack.
+ * Returns the results of a failed `pcall`. If the error is a table with a message in `err`, as a command's error is,
+ * the second result is that message. For any other table, the second result is the table and the third is its `err`
+ * field, which luaRedisPcall leaves on the stack.
  */
 function failure(vm: LuaVm, value: LuaValue): readonly LuaValue[] {
   if (!(value instanceof LuaTable)) return [false, value];

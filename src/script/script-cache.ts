@@ -21,8 +21,8 @@ export interface Script {
   /** Whether the script has a shebang without `no-writes`. EVAL_RO rejects such scripts. */
   readonly mayWrite: boolean;
   /**
-   * What happens when the server is over `maxmemory`: the script is rejected, or allowed to write. Without a shebang
-   * ('judge'), each command is checked separately.
+   * What happens when the server is over `maxmemory`: the script is rejected ('refuse') or may run and write ('allow').
+   * A script without a shebang has 'judge', which means that each of its commands is checked separately.
    */
   readonly whenShortOfMemory: 'refuse' | 'allow' | 'judge';
   /** Whether the script has the `allow-key-locking` flag. */

@@ -61,7 +61,7 @@ export function readHead(
   if (words === undefined) throw NO_WORDS;
   const [engine = EMPTY, ...options] = words;
   const isLua = product === 'valkey' ? /^#!lua$/i.test(engine) : engine === '#!lua';
-  // Valkey reads the options first.
+  // Valkey parses the options before it checks the engine name, so an invalid option is reported first.
   const readFlags = (option: string) => readOption(option).map((name) => readFlag(name, acceptsKeyLocking));
   const flags = isLua || product === 'valkey' ? new Set(options.flatMap(readFlags)) : NO_FLAGS;
   if (!isLua)

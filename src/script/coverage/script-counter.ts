@@ -78,7 +78,8 @@ export class ScriptCounter implements Probe {
     return [...this.#texts.values()].flatMap((counted, index) => {
       if (!(which === 'all' ? counted.isChanged : counted.mayBeNew)) return [];
       const reached = counted.tallies.reduce((sum, tally) => sum + sizeOf(tally), 0);
-      // A long-running script may continue after this call, so keep checking it until it has covered nothing new.
+      // A long-running script may still be running, so check it again next time. Stop only once a check finds no newly
+      // covered code.
       counted.mayBeNew = reached !== counted.taken;
       if (which === 'new' && !counted.mayBeNew) return [];
       counted.taken = reached;
@@ -108,7 +109,9 @@ function sizeOf(tally: Tally | undefined): number {
   return tally === undefined ? 0 : countHits(tally.reached) + countHits(tally.outcomes);
 }
 
-/** Uses a loop because this is called after every run and `reduce` is much slower. */
+/**
+ * Counts the non-zero entries. It uses a loop because it is called after every script run, and `reduce` is much slower.
+ */
 function countHits(hits: Float64Array): number {
   let count = 0;
   for (let i = 0; i < hits.length; i++) if ((hits[i] as number) > 0) count++;

@@ -96,7 +96,9 @@ export function coverageOf(main: Proto, tallyOf: (proto: Proto) => Tally | undef
   };
 }
 
-/** A line's hit count is that of its first instruction that was executed. */
+/**
+ * Adds a function's line counts to `lines`. A line's count is that of the first instruction on it that was executed.
+ */
 function addLines(proto: Proto, tally: Tally, lines: Map<number, number>): void {
   const executed = executedOf(proto, tally);
   const own = new Map<number, number>();
@@ -155,13 +157,14 @@ function nameOf({ code, constants, locals, upvalues }: Proto, pc: number): strin
   if ((op === OP.SETTABUP || op === OP.SETTABLE) && argC(word) === register) return text(argB(word));
   if (op === OP.SETUPVAL && argA(word) === register) return upvalues[argB(word)]?.name;
   const before = pc === 0 ? 0 : (code[pc - 1] as number);
-  // redis.register_function('name', function …)
+  // For `redis.register_function('name', function …)`, use the string argument as the name.
   if (op === OP.CALL && opOf(before) === OP.LOADK && argA(before) === register - 1)
     return text(CONSTANT_BIT | argBx(before));
   // In `local f, g = function …, function …`, both variables come into scope after the last value.
   const begins = (at: number): boolean => locals.some(({ start }) => start === at);
   while (!begins(next) && isFurtherValue(code[next] as number, register)) next++;
-  // If this is the last statement of a block, the block's variables are already out of scope at `next`.
+  // If the function is defined in the last statement of a block, the block's variables are already out of scope at
+  // `next`. So compare their end with `pc` instead.
   const active = locals.filter(({ start, end }) => start <= next && pc < end);
   return begins(next) ? active[register]?.name : undefined;
 }

@@ -13,7 +13,10 @@ import { RealWorld } from '../../base/world.ts';
 /** Name of the file that contains the debugger's process ID. It exists while the debugger accepts calls. */
 export const DEBUGGER = 'debugger.pid';
 
-/** The files that belong to one call. `words` is written last, so a call is complete once that file exists. */
+/**
+ * The files that belong to one script call: its arguments (`words`), a snapshot of the data, and the result. `words` is
+ * written last, so the debugger can start once that file exists.
+ */
 export const callFiles = (path: string): { words: string; data: string; outcome: string } => ({
   words: `${path}.call`,
   data: `${path}.rdb`,
@@ -78,7 +81,9 @@ export class CallFolder {
     return undefined;
   }
 
-  /** Also checks that the process is alive, because a killed debugger can't remove its pid file. */
+  /**
+   * Whether the debugger is running. The pid file alone doesn't prove that, because a killed debugger can't remove it.
+   */
   get #hasDebugger(): boolean {
     try {
       return process.kill(Number(readFileSync(`${this.#path}/${DEBUGGER}`, 'utf8')), 0);

@@ -76,14 +76,20 @@ export class Debuggee {
   #reply: Reply | undefined;
   #acts: DoneAct[] = [];
   #decide: Decision = () => true;
-  /** The action to perform when the paused script is woken. If there is none, the script resumes. */
+  /**
+   * The user's code to run the next time the VM is entered, after which the script stays paused. If this is undefined,
+   * the script resumes instead.
+   */
   #waiting: { readonly act: Act; readonly done: (result: unknown) => void } | undefined;
   #isWoken = false;
   /** The chunk's main function. For a library, it runs while the library loads. */
   #main: ActiveCall['proto'] | undefined;
   #isRequested = false;
   readonly #beginnings = new WeakMap<ActiveCall, number>();
-  /** Set once the script has failed. The error object's metamethods may still run afterwards. */
+  /**
+   * Set once the script has failed, so that we don't pause in the error object's metamethods, which may still run
+   * afterwards.
+   */
   #isFailing = false;
 
   /** @param limitMs time limit for code that the user enters at a pause */
@@ -195,8 +201,8 @@ export class Debuggee {
   }
 
   /**
-   * Replays the script to find the last step before the current one that `matches`. The caller must call `goTo`
-   * afterwards.
+   * Replays the script to find the last step before the current one for which `matches` returns true. This moves the
+   * script, so the caller must call `goTo` afterwards.
    */
   lastBefore(matches: Decision): number | undefined {
     const end = this.#reply === undefined ? this.#step : Number.POSITIVE_INFINITY;
@@ -294,7 +300,10 @@ export class Debuggee {
     this.#reply = reply;
   }
 
-  /** The line hook. Called before each line, and again when a paused script is woken. Returns whether to pause. */
+  /**
+   * The line hook. It is called before each line, and again each time the debugger re-enters a paused script. Returns
+   * whether to pause.
+   */
   #line(call: ActiveCall, line: number): boolean {
     this.#main ??= call.proto;
     if (this.#machine === undefined || this.#isFailing) return false;
@@ -315,7 +324,8 @@ export class Debuggee {
     const stop = this.#stop;
     const waiting = this.#waiting;
     this.#stop = undefined;
-    // Code that can't be suspended, such as a metamethod called by a builtin, gets here without having been woken.
+    // Only run the pending action if the debugger has resumed the script. Code that can't be suspended, such as a
+    // metamethod called by a builtin, reaches the next line without pausing and also ends up here.
     if (!this.#isWoken || waiting === undefined) return false;
     this.#isWoken = false;
     this.#waiting = undefined;

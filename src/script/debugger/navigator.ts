@@ -23,9 +23,14 @@ const SLICE_MS = 50;
 export type Move = 'into' | 'over' | 'out' | 'on';
 export type Direction = 'forward' | 'back';
 
-/** Why a script stopped before the end of a move. Code reads `kind`; `text` is only for people. */
+/**
+ * Why a script paused before a step or continue command had completed. Code should read `kind`; `text` is only for
+ * display.
+ */
 export interface StopReason {
-  /** `watch`: a watched value or key changed. `entry`: a move back reached the first line. */
+  /**
+   * `watch` means that a watched value or key changed. `entry` means that stepping backwards reached the first line.
+   */
   readonly kind: 'breakpoint' | 'watch' | 'pause' | 'entry';
   readonly text: string;
 }
@@ -41,7 +46,7 @@ const TIMED_OUT: StopReason = {
 export class Navigator {
   readonly #debuggee: Debuggee;
   readonly #clock: () => number;
-  /** Lines with the condition under which they stop the script. */
+  /** Maps each line with a breakpoint to its condition, or to undefined if the breakpoint is unconditional. */
   readonly breakpoints = new Map<number, Expression | undefined>();
   readonly watches: Watches;
 
@@ -66,7 +71,10 @@ export class Navigator {
     return stop !== undefined && this.#reasonAt(stop, []) !== undefined;
   }
 
-  /** Performs a move. Returns why the script stopped early, or undefined if the move completed. */
+  /**
+   * Steps or continues, forwards or backwards. Returns why the script paused early, or undefined if it reached its
+   * destination.
+   */
   move(move: Move, direction: Direction): StopReason | undefined {
     if (direction === 'back') return this.#back(move);
     const slices = this.forward(move);
@@ -124,7 +132,10 @@ export class Navigator {
     return step === undefined ? FIRST_LINE : reason;
   }
 
-  /** No search is needed, because the previous line is simply the previous step. */
+  /**
+   * Goes back one line. Unlike other backward moves, this needs no search, because the previous line is simply the
+   * previous step.
+   */
   #stepBack(): StopReason | undefined {
     const debuggee = this.#debuggee;
     let step = debuggee.reply === undefined ? debuggee.step - 1 : debuggee.step;
@@ -135,8 +146,8 @@ export class Navigator {
   }
 
   /**
-   * Returns a predicate for the line where a move completes. Stack frames are identified by the step at which they were
-   * entered.
+   * Returns a predicate for the line where a step into, over or out should pause. Stack frames are identified by the
+   * step number at which they were entered.
    */
   #endOf(move: Move): (event: LineEvent) => boolean {
     if (move === 'into') return () => true;

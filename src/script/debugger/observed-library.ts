@@ -13,7 +13,10 @@ export interface LibraryListener {
   reachedBreakpoint(): void;
 }
 
-/** Debugging versions of `SCRIPT_MEMBERS`, in the same order. */
+/**
+ * Working versions of `redis.breakpoint` and `redis.debug`, which do nothing outside the debugger. This replaces
+ * `SCRIPT_MEMBERS`, and keeps its order.
+ */
 export function debugMembers(listener: LibraryListener): Library {
   return {
     breakpoint: () => {

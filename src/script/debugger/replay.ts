@@ -2,8 +2,8 @@
  * Records the commands that a script calls, with their replies. When the script is replayed, it gets the recorded
  * replies, so no command runs twice.
  *
- * The end of the record can be discarded. Before the next command runs, the data is then reset to its state before the
- * script, and the remaining recorded commands are applied to it.
+ * If the user steps back and changes something, the later commands are dropped from the record. Before the next command
+ * runs, the data is then reset to its state before the script, and the remaining recorded commands are applied again.
  */
 import type { ByteString } from '../../base/bytes.ts';
 import { ErrorReply, type Reply } from '../../base/reply.ts';

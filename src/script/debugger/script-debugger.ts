@@ -107,7 +107,10 @@ export class ScriptDebugger {
     return this.#debuggee.effects;
   }
 
-  /** Performs a move. Returns why the script stopped early, or undefined if the move completed. */
+  /**
+   * Steps or continues, forwards or backwards. Returns why the script paused early, or undefined if it reached its
+   * destination.
+   */
   move(move: Move, direction: Direction): StopReason | undefined {
     return this.navigator.move(move, direction);
   }

@@ -25,9 +25,9 @@ import { builtinsOf, keepsState } from './state.ts';
 const CHUNK = '@user_function';
 /** How long a library may take to register its functions. */
 const LOAD_LIMIT_MS = 500;
-/** Fuel between clock checks while a library is loading. */
+/** How much work, in units of VM fuel, a loading library does between clock checks. */
 const LOAD_RATION = 100_000;
-/** Number of refills after which loading times out if the clock doesn't advance, as with a manual clock. */
+/** If the clock doesn't advance, as with a manual clock, loading a library times out after this many clock checks. */
 const RATIONS_OF_A_STILL_CLOCK = 100;
 
 interface FunctionCall {

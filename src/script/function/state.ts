@@ -6,7 +6,8 @@
 import { type LuaFunction, LuaTable, type LuaValue, type LuaVm } from '../../vm/index.ts';
 
 /**
- * Collects the builtins in these global tables. Builtins are stateless, unlike the iterators that some of them return.
+ * Collects the built-in functions in these global tables, which are known to be stateless. An iterator that one of them
+ * returns, as `string.gmatch` does, is stateful and isn't included.
  */
 export function builtinsOf(...globals: readonly LuaTable[]): ReadonlySet<LuaValue> {
   const found = new Set<LuaValue>();
@@ -23,7 +24,10 @@ function* valuesOf(table: LuaTable): Iterable<LuaValue> {
   for (let at = table.advance(0); at >= 0; at = table.advance(at)) yield table.valueAt(at);
 }
 
-/** Searches everything that the function can reach: its upvalues, and their upvalues in turn. */
+/**
+ * Whether a function may keep state between calls. This searches everything that it can reach: its upvalues, and their
+ * upvalues in turn.
+ */
 export function keepsState(vm: LuaVm, body: LuaFunction, builtins: ReadonlySet<LuaValue>): boolean {
   const seen = new Set<LuaValue>();
   const waiting: LuaValue[] = [body];

@@ -37,7 +37,7 @@ interface Part {
 
 /** Matches BullMQ's `--- @include "file"` and similar directives, which mark where another file is inserted. */
 const INCLUDE = /^--+\s*@?(?:include|require|import)\b/i;
-/** A match with fewer lines of code could be a coincidence, unless it defines a function. */
+/** A file with fewer lines of code than this could match a script by coincidence, unless it defines a function. */
 const FEW_LINES = 3;
 
 const isCode = (line: string): boolean => line !== '' && !line.startsWith('--');
@@ -63,7 +63,10 @@ export function placeFile(file: Lines, script: Lines): LineMap | undefined {
   return isSure || hasAllCode([map], script) ? map : undefined;
 }
 
-/** Locates files that together make up the whole script. In that case even the shortest match is no coincidence. */
+/**
+ * Locates several files that together make up the whole script. Short files are accepted here, because a match that
+ * covers the whole script can't be a coincidence.
+ */
 export function placeFiles(files: readonly Lines[], script: Lines): readonly LineMap[] | undefined {
   const maps = files.flatMap((file) => findFile(file, script) ?? []);
   return maps.length === files.length && hasAllCode(maps, script) ? maps : undefined;

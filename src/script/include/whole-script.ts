@@ -45,8 +45,8 @@ export function shownLine(script: WholeScript, line: number): string {
 const MENTIONED = /\buser_(?:script|function):(\d+)/g;
 
 /**
- * Translates each `user_script:N` in a server error to a file and line. Returns nothing if the line numbers are the
- * same.
+ * Translates each `user_script:N` in a server error to a file and line. Returns an empty array if the script is a
+ * single file, whose line numbers need no translation.
  */
 export function mentionedLines(message: string, script: WholeScript): readonly string[] {
   if (isFile(script)) return [];

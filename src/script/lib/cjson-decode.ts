@@ -35,7 +35,10 @@ const NUMBER =
  * Matches numbers that `strtod` accepts but JSON forbids: a plus sign, a leading zero, hexadecimal, infinity and NaN.
  */
 const INVALID_NUMBER = /\+|-?(?:0[x0-9]|inf|nan)/iy;
-/** Fuel is charged every this many escapes, because each one adds a node to V8's rope representation of the string. */
+/**
+ * Charge the VM's fuel budget once per this many escape sequences. Each escape costs memory, because it adds a node to
+ * V8's rope representation of the string.
+ */
 const ESCAPES_A_PIECE = 64;
 const PLAIN_STRING = /[^"\\\0]*/y;
 

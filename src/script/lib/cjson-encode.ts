@@ -14,7 +14,10 @@ import {
 } from '../../vm/index.ts';
 import type { CjsonOptions } from './cjson-option.ts';
 
-/** Fuel cost of a table and of each item in it. Items are charged in batches of `TURNS`. */
+/**
+ * The cost of encoding a table and each item in it, in fuel (the VM's unit of work). Items are charged in batches of
+ * `TURNS`.
+ */
 const TABLE_FUEL = 2;
 const ITEM_FUEL = 1;
 const TURNS = 64;
@@ -28,9 +31,11 @@ const OBJECT = { begin: 123, end: 125 };
 
 /** Size of the output buffer, which is flushed to a string when it is full. */
 const PIECE_BYTES = 4_096;
-/** Longer strings are first searched for characters to escape, and appended in one go if there are none. */
+/**
+ * A string longer than this is first searched for characters to escape, and is appended in one go if there are none.
+ */
 const SHORT_TEXT = 100;
-/** A longer string might not fit in the output buffer once it is escaped. */
+/** A string longer than this might not fit in the output buffer once it is escaped. */
 const MIDDLE_TEXT = 600;
 const FEW_BYTES = 24;
 const MOST_DIGITS = 9;
@@ -171,8 +176,8 @@ export class JsonEncoder {
   }
 
   /**
-   * Appends a long string directly, bypassing the buffer. Returns false if it needs escaping and would fit in the
-   * buffer.
+   * Appends a long string directly to the output, bypassing the buffer. Does nothing and returns false if the string
+   * needs escaping and is short enough to be escaped in the buffer.
    */
   #takesWhole(text: string): boolean {
     const isPlain = text.search(ESCAPED) < 0;
@@ -185,7 +190,10 @@ export class JsonEncoder {
   }
 }
 
-/** Converts the first `FEW_BYTES` bytes to a string, in half the time of a call into Node's C++ code. */
+/**
+ * Converts the first `FEW_BYTES` bytes to a string. This is twice as fast as `latin1Slice`, which calls into Node's C++
+ * code.
+ */
 function firstBytes(piece: Buffer): string {
   const at = (index: number): number => piece[index] as number;
   // biome-ignore format: one argument per line would fill a page
@@ -229,8 +237,9 @@ function escapeText(text: string): string {
 }
 
 /**
- * Writes a string with its escapes, and returns the position after it. `out` must have room for escaping every byte. Longer
- * strings are first copied to the end of that room, because V8 reads a buffer faster than a string.
+ * Writes a string to `out` with JSON escapes, and returns the offset after it. `out` must have enough space even if
+ * every byte is escaped. A longer string is first copied to the end of that space and read from there, because V8 reads
+ * a buffer faster than a string.
  */
 function writeEscaped(out: Buffer, start: number, text: string): number {
   const { length } = text;

@@ -22,7 +22,7 @@ import { MAX_FIELDS, RecordShapes } from './record-shape.ts';
 /** Returned for input that this decoder doesn't handle. */
 export const NOT_PLAIN: unique symbol = Symbol('not plain');
 
-/** More deeply nested input is left to the decoder in cjson-decode.ts. */
+/** Input that is nested more deeply than this is left to the decoder in cjson-decode.ts. */
 const MAX_DEPTH = 500;
 /** A double represents every integer with this many digits exactly. */
 const SAFE_DIGITS = 15;
@@ -57,7 +57,7 @@ const HEX = Int8Array.from({ length: 256 }, (_, code) =>
 /** Size of the reusable input buffer. Longer input gets its own buffer. */
 const REUSED_BYTES = 16_384;
 
-/** Fuel cost of a value. Values are charged in batches of `TURNS`. */
+/** The cost of decoding a value, in fuel (the VM's unit of work). Values are charged in batches of `TURNS`. */
 export const VALUE_FUEL = 2;
 export const TURNS = 64;
 

@@ -20,7 +20,9 @@ export function cjsonLibrary(
   install: (library: Library) => LuaTable,
   options: CjsonOptions = defaultOptions(),
 ): Library {
-  /** Created on first use. Most scripts need neither, and their modules are loaded lazily. */
+  /**
+   * The decoder and encoder are created on first use. Most scripts need neither, and their modules are loaded lazily.
+   */
   let decoder: PlainDecoder | undefined;
   let encoder: JsonEncoder | undefined;
   return {

@@ -16,7 +16,7 @@ const MAX_VALUES = 7999;
 const MAX_DEPTH = 3995;
 const cell = new DataView(new ArrayBuffer(8));
 
-/** The stack overflow error, except at the start of an array, which has its own message. */
+/** lua-cmsgpack's stack overflow error. An overflow at the start of an array has a different message. */
 const TOO_MANY = 'stack overflow (too many return values at once; use unpack_one or unpack_limit instead.)';
 
 /** State that is shared between decoding calls. */
@@ -78,8 +78,8 @@ class ArrayFrame implements Frame {
   }
 
   /**
-   * Rebuilds the table one element at a time. Once it contains a nil, the size of its array part depends on how it
-   * grew.
+   * Rebuilds the preallocated table by inserting one element at a time, as lua-cmsgpack does. This matters once the
+   * array contains a nil, because `#` then depends on how the table grew.
    */
   #growAgain(): void {
     const before = this.table;
@@ -157,7 +157,7 @@ function checkKey(key: LuaValue): void {
   if (Number.isNaN(key)) throw new LuaError('table index is NaN');
 }
 
-/** Fuel cost of an item. Items are charged in batches of `TURNS`. */
+/** The cost of decoding an item, in fuel (the VM's unit of work). Items are charged in batches of `TURNS`. */
 const ITEM_FUEL = 2;
 const TURNS = 64;
 

@@ -86,7 +86,7 @@ function census(table: LuaTable): { readonly count: number; readonly isArray: bo
   return { count, isArray: isArray && max === count };
 }
 
-/** Fuel is charged in batches of this many items. */
+/** Packed items are charged to the VM's fuel budget in batches of this size. */
 const TURNS = 64;
 
 function packTable(host: LuaHost, table: LuaTable, level: number): string {

@@ -40,13 +40,16 @@ export class RecordShape {
   }
 }
 
-/** Shapes aren't cached below this depth, where tables rarely repeat. */
+/** Shapes aren't cached for tables that are nested this deeply or more, because those rarely repeat. */
 const MAX_DEPTH = 16;
 
 /** Remembers the shapes of recently decoded tables, by nesting depth. */
 export class RecordShapes {
   readonly #shapes: (RecordShape | undefined)[] = [];
-  /** The previous shapes. A document that is repeatedly decoded and encoded alternates between two field orders. */
+  /**
+   * The second most recent shape at each depth. We keep two because a document that is repeatedly decoded and
+   * re-encoded alternates between two field orders.
+   */
   readonly #earlier: (RecordShape | undefined)[] = [];
   /** For each depth, the number of tables that matched no cached shape. */
   readonly #others: number[] = [];
@@ -72,7 +75,8 @@ export class RecordShapes {
   }
 
   /**
-   * Caches the shape only on the 2nd, 4th, 8th… miss, because computing a layout costs as much as building ten tables.
+   * Records a cache miss. The new shape is only cached on the 2nd, 4th, 8th… miss, because computing a layout costs as
+   * much as building ten tables.
    */
   #learn(depth: number, keys: readonly LuaValue[]): void {
     const count = (this.#others[depth] ?? 0) + 1;

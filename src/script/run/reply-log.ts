@@ -8,7 +8,7 @@ import { checkStackRoom } from '../../base/memory/stack.ts';
 import { MapReply, type Reply, SetReply } from '../../base/reply.ts';
 import type { HostCommand, ScriptHost } from '../host.ts';
 
-/** Fuel cost of a command, and of each element in its reply. */
+/** The cost of a command and of each element in its reply, in fuel (the VM's unit of work). */
 const COMMAND_FUEL = 16;
 const ELEMENT_FUEL = 4;
 
@@ -16,14 +16,14 @@ const ELEMENT_FUEL = 4;
 const KEPT_ROOM = 1024;
 
 /**
- * Free stack space is checked before a command if there have been this many Lua calls since the last check. Even if
- * they are all nested, at 400 bytes each, 12 KiB of STACK_ROOM is left for the command.
+ * Before a command runs, check the free JS stack space if there have been this many Lua calls since the last check.
+ * Even if those calls are all nested, at 400 bytes each, they leave 12 KiB of `STACK_ROOM` for the command.
  */
 const CALLS_PER_LOOK = 128;
 
 /**
- * With 'short', replies are recorded until commands have used this much fuel: about 1,000 commands or 256 KiB of
- * replies.
+ * In the 'short' recording mode, replies are recorded until commands have used this much fuel: about 1,000 commands or
+ * 256 KiB of replies.
  */
 const SHORT_FUEL = 17_000;
 
@@ -80,8 +80,9 @@ export class ReplyLog implements ScriptHost {
   }
 
   /**
-   * Called when a run is refuelled. This forces a stack check before the next command, because the call depth is no
-   * longer known. It also freezes the time used for key expiry, which a short run only reads if it needs to.
+   * Called when the VM's fuel is refilled, which means that the script is running long. This forces a stack check
+   * before the next command, because the call depth is no longer known. It also freezes the time used for key expiry; a
+   * short script only reads the clock if a command needs it.
    */
   expectLength(): void {
     this.#lookAt = Number.POSITIVE_INFINITY;

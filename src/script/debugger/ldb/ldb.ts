@@ -32,7 +32,7 @@ const LINES_PER_LOOK = 1024;
 /** Handles a debugger command. Returns the lines to show, or undefined if it resumed the script. */
 type Handler = (args: readonly ByteString[]) => readonly string[] | undefined;
 
-/** C's atoi. */
+/** Parses an integer like C's `atoi`, which returns 0 for invalid input. */
 const toInteger = (text: string | undefined): number => Number.parseInt(text ?? '', 10) || 0;
 
 export class Ldb {
@@ -265,7 +265,10 @@ export class Ldb {
   }
 }
 
-/** redis-server prints a rejection whose code isn't ERR in wire format, including the CRLF. */
+/**
+ * Formats the error for a command that was rejected before it ran. If the error code isn't ERR, redis-server prints the
+ * error in RESP format, including the CRLF.
+ */
 function refusalText({ text, code }: ErrorReply): string {
   return code === 'ERR' ? text.slice('ERR '.length) : `-${text}\r\n`;
 }

@@ -8,7 +8,7 @@ const LINE_WIDTH = 3;
 export class Listing {
   readonly #lines: readonly string[];
   readonly #breakpoints: number[] = [];
-  /** The most recently started line, in any chunk. */
+  /** The line that most recently started executing. It may be in another chunk, such as one from `loadstring`. */
   currentLine = -1;
 
   constructor(source: ByteString) {

@@ -6,7 +6,8 @@ import { untilNul } from '../../../base/error-reply.ts';
 import { badArgument, LuaError, type LuaHost, raise } from '../../../vm/index.ts';
 
 /**
- * Fuel is charged every this many options, because each one may add a node to V8's rope representation of the output.
+ * Charge the VM's fuel budget once per this many format options. Each option costs memory, because it may add a node to
+ * V8's rope representation of the output.
  */
 const TURNS = 64;
 const INT_MAX = 0x7fffffff;
@@ -35,8 +36,9 @@ export class Formats {
   }
 
   /**
-   * Returns a format's options. Invalid formats are parsed lazily, because the error must only be raised after the
-   * values before it have been converted. Long formats are parsed lazily too, because parsing them consumes fuel.
+   * Returns the parsed options of a format string. An invalid format is parsed lazily, because its error must only be
+   * raised after the values before it have been converted. A long format is parsed lazily too, because parsing it is
+   * charged to the script's fuel budget.
    */
   read(text: string): Iterable<Option> {
     return this.#known.get(text) ?? this.#readAll(text);

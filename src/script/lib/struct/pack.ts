@@ -27,7 +27,10 @@ export class PackedText {
     return this.#text.length + this.#used;
   }
 
-  /** Short strings go into the buffer too: V8 would have to flatten a joined result before `unpack` could read it. */
+  /**
+   * Appends a string. Short strings are copied into the buffer instead of concatenated, because V8 would have to
+   * flatten a concatenated result before `struct.unpack` could read it.
+   */
   add(text: string): void {
     if (this.#used + text.length > BUFFER_BYTES) this.#flush(text);
     else writeLatin1(this.#buffer, bytes(text), this.#take(text.length));
@@ -84,7 +87,8 @@ function toUnsigned(value: number): bigint {
 
 export function pack(formats: Formats, out: PackedText, args: readonly LuaValue[]): string {
   const options = formats.read(checkString(1, args[0], args.length));
-  // The C code has pushed a nil after the arguments.
+  // struct.c pushes a nil after the arguments, so its errors report a missing argument as nil rather than as "no
+  // value".
   const count = args.length + 1;
   let position = 2;
   out.begin();

@@ -2,7 +2,7 @@
 import { badArgument, checkString, detached, type LuaValue, optInteger, raise } from '../../../vm/index.ts';
 import { type Formats, type Option, paddingBefore, refuse } from './format.ts';
 
-/** luaconf.h LUAI_MAXCSTACK */
+/** The size limit of Lua's C stack (LUAI_MAXCSTACK in luaconf.h). */
 const MAX_STACK = 8000;
 /** Number of distinct 32-bit values. */
 const WORD = 2 ** 32;
@@ -90,7 +90,7 @@ function readLongInteger(option: Option, data: string, at: number): number {
     bits = BigInt.asUintN(64, (bits << 8n) | BigInt(code));
   }
   if (!isSignedInteger(option)) return Number(bits);
-  // The processor uses only the low six bits of a shift count.
+  // Sign-extend as the C code does on x86-64, where only the low six bits of a shift count are used.
   const mask = BigInt.asUintN(64, -1n << BigInt((size * 8 - 1) & 63));
   return Number(BigInt.asIntN(64, (bits & mask) === 0n ? bits : bits | mask));
 }
