@@ -1,5 +1,5 @@
 /** A replica's handshake with its master, from PING to the reply to PSYNC. */
-import { bytes, fromText } from '../../base/bytes.ts';
+import { bytes } from '../../base/bytes.ts';
 import type { Core } from '../../core/core.ts';
 import { encodeRequest } from '../../wire/request.ts';
 import { addressOf } from '../state/info.ts';
@@ -34,8 +34,9 @@ export interface HandshakeOptions {
 /** @throws Error if the master rejects a step of the handshake */
 export async function shakeHands(core: Core, options: HandshakeOptions): Promise<SyncAnswer> {
   const { input, send, from, isFailover } = options;
+  // Settings are already byte strings, so don't encode them again.
   const ask = (...words: readonly (string | number)[]): Promise<string> => {
-    send(encodeRequest(words.map((word) => fromText(String(word)))));
+    send(encodeRequest(words.map((word) => bytes(String(word)))));
     return input.line();
   };
   const { masterauth, masteruser } = core.config;
@@ -43,7 +44,7 @@ export async function shakeHands(core: Core, options: HandshakeOptions): Promise
   if (!alive.startsWith('+') && !ALIVE.test(alive))
     throw new Error(`Error reply to PING from master: '${alive}'`);
   if (masterauth !== '') {
-    const answer = await ask('AUTH', ...(masteruser === '' ? [] : [bytes(masteruser)]), bytes(masterauth));
+    const answer = await ask('AUTH', ...(masteruser === '' ? [] : [masteruser]), masterauth);
     if (answer.startsWith('-')) throw new Error(`Unable to AUTH to MASTER: ${answer}`);
   }
   await ask('REPLCONF', 'listening-port', addressOf(core).port);

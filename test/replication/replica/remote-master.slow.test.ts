@@ -82,6 +82,14 @@ it('a wrong password is told to the log, and the right one helps later', async (
   await until('the engine to follow', () => infoOf(engine).master_link_status === 'up');
 });
 
+it('authenticates with a password that is not ASCII', async () => {
+  const { port } = await startEngine({ password: 'voilà' });
+  const { engine } = await startEngine({ config: { masterauth: 'voilà' } });
+  engine.call('REPLICAOF', '127.0.0.1', port);
+  await until('the engine to follow', () => infoOf(engine).master_link_status === 'up');
+  expect(infoOf(engine).role).toBe('slave');
+});
+
 it('a server that shall follow itself stays without a master', async () => {
   const { engine, port } = await startEngine();
   const lines: string[] = [];
