@@ -1,5 +1,5 @@
 /**
- * Writes src/engine/reply-type.ts: what the rows of the commands say of their replies, as types of TypeScript.
+ * Writes src/engine/reply-type.ts, with a TypeScript type for each reply that the command table describes.
  * Run: npm run docs.
  */
 import { writeFileSync } from 'node:fs';
@@ -15,10 +15,10 @@ export function renderReplyTypes(): string {
     reply === undefined ? [] : [`  ${name.toUpperCase()}: ${typeOf(reply)};`],
   );
   return `/**
- * The types of replies that \`engine.call\` returns, for commands in upper or lower case. For those that are not here, the type
- * is \`Plain<string>\`. A reply belongs to the caller, who may change it.
+ * The types of replies that \`engine.call\` returns, for commands in upper or lower case. Other commands
+ * return \`Plain<string>\`. A reply is a copy, so you can modify it.
  *
- * \`npm run docs\` writes this file from the rows of the commands.
+ * \`npm run docs\` generates this file from the command table.
  */
 
 /** The type of the reply for each command name, in upper case. */

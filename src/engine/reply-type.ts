@@ -1,8 +1,8 @@
 /**
- * The types of replies that `engine.call` returns, for commands in upper or lower case. For those that are not here, the type
- * is `Plain<string>`. A reply belongs to the caller, who may change it.
+ * The types of replies that `engine.call` returns, for commands in upper or lower case. Other commands
+ * return `Plain<string>`. A reply is a copy, so you can modify it.
  *
- * `npm run docs` writes this file from the rows of the commands.
+ * `npm run docs` generates this file from the command table.
  */
 
 /** The type of the reply for each command name, in upper case. */
