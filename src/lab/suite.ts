@@ -171,7 +171,8 @@ function defineSearch(suite: Suite, runner: TestRunner): void {
 }
 
 /**
- * Defines a single test that replays the run. If the token is for another library, the test only says so in its title.
+ * Defines a single test that replays the run. If the replay token is for another library, the test does nothing, and
+ * its title says why.
  */
 function defineReplay(suite: Suite, runner: TestRunner, replay: Replay): void {
   const { adapter, options, replayCommand: command } = suite;

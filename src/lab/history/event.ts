@@ -66,8 +66,8 @@ export interface Promises {
   /** After all faults have ended, a free lock must go to a waiting caller within this many microseconds. */
   readonly progressUs: number;
   /**
-   * A key may outlive its TTL by this many microseconds. The TTL is counted from when the key's owner last wanted the
-   * lock.
+   * A key may outlive its TTL by this many microseconds. The TTL is counted from when the key's owner stopped holding
+   * or requesting the lock.
    */
   readonly orphanUs: number;
   /** The holder must be notified within this many microseconds after the lock's deadline. */
@@ -86,7 +86,10 @@ interface At {
 interface OfClient extends At {
   readonly client: string;
 }
-/** `op` connects a call with its result; it is unique within the client. */
+/**
+ * An event that belongs to a call. `op` is the call's number, which is unique per client and links the call to its
+ * result.
+ */
 interface OfCall extends OfClient {
   readonly op: number;
 }
@@ -98,8 +101,8 @@ interface OfInstance extends At {
   readonly instance: string;
 }
 /**
- * An event about a lock's key. `key` is the locked resource. `owner` is the `acquire` call that first sent the key's
- * value, written as `client/op`.
+ * An event about a lock's key. `key` is the locked resource. `owner` identifies the `acquire` call that generated the
+ * key's value, in the form `client/op`.
  */
 interface OfKey extends OfInstance {
   readonly key: string;

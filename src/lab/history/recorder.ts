@@ -18,13 +18,13 @@ export type NewClientEvent = WithoutClient<NewEvent>;
 export interface Sender {
   readonly client: string;
   /**
-   * The number of the call. Undefined if the process has several concurrent callers: the call is then only identified
-   * once it is granted the lock.
+   * The number of the call. Undefined if the process has several concurrent callers, because the lab then only learns
+   * which call sent a lock value when that call is granted the lock.
    */
   readonly op: number | undefined;
 }
 
-/** The fields of an event that may contain an owner's name. */
+/** The fields of an event that may contain a provisional owner name, which `historyOf` replaces. */
 interface Renamed {
   owner?: string;
   text?: string;
@@ -39,7 +39,10 @@ export class Recorder {
   readonly #owners = new Map<string, string>();
   /** Lock values that weren't randomly generated, such as `1`. Several clients may use the same one. */
   readonly #plainValues = new Set<string>();
-  /** Maps provisional owner names, given before the call was identified, to the final ones. */
+  /**
+   * Maps provisional owner names such as `c1/~4`, used while it was unknown which call generated a lock value, to final
+   * ones such as `c1/3`.
+   */
   readonly #realNames = new Map<string, string>();
   /** Whether to record network messages. They make up most of a history, and no checker needs them. */
   readonly writesMessages: boolean;
@@ -97,7 +100,8 @@ export class Recorder {
    */
   setterOf(value: string, sender: Sender, before: string | undefined): string {
     const isPlain = !this.#owners.has(value) || this.#plainValues.has(value);
-    // `op` is missing if the instance itself restores the key, or if the process has several callers.
+    // `op` is 0 or undefined if no client made the write, as after a restart, or if the process has several concurrent
+    // callers.
     if (!isPlain || !sender.op) return this.ownerOf(value, sender);
     if (before?.startsWith(`${sender.client}/`)) return before;
     const owner = `${sender.client}/${sender.op}`;
@@ -106,7 +110,10 @@ export class Recorder {
     return owner;
   }
 
-  /** Sets the owner of a value once the call is known. `historyOf` corrects the earlier events. */
+  /**
+   * Sets the owner of a lock value, once it is known which call generated it. `historyOf` updates the events that were
+   * recorded earlier.
+   */
   nameOwner(value: string, owner: string): void {
     const before = this.#owners.get(value);
     if (before === owner) return;

@@ -107,7 +107,8 @@ export class EnginePool {
   /**
    * Returns an empty engine that uses `world`.
    *
-   * @param before an engine that must not be returned, because clients detect a restart by a changed run ID
+   * @param before the engine that is being replaced. A different one is returned, because clients detect a restart by a
+   * changed run ID.
    */
   take(world: World, before?: Engine): Engine {
     const { engine } = this.#lend(world, before);
@@ -122,13 +123,14 @@ export class EnginePool {
   }
 
   /**
-   * Returns a replica of `master` that applies no writes until it is promoted. This lets `promote` decide which writes
-   * were lost.
+   * Returns a replica of `master` that buffers writes without applying them. `promote` can then decide how many of
+   * those writes are lost.
    */
   follow(master: Engine, world: World): Engine {
     const copy = this.#lend(world, master);
     copy.world.stop();
-    // Stop the master's world too, so that generating a replication ID doesn't consume the run's random numbers.
+    // Mark the master's World as stopped for a moment, so that generating a replication ID doesn't consume the run's
+    // random numbers.
     const of = this.#lentOf(master);
     const wasStopped = of.world.isStopped;
     of.world.isStopped = true;
@@ -159,8 +161,8 @@ export class EnginePool {
   stop(engine: Engine): void {
     const { core } = engine;
     for (const session of [...core.clients.sessions.values()]) core.clients.close(session);
-    // Waking the cron sets a timer, which consumes a random number for tie-breaking. Replay tokens from version 0.1
-    // depend on that number being drawn here.
+    // Waking the cron sets a timer, and setting a timer consumes a random number. Replay tokens from version 0.1 only
+    // reproduce their run if that number is drawn here.
     if (core.cron.isAsleep) core.cron.wake();
     this.#lentOf(engine).world.stop();
   }

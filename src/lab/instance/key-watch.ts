@@ -40,16 +40,19 @@ export const NOBODY: Sender = { client: 'nobody', op: 0 };
 const US_PER_MS = 1000;
 /** The expiry time recorded for a lock key without a TTL. It is later than the end of any run. */
 const WITHOUT_END_US = 2 ** 50;
-/** Maps the usual spellings of frequent commands to upper case, because calling `toUpperCase` on each is slow. */
+/**
+ * Maps the names of frequent commands, in upper and lower case, to upper case. This is faster than calling
+ * `toUpperCase` on every write.
+ */
 const REDIS_7_0 = new Map(
   ['SET', 'PEXPIREAT', 'DEL', 'ZADD', 'ZREM'].flatMap((name) => [
     [name, name],
     [name.toLowerCase(), name],
   ]),
 );
-/** The position of the options in a SET effect: SET key value [PXAT ms | KEEPTTL]. */
+/** The index of the first option in a replicated SET: SET key value [PXAT ms | KEEPTTL]. */
 const SET_OPTION = 3;
-/** The argument positions in a read lock's effect: ZADD key score member. */
+/** The argument indexes in the ZADD that takes a read lock: ZADD key score member. */
 const ZADD_SCORE = 2;
 const ZADD_MEMBER = 3;
 
@@ -184,8 +187,8 @@ export class KeyWatch {
   }
 
   /**
-   * Whether the owner still has another key for this resource, such as another semaphore slot or a reader entry from
-   * another round. The history treats them as one key, which ends when the last is deleted.
+   * Whether the owner still has another key for this resource, such as another semaphore slot or another reader entry.
+   * The history treats them as one key, which exists until the last of them is deleted.
    */
   #isStillThere({ resource, owner }: Kept): boolean {
     for (const kept of this.#keys.values())

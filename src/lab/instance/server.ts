@@ -81,7 +81,10 @@ export class Server {
     this.#links.push(link);
   }
 
-  /** Runs something on behalf of a client, so that the history can name the owner of the keys that it writes. */
+  /**
+   * Runs `work` on the master's engine on behalf of a client, so that the history attributes the keys it writes to that
+   * client.
+   */
   serve<Result>(sender: Sender, work: (engine: Engine) => Result): Result {
     const { engine } = this;
     if (engine === undefined) throw new Error('ECONNREFUSED');
@@ -166,7 +169,10 @@ export class Server {
     if (this.#deployment.hasOneAddress) for (const link of this.#links) link.drop();
   }
 
-  /** Records a restart or failover: which lock keys were lost, and a new grant for each key that survived. */
+  /**
+   * Records a restart or failover in the history, with the lock keys that were lost. Keys that survived are tracked
+   * again as if they had just been written.
+   */
   #change({ kind, memory }: Change): void {
     if (kind === 'failover') this.#dropLinks();
     const found = memory === 'kept' ? [] : this.#findKeys();

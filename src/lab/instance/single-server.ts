@@ -1,6 +1,7 @@
 /**
- * Runs one server at one address. To simulate partial data loss, a hidden replica follows the server from the start.
- * After a failover, that replica takes over the address. After a restart, it plays the role of the data on disk.
+ * Runs one server at one address. To simulate partial data loss, a hidden replica follows the server from the start. In
+ * a failover, that replica takes over the address. In a restart, the replica's data stands for what the server had
+ * saved to disk.
  */
 import type { Core } from '../../core/core.ts';
 import type { Engine } from '../../engine/engine.ts';
@@ -108,7 +109,7 @@ export class SingleServer implements Deployment {
       this.#recoveriesLeft > 0 ? this.#tools.pool.follow(this.#engine, this.#machine) : undefined;
   }
 
-  /** Returns the minimum age of the writes that survive, by the machine's monotonic clock. */
+  /** Returns how many milliseconds of the most recent writes are lost, by the machine's monotonic clock. */
   #ageMs(loss: Exclude<Loss, 'all'>): number {
     if (loss === 'nothing') return 0;
     const { nowUs } = this.#tools.timeline;

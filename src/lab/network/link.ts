@@ -183,7 +183,10 @@ export class Link {
     return underWayUs;
   }
 
-  /** Returns the plan's extra delay for the message being sent. The history records it as a briefly slow link. */
+  /**
+   * Returns the extra delay that the run's plan specifies for the message being sent. The history records it as a
+   * `delay` event followed at once by `heal`.
+   */
   lateUs(): number {
     const byUs = this.#lateUs();
     if (byUs > 0) {
@@ -288,7 +291,9 @@ export class Connection {
     this.#onClose();
   }
 
-  /** Runs `action` once all messages that were in flight to the instance at a cut have arrived or been lost. */
+  /**
+   * After `cut`, runs `action` once all messages that were still in flight to the instance have arrived or been lost.
+   */
   afterArrival(action: () => void): void {
     if (this.#underWay.length === 0) action();
     else this.#afterArrival = action;

@@ -78,8 +78,8 @@ export class PortConnection {
   }
 
   /**
-   * Rejects the pending calls in a turn of the client's machine, so that a paused process only finds out when it
-   * resumes.
+   * Handles a lost connection. The pending calls are rejected in an event on the client's machine, so that a paused
+   * process only finds out when it resumes.
    */
   #lose(): void {
     this.#connection = undefined;

@@ -53,7 +53,10 @@ export class PortInstance implements Instance {
     return String(await this.#call('INFO'));
   }
 
-  /** As with real clients, the listener is called before any answer from the new connection is delivered. */
+  /**
+   * Registers a listener for reconnects. As with real clients, it is called before any reply from the new connection is
+   * delivered.
+   */
   onReconnect(listener: () => void): void {
     this.#reconnectListeners.push(listener);
   }

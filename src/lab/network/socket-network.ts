@@ -190,7 +190,8 @@ class SimulatedConnection implements ClientConnection {
   }
 
   /**
-   * Sends a TCP reset to the client as a message, so a partition delays it. It is resent if another reset discards it.
+   * Tells the client that its connection is gone, with a TCP reset. The reset travels as a message, so a partition
+   * delays it. If a later `reset` fault on the link discards that message, it is sent again.
    */
   #sendReset(): void {
     if (this.#isClosed || this.#machine.state === 'dead') return;

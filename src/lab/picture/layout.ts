@@ -4,7 +4,7 @@
  */
 import type { Lane, Mark, Scene } from './scene/mark.ts';
 
-/** The width of a run in units, independent of its duration and of zooming. */
+/** The width of the whole run in horizontal layout units, regardless of its duration and the zoom level. */
 export const UNITS = 1000;
 export const GUTTER = 140;
 export const WIDTH = 880;

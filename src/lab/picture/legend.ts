@@ -2,13 +2,13 @@
 import type { Mark, Scene } from './scene/mark.ts';
 import { GLYPHS, glyphOf } from './timeline.ts';
 
-/** The size of a sample, in pixels. */
+/** The size of the small sample drawing next to each legend entry, in pixels. */
 export const SAMPLE_WIDTH = 24;
 export const SAMPLE_HEIGHT = 14;
 
 export interface LegendEntry {
   readonly text: string;
-  /** SVG elements that fit into the size of a sample. */
+  /** The SVG elements of the entry's sample drawing, which must fit into SAMPLE_WIDTH by SAMPLE_HEIGHT. */
   readonly sample: string;
   /** A shorter text for small screens. Only the most important entries have one. */
   readonly brief?: string;

@@ -11,7 +11,7 @@ import { legendOf, SAMPLE_HEIGHT, SAMPLE_WIDTH } from './legend.ts';
 import { type Band, describeBand, type Scene } from './scene/mark.ts';
 import { draw } from './timeline.ts';
 
-/** This many badges fit side by side on a phone. */
+/** The number of violation badges to show at once. This many fit side by side on a phone. */
 const MAX_BADGES = 12;
 
 /** A run together with the result of checking it, as `renderReport` takes it. */

@@ -53,7 +53,7 @@ svg text{fill:var(--fg)}
 .no text{fill:var(--on);font-weight:700;font-size:11px;text-anchor:middle}
 .ahead{fill:var(--warn);font-size:10px}`;
 
-/** The CSS of a standalone picture. If it is shown at about half its size or less, details give way to larger text. */
+/** The extra CSS for a standalone picture. On a narrow screen, it hides details and enlarges the text. */
 export const SMALL_DRAWING = `.heading{font-size:14px;font-weight:600}.say{font-size:13px}.faults{fill:var(--dim)}.small{display:none}
 @media(max-width:560px){
 .small{display:inline}.wide,.no,.in,.ahead,.link.name,.when:nth-of-type(even){display:none}

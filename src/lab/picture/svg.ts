@@ -15,7 +15,7 @@ const MAX_LISTED = 5;
 const MAX_FAULTS = 3;
 const FAULT_KINDS: ReadonlySet<Mark['kind']> = new Set(['cut', 'delay', 'slow', 'pause', 'down', 'fault']);
 const LINE_HEIGHT = 22;
-/** The small-screen text is this much larger, before the browser shrinks it. */
+/** The caption and legend for small screens are scaled up by this factor, to offset the browser shrinking the image. */
 const SMALL_SCALE = 2;
 /** The number of characters in a line of the caption, at normal size. */
 const LINE_LENGTH = 114;

@@ -149,7 +149,10 @@ function drawBand(scene: Scene, { height }: Layout, band: Band): string {
   return `<rect class="m band ${band.verdict}" ${extent(scene, band)} y="${TOP}" height="${height - TOP}"/>`;
 }
 
-/** Frames an overlap in the lane of each holder. The frame keeps its thickness, so even a brief overlap is visible. */
+/**
+ * Outlines the period of an overlap in each holder's lane. The outline doesn't scale with the zoom, so even a brief
+ * overlap is visible.
+ */
 function drawClash(scene: Scene, { lanes }: Layout, band: Band): string {
   if (!band.isOverlap) return '';
   const frames = band.lanes.flatMap((lane) => lanes[lane] ?? []);
@@ -167,7 +170,7 @@ function drawOverlapLabel(scene: Scene): string {
   if (band === undefined) return '';
   const x = middleOf(scene, band);
   const words = band.promise === 'permits' ? 'too many holders' : 'two holders';
-  // The arrow stays above the overlap, and the words go to the side that has more room.
+  // Keep the arrow above the overlap, and put the text on whichever side has more room.
   const [anchor, dx, label] =
     x > UNITS / 2 ? ['end', '.4em', `${words} ▼`] : ['start', '-.4em', `▼ ${words}`];
   return `<g data-x="${x}" transform="translate(${toPixels(x)} 0)"><text class="overlap ${band.verdict}" text-anchor="${anchor}" dx="${dx}" y="${TOP + GROUP_GAP - 5}">${label}</text></g>`;
@@ -241,7 +244,10 @@ function drawPoint(scene: Scene, { lanes }: Layout, mark: Mark): string {
   return `<g data-x="${x}" transform="translate(${toPixels(x)} 0)"><path class="${mark.kind}" transform="translate(0 ${y})" d="${GLYPHS[glyphOf(mark)]}"/></g>`;
 }
 
-/** Draws the badges side by side, each with a pointer to the start of its violation. The page reveals hidden ones on zoom. */
+/**
+ * Draws the numbered violation badges side by side, each with a line to the start of its violation. Badges beyond
+ * `maxBadges` are hidden until the reader zooms in.
+ */
 function drawBadges(scene: Scene, maxBadges: number): string {
   const bands = scene.bands.slice(0, MAX_NUMBERS);
   const starts = bands.map(({ fromUs }) => across(scene, fromUs));

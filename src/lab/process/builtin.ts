@@ -1,6 +1,7 @@
 /**
- * The built-in modules and globals of a simulated process. Those that involve no time, randomness or I/O are Node's
- * own, and the common others are simulated. The rest throw an error that names the unsupported function.
+ * The built-in modules and globals of a simulated process. Modules that don't involve time, randomness or I/O are
+ * Node's own. Commonly used ones such as `net`, `fs` and `timers` are simulated. In the rest, every function throws an
+ * error that names it.
  */
 import assert from 'node:assert';
 import asyncHooks from 'node:async_hooks';
@@ -31,7 +32,10 @@ import { virtualDns, virtualNet, virtualTls } from './virtual-net.ts';
 import { virtualCrypto, virtualMath } from './virtual-random.ts';
 import { virtualTimers } from './virtual-timer.ts';
 
-/** An AsyncLocalStorage that turns promise hooks back on when it is created, because it depends on them. */
+/**
+ * An AsyncLocalStorage that re-enables promise hooks when it is created. The lab turns those hooks off for speed, but
+ * AsyncLocalStorage needs them.
+ */
 class Contexts<Store> extends asyncHooks.AsyncLocalStorage<Store> {
   constructor() {
     super();

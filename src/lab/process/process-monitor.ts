@@ -1,4 +1,4 @@
-/** ProcessMonitor: observes the code of a simulated process while it runs, and can end an endless loop. */
+/** ProcessMonitor observes the code of a simulated process while it runs, and can break out of an infinite loop. */
 import type { Timer, World } from '../../base/world.ts';
 
 export interface ProcessMonitor {
@@ -6,7 +6,10 @@ export interface ProcessMonitor {
   asked(): void;
   /** Called when the process generates random bytes (given as hex) or a UUID, which may become a lock's value. */
   drew(text: string): void;
-  /** Runs the lab's own work in the middle of a turn, without attributing it to the process. */
+  /**
+   * Runs the lab's own work, such as compiling a file, while process code is running, without attributing that work to
+   * the process.
+   */
   aside<Result>(act: () => Result): Result;
 }
 

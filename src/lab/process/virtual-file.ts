@@ -1,6 +1,6 @@
 /**
- * `node:fs` of a simulated process: it can read the files of its own packages, such as Lua scripts. Other files do
- * not exist for it, and it cannot write.
+ * `node:fs` for a simulated process. The process can read the files of packages that it has loaded, such as Lua
+ * scripts. All other files appear not to exist, and writing is not supported.
  */
 import fs from 'node:fs';
 import { fileURLToPath } from 'node:url';

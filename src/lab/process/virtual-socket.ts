@@ -41,7 +41,9 @@ export class VirtualSocket extends Duplex implements SocketEvents {
   readonly #site: SocketSite;
   #peer: Peer = { address: '', port: 0 };
   #connection: ClientConnection | undefined;
-  /** The write or end that is waiting for the socket to connect. A stream has at most one in progress. */
+  /**
+   * A pending `write` or `end` call that is waiting for the socket to connect. A stream has at most one in progress.
+   */
   #held: (() => void) | undefined;
   #idle: Timer | undefined;
   #activeAtMs = 0;
@@ -199,7 +201,10 @@ export class VirtualSocket extends Duplex implements SocketEvents {
     if (this.timeout > 0) this.#activeAtMs = this.#site.world.monotonicMs();
   }
 
-  /** Checks the time of the last transfer when the timer fires, which avoids resetting the timer on every transfer. */
+  /**
+   * Starts the idle timer. When it fires, it checks the time of the last transfer and waits longer if needed, which
+   * avoids resetting the timer on every transfer.
+   */
   #watchIdle(afterMs: number): void {
     const { world } = this.#site;
     this.#idle = world.setTimer(() => {

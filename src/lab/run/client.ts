@@ -281,7 +281,7 @@ export class Client {
     controller.abort(new Error('the client gave up'));
   }
 
-  /** Records the grant. */
+  /** Records that the lock was granted, and enters the critical section. */
   #begin({ op, request }: PendingAcquire, token: number | undefined, untilUs: number | undefined): Holding {
     this.#grant(op, untilUs, token);
     const { resource, resources = [resource], shared } = request;
@@ -300,7 +300,9 @@ export class Client {
     holding.obey(signal, (reason) => library.causeOf?.(reason) ?? 'lost');
   }
 
-  /** Resolves to the lock object after the extension. */
+  /**
+   * Tries to extend the lock. Resolves to the library's new lock object, or to the old one if the lock wasn't extended.
+   */
   async #extend(library: LockLibrary, holding: Holding, before: unknown): Promise<unknown> {
     if (library.extend === undefined || holding.isOver) return before;
     const { ttlMs: wholeMs } = this.#tools.workload;
@@ -397,7 +399,7 @@ type Using = NonNullable<LockLibrary['using']>;
 /** Whether `error` is `own`, or wraps it as a cause, a suppressed error or part of an AggregateError. */
 function containsError(error: unknown, own: Error, depth = DEEPEST_CAUSE): boolean {
   if (error === own) return true;
-  // `instanceof Error` would be false for an error from another realm.
+  // Check for any object, because `instanceof Error` would be false for an error from another realm.
   if (typeof error !== 'object' || error === null || depth === 0) return false;
   const within = error as { cause?: unknown; error?: unknown; suppressed?: unknown; errors?: unknown };
   const { cause, error: later, suppressed, errors } = within;

@@ -88,7 +88,7 @@ export const HABITS: readonly Habit[] = [
   'nests',
 ];
 
-/** Habits added after version 0.1. Older plans omit them, which means that no client has them. */
+/** Client behaviours added after version 0.1. Older plans omit them, which turns them off. */
 type LaterHabit = 'joins' | 'nests';
 
 /**

@@ -121,7 +121,9 @@ const UPTIME_US = 3_600_000_000;
 const SPARE_MS = 1_000;
 /** How long pending operations get to finish after the libraries are closed. */
 const CLOSING_US = 1_000_000;
-/** A turn that takes longer than this in real time is assumed to be an infinite loop, even on a busy machine. */
+/**
+ * An event handler that runs longer than this in real time is assumed to be an infinite loop, even on a busy machine.
+ */
 const LIMIT_MS = 15_000;
 /** The fraction of requests that ask for a read lock, if the library has read locks. */
 const READERS = 0.6;
@@ -152,7 +154,7 @@ export async function run(request: RunRequest): Promise<History> {
   return world.run();
 }
 
-/** Faults after which an instance may need an earlier state of its data. */
+/** Faults that may roll an instance back to an earlier state of its data. */
 const RECOVERIES: ReadonlySet<FaultKind> = new Set(['crash', 'failover', 'snapshot']);
 
 /** How long a phase lasts, and the condition for ending it earlier. */
@@ -261,7 +263,8 @@ class RunningWorld {
   }
 
   #drive(phase: Phase): Promise<void> {
-    // Third-party code needs a time limit and may read stack traces. tidelock's own needs neither, so skip their cost.
+    // Third-party code gets a real-time limit and stack traces. tidelock's own locks need neither, so skip both for
+    // speed.
     const terms = this.#runsGuests ? { limitMs: this.#request.limitMs ?? LIMIT_MS } : { frames: 0 };
     return drive(this.#timeline, { ...phase, ...terms });
   }
@@ -352,7 +355,7 @@ class RunningWorld {
       return;
     }
     const client = this.#clients.find((each) => each.name === name);
-    // The rest of the turn may throw again after the process has been killed.
+    // A killed process still runs to the end of the current event, and may throw again. Report it only once.
     if (client?.machine.state === 'dead') return;
     this.#find(
       name,

@@ -19,7 +19,10 @@ export interface Start {
   readonly tools: ProcessTools;
 }
 
-/** Starts the library. @throws the error of the library, or an error if a package is not installed */
+/**
+ * Starts the library.
+ * @throws whatever the library throws, or an Error if a package is not installed
+ */
 export function startLibrary(world: Machine, { adapter, terms, sockets, tools }: Start): LockLibrary {
   const { routes, sender } = tools;
   if ('start' in adapter) {
@@ -40,7 +43,9 @@ export function startLibrary(world: Machine, { adapter, terms, sockets, tools }:
   return closingClients(adapter.startOn({ world, require, clients: opened.clients, terms }), opened);
 }
 
-/** Closes the library before the clients, because it may still need them. */
+/**
+ * Wraps `close` so that it also closes the Redis clients. The library is closed first, because it may still need them.
+ */
 function closingClients(library: LockLibrary, opened: OpenClients): LockLibrary {
   const close = async () => {
     await library.close?.();

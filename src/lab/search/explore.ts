@@ -170,7 +170,10 @@ class Exploring {
     };
   }
 
-  /** Tries delaying each message after the last one in `late`, and recursively up to `more - 1` further messages. */
+  /**
+   * Adds `more` delayed messages to those in `late`, in every combination, and runs each. Only messages after the last
+   * one in `late` are candidates.
+   */
   async #descend(late: readonly Late[], messages: number, more: number): Promise<void> {
     const first = (late.at(-1)?.nth ?? 0) + 1;
     for (let nth = first; nth <= messages; nth++)

@@ -1,7 +1,7 @@
 /**
  * Generates random plans with fast-check. As in swarm testing (Groce et al., 2012), each run enables only a subset of
- * the faults and habits. Durations are biased towards the TTL. Faults stay within the declared assumptions, except for
- * those that the search space lists in `beyond`.
+ * the faults and client behaviours. Durations are biased towards the TTL. Faults stay within the declared assumptions,
+ * except for the assumptions that the search space lists in `beyond`.
  */
 import type * as FastCheck from 'fast-check';
 import type { AssumptionName } from '../check/promise/violation.ts';
@@ -43,14 +43,17 @@ const LONG_TTLS = 20;
 const AWAY_MS = 500;
 /** The longest downtime of a quick restart, which clients barely notice. */
 const SOON_MS = 30;
-/** How far a fault exceeds an assumption on purpose: by up to this factor, and by at least LEAST_BEYOND_MS. */
+/**
+ * Controls how far a fault exceeds an assumption that is broken on purpose. Drift exceeds its bound by up to about this
+ * factor. Durations exceed theirs by at least LEAST_BEYOND_MS.
+ */
 const TIMES_BEYOND = 10;
 const LEAST_BEYOND_MS = 100;
 /** The bias factor that fast-check uses for its first sample. It controls how often edge values are generated. */
 const FIRST_BIAS = 2;
 const WAYS = ['to', 'from', 'both'] as const;
 
-/** The random numbers for one fault, before the length of the run is known. */
+/** The raw random numbers for one fault. `faultOf` scales them once the length of the run is known. */
 interface FaultDraft {
   readonly kind: FaultKind;
   readonly at: number;
@@ -148,7 +151,7 @@ interface DraftPlan {
   readonly topology: Topology;
 }
 
-/** The fraction of rounds that show each habit, in runs where the habit is enabled. */
+/** For each client behaviour, the fraction of rounds in which it occurs, in runs where it is enabled. */
 const SHARES: Readonly<Record<Habit, number>> = {
   extends: 0.3,
   overruns: 0.05,
@@ -198,7 +201,7 @@ function planOfDraft(draft: DraftPlan, space: Required<SearchSpace>): CompletePl
   const { instances, clients, work, network, forgetful, topology } = draft;
   const { ttlMs, rounds } = work;
   const workMs = 1 + scale(draft.workShare, Math.min(ttlMs, 40) - 1);
-  // Half of the `using` callbacks are long, and those take one TTL on average.
+  // Estimate how long the clients will work. Half of the `using` callbacks are long, and those take one TTL on average.
   const spanMs = Math.ceil(rounds * (workMs + 10 + (work.uses * ttlMs) / 2));
   const scope: FaultScope = {
     space,
@@ -245,7 +248,10 @@ export function planner(fc: Fast, changes: SpaceChanges = {}): (seed: number) =>
   return (seed) => arbitrary.generate(new fc.Random(firstGenerator(seed)), FIRST_BIAS).value;
 }
 
-/** Faults that need replicas. They target a single instance, because the `failover` guarantee only covers one. */
+/**
+ * Faults that need replicas. In one run they all target the same instance, because the `failover` guarantee covers only
+ * one.
+ */
 const OF_GROUPS: ReadonlySet<FaultKind> = new Set(['failover', 'lag', 'isolate']);
 
 /** Whether the search space allows a kind of fault, either within its assumptions or by listing one in `beyond`. */
@@ -389,8 +395,8 @@ function crashOf(
 }
 
 /**
- * Creates a restart from a snapshot, taken at any earlier time in the run, with all or half of its keys. Most of these
- * restarts are shorter than a lock's TTL.
+ * Creates a fault that restarts an instance from a snapshot. The snapshot is taken at any earlier time in the run, and
+ * contains all or half of the keys. The downtime is usually shorter than a lock's TTL.
  */
 function snapshotOf(
   draft: FaultDraft,

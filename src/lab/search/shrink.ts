@@ -1,6 +1,6 @@
 /**
- * Shrinks a failing plan to a smaller one that still fails: fewer faults, clients, rounds and habits, and shorter,
- * rounder durations. The search is greedy, bounded and deterministic.
+ * Shrinks a failing plan to a smaller one that still fails: fewer faults, clients, rounds and client behaviours, and
+ * shorter, rounder durations. The search is greedy, bounded and deterministic.
  */
 import {
   type CompletePlan,

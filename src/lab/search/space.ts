@@ -1,6 +1,6 @@
 /**
- * The search space: the faults, habits and assumptions from which plans are generated. Faults stay within the
- * assumptions unless one is listed in `beyond`, in which case verdicts name it as broken.
+ * The search space: the faults, client behaviours and assumptions from which plans are generated. Faults stay within
+ * each assumption unless it is listed in `beyond`, which lets them break it on purpose.
  */
 import { checkOptions } from '../../base/option-name.ts';
 import type { AssumptionName } from '../check/promise/violation.ts';
@@ -99,7 +99,10 @@ export interface SpaceChanges extends Partial<Omit<SearchSpace, 'assume' | 'beyo
   readonly promises?: SearchSpace['promises'];
 }
 
-/** The assumption that has to allow each kind of fault. Kinds that aren't listed are always allowed. */
+/**
+ * For each kind of fault, the assumption that limits it. If that limit is 0, the fault isn't injected. Kinds that
+ * aren't listed are always allowed.
+ */
 export const NEEDS: { readonly [Kind in FaultKind]?: AssumptionName } = {
   'clock-step': 'clockStepUs',
   'clock-rate': 'clockRateBound',

@@ -1,4 +1,4 @@
-/** The length of a run as pictures show it, and a short format for times. */
+/** Computes how much of a run a picture shows, and formats times in seconds. */
 import type { Verdict } from '../check/judge.ts';
 import type { History } from '../history/history.ts';
 
@@ -6,8 +6,8 @@ import type { History } from '../history/history.ts';
 const MARGIN = 1.05;
 
 /**
- * Returns the time at which a picture ends, in µs (at least 1). After the last event, the lab keeps running to see
- * whether anything is left behind. That wait is cut off unless something happens during it.
+ * Returns the time at which a picture ends, in µs (at least 1). After the clients finish, the lab keeps running to
+ * detect leftover keys and timers. The picture omits that period unless something happens in it.
  */
 export function lengthOf({ events }: History, { violations }: Verdict): number {
   const endUs = events.at(-1)?.at ?? 0;

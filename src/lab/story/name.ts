@@ -8,8 +8,8 @@ export function displayName(id: string): string {
 }
 
 /**
- * Spells out the ids in a sentence from a checker. Of the resources, only the given one is replaced: a sentence may
- * quote a library's error message, in which `r1` is the name of a real key.
+ * Replaces ids such as `c1` with display names in a checker's sentence. Resource ids other than `resource` are left
+ * alone, because the sentence may quote a library's error message in which `r1` is the name of a real key.
  */
 export function spellOutNames(sentence: string, resource?: string): string {
   return capitalize(

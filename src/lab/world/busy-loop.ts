@@ -1,6 +1,6 @@
 /**
- * Detects busy loops. Simulated time stands still during a turn, so code that loops until a clock has advanced would
- * never end. After too many clock readings in one turn, an error is thrown, and again at each further reading.
+ * Detects busy loops. Simulated time stands still while an event is being handled (one turn), so code that loops until
+ * the clock advances would never finish. After too many clock reads in one turn, every further read throws.
  */
 import type { Timeline } from './timeline.ts';
 

@@ -64,7 +64,10 @@ export class Machine implements World, Owner {
   readonly #wall: DriftingClock;
   readonly #monotonic: DriftingClock;
   readonly #timers: Pending[] = [];
-  /** Timers have their own Owner, so that after a pause they can run before the queued messages. */
+  /**
+   * Timer events have a separate `Owner`, which holds them back in their own list during a pause. On resume they then
+   * run before the queued messages, as in Node.
+   */
   readonly #timerOwner: Owner;
   readonly #heldTimers: PlannedEvent<Owner>[] = [];
   readonly #held: PlannedEvent<Owner>[] = [];
@@ -128,7 +131,7 @@ export class Machine implements World, Owner {
   }
 
   setTimer(callback: () => void, delayMs: number): MachineTimer {
-    // A process that is killed in the middle of a turn still runs to the end of that turn, and may set timers.
+    // A process that is killed while it handles an event still finishes that event, and may set timers.
     if (this.#state === 'dead') return NO_TIMER;
     const delay = delayMs >= SHORTEST_DELAY_MS && delayMs <= LONGEST_DELAY_MS ? delayMs : SHORTEST_DELAY_MS;
     const dueUs = this.#monotonic.readAt(this.#timeline.nowUs) + Math.ceil(delay * US_PER_MS);
@@ -156,7 +159,8 @@ export class Machine implements World, Owner {
   }
 
   /**
-   * Declares that the current turn queues no microtasks or ticks. Skipping the drain saves a tenth of the turn's time.
+   * Declares that the current event queues no microtasks or `nextTick` callbacks, so those queues needn't be drained.
+   * That saves a tenth of the time per event.
    */
   skipDrain(): void {
     this.#timeline.skipDrain();
@@ -199,7 +203,7 @@ export class Machine implements World, Owner {
     this.#planTimersAnew();
   }
 
-  /** As in Linux, the monotonic clock stops while the machine is suspended, and the wall clock continues. */
+  /** Suspends the machine. As in Linux, the monotonic clock stops while the wall clock continues. */
   suspend(): void {
     this.pause();
     this.#monotonic.stop(this.#timeline.nowUs);

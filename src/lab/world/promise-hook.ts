@@ -12,12 +12,13 @@ const SWITCH = createHook({ init() {} });
 let areNeeded = false;
 
 /**
- * Must be called while an async hook is enabled. Don't turn the hooks off inside a promise callback, or Node would miss
- * the end of that callback.
+ * Turns Node's promise hooks on or off. Must be called while an async hook is enabled. Don't turn them off inside a
+ * promise callback, or Node would miss the end of that callback.
  */
 function switchPromiseHooks(isOn: boolean): void {
   const { createHook: putOn } = promiseHooks;
-  // Node installs the hooks through this function. If a future version doesn't, they stay on: slower, but correct.
+  // Node installs its promise hooks through `createHook`, so stub it. If a future version doesn't, the hooks stay on,
+  // which is slower but correct.
   if (!isOn) promiseHooks.createHook = () => () => {};
   try {
     SWITCH.enable();

@@ -6,7 +6,7 @@ import { AsyncLocalStorage, AsyncResource, createHook, executionAsyncResource } 
 import { forgetPromiseHooks, needPromiseHooks, withoutPromiseHooks } from './promise-hook.ts';
 import type { Timeline } from './timeline.ts';
 
-/** Async resource types that never outlive a turn. */
+/** Async resource types that always complete within the current simulated event, and so never wait for real time. */
 const HARMLESS: ReadonlySet<string> = new Set(['PROMISE', 'TickObject']);
 
 /** Marks the scope in which the package's loader starts its timers (package-loader/code-cache.cjs). */
@@ -25,7 +25,7 @@ interface Watch {
 }
 
 /**
- * All timelines share one async hook. If the time limit interrupts a turn inside a hook, Node stops updating its
+ * All simulations share one async hook. If the real-time limit interrupts code inside a hook, Node stops updating its
  * process-wide list of hooks, so a hook created later would never be called.
  */
 const watches = new Set<Watch>();
@@ -48,8 +48,9 @@ function look({ timeline, onFound, found }: Watch, kind: string): void {
 }
 
 /**
- * AsyncLocalStorage adds its own async hook on first use. If Node's hook list were frozen by then (see above), it would
- * stop working for the host application. Entering a store here registers that hook permanently.
+ * AsyncLocalStorage registers its own async hook on first use. If a timeout had already frozen Node's hook list (see
+ * `watches`), AsyncLocalStorage would stop working in the host application. Entering a store up front registers that
+ * hook permanently.
  */
 let hostStorage: AsyncLocalStorage<undefined> | undefined;
 
@@ -73,7 +74,10 @@ export function watchForRealTime(timeline: Timeline, onFound: RealTimeListener):
   };
 }
 
-/** Runs `turns`, without promise hooks if a watch has enabled them needlessly. Call it directly from the event loop. */
+/**
+ * Runs a batch of simulated events. The hook in this file turns on Node's slow promise hooks as a side effect, so they
+ * are turned off for the batch unless they are needed. Call this directly from the event loop.
+ */
 export function underWatch(turns: () => void): void {
   if (watches.size === 0) turns();
   else withoutPromiseHooks(turns);

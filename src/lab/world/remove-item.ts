@@ -1,6 +1,6 @@
 /**
  * Removes items from short arrays that are used as sets. A real Set reallocates its table whenever it becomes empty,
- * which cost more than all the rest of delivering a message.
+ * which took more than half of the time needed to deliver a message.
  */
 
 /** Removes an item, and returns whether it was present. Removing the oldest item is fastest. */

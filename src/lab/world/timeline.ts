@@ -31,8 +31,8 @@ export class Timeline {
   #skipsDrain = false;
   #failure: { readonly error: unknown } | undefined;
   /**
-   * Whether an uncaught error has escaped to Node. Node then finishes the turn itself, and the driver resumes with the
-   * next.
+   * Whether an uncaught error has escaped to Node. Node then runs the event's remaining microtasks itself, and `drive`
+   * continues with the next event.
    */
   isInterrupted = false;
   /** Called for uncaught errors; without it, an uncaught error ends the run. */

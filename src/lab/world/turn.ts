@@ -1,6 +1,7 @@
 /**
- * Drives a timeline on the real event loop. All microtasks and ticks must run between two events. Node's internal
- * `process._tickCallback` does that synchronously; without it, each event takes one event loop iteration (a round).
+ * Drives a timeline on the real event loop. After each simulated event (a turn), all microtasks and ticks must run.
+ * Node's internal `process._tickCallback` does that synchronously, so many turns fit into one event loop iteration (a
+ * round). Without it, each turn takes its own round.
  */
 import { RealWorld } from '../../base/world.ts';
 import { underWatch } from './real-time-watch.ts';
@@ -18,7 +19,10 @@ const LIMITED_TURNS_PER_ROUND = 16_384;
 const TURNS_PER_LOOK = 16;
 /** The default depth of stack traces: enough to show where an error was thrown. */
 const FRAMES = 1;
-/** The fraction of the time limit after which a round ends, so that only one very long turn can hit the limit. */
+/**
+ * Yield to the event loop after this fraction of the time limit, so that only a single very long event can reach the
+ * limit.
+ */
 const ROUND_SHARE = 0.02;
 
 /** Node's function that runs all ticks and microtasks; internal, but unchanged since Node 11. */
@@ -66,7 +70,7 @@ function captureErrors(timeline: Timeline): () => void {
   const mayCapture = !process.hasUncaughtExceptionCaptureCallback();
   const blame = (error: unknown) => {
     timeline.isInterrupted = true;
-    // If the time limit fires between two turns, no owner is to blame.
+    // If the time limit fires between two events, no simulated process caused it, so ignore it.
     if (timeline.isInTurn || !isTimeLimit(error)) timeline.blame(error);
   };
   if (mayCapture) process.setUncaughtExceptionCaptureCallback(blame);
@@ -85,8 +89,8 @@ function rounds(timeline: Timeline, options: DriveOptions): Promise<void> {
   const { limitMs } = options;
   return new Promise<void>((resolve) => {
     const round = () => {
-      // Schedule the next round first, because an error in a tick aborts this one. That error must reach Node uncaught,
-      // so that Node can unwind its own async context stack.
+      // Schedule the next batch of events first, because an error in a `nextTick` callback aborts this batch. That
+      // error must reach Node uncaught, so that Node can unwind its own async context stack.
       const next = timeline.aside(() => setImmediate(round));
       let goesOn = true;
       const turns = () => {

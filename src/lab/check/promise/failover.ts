@@ -40,7 +40,10 @@ function isMutex({ asked }: Hold): boolean {
   return asked.mode === 'exclusive' && asked.limit === 1;
 }
 
-/** Whether the guarantee applies: only a limited number of instances may lose data during the lock's lifetime. */
+/**
+ * Whether the library guarantees to survive this loss. It does only if at most `promises.failovers` instances lost data
+ * while the lock was held.
+ */
 function isPromised(lost: Violation, losses: readonly Loss[], { header }: RunFacts): boolean {
   const felt = losses.filter(({ at }) => lost.sinceUs <= at && at <= lost.atUs);
   return new Set(felt.map(({ instance }) => instance)).size <= (header.promises.failovers ?? 0);

@@ -1,6 +1,6 @@
 /**
- * The `orphans` guarantee: a key disappears within its TTL, counted from when it was created or its owner last wanted
- * it.
+ * The `orphans` guarantee: a lock's key must disappear within one TTL after its owner stopped holding or requesting the
+ * lock, or after the key was created if that is later.
  */
 import { formatInstant, formatLength } from '../../history/instant.ts';
 import type { KeyLife } from '../facts/key-life.ts';
@@ -30,7 +30,7 @@ export const orphans: Checker = {
   },
 };
 
-/** Returns, for each lock, the last time that it was claimed or that an extension was in progress. */
+/** Returns, for each lock, the last time at which its owner still held it or was trying to extend it. */
 function lastWanted({ holds, calls }: RunFacts): ReadonlyMap<string, number> {
   const wanted = new Map(holds.map((hold) => [hold.name, hold.claims.at(-1)?.untilUs ?? 0]));
   for (const call of calls) {

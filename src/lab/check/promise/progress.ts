@@ -66,7 +66,10 @@ function endOf({ outcome, killedAt, abortedAt }: Call, { endAt }: RunFacts): num
   return Math.min(outcome?.at ?? endAt, killedAt ?? endAt, abortedAt ?? endAt);
 }
 
-/** Adds up the time between grants during which callers wait and nobody holds the lock. */
+/**
+ * Finds the first time that callers have waited longer than `limitUs` for a free lock. Waiting time accumulates while
+ * nobody holds the lock, and resets at each grant.
+ */
 function firstStall(steps: readonly Step[], limitUs: number): Stall | undefined {
   let [waiting, holding, waitedUs, lastUs] = [0, 0, 0, 0];
   let sinceUs = steps[0]?.atUs ?? 0;

@@ -1,5 +1,6 @@
 /**
- * The `tokens` guarantee: fencing tokens are unique per resource, and a request made after a grant gets a larger one.
+ * The `tokens` guarantee: fencing tokens are unique per resource, and a request made after a grant gets a larger token
+ * than that grant.
  */
 import { formatInstant } from '../../history/instant.ts';
 import type { Hold } from '../facts/claim.ts';

@@ -21,7 +21,10 @@ export const told: Checker = {
   },
 };
 
-/** Returns the deadline that the library reported or, without one, the time at which the key lost its majority. */
+/**
+ * Returns the lock's deadline as the library reported it. If the library reports none, returns when the key stopped
+ * existing on a majority of instances.
+ */
 function realDeadline(hold: Hold, facts: RunFacts): number | undefined {
   if (Number.isFinite(hold.deadlineUs)) return Math.max(hold.deadlineUs, hold.granted.at);
   const standing = standingTogether(livesOf(facts.keys, hold), quorumOf(facts));

@@ -85,5 +85,5 @@ export const MEMORY: readonly AssumptionName[] = ['amnesia', 'evictions'];
 /** The assumptions that any lock with a TTL relies on. */
 export const LEASE: readonly AssumptionName[] = [...CLOCKS, ...MEMORY];
 
-/** The `isMade` of a guarantee that applies to every library. */
+/** Use as `isMade` for a guarantee that applies to every library. */
 export const always = (): boolean => true;

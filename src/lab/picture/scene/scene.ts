@@ -93,7 +93,7 @@ function bandsOf({ violations }: Verdict, facts: RunFacts, index: LaneIndex): re
   const bands = new Map<string, Band>();
   for (const violation of violations.toSorted(bySeverity)) {
     const next = band(violation, index, facts);
-    // Without clients or a resource, only the headline tells two violations apart.
+    // If a violation has no resource, use its headline to distinguish it from others.
     const subject = violation.resource ?? next.headline;
     const key = JSON.stringify([next.promise, next.verdict, next.lanes.toSorted(), subject]);
     const first = bands.get(key);

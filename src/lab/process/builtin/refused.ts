@@ -17,8 +17,8 @@ const ANSWERS: Readonly<Record<string, object>> = {
 };
 
 /**
- * Modules that reach outside the process or use real time. Modules that patch the whole process on import, such as
- * `domain` and `repl`, aren't listed, so importing them fails.
+ * Modules that are replaced by stubs, because they reach outside the process or use real time. Modules that patch the
+ * whole process on import, such as `domain` and `repl`, get no stub, so importing them fails.
  */
 export const REFUSED = [
   'child_process',

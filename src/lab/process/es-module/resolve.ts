@@ -39,7 +39,8 @@ export function resolveModule(name: string, from: string, way: Way): string {
   try {
     return createRequire(from).resolve(name);
   } catch (error) {
-    // A package with only ES modules can also be loaded by `require`.
+    // Fall back to the TypeScript source, or to the `import` entry of an ESM-only package, so that `require` can load
+    // those too.
     const place = isPath ? sourceFile(resolve(dirname(from), name)) : exportedFile(name, from);
     if (place === undefined) throw error;
     return place;

@@ -61,7 +61,7 @@ export function transform(source: string, file: string, options: object): Transl
     // With the extension .mjs, esbuild would treat every imported module as CommonJS.
     sourcefile: file.replace(/\.m([jt]s)$/, '.$1'),
     define: { 'import.meta': IMPORT_META },
-    // A dynamic import must use the loader of the process, not that of Node.
+    // Translate dynamic imports too, so that they go through the simulated process's loader instead of Node's.
     supported: { 'dynamic-import': false },
     logLevel: 'silent',
     ...options,
