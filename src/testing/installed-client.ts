@@ -24,7 +24,7 @@ export function installed(name: string, minimum = MINIMUM_VERSIONS[name] ?? '0')
     return load(join(dirname(description), main));
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code !== 'MODULE_NOT_FOUND') throw error;
-    throw new Error(`tidelock/${name} needs your own ${name}: npm install ${name}`, {
+    throw new Error(`tidelock/${name} requires the ${name} package: npm install ${name}`, {
       cause: error,
     });
   }

@@ -194,7 +194,7 @@ export class Servers {
   at(address?: Address): Engine {
     if (this.#gate !== undefined)
       throw new Error(
-        'the servers are in the thread that has started this one: here, only clients reach them',
+        'The embedded servers belong to the thread that started this worker. In a worker, use a Redis client instead of `servers`.',
       );
     const place = normalizeAddress(address);
     return this.#engines.get(place) ?? this.#add(place, createEngine(this.#config.settingsFor(place)));

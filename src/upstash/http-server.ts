@@ -50,7 +50,8 @@ export async function listenHttp(core: Core, options: ListenOptions): Promise<Se
     }).on('connection', accept);
   const tcp = new TcpListener({ accept, create, backlog: core.config['tcp-backlog'] });
   await tcp.open({ port, hosts });
-  if (tcp.port === 0) throw new Error(`this machine has none of the addresses ${hosts.join(' ')}`);
+  if (tcp.port === 0)
+    throw new Error(`cannot listen, because this machine has none of these addresses: ${hosts.join(' ')}`);
   const retaining = retainFilesSoon();
   return {
     address: tcp.address,
@@ -58,7 +59,7 @@ export async function listenHttp(core: Core, options: ListenOptions): Promise<Se
     port: tcp.port,
     path: undefined,
     setSecureContext() {
-      throw new Error('this server has no TLS');
+      throw new Error('cannot set certificates, because the HTTP server does not support TLS');
     },
     async close() {
       retaining.cancel();

@@ -44,7 +44,7 @@ describe('tidelock cluster', () => {
     const taken = await tidelock.run(['cluster', '--masters', '1', '--port', port]);
     expect([taken.code, taken.stderr]).toEqual([
       1,
-      expect.stringContaining(`cannot start the nodes at 127.0.0.1:${port}`),
+      expect.stringContaining(`cannot start the nodes on consecutive ports from 127.0.0.1:${port}`),
     ]);
   });
 });

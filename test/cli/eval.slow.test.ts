@@ -72,9 +72,13 @@ describe('tidelock eval', () => {
 
   it.concurrent('writes no library to a server, and says where a comma belongs', async () => {
     const there = await tidelock.run(['eval', '--url', `redis://${deserted}`, library]);
-    expect(there.stderr).toContain('is a library of functions, and only loaded here: leave out --url');
+    expect(there.stderr).toContain(
+      'is a function library, which tidelock only loads into its temporary server: remove --url',
+    );
     const { stderr } = await tidelock.run(['eval', echo, 'k,', 'a']);
-    expect(stderr).toBe('Warning: "k," is taken for a key. The comma after the keys stands alone: k ,\n');
+    expect(stderr).toBe(
+      'Warning: "k," is treated as a key. To separate keys from arguments, put a space before the comma: k ,\n',
+    );
   });
 
   it.concurrent('has --compat for its own engine alone', async () => {

@@ -35,7 +35,7 @@ describe('tidelock lab run', () => {
     expect(code).toBe(1);
     expect(stdout).toMatch(/^redlock@5 at the port level: seeds 46 to 49, \d+ acquisitions/);
     expect(stdout).toMatch(/deadline +BROKEN in \d+ of 4 runs/);
-    expect(stderr).toContain(`written: ${file('run.html')}`);
+    expect(stderr).toContain(`Wrote ${file('run.html')}`);
     expect(readFileSync(file('run.html'), 'utf8')).toContain('although all assumptions held');
     const report = JSON.parse(readFileSync(file('run.json'), 'utf8')) as {
       libraries: readonly { promises: readonly { promise: string; outcome: string }[] }[];
@@ -145,16 +145,16 @@ describe('tidelock lab explore', () => {
     ]);
     expect(code).toBe(1);
     expect(stdout).toMatch(
-      /^redlock@5, 2 clients on 3 instances: all \d+ runs with at most 1 late messages of about \d+, by 2, 60, 120 ms;/,
+      /^redlock@5, 2 clients on 3 instances: all \d+ runs with at most 1 late messages out of about \d+, delayed by 2, 60, 120 ms;/,
     );
-    expect(stdout).toMatch(/deadline +broken inside with 1 late, in run \d+/);
+    expect(stdout).toMatch(/deadline +broken inside the assumptions with 1 late message, in run \d+/);
     expect(stdout).toContain('To reproduce: tidelock lab replay tl1-');
     expect(readFileSync(page, 'utf8')).toContain('although all assumptions held');
   });
 
   it('says when every promise is kept', async () => {
     const { code, stdout } = await tidelock.run(['lab', 'explore', '-l', 'redlock@4', '--late', '1']);
-    expect([code, stdout.split('\n')[1]]).toEqual([0, '  every promise kept']);
+    expect([code, stdout.split('\n')[1]]).toEqual([0, '  all guarantees were kept']);
   });
 });
 

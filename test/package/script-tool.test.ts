@@ -103,6 +103,6 @@ describe('a script is debugged', () => {
     const file = write('debug.lua', 'local a = 1\nreturn a');
     const command = `"${process.execPath}" "${join(BARE, 'node_modules/tidelock/dist/cli.js')}" debug ${file}`;
     const output = await run(APP, 'sh', '-c', `printf 'c\nback\n' | ${command}`);
-    expect(output).toMatch(/The script is over. Its reply: \(integer\) 1\ndebug\.lua:2, step 2\n/);
+    expect(output).toMatch(/The script returned: \(integer\) 1\ndebug\.lua:2, step 2\n/);
   });
 });

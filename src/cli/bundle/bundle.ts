@@ -38,9 +38,10 @@ const KINDS: ReadonlyMap<string, ModuleKind | 'lua'> = new Map([
 
 export async function bundle(paths: readonly string[], { out, check = false }: BundleWords): Promise<void> {
   try {
-    if (check && out === undefined) throw new Error('--check compares a file: name it with --out');
+    if (check && out === undefined) throw new Error('--check requires --out, the file to compare');
     const kind = out === undefined ? 'lua' : await kindOf(out);
-    if (kind === undefined) throw new Error(`${out} is no .ts, .mts, .js, .mjs, .cjs or .lua file`);
+    if (kind === undefined)
+      throw new Error(`cannot write ${out}: the extension must be .ts, .mts, .js, .mjs, .cjs or .lua`);
     const named = paths.filter(isNamed);
     const others = paths.filter((path) => !isNamed(path));
     const found =
@@ -137,7 +138,7 @@ async function namedIn(file: string): Promise<readonly ProgramScript[]> {
   const scripts = await scriptsIn(file);
   const named = scripts.filter(({ name }) => name !== '').map(exactly);
   for (const script of scripts.filter(({ name }) => name === '')) {
-    const advice = `${placeOf(script)}: this script has no name: put it into a constant`;
+    const advice = `${placeOf(script)}: this script has no name: assign it to a constant`;
     if (named.length === 0) throw new Error(advice);
     console.error(`Warning: ${advice}`);
   }
@@ -154,7 +155,9 @@ async function namedIn(file: string): Promise<readonly ProgramScript[]> {
 function onlyText(scripts: Scripts): string {
   const [script, another] = scripts.values();
   if (script === undefined || another !== undefined)
-    throw new Error(`these are ${scripts.size} scripts: name one, or write a module with --out scripts.ts`);
+    throw new Error(
+      `found ${scripts.size} scripts, but can only output one as Lua: pass a single script, or generate a module with --out scripts.ts`,
+    );
   return toText(script.text);
 }
 
@@ -176,7 +179,7 @@ function namedScripts(scripts: Scripts): readonly NamedScript[] {
   const byName = new Map<string, string>();
   const named = [...scripts].flatMap(([file, script]) => {
     if (isLibrary(script.text)) {
-      console.error(`Warning: ${file} is left out: it is a library for FUNCTION LOAD.`);
+      console.error(`Warning: ${file} was skipped, because it is a function library for FUNCTION LOAD.`);
       return [];
     }
     const [stem, keys] = nameAndKeys(file, script.text);
@@ -184,12 +187,12 @@ function namedScripts(scripts: Scripts): readonly NamedScript[] {
     if (signature === undefined) {
       const fault = check(script.text).find(({ rule }) => rule === 'syntax');
       const place = originOf(script, fault?.line ?? 1);
-      throw new Error(`${place.file}:${place.line}: ${fault?.message ?? 'this is not Lua'}`);
+      throw new Error(`${place.file}:${place.line}: ${fault?.message ?? 'this is not valid Lua'}`);
     }
     // Git may check files out with CRLF on Windows. Lua doesn't care, but the script's SHA1 would change.
     const text = toText(script.text).replaceAll('\r\n', '\n');
     if (fromText(toText(script.text)) !== script.text)
-      throw new Error(`${file} is not saved as UTF-8: save it as such`);
+      throw new Error(`${file} is not valid UTF-8: convert the file to UTF-8`);
     const camelCase = toCamelCase(stem);
     const name = camelCase === 'defineScript' ? 'defineScript_' : camelCase;
     const other = byName.get(name);
@@ -198,7 +201,7 @@ function namedScripts(scripts: Scripts): readonly NamedScript[] {
     byName.set(name, file);
     return [{ name, file: shown(file), text, origins: script.origins.map(asShown), signature }];
   });
-  if (named.length === 0) throw new Error('there is no script for a module');
+  if (named.length === 0) throw new Error('found no scripts to bundle');
   return named;
 }
 

@@ -32,7 +32,7 @@ export function moduleText(scripts: readonly NamedScript[], kind: ModuleKind): s
       : `import { defineScript${types} } from 'tidelock/scripts';`;
   const body = `/* eslint-disable */\n${load}\n\n${definitions}`;
   const digest = createHash('sha1').update(body).digest('hex');
-  return `// Written by tidelock bundle ${digest} from the scripts named below: change those.\n${body}`;
+  return `// Written by tidelock bundle ${digest} from the scripts named below. Edit those, not this file.\n${body}`;
 }
 
 function definition(script: NamedScript, kind: ModuleKind): string {

@@ -23,7 +23,7 @@ export async function serveCluster(options: ClusterCommandOptions): Promise<void
   }).catch((error: unknown) => {
     const isOfSystem = error instanceof Error && 'syscall' in error;
     throw isOfSystem
-      ? new Error(`cannot start the nodes at ${host}:${port} and after: ${reasonOf(error)}`)
+      ? new Error(`cannot start the nodes on consecutive ports from ${host}:${port}: ${reasonOf(error)}`)
       : error;
   });
   for (const node of cluster.nodes) console.log(`${node.host}:${node.port} ${node.role} ${node.id}`);

@@ -35,7 +35,7 @@ const FOLDER: typeof COVERAGE_FOLDER = 'TIDELOCK_COVERAGE';
 /** c8's default for --check-coverage. */
 const WANTED_LINES = 90;
 
-const NO_FILE = 'No file with a script was found: --root, --include and --exclude say which are looked at.';
+const NO_FILE = 'Found no files that contain scripts. Check --root, --include and --exclude.';
 
 /**
  * Describes the scripts that match no file, which mostly come from packages: their number, and the first line of code
@@ -43,14 +43,16 @@ const NO_FILE = 'No file with a script was found: --root, --include and --exclud
  */
 function describe(strangers: readonly string[]): string {
   const code = strangers[0]?.split('\n').find((line) => /^\s*[a-z_]/i.test(line)) ?? '';
-  const others = strangers.length === 1 ? 'Another script' : `${strangers.length} other scripts`;
-  return `${others} ran, but not from these files: ${code.trim()} …`;
+  const others = strangers.length === 1 ? '1 other script' : `${strangers.length} other scripts`;
+  return `${others} ran from outside these files, for example: ${code.trim()} …`;
 }
 
 export async function cover(words: readonly string[], options: CoverageOptions): Promise<void> {
   if (words[0]?.endsWith('.lua') === true)
-    throw new Error(`${words[0]} is a script: name a command that runs it, and put patterns in quotes`);
-  if (!existsSync(options.root)) throw new Error(`there is no folder ${options.root}`);
+    throw new Error(
+      `${words[0]} is a script, not a command: pass a command that runs it, such as npm test. If it came from a glob, put the glob in quotes`,
+    );
+  if (!existsSync(options.root)) throw new Error(`the --root directory ${options.root} does not exist`);
   const running = runWithFolder<ScriptCoverage>(words, FOLDER);
   // Reading a large project takes seconds, so do it while the command runs.
   const project = projectReader(options);
@@ -115,7 +117,9 @@ function tellUncounted(
   const counted = new Set(files.get(unknown.file.path)?.lines.map(([line]) => line));
   if (own.some(({ line }) => counted.has(line))) return;
   const { file, line } = unknown.file.placeOf(unknown.offset);
-  console.error(`${file}:${line} is left out: it never ran, and only the running program knows a part of it`);
+  console.error(
+    `${file}:${line} is not in the report: it never ran, and part of its text is only known at run time`,
+  );
 }
 
 /** A script that may never have run, with a map from its lines to the lines of each source file. */
@@ -158,7 +162,9 @@ function unrunCoverage(source: string, place: string | undefined): ScriptCoverag
     return unrunScript(source);
   } catch (error) {
     if (place !== undefined)
-      console.error(`${place} is left out: it never ran, and does not compile (${(error as Error).message})`);
+      console.error(
+        `${place} is not in the report: it never ran, and does not compile (${(error as Error).message})`,
+      );
     return undefined;
   }
 }
@@ -190,7 +196,7 @@ function missed(files: readonly FileCoverage[], options: CoverageOptions): reado
     ['branches', options.branches],
   ];
   if (files.length === 0 && wanted.some(([, percent]) => percent !== undefined))
-    return ['There is no coverage to check.'];
+    return ['Cannot check the coverage thresholds, because no scripts were found.'];
   const groups =
     options.perFile === true
       ? files.map((file) => ({ name: file.path, of: [file] }))
@@ -200,7 +206,7 @@ function missed(files: readonly FileCoverage[], options: CoverageOptions): reado
       const actual = percentOf(shareOf(of, measure));
       return percent === undefined || actual >= percent
         ? []
-        : [`Coverage of ${measure} is ${actual} % in ${name}, and should be ${percent} %.`];
+        : [`Coverage for ${measure} (${actual}%) does not meet the threshold (${percent}%) in ${name}.`];
     }),
   );
 }

@@ -80,10 +80,12 @@ async function secureContext({ cacert, cert, key, sni, insecure }: TlsOptions): 
 
 /** Advice for the user, by Node's error code for an untrusted certificate. */
 const CERTIFICATE_ADVICE: Readonly<Record<string, string>> = {
-  DEPTH_ZERO_SELF_SIGNED_CERT: 'pass its certificate with --cacert, or trust any with --insecure',
-  SELF_SIGNED_CERT_IN_CHAIN: 'pass its CA certificate with --cacert, or trust any with --insecure',
-  UNABLE_TO_VERIFY_LEAF_SIGNATURE: 'pass its CA certificate with --cacert, or trust any with --insecure',
-  ERR_TLS_CERT_ALTNAME_INVALID: 'pass the host name in it with --sni, or trust any with --insecure',
+  DEPTH_ZERO_SELF_SIGNED_CERT: 'pass its certificate with --cacert, or skip verification with --insecure',
+  SELF_SIGNED_CERT_IN_CHAIN: 'pass its CA certificate with --cacert, or skip verification with --insecure',
+  UNABLE_TO_VERIFY_LEAF_SIGNATURE:
+    'pass its CA certificate with --cacert, or skip verification with --insecure',
+  ERR_TLS_CERT_ALTNAME_INVALID:
+    'pass the host name from the certificate with --sni, or skip verification with --insecure',
 };
 
 function refusalOf(error: Error): string {

@@ -12,11 +12,11 @@ const SNAPSHOT = 'dump.rdb';
  * @throws Error if there is no data at the path
  */
 export async function findData(path: string): Promise<string> {
-  if (!existsSync(path)) throw new Error(`cannot read ${path}: there is no such file or folder`);
+  if (!existsSync(path)) throw new Error(`cannot read ${path}: no such file or directory`);
   if (!statSync(path).isDirectory()) return path;
   const snapshot = join(path, SNAPSHOT);
   const log = LogFolder.in(path);
   if ((await log.paths()).length > 0 && !(await isOutdated(log, snapshot))) return path;
   if (existsSync(snapshot)) return snapshot;
-  throw new Error(`${path} has no data: neither ${SNAPSHOT} nor a log`);
+  throw new Error(`${path} contains neither ${SNAPSHOT} nor an AOF`);
 }

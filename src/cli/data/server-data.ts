@@ -19,7 +19,9 @@ const PATIENCE_MS = 30_000;
 export async function loadFromServer(engine: Engine, url: ServerUrl): Promise<void> {
   const { address, isTls, shown } = url;
   if (isTls || !('host' in address))
-    throw new Error(`data are copied over plain TCP: save those of ${shown} to a file, and name that`);
+    throw new Error(
+      `cannot copy the data of ${shown} over TLS or a Unix socket: save it with redis-cli --rdb, and pass that file instead`,
+    );
   await greet(url);
   const { user = '', password = '' } = url;
   const replica = new Engine({ config: { masteruser: user, masterauth: password } });
@@ -50,7 +52,9 @@ async function untilComplete(replica: Engine, shown: string): Promise<void> {
     received = now;
     await new Promise((resolve) => setTimeout(resolve, EVERY_MS));
   }
-  throw new Error(`${shown} has sent no data for ${PATIENCE_MS / 1000} s`);
+  throw new Error(
+    `${shown} sent no data for ${PATIENCE_MS / 1000} s: check that it accepts replicas, or pass an RDB file instead`,
+  );
 }
 
 function contentsOf({ core }: Engine): Buffer {

@@ -22,7 +22,7 @@ export function parseServerUrl(text: string): ServerUrl {
   const [, scheme = '', rest = ''] = /^([a-z]+):\/\/(.*)$/is.exec(text) ?? [];
   const kind = scheme.toLowerCase();
   if (!['redis', 'rediss', 'unix'].includes(kind))
-    throw new Error(`${scheme === '' ? 'that' : withoutUser(text)} is not a server URL: ${FORM}`);
+    throw new Error(`${scheme === '' ? 'the value' : withoutUser(text)} is not a server URL: ${FORM}`);
   // The last @ ends the password, which may contain any character.
   const at = rest.lastIndexOf('@');
   const credentials = at < 0 ? {} : credentialsOf(rest.slice(0, at));

@@ -27,7 +27,8 @@ export async function fillEngine(engine: Engine, { data, before = [] }: DataOpti
   if (data !== undefined) await loadData(engine, data);
   for (const line of before) {
     const [name, ...args] = splitQuotedWords(fromText(line)) ?? [];
-    if (name === undefined) throw new Error(`not a command: ${line}`);
+    if (name === undefined)
+      throw new Error(`--before expects a Redis command with balanced quotes, but got: ${line}`);
     engine.call(name, ...args.map((word) => Buffer.from(word, 'latin1')));
   }
 }

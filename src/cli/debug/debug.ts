@@ -25,15 +25,17 @@ export async function debug(
   const [first] = words;
   if (dap !== undefined && first !== undefined && !isScript(first))
     throw new Error(
-      'an editor names the program itself: "command" in its configuration is the text npm test',
+      '--dap does not take a command: put it in the launch configuration instead, as in "command": "npm test"',
     );
   if (dap !== undefined) await serveEditor(dap);
   else if (first === undefined)
     throw new Error(
-      'name a script, as in tidelock debug script.lua key1 , arg1, or a command, such as npm test',
+      'nothing to debug: pass a script (tidelock debug script.lua key1 , arg1) or a command (tidelock debug npm test)',
     );
   else if (first === '-')
-    throw new Error('the script is a file: standard input has the commands of the debugger');
+    throw new Error(
+      'cannot read the script from standard input, which is used for debugger commands: pass a file instead',
+    );
   else if (isScript(first)) await debugScript(first, words.slice(1), options);
   else await debugProgram(words, { script });
 }
@@ -44,7 +46,7 @@ async function debugScript(file: string, words: readonly string[], options: Data
   const [name, ...others] = isLibrary(whole.text) ? words : [undefined, ...words];
   if (isLibrary(whole.text) && name === undefined)
     throw new Error(
-      `${file} is a library: name the function, as in tidelock debug ${file} my_function key1 , arg1`,
+      `${file} is a function library: add the name of the function, as in tidelock debug ${file} my_function key1 , arg1`,
     );
   const functionName = name === undefined ? undefined : fromText(name);
   const target = { whole, functionName, ...splitWords(others as readonly string[]), ...options };

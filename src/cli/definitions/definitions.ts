@@ -43,7 +43,7 @@ function textOf(lua: string): string {
 export async function writeDefinitions(folder: string): Promise<void> {
   const known = await readFile(join(folder, 'config.json'), 'utf8').catch(() => undefined);
   if (known !== undefined && !known.includes(`"name": "${CONFIGURATION.name}"`))
-    throw new Error(`${join(folder, 'config.json')} belongs to something else: name a new folder`);
+    throw new Error(`${join(folder, 'config.json')} was not written by tidelock: choose another directory`);
   try {
     await mkdir(join(folder, 'library'), { recursive: true });
     for (const [name, text] of Object.entries(definitions())) await writeFile(join(folder, name), text);
@@ -51,5 +51,7 @@ export async function writeDefinitions(folder: string): Promise<void> {
     throw new Error(`cannot write to ${folder}: ${reasonOf(error)}`);
   }
   const library = join(folder, 'library').replaceAll('\\', '/');
-  console.log(`Written. In .luarc.json: { "workspace.library": [${JSON.stringify(library)}] }`);
+  console.log(
+    `Wrote the definitions. Add this to .luarc.json: { "workspace.library": [${JSON.stringify(library)}] }`,
+  );
 }

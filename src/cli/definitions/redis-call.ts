@@ -19,8 +19,8 @@ export function commandDefinitions(): string {
 ---The commands that scripts may call.
 ---@alias redis.Command
 ${commands.map(({ name, summary }) => `---| '${name.toUpperCase()}' # ${summary}\n`).join('')}
-${definition('call', 'Runs a command. Its error ends the script.', callable)}
-${definition('pcall', 'Runs a command. Its error is returned, as `{ err = … }`.', callable)}`;
+${definition('call', 'Runs a Redis command. If the command fails, the script stops with that error.', callable)}
+${definition('pcall', 'Runs a Redis command. If the command fails, returns the error as `{ err = … }`.', callable)}`;
 }
 
 function definition(name: 'call' | 'pcall', text: string, commands: readonly Command[]): string {

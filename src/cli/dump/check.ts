@@ -28,13 +28,13 @@ export async function checkPath(
   const files = await checkLog(paths);
   const broken = files.find(({ state }) => state !== 'whole');
   const lines = files.map(lineOf);
-  if (broken === undefined) return { lines: [...lines, 'It is whole.'], isWhole: true };
+  if (broken === undefined) return { lines: [...lines, 'No damage found.'], isWhole: true };
   if (!fixes) return { lines: [...lines, adviceOn(broken, paths, path)], isWhole: false };
   const name = new RealWorld().randomName(4);
   const lock = await lockFolder(folder?.dataFolder ?? dirname(path));
   try {
     const kept = folder === undefined ? [await repairFile(broken)] : await repairLog(folder, broken, name);
-    const told = `It now ends there, and is whole. The original is kept in ${kept.join(' and ')}`;
+    const told = `Truncated the AOF at that byte, so it can be loaded again. The original is kept in ${kept.join(' and ')}`;
     return { lines: [...lines, told], isWhole: true };
   } finally {
     await lock.release();
@@ -44,14 +44,15 @@ export async function checkPath(
 function lineOf({ path, size, wholeBytes, commands, state }: CheckedFile): string {
   const found = `${path}: ${size} bytes, ${commands} commands`;
   if (state === 'whole') return found;
-  const what = state === 'cut' ? 'the last write was cut off' : 'damaged';
-  return `${found} up to byte ${wholeBytes}, where it is no longer whole (${what})`;
+  const what = state === 'cut' ? 'the last write was cut off' : 'the next write is damaged';
+  return `${found}, intact up to byte ${wholeBytes} (${what})`;
 }
 
 function adviceOn({ path, state }: CheckedFile, paths: readonly string[], given: string): string {
   const later = paths.length - 1 - paths.indexOf(path);
   if (state === 'cut' && later === 0)
-    return 'The incomplete write is dropped at the next start, or now with --fix.';
-  const lost = later === 0 ? 'what follows in it' : `what follows, ${later} more files with it,`;
-  return `It cannot be loaded. \`tidelock check --fix ${given}\` keeps what comes before, and moves ${lost} to a backup.`;
+    return 'The server will drop the incomplete write when it next starts. To drop it now, add --fix.';
+  const lost =
+    later === 0 ? 'the rest' : `the rest, including ${later} later ${later === 1 ? 'file' : 'files'},`;
+  return `This AOF cannot be loaded. \`tidelock check --fix ${given}\` keeps the intact part, and moves ${lost} to a backup.`;
 }

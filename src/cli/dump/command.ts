@@ -63,7 +63,7 @@ Examples:
     .action(async (given: string, { fix = false }: { readonly fix?: boolean }) => {
       const path = await findData(given);
       const verdict = await checkPath(path, { fixes: fix });
-      console.log(verdict?.lines.join('\n') ?? `${summaryText(await read(path))}\nIt is whole.`);
+      console.log(verdict?.lines.join('\n') ?? `${summaryText(await read(path))}\nNo damage found.`);
       if (verdict?.isWhole === false) process.exitCode = 1;
     });
 }

@@ -15,7 +15,7 @@ export function contentsText(contents: Contents, keys: readonly KeyLine[]): stri
       .join('  '),
   );
   const isPart = keys.length < contents.keys.length;
-  const rest = isPart ? [`(the ${keys.length} largest; --limit shows more)`] : [];
+  const rest = isPart ? [`(showing the ${keys.length} largest keys; use --limit to see more)`] : [];
   return [summaryText(contents), '', ...lines, ...rest].join('\n');
 }
 
@@ -24,8 +24,8 @@ export function summaryText({ file, version, notes, keys, libraries, modules }: 
   const expiring = keys.filter((key) => key.expiresAt !== undefined).length;
   return [
     `${file}: RDB version ${version}${writer === undefined ? '' : `, written by version ${writer}`}`,
-    `${keys.length} keys, ${expiring} of them with an expiry; ${libraries} libraries of functions`,
-    ...(modules.length === 0 ? [] : [`data of modules, which are not shown: ${modules.join(', ')}`]),
+    `${keys.length} ${keys.length === 1 ? 'key' : 'keys'}, ${expiring} with a TTL; ${libraries} function ${libraries === 1 ? 'library' : 'libraries'}`,
+    ...(modules.length === 0 ? [] : [`module data, not shown: ${modules.join(', ')}`]),
   ].join('\n');
 }
 

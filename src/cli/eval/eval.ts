@@ -35,11 +35,15 @@ export async function runScript(file: string, words: readonly string[], options:
   const url = options.url === undefined ? undefined : serverOf(options.url, { ...options, option: '--url' });
   const local = (['compat', 'data', 'before'] as const).find((name) => options[name] !== undefined);
   if (url !== undefined && local !== undefined)
-    throw new Error(`--${local} is for the engine in this process: leave out --url`);
+    throw new Error(
+      `--${local} cannot be combined with --url, because it only applies to the temporary server`,
+    );
   const whole = await readScript(file);
   const script = whole.text;
   if (url !== undefined && isLibrary(script))
-    throw new Error(`${file} is a library of functions, and only loaded here: leave out --url`);
+    throw new Error(
+      `${file} is a function library, which tidelock only loads into its temporary server: remove --url`,
+    );
   const reply =
     url === undefined
       ? await runHere(script, words, options)

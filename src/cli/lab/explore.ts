@@ -52,14 +52,14 @@ function summary(
   words: ExploreWords,
 ) {
   const { library, late, clients, instances } = words;
-  const how = isComplete ? `all ${runs} runs` : `${runs} runs, and not all`;
+  const how = isComplete ? `all ${runs} runs` : `stopped early after ${runs} runs`;
   const head =
     `${library}, ${clients} clients on ${instances} instances: ${how} with at most ${late} late messages ` +
-    `of about ${messages}, by ${delaysMs.join(', ')} ms; ${seconds.toFixed(1)} s`;
-  if (findings.length === 0) return `${head}\n  every promise kept`;
+    `out of about ${messages}, delayed by ${delaysMs.join(', ')} ms; ${seconds.toFixed(1)} s`;
+  if (findings.length === 0) return `${head}\n  all guarantees were kept`;
   const lines = findings.map(
     ({ promise, verdict, late: found, runsUntil }) =>
-      `  ${promise.padEnd(16)} broken ${verdict} with ${found.length} late, in run ${runsUntil}`,
+      `  ${promise.padEnd(16)} broken ${verdict} the assumptions with ${found.length} late ${found.length === 1 ? 'message' : 'messages'}, in run ${runsUntil}`,
   );
   return [head, ...lines].join('\n');
 }

@@ -20,15 +20,15 @@ export function labList(): void {
     [
       'Libraries',
       ...LIBRARIES.map((library) => `  ${library.name.padEnd(NAME_WIDTH)} ${installed(library)}`),
-      '\nTopologies of an instance',
+      '\nTopologies (--topology)',
       `  ${TOPOLOGIES.join(', ')}`,
-      '\nFaults',
+      '\nFaults (--faults)',
       `  ${FAULT_KINDS.join(', ')}`,
-      '\nHabits of clients',
+      '\nClient behaviours (--habits)',
       `  ${HABITS.join(', ')}`,
-      '\nAssumptions',
+      '\nAssumptions (--beyond)',
       `  ${Object.keys(ASSUMPTION_WORDS).join(', ')}`,
-      '\nPromises',
+      '\nGuarantees',
       ...promises.map(([promise, about]) => `  ${promise.padEnd(PROMISE_WIDTH)} ${about}`),
     ].join('\n'),
   );
@@ -40,6 +40,6 @@ export function installedLibraries(): readonly string[] {
 }
 
 function installed(library: KnownLibrary): string {
-  if (library.packageName === undefined) return 'ours';
+  if (library.packageName === undefined) return 'built in';
   return installedVersion(library) ?? howToInstall(library);
 }

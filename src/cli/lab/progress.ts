@@ -15,7 +15,7 @@ export interface SearchBar {
 
 const BAR_OPTIONS = { clearOnComplete: true, hideCursor: true, fps: 5 };
 const FORMAT =
-  '{library} {bar} {percentage}% | {seeds} seeds, {rate}/s | {acquisitions} locks | {broken} broken';
+  '{library} {bar} {percentage}% | {seeds} seeds, {rate}/s | {acquisitions} acquisitions | {broken} runs with violations';
 
 /** The bar is drawn on standard error, so that standard output can be piped. */
 export function searchBar(library: string, { seconds, seeds }: Length): SearchBar {

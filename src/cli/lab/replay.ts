@@ -41,5 +41,5 @@ export async function labReplay(token: string, words: ReplayWords): Promise<void
 
 /** The error message for a user's own library, whose adapter only exists in their tests. */
 function elsewhere(library: string): string {
-  return `this is a run of ${library}, which is not built in: run its tests again, with TIDELOCK_REPLAY set to the token`;
+  return `this replay token is for ${library}, which is not built in: rerun its tests with TIDELOCK_REPLAY set to the token`;
 }

@@ -31,7 +31,7 @@ export async function labRun(words: RunWords): Promise<void> {
 
 function summary({ tally, seconds }: SearchResult, { level, seed }: SearchWords): string {
   const { library, runs, acquisitions, promises } = tally;
-  const seeds = runs === 0 ? 'no seed' : `seeds ${seed} to ${seed + runs - 1}`;
+  const seeds = runs === 0 ? 'no seeds tried' : `seeds ${seed} to ${seed + runs - 1}`;
   const head = `${library} at the ${level} level: ${seeds}, ${acquisitions} acquisitions, ${seconds.toFixed(1)} s`;
   return [head, ...promises.map((promise) => line(promise, tally))].join('\n');
 }
@@ -42,10 +42,10 @@ function line(
 ): string {
   const said = {
     kept: 'kept',
-    unpromised: 'not promised',
+    unpromised: 'not guaranteed',
     undecided: 'undecided',
     outside: `broken in ${outside} of ${runs} runs, outside the assumptions (${first?.broken.join(', ')})`,
-    inside: `BROKEN in ${inside} of ${runs} runs, first by seed ${first?.seed}`,
+    inside: `BROKEN in ${inside} of ${runs} runs, first with seed ${first?.seed}`,
   }[outcome];
   return `  ${promise.padEnd(16)} ${said}${outcome === 'inside' ? `: ${about}` : ''}`;
 }

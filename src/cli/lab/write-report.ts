@@ -8,5 +8,5 @@ export async function writeReport(file: string | undefined, text: () => string):
   await writeFile(file, text()).catch((error: unknown) => {
     throw new Error(`cannot write ${file}: ${reasonOf(error)}`);
   });
-  console.error(`written: ${file}`);
+  console.error(`Wrote ${file}`);
 }

@@ -9,7 +9,9 @@ import { boundYoungGeneration } from '../serve/young-generation.ts';
  */
 export async function serveLanguage(): Promise<void> {
   if (process.stdin.isTTY)
-    throw new Error('an editor starts this, and talks to it: docs/editors.md says how');
+    throw new Error(
+      'the language server is started by your editor, not from a terminal: see docs/editors.md for the setup',
+    );
   boundYoungGeneration();
   const connection = createConnection(process.stdin, process.stdout);
   // Standard output carries the protocol, so anything that a library logs there would corrupt it.

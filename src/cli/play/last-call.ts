@@ -58,7 +58,9 @@ export async function callOfProgram(words: readonly string[], root = '.'): Promi
   const { seen } = watcher;
   if (seen === undefined) throw new Error(remark ?? 'No script was called.');
   console.log(
-    seen.hasFailed ? 'This is the last call that failed.' : 'No call failed: this is the last one.',
+    seen.hasFailed
+      ? 'Opening the last script call that failed.'
+      : 'No script call failed, so opening the last one.',
   );
   const project = await projectOf(seen);
   const file = join(root, KEPT);
@@ -71,7 +73,7 @@ export function keptCall(root = '.'): Project {
   try {
     return JSON.parse(readFileSync(join(root, KEPT), 'utf8')) as Project;
   } catch {
-    throw new Error('no call was kept here: run your tests first, as in tidelock play npm test');
+    throw new Error('no script call has been captured in this directory: run tidelock play npm test first');
   }
 }
 

@@ -126,9 +126,10 @@ function askedBy(
   if (!URL.canParse(url, `http://${HOST}`)) return refusal(400, 'The URL is invalid.');
   const { pathname, searchParams } = new URL(url, `http://${HOST}`);
   const [, given, ...path] = pathname.split('/');
-  if (!hosts.includes(headers.host ?? '')) return refusal(403, 'This page is only for this machine.');
+  if (!hosts.includes(headers.host ?? ''))
+    return refusal(403, 'The playground is only available at 127.0.0.1 or localhost.');
   if (given !== token || path.length === 0)
-    return refusal(403, 'Open the whole address that tidelock play has printed.');
+    return refusal(403, 'Open the full URL that tidelock play printed.');
   return { path: path.join('/'), query: searchParams, method, headers, text: () => bodyOf(request) };
 }
 
@@ -137,9 +138,9 @@ async function answerTo(asked: Asked | Answer, folder: string, { answer }: PageO
   const own = await answer?.(asked);
   if (own !== undefined) return own;
   const { path, method } = asked;
-  if (method !== 'GET' && method !== 'HEAD') return refusal(405, 'There is nothing here but files.');
+  if (method !== 'GET' && method !== 'HEAD') return refusal(405, 'Only GET and HEAD are allowed here.');
   const file = Object.hasOwn(FILES, path) ? FILES[path] : undefined;
-  if (file === undefined) return refusal(404, 'There is no such file.');
+  if (file === undefined) return refusal(404, 'File not found.');
   const headers = { 'content-type': file.type, 'content-security-policy': POLICIES[file.policy] };
   return { status: 200, headers, body: await readFile(join(folder, file.name)) };
 }
@@ -150,7 +151,7 @@ async function bodyOf(request: IncomingMessage): Promise<string> {
   for await (const chunk of request as AsyncIterable<Buffer>) {
     chunks.push(chunk);
     length += chunk.length;
-    if (length > MOST_BODY_BYTES) throw new Error('That is too long for a script.');
+    if (length > MOST_BODY_BYTES) throw new Error('The script is too large to save: the limit is 10 MB.');
   }
   return Buffer.concat(chunks).toString();
 }

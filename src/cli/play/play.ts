@@ -36,7 +36,7 @@ export async function play(words: readonly string[], options: PlayOptions): Prom
     },
   );
   console.log(
-    `Open ${server.url}${answer === undefined ? '' : '?project'}${isLink(link) ? link : ''}\nCtrl+C ends it.`,
+    `Open ${server.url}${answer === undefined ? '' : '?project'}${isLink(link) ? link : ''}\nPress Ctrl-C to stop.`,
   );
 }
 
@@ -51,7 +51,7 @@ export async function answerFor(
   const isCommand = word !== undefined && !isFolder(word) && !isScript(word);
   if (word === undefined && !hasData && !last) return undefined;
   if (hasData && (last || isCommand))
-    throw new Error('the call of a program has its own data: leave out --data and --before');
+    throw new Error('a captured script call has its own data: remove --data and --before');
   if (last || isCommand) {
     const call = last ? keptCall() : await callOfProgram(words);
     return async (asked) => projectAnswer(asked, call);
@@ -78,7 +78,7 @@ async function namedBy([word, ...others]: readonly string[]): Promise<Named> {
   if (word === undefined) return { input: {} };
   if (isFolder(word)) {
     if (others.length > 0)
-      throw new Error(`${word} is a folder: name a script to give it keys and arguments`);
+      throw new Error(`${word} is a directory: to pass keys and arguments, give the path of a single script`);
     const files = new ProjectFiles(word);
     await files.paths();
     return { files, input: {} };
@@ -114,6 +114,6 @@ export function isFolder(word: string): boolean {
 function builtPage(): string {
   const root = dirname(createRequire(import.meta.url).resolve('tidelock/package.json'));
   const folder = join(root, 'dist/playground');
-  if (!existsSync(folder)) throw new Error(`${folder} is missing: npm run build makes it`);
+  if (!existsSync(folder)) throw new Error(`${folder} is missing: run npm run build to create it`);
   return folder;
 }

@@ -27,9 +27,10 @@ export class ProjectFiles {
   async answer({ path, query, method, headers, text }: Asked): Promise<Answer | undefined> {
     if (path !== 'file') return undefined;
     const file = query.get('path') ?? '';
-    if (!(await this.paths()).includes(file)) return refusal(404, `${file} is no Lua file of this project.`);
+    if (!(await this.paths()).includes(file))
+      return refusal(404, `${file} is not a Lua file in this project.`);
     if (method === 'PUT') return this.#save(file, await text(), headers['if-match']);
-    if (method !== 'GET') return refusal(405, 'A file can be read and saved.');
+    if (method !== 'GET') return refusal(405, 'Only GET and PUT are allowed for a file.');
     const { script, version, isWritable } = await this.#open(file);
     if (headers['if-none-match'] === version) return { status: 304 };
     return {
@@ -68,8 +69,11 @@ export class ProjectFiles {
   async #save(file: string, text: string, known: string | undefined): Promise<Answer> {
     const { version, isWritable } = await this.#open(file);
     if (!isWritable)
-      return refusal(409, `${file} is made of several files, or not in UTF-8: change it in an editor.`);
-    if (version !== known) return refusal(412, `${file} was changed meanwhile.`);
+      return refusal(
+        409,
+        `${file} cannot be saved from here, because it includes other files or is not UTF-8. Use your editor instead.`,
+      );
+    if (version !== known) return refusal(412, `${file} has changed on disk since you opened it.`);
     await writeFile(file, text);
     return { status: 200, headers: { etag: (await this.#open(file)).version } };
   }

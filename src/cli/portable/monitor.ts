@@ -48,7 +48,7 @@ export async function watchServer(
   }
   return async () => {
     if (!(await monitor.passMark()))
-      console.error(`${url.shown} has ended the connection: what ran after that was not seen.`);
+      console.error(`${url.shown} closed the connection, so scripts that ran after that were not recorded.`);
     await work;
     close();
     return recorder.take().map(([, script]) => script);
@@ -83,7 +83,8 @@ class Monitor {
     });
     const reply = await Promise.race([first, this.#ended]);
     if (reply instanceof ErrorReply) throw this.#refusal('MONITOR', reply);
-    if (!(await this.passMark())) throw new Error(`${this.#shown} ends the connection at MONITOR: ${ADVICE}`);
+    if (!(await this.passMark()))
+      throw new Error(`${this.#shown} closed the connection after MONITOR. ${ADVICE}`);
   }
 
   #take(reply: Reply): void {
@@ -108,12 +109,12 @@ class Monitor {
   }
 
   #refusal(command: string, { text }: ErrorReply): Error {
-    return new Error(`${this.#shown} refuses ${command}: ${text.replace(/\.$/, '')}. ${ADVICE}`);
+    return new Error(`${this.#shown} rejected ${command}: ${text.replace(/\.$/, '')}. ${ADVICE}`);
   }
 }
 
 const ADVICE =
-  'Watch a server of your own, or allow it with ACL SETUSER <name> +monitor +echo; managed services often have no MONITOR.';
+  'Allow it with ACL SETUSER <name> +monitor +echo, or use your own server: managed services often disable MONITOR.';
 
 /** Indexes scripts by SHA1. Applications may trim a script before sending it, so the trimmed text is indexed too. */
 function bySha(texts: readonly string[]): ReadonlyMap<ByteString, ByteString> {

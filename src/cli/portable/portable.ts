@@ -40,10 +40,10 @@ const FOLDER: typeof USE_FOLDER = 'TIDELOCK_PORTABLE';
 export async function portable(words: readonly string[], options: PortableOptions): Promise<void> {
   const { target: targets, root, format, output } = options;
   if (words[0]?.endsWith('.lua') === true)
-    throw new Error(`${words[0]} is a script: name a command that runs it`);
+    throw new Error(`${words[0]} is a script, not a command: pass a command that runs it, such as npm test`);
   if (words.length === 0 && options.url === undefined)
-    throw new Error('name a command to run, such as npm test, or a server to watch with --url');
-  if (!existsSync(root)) throw new Error(`there is no folder ${root}`);
+    throw new Error('nothing to check: pass a command, such as npm test, or a server to monitor with --url');
+  if (!existsSync(root)) throw new Error(`the --root directory ${root} does not exist`);
   // Check that the report file is writable now, rather than after a long run.
   if (output !== undefined) writeReport(output, '');
   const project = projectReader({ root, include: ['**/*.lua', PROGRAMS], exclude: EXCLUDE });
@@ -78,7 +78,7 @@ export async function portable(words: readonly string[], options: PortableOption
 }
 
 async function untilInterrupted(): Promise<{ readonly written: readonly []; readonly code: number }> {
-  console.error('Watching. Ctrl-C ends it, and prints the report.');
+  console.error('Recording scripts. Press Ctrl-C to stop and print the report.');
   await new Promise<void>((resolve) => process.once('SIGINT', () => resolve()));
   return { written: [], code: 0 };
 }

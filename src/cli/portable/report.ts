@@ -114,7 +114,7 @@ function answerOf(finding: Finding): string {
     WORDS[verdict],
     [reply, note && (reply === undefined ? note : `(${note})`), datedOf(source)].filter(Boolean).join(' '),
   ]);
-  const cure = finding.cure === undefined ? '' : `  cure: ${finding.cure}\n`;
+  const cure = finding.cure === undefined ? '' : `  fix: ${finding.cure}\n`;
   return `${aligned(rows)}${cure}`;
 }
 
@@ -152,10 +152,10 @@ function aligned(rows: readonly (readonly string[])[]): string {
 const MOST_NAMES = 12;
 
 const ELSEWHERE =
-  'Scripts in quotes are in no file below --root, without tests and what was built, and in no installed package: name the folder of their sources with --root.';
+  'The scripts shown in quotes were not found in your files or installed packages (tests and build output are not searched). Set --root to the directory that contains their source.';
 
 const NAMELESS =
-  'Of scripts that the server had before, only the SHA1 is known: after SCRIPT FLUSH, programs send them again.';
+  'Scripts that the server had already cached are only known by their SHA1. Run SCRIPT FLUSH first, so that clients send their source again.';
 
 /**
  * Returns the notes below the table, without duplicates: unknown verdicts, remarks about the targets, and scripts that
@@ -170,7 +170,7 @@ function remarksOf({ targets, findings, results, notRun }: Report): readonly str
   const remarks = targets.flatMap(({ remark }) => remark ?? []);
   const others = notRun.length > MOST_NAMES ? [`and ${notRun.length - MOST_NAMES} others`] : [];
   const names = [...notRun.slice(0, MOST_NAMES).map(({ name }) => name), ...others].join(', ');
-  const missing = notRun.length === 0 ? [] : [`Did not run, so nothing is known of: ${names}`];
+  const missing = notRun.length === 0 ? [] : [`Not checked, because they did not run: ${names}`];
   const isAnyElsewhere = results.some(({ place }) => place.kind === 'elsewhere');
   const elsewhere = isAnyElsewhere ? [ELSEWHERE] : [];
   const nameless = results.some(({ place }) => place.name.startsWith("'EVALSHA ")) ? [NAMELESS] : [];
@@ -239,7 +239,7 @@ function notesOf(report: Report): readonly Note[] {
         ...{ file: place.name, line, column, rule },
         severity: isError ? 'error' : 'warning',
         title: told.map(([name, { verdict }]) => `${name}: ${WORDS[verdict]}`).join(', '),
-        message: [headOf(finding), ...replies, ...(cure ? [`Cure: ${cure}`] : [])].join('\n'),
+        message: [headOf(finding), ...replies, ...(cure ? [`Fix: ${cure}`] : [])].join('\n'),
       };
     });
 }

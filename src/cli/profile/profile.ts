@@ -44,7 +44,7 @@ export async function profile(words: readonly string[], options: ProfileOptions)
   }
   const samples = lines.reduce((sum, line) => [...line.samples.values()].reduce((a, b) => a + b, sum), 0);
   const head = `${runs} ${runs === 1 ? 'run' : 'runs'} in ${spanOf(ms)}, ${spanOf(ms / runs)} each; ${samples} samples`;
-  process.stdout.write(`${head}${samples < FEW_SAMPLES ? ', which gives a rough picture' : ''}\n\n`);
+  process.stdout.write(`${head}${samples < FEW_SAMPLES ? ', too few for accurate percentages' : ''}\n\n`);
   if (samples > 0) process.stdout.write(profileTable(lines, options.top));
   if (options.output === undefined) return;
   mkdirSync(dirname(options.output), { recursive: true });
@@ -116,7 +116,7 @@ function requestOf(
   const [name, ...others] = words;
   if (name === undefined)
     throw new Error(
-      `${file} is a library: name the function, as in tidelock profile ${file} my_function key1 , arg1`,
+      `${file} is a function library: add the name of the function, as in tidelock profile ${file} my_function key1 , arg1`,
     );
   engine.call('FUNCTION', 'LOAD', 'REPLACE', bufferOf(source));
   return ['FCALL', bufferOf(fromText(name)), ...form(others)];

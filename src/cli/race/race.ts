@@ -57,7 +57,9 @@ async function readOptions(path: string): Promise<ExploreOptions> {
   await loader.prepare();
   const own = unwrapDefault((await loader.load(new RealWorld())).exports as Exports);
   if (!Array.isArray(own.clients))
-    throw new Error(`${path} exports no \`clients\`: export const clients = [(redis) => …, (redis) => …]`);
+    throw new Error(
+      `${path} must export an array called \`clients\`, as in: export const clients = [(redis) => …, (redis) => …]`,
+    );
   const options = Object.fromEntries(
     OPTIONS.flatMap((name) => (own[name] === undefined ? [] : [[name, own[name]]])),
   );

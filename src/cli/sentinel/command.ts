@@ -65,13 +65,15 @@ async function run({ port, serverPort, requirepass, ...options }: SentinelOption
   const group = await ReplicaSet.start({ ...options, ...places, ...password }).catch((error: unknown) => {
     const isOfSystem = error instanceof Error && 'syscall' in error;
     throw isOfSystem
-      ? new Error(`cannot listen on ${host}:${serverPort}, ${host}:${port} and after: ${reasonOf(error)}`)
+      ? new Error(
+          `cannot listen on consecutive ports from ${host}:${serverPort} and ${host}:${port}: ${reasonOf(error)}`,
+        )
       : error;
   });
   for (const node of group.nodes)
     console.log(`${node === group.master ? 'master  ' : 'replica '} ${node.host}:${node.port}`);
   for (const sentinel of group.sentinels) console.log(`sentinel ${sentinel.host}:${sentinel.port}`);
-  console.log(`Ready: clients ask the sentinels for ${name}`);
+  console.log(`Ready: connect to the sentinels with the master name ${name}`);
   const stop = (): void => void group.close();
   process.once('SIGINT', stop);
   process.once('SIGTERM', stop);

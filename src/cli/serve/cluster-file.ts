@@ -19,7 +19,7 @@ export function startNode(core: Core, name: string): void {
   if (!isOurs)
     log.write(
       'warning',
-      `${path} has several nodes: this server cannot reach the others, and leaves the file alone`,
+      `${path} lists several nodes, but this server only runs as a single-node cluster, so the file is ignored and left unchanged`,
     );
   startLoneNode(core, {
     port: config.port || config['tls-port'],
@@ -29,7 +29,7 @@ export function startNode(core: Core, name: string): void {
       try {
         replaceFile(path, bytes(text));
       } catch (error) {
-        log.write('warning', `The slots cannot be written to ${path}: ${reasonOf(error)}`);
+        log.write('warning', `Cannot save the slots to ${path}: ${reasonOf(error)}`);
       }
     },
   });

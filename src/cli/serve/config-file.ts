@@ -25,7 +25,10 @@ export const COMMAND_LINE = 'command line';
 
 /** @throws Error with the file and line, if the file can't be read or parsed */
 export async function readConfigurationFile(path: string, depth = 0): Promise<readonly Directive[]> {
-  if (depth > MAX_DEPTH) throw new Error(`${path}: files include one another more than ${MAX_DEPTH} deep`);
+  if (depth > MAX_DEPTH)
+    throw new Error(
+      `${path}: includes are nested more than ${MAX_DEPTH} deep: check for a file that includes itself`,
+    );
   const text = await readText(path, 'the configuration file');
   const lines = text.split(lineEndOf(text) === '\r' ? '\r' : '\n');
   const found = lines.flatMap((line, index) => parseDirective(line, `${path}:${index + 1}`) ?? []);
@@ -45,7 +48,7 @@ export async function withIncluded(
   for (const line of lines) {
     const { name, words, place } = line;
     if (name === 'include' && words.length === 0)
-      throw new Error(`${place}: include takes the path of a file`);
+      throw new Error(`${place}: include requires the path of a file`);
     if (name !== 'include') found.push(line);
     else
       for (const pattern of words)

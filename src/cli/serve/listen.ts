@@ -30,7 +30,8 @@ export async function listen(engine: Engine, settings: readonly Setting[]): Prom
       ? [await open(engine, { ...(isTcp && { port, host }), ...(path !== '' && { path }) })]
       : [];
   const servers = [...plain, ...secured];
-  if (servers.length === 0) throw new Error('port 0, and no unixsocket: there is nowhere to listen');
+  if (servers.length === 0)
+    throw new Error('nowhere to listen, because port is 0: set port, tls-port or unixsocket');
   openWhenAsked(engine);
   return servers;
 }

@@ -86,13 +86,13 @@ export async function serve(request: ServeRequest): Promise<void> {
   const dir = toText(bytes(config.dir));
   log.write(
     'notice',
-    `tidelock ${VERSION}, ${dir === '' ? 'in memory' : `data in ${dir}`}, as ${likeness(engine.core)}`,
+    `tidelock ${VERSION}, ${dir === '' ? 'in memory' : `data in ${dir}`}, compatible with ${likeness(engine.core)}`,
   );
   for (const { comment, place } of inFile)
     if (comment !== undefined)
       log.write(
         'warning',
-        `${place}: redis-server refuses a comment behind a value: it needs a line of its own`,
+        `${place}: redis-server would reject this comment after a value. Move it to its own line`,
       );
   warn(engine.core, settings);
   if (http !== undefined) log.write('notice', `Serving Upstash's REST protocol at ${http.url}`);
@@ -131,7 +131,9 @@ function renameCommands(core: Core, lines: readonly Directive[]): void {
   for (const { words, place } of lines) {
     const [from, to] = words;
     if (from === undefined || to === undefined || words.length > 2)
-      throw new Error(`${place}: rename-command takes the old name and the new one, which may be ""`);
+      throw new Error(
+        `${place}: rename-command requires the old name and the new name, or "" to disable the command`,
+      );
     try {
       core.commands.rename(from, to);
     } catch (error) {
@@ -143,10 +145,12 @@ function renameCommands(core: Core, lines: readonly Directive[]): void {
 function readUsers(core: Core, lines: readonly Directive[]): void {
   const { loadUsers } = core.files ?? {};
   if (loadUsers !== undefined && lines.length > 0)
-    throw new Error(`${lines[0]?.place}: users are either here or in the aclfile`);
+    throw new Error(
+      `${lines[0]?.place}: cannot combine user lines with aclfile: define all users in one place`,
+    );
   defineUsers(core, lines);
   const problem = loadUsers?.();
-  if (problem !== undefined) throw new Error(`the users cannot be read: ${problem}`);
+  if (problem !== undefined) throw new Error(`cannot load the aclfile: ${problem}`);
 }
 
 /**
@@ -160,7 +164,7 @@ function printerFor(logfile: string): (line: LogLine) => void {
     print('');
   } catch (error) {
     const isMissing = (error as NodeJS.ErrnoException).code === 'ENOENT';
-    const reason = isMissing ? 'there is no such folder' : reasonOf(error);
+    const reason = isMissing ? 'its directory does not exist' : reasonOf(error);
     throw new Error(`cannot write the logfile ${logfile}: ${reason}`);
   }
   return (line) => {
@@ -185,17 +189,17 @@ function warn(core: Core, settings: readonly Setting[]): void {
   if (config['cluster-enabled'])
     log.write(
       'notice',
-      "cluster-enabled: the only node of its cluster, with all keys until CLUSTER ADDSLOTS; 'tidelock cluster' runs several",
+      "cluster-enabled: this is a single-node cluster, which serves all keys until you run CLUSTER ADDSLOTS. For several nodes, use 'tidelock cluster'",
     );
   if (text('daemonize').toLowerCase() === 'yes')
     log.write('notice', 'daemonize: this server stays in the foreground');
   if (/^systemd$/i.test(text('supervised')))
     log.write(
       'warning',
-      'supervised: systemd is not told when the server is ready. Its unit needs Type=exec',
+      'supervised: tidelock does not notify systemd when it is ready, so use Type=exec in the unit',
     );
   else if (/^upstart$/i.test(text('supervised')))
-    log.write('notice', 'supervised: upstart is not told when the server is ready');
+    log.write('notice', 'supervised: tidelock does not notify upstart when it is ready');
   const exposure = config.port === 0 ? undefined : exposureOf(config, config.bind.split(' '));
   if (exposure !== undefined) log.write('warning', exposure);
 }
@@ -214,7 +218,7 @@ function keepPidFile({ log }: Core, path: string): void {
     writeFileSync(path, `${process.pid}\n`);
     process.once('exit', () => rmSync(path, { force: true }));
   } catch (error) {
-    log.write('warning', `The pidfile ${path} cannot be written: ${reasonOf(error)}`);
+    log.write('warning', `Cannot write the pidfile ${path}: ${reasonOf(error)}`);
   }
 }
 
@@ -227,7 +231,7 @@ function masterOf(replicaof: string): ServerAddress | undefined {
   const [, host, port] = /^(\S+)[ :](\d{1,5})$/.exec(replicaof) ?? [];
   if (host === undefined || Number(port) > 65535)
     throw new Error(
-      `--replicaof '${replicaof}': host and port of the master are wanted, such as '127.0.0.1 6379'`,
+      `--replicaof '${replicaof}': expected the master's host and port, such as '127.0.0.1 6379'`,
     );
   return { host, port: Number(port) };
 }
@@ -237,6 +241,6 @@ export function exposureOf(config: Config, hosts: readonly string[]): string | u
   const open = hosts.filter((host) => !/^-?(127\.|::1$|localhost$)/.test(host));
   if (open.length === 0 || config.requirepass !== '') return undefined;
   return config['protected-mode']
-    ? 'Protected mode: there is no password, so clients of other machines are refused (--requirepass or --protected-mode no lets them in)'
-    : `Warning: no password, and whoever reaches ${open.join(' ')} may read and change the data`;
+    ? 'Protected mode: no password is set, so connections from other machines are refused. To accept them, use --requirepass or --protected-mode no'
+    : `Warning: no password is set, so anyone who can reach ${open.join(' ')} can read and change the data`;
 }

@@ -84,8 +84,9 @@ export function defineUsers(core: Core, lines: readonly Directive[]): void {
   const defined = new Set<string>();
   for (const { words, place } of lines) {
     const [name, ...rules] = words;
-    if (name === undefined || /[\s\0]/.test(name)) throw new Error(`${place}: user takes a name and rules`);
-    if (defined.has(name)) throw new Error(`${place}: there is a user ${name} already`);
+    if (name === undefined || /[\s\0]/.test(name))
+      throw new Error(`${place}: user requires a name without spaces, followed by ACL rules`);
+    if (defined.has(name)) throw new Error(`${place}: the user ${name} is already defined`);
     defined.add(name);
     const user = users.draft(name);
     const [problem] = applyRules(user, rules, '');

@@ -40,9 +40,9 @@ const OF_SEVERAL_WORDS: ReadonlySet<string> = new Set([
 
 /** Patterns for unsupported setting names, each with advice for the user. */
 const FOREIGN: readonly (readonly [name: RegExp, advice: string])[] = [
-  [/^sentinel$/, "'tidelock sentinel' runs sentinels"],
-  [/\u00a0/, 'it has a no-break space, where a plain one is wanted'],
-  [/^(search|ts|bf|cf)-|\./, 'it belongs to a module, and this server has none'],
+  [/^sentinel$/, "use 'tidelock sentinel' to run sentinels"],
+  [/\u00a0/, 'it contains a no-break space; replace that with a normal space'],
+  [/^(search|ts|bf|cf)-|\./, 'it belongs to a module, and tidelock does not support modules'],
 ];
 
 /** Directives that aren't settings. */
@@ -63,7 +63,7 @@ export function settingsOf(directives: readonly Directive[]): readonly Setting[]
     const parameter = findSetting(name);
     if (parameter === undefined) {
       const shown = toText(name as ByteString);
-      throw new Error(`${place}: there is no setting '${shown}'${adviceFor(shown)}`);
+      throw new Error(`${place}: unknown setting '${shown}'${adviceFor(shown)}`);
     }
     const label = place === COMMAND_LINE ? `--${name}` : `${place}: ${name}`;
     const words = wordsWithin(parameter, written);
@@ -102,8 +102,8 @@ function wordsWithin({ name }: Parameter, words: readonly ByteString[]): readonl
 /** @throws Error if the number of values is wrong. The message omits them, because they may be a password. */
 function checkWords(name: string, parameter: Parameter, words: readonly string[]): void {
   if (words.length === 1 || OF_SEVERAL_WORDS.has(parameter.name)) return;
-  if (words.length === 0) throw new Error(`${name} has no value: an empty one is written ""`);
-  throw new Error(`${name} takes one value: one with spaces needs quotes`);
+  if (words.length === 0) throw new Error(`${name} has no value: for an empty value, write ""`);
+  throw new Error(`${name} takes one value: put quotes around a value that contains spaces`);
 }
 
 /** Returns a setting's effective value, or undefined if it isn't set. */
@@ -142,7 +142,7 @@ export function ignoredSettings(core: Core, settings: readonly Setting[]): reado
   return [...lastOfEach(settings)]
     .map((setting) => asFollowed(core, setting))
     .filter(({ parameter, value }) => isIgnored(parameter, value))
-    .map(({ name, value }) => `${name} ${toText(value) || "''"} has no effect here`);
+    .map(({ name, value }) => `${name} ${toText(value) || "''"} has no effect in tidelock`);
 }
 
 /**

@@ -49,7 +49,7 @@ function shutDown(engine: Engine, signal: Signal): void {
     engine.call('SHUTDOWN', ...optionsOf(engine.core, signal));
   } catch (error) {
     log.write('warning', 'Errors trying to shut down the server. Check the logs for more information.');
-    log.write('warning', `The server goes on: ${(error as Error).message}`);
+    log.write('warning', `The server is still running: ${(error as Error).message}`);
   }
 }
 

@@ -14,12 +14,12 @@ export function tlsOptionsOf({ config }: Core): TlsOptions {
   const file = (name: string): Buffer | undefined => (text(name) === '' ? undefined : read(name, path(name)));
   const [cert, key] = [file('cert-file'), file('key-file')];
   if (cert === undefined || key === undefined)
-    throw new Error('--tls-port needs --tls-cert-file and --tls-key-file');
+    throw new Error('--tls-port requires --tls-cert-file and --tls-key-file');
   const authorities = [file('ca-cert-file') ?? [], ...filesIn(path('ca-cert-dir'))].flat();
   const clients = text('auth-clients');
   if (clients !== 'no' && authorities.length === 0)
     throw new Error(
-      '--tls-port asks clients for certificates: name who signs them with --tls-ca-cert-file, or say --tls-auth-clients no',
+      '--tls-port requires client certificates by default: pass their CA with --tls-ca-cert-file, or turn this off with --tls-auth-clients no',
     );
   const dhparam = file('dh-params-file');
   const ciphers = [text('ciphersuites'), text('ciphers')].filter((each) => each !== '').join(':');
@@ -44,7 +44,7 @@ function versionsOf(protocols: string): Pick<TlsOptions, 'minVersion' | 'maxVers
     .filter((each) => each !== '')
     .sort();
   const unknown = versions.find((each) => !/^TLSv1(\.[123])?$/.test(each));
-  if (unknown !== undefined) throw new Error(`--tls-protocols ${protocols}: there is no ${unknown}`);
+  if (unknown !== undefined) throw new Error(`--tls-protocols ${protocols}: unknown protocol ${unknown}`);
   if (versions.length === 0) return {};
   return { minVersion: versions[0] as SecureVersion, maxVersion: versions.at(-1) as SecureVersion };
 }

@@ -63,7 +63,7 @@ export function runCommand(
   signal?.addEventListener('abort', end);
   return new Promise<number>((resolve, reject) => {
     child.on('error', (error) => {
-      const hint = /\s/.test(command) ? ' (a command and its arguments are written without quotes)' : '';
+      const hint = /\s/.test(command) ? ' (do not put quotes around the whole command)' : '';
       reject(new Error(`cannot run ${command}: ${reasonOf(error)}${hint}`));
     });
     child.on('close', (code, signal) =>
@@ -108,7 +108,8 @@ export function quotedForWindows(word: string): string {
   return `"${inner}"`;
 }
 
-export const NOTHING_RAN = 'No script ran on an engine of tidelock. What runs on a real server is not seen.';
+export const NOTHING_RAN =
+  'No script ran on tidelock. Scripts that run on a real Redis server are not visible: see docs/testing.md to run your tests on tidelock.';
 
 /**
  * Runs a command with `variable` set to a temporary directory, to which its engines write JSON files such as coverage

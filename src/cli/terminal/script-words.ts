@@ -12,7 +12,7 @@ export function splitWords(words: readonly string[]): ScriptWords {
   const attached = comma < 0 ? words.find((word) => /.,$/.test(word)) : undefined;
   if (attached !== undefined)
     console.error(
-      `Warning: "${attached}" is taken for a key. The comma after the keys stands alone: ${attached.slice(0, -1)} ,`,
+      `Warning: "${attached}" is treated as a key. To separate keys from arguments, put a space before the comma: ${attached.slice(0, -1)} ,`,
     );
   const keys = comma < 0 ? words : words.slice(0, comma);
   const args = comma < 0 ? [] : words.slice(comma + 1);

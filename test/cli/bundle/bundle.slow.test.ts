@@ -41,7 +41,7 @@ it('leaves scripts without a name out, and says so', async () => {
   await write({ 'src/get.ts': `${inline}const TAKE = \`return redis.call('DECR', KEYS[1])\`;\n` });
   expect(await run('src/get.ts', '--out', 'get.ts')).toMatchObject({
     code: 0,
-    stderr: 'Warning: src/get.ts:1: this script has no name: put it into a constant\n',
+    stderr: 'Warning: src/get.ts:1: this script has no name: assign it to a constant\n',
   });
   expect(written('get.ts')).toContain('export const take =');
 });
@@ -65,7 +65,7 @@ it('writes a typed function for each script', async () => {
   expect(await run('lua', '--out', 'scripts.ts')).toEqual({ code: 0, stdout: '', stderr: '' });
   expect(
     written('scripts.ts').replace(/[0-9a-f]{40}/, 'DIGEST'),
-  ).toBe(`// Written by tidelock bundle DIGEST from the scripts named below: change those.
+  ).toBe(`// Written by tidelock bundle DIGEST from the scripts named below. Edit those, not this file.
 /* eslint-disable */
 import { defineScript } from 'tidelock/scripts';
 
@@ -196,7 +196,7 @@ it('leaves out libraries, and says so', async () => {
   const { code, stderr } = await run('lua', '--out', 'scripts.cjs');
   expect([code, stderr]).toEqual([
     0,
-    'Warning: lua/lib.lua is left out: it is a library for FUNCTION LOAD.\n',
+    'Warning: lua/lib.lua was skipped, because it is a function library for FUNCTION LOAD.\n',
   ]);
   expect(written('scripts.cjs')).toContain('exports.takeToken = defineScript({');
 });
@@ -224,19 +224,19 @@ it.each<[title: string, files: Record<string, string | Buffer>, words: readonly 
     'another kind of file',
     SCRIPTS,
     ['--out', 'x.json'],
-    'x.json is no .ts, .mts, .js, .mjs, .cjs or .lua file',
+    'cannot write x.json: the extension must be .ts, .mts, .js, .mjs, .cjs or .lua',
   ],
   [
     'a folder with only a library',
     { 'lua/lib.lua': "#!lua name=mine\nredis.register_function('f', function() return 1 end)" },
     ['--out', 'x.ts'],
-    'there is no script for a module',
+    'found no scripts to bundle',
   ],
   [
     'a script in a string without a name',
     { 'lua/a.lua': 'return 1', 'x.ts': "client.eval(`return redis.call('GET', KEYS[1])`, 1, 'a');" },
     ['x.ts', '--out', 'y.ts'],
-    'x.ts:1: this script has no name: put it into a constant',
+    'x.ts:1: this script has no name: assign it to a constant',
   ],
   [
     'what cannot be written',
@@ -248,13 +248,13 @@ it.each<[title: string, files: Record<string, string | Buffer>, words: readonly 
     'several scripts as one',
     { 'lua/a.lua': 'return 1', 'lua/b.lua': 'return 2' },
     [],
-    'these are 2 scripts: name one, or write a module with --out scripts.ts',
+    'found 2 scripts, but can only output one as Lua: pass a single script, or generate a module with --out scripts.ts',
   ],
   [
     'an old code page',
     { 'lua/a.lua': Buffer.from("return '\xe9'", 'latin1') },
     ['--out', 'x.ts'],
-    'lua/a.lua is not saved as UTF-8: save it as such',
+    'lua/a.lua is not valid UTF-8: convert the file to UTF-8',
   ],
 ])('refuses %s', async (_title, files, words, message) => {
   await write(files);

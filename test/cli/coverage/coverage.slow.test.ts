@@ -36,9 +36,9 @@ it('runs a command, and reports what its engines ran', async () => {
   expect(ended).toEqual({
     code: 1,
     stdout: `2\n${table}`,
-    stderr: `lua/broken.lua is left out: it never ran, and does not compile (script:2: unexpected symbol near '<eof>')
-open.js:1 is left out: it never ran, and only the running program knows a part of it
-Coverage of lines is 50 % in all files, and should be 60 %.\n`,
+    stderr: `lua/broken.lua is not in the report: it never ran, and does not compile (script:2: unexpected symbol near '<eof>')
+open.js:1 is not in the report: it never ran, and part of its text is only known at run time
+Coverage for lines (50%) does not meet the threshold (60%) in all files.\n`,
   });
   expect(readFileSync(join(folder, 'out/lcov.info'), 'utf8')).toContain(
     'SF:lua/run.lua\nFNF:0\nFNH:0\nDA:1,1\nDA:2,0',
@@ -51,7 +51,7 @@ it('fails a check of percentages when there is no file to measure', async () => 
   expect(await tidelock.run(['coverage', ...options, ...script])).toEqual({
     code: 1,
     stdout: '2\n',
-    stderr: expect.stringContaining('There is no coverage to check.'),
+    stderr: expect.stringContaining('Cannot check the coverage thresholds, because no scripts were found.'),
   });
 });
 
@@ -59,9 +59,13 @@ it.each([
   [
     'a folder that does not exist',
     ['--root', '/no/such/folder', 'node'],
-    'there is no folder /no/such/folder',
+    'the --root directory /no/such/folder does not exist',
   ],
-  ['a script in place of a command', ['lua/run.lua'], 'lua/run.lua is a script: name a command that runs it'],
+  [
+    'a script in place of a command',
+    ['lua/run.lua'],
+    'lua/run.lua is a script, not a command: pass a command that runs it, such as npm test',
+  ],
 ])('refuses %s before it runs anything', async (_title, words, reason) => {
   expect(await tidelock.run(['coverage', ...words])).toEqual({
     code: 1,
@@ -75,7 +79,7 @@ it('ends with the code of the command, and says when no script ran', async () =>
   expect(await cover(process.execPath, '-e', 'process.exit(7)')).toEqual({
     code: 7,
     stdout: '',
-    stderr: expect.stringContaining('No script ran on an engine'),
+    stderr: expect.stringContaining('No script ran on tidelock'),
   });
   expect(await cover('no-such-command')).toMatchObject({
     code: 1,

@@ -30,7 +30,7 @@ it('copies all databases, and leaves the server alone', async () => {
 it.each([
   ['without the password', () => `redis://127.0.0.1:${port}`, /NOAUTH Authentication required/],
   ['with a wrong one', () => `redis://:wrong@127.0.0.1:${port}`, /WRONGPASS/],
-  ['over TLS', () => `rediss://127.0.0.1:${port}`, /save those of .* to a file/],
+  ['over TLS', () => `rediss://127.0.0.1:${port}`, /over TLS or a Unix socket: save it with redis-cli --rdb/],
 ])('--data of a server fails %s', async (_title, url, message) => {
   await expect(copyOf(url())).rejects.toThrow(message);
 });

@@ -51,5 +51,7 @@ it('are written again over old ones, but not over what belongs to something else
   expect(readFileSync(join(own, 'library/redis.lua'), 'utf8')).toBe(files['library/redis.lua']);
   expect(files['library/redis.lua']).toContain('`#!lua name=…`');
   writeFileSync(join(folder, 'config.json'), '{}');
-  await expect(writeDefinitions(folder)).rejects.toThrow('belongs to something else: name a new folder');
+  await expect(writeDefinitions(folder)).rejects.toThrow(
+    'was not written by tidelock: choose another directory',
+  );
 });

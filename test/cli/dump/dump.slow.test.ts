@@ -28,7 +28,7 @@ describe('a file of data on the command line', () => {
     const { code, stdout } = await tidelock.run(['dump', file]);
     expect(code).toBe(0);
     expect(stdout).toMatch(/RDB version 10, written by version 7\.0/);
-    expect(stdout).toMatch(/3 keys, 1 of them with an expiry/);
+    expect(stdout).toMatch(/3 keys, 1 with a TTL/);
     expect(stdout).toMatch(
       /0 +list +100 +\d+ +- +"list:ä"\n0 +string +1 +5 +2100-01-01T00:00:00\.000Z +"greeting"\n3 +hash/,
     );
@@ -53,11 +53,11 @@ describe('a file of data on the command line', () => {
     expect((await tidelock.run(['dump', dir])).stdout).toContain('"greeting"');
     expect(await tidelock.run(['check', dir])).toMatchObject({
       code: 0,
-      stdout: expect.stringMatching(/dump\.rdb: RDB version[\s\S]*It is whole\./),
+      stdout: expect.stringMatching(/dump\.rdb: RDB version[\s\S]*No damage found\./),
     });
     expect(await tidelock.run(['dump', join(dir, 'none')])).toMatchObject({
       code: 1,
-      stderr: expect.stringMatching(/^cannot read .*none: there is no such file or folder\n$/),
+      stderr: expect.stringMatching(/^cannot read .*none: no such file or directory\n$/),
     });
   });
 
@@ -74,7 +74,7 @@ describe('a file of data on the command line', () => {
   it('is checked', async () => {
     expect(await tidelock.run(['check', file])).toMatchObject({
       code: 0,
-      stdout: expect.stringMatching(/It is whole\./),
+      stdout: expect.stringMatching(/No damage found\./),
     });
     const { code, stderr } = await tidelock.run(['check', join(dir, 'cut.rdb')]);
     expect(code).toBe(1);

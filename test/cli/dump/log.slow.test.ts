@@ -28,7 +28,7 @@ describe('a log on the command line', () => {
     const checked = await tidelock.run(['check', path()]);
     expect(checked).toMatchObject({
       code: 0,
-      stdout: expect.stringMatching(/11 commands\nIt is whole\.\n$/),
+      stdout: expect.stringMatching(/11 commands\nNo damage found\.\n$/),
     });
   });
 
@@ -39,7 +39,9 @@ describe('a log on the command line', () => {
     const { code, stdout } = await tidelock.run(['check', dir]);
     expect([code, stdout]).toEqual([
       1,
-      expect.stringMatching(/\(damaged\)\nIt cannot be loaded\. `tidelock check --fix/),
+      expect.stringMatching(
+        /\(the next write is damaged\)\nThis AOF cannot be loaded\. `tidelock check --fix/,
+      ),
     ]);
     await expect(Engine.open({ dir })).rejects.toThrow(`tidelock check --fix ${folder}`);
     expect(await tidelock.run(['check', '--fix', folder])).toMatchObject({

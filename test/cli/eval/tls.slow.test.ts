@@ -60,7 +60,7 @@ describe('tidelock eval over TLS', () => {
       'a certificate for another host',
       '127.0.0.1',
       ['--cacert', cacert],
-      /pass the host name in it with --sni/,
+      /pass the host name from the certificate with --sni/,
     ],
     ['a CA certificate that is not there', 'localhost', ['--cacert', '/none.pem'], /cannot read the CA cert/],
   ])('refuses %s, and says what to do', async (_title, host, options, text) => {

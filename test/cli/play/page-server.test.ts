@@ -63,13 +63,13 @@ describe('the server of the page', () => {
   });
 
   it.each([
-    ['another host name', { host: 'example.com:PORT' }, 403, /only for this machine/],
-    ['a wrong token', { path: '/0123/' }, 403, /whole address/],
-    ['no token', { path: '/' }, 403, /whole address/],
-    ['a path out of the folder', { path: '../../package.json' }, 403, /whole address/],
-    ['a path that is coded', { path: '..%2f..%2fpackage.json' }, 404, /no such file/],
-    ['a name that all objects have', { path: 'constructor' }, 404, /no such file/],
-    ['another method', { method: 'POST' }, 405, /nothing here but files/],
+    ['another host name', { host: 'example.com:PORT' }, 403, /only available at 127\.0\.0\.1 or localhost/],
+    ['a wrong token', { path: '/0123/' }, 403, /full URL/],
+    ['no token', { path: '/' }, 403, /full URL/],
+    ['a path out of the folder', { path: '../../package.json' }, 403, /full URL/],
+    ['a path that is coded', { path: '..%2f..%2fpackage.json' }, 404, /File not found/],
+    ['a name that all objects have', { path: 'constructor' }, 404, /File not found/],
+    ['another method', { method: 'POST' }, 405, /Only GET and HEAD are allowed/],
   ] as const)('refuses %s', async (_title, given, status, text) => {
     const { path = '', ...others } = given as Partial<Asked>;
     const { pathname } = new URL(server.url);

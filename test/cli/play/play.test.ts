@@ -65,7 +65,7 @@ describe('tidelock play', () => {
   });
 
   it.each([
-    ['a folder with keys', ['.', 'key'], {}, /is a folder: name a script/],
+    ['a folder with keys', ['.', 'key'], {}, /is a directory: to pass keys and arguments/],
     ['a script that is not there', ['none.lua'], {}, /no such file/],
     ['a command with data', ['npm', 'test'], { data: 'dump.rdb' }, /has its own data/],
   ])('says what is wrong with %s', async (_title, words, options, message) => {

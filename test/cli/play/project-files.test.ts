@@ -45,7 +45,7 @@ describe('the files of a project', () => {
     expect(readFileSync(join(folder, 'lua/a.lua'), 'utf8')).toBe("return 'ö'");
     expect(await ask('lua/a.lua', put)).toMatchObject({
       status: 412,
-      body: expect.stringMatching(/changed meanwhile/),
+      body: expect.stringMatching(/changed on disk/),
     });
   });
 

@@ -63,10 +63,10 @@ it('says what to do when the server refuses MONITOR, and when it ends', async ()
   const { port } = await engine.listen({ port: 0 });
   engine.call('ACL', 'SETUSER', 'bob', 'on', '>pw', '~*', '+@all', '-monitor');
   await expect(watch(port, 'bob:pw@')).rejects.toThrow(
-    /refuses MONITOR: NOPERM .*ACL SETUSER <name> \+monitor/,
+    /rejected MONITOR: NOPERM .*ACL SETUSER <name> \+monitor/,
   );
   engine.call('ACL', 'SETUSER', 'bob', '+monitor', '-echo');
-  await expect(watch(port, 'bob:pw@')).rejects.toThrow(/refuses ECHO: NOPERM /);
+  await expect(watch(port, 'bob:pw@')).rejects.toThrow(/rejected ECHO: NOPERM /);
   const end = await watch(port);
   await engine.close();
   expect(await end()).toEqual([]);

@@ -32,7 +32,7 @@ it('runs a command, and ends with code 1 if a script would fail on the target', 
   const ended = await portable('--target', 'cluster', ...running('lua/copy.lua', 'user:1'));
   expect(ended).toMatchObject({ code: 1, stderr: '' });
   expect(ended.stdout).toContain('lua/copy.lua:2:19  GET user:1:copy: the key is not in KEYS');
-  expect(ended.stdout).toContain('Did not run, so nothing is known of: lua/never.lua, lua/read.lua\n');
+  expect(ended.stdout).toContain('Not checked, because they did not run: lua/never.lua, lua/read.lua\n');
 });
 
 it('names a script by the file that includes its parts', async () => {
@@ -77,7 +77,7 @@ it('ends with the code of the command if all is fine, and can write the report t
   });
   expect(await portable(process.execPath, '-e', 'process.exit(7)')).toMatchObject({
     code: 7,
-    stderr: expect.stringContaining('No script ran on an engine'),
+    stderr: expect.stringContaining('No script ran on tidelock'),
   });
 });
 
@@ -86,9 +86,12 @@ it.each([
     ['--target', 'cluster,dragonfy', 'node'],
     "unknown target 'dragonfy'; did you mean dragonfly? The targets are cluster, ",
   ],
-  [[], 'name a command to run, such as npm test, or a server to watch with --url'],
-  [['lua/read.lua'], 'lua/read.lua is a script: name a command that runs it'],
-  [['--root', '/no/such/folder', 'node'], 'there is no folder /no/such/folder'],
+  [[], 'nothing to check: pass a command, such as npm test, or a server to monitor with --url'],
+  [
+    ['lua/read.lua'],
+    'lua/read.lua is a script, not a command: pass a command that runs it, such as npm test',
+  ],
+  [['--root', '/no/such/folder', 'node'], 'the --root directory /no/such/folder does not exist'],
   [['-o', '/no/such/folder/report', 'node'], 'cannot write /no/such/folder/report: there is no such'],
   [['no-such-command'], 'cannot run no-such-command'],
 ])('refuses %j', async (words, reason) => {
@@ -109,5 +112,5 @@ it('has a row for each script of a file, and names those that did not run', asyn
   );
   const { stdout } = await tidelock.run(['portable', '--root', project, ...running('count.txt', 'a')]);
   expect(stdout).toContain('a.ts:COUNT  ok\n');
-  expect(stdout).toContain('Did not run, so nothing is known of: a.ts:TOTAL\n');
+  expect(stdout).toContain('Not checked, because they did not run: a.ts:TOTAL\n');
 });

@@ -61,14 +61,14 @@ it('a finding has the key, the words of each target, and names that would be rig
 lua/limit.lua:2:19  GET user:1:refill: the key is not in KEYS, and does not share a hash slot with a key that is
   cluster    some nodes  ERR Script attempted to access a non local key in a cluster node
   dragonfly  fails       script tried accessing undeclared key, key: user:1:refill (to allow it, start the script with --!df flags=allow-undeclared-keys)
-  cure: pass it in KEYS, and give all the script's keys the same hash tag, as in {user:1} and {user:1}:refill
+  fix: pass it in KEYS, and give all the script's keys the same hash tag, as in {user:1} and {user:1}:refill
 
 script           cluster     dragonfly
 lua/limit.lua    some nodes  fails
 lua/release.lua  ok          ok
 
 ${targetNamed('dragonfly')?.remark}
-Did not run, so nothing is known of: lua/old.lua
+Not checked, because they did not run: lua/old.lua
 `);
 });
 
@@ -97,7 +97,7 @@ it('a package is one line, with the setting that helps', () => {
 script        cluster
 bullmq 6.7.0  some nodes  set prefix: '{bull}' for the cluster
 
-Did not run, so nothing is known of: lua/old.lua
+Not checked, because they did not run: lua/old.lua
 `);
   const tagged = { ...queue, keys: ['{bull}:1'] };
   expect(report('text', 'cluster', { 'bullmq 6.7.0': tagged })).toContain('bullmq 6.7.0  ok\n');

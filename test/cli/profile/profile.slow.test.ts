@@ -66,7 +66,7 @@ it('says what is wrong with a script', async () => {
   const library = file('l.lua', "#!lua name=l\nredis.register_function('f', function() end)");
   for (const [words, reason] of [
     [[count, 'n'], 'changed: 1'],
-    [[library], 'name the function'],
+    [[library], 'add the name of the function'],
     [[join(folder, 'none.lua')], 'no such file or directory'],
   ] as const)
     expect(await tidelock.run(['profile', ...words])).toMatchObject({

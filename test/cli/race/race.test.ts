@@ -46,6 +46,6 @@ it('says what it has tried where there is none', async () => {
 
 it('says what a file has to export', async () => {
   const [text, code] = await run('export const callers = [];');
-  expect(text).toMatch(/^.*\.race\.ts exports no `clients`: export const clients = /);
+  expect(text).toMatch(/^.*\.race\.ts must export an array called `clients`, as in: export const clients = /);
   expect(code).toBe(2);
 });

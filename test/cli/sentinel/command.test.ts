@@ -19,7 +19,7 @@ it('`tidelock sentinel` runs a group until it gets a signal', async () => {
     '--name',
     'main',
   ]);
-  await group.printed(/Ready: clients ask the sentinels for main\n/);
+  await group.printed(/Ready: connect to the sentinels with the master name main\n/);
   const [, port] = await group.printed(/sentinel 127\.0\.0\.1:(\d+)\n/);
   const redis = new Redis({ name: 'main', sentinels: [{ host: '127.0.0.1', port: Number(port) }] });
   expect(await redis.set('k', 'v')).toBe('OK');

@@ -118,8 +118,8 @@ primaryauth "voil\u00e0"
 `;
     const main = file('newer.conf', newer);
     const client = await serve(main, '--port', '0');
-    await running[0]?.printed(/newer\.conf:6: hide-user-data-from-log yes has no effect here\n/);
-    await running[0]?.printed(/newer\.conf:7: activedefrag yes has no effect here\n/);
+    await running[0]?.printed(/newer\.conf:6: hide-user-data-from-log yes has no effect in tidelock\n/);
+    await running[0]?.printed(/newer\.conf:7: activedefrag yes has no effect in tidelock\n/);
     expect(await client.call('CONFIG', 'GET', 'slowlog-log-slower-than')).toContain('777');
     expect(await client.call('CONFIG', 'GET', 'locale-collate')).toBe('*0\r\n');
     await client.call('CONFIG', 'SET', 'slowlog-log-slower-than', '888');
@@ -156,7 +156,7 @@ primaryauth "voil\u00e0"
     const data = mkdtempSync(join(dir, 'node-'));
     const path = file('node.conf', `cluster-enabled yes\ncluster-config-file n1.conf\ndir ${data}\n`);
     const first = await serve(path, '--port', '0');
-    await running[0]?.printed(/cluster-enabled: the only node of its cluster/);
+    await running[0]?.printed(/cluster-enabled: this is a single-node cluster/);
     const id = await first.call('CLUSTER', 'MYID');
     expect(await first.call('CLUSTER', 'ADDSLOTSRANGE', '0', '16383')).toBe('+OK\r\n');
     await until('the slots to be written', () => /0-16383/.test(readFileSync(join(data, 'n1.conf'), 'utf8')));
@@ -175,7 +175,7 @@ primaryauth "voil\u00e0"
       'port 0\nrequirepass #1 # ours\nsave 900 1 # if a key has changed\nrename-command FLUSHALL "" # safety\nuser a on nopass # ours\n',
     );
     const client = await serve(path, '--port', '0', '--dir', dir);
-    await running[0]?.printed(/commented\.conf:5: redis-server refuses a comment behind a value/);
+    await running[0]?.printed(/commented\.conf:5: redis-server would reject this comment after a value/);
     expect(await client.call('AUTH', '#1')).toBe('+OK\r\n');
     expect(await client.call('CONFIG', 'GET', 'save')).toContain('900 1\r\n');
     expect(await client.call('FLUSHALL')).toContain('unknown command');
@@ -214,24 +214,30 @@ primaryauth "voil\u00e0"
   });
 
   it.each([
-    ['maxclient 5\n', /:1: there is no setting 'maxclient': did you mean maxclients\?/],
+    ['maxclient 5\n', /:1: unknown setting 'maxclient': did you mean maxclients\?/],
     ['\ntimeout "7\n', /:2: a quote is not closed/],
-    ['local-collate C\n', /:1: there is no setting 'local-collate': did you mean locale-collate\?/],
-    ['sentinel monitor m 127.0.0.1 6379 2\n', /:1: there is no setting 'sentinel': 'tidelock sentinel' runs/],
-    ['search-timeout 500\n', /:1: there is no setting 'search-timeout': it belongs to a module/],
-    ['requirepass\n', /:1: requirepass has no value: an empty one is written ""/],
+    ['local-collate C\n', /:1: unknown setting 'local-collate': did you mean locale-collate\?/],
+    [
+      'sentinel monitor m 127.0.0.1 6379 2\n',
+      /:1: unknown setting 'sentinel': use 'tidelock sentinel' to run/,
+    ],
+    ['search-timeout 500\n', /:1: unknown setting 'search-timeout': it belongs to a module/],
+    ['requirepass\n', /:1: requirepass has no value: for an empty value, write ""/],
     ['timeout x\n', /:1: timeout x: argument couldn't be parsed into an integer/],
     ['dir /tmp\nsave 60\n', /:2: save 60: Invalid save parameters/],
     ['loadmodule /x.so\n', /:1: this server cannot load modules/],
     ['rename-command nosuch x\n', /:1: No such command in rename-command/],
-    ['timeout\u00a05\n', /:1: there is no setting 'timeout\u00a05': it has a no-break space/],
+    ['timeout\u00a05\n', /:1: unknown setting 'timeout\u00a05': it contains a no-break space/],
     ['user a on >my word\n', /:1: 'word': Syntax error\.$/m],
     ['user a +\u00e9t\u00e9\n', /:1: Error in applying operation '\+\u00e9t\u00e9': Unknown command/],
     ['user a +nosuch\n', /:1: Error in applying operation '\+nosuch': Unknown command/],
-    ['tls-port 6380\n', /--tls-port needs --tls-cert-file and --tls-key-file/],
-    ['include\n', /:1: include takes the path of a file/],
-    ['logfile nosuch/redis.log\n', /^cannot write the logfile nosuch\/redis\.log: there is no such folder$/m],
-    ['port 0\n', /there is nowhere to listen/],
+    ['tls-port 6380\n', /--tls-port requires --tls-cert-file and --tls-key-file/],
+    ['include\n', /:1: include requires the path of a file/],
+    [
+      'logfile nosuch/redis.log\n',
+      /^cannot write the logfile nosuch\/redis\.log: its directory does not exist$/m,
+    ],
+    ['port 0\n', /nowhere to listen, because port is 0/],
   ])('says what is wrong in %j', async (text, message) => {
     const { code, stderr } = await tidelock.run(['serve', file('wrong.conf', `${text}`)]);
     expect(stderr).toMatch(message);

@@ -44,7 +44,7 @@ it('with certificates a port for TLS, which closes again', async () => {
   expect(await set('tls-port', port)).toBe(
     "-ERR CONFIG SET failed (possibly related to argument 'tls-port') - Unable to update TLS configuration. Check server logs.\r\n",
   );
-  expect(lines).toEqual(['--tls-port needs --tls-cert-file and --tls-key-file']);
+  expect(lines).toEqual(['--tls-port requires --tls-cert-file and --tls-key-file']);
   const secured = ['tls-port', port, 'tls-cert-file', cert, 'tls-key-file', key, 'tls-auth-clients', 'no'];
   expect(await set(...secured)).toBe('+OK\r\n');
   expect(await peerAt(Number(port))).toBe('localhost');

@@ -39,7 +39,7 @@ it('behaves like the server of --compat, and says so', async () => {
   const settings = ['--set-max-listpack-entries', '7'];
   const server = tidelock.start(['serve', '--port', '0', '--compat', 'valkey-9.1', ...settings]);
   const [, port] = await server.printed(
-    /in memory, as Valkey 9\.1\n[\s\S]*Ready to accept connections on \S+:(\d+)\n/,
+    /in memory, compatible with Valkey 9\.1\n[\s\S]*Ready to accept connections on \S+:(\d+)\n/,
   );
   const client = await RawConnection.connect(Number(port));
   expect(await client.call('INFO', 'server')).toContain('valkey_version:9.1.2\r\n');

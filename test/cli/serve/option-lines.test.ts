@@ -61,7 +61,7 @@ describe('an option of the server', () => {
     [['--timeout', '5', '--maxclient', '5'], "unknown option '--maxclient'\n(Did you mean --maxclients?)"],
     [['--prt=5'], "unknown option '--prt'\n(Did you mean --port?)"],
     [['--maxmemroy 5mb'], "unknown option '--maxmemroy'\n(Did you mean --maxmemory?)"],
-    [['--sentinel'], "unknown option '--sentinel': 'tidelock sentinel' runs sentinels"],
+    [['--sentinel'], "unknown option '--sentinel': use 'tidelock sentinel' to run sentinels"],
     [['--xyzzy'], "unknown option '--xyzzy'"],
     [['-x'], "unknown option '-x'"],
   ])('is refused where there is none: %j', (words, message) => {

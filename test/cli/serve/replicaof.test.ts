@@ -56,6 +56,6 @@ it('says what is wrong with an address', async () => {
   const { code, stderr } = await tidelock.start(['serve', '--port', '0', '--replicaof', 'somewhere']).ended();
   expect([code, stderr]).toEqual([
     1,
-    expect.stringContaining("--replicaof 'somewhere': host and port of the master"),
+    expect.stringContaining("--replicaof 'somewhere': expected the master's host and port"),
   ]);
 });

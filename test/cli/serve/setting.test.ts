@@ -25,14 +25,16 @@ describe('settings', () => {
     const words = ['--activedefrag', 'yes', '--locale-collate', '', '--set-max-listpack-entries', '128'];
     const settings = read(...words, '--maxclients', '5', '--syslog-ident=tide');
     expect(ignoredSettings(new Engine().core, settings)).toEqual([
-      '--activedefrag yes has no effect here',
-      '--syslog-ident tide has no effect here',
+      '--activedefrag yes has no effect in tidelock',
+      '--syslog-ident tide has no effect in tidelock',
     ]);
   });
 
   it('take one value, without showing what may be a password', () => {
     const wrong = ['--requirepass', 'open', 'sesame'];
-    expect(() => read(...wrong)).toThrow(/^--requirepass takes one value: one with spaces needs quotes$/);
+    expect(() => read(...wrong)).toThrow(
+      /^--requirepass takes one value: put quotes around a value that contains spaces$/,
+    );
   });
 });
 
@@ -41,7 +43,11 @@ describe('a server that others reach', () => {
     [['127.0.0.1', '-::1', 'localhost'], { 'protected-mode': false }, undefined],
     [['0.0.0.0'], { requirepass: 'secret' }, undefined],
     [['0.0.0.0'], {}, /^Protected mode: .*refused/],
-    [['127.0.0.1', '::'], { 'protected-mode': false }, /^Warning: no password, and whoever reaches :: may/],
+    [
+      ['127.0.0.1', '::'],
+      { 'protected-mode': false },
+      /^Warning: no password is set, so anyone who can reach :: can/,
+    ],
   ])('is told of: %j %j', (hosts, settings, text) => {
     const { core } = new Engine();
     const said = exposureOf(Object.assign(core.config, settings), hosts);

@@ -13,7 +13,7 @@ it('a command has its words as they were given, and the variables', async () => 
 
 it('a command that does not exist is an error with its name', async () => {
   await expect(runCommand(['no such command'], {})).rejects.toThrow(
-    /^cannot run no such command: .* \(a command and its arguments are written without quotes\)$/,
+    /^cannot run no such command: .* \(do not put quotes around the whole command\)$/,
   );
 });
 

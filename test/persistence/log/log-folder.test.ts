@@ -56,7 +56,7 @@ describe('a log with a name of its own', () => {
     expect(verdict?.lines).toEqual([
       expect.stringContaining('redis-6380.aof.1.base.rdb'),
       expect.stringContaining('2 commands'),
-      'It is whole.',
+      'No damage found.',
     ]);
     rmSync(join(dir, 'log'), { recursive: true });
     await write({ appendfilename: 'ours.aof' });

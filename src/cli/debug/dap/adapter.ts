@@ -133,7 +133,7 @@ export class Adapter {
     try {
       const handler = this.#handlers[command] ?? this.#inspections[command];
       if (handler === undefined && !(command in this.#moves))
-        throw new Error(`there is no request ${command}`);
+        throw new Error(`unsupported request: ${command}`);
       const body = await handler?.((given ?? {}) as RequestArguments);
       answer({ success: true, ...(body !== undefined && { body }) });
     } catch (error) {
@@ -155,7 +155,7 @@ export class Adapter {
   }
 
   get #opened(): Session {
-    if (this.#session === undefined) throw new Error('no script was launched');
+    if (this.#session === undefined) throw new Error('no script has been launched');
     return this.#session;
   }
 
@@ -215,7 +215,7 @@ export class Adapter {
     const words = programWords(configuration);
     if (words !== undefined) {
       if (this.#program !== undefined)
-        throw new Error('a program cannot be restarted: end the session first');
+        throw new Error('cannot restart a command: stop the session and start a new one');
       this.#program = { words, configuration, ending: new AbortController(), ended: Promise.resolve() };
       return;
     }
@@ -228,8 +228,8 @@ export class Adapter {
     if (isLibrary(whole.text) !== (configuration.function !== undefined))
       throw new Error(
         configuration.function === undefined
-          ? `${program} is a library: the configuration needs "function", the name of the function to be called`
-          : `${program} is no library: the configuration must not have "function"`,
+          ? `${program} is a function library: set "function" in the configuration to the name of the function to call`
+          : `${program} is not a function library: remove "function" from the configuration`,
       );
     const opened = await openTarget(
       {
@@ -291,7 +291,7 @@ export class Adapter {
     const { name = '', variablesReference, frameId = 1 } = given;
     const found =
       variablesReference === undefined ? { path: fromText(name), level: frameId - 1 } : inspector.find(given);
-    const mistake = found === undefined ? 'it is no variable' : script.mistakeIn(found.path);
+    const mistake = found === undefined ? 'it is not a variable' : script.mistakeIn(found.path);
     if (found === undefined || mistake !== undefined)
       return { dataId: null, description: `${name} cannot be watched: ${mistake}` };
     const description = toText(bytes(found.path));
@@ -397,7 +397,7 @@ export class Adapter {
     const { reply = null } = script;
     const isFinal = this.#hasEnded || configuration.noDebug === true;
     if (!this.#hasEnded) {
-      this.#print(`The script is over. Its reply: ${formatReply(reply, { raw: false }).trimEnd()}`);
+      this.#print(`The script returned: ${formatReply(reply, { raw: false }).trimEnd()}`);
       if (reply instanceof ErrorReply)
         for (const line of mentionedLines(reply.text, whole)) this.#print(fromText(line));
     }
@@ -413,7 +413,7 @@ export class Adapter {
     }
     script.goTo(script.step);
     if (reply instanceof ErrorReply) this.#stopped('exception', reply.text);
-    else this.#stopped('pause', 'the script is over');
+    else this.#stopped('pause', 'the script has finished');
   }
 
   #stopped(reason: string, text?: string): void {

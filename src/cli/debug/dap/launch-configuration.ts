@@ -28,10 +28,10 @@ type Check = readonly [isRight: (value: unknown) => boolean, what: string];
 
 const isText = (value: unknown): boolean => typeof value === 'string';
 const isWord = (value: unknown): boolean => isText(value) || typeof value === 'number';
-const TEXT: Check = [isText, 'a text'];
+const TEXT: Check = [isText, 'a string'];
 const WORDS: Check = [
   (value) => Array.isArray(value) && value.every(isWord),
-  'a list of texts and numbers, such as ["apples", 2]',
+  'an array of strings and numbers, such as ["apples", 2]',
 ];
 const YES_OR_NO: Check = [(value) => typeof value === 'boolean', 'true or false'];
 
@@ -46,7 +46,7 @@ const FIELDS: Readonly<Record<keyof Configuration, Check>> = {
   data: TEXT,
   before: [
     (value) => Array.isArray(value) && value.every(isText),
-    'a list of commands, such as ["SET apples 7"]',
+    'an array of commands, such as ["SET apples 7"]',
   ],
   compat: [
     (value) => COMPAT_SERVERS.some((server) => server === value),
@@ -63,7 +63,8 @@ const FIELDS: Readonly<Record<keyof Configuration, Check>> = {
 export function checkConfiguration(given: Configuration): Configuration {
   for (const [name, [isRight, what]] of Object.entries(FIELDS)) {
     const value = given[name as keyof Configuration];
-    if (value !== undefined && !isRight(value)) throw new Error(`"${name}" in the configuration is ${what}`);
+    if (value !== undefined && !isRight(value))
+      throw new Error(`"${name}" in the configuration must be ${what}`);
   }
   return given;
 }

@@ -33,7 +33,8 @@ export class MessageReader {
     const end = this.#input.indexOf(END_OF_HEAD);
     if (end < 0) return undefined;
     const length = Number(LENGTH.exec(this.#input.toString('latin1', 0, end))?.[1] ?? Number.NaN);
-    if (!(length <= MAX_BYTES)) throw new Error('this is not the Debug Adapter Protocol: no Content-Length');
+    if (!(length <= MAX_BYTES))
+      throw new Error('invalid Debug Adapter Protocol message: missing or invalid Content-Length');
     const start = end + END_OF_HEAD.length;
     if (this.#input.length < start + length) return undefined;
     const body = this.#input.toString('utf8', start, start + length);

@@ -72,17 +72,19 @@ export async function runDebugged(
 }
 
 function whyUnmet({ unmet }: CallSessions, script?: string): string | undefined {
-  const none = script === undefined ? 'No script' : `No script with ${script}`;
-  return unmet.length === 0 ? undefined : `${none} was called that has code at ${unmet.join(', ')}.`;
+  const none = script === undefined ? 'No script' : `No script matching ${script}`;
+  return unmet.length === 0
+    ? undefined
+    : `${none} that ran has code at ${unmet.join(', ')}, so the debugger never stopped there.`;
 }
 
 function whyNone(sessions: CallSessions, script: string | undefined): string {
   const { passed } = sessions;
   if (passed.size === 0) return NOTHING_RAN;
-  const called = `These were called: ${[...passed].join(', ')}`;
+  const called = `These scripts ran: ${[...passed].join(', ')}`;
   const unmet = script === undefined ? whyUnmet(sessions) : undefined;
   if (unmet !== undefined) return `${unmet} ${called}`;
   return script === undefined
-    ? `No script of a file here was called: --script chooses others. ${called}`
-    : `No script with ${script} was called. ${called}`;
+    ? `No script from this directory ran. To debug one from elsewhere, select it with --script. ${called}`
+    : `No script matching ${script} ran. ${called}`;
 }

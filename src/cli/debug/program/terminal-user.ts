@@ -11,7 +11,7 @@ import type { WaitingCall } from './call-queue.ts';
 import { type CallTalk, type CallUser, isRunning } from './call-sessions.ts';
 import type { CallSource } from './call-source.ts';
 
-const ADVICE = '"continue" lets the program go on.';
+const ADVICE = 'Type "continue" to resume your program.';
 
 export class TerminalUser implements CallUser {
   readonly breakpoints = new Breakpoints();
@@ -34,9 +34,7 @@ export class TerminalUser implements CallUser {
         const session = new TypedSession(script, view, { breakpoints: this.breakpoints, isCalled: true });
         const ending = await session.run(this.#lines, reason);
         if (!isRunning(call.process))
-          view.error(
-            'The process that has called the script has ended meanwhile: its tests may have run out of time.',
-          );
+          view.error('The process that called this script has exited. Its tests may have timed out.');
         this.#lines.rest();
         this.#output.resume();
         return this.#meaning(ending);

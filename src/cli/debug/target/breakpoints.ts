@@ -26,7 +26,7 @@ interface Misplaced {
 }
 
 /** The status of a breakpoint that isn't in the open script. */
-export const LATER = 'when the program calls a script there';
+export const LATER = 'pending until your program calls that script';
 
 /** A script that is open in the debugger, with its source files. */
 export interface Opened {
@@ -70,7 +70,7 @@ export function placeOf(
   if (line === undefined)
     return isProgram(file) && lineOf(whole, place) === undefined
       ? { mistake: `line ${wanted} of ${file} is not in this script`, cause: 'elsewhere' }
-      : { mistake: `${file} has no code from line ${wanted} on`, cause: 'place' };
+      : { mistake: `${file} has no code at or after line ${wanted}`, cause: 'place' };
   const mistake = condition === undefined ? undefined : script.mistakeIn(fromText(condition), line);
   return mistake === undefined ? { line } : { mistake: cannotHold(mistake), cause: 'condition' };
 }
@@ -80,11 +80,11 @@ export function placeOf(
  * the condition.
  */
 export function earlyMistake({ file, condition }: Breakpoint): string | undefined {
-  if (!existsSync(file)) return `there is no file ${file}`;
+  if (!existsSync(file)) return `${file} does not exist`;
   const mistake = condition === undefined ? undefined : syntaxMistake(fromText(condition));
   return mistake === undefined ? undefined : cannotHold(mistake);
 }
 
 function cannotHold(mistake: string): string {
-  return `the condition cannot hold: ${toText(bytes(mistake))}`;
+  return `invalid condition: ${toText(bytes(mistake))}`;
 }

@@ -46,37 +46,53 @@ const moving = (
 });
 
 export const COMMANDS: readonly DebugCommand[] = [
-  { names: ['step', 's'], help: 'go to the next line, also into functions', ...moving('into', 'forward') },
+  {
+    names: ['step', 's'],
+    help: 'step to the next line, entering function calls',
+    ...moving('into', 'forward'),
+  },
   {
     names: ['next', 'n'],
-    help: 'go to the next line, past the functions that are called',
+    help: 'step to the next line, over function calls',
     ...moving('over', 'forward'),
   },
-  { names: ['finish', 'f'], help: 'go on until the function has returned', ...moving('out', 'forward') },
-  { names: ['continue', 'c'], help: 'go on to the next breakpoint or change', ...moving('on', 'forward') },
-  { names: ['back', 'reverse-step', 'rs'], help: 'step back', ...moving('into', 'back') },
-  { names: ['reverse-next', 'rn'], help: 'next, backward', ...moving('over', 'back') },
+  { names: ['finish', 'f'], help: 'run until the current function returns', ...moving('out', 'forward') },
+  {
+    names: ['continue', 'c'],
+    help: 'run to the next breakpoint or watched change',
+    ...moving('on', 'forward'),
+  },
+  {
+    names: ['back', 'reverse-step', 'rs'],
+    help: 'step back to the previous line, entering function calls',
+    ...moving('into', 'back'),
+  },
+  {
+    names: ['reverse-next', 'rn'],
+    help: 'step back to the previous line, over function calls',
+    ...moving('over', 'back'),
+  },
   {
     names: ['reverse-finish', 'rf'],
-    help: 'go back to where the function was called',
+    help: 'run backwards to the call of the current function',
     ...moving('out', 'back'),
   },
   {
     names: ['reverse-continue', 'rc'],
-    help: 'go back to the last breakpoint or change',
+    help: 'run backwards to the previous breakpoint or watched change',
     ...moving('on', 'back'),
   },
   {
     names: ['goto', 'g'],
     parameters: 'step',
-    help: 'go to a step; "calls" and "wrote" show them',
+    help: 'jump to a step number, as shown by "calls" and "wrote"',
     run: (session, text) => goTo(session, text),
   },
   { names: ['restart'], help: 'go back to the first line', run: (session) => goTo(session, '1') },
   {
     names: ['break', 'b'],
     parameters: '[[file:]line [if expression]]',
-    help: 'stop at a line; -line removes it, 0 removes all, and without a line they are listed',
+    help: 'set or list breakpoints; "break -12" removes one, "break 0" removes all',
     run: changeBreakpoints,
   },
   {
@@ -85,7 +101,7 @@ export const COMMANDS: readonly DebugCommand[] = [
     help: 'stop when a value changes, or when a key is written',
     run: watch,
   },
-  { names: ['unwatch'], help: 'watch nothing', run: ({ script }) => script.navigator.watches.clear() },
+  { names: ['unwatch'], help: 'remove all watches', run: ({ script }) => script.navigator.watches.clear() },
   {
     names: ['print', 'p'],
     parameters: '[expression]',
@@ -109,14 +125,14 @@ export const COMMANDS: readonly DebugCommand[] = [
   },
   {
     names: ['trace', 't', 'bt', 'where'],
-    help: 'show the running functions',
+    help: 'show the call stack',
     run: ({ view, script }) => {
       for (const { name = '(script)', line } of script.functions) view.print(`${name}, ${view.line(line)}`);
     },
   },
   {
     names: ['calls'],
-    help: 'show the commands that the script has called, with step and line',
+    help: 'list the Redis commands so far, with their step and line',
     run: ({ view, script }) => {
       for (const call of script.commandsFrom(0)) view.commandAt(call);
     },
@@ -124,42 +140,43 @@ export const COMMANDS: readonly DebugCommand[] = [
   {
     names: ['wrote'],
     parameters: 'key',
-    help: 'show which command has written a key last',
+    help: 'show the last Redis command that wrote a key',
     run: ({ view, script }, text) => {
-      if (text === '') return view.error('wrote key');
+      if (text === '') return view.error('usage: wrote <key>');
       const call = script.lastWriteTo(splitQuotedWords(fromText(text))?.[0] ?? fromText(text));
-      if (call === undefined) view.print('no command of the script has written it so far');
+      if (call === undefined) view.print('the script has not written that key yet');
       else view.commandAt(call);
     },
   },
   {
     names: ['eval', 'e'],
     parameters: 'code',
-    help: 'run Lua code at this place; it can change variables',
+    help: 'run Lua code here; it can change variables',
     run: ({ view, script }, text) => showResult(view, script.execute(fromText(text))),
   },
   {
     names: ['redis', 'r'],
     parameters: 'command',
-    help: 'run a command at this place',
+    help: 'run a Redis command here',
     run: ({ view, script }, text) => {
       const words = splitQuotedWords(fromText(text));
-      if (words === undefined || words.length === 0) view.error('redis GET key');
+      if (words === undefined || words.length === 0)
+        view.error('usage: redis <command>, as in "redis GET key"');
       else view.print(script.command(words));
     },
   },
   { names: ['help', 'h', '?'], help: 'show this list', run: ({ view }) => help((line) => view.print(line)) },
   {
     names: ['detach'],
-    help: 'let the program that has called the script run to its end',
+    help: 'stop debugging, and let your program run to its end',
     run: (session) => {
       if (session.isCalled) session.leave('detach');
-      else session.view.error('no program has called the script');
+      else session.view.error('"detach" only works when you debug a command, such as npm test: use "quit"');
     },
   },
   {
     names: ['quit', 'q', 'exit'],
-    help: 'end the debugger, and the program',
+    help: 'exit the debugger, and stop your program',
     run: (session) => session.leave('quit'),
   },
 ];
@@ -176,7 +193,7 @@ const HELP_WIDTH = 38;
 function help(print: (line: string) => void): void {
   for (const { names, parameters = '', help: text } of COMMANDS)
     print(`${`${names.join(', ')} ${parameters}`.trimEnd().padEnd(HELP_WIDTH)}  ${text}`);
-  print('An empty line repeats the last movement.');
+  print('An empty line repeats the last stepping command.');
 }
 
 function showResult(view: View, result: ShownResult): void {
@@ -187,7 +204,7 @@ function showResult(view: View, result: ShownResult): void {
 async function goTo(session: Session, text: string): Promise<void> {
   const step = Number.parseInt(text, 10);
   if (step > 0) await session.goTo(step);
-  else session.view.error('goto 12');
+  else session.view.error('usage: goto <step>, as in "goto 12"');
 }
 
 function print({ script, view }: Session, text: string): void {
@@ -205,7 +222,8 @@ const BREAKPOINT = /^(-)?(?:(\S+):)?(\d+)(?:\s+if\s+(.+))?$/s;
 function changeBreakpoints(session: Session, text: string): void {
   const { view, breakpoints } = session;
   const [, minus, file = view.placeOf(session.script).file, given, condition] = BREAKPOINT.exec(text) ?? [];
-  if (text !== '' && given === undefined) view.error('break 12, break 12 if n > 3, break -12');
+  if (text !== '' && given === undefined)
+    view.error('usage: "break 12", "break 12 if n > 3", or "break -12" to remove it');
   else if (Number(given) === 0) breakpoints.all = [];
   else if (given !== undefined) {
     const mistake = changeBreakpoint(session, { file, line: Number(given), condition }, minus !== undefined);
@@ -254,7 +272,7 @@ function watch({ script, view }: Session, text: string): void {
   const { navigator } = script;
   const key = /^key\s+(.+)$/s.exec(text)?.[1];
   const mistake = key === undefined && text !== '' ? script.mistakeIn(fromText(text)) : undefined;
-  if (mistake !== undefined) view.error(`this cannot be watched: ${mistake}`);
+  if (mistake !== undefined) view.error(`cannot watch this expression: ${mistake}`);
   else if (key !== undefined) navigator.watches.addKey(splitQuotedWords(fromText(key))?.[0] ?? fromText(key));
   else if (text !== '') navigator.watches.add(fromText(text), navigator.functionAt(0));
   for (const each of navigator.watches.texts) view.print(`watching ${each}`);

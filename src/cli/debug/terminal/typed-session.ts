@@ -116,7 +116,7 @@ export class TypedSession implements Session, Typist {
     if (name === '') return;
     const command = findCommand(name);
     if (command === undefined) {
-      this.view.error(`there is no command ${fromText(name)}: help lists them`);
+      this.view.error(`unknown command ${fromText(name)}: type "help" for a list`);
       return;
     }
     if (command.isRepeated === true) this.#repeated = text;

@@ -99,11 +99,11 @@ export class View {
   }
 
   reply(reply: Reply): void {
-    this.print(`The script is over. Its reply: ${formatReply(reply, { raw: false }).trimEnd()}`);
+    this.print(`The script returned: ${formatReply(reply, { raw: false }).trimEnd()}`);
     const isError = reply instanceof ErrorReply;
     if (isError)
       for (const line of mentionedLines(reply.text, this.whole)) this.print(fromText(line), 'quiet');
-    const back = isError ? '"back" returns to the line before, with its variables. ' : '';
+    const back = isError ? 'Type "back" to inspect the last line that ran. ' : '';
     if (back + this.#advice !== '') this.print(`${back}${this.#advice}`.trimEnd(), 'quiet');
   }
 
@@ -159,7 +159,7 @@ export class View {
   /** Prints the last few items of a list, and names the debugger command that shows them all. */
   #few<Item>(items: readonly Item[], command: string, show: (item: Item) => void): void {
     const hidden = items.length - MOST_ITEMS;
-    if (hidden > 0) this.print(`... ${hidden} more: ${command}`, 'quiet');
+    if (hidden > 0) this.print(`... ${hidden} more: type "${command}" to see all`, 'quiet');
     for (const item of items.slice(-MOST_ITEMS)) show(item);
   }
 
@@ -207,5 +207,5 @@ type CalledWith = Pick<HandedCall, 'kind' | 'name' | 'keys' | 'args'>;
 export function calledText({ kind, name, keys, args }: CalledWith): string {
   const list = (words: readonly ByteString[]): string => words.map(quoteWord).join(' ') || 'none';
   const what = kind === 'function' ? `the function ${name}` : 'this script';
-  return `The program calls ${what}. Keys: ${list(keys)}; arguments: ${list(args)}`;
+  return `Your program called ${what}. Keys: ${list(keys)}; arguments: ${list(args)}`;
 }

@@ -1,15 +1,15 @@
 ---@meta
 
----Operations on the 32 bits of a number. Results are signed.
+---Bitwise operations on 32-bit integers. Results are signed.
 ---@class bit
 bit = {}
 
----The number within 32 bits.
+---Converts a number to a signed 32-bit integer.
 ---@param x number
 ---@return integer
 function bit.tobit(x) end
 
----As hexadecimal digits: 8, or `n`; a negative `n` gives capitals.
+---Formats a number as `n` hexadecimal digits, 8 by default. A negative `n` gives upper-case digits.
 ---@param x number
 ---@param n? integer
 ---@return string
@@ -39,13 +39,13 @@ function bit.bxor(x, ...) end
 ---@return integer
 function bit.lshift(x, n) end
 
----Fills with zeros.
+---Shifts right, filling with zeros.
 ---@param x number
 ---@param n integer
 ---@return integer
 function bit.rshift(x, n) end
 
----Keeps the sign.
+---Shifts right, keeping the sign.
 ---@param x number
 ---@param n integer
 ---@return integer
@@ -63,7 +63,7 @@ function bit.rol(x, n) end
 ---@return integer
 function bit.ror(x, n) end
 
----Turns the order of the bytes around.
+---Reverses the byte order.
 ---@param x number
 ---@return integer
 function bit.bswap(x) end

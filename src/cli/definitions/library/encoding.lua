@@ -2,24 +2,24 @@
 
 ---Reads and writes JSON.
 ---@class cjson
----@field null userdata what a `null` is: it is not nil, and true in a condition
+---@field null userdata The value of JSON `null`. It is not nil, and is truthy in conditions.
 cjson = {}
 
----An empty table becomes `{}`, not `[]`.
+---Encodes a value as JSON. An empty table becomes `{}`, not `[]`.
 ---@param value any
 ---@return string
 function cjson.encode(value) end
 
----Fails for what is no JSON.
+---Parses JSON, and raises an error if it is invalid.
 ---@param text string
 ---@return any
 function cjson.decode(text) end
 
----Another `cjson`, with settings of its own.
+---Creates a `cjson` instance with its own settings.
 ---@return cjson
 function cjson.new() end
 
----What becomes of a list with many gaps: an error, or with `convert` an object.
+---Sets how very sparse arrays are encoded: as objects if `convert` is true, and otherwise they raise an error.
 ---@param convert? boolean
 ---@param ratio? integer
 ---@param safe? integer
@@ -36,7 +36,7 @@ function cjson.encode_max_depth(depth) end
 ---@return integer
 function cjson.decode_max_depth(depth) end
 
----How many digits numbers get: 14 if nothing else is said.
+---Sets the number of significant digits in encoded numbers. The default is 14.
 ---@param digits? integer
 ---@return integer
 function cjson.encode_number_precision(digits) end
@@ -61,19 +61,19 @@ cmsgpack = {}
 ---@return string
 function cmsgpack.pack(...) end
 
----All values in a text.
+---Decodes all values in a string.
 ---@param text string
 ---@return any ...
 function cmsgpack.unpack(text) end
 
----One value, and the offset of the next, which is -1 at the end.
+---Decodes one value. Returns the offset of the next value (-1 at the end), followed by the value.
 ---@param text string
 ---@param offset? integer
 ---@return integer offset
 ---@return any value
 function cmsgpack.unpack_one(text, offset) end
 
----At most `limit` values, after the offset of the next.
+---Decodes up to `limit` values. Returns the offset of the next value, followed by the values.
 ---@param text string
 ---@param limit integer
 ---@param offset? integer
@@ -90,14 +90,14 @@ struct = {}
 ---@return string
 function struct.pack(format, ...) end
 
----The values, and after them the position of what follows.
+---Returns the decoded values, followed by the position of the first unread byte.
 ---@param format string
 ---@param text string
 ---@param position? integer
 ---@return any ...
 function struct.unpack(format, text, position) end
 
----How many bytes a format takes.
+---Returns the size of a format in bytes.
 ---@param format string
 ---@return integer
 function struct.size(format) end

@@ -1,14 +1,14 @@
 ---@meta
 
----The names of the keys that the caller gives.
+---The key names that the caller passed.
 ---@type string[]
 KEYS = {}
 
----The further arguments of the caller. Numbers come as strings.
+---The other arguments that the caller passed. Numbers arrive as strings.
 ---@type string[]
 ARGV = {}
 
----What scripts have of the server. `redis.call` and `redis.pcall` stand in command.lua.
+---The Redis scripting API. `redis.call` and `redis.pcall` are defined in command.lua.
 ---@class redis
 ---@field LOG_DEBUG integer
 ---@field LOG_VERBOSE integer
@@ -23,37 +23,37 @@ ARGV = {}
 ---@field REDIS_VERSION_NUM integer
 redis = {}
 
----Makes an error reply, for `return`: clients throw it.
+---Creates an error reply. If the script returns it, the client throws an error.
 ---@param message string
 ---@return { err: string }
 function redis.error_reply(message) end
 
----Makes a status reply, such as the `OK` of SET.
+---Creates a status reply, such as the `OK` of SET.
 ---@param status string
 ---@return { ok: string }
 function redis.status_reply(status) end
 
----The SHA-1 digest of a text, as 40 hexadecimal digits.
+---Returns the SHA-1 digest of a string, as 40 hexadecimal digits.
 ---@param text string
 ---@return string
 function redis.sha1hex(text) end
 
----Writes to the log of the server.
+---Writes to the server log.
 ---@param level integer such as `redis.LOG_NOTICE`
 ---@param ... string|number
 function redis.log(level, ...) end
 
----From here on, commands reply as in this version of the protocol: with 3, there are maps, sets, doubles and booleans.
+---Sets the RESP version of later replies to `redis.call`. Version 3 adds maps, sets, doubles and booleans.
 ---@param version 2|3
 function redis.setresp(version) end
 
----Whether the user who runs the script may call a command.
+---Returns whether the current ACL user is allowed to run a command.
 ---@param command string
 ---@param ... string|number
 ---@return boolean
 function redis.acl_check_cmd(command, ...) end
 
----Where the writes that follow go: to the log, to replicas, to both or to neither.
+---Sets where later writes are propagated: to the AOF, to replicas, to both or to neither.
 ---@param mask integer such as `redis.REPL_ALL`
 function redis.set_repl(mask) end
 
@@ -61,15 +61,15 @@ function redis.set_repl(mask) end
 ---@return boolean
 function redis.replicate_commands() end
 
----Stops here in the debugger.
+---Pauses here when the script runs in a debugger.
 ---@return boolean
 function redis.breakpoint() end
 
----Shows values in the debugger.
+---Prints values when the script runs in a debugger.
 ---@param ... any
 function redis.debug(...) end
 
----In a library (`#!lua name=…`): makes a function that FCALL runs.
+---Registers a function for FCALL. Only available in a function library (`#!lua name=…`).
 ---@param name string
 ---@param callback fun(keys: string[], args: string[]): any
 ---@overload fun(options: { function_name: string, callback: (fun(keys: string[], args: string[]): any), flags?: string[], description?: string })

@@ -142,7 +142,7 @@ it('shows variables, keys and commands, and changes variables', async () => {
   });
   expect(await ask('evaluate', { expression: 'nothing', context: 'watch' })).toMatch(/nonexistent/);
   await ask('setBreakpoints', { source: { path: program }, breakpoints: [] });
-  expect(await go('continue')).toBe('9 the script is over');
+  expect(await go('continue')).toBe('9 the script has finished');
 });
 
 it('shows each file of a script that includes others', async () => {
@@ -169,7 +169,7 @@ it('runs to the end without a debugger', async () => {
   await ask('configurationDone');
   const output = sent.flatMap(({ event, body }) => (event === 'output' ? body?.output : []));
   expect(output).toContain('redis.debug: "done"\n');
-  expect(output.at(-1)).toBe('The script is over. Its reply: (integer) 2\n');
+  expect(output.at(-1)).toBe('The script returned: (integer) 2\n');
   expect(sent.at(-1)?.event).toBe('terminated');
 });
 
@@ -262,7 +262,7 @@ it('runs the new text after a restart, with the breakpoints that were set', asyn
   expect(await ask('restart', { arguments: configuration })).toMatch(/unexpected symbol/);
   await ask('continue');
   const output = sent.find(({ event }) => event === 'output')?.body?.output;
-  expect(output).toBe('The script is over. Its reply: "after"\n');
+  expect(output).toBe('The script returned: "after"\n');
 });
 
 it('sets breakpoints through symbolic links', async () => {
@@ -295,10 +295,10 @@ it('says why a breakpoint cannot stop the script', async () => {
       { line: 99 },
     ]),
   ).toEqual([
-    "the condition cannot hold: free = 2 is not a valid expression (end of input expected near '='; use == to compare)",
-    'the condition cannot hold: no variable named fere is in scope',
+    "invalid condition: free = 2 is not a valid expression (end of input expected near '='; use == to compare)",
+    'invalid condition: no variable named fere is in scope',
     'verified',
-    `${program} has no code from line 99 on`,
+    `${program} has no code at or after line 99`,
   ]);
   expect(await messages('/other.lua', [{ line: 1 }])).toEqual([`${program} does not include /other.lua`]);
 });
@@ -333,17 +333,17 @@ it('speaks of the configuration when that is wrong', async () => {
   const reasons = [
     [{}, /needs "program"/],
     [{ program: join(folder, 'none.lua') }, /no such file or directory/],
-    [{ program, function: 'f' }, /is no library: the configuration must not have "function"/],
-    [{ program: library }, /is a library: the configuration needs "function"/],
-    [{ program, keys: 'apples' }, /"keys" in the configuration is a list/],
-    [{ program, before: 'SET a 1' }, /"before" in the configuration is a list of commands/],
-    [{ program, compat: 'redis-1' }, /"compat" in the configuration is one of redis-7/],
-    [{ program, stopOnEntry: 'yes' }, /"stopOnEntry" in the configuration is true or false/],
+    [{ program, function: 'f' }, /is not a function library: remove "function" from the configuration/],
+    [{ program: library }, /is a function library: set "function" in the configuration/],
+    [{ program, keys: 'apples' }, /"keys" in the configuration must be an array/],
+    [{ program, before: 'SET a 1' }, /"before" in the configuration must be an array of commands/],
+    [{ program, compat: 'redis-1' }, /"compat" in the configuration must be one of redis-7/],
+    [{ program, stopOnEntry: 'yes' }, /"stopOnEntry" in the configuration must be true or false/],
   ] as const;
   for (const [configuration, reason] of reasons) expect(await ask('launch', configuration)).toMatch(reason);
 });
 
 it('refuses what it cannot do', async () => {
-  expect(await ask('stackTrace')).toBe('no script was launched');
-  expect(await ask('attach')).toBe('there is no request attach');
+  expect(await ask('stackTrace')).toBe('no script has been launched');
+  expect(await ask('attach')).toBe('unsupported request: attach');
 });

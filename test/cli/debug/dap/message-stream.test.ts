@@ -22,6 +22,6 @@ it('finds the messages, wherever the input is cut', () => {
 
 it('refuses what is no message', () => {
   expect(() => new MessageReader().read(Buffer.from('GET / HTTP/1.1\r\nHost: x\r\n\r\n'))).toThrow(
-    /no Content-Length/,
+    /missing or invalid Content-Length/,
   );
 });

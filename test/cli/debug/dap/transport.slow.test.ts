@@ -50,12 +50,15 @@ it('stops a script that runs when the editor asks for a pause', async () => {
 
 it('refuses a program on the command line, because the editor names it', async () => {
   const { code, stderr } = await tidelock.run(['debug', '--dap', '--', 'npm', 'test']);
-  expect([code, stderr]).toEqual([1, expect.stringContaining('an editor names the program itself')]);
+  expect([code, stderr]).toEqual([1, expect.stringContaining('--dap does not take a command')]);
 });
 
 it('ends with code 1 for another protocol', async () => {
   const { code, stderr } = await tidelock.run(['debug', '--dap'], 'GET / HTTP/1.1\r\n\r\n');
-  expect([code, stderr]).toEqual([1, 'this is not the Debug Adapter Protocol: no Content-Length\n']);
+  expect([code, stderr]).toEqual([
+    1,
+    'invalid Debug Adapter Protocol message: missing or invalid Content-Length\n',
+  ]);
 });
 
 it('listens on a port for one session after another', async () => {

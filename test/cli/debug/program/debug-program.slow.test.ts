@@ -98,12 +98,12 @@ function debug(words: readonly string[], typed: readonly string[]): Running {
 it('stops where a test calls a script, in the file that has it', async () => {
   const typed = ['next', 'back', 'next', 'redis GET ann', 'continue', 'continue', 'continue', 'continue'];
   const { code, stdout } = await debug(VITEST, typed).ended();
-  expect(stdout).toContain('The program calls this script. Keys: "ann"; arguments: "2"\n');
+  expect(stdout).toContain('Your program called this script. Keys: "ann"; arguments: "2"\n');
   expect(stdout).toContain('src/limit.ts:4, step 2\n');
   expect(stdout).toContain('-> 4   if count > tonumber(ARGV[1]) then\n');
-  expect(stdout.match(/Its reply: \(integer\) \d/g)).toEqual([
-    'Its reply: (integer) 1',
-    'Its reply: (integer) 0',
+  expect(stdout.match(/The script returned: \(integer\) \d/g)).toEqual([
+    'The script returned: (integer) 1',
+    'The script returned: (integer) 0',
   ]);
   expect(stdout).toMatch(/^ok 1 - limit.test.ts/m);
   expect(code).toBe(0);
@@ -111,7 +111,7 @@ it('stops where a test calls a script, in the file that has it', async () => {
 
 it('gives the program what the user has changed', async () => {
   const { code, stdout } = await debug(VITEST, ['next', 'eval count = 5', 'continue', 'detach']).ended();
-  expect(stdout).toContain('Its reply: (error) LIMIT reached');
+  expect(stdout).toContain('The script returned: (error) LIMIT reached');
   expect(stdout).toMatch(/^not ok 1 - limit.test.ts/m);
   expect(code).toBe(1);
 });
@@ -177,8 +177,8 @@ it('stops only at breakpoints when there are some, also in scripts that come lat
   const both = ['sh', '-c', `${VITEST.join(' ')} && ${process.execPath} --test take.mjs`];
   const typed = ['break lua/take.lua:3', 'continue', 'continue', 'print member', 'continue', 'continue'];
   const { code, stdout } = await debug(both, typed).ended();
-  expect(stdout.match(/The program calls/g)?.length).toBe(2);
-  expect(stdout).toContain('#lua/take.lua:3, when the program calls a script there\n');
+  expect(stdout.match(/Your program called/g)?.length).toBe(2);
+  expect(stdout).toContain('#lua/take.lua:3, pending until your program calls that script\n');
   expect(stdout).toMatch(/Stopped: breakpoint\nlua\/take.lua:3, step 2\n/);
   expect(code).toBe(0);
 });
@@ -198,12 +198,12 @@ return n + step\`);
   const first = ['break 7 if n >', 'break 7 if m > 1', 'break 3', 'c', 'c'];
   const second = ['break -7', 'break 6', 'c', 'c', 'c'];
   const { stdout, stderr } = await debug([process.execPath, 'two.mjs'], [...first, ...second]).ended();
-  expect(stdout).toContain('the condition cannot hold: n > is not a valid expression');
+  expect(stdout).toContain('invalid condition: n > is not a valid expression');
   expect(stdout).toContain(
-    'Stopped: breakpoint two.mjs:7: the condition cannot hold: no variable named m is in scope\n',
+    'Stopped: breakpoint two.mjs:7: invalid condition: no variable named m is in scope\n',
   );
   expect(stdout).toContain('Stopped: breakpoint\ntwo.mjs:2, step 2\n');
-  expect(stderr).toBe('No script was called that has code at two.mjs:3.\n');
+  expect(stderr).toBe('No script that ran has code at two.mjs:3, so the debugger never stopped there.\n');
 });
 
 it('stops in the scripts that are wanted, and says when none was', async () => {
@@ -212,7 +212,7 @@ it('stops in the scripts that are wanted, and says when none was', async () => {
   const none = await debug(['--script', 'limti', ...VITEST], []).ended();
   expect(none).toMatchObject({
     code: 0,
-    stderr: 'No script with limti was called. These were called: src/limit.ts\n',
+    stderr: 'No script matching limti ran. These scripts ran: src/limit.ts\n',
   });
 });
 
@@ -233,8 +233,8 @@ await engine.close();
   const words = ['--script', 'addStandardJob', process.execPath, 'queue.mjs'];
   const { code, stdout, stderr } = await debug(words, ['continue', 'continue']).ended();
   expect([code, stderr]).toEqual([0, '']);
-  expect(stdout.match(/The program calls this script/g)).toHaveLength(1);
-  expect(stdout).toContain('Its reply: "1"');
+  expect(stdout.match(/Your program called this script/g)).toHaveLength(1);
+  expect(stdout).toContain('The script returned: "1"');
 });
 
 it('ends the program at quit', async () => {
@@ -255,12 +255,12 @@ it('stops for an editor, which has named the program', async () => {
   await running.printed(/"stopped","body":\{"reason":"breakpoint"/);
   ask('stackTrace');
   ask('continue');
-  await running.printed(/the script is over/);
+  await running.printed(/the script has finished/);
   ask('continue');
   await running.printed(/"terminated"/);
   ask('disconnect');
   const { code, stdout } = await running.ended();
-  expect(stdout).toContain('"verified":false,"message":"when the program calls a script there"');
+  expect(stdout).toContain('"verified":false,"message":"pending until your program calls that script"');
   expect(stdout).toMatch(/"line":3,"column":1,"source":\{"name":"take.lua"/);
   expect(stdout).toContain('"exited","body":{"exitCode":0}');
   expect(code).toBe(0);

@@ -60,7 +60,7 @@ stock = 5
 `,
       `GET stock => "5"
 DECRBY stock 2 => 3
-The script is over. Its reply: (integer) 3
+The script returned: (integer) 3
 `,
       '',
     ].map((text, i) => (i === 0 ? FIRST + text : text)),
@@ -79,38 +79,38 @@ it.each([
   ['eval stock = 1', 'nil\n'],
   ['redis GET stock', '"5"\n'],
   ['redis SET "a b" 1', 'OK\n'],
-  ['redis', 'redis GET key\n'],
+  ['redis', 'usage: redis <command>, as in "redis GET key"\n'],
   ['break 4 if stock > 9', "  #5   if stock > 9: return redis.call('DECRBY', KEYS[1], ARGV[1])\n"],
   [
     'break 4 if stock = 9',
-    "the condition cannot hold: stock = 9 is not a valid expression (end of input expected near '='; use == to compare)\n",
+    "invalid condition: stock = 9 is not a valid expression (end of input expected near '='; use == to compare)\n",
   ],
-  ['break 4 if stokc > 9', 'the condition cannot hold: no variable named stokc is in scope\n'],
-  ['break 1 if stock > 9', 'the condition cannot hold: no variable named stock is in scope\n'],
+  ['break 4 if stokc > 9', 'invalid condition: no variable named stokc is in scope\n'],
+  ['break 1 if stock > 9', 'invalid condition: no variable named stock is in scope\n'],
   ['break 2 if stock.a.b', '  #2   if stock.a.b: if stock < tonumber(ARGV[1]) then\n'],
-  ['b 9', 'buy.lua has no code from line 9 on\n'],
+  ['b 9', 'buy.lua has no code at or after line 9\n'],
   ['b sell.lua:1', 'buy.lua does not include sell.lua\n'],
   ['b -5', 'there is no breakpoint at line 5 of buy.lua\n'],
-  ['watch stokc', 'this cannot be watched: no variable named stokc is in scope\n'],
+  ['watch stokc', 'cannot watch this expression: no variable named stokc is in scope\n'],
   [
     'watch stock = 1',
-    "this cannot be watched: stock = 1 is not a valid expression (end of input expected near '='; use == to compare)\n",
+    "cannot watch this expression: stock = 1 is not a valid expression (end of input expected near '='; use == to compare)\n",
   ],
   [
     'print stock = 1',
     "stock = 1 is not a valid expression (end of input expected near '='; use == to compare)\n",
   ],
-  ['b x', 'break 12, break 12 if n > 3, break -12\n'],
+  ['b x', 'usage: "break 12", "break 12 if n > 3", or "break -12" to remove it\n'],
   ['watch stock', 'watching stock\n'],
   ['watch key stock', 'watching key stock\n'],
   ['trace', '(script), line 2\n'],
   ['calls', 'step 1, line 1: GET stock => "5"\n'],
-  ['wrote stock', 'no command of the script has written it so far\n'],
-  ['wrote', 'wrote key\n'],
-  ['goto', 'goto 12\n'],
+  ['wrote stock', 'the script has not written that key yet\n'],
+  ['wrote', 'usage: wrote <key>\n'],
+  ['goto', 'usage: goto <step>, as in "goto 12"\n'],
   ['list 5 0', "   5   return redis.call('DECRBY', KEYS[1], ARGV[1])\n"],
-  ['nonsense', 'there is no command nonsense: help lists them\n'],
-  ['re', 'there is no command re: help lists them\n'],
+  ['nonsense', 'unknown command nonsense: type "help" for a list\n'],
+  ['re', 'unknown command re: type "help" for a list\n'],
   ['', 'buy.lua:5, step 3\n'],
 ])('the debugger answers %j', async (command, shown) => {
   const texts = await type(['s', command]);
@@ -123,7 +123,7 @@ it('goes to a step past breakpoints, forward and back', async () => {
     'buy.lua:1, step 1',
     'buy.lua:5, step 3',
     'buy.lua:1, step 1',
-    'The script is over. Its reply: (integer) 3',
+    'The script returned: (integer) 3',
     '',
   ]);
 });
@@ -147,7 +147,7 @@ it('lists every command in its help', async () => {
 
 it('the debugger ends at quit', async () => {
   const texts = await type(['c', 'quit', 's'], 1);
-  expect(texts[0]).toContain('Its reply: (error) OUT of stock');
+  expect(texts[0]).toContain('The script returned: (error) OUT of stock');
   expect(texts.length).toBe(2);
 });
 
