@@ -4,7 +4,6 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, utimesSync, w
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { withoutCertificates } from '../support/environment.ts';
 import { APP } from './run.ts';
 
 const ENGINE = join(APP, 'node_modules/tidelock/dist/part/engine.cjs');
@@ -23,7 +22,7 @@ beforeEach(() => {
 afterEach(() => rmSync(folder, { recursive: true }));
 
 function run(program = PROGRAM, env: NodeJS.ProcessEnv = { NODE_COMPILE_CACHE: folder }): string {
-  const options = { cwd: APP, encoding: 'utf8', env: { ...withoutCertificates(), ...env } } as const;
+  const options = { cwd: APP, encoding: 'utf8', env: { ...process.env, ...env } } as const;
   return execFileSync(process.execPath, ['-e', program], options).trim();
 }
 

@@ -5,7 +5,6 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { describe, expect, it } from 'vitest';
-import { withoutCertificates } from '../support/environment.ts';
 
 const ROOT = fileURLToPath(new URL('../..', import.meta.url));
 const run = promisify(execFile);
@@ -94,7 +93,7 @@ describe('the examples', () => {
       cwd: ROOT,
       timeout: 100_000,
       // Without the paths that lead to the sources.
-      env: { ...withoutCertificates(), TSX_TSCONFIG_PATH: join(ROOT, 'test/package/example.tsconfig.json') },
+      env: { ...process.env, TSX_TSCONFIG_PATH: join(ROOT, 'test/package/example.tsconfig.json') },
     });
     for (const pattern of patterns) expect(stdout).toMatch(pattern);
   });

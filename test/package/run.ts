@@ -4,7 +4,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { inject } from 'vitest';
-import { withoutCertificates } from '../support/environment.ts';
+import { NPM_CERTIFICATES } from '../support/environment.ts';
 import { SHORT_LIVED } from '../support/source/option.ts';
 
 /** With the clients, test runners and bundlers that users have. */
@@ -29,7 +29,8 @@ export function runTool(folder: string, ...args: readonly string[]): Promise<str
 /** Runs a program and gives its output. @throws with all that it has printed */
 export async function run(folder: string, command: string, ...args: readonly string[]): Promise<string> {
   const env = {
-    ...(command === 'npm' ? process.env : withoutCertificates()),
+    ...process.env,
+    ...(command === 'npm' && NPM_CERTIFICATES),
     NODE_OPTIONS: '',
     NO_COLOR: '1',
   };

@@ -1,10 +1,9 @@
-/** The environment of the processes that tests start. */
-
 /**
- * With NODE_EXTRA_CA_CERTS, Node reads all certificates of the machine before anything else, which takes three times as
- * long as its start. Only npm needs them: tests talk to loopback.
+ * Removes NODE_EXTRA_CA_CERTS from the environment of the processes that tests start. With it, Node reads all of the
+ * machine's certificates first, which takes three times as long as its start-up. Tests only talk to loopback.
  */
-export function withoutCertificates(): NodeJS.ProcessEnv {
-  const { NODE_EXTRA_CA_CERTS: _, ...env } = process.env;
-  return env;
-}
+
+/** Restores the certificates for npm, the only program in the tests that reaches a registry. */
+export const NPM_CERTIFICATES = { NODE_EXTRA_CA_CERTS: process.env.NODE_EXTRA_CA_CERTS };
+
+delete process.env.NODE_EXTRA_CA_CERTS;
