@@ -83,7 +83,10 @@ describe('tidelock eval', () => {
 
   it.concurrent('has --compat for its own engine alone', async () => {
     const there = await tidelock.run(['eval', '--compat', 'redis-8.0', '--url', `redis://${deserted}`, echo]);
-    expect(there).toMatchObject({ code: 1, stderr: expect.stringContaining('leave out --url') });
+    expect(there).toMatchObject({
+      code: 1,
+      stderr: expect.stringContaining('cannot be combined with --url'),
+    });
     const unknown = await tidelock.run(['eval', '--compat', 'redis-9', echo]);
     expect(unknown.stderr).toContain('Allowed choices are redis-7.0, redis-8.0, valkey-8.1, valkey-9.1');
   });

@@ -145,7 +145,7 @@ describe('tidelock lab explore', () => {
     ]);
     expect(code).toBe(1);
     expect(stdout).toMatch(
-      /^redlock@5, 2 clients on 3 instances: all \d+ runs with at most 1 late messages out of about \d+, delayed by 2, 60, 120 ms;/,
+      /^redlock@5, 2 clients on 3 instances: all \d+ runs with at most 1 late message out of about \d+, delayed by 2, 60, 120 ms;/,
     );
     expect(stdout).toMatch(/deadline +broken inside the assumptions with 1 late message, in run \d+/);
     expect(stdout).toContain('To reproduce: tidelock lab replay tl1-');
@@ -172,7 +172,7 @@ describe('tidelock lab list', () => {
   it('names libraries with their versions, faults, assumptions and promises', async () => {
     const { code, stdout } = await tidelock.run(['lab', 'list']);
     expect(code).toBe(0);
-    expect(stdout).toMatch(/tidelock +ours\n +redlock@4 +4\.2\.0\n/);
+    expect(stdout).toMatch(/tidelock +built in\n +redlock@4 +4\.2\.0\n/);
     expect(stdout).toMatch(
       /pause, suspend, kill.*clock-rate, clock-step, amnesia.*exclusion +Two clients never/s,
     );

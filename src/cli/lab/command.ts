@@ -67,7 +67,7 @@ function addRun(lab: Command): void {
       `
 Examples:
   # Test tidelock's own locks with three kinds of fault
-  npx tidelock lab run --library tidelock --faults drift,pause,crash --seeds 500
+  npx tidelock lab run --library tidelock --faults drift,pause,crash
 
   # Test an installed redlock 5, and write a report with diagrams
   npx tidelock lab run --library redlock@5 --seconds 20 --html report.html

@@ -54,12 +54,16 @@ function summary(
   const { library, late, clients, instances } = words;
   const how = isComplete ? `all ${runs} runs` : `stopped early after ${runs} runs`;
   const head =
-    `${library}, ${clients} clients on ${instances} instances: ${how} with at most ${late} late messages ` +
+    `${library}, ${clients} clients on ${instances} instances: ${how} with at most ${lateMessages(late)} ` +
     `out of about ${messages}, delayed by ${delaysMs.join(', ')} ms; ${seconds.toFixed(1)} s`;
   if (findings.length === 0) return `${head}\n  all guarantees were kept`;
   const lines = findings.map(
     ({ promise, verdict, late: found, runsUntil }) =>
-      `  ${promise.padEnd(16)} broken ${verdict} the assumptions with ${found.length} late ${found.length === 1 ? 'message' : 'messages'}, in run ${runsUntil}`,
+      `  ${promise.padEnd(16)} broken ${verdict} the assumptions with ${lateMessages(found.length)}, in run ${runsUntil}`,
   );
   return [head, ...lines].join('\n');
+}
+
+function lateMessages(count: number): string {
+  return `${count} late ${count === 1 ? 'message' : 'messages'}`;
 }

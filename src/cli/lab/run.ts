@@ -47,5 +47,5 @@ function line(
     outside: `broken in ${outside} of ${runs} runs, outside the assumptions (${first?.broken.join(', ')})`,
     inside: `BROKEN in ${inside} of ${runs} runs, first with seed ${first?.seed}`,
   }[outcome];
-  return `  ${promise.padEnd(16)} ${said}${outcome === 'inside' ? `: ${about}` : ''}`;
+  return `  ${promise.padEnd(16)} ${said}${outcome === 'inside' ? `. Expected: ${about}` : ''}`;
 }

@@ -87,6 +87,6 @@ it('ends with the code of the command, and says when no script ran', async () =>
   });
   expect(await cover('npm test')).toMatchObject({
     code: 1,
-    stderr: expect.stringContaining('written without quotes'),
+    stderr: expect.stringContaining('do not put quotes around the whole command'),
   });
 });
