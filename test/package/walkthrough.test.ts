@@ -6,7 +6,6 @@ import { transformSync } from 'esbuild';
 import { expect, it } from 'vitest';
 import { readGuides } from '../support/docs/page.ts';
 import { parseSteps, type ShellStep, type Step } from '../support/docs/walkthrough.ts';
-import { withoutCertificates } from '../support/environment.ts';
 import { ROOT } from '../support/project-files.ts';
 import { APP, tool } from './run.ts';
 
@@ -99,7 +98,7 @@ function runShell({ text, input, needsServer, fails }: ShellStep, cwd: string): 
 
 function processOptions(cwd: string) {
   // npx must not download anything that it doesn't find installed.
-  const env = { ...withoutCertificates(), NODE_OPTIONS: '', NO_COLOR: '1', npm_config_offline: 'true' };
+  const env = { ...process.env, NODE_OPTIONS: '', NO_COLOR: '1', npm_config_offline: 'true' };
   return { cwd, env, encoding: 'utf8', timeout: TIMEOUT_MS } as const;
 }
 
