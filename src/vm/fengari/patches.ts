@@ -10,6 +10,8 @@ export interface Patch {
   readonly find: string;
   readonly through?: string;
   readonly replace: string;
+  /** Replace every occurrence of `find`, of which there must be at least one. */
+  readonly everywhere?: true;
 }
 
 const GRAMMAR: readonly Patch[] = [
@@ -195,6 +197,11 @@ const CODE_GENERATOR: readonly Patch[] = [
     find: 'luaK_fixline(fs, line);\n};\n\n\n/*\n** Emit code for comparisons',
     replace: '};\n/* Emit code for comparisons',
   },
+  {
+    why: 'for speed, pending jumps are only patched if there are any',
+    find: 'dischargejpc(fs);',
+    replace: 'if (fs.jpc !== NO_JUMP) dischargejpc(fs);',
+  },
   { why: 'an expression that yields zero is folded too', find: 'isNaN(n) || n === 0', replace: 'isNaN(n)' },
   {
     why: 'each function has its own constants, in which 0 and -0 are the same',
@@ -215,6 +222,23 @@ const WITHOUT_VM: readonly Patch[] = [
   { why: 'nothing is popped from a stack', find: 'delete L.stack[--L.top];', replace: '' },
 ];
 
+/** A new process compiles its first scripts before V8 has optimised anything, so every call and allocation counts. */
+const SPEED: readonly Patch[] = [
+  {
+    why: 'for speed, integer fields start as 0: after NaN, V8 would box every value that they hold',
+    find: ' NaN',
+    replace: ' 0',
+    everywhere: true,
+  },
+  {
+    why: 'for speed, looking up a local variable makes no calls',
+    find: 'for (let i = fs.nactvar - 1; i >= 0; i--) {',
+    through: '.varname))',
+    replace: `const active = fs.ls.dyd.actvar.arr, first = fs.firstlocal, locals = fs.f.locvars;
+      for (let i = fs.nactvar - 1; i >= 0; i--) { if (locals[active[first + i].idx].varname === n)`,
+  },
+];
+
 /** The files of fengari that tidelock runs, in load order, with their patches. */
 export const PATCHES: Readonly<Record<string, readonly Patch[]>> = {
   'lopcodes.js': [
@@ -232,6 +256,12 @@ export const PATCHES: Readonly<Record<string, readonly Patch[]>> = {
       }
       const fullins = (ins) => (typeof ins === "number" ? new Instruction(ins) : ins);`,
     },
+    {
+      why: 'for speed, setting an operand makes no calls',
+      find: 'i.code = (i.code & MASK0(size, pos))',
+      through: 'return fullins(i);',
+      replace: 'const mask = ((1 << size) - 1) << pos; i.code = (i.code & ~mask) | ((v << pos) & mask);',
+    },
   ],
   'lcode.js': CODE_GENERATOR,
   'lparser.js': [
@@ -239,6 +269,7 @@ export const PATCHES: Readonly<Record<string, readonly Patch[]>> = {
     ...CONTROL_FLOW,
     ...LIMITS,
     ...WITHOUT_VM,
+    ...SPEED,
     {
       why: 'the first instruction is not a jump target',
       find: 'fs.lasttarget = 0;',

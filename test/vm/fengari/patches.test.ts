@@ -45,6 +45,7 @@ it.each(Object.entries(PATCHES).flatMap(([file, patches]) => patches.map((patch)
 it.each([
   ['is missing', { find: 'c' }],
   ['occurs twice', { find: 'a' }],
+  ['should be everywhere but is missing', { find: 'c', everywhere: true as const }],
   ['has no end', { find: 'b', through: 'c' }],
 ])('rejects a patch whose target %s', (_, target) => {
   expect(() => applyPatch('a b a', { why: 'a reason', replace: '', ...target })).toThrow(
