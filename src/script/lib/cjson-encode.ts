@@ -248,7 +248,13 @@ function writeEscaped(out: Buffer, start: number, text: string): number {
   else {
     const copy = start + length * (LONGEST_ESCAPE - 1);
     out.latin1Write(text, copy, length);
-    for (let i = copy; i < copy + length; i++) end = writeByte(out, end, out[i] as number);
+    // A local is faster to read in this loop than the module's variable.
+    const escapes = ESCAPES;
+    for (let i = copy; i < copy + length; i++) {
+      const code = out[i] as number;
+      if (escapes[code] === 0) out[end++] = code;
+      else end = writeByte(out, end, code);
+    }
   }
   return end;
 }

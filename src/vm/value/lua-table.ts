@@ -320,7 +320,8 @@ export class LuaTable<Value> {
   #findNumber(key: number, hash: number): number {
     const nodes = this.nodes;
     let at = numberPosition(hash, this.mask);
-    while (at !== END && nodes[at] !== key) at = nodes[at + NEXT] as number;
+    // Compare the hash first. V8 compares small integers inline, but needs a call for keys of mixed types.
+    while (at !== END && (nodes[at + HASH] !== hash || nodes[at] !== key)) at = nodes[at + NEXT] as number;
     return at;
   }
 

@@ -48,6 +48,7 @@ const CALLS = lines(`
 string.find
 string.match
 function(s,p) return string.gsub(s,p,"<%0>") end
+function(s,p) return string.gsub(s,p,"%2-%1%%") end
 function(s,p) return string.gsub(s,p,"%1",2) end
 function(s,p) return string.find(s,p,-2) end
 function(s,p) return string.find(s,p,3,true) end

@@ -2,7 +2,7 @@
 import { Pattern } from './pattern.ts';
 import type { Charge } from './search-budget.ts';
 
-/** Maximum number of cached patterns. Scripts use few, but generated patterns must not fill the heap. */
+/** Maximum size of each cache. Scripts use few, but generated patterns must not fill the heap. */
 const MAX_PATTERNS = 500;
 /** Longer patterns are not cached. */
 const MAX_KEPT_LENGTH = 4096;
@@ -12,6 +12,8 @@ const FUEL_A_BYTE = 8;
 
 export class PatternCache {
   readonly #patterns = new Map<string, Pattern>();
+  /** Keyed by the source with its `^`, because V8 would have to hash a new substring on every call. */
+  readonly #anchored = new Map<string, Pattern>();
   readonly #charge: Charge;
   /**
    * A ring of the most recently used patterns. Only these keep a reference to their subject, which `gsub` still needs
@@ -25,16 +27,18 @@ export class PatternCache {
   }
 
   /**
-   * Returns the compiled pattern for `text`, from which the caller has removed any `^` anchor. As in C Lua, a NUL ends
-   * it.
+   * Returns the compiled pattern for `text`. As in C Lua, a NUL ends it.
+   * @param isAnchored whether `text` starts with a `^` that the caller handles, and that isn't part of the pattern
    */
-  get(text: string): Pattern {
-    if (text.length > MAX_KEPT_LENGTH) return this.#make(text);
-    let pattern = this.#patterns.get(text);
+  get(text: string, isAnchored = false): Pattern {
+    const start = isAnchored ? 1 : 0;
+    if (text.length > MAX_KEPT_LENGTH) return this.#make(text.slice(start));
+    const patterns = isAnchored ? this.#anchored : this.#patterns;
+    let pattern = patterns.get(text);
     if (pattern === undefined) {
-      if (this.#patterns.size >= MAX_PATTERNS) this.#patterns.clear();
-      pattern = this.#make(text);
-      this.#patterns.set(text, pattern);
+      if (patterns.size >= MAX_PATTERNS) patterns.clear();
+      pattern = this.#make(text.slice(start));
+      patterns.set(text, pattern);
     }
     if (!this.#recent.includes(pattern)) this.#remember(pattern);
     return pattern;

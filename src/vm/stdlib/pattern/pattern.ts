@@ -92,6 +92,20 @@ export class Pattern {
     return false;
   }
 
+  /**
+   * Returns a global RegExp for finding every match in `subject`. Call `chargeForAttempts` after using it. Returns
+   * undefined if a RegExp can't be used, or if `template` refers to a capture that the pattern doesn't have.
+   */
+  regExpForAll(subject: string, template: readonly (string | number)[]): RegExp | undefined {
+    if (this.#searching === undefined) return undefined;
+    if (template.some((piece) => typeof piece === 'number' && piece > this.#kinds.length)) return undefined;
+    return this.#budget.allowsRegExp(subject, subject.length + 1) ? this.#searching : undefined;
+  }
+
+  chargeForAttempts(count: number): void {
+    this.#budget.settle(count, 0);
+  }
+
   /** Matches only at position `at`. */
   matchAt(subject: string, at: number): boolean {
     if (++this.#uses > WARM_USES) {

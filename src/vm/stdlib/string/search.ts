@@ -24,7 +24,7 @@ export function makeFind(host: LuaHost, cache: PatternCache): Builtin {
       return at < 0 ? undefined : [at + 1, at + text.length];
     }
     const isAnchored = text.charCodeAt(0) === CARET;
-    const pattern = cache.get(isAnchored ? text.slice(1) : text);
+    const pattern = cache.get(text, isAnchored);
     const isFound = isAnchored ? pattern.matchAt(subject, from) : pattern.search(subject, from);
     if (!isFound) return undefined;
     const results: LuaValue[] = [pattern.start + 1, pattern.end];
@@ -40,7 +40,7 @@ export function makeMatch(host: LuaHost, cache: PatternCache): Builtin {
     const from = init === undefined ? 0 : startPlace(init, subject.length);
     if (subject.length > LIGHT) host.charge(subject.length >> 4);
     const isAnchored = text.charCodeAt(0) === CARET;
-    const pattern = cache.get(isAnchored ? text.slice(1) : text);
+    const pattern = cache.get(text, isAnchored);
     const isFound = isAnchored ? pattern.matchAt(subject, from) : pattern.search(subject, from);
     if (!isFound) return undefined;
     return pattern.captureCount > 1 ? pattern.pushCaptures([], true) : pattern.capture(0);

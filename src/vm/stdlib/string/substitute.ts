@@ -59,7 +59,7 @@ function replacePlain(host: LuaHost, args: readonly LuaValue[]): readonly LuaVal
   if (typeof subject !== 'string' || typeof pattern !== 'string' || typeof replacement !== 'string')
     return undefined;
   if (args[3] !== undefined || pattern === '' || subject.length > SHORT_SUBJECT) return undefined;
-  if (SPECIALS.test(pattern) || replacement.includes('%')) return undefined;
+  if (replacement.includes('%') || SPECIALS.test(pattern)) return undefined;
   let count = 0;
   let out = '';
   let copied = 0;
@@ -117,7 +117,7 @@ class Substitution {
       badArgument(3, 'string/function/table expected');
     host.charge(this.#subject.length >> 4);
     this.#isAnchored = text.charCodeAt(0) === 94;
-    this.#pattern = cache.get(this.#isAnchored ? text.slice(1) : text);
+    this.#pattern = cache.get(text, this.#isAnchored);
   }
 
   /** Finds the next match. */
@@ -158,9 +158,28 @@ class Substitution {
     if (!text.includes('%')) while (this.advance()) this.#write(text);
     else {
       const pieces = templates.piecesOf(text);
-      while (this.advance()) this.#write(this.#fill(pieces));
+      const regexp = this.#isAnchored ? undefined : this.#pattern.regExpForAll(this.#subject, pieces);
+      if (regexp !== undefined) this.#replaceMatches(regexp, pieces);
+      else while (this.advance()) this.#write(this.#fill(pieces));
     }
     return true;
+  }
+
+  /** Fast path for templates. It skips the bookkeeping that `advance` does for each match, a fifth of the time. */
+  #replaceMatches(regexp: RegExp, pieces: readonly (string | number)[]): void {
+    let tried = 0;
+    for (regexp.lastIndex = 0; this.#count < this.#max; this.#count++) {
+      const found = regexp.exec(this.#subject);
+      tried += (found?.index ?? this.#subject.length) - this.#end + 1;
+      if (found === null) break;
+      this.#start = found.index;
+      this.#end = regexp.lastIndex;
+      if (this.#end === this.#start) regexp.lastIndex++;
+      let text = '';
+      for (const piece of pieces) text += typeof piece === 'string' ? piece : found[piece];
+      this.#write(text);
+    }
+    this.#pattern.chargeForAttempts(tried);
   }
 
   results(): readonly LuaValue[] {
