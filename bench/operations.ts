@@ -1,6 +1,6 @@
 /**
- * Claim: no operation of Lua is much slower than in redis-server. Each runs many times in one script, warm; redis-server's
- * figures are its own usec of that EVAL (INFO commandstats). The worst ratios are listed first. Needs the built package.
+ * Claim: no Lua operation is much slower than in redis-server. Each runs many times in one warm script. redis-server's
+ * figures are its own time for that EVAL (INFO commandstats). The worst ratios are listed first. Needs the built package.
  * Run: npx tsx bench/operations.ts [--only '^cjson'] [--worst 25]
  */
 import { resolve } from 'node:path';
@@ -21,10 +21,12 @@ if (!isInstalled('redis-server')) {
   process.exit(0);
 }
 
-/** Each script does an operation about as often as redis-server can in this time. */
+/** Each script repeats its operation about as often as redis-server manages in this time. */
 const SCRIPT_MICROS = 5000;
-/** Both sides run so many times by turns, and the best counts: what else the machine does only ever adds to it. */
+/** Number of interleaved runs of both sides. The best counts, because other load on the machine can only add time. */
 const ROUNDS = 25;
+/** Unmeasured runs before that. V8 optimises in the background, and needs longer than the rounds take for some rows. */
+const WARM_UPS = 100;
 
 const { Engine } = (await import(resolve('dist/index.js'))) as typeof import('tidelock');
 const engine = new Engine({ compat: 'redis-7.0' });
@@ -47,6 +49,7 @@ async function measure({ name, script }: Operation): Promise<Row> {
   const times = Math.ceil((SCRIPT_MICROS * 100) / (await theirMicros(script(100))));
   const source = script(times);
   let [ours, peer] = [Infinity, Infinity];
+  for (let i = 0; i < WARM_UPS; i++) engine.eval(source);
   for (let i = 0; i < ROUNDS; i++) {
     ours = Math.min(ours, ourMicros(source));
     peer = Math.min(peer, await theirMicros(source));
