@@ -16,10 +16,16 @@ export class SyntaxFault {
   }
 }
 
-/** Charges fuel for each block of source before it is scanned. It may throw to abort compilation. */
+/**
+ * A callback that charges the VM's fuel budget for each block of source before the lexer scans it. It may throw to
+ * abort compilation.
+ */
 export type Payment = (bytes: number) => void;
 
-/** Size of a block. Long sources are charged block by block, because a syntax error may end compilation early. */
+/**
+ * The number of source bytes to charge fuel for at a time. A long source isn't charged up front, because a syntax error
+ * may end compilation early.
+ */
 const PIECE_BYTES = 2 ** 16;
 
 const EOZ = -1;
@@ -56,7 +62,7 @@ export class Lexer {
   readonly #source: string;
   readonly #pay: Payment;
   #at = 0;
-  /** Offset up to which the source has been charged for. */
+  /** The offset up to which fuel has already been charged. */
   #paid = 0;
   #current: number;
   /** Mirrors the C lexer's token buffer, which some error messages quote. */

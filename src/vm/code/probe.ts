@@ -10,8 +10,8 @@ export interface Point {
   readonly proto: Proto;
   readonly pc: number;
   /**
-   * Whether a basic block or a line starts here. Barring errors, every instruction up to the next such point then
-   * executes.
+   * Whether a basic block or a source line starts at this instruction. If it runs, so does every instruction up to the
+   * next such start, unless one raises an error.
    */
   readonly isBeginning: boolean;
   /** Makes an object available to the generated code, and returns its variable name there. */

@@ -1,7 +1,10 @@
 /**
- * Generates JS for table reads and writes. Three fast paths are inlined: a constant key at its main position in the
- * hash part, a constant key where this site last found it (an inline cache), and an index in the array part. Everything
- * else calls the runtime.
+ * Generates JS for table reads and writes. Three fast paths are inlined:
+ * - a constant key in the hash slot that its hash selects (its "main position" in ltable.c);
+ * - a constant key in the slot where this instruction last found it (an inline cache);
+ * - an index in the array part.
+ *
+ * Everything else calls the runtime.
  */
 import { argA, argB, argC, CONSTANT_BIT } from '../code/proto.ts';
 import { hashString } from '../value/hash.ts';
@@ -30,8 +33,9 @@ function holderOf(writer: Writer, register: number): Holder {
 }
 
 /**
- * In plain mode, the most common error, indexing nil, is returned rather than thrown, as `error` does. Throwing a JS
- * exception takes longer than a whole failing `pcall` in redis-server.
+ * Returns JS that handles indexing nil, the most common error. Outside generators, the function returns the error to
+ * its caller instead of throwing it, as the `error` builtin does, because throwing a JS exception takes longer than a
+ * whole failing `pcall` in redis-server.
  */
 function failIfNil(writer: Writer, { table, isTable }: Holder, site: string): string {
   if (isTable || writer.isLong || writer.shared.mode !== 'plain') return '';
@@ -49,8 +53,8 @@ function readField(writer: Writer, holder: Holder, key: string): string {
 }
 
 /**
- * A JS condition that checks whether the key is at its main position or at the site's cached position. It leaves the
- * node array in `n` and the position in `i`.
+ * Returns a JS condition that checks whether the key is in the hash slot that its hash selects, or in the slot where
+ * this instruction last found it. The condition leaves the node array in `n` and the slot's index in `i`.
  */
 function isAtPlace(writer: Writer, table: string, key: string, site: string): string {
   const name = writer.fixed(key);

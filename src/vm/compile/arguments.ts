@@ -8,9 +8,12 @@ import type { Writer } from './writer.ts';
 
 /** The arguments of an instruction, as JS. */
 export interface Arguments {
-  /** All arguments, with open results spread. */
+  /** All arguments, with the varargs or the previous call's results spread at the end. */
   readonly all: string;
-  /** The arguments to use if `m` is a single value rather than an array. Undefined if no runtime check is needed. */
+  /**
+   * The arguments to use if the previous call returned a single value, so that `m` is not an array. Undefined if no
+   * runtime check is needed.
+   */
   readonly bare: string | undefined;
 }
 
@@ -37,7 +40,10 @@ export function argumentsOf(writer: Writer, start: number, packedCount: number):
   return writer.isOpenBare ? { all: bare, bare: undefined } : { all: [...fixed, '...m'].join(','), bare };
 }
 
-/** The arguments in a form that is valid inside an array literal, whether or not `m` is an array. */
+/**
+ * Returns the arguments as JS that is valid inside an array literal, whether the previous call's result `m` is an array
+ * or a single value.
+ */
 export function spreadable({ all, bare }: Arguments): string {
   return bare === undefined ? all : all.replace(/\.\.\.m$/, '...(Array.isArray(m)?m:[m])');
 }

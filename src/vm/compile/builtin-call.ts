@@ -20,8 +20,8 @@ const OPERATIONS = new Map<string | undefined, (...numbers: string[]) => string>
 ]);
 
 /**
- * Returns the callee of a call instruction if it is such a builtin. In generator form, builtins that may call back into
- * Lua don't qualify.
+ * Returns the callee of a call instruction if it is a known builtin that always returns one value. In generator form,
+ * builtins that may call back into Lua don't qualify.
  */
 export function builtinOf(writer: Writer, word: number): LuaFunction | undefined {
   const callee = writer.facts.get(argA(word));

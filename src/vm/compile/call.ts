@@ -28,8 +28,8 @@ function writeInvocation(writer: Writer, word: number, into: string): void {
   const args = argumentsOf(writer, argA(word) + 1, argB(word));
   writer.emit(`S.at=${site};`);
   if (writer.shared.mode === 'generator') {
-    // Inlines `coroutine.yield`, with the same check as `Threads.mayYield`. A separate generator would make it twice as
-    // slow.
+    // Inline `coroutine.yield`, with the same check as `Threads.mayYield`. Creating a generator for the call would make
+    // yielding twice as slow.
     writer.emit(`if(${callee}===YIELD&&S.current!==undefined&&S.current.depth===S.depth)`);
     writer.emit(`${into}=yield [${spreadable(args)}];`);
     writer.emit(`else{${into}=start(${callee},[${spreadable(args)}],${site});${drive(into)}}`);
@@ -61,7 +61,10 @@ function isSelection(writer: Writer, word: number): boolean {
   return argB(word) === 0 && isOpenVararg(writer) && openStart(writer) === argA(word) + 2;
 }
 
-/** If the callee turns out to be `select`, reads one vararg or their count directly, without building a result list. */
+/**
+ * Emits a fast path for `select(i, ...)` and `select('#', ...)`. If the callee really is `select` at run time, the code
+ * reads one vararg or their count directly, without building a result list.
+ */
 function writeSelection(writer: Writer, word: number): void {
   const a = argA(word);
   const which = writer.local(a + 1, 'y');
@@ -182,8 +185,8 @@ export function writeIteratorCall(writer: Writer, word: number): void {
   );
   const pair = (keyText: string, valueText: string): string =>
     `{${key}=${keyText};${count > 1 ? `${value}=${valueText};` : ''}}`;
-  // Fast path that reads a hash node's key and value together. Tables with a very long array part number their cursors
-  // differently.
+  // Fast path that reads a hash node's key and value together. It excludes tables with a very long array part, because
+  // their cursors map to nodes differently.
   const isNode = `${cursor}>=(i=${state}.array.length)&&i<=${PART_SIZE}`;
   const ofNode = pair(`(n=${state}.nodes)[i=(${cursor}-i)*${STRIDE}]`, `n[i+${VALUE}]`);
   const ofOther = pair(`${state}.keyAt(${cursor})`, `${state}.valueAt(${cursor})`);

@@ -7,7 +7,10 @@ import { argA, argB, argC, OP, opOf, unpackSize } from '../code/proto.ts';
 import { layoutOf } from '../value/constructor-layout.ts';
 import type { Field, Writer } from './writer.ts';
 
-/** Above this, NEWTABLE stores only a rounded field count, so the exact count is unknown. */
+/**
+ * The largest field count that NEWTABLE stores exactly. It rounds larger counts, so we can't tell how many fields such
+ * a constructor has.
+ */
 const MAX_FIELDS = 15;
 
 /**

@@ -1,6 +1,6 @@
 /**
- * Estimates whether a function is too long for V8 to optimise. In such functions, table access calls the runtime
- * instead of being inlined, which needs a third of the code.
+ * Estimates whether a function is too long for V8 to optimise. In such functions, table accesses call the runtime
+ * instead of being inlined, which cuts their code size to a third.
  */
 import { OP, opOf, type Proto } from '../code/proto.ts';
 

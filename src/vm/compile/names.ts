@@ -7,11 +7,15 @@ import { Site } from '../runtime/state.ts';
 import type { LuaValue } from '../value/value.ts';
 import { literal } from './literal.ts';
 
-/** Longer strings are passed as arguments. As literals they would be copied into the source, and then again by V8. */
+/**
+ * The longest string that is emitted as a JS literal. Longer strings are passed as arguments, because a literal is
+ * copied into the source, and then again by V8.
+ */
 const MAX_LITERAL = 256;
 
 /**
- * Further values are read from arrays, because JS functions have at most 65,535 parameters and each takes stack space.
+ * The most call sites, and the most constants, that get their own parameter. The rest are read from arrays, because a
+ * JS function has at most 65,535 parameters and each takes stack space.
  */
 const MAX_NAMED = 4096;
 

@@ -18,8 +18,8 @@ export interface StructureHooks {
 
 interface Tree extends Flow {
   /**
-   * For each block, the merge blocks to emit after it, outermost last. For a loop header, `inner` lists those inside
-   * the loop and `outer` those after it.
+   * For each block, the merge blocks (where several paths join) to emit after it, outermost last. For a loop header,
+   * `inner` lists the merge blocks inside the loop, and `outer` lists those after it.
    */
   readonly inner: readonly number[][];
   readonly outer: readonly number[][];

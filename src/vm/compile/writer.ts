@@ -36,7 +36,9 @@ export interface Field {
   readonly index: number;
   /** The index of this field's value in the node array. */
   readonly place: number;
-  /** Whether all names have different main positions. If so, a nil value doesn't affect where the other fields go. */
+  /**
+   * Whether the field names all hash to different slots. If so, a nil value doesn't affect where the other fields go.
+   */
   readonly isApart: boolean;
 }
 
@@ -76,7 +78,7 @@ export class Writer {
   readonly fields = new Map<number, Field>();
   /** The inferred register types at the current instruction. */
   facts: Map<number, Fact> = new Map();
-  /** Whether the open results in `m` are known to be a single value rather than an array. */
+  /** Whether the previous call's result, in `m`, is known to be a single value rather than an array. */
   isOpenBare = false;
   /** The code so far: `#pieces` holds joined fragments, and `#parts` the most recent ones. */
   readonly #pieces: string[] = [];

@@ -35,7 +35,10 @@ export class Expression {
   kind: Kind;
   at: number;
   key = 0;
-  /** The value of a numeric literal. If this field only ever held numbers, V8 would box it in every expression. */
+  /**
+   * The value of a numeric literal. It starts as undefined instead of 0, because V8 allocates a heap number for every
+   * instance if a field only ever holds numbers.
+   */
   value: Constant = undefined;
   /** The jump lists that exit the expression when it is true and when it is false. */
   whenTrue: Jumps = NO_JUMPS;

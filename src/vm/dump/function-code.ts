@@ -15,8 +15,9 @@ import {
 } from './instruction.ts';
 
 /**
- * A jump list as in lcode.c: the pc of the first jump, whose offset field links to the next. Allocating an array for
- * each expression would cost more than the rest of the compiler, because allocation is slow in a new process.
+ * A linked list of jumps, as in lcode.c: this is the pc of the first jump, and each jump's offset field points to the
+ * next. We don't use arrays, because allocation is slow in a new process, and an array per expression would cost more
+ * than the rest of the compiler.
  */
 export type Jumps = number;
 export const NO_JUMPS: Jumps = -1;
@@ -40,7 +41,7 @@ interface Landing {
   /** The target for jumps whose test also stores a value (TESTSET). `plain` is the target for all others. */
   readonly test: number;
   readonly plain: number;
-  /** The register for that value, or NOWHERE. */
+  /** The register that TESTSET stores its value in, or NOWHERE. */
   readonly register: number;
 }
 
@@ -50,7 +51,7 @@ export interface Reader {
   readonly lastLine: number;
 }
 
-/** No register. */
+/** Stands for "no register" (NO_REG in lopcodes.h). */
 export const NOWHERE = 255;
 
 /** The offset that ends a jump list (NO_JUMP). It would be a jump to itself, which never really occurs. */

@@ -18,7 +18,10 @@ interface Place {
   readonly pc: number;
 }
 
-/** A stack level: a call site in Lua code, or undefined for a builtin or a frame lost to a tail call. */
+/**
+ * One level of the Lua call stack: a call site in Lua code, or undefined for a builtin or a frame that a tail call
+ * replaced.
+ */
 type Level<Site> = Site | undefined;
 
 /** The JS methods through which builtins call Lua values. Each such frame stands for a builtin's stack level. */
@@ -36,10 +39,13 @@ const LATE_TAIL_CALLS = new Set(['finish', 'restarted']);
 const INTERPRETER = 'interpret';
 /** The JS methods at the bottom of a Lua call stack. Frames beyond them belong to the host or another coroutine. */
 const BEGINNINGS = new Set(['fromOutside', 'advance']);
-/** The JS method that runs a generator on its caller's Lua stack. A frame that it calls is therefore not the bottom. */
+/**
+ * The JS method that runs a generator as part of its caller's Lua stack. It calls `advance`, which in this case doesn't
+ * mark the bottom of the Lua stack.
+ */
 const CONTINUATION = 'runToEnd';
 
-/** Number of JS frames to capture on the first attempt. One Lua level takes one to six. */
+/** The number of JS frames to capture on the first attempt. One level of the Lua stack takes one to six JS frames. */
 const FIRST_FRAMES = 10;
 const MAX_FRAMES = 200_000;
 /** Number of JS frames captured for each error inside an `xpcall`. */
@@ -104,7 +110,8 @@ export class RaisedStack {
 }
 
 /**
- * The calls below a running `xpcall` handler: the failed stack, and the handler that was running at that time, if any.
+ * The Lua stack underneath a running `xpcall` handler: the stack of the code that failed, and a link to the outer
+ * handler's stack if that code was itself inside a handler.
  */
 export interface Handled {
   readonly stack: RaisedStack | undefined;
@@ -114,7 +121,7 @@ export interface Handled {
 /** The parts of the VM's state that are needed to reconstruct its call stack. */
 interface Running<Site extends Place> {
   readonly chunks: ChunkRegistry<Site>;
-  /** The calls below the innermost running handler, if there is one. */
+  /** The stack of the failed code that the innermost running `xpcall` handler was called for, if there is one. */
   readonly handled: Handled | undefined;
   readonly recorder: { readonly interpreted: InterpretedCall | undefined };
 }
@@ -136,7 +143,10 @@ class Levels<Site extends Place> {
   /** The interpreted call that the next interpreter frame corresponds to. */
   #interpreted: InterpretedCall | undefined;
   readonly found: Level<Site>[] = [];
-  /** The kind of the last level added. It starts as the running builtin. */
+  /**
+   * Whether the last level added was a builtin or a Lua function. It starts as 'builtin', because a builtin such as
+   * `error` is asking for the stack.
+   */
   #last: 'builtin' | 'lua' = 'builtin';
 
   constructor({ chunks, recorder }: Running<Site>) {
@@ -163,7 +173,10 @@ class Levels<Site extends Place> {
     return 'more';
   }
 
-  /** Starts on a failed stack. If a builtin raised the error, that builtin is a level too. */
+  /**
+   * Prepares to add the frames of the code that raised an error. If a builtin raised it, that builtin counts as a stack
+   * level too.
+   */
   #beginRaise(frames: readonly NodeJS.CallSite[]): void {
     const first = frames.findIndex(
       (frame) => frame.getFunctionName() === INTERPRETER || this.#chunks.siteOf(frame) !== undefined,
@@ -192,7 +205,8 @@ class Levels<Site extends Place> {
   }
 
   /**
-   * Adds a Lua frame. A function that made a tail call is still on V8's stack, but Lua would have lost its position.
+   * Adds the level for a Lua function. A function that made a tail call is still on V8's stack, but gets no position,
+   * because C Lua would have discarded its frame.
    */
   #addLua(site: Site): void {
     const isLost = this.#last === 'lua' && opOf(site.proto.code[site.pc] as number) === OP.TAILCALL;
@@ -206,7 +220,10 @@ class Levels<Site extends Place> {
   }
 }
 
-/** Whether the Lua stack continues past an apparent bottom frame. Assumes so if the frame below wasn't captured. */
+/**
+ * Whether a JS frame that normally marks the bottom of the Lua stack has more Lua frames below it. `below` is the next
+ * JS frame; if it wasn't captured, we assume that there are more.
+ */
 function isContinued(below: NodeJS.CallSite | undefined): boolean {
   return below === undefined || below.getFunctionName() === CONTINUATION;
 }

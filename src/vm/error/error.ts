@@ -9,8 +9,9 @@ import { type LuaValue, typeName } from '../value/value.ts';
 import { type InterpretedCall, RaisedStack } from './call-stack.ts';
 
 /**
- * The whole stack is captured for this many errors inside `xpcall` per run, at 60 to 400 µs each. Later errors capture
- * only the innermost few calls. (A failing handler is called 200 times, each time with a new error.)
+ * The number of errors inside `xpcall`, per run, for which we capture the whole stack, at 60 to 400 µs each. Later
+ * errors capture only the innermost few calls. For scale, a handler that keeps failing is called 200 times, each time
+ * with a new error.
  */
 const MOST_WHOLE = 500;
 

@@ -9,7 +9,10 @@ import type { FengariProto } from './host.ts';
 import { lparser } from './link.ts';
 
 export interface ParseOptions {
-  /** The current depth of C calls. As in C, nested syntax counts towards the same limit. */
+  /**
+   * The current depth of C calls. As in C Lua, nested blocks and expressions count towards the same limit
+   * (LUAI_MAXCCALLS).
+   */
   readonly depth: number;
   readonly pay: Payment;
 }
@@ -31,7 +34,7 @@ export function parse(source: string, chunkName: string, { depth, pay } = UNMETE
   }
 }
 
-/** The heap is checked once per this many functions, each of which needs at least 800 bytes. */
+/** Free heap is checked once per this many converted functions. Each function needs at least 800 bytes. */
 const FUNCTIONS_AT_ONCE = 4096;
 const FUNCTION_BYTES = 1024;
 

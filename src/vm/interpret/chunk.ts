@@ -1,8 +1,8 @@
 /**
  * Tiered execution for a parsed chunk. Its functions are interpreted at first, because generating and compiling JS
  * takes longer than running them a few times. Once the interpreter has done enough work, all functions that have been
- * called are compiled together. Each of the others becomes a separate chunk, because scripts from libraries often
- * contain functions that they never use.
+ * called are compiled together. Functions that haven't been called yet stay interpreted and are compiled separately if
+ * they become hot, because scripts from libraries often contain functions that they never use.
  */
 import { isRangeError } from '../../base/error.ts';
 import { ENVIRONMENT, type Proto } from '../code/proto.ts';
@@ -19,9 +19,12 @@ import { interpret } from './operation.ts';
  */
 const PATIENCE = 1000;
 const PATIENCE_EACH = 10;
-/** A call counts as this many instructions. */
+/** When deciding whether a chunk is hot enough to compile, each call counts as this many instructions. */
 const CALL_WORK = 20;
-/** Calls nested more deeply are compiled, because an interpreted call takes three times as much JS stack. */
+/**
+ * The maximum depth of interpreted calls. Deeper calls trigger compilation, because an interpreted call takes three
+ * times as much JS stack.
+ */
 const MAX_DEPTH = 16;
 
 function sizeOf({ code, children }: Proto): number {

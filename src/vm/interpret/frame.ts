@@ -37,13 +37,16 @@ export class Frame implements InterpretedCall {
   openStart = 0;
   result: LuaResult = undefined;
   isOver = false;
-  /** The site where the slice's fuel ran out. Only the generator form can pause there. */
+  /**
+   * Set to the current call site when the time slice runs out of fuel. Only the debugger's interpreter, which is a
+   * generator, can then pause.
+   */
   pausedAt: Site | undefined = undefined;
   /** The pc where compiled code should take over, or −1 if the interpreter ran to the end. */
   rest = -1;
   below: InterpretedCall | undefined = undefined;
   readonly #registers: (LuaValue | Box)[];
-  /** Whether fuel has already been charged for the iteration whose loop instruction comes next. */
+  /** Whether the jump to the upcoming FORLOOP or TFORCALL has already charged the fuel for that loop iteration. */
   #hasPaid = false;
 
   constructor(unit: FrameUnit, upvalues: readonly (Box | undefined)[], args: readonly LuaValue[]) {
@@ -132,8 +135,8 @@ export class Frame implements InterpretedCall {
   }
 
   /**
-   * Called by FORLOOP and TFORCALL. Charges fuel if control fell through from the loop body, since a jump has already
-   * paid. Returns false if compiled code should take over here.
+   * Called by FORLOOP and TFORCALL. Charges fuel for the iteration, unless the jump to this instruction already did.
+   * Returns false if compiled code should take over here.
    */
   arrive(): boolean {
     if (!this.#hasPaid) this.#turn(this.pc);

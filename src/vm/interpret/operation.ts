@@ -143,12 +143,12 @@ function measure(frame: Frame, word: number): void {
 }
 
 /**
- * Compiled code concatenates up to this many strings inline, bypassing the runtime's accounting (cons-string.ts). We
- * must match it.
+ * Compiled code concatenates up to this many strings inline, without counting the result towards the rope allowance
+ * (value/cons-string.ts). The interpreter must do the same, so that both use the same amount of fuel.
  */
 const FEW = 3;
 
-/** Uses `+` because, unlike `join`, it copies nothing, so a loop can cheaply append to a long string. */
+/** Concatenates with `+`. Unlike `join`, that copies nothing, so a loop can cheaply append to a long string. */
 const joined = (values: readonly string[]): string => values.reduce((text, value) => text + value);
 
 function concatenate(frame: Frame, word: number): void {
@@ -181,7 +181,10 @@ function testAndSet(frame: Frame, word: number): void {
   branch(frame, isTaken);
 }
 
-/** Collects `packedCount` − 1 values from register `start` upwards. A count of 0 means up to the last open result. */
+/**
+ * Collects `packedCount` − 1 values from register `start` upwards. As in Lua's bytecode, a count of 0 means that the
+ * list ends with all results of the previous call or `...`.
+ */
 export function valuesFrom(frame: Frame, start: number, packedCount: number): LuaValue[] {
   const values: LuaValue[] = [];
   const end = packedCount === 0 ? frame.openStart : start + packedCount - 1;

@@ -1,6 +1,7 @@
 /**
- * atan2, atan, asin and acos. JS's result may be off by one or two ulps, so it is refined by measuring how far the
- * point is from that angle. The results are correctly rounded. So are glibc's, except for two arguments in a thousand.
+ * atan2, atan, asin and acos. JS's results may be off by one or two units in the last place (ulps), so we refine them
+ * with one Newton step, which makes them correctly rounded. glibc's results are also correctly rounded, except for two
+ * arguments in a thousand.
  */
 import { pointAt } from './circle.ts';
 import { type Pair, productError, sumOf } from './pair.ts';

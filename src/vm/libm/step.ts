@@ -59,7 +59,10 @@ function firstStep(): readonly [number, number] {
 const BIAS = 1023;
 /** The smallest normal double. Smaller values are denormal, and lose precision. */
 export const MIN_NORMAL = 2 ** -1022;
-/** A cache of powers of two by exponent, because `**` would take longer than everything else here. */
+/**
+ * A cache of powers of two by exponent, because computing them with `**` would take longer than the rest of `exp` or
+ * `log`.
+ */
 const twos = new Float64Array(2 * BIAS);
 
 /** x × 2^exponent, rounded once (C's ldexp). The exponent must be within ±2000. */

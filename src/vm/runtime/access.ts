@@ -72,8 +72,8 @@ export class Access {
   }
 
   /**
-   * In generator form, this may return the generator of `__newindex` for the caller to run. Plain code ignores the
-   * result.
+   * Writes `object[key]` for a string key. In generator form, this may return the generator of a `__newindex`
+   * metamethod for the caller to run. Plain code ignores the result.
    */
   setField(object: LuaValue, key: string, hash: number, value: LuaValue, site: Site): LuaValue {
     if (object instanceof LuaTable && object.metatable === undefined && !object.readonly) {
@@ -106,7 +106,7 @@ export class Access {
         checkKey(key, site);
         handler = current.metatable?.getString('__newindex', this.#newIndexHash);
         const isThere = handler === undefined || current.get(key) !== undefined;
-        // As in C, the key gets its node before __newindex is checked.
+        // As in C Lua, the key gets a hash node even if `__newindex` then handles the write.
         current.set(key, isThere ? value : undefined);
         if (isThere) return undefined;
       } else {
@@ -153,8 +153,8 @@ export class Access {
    */
   advance(table: LuaTable, key: LuaValue, cursor: number, site: Site): number {
     if (key === undefined) return table.advance(0);
-    // The cursor is still 0 if the loop starts from a given key or was compiled mid-run, and 0 would wrongly match the
-    // key 0.
+    // Don't trust a cursor of 0. It means that the loop started from a given key or was compiled mid-run, and
+    // `keyAt(0)` would wrongly match the key 0.
     if (cursor > 0 && table.keyAt(cursor) === key) return table.advance(cursor);
     const next = table.nextCursor(key);
     if (next !== INVALID_KEY) return next;
@@ -188,8 +188,8 @@ export function setVarargs(table: LuaTable, values: readonly LuaValue[]): void {
 }
 
 /**
- * The slow path for initialising a field of a table with a precomputed layout, when field names collide and a value is
- * nil. A nil changes where later fields go, so the table is rebuilt field by field.
+ * The slow path for initialising a field of a table with a precomputed hash layout, used when field names collide in
+ * the hash. A nil value then changes which slots later fields get, so the table is rebuilt field by field.
  */
 export function setLaidOut(
   table: LuaTable,

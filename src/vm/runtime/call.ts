@@ -33,7 +33,7 @@ function makeGeneratorClass(): { new (): LuaGenerator } {
  */
 export type Metacall = (handler: LuaValue, a: LuaValue, b: LuaValue, c: LuaValue, site: Site) => LuaValue;
 
-/** Maximum number of consecutive tail calls that `error` sees as stack levels. */
+/** The most consecutive tail calls that count as separate stack levels for the `level` argument of `error`. */
 const SHOWN_TAIL_CALLS = 8;
 
 export class Calls {
@@ -93,7 +93,8 @@ export class Calls {
       typeof callee === 'function'
         ? this.begin(callee, [state, control])
         : this.begin(this.#iteratorOf(callee, site), [callee, state, control]);
-    // A builtin iterator has already run by now. A generator increments the depth again when it runs.
+    // Undo `deepen`. A builtin iterator has already finished, and for a Lua iterator `#across` increments the depth
+    // again while it runs.
     this.#state.depth--;
     return begun instanceof Gen || begun instanceof TailCall ? this.#across(begun) : begun;
   }
@@ -104,7 +105,10 @@ export class Calls {
     throw this.typeError(site, 'call', callee, iteratorName(site.proto, site.pc));
   }
 
-  /** Runs a generator behind a C-call boundary, across which a coroutine can't yield. */
+  /**
+   * Runs a started call one C-call level deeper, so that it can't yield. As in Lua 5.1, a coroutine can't yield across
+   * a C call.
+   */
   *#across(begun: LuaResult | LuaGenerator): LuaGenerator {
     this.#state.deepen();
     const result = yield* this.drive(begun);
@@ -267,8 +271,8 @@ export class Calls {
   }
 
   /**
-   * Adds a JS frame for each of up to `room` consecutive tail calls, so that error/call-stack.ts can count them by this
-   * method's name.
+   * Runs a chain of tail calls in generator form. It recurses for up to `room` of them, so that each has its own JS
+   * frame, which error/call-stack.ts counts by this method's name.
    */
   *restarted(begun: LuaGenerator, room: number): LuaGenerator {
     let result: LuaResult | LuaGenerator = yield* begun;

@@ -60,7 +60,8 @@ export interface CodeEnvironment {
 }
 
 /**
- * Bindings are created when the first chunk is compiled in that mode, because most scripts are only ever interpreted.
+ * Creates the compiler's environment for a VM. The bindings for each mode are only created when code is first compiled
+ * in that mode, because most scripts are only ever interpreted.
  */
 export function makeCodeEnvironment(runtime: Runtime, inlined: InlinedBuiltins): CodeEnvironment {
   const made: Partial<Record<Mode, Bindings>> = {};

@@ -3,7 +3,7 @@
 import { first, type GeneratorOf, isTruthy, LuaTable, type LuaValue } from '../value/value.ts';
 import type { LuaHost } from './builtin.ts';
 
-/** lvm.c MAXTAGLOOP */
+/** The maximum length of an `__index` chain (MAXTAGLOOP in lvm.c). */
 const MAX_CHAIN = 100;
 
 /** `object[key]` in a generator. */

@@ -21,8 +21,8 @@ import type { Runtime } from './code-environment.ts';
 import type { State } from './state.ts';
 
 /**
- * The heap is checked when a builtin charges more than this at once, because it may be about to allocate that much
- * data.
+ * Free heap is checked when a builtin charges more than this much fuel at once, because the builtin may be about to
+ * allocate `UNIT_BYTES` bytes for each unit.
  */
 const LARGE_UNITS = 2 ** 17;
 const UNIT_BYTES = 16;

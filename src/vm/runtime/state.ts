@@ -125,14 +125,14 @@ export class State {
   /** Set to terminate a paused run when it resumes. */
   ending: Unwind | undefined = undefined;
   current: Coroutine | undefined = undefined;
-  /** Preallocated to the same size as in C Lua. */
+  /** The globals table, preallocated to the same size as in C Lua. */
   readonly globals = new LuaTable(0, 2);
   readonly stringMetatable = new LuaTable();
   readonly fixedGlobals = new FixedGlobals(this.globals, this.stringMetatable);
   readonly consStrings = new ConsStrings();
   readonly recorder = new StackRecorder();
   readonly chunks = new ChunkRegistry<Site>();
-  /** The failed calls below the innermost running `xpcall` handler. */
+  /** The stack of the failed code that the innermost running `xpcall` handler was called for, if there is one. */
   handled: Handled | undefined = undefined;
   /**
    * Called when the fuel runs out. Returns more fuel, or throws an `Unwind`. In a sliced run, returning 0 ends the
@@ -298,7 +298,7 @@ export class State {
     return this.where(siteOfLevel(this, level));
   }
 
-  /** luaL_argerror. */
+  /** Builds a "bad argument" message with the name that the caller used for the function (luaL_argerror). */
   #nameArgument(message: string, argument: number): string {
     const callee = this.at && calleeName(this.at.proto, this.at.pc);
     if (callee === undefined) return `bad argument #${argument} to '?' (${message})`;

@@ -125,7 +125,8 @@ function parseDigits(text: string, base: number): number | undefined {
   let value = 0;
   for (let i = 0; i < text.length; i++) {
     const code = text.charCodeAt(i);
-    // `| 32` lower-cases letters. Other characters give a value that is too large, or below 10, and are rejected next.
+    // `| 32` converts a letter to lower case. For a character that isn't a letter or digit, the result is out of range,
+    // and the next line rejects it.
     const digit = code < 58 ? code - 48 : (code | 32) - 87;
     if (digit < 0 || digit >= base || (code >= 58 && digit < 10)) return undefined;
     value = value * base + digit;

@@ -39,7 +39,10 @@ function failed(state: State, saved: Saved, thrown: unknown): LuaError {
   return error;
 }
 
-/** This is a method because error/call-stack.ts recognises it by name, and minifiers don't rename methods. */
+/**
+ * The plain form of `pcall`. It is a method because error/call-stack.ts recognises it by name, and minifiers don't
+ * rename methods.
+ */
 const plainCall = {
   guarded(host: Host, args: LuaValue[]): LuaResult {
     if (args.length === 0) return NOTHING_CALLED;
@@ -104,7 +107,8 @@ function failureOf(state: State, saved: Saved, thrown: unknown): Failure {
   const { value, stack, isOfOperation, position } = failed(state, saved, thrown);
   const hasRoom = depth !== MAX_DEPTH - 1;
   if (hasRoom || !isOfOperation || position === undefined) return { saved, value, depth, stack };
-  // Calling the handler would overflow the C stack, so it fails at the same position as the operation did.
+  // The error occurred at the maximum C-call depth, so calling the handler would overflow the C stack. Replace the
+  // error with that overflow, at the position of the failed operation.
   const overflow = `${position.source}:${position.line}: C stack overflow`;
   return { saved, value: overflow, depth: MAX_DEPTH, stack };
 }

@@ -231,7 +231,8 @@ class WatchedUnit implements Unit, FrameUnit {
     if (proto !== this.proto) return this.#child(proto).closure(proto, captured);
     const { state } = this.runtime;
     const closure: LuaFunction = (...args) => {
-      // With no fuel left, this call may only be `State.insidesOf` inspecting the closure.
+      // If there is no fuel left, this may not be a real call: `State.insidesOf` calls a closure that way to read its
+      // upvalues.
       if (state.fuel <= 0 && state.enter(this, captured)) return NONE;
       return this.#tracer.runToEnd(closure, args);
     };

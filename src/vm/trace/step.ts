@@ -68,8 +68,8 @@ function call(frame: Frame, word: number): LuaResult | LuaGenerator {
 }
 
 /**
- * As in C Lua, a builtin is called normally and the following RETURN executes. Any other function replaces the current
- * frame.
+ * Executes TAILCALL. As in C Lua, a builtin is called normally and the following RETURN executes. Any other function
+ * replaces the current frame.
  */
 function callLast(frame: Frame, word: number): unknown {
   const { calls } = frame.runtime;

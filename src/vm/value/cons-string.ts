@@ -8,7 +8,10 @@
  */
 import { checkHeapRoom, unseenBytes } from '../../base/memory/heap.ts';
 
-/** Shorter strings aren't counted, because a run can't allocate much with them between two heap checks. */
+/**
+ * Strings up to this length don't count towards the rope allowance, because a script can't allocate much with them
+ * between two heap checks.
+ */
 export const SHORT_TEXT = 1024;
 
 /** A sink for `inOnePiece`, so that V8 can't optimise the read away. */

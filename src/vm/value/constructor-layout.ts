@@ -15,7 +15,7 @@ export interface Layout {
   readonly lastFree: number;
   /** For each field, the index of its value in the node array. */
   readonly places: readonly number[];
-  /** Whether every key is at its main position. If so, a nil value doesn't affect where the other keys go. */
+  /** Whether the keys all hash to different slots. If so, a nil value doesn't affect where the other keys go. */
   readonly isApart: boolean;
 }
 

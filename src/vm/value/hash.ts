@@ -57,7 +57,7 @@ export function hashString(text: string): number {
   return isValkey ? murmur(text) : hashOfLua(text);
 }
 
-/** lstring.c luaS_newlstr with Redis's step of 1. */
+/** Lua's string hash (luaS_newlstr in lstring.c). As in Redis, it hashes every character. */
 function hashOfLua(text: string): number {
   let hash = text.length | 0;
   for (let i = text.length - 1; i >= 0; i--) {

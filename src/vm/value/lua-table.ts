@@ -37,7 +37,10 @@ export function mainPosition(key: unknown, hash: number, mask: number): number {
   return numberPosition(hash, mask);
 }
 
-/** Both operands are unsigned and the result is truncated, so that V8 divides integers instead of calling fmod. */
+/**
+ * The main position for a number's hash. Both operands of `%` are unsigned and the result is truncated, so that V8 uses
+ * integer division instead of calling fmod.
+ */
 function numberPosition(hash: number, mask: number): number {
   return (((hash >>> 0) % ((mask | 1) >>> 0)) | 0) * STRIDE;
 }
@@ -78,7 +81,10 @@ export class LuaTable<Value> {
   /** If set, assignment, `rawset` and `setmetatable` raise "Attempt to modify a readonly table". */
   readonly = false;
 
-  /** Keep this short, like everything else that `return #{...}` calls, so that it fits V8's inlining budget. */
+  /**
+   * Keep this constructor short. It and the other functions that compiled code calls for `return #{...}` must fit V8's
+   * inlining budget together.
+   */
   constructor(arraySize = 0, hashSize = 0) {
     if (arraySize > PART_SIZE) this.reserveArray(arraySize);
     else if (arraySize > 0) this.array = newArray(arraySize) as (Value | undefined)[];
@@ -176,7 +182,10 @@ export class LuaTable<Value> {
     return this.#arraySize();
   }
 
-  /** V8 inlines this method but not the getter, which made `pairs` 1.6 times slower. */
+  /**
+   * Use this instead of the `arraySize` getter inside the class. V8 doesn't inline the getter, which makes `pairs` 1.6
+   * times slower.
+   */
   #arraySize(): number {
     return this.#tail === undefined ? this.array.length - 1 : this.#tail.last;
   }
@@ -227,7 +236,8 @@ export class LuaTable<Value> {
     const { array, nodes } = this;
     let next = cursor + 1;
     for (; next < array.length; next++) if (array[next] !== undefined) return next;
-    // Test the length, which is already loaded. Reading `#tail` here cost a tenth of a `pairs` loop.
+    // Detect a long array part by its length, which is already loaded. Reading `#tail` here would cost a tenth of a
+    // `pairs` loop's time.
     if (array.length > PART_SIZE) return this.#advanceInLong(next);
     for (let at = (next - array.length) * STRIDE + VALUE; at < nodes.length; at += STRIDE, next++)
       if (nodes[at] !== undefined) return next;

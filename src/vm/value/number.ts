@@ -29,7 +29,8 @@ export function stringToNumber(text: string): number | undefined {
 }
 
 /**
- * Fast path for the most common input, digits with an optional minus sign and decimal point. It is five times as fast.
+ * Fast path for the most common input: digits with an optional minus sign and decimal point. It is five times as fast
+ * as `anyNumber`.
  */
 function shortDecimal(text: string): number | undefined {
   const { length } = text;

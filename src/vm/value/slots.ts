@@ -11,7 +11,7 @@ export const STRIDE = 4;
 /** The `next` offset that ends a collision chain. */
 export const END = -1;
 
-/** Larger parts are only allocated if the heap has room for twice their size. */
+/** An array or hash part with more slots than this is only allocated if the heap has room for twice its size. */
 const LIGHT_LENGTH = 2 ** 18;
 const PLACE_BYTES = 8;
 /** Arrays of up to this length are copied with a loop, which is faster than `concat`. */
@@ -28,8 +28,8 @@ const MAX_LENGTH = 2 ** 26;
  */
 const NIL: Slot = undefined;
 /**
- * Templates that larger parts are sliced or concatenated from. With `push`, a long array would take three times as long
- * to build, and a short one would reserve room for 17 elements.
+ * Prefilled arrays from which new hash and array parts are sliced or concatenated. With `push`, a long array would take
+ * three times as long to build, and V8 would reserve room for 17 elements in a short one.
  */
 const FREE_NODES = repeated([NIL, NIL, END, 0], 256);
 const NILS = repeated([NIL], 1024);

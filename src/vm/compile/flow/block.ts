@@ -21,8 +21,8 @@ export interface Block {
   /** Index in reverse postorder; also its label in the generated code. */
   readonly index: number;
   /**
-   * Reverse-postorder index within the whole function, even if only part of it is compiled. A jump to a rank no higher
-   * is a back edge.
+   * The block's reverse-postorder index within the whole function, even if only part of the function is compiled. A
+   * jump to a block with the same or a lower rank is a loop's back edge.
    */
   readonly rank: number;
   readonly start: number;
@@ -39,7 +39,10 @@ export interface Flow {
   readonly isHeader: readonly boolean[];
   /** For each loop header, the blocks in its loop. */
   readonly loops: readonly (ReadonlySet<number> | undefined)[];
-  /** Whether a block is a merge node: emitted after a labelled JS block at its dominator, and reached with `break`. */
+  /**
+   * For each block, whether it is a merge node, where several paths join. The generated code reaches a merge node by
+   * using `break` to leave a labelled JS block that starts at its dominator.
+   */
   readonly isMerge: readonly boolean[];
 }
 
@@ -173,7 +176,10 @@ export function findBlocks(code: Int32Array, first = 0): readonly Block[] {
   return blocks;
 }
 
-/** Computes immediate dominators with the algorithm of Cooper, Harvey and Kennedy, which needs two passes here. */
+/**
+ * Computes immediate dominators with the iterative algorithm of Cooper, Harvey and Kennedy. On a reducible graph, it
+ * converges in two passes.
+ */
 function findDominators(blocks: readonly Block[]): number[] {
   const parent = new Array<number>(blocks.length).fill(-1);
   parent[ENTRY] = ENTRY;
@@ -205,7 +211,10 @@ function intersect(parent: readonly number[], a: number, b: number): number {
   return left;
 }
 
-/** Whether every loop has a single entry. When a function is entered in the middle, an enclosing loop may have two. */
+/**
+ * Whether every loop has a single entry. If compiled code takes over from the interpreter in the middle of a function,
+ * an enclosing loop may have two.
+ */
 export function isReducible(blocks: readonly Block[]): boolean {
   const parent = findDominators(blocks);
   return blocks.every(({ index, predecessors }) =>
@@ -242,8 +251,8 @@ function loopBodies(blocks: readonly Block[], isHeader: boolean[]): Set<number>[
 }
 
 /**
- * If a block after a loop has its dominator inside the loop, reparents it to the loop header so that it is reached with
- * `break`. This keeps the code after a loop from being nested inside it.
+ * Makes sure that the code after a loop isn't generated inside the loop. If a block outside a loop has its dominator
+ * inside it, the loop header becomes the block's parent, so that the block is reached with `break`.
  */
 function hoistExits(
   blocks: readonly Block[],

@@ -137,7 +137,9 @@ function learned(around: FlowContext, facts: Facts, word: number): Fact | undefi
   return undefined;
 }
 
-/** An instruction may write the registers from A up to the returned one. Returns −1 if it writes none. */
+/**
+ * Returns the highest register that an instruction may write (the lowest is its operand A), or −1 if it writes none.
+ */
 function lastWritten(word: number): number {
   const a = argA(word);
   const op = opOf(word);

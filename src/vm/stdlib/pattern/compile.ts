@@ -157,8 +157,9 @@ function expand(link: SetLink, from: number, least: number): number {
 }
 
 /**
- * `expand` with memoisation. If the repetition has already failed from some position, all ends beyond it have been
- * tried. If it fails now, it would fail from every position that it covers, so all of them are marked.
+ * Greedy `*` and `+` with memoisation. If the repetition has already failed when starting from some position, every end
+ * position beyond that one has been tried, so the scan stops there. If it fails now, it would also fail from every
+ * position that it consumed, so all of them are marked.
  */
 function expandOnce({ set, slot, state, next }: SetLink, memo: Memo, from: number, least: number): number {
   const failed = memo.marksOf(slot);

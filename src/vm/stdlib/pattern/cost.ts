@@ -1,7 +1,8 @@
 /**
  * Computes an upper bound on the steps of a backtracking search. The bound depends on the pattern, and on how many
- * bytes its repetitions can match. If what follows a repetition can't start with one of its bytes, as in `%d*x`, only
- * one length needs trying. Otherwise every length is tried, each with the rest of the pattern.
+ * bytes its repetitions can match. A repetition needs no backtracking if the rest of the pattern can't start with a
+ * byte that it matches, as in `%d*x`. Otherwise the matcher tries the rest of the pattern for every possible length of
+ * the repetition.
  */
 import { ANY, type CharSet } from './char-set.ts';
 import type { Item } from './parse.ts';

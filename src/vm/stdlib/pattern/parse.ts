@@ -24,7 +24,7 @@ export interface ParsedPattern {
   readonly captures: readonly CaptureKind[];
 }
 
-/** lstrlib.c LUA_MAXCAPTURES */
+/** The maximum number of captures in a pattern (LUA_MAXCAPTURES in lstrlib.c). */
 const MAX_CAPTURES = 32;
 
 const REPEATS: ReadonlyMap<string, Repeat> = new Map([

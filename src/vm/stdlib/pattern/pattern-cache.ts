@@ -16,8 +16,9 @@ export class PatternCache {
   readonly #anchored = new Map<string, Pattern>();
   readonly #charge: Charge;
   /**
-   * A ring of the most recently used patterns. Only these keep a reference to their subject, which `gsub` still needs
-   * after its callback has used other patterns.
+   * A ring buffer of the most recently used patterns. Only these keep a reference to the string that they last
+   * searched, so that old strings can be freed. We keep several because `gsub` still needs its match after its callback
+   * has used other patterns.
    */
   readonly #recent: (Pattern | undefined)[] = new Array<undefined>(RECENT).fill(undefined);
   #turn = 0;

@@ -100,7 +100,8 @@ export class SearchBudget {
   /** Estimates the steps per attempt from the subject's actual contents. */
   #estimateFor(cost: SearchCost, subject: string, starts: number): number {
     const isKnown = subject === this.#estimatedSubject && starts > 1 === this.#isEstimatedForAll;
-    // Store this exact string, so that the next comparison is by pointer. Equal copies are compared byte by byte.
+    // Store the subject even if it equals the cached one, so that the next comparison is by pointer. V8 compares two
+    // equal copies of a string byte by byte.
     this.#estimatedSubject = subject;
     if (isKnown) return this.#estimatedPrice;
     this.#charge(subject.length >> ESTIMATE_SHIFT);

@@ -39,12 +39,13 @@ type Converter = (directive: Directive, value: LuaValue, position: number, host:
 const MAX_FORMATS = 300;
 const MAX_KEPT_LENGTH = 4096;
 /**
- * Fuel per byte of an uncached format. Each byte can become two rope nodes in the result (see value/cons-string.ts).
+ * The fuel cost per byte of a format that is too long to cache. It is high because each byte can become two rope nodes
+ * in the result (see value/cons-string.ts).
  */
 const FUEL_A_BYTE = 4;
 /**
- * Parsing stops here. A builtin can't receive this many arguments, so such a format always fails before reaching the
- * rest.
+ * The most `%` directives that are parsed in one format. A builtin can't receive this many arguments, so a longer
+ * format always fails before it reaches the rest.
  */
 const MAX_DIRECTIVES = 8000;
 
