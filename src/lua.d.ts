@@ -1,4 +1,4 @@
-/** Shipped scripts are imported as text. */
+/** The package's own Lua scripts are imported as strings. */
 declare module '*.lua' {
   const source: string;
   export default source;

@@ -16,7 +16,8 @@ import { servers } from './testing/servers.ts';
 export type * from 'redis';
 export { servers };
 
-// Any version may be loaded. Creating a client checks that it is new enough.
+// Accept any version here, so that importing this module never fails on an old node-redis. Creating a client checks the
+// version.
 const real = installed('redis', '0') as typeof redis;
 const embedded = embedNodeRedis(real, servers);
 

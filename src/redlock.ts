@@ -196,7 +196,8 @@ export class Redlock {
     options?: LockOptions | number,
     more?: LockOptions,
   ): Promise<Lock> {
-    // This method isn't async, because that would wrap the promise in a second one.
+    // This method isn't `async`, to avoid the cost of a second promise, so synchronous errors are turned into
+    // rejections by hand.
     try {
       return this.#locks.acquire(resources, lockOptionsOf(options, more));
     } catch (error) {

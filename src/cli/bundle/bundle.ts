@@ -162,9 +162,9 @@ function onlyText(scripts: Scripts): string {
 }
 
 /**
- * Splits a file name into the script's name and its number of keys, following BullMQ's convention (`addLog-2.lua`). The
- * suffix only counts as a key count if the script mentions that key, at least in a comment. This rules out names such
- * as `sha-256.lua`.
+ * Splits a file name into the script's name and its number of keys, following BullMQ's convention (`addLog-2.lua`). A
+ * suffix N only counts as a key count if it is 0, or if the script mentions `KEYS[N]`, even just in a comment. This
+ * rules out names such as `sha-256.lua`.
  */
 function nameAndKeys(file: string, text: string): readonly [name: string, keys: number] {
   const whole = splitProgramWord(file)?.name ?? basename(file, '.lua');

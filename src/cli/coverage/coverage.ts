@@ -29,7 +29,10 @@ interface CoverageOptions extends FileOptions {
   readonly perFile?: boolean;
 }
 
-/** Repeats the variable's name instead of importing it, so that the command starts without loading the engine first. */
+/**
+ * The name of the environment variable, duplicated here because importing it would load the engine and delay the user's
+ * command.
+ */
 const FOLDER: typeof COVERAGE_FOLDER = 'TIDELOCK_COVERAGE';
 
 /** c8's default for --check-coverage. */
@@ -38,8 +41,8 @@ const WANTED_LINES = 90;
 const NO_FILE = 'Found no files that contain scripts. Check --root, --include and --exclude.';
 
 /**
- * Describes the scripts that match no file, which mostly come from packages: their number, and the first line of code
- * of one.
+ * Builds a warning about scripts that ran but match none of the user's files, which mostly come from packages. It gives
+ * their number, and the first line of code of the first one.
  */
 function describe(strangers: readonly string[]): string {
   const code = strangers[0]?.split('\n').find((line) => /^\s*[a-z_]/i.test(line)) ?? '';

@@ -33,8 +33,8 @@ function recordOf(file: FileCoverage): string {
 }
 
 /**
- * Adds a line record for each function's first line, because lcov requires one. That line counts as run if any line in
- * the file ran.
+ * Adds a line record for each function's first line, because lcov requires one. That line counts as executed if any
+ * line in the file was.
  */
 function withFunctionLines({ lines, functions }: FileCoverage): FileCoverage['lines'] {
   const isRun = lines.some(([, hits]) => hits > 0);
@@ -44,8 +44,8 @@ function withFunctionLines({ lines, functions }: FileCoverage): FileCoverage['li
 }
 
 /**
- * lcov requires that an executed line with branches has at least one branch that was reached. In a condition that spans
- * several lines, unreached branches are therefore moved to the last line with a reached one.
+ * lcov requires every executed line with branches to have at least one branch that was taken. So when a condition spans
+ * several lines, branches that were never evaluated are moved up to the nearest line that has a taken branch.
  */
 function placedBranches({ lines, branches }: FileCoverage): readonly BranchHits[] {
   const run = new Set(lines.flatMap(([line, hits]) => (hits > 0 ? [line] : [])));

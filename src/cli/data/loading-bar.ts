@@ -6,7 +6,7 @@ export interface LoadingBar {
   readonly end: () => void;
 }
 
-/** Smaller files are read before the bar would be visible. */
+/** The minimum file size for showing the progress bar. Smaller files load too quickly for it to be seen. */
 const WORTH_SHOWING = 16 * 2 ** 20;
 const MIB = 2 ** 20;
 

@@ -19,7 +19,7 @@ const CONFIGURATION = {
   words: ['redis%.p?call'],
   settings: {
     'Lua.runtime.version': 'Lua 5.1',
-    // Scripts do not have these libraries.
+    // These standard libraries aren't available in Redis scripts.
     'Lua.runtime.builtin': { debug: 'disable', io: 'disable', os: 'disable', package: 'disable' },
   },
 };

@@ -11,7 +11,8 @@ export async function exec(words: readonly string[], options: ExecOptions): Prom
   await checkPortsAreFree(fixedPorts(plan));
   const services: Service[] = [];
   try {
-    // Later services override the variables of earlier ones, so REDIS_URL prefers a server that any client can use.
+    // Start standalone servers last. Later services override the variables of earlier ones, so REDIS_URL then points to
+    // a server that any client can use.
     if (plan.cluster !== undefined) services.push(await startCluster(plan.cluster, plan.settings));
     if (plan.sentinel !== undefined) services.push(await startSentinels(plan.sentinel, plan.settings));
     if (plan.servers !== undefined) services.push(await startServers(plan.servers, plan.settings));

@@ -1,6 +1,7 @@
 /**
- * Checks that nothing listens on the chosen ports. Binding them would not show that: `localhost` may resolve to `::1`, and
- * macOS lets a process bind 127.0.0.1 while another listens on all interfaces. The tests would then use the other server.
+ * Checks that nothing is listening on the chosen ports, by trying to connect. A successful bind wouldn't prove that:
+ * `localhost` may resolve to `::1`, and macOS lets a process bind 127.0.0.1 while another listens on all interfaces.
+ * The tests would then reach the other server.
  */
 import { connect } from 'node:net';
 

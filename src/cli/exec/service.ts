@@ -10,7 +10,10 @@ import type { ClusterPlan, SentinelPlan, ServersPlan, Settings } from './plan.ts
 const HOST = '127.0.0.1';
 /** Some clients resolve `localhost` to `::1` only. The `-` skips that address on machines without IPv6. */
 const FIXED_PORT_HOSTS = [HOST, '-::1'];
-/** The servers share one process, so a test's slow command stalls all of them. That must not start a failover. */
+/**
+ * How long a node may be unresponsive before a failover starts. The servers share one process, so a test's slow command
+ * stalls all of them, and that must not trigger a failover.
+ */
 const FAILURE_TIMEOUT_MS = 1_000;
 
 type Environment = Readonly<Record<string, string>>;

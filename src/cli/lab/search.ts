@@ -25,7 +25,8 @@ export async function searchLibrary(library: string, words: SearchWords): Promis
         seed,
         shrinkRuns: shrink,
         signal,
-        // With `--beyond`, the user wants to see what the broken assumptions cause.
+        // With `--beyond`, report all violations rather than only bugs, because the user wants to see the effect of
+        // breaking an assumption.
         wanted: beyond.length > 0 ? () => true : ({ verdict }) => verdict === 'inside',
         onRun: (progress) => bar.show(progress),
         ...(seeds !== undefined && { seeds }),

@@ -29,7 +29,8 @@ export async function lint(paths: readonly string[], words: LintWords): Promise<
     const warnings = diagnostics.length - errors.length;
     const skipped = diagnostics.filter(({ rule }) => rule === 'not-checked').length;
     const report = formatFindings(words.format, words.quiet === true ? errors : diagnostics);
-    // If both outputs go into one pipe, as in CI, the summary would otherwise land in the middle of a long report.
+    // Wait until the report is flushed. If stdout and stderr share a pipe, as in CI, the summary would otherwise appear
+    // in the middle of a long report.
     await new Promise((resolve) => process.stdout.write(report, resolve));
     for (const failure of failures) fail(failure);
     const summary = `${counted(fileCount, 'file')}: ${counted(errors.length, 'error')}, ${counted(warnings, 'warning')}`;

@@ -70,7 +70,7 @@ function addServerOptions(command: Command): Command {
   );
 }
 
-/** A number without a unit is seconds, as for flock. Returns milliseconds. */
+/** Parses a duration into milliseconds. A number without a unit means seconds, as in flock. */
 function duration(text: string): number {
   const [, amount, unit = 's'] = /^(\d+(?:\.\d+)?)(ms|s|m|h)?$/.exec(text) ?? [];
   if (amount === undefined)

@@ -1,4 +1,4 @@
-/** `tidelock locks`: finds the keys of locks with SCAN, and asks the quorum who holds each. Writes nothing. */
+/** `tidelock locks`: finds lock keys with SCAN, and asks the servers who holds each lock. It never writes to Redis. */
 import { parseLockKey } from '../../redlock/instance/key.ts';
 import { inspect, type LockHolder } from '../../redlock/job/inspect.ts';
 import { QuorumLocks } from '../../redlock/quorum-locks.ts';

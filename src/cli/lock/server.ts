@@ -108,8 +108,8 @@ export class LockServer {
   }
 
   /**
-   * Reconnects without waiting for a request, because only a client that saw the server before a restart can detect
-   * that it lost its data.
+   * Reconnects without waiting for the next request. Only a client that knew the server before a restart can detect
+   * that the server lost its data, so it should check as soon as possible.
    */
   #reconnectSoon(): void {
     if (this.#isClosed) return;

@@ -18,5 +18,5 @@ Examples:
   # Set this as the language server command in your editor
   npx tidelock lsp --stdio`,
     )
-    .action(() => serveLanguage()); // The arrow function lets the build load the server on first use.
+    .action(() => serveLanguage()); // The arrow function lets the build defer loading the language server until this subcommand runs.
 }

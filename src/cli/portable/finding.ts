@@ -19,7 +19,7 @@ export type Judgements = ReadonlyMap<string, Judgement>;
 
 /** The location of a script's source. */
 export interface ScriptPlace {
-  /** The path of a file, the name of a package, or the script's first words if it is in neither. */
+  /** The path of the script's file, or the name of its package. If neither is known, the script's first words. */
   readonly name: string;
   /** The script's name in reports, if its file contains several scripts: `limit.ts:TAKE` or `limit.ts:12`. */
   readonly script?: string | undefined;
@@ -27,8 +27,8 @@ export interface ScriptPlace {
   /** Maps a line of the script to a line in this file. Returns undefined if the line comes from another file. */
   readonly lineOf: (line: number) => number | undefined;
   /**
-   * The line at which to report findings about the call as a whole. Undefined if this file only contains a fragment of
-   * the script.
+   * The line at which to report findings about the script call as a whole, rather than one command. Undefined if this
+   * file only contains a fragment of the script.
    */
   readonly firstLine: number | undefined;
   /** Returns the text of a line in this file. */

@@ -27,7 +27,8 @@ export function guardedLines(source: string): MembersFor {
 }
 
 /**
- * Returns undefined if the source isn't valid Lua, as with the placeholder for a script that is only known by its SHA1.
+ * Finds the script's feature tests. Returns undefined if the source isn't valid Lua, such as the placeholder for a
+ * script that is only known by its SHA1.
  */
 function guardsIn(source: string): Guards | undefined {
   try {

@@ -3,8 +3,8 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 
 /**
- * Characters that a JavaScript string may spell differently, such as a newline written as `\n`, with any surrounding
- * whitespace.
+ * Matches characters that may be escaped in JavaScript source, such as quotes and newlines, with any surrounding
+ * whitespace. A script is split at these, and only the fragments in between are searched for.
  */
 const WRITTEN_OTHERWISE = /\s*["'`\\$\r\n]+\s*/;
 const OTHER_FORM = '[^]{0,40}?';

@@ -25,8 +25,8 @@ export function readMonitorLine(line: string, isRaw: boolean): MonitorLine | und
 const BETWEEN = '" "';
 
 /**
- * Splits an unescaped line into arguments. A script's source may itself contain the separator `" "`, so it is taken to
- * extend to the number of keys, or to the end of the line.
+ * Splits an unescaped MONITOR line into arguments. A script's source may itself contain the separator `" "`, so the
+ * source is assumed to continue until the `numkeys` argument, or to the end of the line.
  */
 function rawWords(line: string): readonly ByteString[] {
   const words = line.slice(1, -1).split(BETWEEN);

@@ -34,7 +34,10 @@ interface PortableOptions extends TlsOptions {
   readonly authWarning: boolean;
 }
 
-/** Repeats the variable's name instead of importing it, so that the command starts without loading the engine first. */
+/**
+ * The name of the environment variable, duplicated here because importing it would load the engine and delay the user's
+ * command.
+ */
 const FOLDER: typeof USE_FOLDER = 'TIDELOCK_PORTABLE';
 
 export async function portable(words: readonly string[], options: PortableOptions): Promise<void> {
@@ -141,8 +144,8 @@ function firstWordsOf(source: string): string {
 }
 
 /**
- * Finds the embedded scripts that match a source text. One with interpolated values may match other scripts too, so
- * exact matches win.
+ * Finds the project's embedded scripts that match a script that ran. A script with interpolated values can match
+ * several different ones, so exact matches take priority.
  */
 function findBestMatches(source: string, project: Project): readonly ProgramScript[] {
   const matches = project.scriptsOf(source);

@@ -3,7 +3,7 @@ import { type Command, InvalidArgumentError } from 'commander';
 import { FAULTS, type Fault } from '../../race/schedule/move.ts';
 import { race } from './race.ts';
 
-/** The faults with hyphens for spaces, so that they need no quotes in a shell. */
+/** The fault names with spaces replaced by hyphens, so that they need no quotes in a shell. */
 const FAULT_NAMES = FAULTS.map((fault) => fault.replace(' ', '-')).join(', ');
 
 function readFaults(words: string): readonly Fault[] {

@@ -1,4 +1,7 @@
-/** `tidelock race`: explores the callers that a file exports. Each call gets a fresh copy of the file. */
+/**
+ * `tidelock race`: runs `explore` on the callers that a file exports. Each call gets a fresh copy of the module, unless
+ * the file exports `steps`.
+ */
 import { writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { RealWorld } from '../../base/world.ts';
@@ -67,7 +70,8 @@ async function readOptions(path: string): Promise<ExploreOptions> {
     (own[list] ?? []).map(
       (_, index) => (copy: Exports, redis: unknown) => unwrapDefault(copy)[list]?.[index]?.(redis, undefined),
     );
-  // The objects in `steps` belong to this copy of the file, so the callers must come from it too.
+  // Don't reload the module for each call if it exports `steps`: the callers must use the same objects that `explore`
+  // instruments.
   if (own.steps !== undefined) return { ...options, clients: own.clients, background: own.background ?? [] };
   return { ...options, clients: callers('clients'), background: callers('background'), load: path };
 }

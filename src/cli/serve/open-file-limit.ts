@@ -2,7 +2,10 @@
 import { readFileSync } from 'node:fs';
 import type { Core } from '../../core/core.ts';
 
-/** Node itself uses about 20. The others are for listening sockets, snapshots, the AOF and rejected connections. */
+/**
+ * File descriptors that clients may not use. Node itself needs about 20, and the rest are for listening sockets,
+ * snapshots, the AOF and rejected connections.
+ */
 const RESERVED_FILES = 48;
 
 /**
@@ -26,7 +29,10 @@ export function fitMaxClients(core: Core, limit = openFileLimit()): void {
   config.maxclients = clientLimit;
 }
 
-/** The soft limit, which Node has already raised to the hard one. Undefined if there is none, as on Windows. */
+/**
+ * Returns the soft limit on open files, which Node has already raised to the hard limit. Undefined if there is no
+ * limit, as on Windows.
+ */
 function openFileLimit(): number | undefined {
   try {
     const [, limit] = /^Max open files +(\d+)/m.exec(readFileSync('/proc/self/limits', 'latin1')) ?? [];

@@ -28,8 +28,8 @@ import { warmUp } from './warm-up.ts';
 import { boundYoungGeneration } from './young-generation.ts';
 
 /**
- * With more data than this, the server listens while it loads, and replies with LOADING errors. Less data loads so
- * quickly that it listens afterwards. redis-server also answers no client until it has loaded this much.
+ * If there is more data than this, the server starts listening before it has finished loading, and replies with LOADING
+ * errors until then. With less, it loads first. redis-server likewise answers no clients until it has loaded this much.
  */
 const MOST_AWAITED_BYTES = 2 * 2 ** 20;
 

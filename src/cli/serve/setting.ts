@@ -146,8 +146,8 @@ export function ignoredSettings(core: Core, settings: readonly Setting[]): reado
 }
 
 /**
- * Switches to the engine's own definition of a setting that Redis 7.0 lacks, because it may have an effect when a newer
- * server is emulated.
+ * Looks up a setting again for the server version being emulated. A setting that Redis 7.0 lacks is normally ignored,
+ * but may take effect when a newer server is emulated.
  */
 function asFollowed(core: Core, setting: Setting): Setting {
   const own = findParameterOf(core, setting.parameter.name);

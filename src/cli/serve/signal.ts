@@ -10,7 +10,10 @@ import type { Engine } from '../../engine/engine.ts';
 const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 type Signal = (typeof SIGNALS)[number];
 
-/** If the server can't save its data, it keeps running, and the next signal tries again. Every shutdown is logged. */
+/**
+ * Installs the signal handlers that shut the server down, and logs the shutdown. If the server can't save its data, it
+ * keeps running, and the next signal tries again.
+ */
 export function endOnSignal(engine: Engine): void {
   const { core } = engine;
   const { slices } = core.executor;

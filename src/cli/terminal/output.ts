@@ -3,7 +3,7 @@
 import { reasonOf } from '../../base/system-error.ts';
 import { secretsIn, withoutSecrets } from './redaction.ts';
 
-/** Hides the passwords of the command line and the environment, and the value of an unknown option. */
+/** Redacts passwords that were given on the command line or in REDISCLI_AUTH, and the value of an unknown option. */
 export function hideSecrets(text: string): string {
   const secrets = secretsIn(process.argv.slice(2));
   const inherited = process.env.REDISCLI_AUTH ?? '';
@@ -18,8 +18,9 @@ export function fail(error: unknown): void {
 }
 
 /**
- * Handles a closed pipe, as in `tidelock … | head`: the command goes on without output, so that its files are complete
- * and its exit code is right. Any other problem with the output is a failure, except for a server.
+ * Handles errors on stdout and stderr. After a closed pipe, as in `tidelock … | head`, tidelock continues without
+ * output, so that its files are complete and its exit code is right. Any other write error sets exit code 1, except in
+ * a server.
  */
 export function endWithReader({ isServer }: { isServer: boolean }): void {
   for (const stream of [process.stdout, process.stderr])

@@ -7,12 +7,15 @@ const HIDDEN = '***';
 
 /** Options whose value is a password, including misspelt ones. */
 const PASSWORD_OPTION = /^(-a|--?[\w-]*(?:pas|pw|auth|secret|token)[\w-]*)(?:=(.*))?$/is;
-/** The part of a URL before the last @. */
+/** Matches the credentials in a URL: everything between `://` and the last `@`. */
 const USER_INFO = /:\/\/(\S*)@/;
-/** Shorter passwords are only hidden as whole words: otherwise the missing letters would reveal them. */
+/**
+ * Passwords shorter than this are only redacted where they form a whole word. Redacting them inside other words would
+ * let a reader guess them from the missing letters.
+ */
 const MIN_ANYWHERE = 4;
 
-/** All passwords in the arguments of the command. */
+/** Returns all passwords that appear in the command-line arguments. */
 export function secretsIn(words: readonly string[]): readonly string[] {
   const found = words.flatMap((word, i) => {
     const [, option, value] = PASSWORD_OPTION.exec(word) ?? [];
@@ -21,7 +24,7 @@ export function secretsIn(words: readonly string[]): readonly string[] {
     const password = userInfo.slice(userInfo.indexOf(':') + 1);
     return [password, decoded(password)];
   });
-  // The longest first, because one may be part of another.
+  // Sort the longest first, because one password may contain another.
   return [...new Set(found)].filter((each) => each !== '').sort((a, b) => b.length - a.length);
 }
 

@@ -10,7 +10,10 @@ import { reasonOf } from '../../base/system-error.ts';
 const SIGNALLED = 128;
 
 const FORWARDED_SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGQUIT'] as const;
-/** A terminal sends these to the child as well, and many test runners skip their clean-up if they get one twice. */
+/**
+ * A terminal sends these signals to the child process too, so they aren't forwarded: many test runners skip their
+ * cleanup if they get one twice.
+ */
 const KEYBOARD_SIGNALS: ReadonlySet<string> = new Set(['SIGINT', 'SIGQUIT']);
 
 export interface CommandOptions {
@@ -18,7 +21,10 @@ export interface CommandOptions {
   readonly onOutput?: (stream: 'stdout' | 'stderr', chunk: Buffer) => void;
   /** Stops the command with SIGTERM when aborted. */
   readonly signal?: AbortSignal;
-  /** After `signal`, the command and its children are killed if they haven't exited within this time, ms. Default: never. */
+  /**
+   * How long after `signal` aborts the command and its children are killed with SIGKILL, in milliseconds. By default,
+   * they never are.
+   */
   readonly killAfterMs?: number;
   /** The command's working directory. Defaults to that of this process. */
   readonly cwd?: string;

@@ -81,7 +81,7 @@ interface Program {
   readonly ending: AbortController;
   /** Resolves when the command has exited. */
   ended: Promise<void>;
-  /** Resumes the command, which is waiting for a script call to return. */
+  /** Resumes the debugged program, which is blocked until its script call returns. */
   letGo?: (ending: Ending) => void;
 }
 
@@ -100,7 +100,7 @@ export class Adapter {
       stopped: (script, reason) => this.#debugCall(call, { script, whole: source }, reason),
     }),
   };
-  /** Whether the script has run to its end, and the reply has been shown. */
+  /** Whether the script has finished and its reply has been shown. */
   #hasEnded = false;
   #interruption: 'pause' | 'end' | undefined;
   #run: Promise<void> = Promise.resolve();
@@ -307,7 +307,10 @@ export class Adapter {
     }
   }
 
-  /** Starts the command in the background, so that requests can still be answered. */
+  /**
+   * Starts the debugged program, such as `npm test`, in the background, so that the editor's requests can still be
+   * answered.
+   */
   #startProgram(program: Program): void {
     const { words, configuration, ending } = program;
     const { cwd, script, noDebug } = configuration;
@@ -335,7 +338,10 @@ export class Adapter {
     this.#program?.ending.abort();
   }
 
-  /** Debugs one of the command's script calls, which has just paused. Resolves when the user resumes the command. */
+  /**
+   * Shows a paused script call from the debugged program in the editor. Resolves when the user lets the program
+   * continue.
+   */
   #debugCall(call: HandedCall, opened: Opened, reason: StopReason | undefined): Promise<Ending> {
     const program = this.#program as Program;
     const { configuration } = program;
@@ -391,7 +397,7 @@ export class Adapter {
 
   /**
    * Handles the end of the script. The first time, shows the reply and pauses on the last line. The second time, ends
-   * the session or resumes the command.
+   * the session or resumes the debugged program.
    */
   #end({ script, whole, configuration }: Session): void {
     const { reply = null } = script;

@@ -13,8 +13,8 @@ export function pendingBreakpoint(wanted: EditorBreakpoint): object {
 }
 
 /**
- * Describes a breakpoint in the open script. If it moved into an interpolated fragment, it is marked on the line that
- * interpolates the fragment.
+ * Describes a breakpoint in the open script. If the next line with code is inside an interpolated `${…}` fragment, the
+ * breakpoint is still shown on the line where the user set it.
  */
 export function placedBreakpoint(
   { id, file, line }: EditorBreakpoint,

@@ -17,8 +17,8 @@ interface Container {
   /** The stack frame in which to evaluate its expressions. 0 is the innermost frame. */
   readonly level: number;
   /**
-   * The Lua expression for a table, or an empty string for a scope. If undefined, no expression can refer to the
-   * entries.
+   * The Lua expression for a table, or an empty string for a scope. Undefined if the entries can't be reached by an
+   * expression, and so can't be watched or changed.
    */
   readonly path?: string | undefined;
 }
@@ -152,7 +152,10 @@ export class Inspector {
     return result;
   }
 
-  /** @param place the expression and stack frame for reaching the entries, if the value is a table */
+  /**
+   * Formats a value for the editor, with a reference for expanding it if it is a table.
+   * @param place the table's Lua expression and stack frame
+   */
   #value(
     { text, value }: Pick<ShownVariable, 'text' | 'value'>,
     place: Omit<Container, 'contents'>,

@@ -10,7 +10,10 @@ export interface Request {
 
 const END_OF_HEAD = '\r\n\r\n';
 const LENGTH = /^Content-Length: *(\d+)$/im;
-/** No editor sends this much. Without a limit, a corrupt length would make the adapter wait forever. */
+/**
+ * The maximum message size, far above what any editor sends. Without a limit, a corrupt length would make the adapter
+ * wait forever.
+ */
 const MAX_BYTES = 2 ** 26;
 
 /** Splits a byte stream into messages. */

@@ -41,7 +41,7 @@ export class CallQueue {
     return join(this.#folder, 'held');
   }
 
-  /** Freezes or resumes all of the command's processes. */
+  /** Freezes or resumes all processes of the debugged program. */
   hold(isHeld: boolean): void {
     if (isHeld) writeFileSync(this.#heldFile, `${process.pid}`);
     else rmSync(this.#heldFile, { force: true });
@@ -98,7 +98,7 @@ export class CallQueue {
     while (existsSync(outcome) && isRunning()) await new Promise((resolve) => setTimeout(resolve, EVERY_MS));
   }
 
-  /** Tells the command to run this script itself from now on, until `wantAll` is called. */
+  /** Tells the debugged program to run this script without the debugger from now on, until `wantAll` is called. */
   pass({ name }: HandedCall): void {
     writeFileSync(passFile(this.#folder, name), '');
   }
@@ -109,15 +109,18 @@ export class CallQueue {
       if (name.endsWith('.pass')) rmSync(join(this.#folder, name));
   }
 
-  /** Stops intercepting calls. The command then runs all scripts itself, including those that are waiting. */
+  /**
+   * Stops intercepting script calls. The debugged program then runs all scripts itself, including calls that are
+   * already waiting.
+   */
   close(): void {
     this.#isOpen = false;
     for (const file of [join(this.#folder, DEBUGGER), this.#heldFile]) rmSync(file, { force: true });
   }
 
   /**
-   * Deletes the directory. Call this only after the command has exited: each new process preloads the clock module from
-   * there, and a call may still be writing to it.
+   * Deletes the temporary directory. Call this only after the debugged program has exited: each of its new processes
+   * preloads steady-clock.cjs from there, and a script call may still be writing to it.
    */
   remove(): void {
     rmSync(this.#folder, { recursive: true, force: true });

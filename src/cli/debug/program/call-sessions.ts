@@ -1,6 +1,6 @@
 /**
- * Runs a debugging session for each of a command's script calls in turn. Watched keys carry over from one session to
- * the next.
+ * Runs a debugging session for each script call that the debugged program makes, one at a time. Watched keys carry over
+ * from one session to the next.
  */
 import { fromText } from '../../../base/bytes.ts';
 import { openHandedCall, outcomeOf } from '../../../engine/debug/open-handed-call.ts';
@@ -22,7 +22,10 @@ import { StopRule } from './stop-rule.ts';
 /** The debugger's front end: a terminal or an editor. */
 export interface CallUser {
   readonly breakpoints: Breakpoints;
-  /** The front end calls this when breakpoints change while the command is running. */
+  /**
+   * Set by `CallSessions`. The front end calls it when the user changes breakpoints while the debugged program is
+   * running.
+   */
   changed?: () => void;
   /** Called at the start of each script call that might pause. */
   open(call: WaitingCall, source: CallSource): CallTalk;
@@ -32,8 +35,8 @@ export interface CallTalk {
   /** Receives the script's output from redis.debug and redis.log. */
   print(text: string): void;
   /**
-   * Called when the script pauses, and resolves when the command may resume. `reason` is undefined if it paused at its
-   * first line.
+   * Called when the script pauses, and resolves when the debugged program may continue. `reason` is undefined if the
+   * script paused at its first line.
    */
   stopped(script: ScriptDebugger, reason: StopReason | undefined): Promise<Ending>;
 }
@@ -65,7 +68,7 @@ export class CallSessions {
     this.#sources = new CallSources(root, script);
   }
 
-  /** Handles calls until the command exits, or the user quits or detaches. */
+  /** Handles script calls until the debugged program exits, or the user quits or detaches. */
   async run(): Promise<Ending> {
     for (let call = await this.#queue.next(); call !== undefined; call = await this.#queue.next()) {
       const ending = await this.#handle(call);
@@ -102,7 +105,8 @@ export class CallSessions {
       const reason = mistake ?? (decision === 'run' ? await toFirstStop(script) : undefined);
       const ending = script.reply === undefined ? await this.#stop(talk, script, reason) : 'go on';
       this.#noteMet(opened);
-      // If the user left before the script finished, the calling process runs it itself.
+      // If the user quit or detached before the script finished, send no outcome, so that the calling process runs the
+      // script itself.
       this.#queue.answer(call, script.reply === undefined ? undefined : outcomeOf(script));
       return ending;
     } finally {

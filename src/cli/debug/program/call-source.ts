@@ -1,6 +1,6 @@
 /**
- * Locates the scripts that a command sends in the project's files: either in a .lua file, or in a string in a source
- * file.
+ * Finds the source of each script that the debugged program sends to Redis: a .lua file in the project, or a string in
+ * a source file.
  */
 import { join } from 'node:path';
 import { toText } from '../../../base/bytes.ts';
@@ -15,13 +15,14 @@ const EXCLUDE = ['**/{coverage,dist,build,out}/**', '**/*.d.{ts,cts,mts}'];
 
 export interface CallSource extends WholeScript {
   /**
-   * The script's main file, rather than that of an included fragment. For a script in no file: a generated name and its
-   * first words.
+   * The name to show for the script: its main file, rather than an included one. A script that isn't in any file gets a
+   * generated name, followed by its first words.
    */
   readonly label: string;
   /**
-   * The names that `--script` can match: the variables that hold the script. For a script in no file: its generated
-   * name, plus the requested name if a package has a matching Lua file.
+   * The names that `--script` can match. For a script in a source file, these are the variables that hold it. A script
+   * that isn't in the project has its generated name, plus the `--script` value if an installed package has a matching
+   * Lua file of that name.
    */
   readonly names: readonly string[];
   /** Whether the script is in none of the project's files, as is the case for scripts from packages. */

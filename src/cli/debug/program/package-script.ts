@@ -22,5 +22,5 @@ export function packageScript(name: string, root: string): (text: string) => boo
   return (text) => files.some((file) => placeFile(file, filledLines(text)) !== undefined);
 }
 
-/** Packages may send a script without its blank lines. */
+/** Splits a text into its non-blank lines, because packages may strip blank lines before sending a script. */
 const filledLines = (text: string): Lines => linesOf(text.replace(/^\s*\n/gm, ''));

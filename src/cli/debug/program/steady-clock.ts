@@ -68,8 +68,8 @@ function installSteadyClock(load: (module: string) => unknown): void {
 }
 
 /**
- * Blocks the thread while the file `held` exists and the debugger process named in it is alive. This stops a test from
- * running on while a server in another process is paused in the debugger.
+ * Blocks the thread while the file `held` exists and the debugger process named in it is alive. This keeps a test from
+ * continuing while a server in another process is paused in the debugger.
  */
 function restWhileHeld(load: (module: string) => unknown, held: string): void {
   const { existsSync, readFileSync } = load('node:fs') as typeof import('node:fs');

@@ -1,6 +1,6 @@
 /**
- * The user's breakpoints, by file and line. They outlive a run: each script that is opened or reloaded gets the
- * breakpoints in its files.
+ * The user's breakpoints, by source file and line. They persist between runs, and are applied again to each script that
+ * is opened or reloaded.
  */
 import { existsSync } from 'node:fs';
 import { bytes, fromText, toText } from '../../../base/bytes.ts';

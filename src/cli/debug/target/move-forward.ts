@@ -2,7 +2,10 @@
 import { INTERRUPTED, type Move, type StopReason } from '../../../script/debugger/navigator.ts';
 import type { ScriptDebugger } from '../../../script/debugger/script-debugger.ts';
 
-/** Runs until a move is complete or a step number is reached. Resolves to the reason if the script paused earlier. */
+/**
+ * Runs the script until a stepping command such as `next` completes, or until a step number is reached. If the script
+ * pauses earlier, for example at a breakpoint, resolves to the reason.
+ */
 export async function moveForward(
   script: ScriptDebugger,
   goal: Move | number,
