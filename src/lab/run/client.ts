@@ -419,6 +419,6 @@ function numberOf({ resource }: AcquireRequest): number {
 
 /** Formats an error's first line. The rest may contain a stack trace, which differs between machines. */
 function firstLine(error: unknown): string {
-  const text = isError(error) ? `${error.name}: ${error.message}` : String(error);
+  const text = isError(error) ? Error.prototype.toString.call(error) : String(error);
   return (text.split('\n')[0] ?? '').slice(0, LONGEST_ERROR);
 }

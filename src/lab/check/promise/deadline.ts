@@ -115,7 +115,7 @@ function uncovered(hold: Hold, { fromUs, untilUs }: Span, { lives, of }: Evidenc
     untilUs,
     locks: [hold.name],
     resource,
-    sentence: `${client} ${early}, but its key exists on ${count} of ${of} ${of === 1 ? 'server' : 'servers'}.`,
+    sentence: `${client} ${early}, but its key ${of === 1 ? 'is no longer in Redis' : `exists on ${count} of ${of} servers`}.`,
     reliesOn: LEASE,
   };
 }
