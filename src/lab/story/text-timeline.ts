@@ -91,7 +91,9 @@ function told({ violations }: Verdict): readonly string[] {
 }
 
 function row(name: string, lane: string): string {
-  const short = clean(displayName(name));
+  // The ID stays visible, because plans and histories use it.
+  const label = displayName(name);
+  const short = clean(label === name ? name : `${label} (${name})`);
   const cut = short.length > MAX_NAME ? `${short.slice(0, MAX_NAME - 1)}…` : short;
   return `${cut.padStart(MAX_NAME)} │${lane}│`;
 }

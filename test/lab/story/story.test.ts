@@ -112,9 +112,9 @@ describe('a timeline for a terminal', () => {
       '               a │███████████████████████████████▓▓▓▓▓▼   │',
       '               b │    ···························▓▓▓▓▓▓█  │',
       '               c │              ░░░                       │',
-      '        server 1 │aaaaaaaaaaaaaaaaaaaaaaaaaaaaaabbbbbbbbb │',
-      '        server 2 │aaaaaaaaaaaaaaaaaaaaaaaa××aaaabbbbbbbbb │',
-      '        server 3 │aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaabbbbbbbb │',
+      '   server 1 (i1) │aaaaaaaaaaaaaaaaaaaaaaaaaaaaaabbbbbbbbb │',
+      '   server 2 (i2) │aaaaaaaaaaaaaaaaaaaaaaaa××aaaabbbbbbbbb │',
+      '   server 3 (i3) │aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaabbbbbbbb │',
       '       violation │                              !!!!!!!   │',
     ]);
   });
