@@ -1,4 +1,5 @@
 /** The page on which a reader steps through a run of the lab. docs/.vitepress/theme/lab-run.ts is its slider. */
+import { readFileSync } from 'node:fs';
 import { posix } from 'node:path';
 import { joinBlocks } from '../../docs/script/markdown.ts';
 import { openLibrary } from '../../src/cli/lab/installed-library.ts';
@@ -12,12 +13,12 @@ import { tellStory } from '../../src/lab/story/story.ts';
 
 export const LAB_RUN_PAGE = 'docs/picture/run.md';
 
-/** The replay token of the run in docs/picture/two-holders.svg. */
-const TOKEN =
-  'tl1-XCNuYU1Pu27DMAz8l5uJwnZqI9XUH-jYKcjAWAoiWJEMiUIQGPr3gHWGcrojeA-ekJ0NaV6-RxDWlAV0oA1z8C5KgRkI0ckj5QVmQ3Bc5LfA9Mcj4Z52cug_h0a4cg0qOW1YfLQwWDmLF58i6O0Ig3kAwcciHGcHA9-DwPKjYeNEuKaseJwmwoOfMLgkuaGdCVojJLZaJacarYbrlf-T90P3RZCbj4vSbhe8YS1OwcfYCFxKva9arKjVyrU4fWTq9iFYF_j5f9Xa-QU';
+/** The manual's picture of the run, whose description contains the replay token. */
+const PICTURE = new URL('../../docs/picture/two-holders.svg', import.meta.url);
 
 export async function renderLabRun(): Promise<{ readonly page: string; readonly picture: string }> {
-  const replay = readToken(TOKEN);
+  const [token = ''] = /\btl1-[\w-]+/.exec(readFileSync(PICTURE, 'utf8')) ?? [];
+  const replay = readToken(token);
   const history = await repeat(openLibrary(replay.library), replay);
   const verdict = judge(history);
   const scene = buildScene(history, verdict);
@@ -33,7 +34,7 @@ export async function renderLabRun(): Promise<{ readonly page: string; readonly 
   const page = joinBlocks([
     `---\n${JSON.stringify({ aside: false, search: false, labRun })}\n---`,
     '# Two clients hold the same lock',
-    `The [lab](../lab.md) found this bug in ${scene.title} by cutting one network link for a while.`,
+    `The [lab](../lab.md) found this bug in ${scene.title}.`,
     'Drag the slider, or use the arrow keys to step from one event to the next.',
     '<LabRun />',
   ]);

@@ -1,12 +1,13 @@
 /** Renders docs/reference/cli.md from the commands, options and help texts of the `tidelock` command. */
-import { type Argument, Command, type Option } from 'commander';
+import type { Argument, Command, Option } from 'commander';
+import { createProgram } from '../../src/cli/program.ts';
 import { code, fence, generatedNotice, joinBlocks, slugify, table } from './markdown.ts';
 
 const INTRODUCTION = `This page lists every \`tidelock\` command with its arguments, options and examples. To see the same in a terminal, run
 \`npx tidelock <command> --help\`. Some commands also read [environment variables](environment.md).`;
 
-export async function renderCliPage(): Promise<string> {
-  const commands = subcommandsOf(await loadProgram());
+export function renderCliPage(): string {
+  const commands = subcommandsOf(createProgram());
   const overview = commands.map((command) => [
     `[${code(fullName(command))}](#${slugify(fullName(command))})`,
     prose(command.summary() || command.description()),
@@ -18,23 +19,6 @@ export async function renderCliPage(): Promise<string> {
     table(['Command', 'Description'], overview),
     ...commands.flatMap((command) => sectionOf(command, 2)),
   ]);
-}
-
-/** main.ts defines the program and runs it at once. Replacing `parseAsync` yields the program without running it. */
-async function loadProgram(): Promise<Command> {
-  const { parseAsync } = Command.prototype;
-  let program: Command | undefined;
-  Command.prototype.parseAsync = async function (this: Command) {
-    program = this;
-    return this;
-  };
-  try {
-    await import('../../src/cli/main.ts');
-  } finally {
-    Command.prototype.parseAsync = parseAsync;
-  }
-  if (program === undefined) throw new Error('src/cli/main.ts did not call parseAsync');
-  return program;
 }
 
 function subcommandsOf(command: Command): readonly Command[] {
@@ -88,7 +72,7 @@ function notesOf(command: Command): readonly string[] {
   command.outputHelp();
   const notes = printed.replace(command.helpInformation(), '');
   command.configureOutput(output);
-  const runs = notes.match(/(?:^ +\S.*\n?)+|(?:^\S.*\n?)+/gm) ?? [];
+  const runs = notes.match(/(?:^ +\S.*\n*)+|(?:^\S.*\n?)+/gm) ?? [];
   return runs.map((run) => {
     if (!run.startsWith(' ')) return prose(run.trim());
     const lines = run.replace(/^ {2}/gm, '').trimEnd();

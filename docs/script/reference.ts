@@ -6,7 +6,7 @@ import { renderCliPage } from './cli-page.ts';
 
 /** Returns the text of each page, by its file name. */
 export async function renderReference(): Promise<ReadonlyMap<string, string>> {
-  return new Map([...(await renderApiPages()), ['cli.md', await renderCliPage()]]);
+  return new Map([...(await renderApiPages()), ['cli.md', renderCliPage()]]);
 }
 
 if (process.argv[1] === fileURLToPath(import.meta.url))

@@ -170,7 +170,7 @@ describe.skipIf(chromiumPath === undefined)('in a browser', () => {
     expect(await current.getAttribute('class')).toBe('violation');
     await page.getByLabel('Time in the run').press('ArrowLeft');
     expect(await current.getAttribute('class')).not.toBe('violation');
-    expect(await current.textContent()).toMatch(/^1\.0\d+ s /);
+    expect(await current.textContent()).toMatch(/^\d+\.\d{3} s \w/);
   });
 
   it.each([

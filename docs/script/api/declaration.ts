@@ -49,6 +49,7 @@ export function describe(declaration: DeclarationReflection, findLink: FindLink)
     definition && fence('ts', definition),
     ...tagsOf(comment),
     propertyTable(declaration, findLink),
+    ...propertyExamples(declaration),
     definition && seeAlso(declaration, findLink),
   ];
 }
@@ -108,16 +109,36 @@ function definitionOf(declaration: DeclarationReflection): string {
   return [start, ...type.types.map((each) => `  | ${typeText(each)}`)].join('\n');
 }
 
-function propertyTable(owner: DeclarationReflection, findLink: FindLink): string {
+/** Lists the members that are rows of a table, with the required ones first. */
+function propertiesOf(owner: DeclarationReflection): readonly DeclarationReflection[] {
   const methods = methodsOf(owner);
-  const properties = shownMembersOf(owner).filter((member) => !methods.includes(member));
+  return shownMembersOf(owner)
+    .filter((member) => !methods.includes(member))
+    .toSorted((a, b) => Number(a.flags.isOptional) - Number(b.flags.isOptional));
+}
+
+const commentOf = ({ comment, getSignature, signatures }: DeclarationReflection): Comment | undefined =>
+  comment ?? getSignature?.comment ?? signatures?.[0]?.comment;
+
+/** Code blocks don't fit in a table, so they follow it. An inherited property's example is shown where it is declared. */
+function propertyExamples(owner: DeclarationReflection): readonly string[] {
+  return propertiesOf(owner)
+    .filter((property) => property.parent === owner && property.inheritedFrom === undefined)
+    .flatMap((property) =>
+      tagTexts(commentOf(property), '@example').map(
+        (text) => `Example of ${code(property.name)}:\n\n${text}`,
+      ),
+    );
+}
+
+function propertyTable(owner: DeclarationReflection, findLink: FindLink): string {
   const isOptions = owner.name.endsWith('Options');
-  const rows = properties.map((property) => {
-    const { name, flags, signatures, getSignature } = property;
-    const comment = property.comment ?? getSignature?.comment ?? signatures?.[0]?.comment;
+  const rows = propertiesOf(owner).map((property) => {
+    const { name, flags, signatures } = property;
+    const comment = commentOf(property);
     const [defaultValue = ''] = tagTexts(comment, '@defaultValue');
     const [signature] = signatures ?? [];
-    const notes = [...deprecation(comment), summaryOf(comment), ...inlineExamples(comment)];
+    const notes = [...deprecation(comment), summaryOf(comment)];
     return [
       code(`${flags.isStatic ? 'static ' : ''}${name}${flags.isOptional && !isOptions ? '?' : ''}`),
       signature ? code(oneLine(signatureText('', signature))) : typeCell(typeOf(property), findLink),
@@ -165,21 +186,11 @@ function tagsOf(comment: Comment | undefined): readonly string[] {
 const deprecation = (comment: Comment | undefined): readonly string[] =>
   tagTexts(comment, '@deprecated').map((text) => `**Deprecated.** ${text}`);
 
-const inlineExamples = (comment: Comment | undefined): readonly string[] =>
-  tagTexts(comment, '@example').map((text) => `Example: ${inlineCode(text)}`);
-
-const FENCED = /```\w*\n([\s\S]*?)\n```/g;
-
-/** Turns fenced blocks into code spans, which fit in a table. */
-const inlineCode = (text: string): string =>
-  text.replace(FENCED, (_, content: string) =>
-    code(oneLine(content.replace(/(^| )\/\/ (.*)$/gm, '$1/* $2 */'))),
-  );
-
 /** TypeDoc puts a fence around a default that contains no code span, even if it is a phrase such as "no limit". */
 function defaultCell(text: string): string {
-  const isPhrase = /^```\w*\n(none\b|\w[\w,.]* [a-z(])/i.test(text);
-  return isPhrase ? text.replace(FENCED, '$1') : inlineCode(text);
+  const [, fenced] = /^```\w*\n([\s\S]*?)\n```$/.exec(text) ?? [];
+  if (fenced === undefined) return text;
+  return /^(none\b|\w[\w,.]* [a-z(])/i.test(fenced) ? fenced : code(fenced);
 }
 
 const oneLine = (text: string): string => text.replace(/\s*\n\s*/g, ' ');
