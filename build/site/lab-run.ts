@@ -34,8 +34,7 @@ export async function renderLabRun(): Promise<{ readonly page: string; readonly 
   const page = joinBlocks([
     `---\n${JSON.stringify({ aside: false, search: false, labRun })}\n---`,
     '# Two clients hold the same lock',
-    `The [lab](../lab.md) found this bug in ${scene.title}.`,
-    'Drag the slider, or use the arrow keys to step from one event to the next.',
+    'The [lab](../lab.md) found this run. Drag the slider, or use the arrow keys to step through its events.',
     '<LabRun />',
   ]);
   return { page, picture: renderSvg(scene) };

@@ -12,6 +12,8 @@ export const markdown: MarkdownOptions = {
   attrs: false,
   emoji: false,
   component: false,
+  snippet: false,
+  include: false,
   eagerFrontmatterInterpolation: false,
   config(md) {
     linkToPages(md);

@@ -36,6 +36,7 @@ function tokenize(text: string, field?: string): string[] {
       begin: 'start',
       config: 'option',
       configuration: 'option',
+      disable: 'off',
       durable: 'persist',
       extend: 'renew',
       fast: 'benchmark',
@@ -103,11 +104,14 @@ export const options = {
 } satisfies Options;
 
 export const searchOptions = {
-  boost: { title: 3, titles: 1, summary: 2.5, names: 2, text: 1.5, code: 0.5 },
+  boost: { title: 3, titles: 1, summary: 2.5, names: 2, text: 2.5, code: 0.5 },
   // Only the last word can be unfinished, and only long words are likely to contain a typo.
   prefix: (term, index, terms) => index === terms.length - 1 && term.length > 1,
   fuzzy: (term) => (term.length > 5 && !term.includes(' ') ? 1 : false),
   weights: { prefix: 0.3, fuzzy: 0.15 },
+  // BM25 measures rarity within each field, so it overrates these words when they are in a heading.
+  boostTerm: (term) =>
+    /^((lua|mak|redis|run|script|server|set|support|test|work)( |$))+$/.test(term) ? 0.25 : 1,
   // Guides and recipes rank above the reference, and both rank above the pages for contributors.
   boostDocument: (id: string) => {
     if (/^\/(CHANGELOG|CONTRIBUTING|docs\/architecture)\./.test(id)) return 0.3;
@@ -118,7 +122,7 @@ export const searchOptions = {
 
 const HEADING = /<h([1-6]) id="([^"]*)"[^>]*>(.*?)<a class="header-anchor".*?<\/h\1>/;
 
-/** Splits a rendered page at its headings. The first section also gets the page's entry in the table of contents. */
+/** Splits a rendered page at its headings. The first section gets the page's entry in the table of contents, and the others its group. */
 export function splitIntoSections(path: string, html: string): Section[] {
   if (path.endsWith(`/${CONTENTS_PAGE}`)) return [];
   const entry = readContents().find((each) => path.endsWith(`/stage/${each.path}`));
@@ -132,7 +136,7 @@ export function splitIntoSections(path: string, html: string): Section[] {
     const [level, anchor = '', title = '', text = ''] = pieces.slice(index, index + 4);
     titles = [...titles.slice(0, Number(level) - 1), title.replace(/<[^>]*>/g, '').trim()];
     if (index === 0 || text.trim() !== '')
-      sections.push({ anchor, titles, text: index === 0 ? summary + text : text });
+      sections.push({ anchor, titles, text: `${index === 0 ? summary : (entry?.group ?? '')} ${text}` });
   }
   return sections;
 }
