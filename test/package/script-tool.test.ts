@@ -23,7 +23,7 @@ describe('a script is checked', () => {
       file,
     );
     expect(output).toMatch(
-      /^limit\.lua:1:4 warning EXISTS .*\(always-true\)\n1 file: 0 errors, 1 warning\n$/,
+      /^limit\.lua:1:4 warning this condition is always true: EXISTS .*\(always-true\)\n1 file: 0 errors, 1 warning\n$/,
     );
   });
 });
