@@ -14,7 +14,7 @@ export function readOrderVariable(): string | undefined {
  */
 export function explainMisfit(code: string, error: { readonly reason: string }): RangeError {
   return new RangeError(
-    `${VARIABLE}=${code} does not fit this test: ${error.reason}. If it is meant for another test, select that one with -t 'its name'`,
+    `${VARIABLE}=${code} cannot be replayed in this test: ${error.reason}. If it is meant for another test, select that one with -t 'its name'`,
     { cause: error },
   );
 }

@@ -174,7 +174,7 @@ describe('tidelock lab list', () => {
     expect(code).toBe(0);
     expect(stdout).toMatch(/tidelock +built in\n +redlock@4 +4\.2\.0\n/);
     expect(stdout).toMatch(
-      /pause, suspend, kill.*clock-rate, clock-step, amnesia.*exclusion +Two clients never/s,
+      /pause, suspend, kill.*clock-rate, clock-step, data-loss.*exclusion +Two clients never/s,
     );
   });
 });

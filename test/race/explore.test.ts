@@ -37,7 +37,7 @@ it('says of an order from the environment that it may be for another test', asyn
   vi.stubEnv('TIDELOCK_ORDER', 'abbbaa');
   const once = (redis: Redis) => redis.incr('seats');
   await expect(explore({ clients: [once, once] })).rejects.toThrow(
-    /^TIDELOCK_ORDER=abbbaa does not fit this test: caller b has already finished .+ select that one with -t 'its name'$/,
+    /^TIDELOCK_ORDER=abbbaa cannot be replayed in this test: caller b has already finished .+ select that one with -t 'its name'$/,
   );
 });
 

@@ -188,7 +188,12 @@ function withSearchOptions(command: Command): Command {
       'comma-separated faults to inject, or none (default: all except snapshot and unsubscribe)',
       faultKinds,
     )
-    .option('--amnesia <n>', 'number of instances that may lose data', whole(0, MOST.instances), 0)
+    .option('--data-loss <n>', 'number of instances that may lose data', whole(0, MOST.instances), 0)
+    .addOption(
+      new Option('--amnesia <n>', 'deprecated name of --data-loss')
+        .argParser(whole(0, MOST.instances))
+        .hideHelp(),
+    )
     .option('--clock-step <ms>', "how far the clients' wall clocks may jump", whole(0, MOST.ms), 0)
     .addOption(
       new Option('--beyond <assumptions>', 'comma-separated assumptions to break on purpose')

@@ -18,7 +18,9 @@ export interface SearchWords {
   readonly faults?: readonly FaultKind[];
   readonly habits?: readonly Habit[];
   readonly beyond: readonly AssumptionName[];
-  readonly amnesia: number;
+  readonly dataLoss: number;
+  /** The deprecated name of `dataLoss`. */
+  readonly amnesia?: number;
   readonly clockStep: number;
   readonly seconds?: number;
   readonly seeds?: number;
@@ -37,7 +39,7 @@ const FAULT_ALIASES: Readonly<Record<string, FaultKind>> = { drift: 'clock-rate'
 export const ASSUMPTION_WORDS: Readonly<Record<string, AssumptionName>> = {
   'clock-rate': 'clockRateBound',
   'clock-step': 'clockStepUs',
-  amnesia: 'amnesia',
+  'data-loss': 'amnesia',
   evictions: 'evictions',
   pause: 'pauseUs',
   delay: 'delayUs',
@@ -63,6 +65,7 @@ export function habitNames(words: string): readonly Habit[] {
 
 export function assumptionNames(words: string): readonly AssumptionName[] {
   return listOf(words).map((word) => {
+    if (word === 'amnesia') return word; // the deprecated name of data-loss
     const name = Object.hasOwn(ASSUMPTION_WORDS, word) ? ASSUMPTION_WORDS[word] : undefined;
     if (name === undefined) throw unknown('assumption', word, Object.keys(ASSUMPTION_WORDS));
     return name;
@@ -108,8 +111,8 @@ export function whole(least: number, most: number): (word: string) => number {
 
 /** The search space that the options describe. */
 export function spaceOf(words: SearchWords): SpaceChanges {
-  const { instances, topology, clients, callers, ttl, rounds, faults, habits, beyond, amnesia, clockStep } =
-    words;
+  const { instances, topology, clients, callers, ttl, rounds, faults, habits, beyond, clockStep } = words;
+  const amnesia = words.amnesia ?? words.dataLoss;
   return {
     rounds,
     beyond,

@@ -1,4 +1,5 @@
 /** `tidelock lab run`: tests one library, and shows the first violation of each guarantee. */
+import { describeAssumptions } from '../../lab/check/promise/violation.ts';
 import { bySeverity } from '../../lab/check/severity.ts';
 import { renderReport } from '../../lab/picture/page.ts';
 import { reportJunit } from '../../lab/report/junit.ts';
@@ -44,7 +45,7 @@ function line(
     kept: 'kept',
     unpromised: 'not guaranteed',
     undecided: 'undecided',
-    outside: `broken in ${outside} of ${runs} runs, outside the assumptions (${first?.broken.join(', ')})`,
+    outside: `broken in ${outside} of ${runs} runs, outside the assumptions (${describeAssumptions(first?.broken ?? [])})`,
     inside: `BROKEN in ${inside} of ${runs} runs, first with seed ${first?.seed}`,
   }[outcome];
   return `  ${promise.padEnd(16)} ${said}${outcome === 'inside' ? `. Expected: ${about}` : ''}`;

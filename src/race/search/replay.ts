@@ -11,7 +11,7 @@ export class ScheduleMismatch extends RangeError {
   readonly reason: string;
 
   constructor(reason: string) {
-    super(`The schedule does not fit this test: ${reason}`);
+    super(`The schedule cannot be replayed in this test: ${reason}`);
     this.reason = reason;
   }
 }

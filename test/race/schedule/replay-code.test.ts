@@ -35,13 +35,16 @@ it('runs each caller to completion where the code ends', async () => {
 });
 
 it.each([
-  ['abc', /^The schedule does not fit this test: there is no caller c$/],
-  ['aaaa', /^The schedule does not fit this test: caller a has already finished after step 3$/],
+  ['abc', /^The schedule cannot be replayed in this test: there is no caller c$/],
+  ['aaaa', /^The schedule cannot be replayed in this test: caller a has already finished after step 3$/],
   [
     'a,b',
     /^A replay code must have one letter for each step of a caller, as in 'abba', but this one contains ",b"$/,
   ],
-  ['a-passengers', /^The schedule does not fit this test: no key passengers can expire at this point$/],
+  [
+    'a-passengers',
+    /^The schedule cannot be replayed in this test: no key passengers can expire at this point$/,
+  ],
 ])('%s is refused with the reason', async (order, message) => {
   await expect(explore({ setup, clients, order })).rejects.toThrow(message);
 });
@@ -61,7 +64,7 @@ it('replays any schedule to a result that the search has seen', async () => {
         finally: (_, results) => ends.has(String(results)),
       });
       expect(await messageOf(run)).toMatch(
-        /^(no race|The schedule does not fit this test: caller . has already finished)/,
+        /^(no race|The schedule cannot be replayed in this test: caller . has already finished)/,
       );
     }),
     { numRuns: 30 },
