@@ -58,7 +58,10 @@ function createProject(page: string): string {
 
 /** Performs a step, and returns what it printed. Samples reach an embedded server, whatever address they name. */
 function follow(step: Exclude<Step, { kind: 'output' }>, directory: string): string {
-  const save = (name: string, text: string): void => writeFileSync(join(directory, name), text);
+  const save = (name: string, text: string): void => {
+    mkdirSync(dirname(join(directory, name)), { recursive: true });
+    writeFileSync(join(directory, name), text);
+  };
   switch (step.kind) {
     case 'file':
       save(step.name, step.text);

@@ -6,6 +6,7 @@
  * - `<!-- run -->` runs the next block: shell commands, a Vitest file or a program. A line such as
  *   `console.log(x); // 5` must print what its comment says.
  * - Shell commands also take `run with a server`, `run, and expect a failure` and `run, and type: next, quit`.
+ * - A block that starts with `$ ` is a transcript: a command, the debugger's input after `debug> `, and the output.
  * - `<!-- output -->` lists lines that the previous command must print, in any order.
  */
 
@@ -25,7 +26,8 @@ export interface ShellStep {
 }
 
 const BLOCK = /^(?:<!-- (?<mark>(?:run|output)\b[^\n]*) -->\n)?```(?<language>\w*)\n(?<text>.*?\n)```$/gms;
-const FILE_NAME = /^(?:\/\/|--) ([\w.-]+\.\w+)\n/;
+const FILE_NAME = /^(?:\/\/|--) ([\w./-]+\.\w+)[:\n]/;
+const PROMPT = 'debug> ';
 const PRINTED = /console\.log\(.*; \/\/ (.+)$/gm;
 
 export function parseSteps(page: string): readonly Step[] {
@@ -36,6 +38,7 @@ export function parseSteps(page: string): readonly Step[] {
       return name === undefined ? [] : [{ kind: 'file', name, text }];
     }
     if (mark === 'output') return [{ kind: 'output', lines: text.trimEnd().split('\n') }];
+    if (text.startsWith('$ ')) return parseTranscript(mark, text);
     if (language === 'sh') return [parseShellStep(mark, text)];
     if (text.includes("from 'vitest'")) return [{ kind: 'test', text }];
     return [{ kind: 'program', text, prints: [...text.matchAll(PRINTED)].map(([, line = '']) => line) }];
@@ -51,4 +54,14 @@ function parseShellStep(mark: string, text: string): ShellStep {
     needsServer: mark.includes('with a server'),
     fails: mark.includes('expect a failure'),
   };
+}
+
+function parseTranscript(mark: string, text: string): Step[] {
+  const [command = '', ...lines] = text.trimEnd().split('\n');
+  const typed = lines.filter((line) => line.startsWith(PROMPT));
+  const input = typed.map((line) => `${line.slice(PROMPT.length)}\n`).join('');
+  return [
+    { ...parseShellStep(mark, command.slice('$ '.length)), input },
+    { kind: 'output', lines: lines.filter((line) => line !== '…' && !typed.includes(line)) },
+  ];
 }
