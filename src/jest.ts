@@ -58,8 +58,8 @@ async function setUp(): Promise<void> {
   await start(false);
 }
 
-// Jest 29 and earlier ignore the export and load the test file immediately. Its imports may read `REDIS_URL`, so set
-// that synchronously.
+// Jest 29 and earlier don't call the exported `setUp`, and load the test file immediately. The test file's imports may
+// read `REDIS_URL`, so that variable must be set synchronously.
 const isBeforeJest30 = typeof jest !== 'undefined' && jest.advanceTimersToNextFrame === undefined;
 if (isBeforeJest30 && home[STARTED] === undefined && home.expect?.getState().currentTestName === undefined) {
   const started = start(true);

@@ -36,8 +36,9 @@ const isInJest = typeof jest !== 'undefined' && /[\\/]loader\.cjs$/.test(__filen
 const readInJest = isInJest ? createJestReader() : undefined;
 
 /**
- * Jest's `require` fails between tests and after the last one, but a client may send a command at any time, and its code
- * may not be loaded yet. So the package's files and Node's modules are loaded without it, still in the test's realm.
+ * Creates a function that loads the package's files and Node's modules in the test's realm, but without Jest's
+ * `require`. That `require` fails between tests and after the last one, yet a client may send a command at any time,
+ * and the command's code may not be loaded yet.
  */
 function createJestReader() {
   const { getBuiltinModule } = require('node:vm').runInThisContext('process');
@@ -59,7 +60,7 @@ function pathOf(file) {
   return require('node:path').join(__dirname, `${file}.cjs`);
 }
 
-/** Returns undefined for a file that cannot be read. */
+/** Returns a file's contents, or undefined if it cannot be read. */
 function contentsOf(file) {
   try {
     return require('node:fs').readFileSync(pathOf(file));
@@ -69,8 +70,8 @@ function contentsOf(file) {
 }
 
 /**
- * Runs the in-memory copy of a file if the file on disk is unreadable, or has been replaced by another version of the
- * package. Otherwise returns undefined.
+ * If a file on disk is unreadable or has been replaced by another version of the package, runs its in-memory copy and
+ * returns the exports. Otherwise returns undefined.
  */
 function runRetained(file) {
   const contents = retained?.get(file);
@@ -91,7 +92,8 @@ function runRetained(file) {
  * src/base/package-files.ts.
  */
 load.retainFiles = () => {
-  // A bundle already contains the whole package.
+  // If tidelock has been bundled into an application, there is nothing to read, because the bundle already contains the
+  // whole package.
   if (typeof __filename === 'undefined' || !/[\\/]part[\\/]loader\.cjs$/.test(__filename)) return;
   retained ??= new Map(Object.keys(READ).map((file) => [file, contentsOf(file)]));
 };
@@ -108,8 +110,8 @@ function later(read) {
 }
 
 /**
- * Uses the directory of Node's compile cache, as set by `module.enableCompileCache()` or NODE_COMPILE_CACHE (even on
- * Node 20).
+ * Returns a code cache in the directory of Node's compile cache, or undefined if there is none. That directory is set
+ * by `module.enableCompileCache()` or by NODE_COMPILE_CACHE, which works here even on Node 20.
  */
 function findCache() {
   const { NODE_COMPILE_CACHE: asked, NODE_DISABLE_COMPILE_CACHE: refused } = process.env;

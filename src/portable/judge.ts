@@ -40,7 +40,7 @@ export interface Doing {
   readonly flags?: readonly string[] | undefined;
   /** The SHA1 of the script. */
   readonly sha?: string | undefined;
-  /** The script handles this command's errors, with `redis.pcall`. */
+  /** Whether the script called this command with `redis.pcall`, and so handles its errors. */
   readonly isProtected?: boolean;
 }
 

@@ -22,7 +22,10 @@ const LONG_REFERENCE = 7;
 const UNTOUCHED_TAIL = 2;
 const UNCHECKED_FROM = 17;
 const UNCHECKED_MATCH = 19;
-/** The maximum ratio of uncompressed to compressed size: the longest match needs three bytes. */
+/**
+ * The maximum ratio of uncompressed to compressed size. It is reached by the longest match, which is encoded in three
+ * bytes.
+ */
 export const MAX_EXPANSION = MAX_MATCH / 3;
 /** Positions are stored as 32-bit integers, so the table is cleared before they would overflow. */
 const MAX_POSITION = 2 ** 31 - 1;

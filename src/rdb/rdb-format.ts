@@ -14,7 +14,9 @@ export const LENGTH_KIND = { six: 0, fourteen: 1, wide: 2, encoded: 3 } as const
 export const LENGTH_32 = 0x80;
 export const LENGTH_64 = 0x81;
 
-/** The encodings of a string, in the lower six bits. */
+/**
+ * The special encodings of a string. They are stored in the lower six bits of a length byte whose kind is `encoded`.
+ */
 export const STRING_ENCODING = { int8: 0, int16: 1, int32: 2, lzf: 3 } as const;
 
 /** Opcodes for entries other than keys. They appear where a value's type byte would be. */

@@ -29,7 +29,10 @@ const MAX_SPLITS = 3;
  * The maximum random delay added when waiting for a lock to expire, so that waiting clients don't all retry at once.
  */
 const JITTER_MS = 10;
-/** The default `waitMs` is only extended to outlast a grace period that has at most this much time left. */
+/**
+ * The default `waitMs` is extended to outlast a restarted server's grace period, but only if that period has at most
+ * this much time left.
+ */
 const MAX_GRACE_MS = 30_000;
 
 /** The services that all acquisitions of one quorum share. */
@@ -47,8 +50,8 @@ export interface AcquisitionTerms {
   readonly terms: Terms;
   readonly lockKind: LockKind;
   /**
-   * Set if the fast path in QuorumLocks has already taken the caller's place in the LocalQueue, and lost the first
-   * round.
+   * Set if the fast path in QuorumLocks has already put the caller in the LocalQueue and run a first round, which was
+   * lost.
    */
   readonly begun: { readonly turn: Turn; readonly lost: RoundRunner } | undefined;
 }
@@ -165,8 +168,8 @@ export class Acquisition {
   }
 
   /**
-   * Makes one attempt without waiting. It takes several rounds if instances recover or a semaphore has other permits to
-   * try.
+   * Makes one attempt to acquire the lock, without waiting for a release. The attempt takes several rounds if instances
+   * rejoin the quorum, or if a semaphore has other permits to try.
    */
   async #attempt(lost: RoundRunner | undefined): Promise<RoundRunner | undefined> {
     const { lockKind } = this.#given;
@@ -246,7 +249,8 @@ export class Acquisition {
   async #awaitRelease(): Promise<void> {
     const { settings, quorum } = this.#services.context;
     const { longestWaitMs } = this.#given.lockKind;
-    // A caller that is behind in a fair queue didn't ask for the lock this time, so the last verdicts are out of date.
+    // A caller that isn't first in a fair lock's queue didn't ask for the lock this time, so the instances' answers
+    // from its last round are out of date.
     const verdicts = this.#reason === 'behind' ? [] : (this.#last?.verdicts ?? []);
     const heldMs = verdicts.flatMap((one) => (one.kind === 'held' && one.pttlMs >= 0 ? [one.pttlMs] : []));
     const isTaken = this.#reason === 'behind' || verdicts.some(({ kind }) => kind === 'held');
@@ -277,7 +281,10 @@ export class Acquisition {
     this.#cancellation.throwIfCancelled();
   }
 
-  /** Returns the caller's remaining wait. With the default `waitMs`, time spent in a grace period doesn't count. */
+  /**
+   * Returns how much longer the caller may wait for the lock. With the default `waitMs`, time spent waiting for a
+   * restarted server's grace period to end doesn't count.
+   */
   #leftMs(): number {
     const { waitMs, waitsOutGrace } = this.#terms;
     const graceMs = waitsOutGrace ? this.#services.graceEndsAtMs - this.#startMs : 0;

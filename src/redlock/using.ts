@@ -31,8 +31,8 @@ export function keepAlive(held: HeldLock, world: World): () => void {
     try {
       await held.extend({ signal: stopping.signal });
     } catch (error) {
-      // Stop if the lock is lost, which its own signal reports. After any other error, try again within the remaining
-      // time.
+      // Stop renewing if the lock is lost; `lock.signal` already reports that. After any other error, try again within
+      // the lock's remaining time.
       if (error instanceof LockLost) return;
     }
     if (!stopping.signal.aborted) schedule();
@@ -105,7 +105,10 @@ export async function isAwaitedByCallback(): Promise<boolean> {
   return stack.includes(marked.tidelockCallback.name);
 }
 
-/** Appends the lock's loss to the end of an error's `cause` chain, so that the caller sees both errors. */
+/**
+ * Appends `loss`, the error that reports the lost lock, to the end of `error`'s `cause` chain, so that the caller sees
+ * both errors.
+ */
 function addCause(error: unknown, loss: unknown): void {
   let last = error;
   for (let depth = 0; depth < MAX_CAUSES && isError(last); depth++) {

@@ -1,6 +1,6 @@
 /**
- * Converts to Lua values: command replies for `redis.call`, in the RESP version that the script has selected, and the
- * keys and arguments of a script or function call.
+ * Converts command replies and script arguments to Lua values. Replies for `redis.call` are converted according to the
+ * RESP version that the script has selected. The keys and arguments of a script or function call become tables.
  */
 import { type ByteString, bytes } from '../base/bytes.ts';
 import { formatG } from '../base/number/number.ts';
@@ -78,7 +78,10 @@ function replyTable(items: readonly Reply[], resp: 2 | 3): LuaTable {
   return hasNil && !makesFullLists() ? setOneByOne(table, length) : table;
 }
 
-/** Rebuilds an array that contains nils one element at a time, because `#` then depends on how the table grew. */
+/**
+ * Copies an array into a new table, setting one element at a time. This is needed if the array contains nils, because
+ * the result of `#` then depends on how the table grew.
+ */
 function setOneByOne(list: LuaTable, length: number): LuaTable {
   const table = new LuaTable();
   for (let i = 1; i <= length; i++) table.setNumber(i, list.getNumber(i));

@@ -16,11 +16,11 @@ export interface Flushable {
  * while the others' writes are synced.
  */
 const QUICK_MS = 0.5;
-/** The fsync stops waiting once at most this fraction of the expected clients is still missing. */
+/** The server stops delaying an fsync once at most this fraction of the expected clients has yet to send a request. */
 const LATE = 1 / 8;
 /**
- * After a wait for more clients times out, the next few fsyncs don't wait. Their number doubles with each timeout, up
- * to this limit.
+ * After a wait for more clients times out, the next few fsyncs happen without waiting. The number of such fsyncs
+ * doubles with each timeout, up to this limit.
  */
 const MOST_UNWAITING = 64;
 
@@ -32,7 +32,7 @@ export class GroupCommit {
   /** How many of the waiting connections have already been removed from `#expected`. */
   #counted = 0;
   #untilMs = Number.NaN;
-  /** How many more groups will skip waiting. */
+  /** The number of upcoming fsyncs that won't wait for more clients. */
   #unwaiting = 0;
   #nextUnwaiting = 1;
 
@@ -40,7 +40,7 @@ export class GroupCommit {
     this.#core = core;
   }
 
-  /** Whether to wait for more clients before syncing and answering these. */
+  /** Whether to wait for more clients before syncing the AOF and answering the `waiting` connections. */
   isIncomplete(waiting: readonly Flushable[]): boolean {
     const { logSync, world } = this.#core;
     const { beforeReplies } = logSync;
@@ -57,7 +57,10 @@ export class GroupCommit {
     return false;
   }
 
-  /** Closes the group. Call it before sending these connections' replies. */
+  /**
+   * Ends the current group of connections that share an fsync. Call it before sending the replies of the `waiting`
+   * connections.
+   */
   close(waiting: readonly Flushable[]): void {
     this.#counted = 0;
     this.#untilMs = Number.NaN;

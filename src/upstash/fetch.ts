@@ -5,7 +5,10 @@ import { type RestResponse, responseHeaders, STREAM_HEADERS } from './response.t
 import { failureResponse, openEventStream, restSession } from './rest-session.ts';
 import { runCall } from './run-call.ts';
 
-/** Rejects only if the request's signal aborts, like `fetch`. */
+/**
+ * Answers a request from the engine. Like `fetch`, it reports errors in the response. The promise rejects only if the
+ * request's signal aborts.
+ */
 export async function fetchFromEngine(core: Core, request: Request): Promise<Response> {
   const respond = (answer: RestResponse) => toResponse(answer, core.stats.commandsProcessed);
   try {

@@ -5,7 +5,7 @@ import { hashSlotOf } from './hash-slot.ts';
 /** Matches patterns with no wildcard before or inside the hash tag. All keys matching such a pattern share a slot. */
 const IN_ONE_SLOT = /^[^*?[\\{]*(\{[^*?[\\}]+\})/;
 
-/** Returns undefined if the matching keys could be in different slots. */
+/** Returns the hash slot of all keys that match a pattern, or undefined if they could be in different slots. */
 export function slotOfPattern(pattern: ByteString): number | undefined {
   const tag = IN_ONE_SLOT.exec(pattern)?.[1];
   if (tag !== undefined) return hashSlotOf(bytes(tag));

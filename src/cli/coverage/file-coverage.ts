@@ -5,7 +5,7 @@ import type { FunctionHits, ScriptCoverage } from '../../script/coverage/script-
 import type { LineMap } from '../../script/include/source-text.ts';
 
 export class FileCoverage {
-  /** Relative to the project directory, with forward slashes. */
+  /** The file's path relative to the project directory, with forward slashes. */
   readonly path: string;
   readonly #lines = new Map<number, number>();
   readonly #functions = new Map<string, FunctionHits>();
@@ -15,7 +15,7 @@ export class FileCoverage {
     this.path = path;
   }
 
-  /** Adds the hit counts of those script lines that come from this file. */
+  /** Adds a script's hit counts, for those of its lines that come from this file. */
   add({ lines, functions, branches }: Omit<ScriptCoverage, 'source'>, map?: LineMap): void {
     const place = (line: number): number | undefined => (map === undefined ? line : map.get(line));
     for (const { line, hits } of lines) {

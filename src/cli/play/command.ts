@@ -40,7 +40,10 @@ Examples:
     );
 }
 
-/** Parses options that follow a directory. Options that follow a script or a command are left as its arguments. */
+/**
+ * If the first argument is a directory, parses the options after it and returns the remaining arguments. Options after
+ * a script or a command aren't parsed, because they belong to that script or command.
+ */
 function withoutOptions(words: readonly string[], command: Command): readonly string[] {
   const [first, ...rest] = words;
   if (first === undefined || rest.length === 0 || !isFolder(first)) return words;

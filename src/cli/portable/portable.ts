@@ -30,13 +30,13 @@ interface PortableOptions extends TlsOptions {
   readonly root: string;
   /** A real server whose scripts are also recorded. */
   readonly url?: string;
-  /** False with --no-auth-warning. */
+  /** False if the user passed `--no-auth-warning`. */
   readonly authWarning: boolean;
 }
 
 /**
- * The name of the environment variable, duplicated here because importing it would load the engine and delay the user's
- * command.
+ * The environment variable that tells the command's engines where to record their scripts. Its name is duplicated here,
+ * because importing `USE_FOLDER` would load the engine and delay the user's command.
  */
 const FOLDER: typeof USE_FOLDER = 'TIDELOCK_PORTABLE';
 
@@ -137,7 +137,7 @@ function placesOf(
 
 const MOST_LETTERS = 40;
 
-/** Names a script that is in no file by its first line of code. */
+/** Uses a script's first line of code as its name. This is for scripts that weren't found in any file. */
 function firstWordsOf(source: string): string {
   const code = source.split('\n').find((line) => /^\s*[a-z_]/i.test(line)) ?? '';
   return `'${code.trim().slice(0, MOST_LETTERS)}…'`;

@@ -59,7 +59,7 @@ export class Role {
     if (this.#link?.isUp === true) this.#lastContactMs = this.#core.world.nowMs();
   }
 
-  /** Promotes the engine to master, dropping the writes of the last `loseLastMs`. */
+  /** Promotes the engine to master, dropping the writes of the last `loseLastMs` milliseconds. */
   promote(loseLastMs = 0): void {
     this.#core.replication.get()?.promote({ loseLastMs });
     this.#master = undefined;

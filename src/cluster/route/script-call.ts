@@ -33,8 +33,8 @@ function notHere(route: ErrorReply, name: string, compat: CallRules): ErrorReply
 }
 
 /**
- * Returns the error if a script may not run this command. `mode` belongs to the calling client, and remembers the
- * script's slot.
+ * Returns the error if a script may not run this command. `mode` is the calling client's routing state, which records
+ * the hash slot that the script has used.
  */
 export function refusalOfCall(
   state: ClusterState,

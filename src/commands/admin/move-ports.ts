@@ -9,7 +9,10 @@ const PORT_NAMES = ['port', 'tls-port'] as const satisfies readonly PortName[];
 
 type Assignments = ReadonlyMap<Pick<Parameter, 'name'>, Value>;
 
-/** Maps each port to rebind to the name of the parameter that requires it, for use in an error message. */
+/**
+ * The ports that must be rebound. Each maps to the name of the parameter whose change requires the rebinding, for use
+ * in an error message.
+ */
 export type Moves = ReadonlyMap<PortName, string>;
 
 export interface Problem {

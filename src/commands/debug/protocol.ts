@@ -48,7 +48,7 @@ export function replyOfType(name: ByteString, { resp, compat }: Context): Reply 
   const reply = Object.hasOwn(TYPES, type) ? TYPES[type] : undefined;
   if (reply === undefined) throw UNKNOWN;
   if (type === 'push' && resp === 2) throw NOT_IN_RESP2;
-  // Newer versions send a push after the reply of the command that caused it.
+  // Newer servers send the command's reply first, and then the push message that the command caused.
   if (reply instanceof Sequence && compat.pushesAfterReply) return new Sequence([...reply.replies].reverse());
   return reply;
 }

@@ -183,8 +183,8 @@ function neighbour({ column, row, step }: Cell, east: number, north: number): Ce
 }
 
 /**
- * Moves `by` cells along one axis, wrapping around at the edges. Longitude 180 is in a column just outside the grid,
- * and stays there if `by` is 0.
+ * Returns the column or row that is `by` cells away from `from`, wrapping around at the edges of the grid. Longitude
+ * 180 falls in a column just outside the grid, so nothing is wrapped if `by` is 0.
  */
 function moved(from: number, by: number, cells: number): number {
   return by === 0 ? from : (from + by + cells) % cells;

@@ -27,7 +27,9 @@ export const OPTION = {
 const TIMED = OPTION.EX | OPTION.PX | OPTION.EXAT | OPTION.PXAT;
 /** The mutually exclusive expiry options. Repeating the same option is allowed. */
 const LIFETIME = TIMED | OPTION.KEEPTTL | OPTION.PERSIST;
-/** The index of the expiry argument is stored from this bit upwards. */
+/**
+ * In the number that encodes the parsed options, the bits from this one upwards store the index of the expiry argument.
+ */
 const POSITION_SHIFT = 13;
 const OPTION_BITS = (1 << POSITION_SHIFT) - 1;
 

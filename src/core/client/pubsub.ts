@@ -21,8 +21,8 @@ export class PubSub {
   readonly #patterns = new Map<ByteString, PatternSubscription>();
 
   /**
-   * If set, delivers messages instead of `peer.push`, so that a client that publishes gets its reply before the
-   * message.
+   * If this function is set, it is called instead of `peer.push` to deliver each message. That lets a client that
+   * publishes get its reply before the message.
    */
   tell: ((session: Session, message: Push) => void) | undefined;
 

@@ -92,8 +92,8 @@ export class FieldExpiry {
 }
 
 /**
- * Returns a hash without its expired fields, or undefined if no fields remain. A replica must wait for its master to
- * delete the fields, so it returns a filtered copy instead.
+ * Returns a hash without its expired fields, or undefined if no fields remain. On a master, the expired fields are
+ * deleted. A replica must wait for its master to delete them, so there the function returns a filtered copy.
  */
 export function withoutExpired(
   ctx: {

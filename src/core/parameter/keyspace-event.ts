@@ -25,7 +25,10 @@ export type EventClass = Exclude<keyof typeof EVENT_CLASS, 'K' | 'E'>;
 const ALL = 'g$lshzxetd';
 /** The classes that `A` stands for, in the order in which CONFIG GET lists them. */
 const WRITTEN = ['g', '$', 'l', 's', 'h', 'z', 'x', 'e', 't', 'd'] as const;
-/** The letters listed after WRITTEN. As in Redis, `n` is omitted when the output contains `A`. */
+/**
+ * The letters that CONFIG GET lists after those in WRITTEN. `n` isn't among them because, as in Redis, it is omitted
+ * when the output contains `A`.
+ */
 const WRITTEN_APART = ['K', 'E', 'm'] as const;
 
 /** Parses a setting such as `KEA` into a bit mask. Returns undefined if it contains an unknown letter. */

@@ -17,7 +17,7 @@ export interface Parameter {
   readonly isProtected?: boolean;
   /** The only allowed value, for a parameter that isn't a field of Config. */
   readonly fixedValue?: string;
-  /** Whether other values are accepted at startup, even though they have no effect. */
+  /** Whether values other than `fixedValue` are accepted at startup, even though they have no effect. */
   readonly isIgnorable?: boolean;
   /**
    * The default value as a string, for a parameter that has no field in Config until it is first set (see stored.ts).

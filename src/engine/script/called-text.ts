@@ -18,8 +18,10 @@ interface Called<Kept extends Text> {
 }
 
 /**
- * Returns a function that looks up the source and flags for a call, and describes the call.
- * @param keep builds the value that is returned for a source. It is cached for scripts, but not for functions
+ * Returns a function that takes a script or function call, and returns its source and flags together with a description
+ * of the call.
+ * @param keep builds the object that is returned for a source and its flags. That object is cached for scripts, but not
+ * for functions
  */
 export function callReader<Kept extends Text>(
   { scripts }: Core,

@@ -13,7 +13,10 @@ const AT_ONCE = 64;
 export class ZSetWalk implements GradualWalk {
   readonly #tree: RankedTree;
   readonly #visit: EntryVisitor;
-  /** The score and member of the last entry that was visited in order. All lower entries are still to be visited. */
+  /**
+   * The walk goes from the highest entry to the lowest. These are the score and member of the last entry that it
+   * reached, so all lower entries are still to be visited.
+   */
   #score = Number.POSITIVE_INFINITY;
   #member: ByteString | undefined;
   /** Pending members to skip, because they were added after the walk began or were already visited out of order. */

@@ -10,7 +10,7 @@ const SHIPPED_MS = 200;
 const LEAST_TRIES = 8;
 const LEAST_MS = 5;
 
-/** `tries` is the number of retries after the first attempt. */
+/** The settings for polling a lock: the delay between attempts, and the number of retries after the first attempt. */
 export interface RetryPlan {
   readonly delayMs: number;
   readonly tries: number;
@@ -23,8 +23,8 @@ export function retriesWithin(waitMs: number): RetryPlan {
 }
 
 /**
- * Creates a `readLock` for the usual layout: the key is `prefix` plus the resource, and the value identifies the
- * holder.
+ * Creates an adapter's `readLock` function for the usual way to store a lock: the key is `prefix` followed by the
+ * resource's name, and the value identifies the holder.
  */
 export function plainLock(prefix = ''): LockKeyReader {
   return (key, holder) =>

@@ -23,7 +23,7 @@ import {
 import type { Band, Lane, Mark, Scene, SkewPoint } from './scene/mark.ts';
 import { COLOURS } from './style.ts';
 
-/** Pixels per unit before zooming. */
+/** The width in pixels of one unit of the time axis, before zooming. */
 const SCALE = (WIDTH - GUTTER - RIGHT) / UNITS;
 /** Only this many violations get a badge. The HTML report still lists all of them. */
 const MAX_NUMBERS = 50;
@@ -208,7 +208,10 @@ function drawSkew(scene: Scene, { lane, skewTop }: PlacedLane): string {
   return `<line class="zero" x1="0" x2="${UNITS}" y1="${middle}" y2="${middle}"/><polyline class="skew" points="${`0,${middle} ${points.join(' ')}`}"/>`;
 }
 
-/** A label is only shown if it fits into its bar; `data-w` lets the page check that again at each zoom. */
+/**
+ * Draws a bar's label, which is hidden if it is wider than the bar. The page uses `data-w`, the bar's width, to check
+ * that again after each zoom.
+ */
 function drawWord(scene: Scene, { lanes }: Layout, mark: Mark): string {
   const placed = lanes[mark.lane];
   if (mark.label === undefined || mark.untilUs === mark.fromUs) return '';
@@ -222,7 +225,7 @@ function drawWord(scene: Scene, { lanes }: Layout, mark: Mark): string {
   return `<g data-x="${x}" data-w="${room}" data-n="${label.length}" transform="translate(${toPixels(x)} 0)"${fits ? '' : ' display="none"'}><text class="${tone}" x="5" y="${y}">${escapeMarkup(label)}</text></g>`;
 }
 
-/** The outlines of the symbols for events without a duration. */
+/** The SVG paths of the symbols that mark instantaneous events. */
 export const GLYPHS = {
   told: 'M-5 -6L5 -6L0 4Z',
   write: 'M-3 -3H3V3H-3Z',

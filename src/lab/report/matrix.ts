@@ -48,7 +48,7 @@ function cellOf({ promises, runs }: LibraryTally, promise: GuaranteeName): Cell 
   return { outcome, text, ...(first !== undefined && { first }) };
 }
 
-/** Describes the first violation. */
+/** Describes a violation for the report. If a broken assumption excuses it, the description names that assumption. */
 export function failureSentence({ sentence, verdict, broken }: Failure): string {
   const what = spellOutNames(sentence);
   return verdict === 'inside'

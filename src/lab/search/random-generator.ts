@@ -33,7 +33,7 @@ class Generator {
     return (low0 + low1) | 0;
   }
 
-  /** The name of `next` in older versions of fast-check 4. */
+  /** An alias of `next`, because older versions of fast-check 4 call the method by this name. */
   unsafeNext(): number {
     return this.next();
   }

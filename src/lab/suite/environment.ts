@@ -11,7 +11,7 @@ import type { ReplayCommand } from '../story/replay-command.ts';
 export const REPLAY_VARIABLE = 'TIDELOCK_REPLAY';
 /** Holds the path for the HTML report. */
 export const HTML_VARIABLE = 'TIDELOCK_HTML';
-/** The report's file name in the printed command. */
+/** The file name that the printed replay command gives to the HTML report. */
 const PICTURE = 'replay.html';
 
 /** The settings from environment variables. Usually none are set. */

@@ -9,7 +9,10 @@ import type { Timeline } from './timeline.ts';
 /** Async resource types that always complete within the current simulated event, and so never wait for real time. */
 const HARMLESS: ReadonlySet<string> = new Set(['PROMISE', 'TickObject']);
 
-/** Marks the scope in which the package's loader starts its timers (package-loader/code-cache.cjs). */
+/**
+ * Marks the async scope in which tidelock's own module loader starts its timers (package-loader/code-cache.cjs), so
+ * that those timers aren't reported.
+ */
 const OWN_WORK = Symbol.for('tidelock.ownWork');
 
 /**

@@ -1,4 +1,7 @@
-/** Finds a second variable that is assigned from a single reply, and is therefore always nil. */
+/**
+ * Finds assignments such as `local a, b = redis.call(…)`. A command returns only one value, so the second variable is
+ * always nil.
+ */
 import { type Report, warning } from '../finding/rule.ts';
 import { isRequest } from '../syntax/request.ts';
 import type { Expression } from '../syntax/tree.ts';

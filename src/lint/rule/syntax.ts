@@ -35,8 +35,8 @@ export function checkSyntax(
 }
 
 /**
- * Translates the line number in Lua's `to close 'if' at line 2`, for scripts assembled from several files or strings. The wording
- * is that of Lua 5.1 and cannot change.
+ * Rewrites the line number in a Lua error such as `to close 'if' at line 2`, for scripts assembled from several files
+ * or strings. Matching on the text is safe, because Lua 5.1's wording will not change.
  */
 export function translateOpeningLine(message: string, describe: (line: number) => string): string {
   return message.replace(/\bat line (\d+)/, (_, line: string) => `at ${describe(Number(line))}`);

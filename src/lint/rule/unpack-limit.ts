@@ -87,7 +87,7 @@ export function checkUnpackLimit([list]: readonly Value[], { at, args }: Call, r
   const [array, first, last] = args;
   const isToEnd = last === undefined || (first?.kind === 'number' && isSame(arrayOfLength(last), array));
   if (list?.growsWith === undefined || !isToEnd) return;
-  // An array built from a hash usually holds the few fields of one record.
+  // Don't report an array built from HGETALL, because it usually holds only the few fields of one record.
   if (list.growsWith === 'hgetall' && list.table === undefined) return;
   const name = shownName(list.growsWith);
   report(

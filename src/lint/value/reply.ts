@@ -32,7 +32,7 @@ const LIMITED_BY: readonly (readonly [commands: RegExp, option: string])[] = [
   [/^(?:x(?:rev)?range|geosearch|georadius\w*)$/, 'COUNT'],
 ];
 
-/** Whether the length of a reply depends only on the data. */
+/** Whether a reply can grow with the stored data, because nothing in the command limits its length. */
 function isUnbounded(name: string, { table }: Value, { words, isOpen }: Words): boolean {
   if (table?.kind === 'list' && table.length === 'unbounded') return true;
   const options = (): readonly (string | undefined)[] =>
@@ -144,8 +144,8 @@ function tokensWithValue(args: readonly Argument[]): readonly string[] {
 }
 
 /**
- * Merges the possible replies when the options are unknown. The result is unknown unless they differ only in whether
- * they can be false.
+ * Merges a command's possible replies, for a call whose options aren't known. Returns UNKNOWN unless the replies have
+ * the same type, apart from whether they can be `false`.
  */
 function whatever(values: readonly Value[]): Value {
   const [first = UNKNOWN] = values;

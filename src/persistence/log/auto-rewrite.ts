@@ -10,7 +10,7 @@ const LONGEST_WAIT_MINUTES = 60;
 
 export class LogGrowth {
   readonly #core: Core;
-  /** The AOF's total size after the last rewrite. After a restart, it is the size of the base. */
+  /** The AOF's total size after the last rewrite. After a restart, it is the size of the AOF's base file. */
   sizeAfterRewrite = 0;
   /** The number of failures since the last successful rewrite. */
   failures = 0;

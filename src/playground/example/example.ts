@@ -1,7 +1,7 @@
 /** The shape of a built-in example: a short script with a bug for the visitor to find. */
 
 export interface Example {
-  /** Stored in shared links, so it must never change. */
+  /** The example's ID. It appears in links that visitors share, so it must never change. */
   readonly id: string;
   readonly title: string;
   /** Says what the script does, and asks a question that leads to the bug. */

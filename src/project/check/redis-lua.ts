@@ -8,7 +8,10 @@ import { parseDraft } from '../../lint/syntax/parser.ts';
  */
 const OF_REDIS =
   /\b(?:redis|server)\s*\.\s*\w+\s*\(|\b(?:KEYS|ARGV)\s*\[|\b(?:KEYS|ARGV)\b(?=\s*[),])|^#!lua\b/;
-/** A command call, also through an alias. */
+/**
+ * Matches `redis.call` and `redis.pcall` (or `server.…`), whether the function is called directly or assigned to a
+ * variable.
+ */
 export const CALLS_COMMANDS = /\b(?:redis|server)\s*\.\s*p?call\b/;
 const REQUIRE = /\brequire\s*\(?\s*['"[]/;
 /**
@@ -46,9 +49,9 @@ export function findOtherHost(text: string): string | undefined {
 }
 
 /**
- * Returns `ngx` or `kong` if a file is certainly written for that server. This check also applies to files that the
- * user names, because Git hooks pass every changed Lua file. A Redis script that merely uses `ngx` by mistake doesn't
- * count.
+ * Returns `ngx` or `kong` if a file is certainly written for nginx or Kong. Even files that the user names explicitly
+ * get this check, because Git hooks pass every changed Lua file. For a Redis script that merely uses `ngx` by mistake,
+ * it returns undefined.
  */
 export function findOtherServer(text: string): string | undefined {
   if (!SERVER.test(text)) return undefined;

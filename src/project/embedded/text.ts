@@ -68,8 +68,8 @@ export interface Known {
   /** The file offset of the first character. */
   readonly start: number;
   /**
-   * The file offset of every character, plus that of the end. It is only set if escapes or CRLF make the offsets
-   * non-contiguous.
+   * The file offset of every character, followed by the offset at which the piece ends. This array is only set if
+   * escapes or CRLF make the offsets non-contiguous.
    */
   readonly offsets?: readonly number[];
   /** Set if this piece is one of several alternatives, as in `${isFast ? 'a' : 'b'}`, so the actual text may differ. */
@@ -91,8 +91,8 @@ const ESCAPE = /\\(?:x([\da-fA-F]{2})|u([\da-fA-F]{4})|u\{([\da-fA-F]+)\}|(\r?\n
 const LETTERS: Readonly<Record<string, string>> = { n: '\n', t: '\t', r: '\r', b: '\b', f: '\f', v: '\v' };
 
 /**
- * Decodes the contents of a string literal. JavaScript converts CRLF to LF there, even in a raw string. Most other
- * languages do too, and Lua treats both the same.
+ * Decodes the contents of a string literal, and converts CRLF to LF. JavaScript does that even in a raw string, and so
+ * do most other languages. To Lua, the two line endings are the same.
  */
 export function readSpan(
   file: SourceFile,
@@ -115,15 +115,18 @@ export function readSpan(
   return { kind: 'known', value: value.join(''), file, start: offsets[0] ?? end, offsets: [...offsets, end] };
 }
 
-/** Returns the file offset of the character at an index of a piece, or of the piece's end. */
+/**
+ * Converts an index in a piece's value to a file offset. An index past the last character gives the offset at which the
+ * piece ends.
+ */
 export function offsetIn({ start, offsets, value }: Known, index: number): number {
   const at = Math.min(index, value.length);
   return offsets?.[at] ?? start + at;
 }
 
 /**
- * Returns the index in a piece for a file position, or undefined if the position is outside it. The end of the piece
- * gives its length.
+ * Converts a file position to an index in a piece's value, or returns undefined if the position is outside the piece.
+ * The position at which the piece ends gives the value's length.
  */
 export function indexIn({ file, start, offsets, value }: Known, place: FilePlace): number | undefined {
   const offset = file.path === place.file ? file.offsetOf(place) : -1;

@@ -114,8 +114,8 @@ export class ClientHooks {
           const own = socket;
           const send = () => {
             resolve(add());
-            // `drain` makes the client flush its queue. Waiting one turn lets the rest of a transaction be queued
-            // first.
+            // `drain` makes the client flush its queue. Emit it one event loop turn later, so that the rest of a
+            // transaction can be queued first.
             nextTurn(() => own.emit('drain'));
           };
           const isHeld = clients.intercept(controlNodeRedis(socket), {

@@ -185,7 +185,8 @@ function noteKeys(
   db: number,
   { command, argv }: { command: Command; argv: Argv },
 ): void {
-  // The keys that a script declares matter only if its commands use them.
+  // Don't record the keys that a script declares. They matter only if the script's commands use them, and those
+  // commands are recorded themselves.
   if (command.group === 'scripting') return;
   if (command.group === 'pubsub') footprint.intents.add(CHANNELS);
   let count = 0;

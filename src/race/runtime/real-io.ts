@@ -13,7 +13,9 @@ import type { Context, Stage } from './stage.ts';
 const SHORT_WORK = /^(Immediate|FSReq|CloseReq|GetAddrInfo)/;
 
 export class RealIo {
-  /** The addresses that callers have talked to outside `steps`. */
+  /**
+   * The addresses of real sockets that callers have used directly, rather than through an object in the `steps` option.
+   */
   readonly uncontrolled = new Set<string>();
   /** Whether any real socket has been used. Loopback data needs extra turns of the event loop to arrive. */
   hasSockets = false;
@@ -46,7 +48,10 @@ export class RealIo {
     return [...this.#unanswered].map(([socket, context]) => ({ ...context, address: addressOf(socket) }));
   }
 
-  /** Stops waiting on real sockets outside `steps`. Some peers, such as a metrics collector, never reply. */
+  /**
+   * Stops waiting for replies on real sockets, except those used inside a call to an object in the `steps` option. Some
+   * peers, such as a metrics collector, never reply.
+   */
   giveUp(): void {
     for (const [socket, { isInsideCall }] of this.#unanswered) if (!isInsideCall) this.#answered(socket);
   }
@@ -71,8 +76,8 @@ export class RealIo {
 
   #sent(socket: Socket): void {
     if ('_isStdio' in socket) return;
-    // Ignore writes to a child process's stdin by code that no caller started. esbuild, for example, answers a ping
-    // every second.
+    // Ignore a write to a child process's stdin unless it comes from code that one of the explored callers started.
+    // Such writes can happen at any time: esbuild, for example, answers a ping every second.
     if (!socket.readable && !socket.destroyed && this.#stage.origin?.isRetired !== false) return;
     this.hasSockets = true;
     this.#unanswered.set(socket, this.#stage.context);

@@ -29,8 +29,8 @@ const TOKEN =
 
 export function formatCode(moves: readonly Move[], { omitsOthers = false, isEndless = false } = {}): string {
   const code = moves.map((move, at) => formatMove(move, moves[at + 1])).join('');
-  // Callers keep running after the replay code's last letter, so one iteration is enough to reproduce an endless
-  // polling loop.
+  // Shorten an endless polling loop to one iteration. That is enough to reproduce it, because on replay the callers
+  // keep running after the replay code ends.
   return `${isEndless ? code.replace(REPETITION, '$1') : code}${omitsOthers ? '.' : ''}`.trim();
 }
 

@@ -6,7 +6,7 @@ import { ManualWorld } from '../../base/world.ts';
 import { isFault } from '../schedule/move.ts';
 import type { Strategy } from './runner.ts';
 
-/** The chance of a fault at each move, until one has happened. */
+/** The probability of injecting a fault at each move of a schedule, until a fault has been injected. */
 const FAULT_PROBABILITY = 0.05;
 
 /** Creates a strategy that picks random moves. The seed is fixed, so a test tries the same schedules every time. */

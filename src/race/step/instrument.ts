@@ -90,7 +90,8 @@ export class StepInstruments {
     this.#replace(client, '_request', (original, self, args) => {
       const { clientMethod, args: query, transaction } = args[0] as PrismaRequest;
       const actor = this.#stage.scheduled;
-      // The queries of `$transaction([…])` wait for each other and run as one batch, so only the first is held.
+      // The queries of `$transaction([…])` wait for each other and run as one batch, so only the first query waits for
+      // the scheduler.
       if (actor === undefined || (transaction?.kind === 'batch' && transaction.index !== 0))
         return this.#runUnscheduled(() => original.apply(self, args));
       const name = `${target.name}.${clientMethod}`;
@@ -200,8 +201,8 @@ export class StepInstruments {
   }
 
   /**
-   * Tracks BEGIN, COMMIT and ROLLBACK. A rollback discards the transaction's recorded writes, and a crash triggers a
-   * rollback.
+   * Tracks SQL's BEGIN, COMMIT and ROLLBACK. A rollback discards the writes recorded during the transaction. If the
+   * caller crashes while the transaction is open, it is rolled back.
    */
   #trackTransaction(actor: Actor, connection: object, { name, args, invoke }: Call): void {
     const { sql = '' } = describeCall(name, args);

@@ -32,7 +32,10 @@ export class Ending {
   }
 }
 
-/** Creates the controller of `lock.signal` on first use. If the lock has already ended, it is aborted immediately. */
+/**
+ * Creates the AbortController behind `lock.signal`, when that signal is first used. If the lock is no longer held, the
+ * signal is aborted immediately.
+ */
 export function newSignal(ending: Ending | undefined): AbortController {
   const controller = new AbortController();
   if (ending !== undefined) controller.abort(ending.loss);

@@ -13,7 +13,8 @@ export interface Request {
   readonly keys: readonly string[];
   readonly args: readonly string[];
   /**
-   * The expected answer if the request succeeds: the proposed token, or the number of resources released. Default 1.
+   * The answer that is expected if the request succeeds: the proposed fencing token, or the number of resources
+   * released. Defaults to 1.
    */
   readonly usual?: number;
   /**
@@ -29,7 +30,10 @@ export interface Request {
 
 /** All keys and arguments of one call. */
 export interface CallWords {
-  /** The CallHead that the call begins with. It is compared by identity. */
+  /**
+   * The CallHead, which holds the keys and arguments that the call begins with. Two heads are compared by object
+   * identity.
+   */
   readonly head: object;
   readonly keys: readonly string[];
   readonly args: readonly string[];
@@ -40,9 +44,9 @@ export interface Claim {
   readonly resources: readonly ResourceKeys[];
   /** A unique name, `@`, and the holder's label. */
   readonly value: string;
-  /** Undefined for an exclusive lock. Releasing works the same way in both modes. */
+  /** `'shared'` for a read lock, and undefined for an exclusive lock. Both kinds are released in the same way. */
   readonly mode?: 'shared';
-  /** For a semaphore: the number of its permit, from 0. */
+  /** For a semaphore, the zero-based index of the permit that is claimed. */
   readonly slot?: number;
 }
 
@@ -125,8 +129,8 @@ export function raiseRequest(claim: Claim, token: number): Request {
 }
 
 /**
- * With the action `assert`, the request confirms the lock without extending it, and `ttlMs` is the lock's remaining
- * time.
+ * Builds the request that extends a lock. With the action `assert`, it only confirms that the lock is still held, and
+ * `ttlMs` is the lock's remaining time.
  */
 export function extendRequest(
   claim: Claim,
@@ -145,7 +149,7 @@ export function extendRequest(
 
 /** A client's place in the queue of a lock. */
 export interface Place {
-  /** Orders the waiters in the same way on every instance. */
+  /** The number by which waiters are sorted, so that they are in the same order on every instance. */
   readonly ticket: number;
   readonly client: string;
   /** The value of the client's previous request, which this one replaces. */
@@ -153,7 +157,8 @@ export interface Place {
 }
 
 /**
- * Like `acquireRequest` for one resource, but a refused request stays in the lock's queue. A TTL of 0 leaves the queue.
+ * Like `acquireRequest` for one resource, but if the lock isn't granted, the client waits in the lock's queue. Pass a
+ * TTL of 0 to remove the client from the queue.
  */
 export function waitRequest(claim: Claim, ttlMs: number, hint: number, place: Place): Request {
   return {
@@ -163,7 +168,10 @@ export function waitRequest(claim: Claim, ttlMs: number, hint: number, place: Pl
   };
 }
 
-/** Takes over a transferred lock. A TTL of 0 undoes the adoption. */
+/**
+ * Builds the request that takes over (adopts) a lock that another holder has transferred. A TTL of 0 undoes the
+ * takeover.
+ */
 export function adoptRequest(
   claim: Claim,
   { ttlMs, tombstoneMs }: { readonly ttlMs: number; readonly tombstoneMs: number },

@@ -1,7 +1,7 @@
 /**
- * Runs a periodic job on one process per period. The job's lock keeps runs from overlapping, and makes reading and
- * advancing the schedule (schedule.lua) atomic. Any two quorums share an instance, so the next holder sees the new
- * schedule.
+ * Runs a periodic job once per period, in only one of the processes that try. The job's lock keeps runs from
+ * overlapping, and makes reading and advancing the schedule (schedule.lua) atomic. Any two quorums share an instance,
+ * so the lock's next holder sees the new schedule.
  */
 import { textOf } from '../../client/reply-word.ts';
 import { keysOf } from '../instance/key.ts';
@@ -49,7 +49,8 @@ function askSchedule(
     action: `${action} the schedule of`,
     request: scheduleRequest(key, periodMs, action),
     read: (answer) => ['due', 'early'].find((word) => Array.isArray(answer) && textOf(answer[0]) === word),
-    // An instance that has lost its data replies `due`, so stop waiting for the others only after an `early`.
+    // An instance that has lost its data always replies `due`, so one `due` proves nothing. Only an `early` reply lets
+    // us stop waiting for the other instances.
     isEnough: (answers) => action === 'read' && answers.includes('early'),
   });
 }

@@ -1,53 +1,59 @@
 /**
- * One round as a pure reducer: (round, event) → (round, effects). It uses no clock, instance or promise: events carry
- * the elapsed time, and effects say what to send. So any sequence of votes, lost messages, duplicates and late replies
- * is just a list of events, which the tests enumerate.
+ * One round of voting on a lock, as a pure reducer: (round, event) → (round, effects). It uses no clock, instance or
+ * promise: events carry the elapsed time, and effects say what to send. So any sequence of votes, lost messages,
+ * duplicates and late replies is just a list of events, which the tests enumerate.
  *
  * A quorum of instances is asked first. The others, the *spares*, are asked a little later, or as soon as the first
- * ones can't decide the round. So three of five instances decide most rounds, and a short lock never reaches the
- * spares.
+ * ones can't decide the round. So three of five instances decide most rounds, and a lock that is held only briefly
+ * never reaches the spares.
  *
- * Invariant: a won round has q *confirmed* instances. Each holds our value, and had a counter of at least our token
- * while it did. The token is the largest among the counted grants. A later holder shares at least one of these q
- * instances, gets a larger token there, and uses the largest that it gets. So tokens are ordered like the holders,
- * regardless of any clock. (An instance that grants a larger token after ours was fixed is `surplus`: it holds our
- * value, but is never counted.)
+ * Invariant: a won round has a quorum of *confirmed* instances. Each of them stores our lock value, and its fencing
+ * counter was at least our fencing token while it stored that value. Our token is the largest among the counted grants.
+ * A later holder's quorum shares at least one instance with ours. That holder gets a larger token there, and uses the
+ * largest token that it gets. So later holders have larger tokens, regardless of any clock. (An instance that grants a
+ * larger token after ours has been chosen is `surplus`: it stores our lock value, but is never counted.)
  */
 import type { Vote } from './vote.ts';
 
 /** The state of one instance within the round. */
 export type InstanceState =
-  /** Not asked yet. */
+  /** The instance hasn't been asked yet. */
   | { readonly kind: 'spare' }
   | { readonly kind: 'asked' }
-  /** Granted before the round's token was fixed. */
+  /** The instance has granted the lock, and the round hasn't chosen its fencing token yet. */
   | { readonly kind: 'granted'; readonly token: number }
-  /** Asked to raise its counter to the token of the round. */
+  /** The instance has been asked to raise its fencing counter to the round's token. */
   | { readonly kind: 'raising' }
   | { readonly kind: 'confirmed' }
-  /** Granted with a larger token after the token of the round was fixed. */
+  /**
+   * The instance granted the lock after the round had chosen its fencing token, and with a larger token, so its grant
+   * isn't counted.
+   */
   | { readonly kind: 'surplus' }
   /**
-   * Refused, failed or timed out. After a timeout its vote may still arrive, unless `hasAnswered` shows that only its
-   * raise timed out.
+   * The instance refused, failed or timed out. After a timeout, its vote may still arrive. The exception is when
+   * `hasAnswered` is set: then it has already voted, and only the request to raise its counter timed out.
    */
   | { readonly kind: 'against'; readonly vote: Vote; readonly hasAnswered?: true };
 
 /** The rules by which a round is decided. */
 export interface RoundRule {
   readonly instances: number;
-  /** How many confirmed instances win the round. */
+  /** The number of confirmed instances needed to win the round. */
   readonly votes: number;
   /** The round must be won within this time: the TTL minus the drift allowance and the minimum validity. */
   readonly budgetMs: number;
-  /** Where a lost round is released: at all instances, at those that granted it, or nowhere (an extension). */
+  /**
+   * The instances at which the lock is released if the round is lost: all of them, those that granted it, or none (when
+   * the round extends a lock).
+   */
   readonly givesBack: 'all' | 'granted' | 'nothing';
 }
 
 export interface Round {
   readonly rule: RoundRule;
   readonly phase: 'voting' | 'raising' | 'won' | 'lost';
-  /** The fencing token; 0 until a quorum has granted. */
+  /** The fencing token. It is 0 until a quorum of instances has granted the lock. */
   readonly token: number;
   readonly states: readonly InstanceState[];
   /** Whether the round was lost because it exceeded `budgetMs`. */
@@ -55,7 +61,9 @@ export interface Round {
 }
 
 export type RoundEvent =
-  /** An instance's answer to the first request or to a raise. */
+  /**
+   * An instance's answer to the initial request (`vote`), or to a request to raise its fencing counter (`raise-vote`).
+   */
   | { readonly kind: 'vote'; readonly instance: number; readonly vote: Vote; readonly elapsedMs: number }
   | {
       readonly kind: 'raise-vote';
@@ -63,20 +71,23 @@ export type RoundEvent =
       readonly vote: Vote;
       readonly elapsedMs: number;
     }
-  /** Instances that were asked and have not answered by now count as failed. */
+  /** The request timeout has passed. Instances that were asked and haven't answered yet are treated as failed. */
   | { readonly kind: 'time-out'; readonly afterMs: number; readonly elapsedMs: number }
-  /** It is time to ask the spares, too. */
+  /** The time has come to also ask the spares, the instances that weren't asked at first. */
   | { readonly kind: 'ask-spares' }
   /** The caller no longer wants the lock. */
   | { readonly kind: 'cancel' }
-  /** The lock that this round won has ended, and its holder releases it. Grants that arrive from now on are late. */
+  /**
+   * The holder is releasing the lock that this round won. Grants that arrive from now on are treated like those of a
+   * lost round.
+   */
   | { readonly kind: 'over' };
 
 export type RoundEffect =
   | { readonly kind: 'ask'; readonly instance: number }
   | { readonly kind: 'raise'; readonly instance: number; readonly token: number }
   | { readonly kind: 'release'; readonly instance: number }
-  /** The round is won or lost. This effect occurs once. */
+  /** Reports that the round has been won or lost. This effect occurs once per round. */
   | { readonly kind: 'decide' };
 
 export type Step = readonly [Round, readonly RoundEffect[]];
@@ -114,7 +125,10 @@ export function stepRound(round: Round, event: RoundEvent): Step {
   }
 }
 
-/** Instances that, as far as is known, do not hold the lock with the token of the round. */
+/**
+ * Returns the instances that are presumed not to hold the lock with this round's fencing token: those that refused,
+ * failed, timed out or were never asked.
+ */
 export function missingOf(round: Round): readonly number[] {
   return indexesOf(round.states, ({ kind }) => kind === 'against' || kind === 'spare');
 }
@@ -152,7 +166,7 @@ function takeVote(round: Round, instance: number, vote: Vote, elapsedMs: number)
   }
 }
 
-/** Handles a grant that arrives after the token was fixed. */
+/** Handles a grant that arrives after the round has chosen its fencing token. */
 function grantAfterToken(round: Round, instance: number, token: number, elapsedMs: number): Step {
   if (token === round.token) return judge(withState(round, instance, CONFIRMED), elapsedMs);
   if (token > round.token) return judge(withState(round, instance, SURPLUS), elapsedMs);
@@ -176,7 +190,7 @@ function timeOut(round: Round, afterMs: number, elapsedMs: number): Step {
   return judge(withStates(round, states), elapsedMs);
 }
 
-/** Decides the round if the votes so far allow it. Once its time budget is spent, it can only be lost. */
+/** Decides the round if the votes so far allow it. A round that has used up its time budget is always lost. */
 function judge(round: Round, elapsedMs: number): Step {
   if (!isOpen(round)) return [round, NONE];
   if (elapsedMs >= round.rule.budgetMs) return lose(round, true);
@@ -200,8 +214,8 @@ function judgeVoting(round: Round): Step {
 }
 
 /**
- * Fixes the round's token once a quorum has granted. Instances with smaller tokens are asked to raise their counters to
- * it.
+ * Sets the round's final fencing token once a quorum has granted the lock. Instances that granted a smaller token are
+ * asked to raise their counters to this one.
  */
 function fixToken(round: Round, token: number): Step {
   const states = round.states.slice();
@@ -252,7 +266,7 @@ function giveBackLate(round: Round, instance: number): readonly RoundEffect[] {
   return round.rule.givesBack === 'all' ? [{ kind: 'release', instance }] : NONE;
 }
 
-/** Whether an answer of this instance can still change anything. */
+/** Whether a vote from an instance in this state could still change the round. */
 function awaits(state: InstanceState): boolean {
   if (state.kind === 'against') return state.vote.kind === 'timed-out' && state.hasAnswered !== true;
   return state.kind === 'asked';

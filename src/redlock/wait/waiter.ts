@@ -48,7 +48,10 @@ export class Waiter implements Waker {
     this.#terms = terms;
   }
 
-  /** The caller's place in the queue, once its inbox is open. */
+  /**
+   * The caller's place in the lock's queue. It is undefined until a quorum of instances can reach the caller's own
+   * pub/sub channel (its inbox).
+   */
   get place(): QueuePlace | undefined {
     if (this.#inbox?.hearsQuorum === true) this.#place ??= this.#newPlace();
     return this.#place;
@@ -59,7 +62,10 @@ export class Waiter implements Waker {
     return (this.#broadcasts ?? this.#inbox)?.hearsQuorum === true;
   }
 
-  /** Reuses a subscription that earlier callers left open, so that even the first request can join the queue. */
+  /**
+   * Reuses a pub/sub subscription that earlier callers left open, so that this caller can join the lock's queue with
+   * its very first request.
+   */
   resume(): void {
     const { releaseFeed, client } = this.#services;
     const { queued, channels } = this.#terms;

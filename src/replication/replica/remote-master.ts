@@ -21,9 +21,9 @@ import { SocketInput } from './socket-input.ts';
 const BEAT_MS = 1000;
 
 export interface RemoteMasterOptions {
-  /** Set for FAILOVER: the other server is currently this engine's replica, and must become its master. */
+  /** Set during FAILOVER, when the server to connect to is still this engine's replica and must take over as master. */
   readonly isFailover?: boolean;
-  /** Called once, with whether the first sync succeeded. */
+  /** Called once. Its argument says whether the first sync succeeded. */
   readonly onAnswer?: (hasContinued: boolean) => void;
 }
 
@@ -38,7 +38,10 @@ export class RemoteMaster implements MasterSource {
   #socket: Socket | undefined;
   #timer: Timer | undefined;
   #isEnded = false;
-  /** Whether the last acknowledgement reported unsynced data, so that another is due after the next fsync. */
+  /**
+   * Whether the last acknowledgement sent to the master reported data that wasn't on disk yet. If so, another
+   * acknowledgement is sent after the next fsync.
+   */
   #owesDisk = false;
 
   constructor(follower: Follower, address: ServerAddress, options: RemoteMasterOptions = {}) {

@@ -48,7 +48,7 @@ export class ScriptCounter implements Probe {
     let counted = this.#texts.get(text);
     if (counted === undefined) {
       const made: Counted = {
-        // The main function is always compiled first.
+        // The first function seen for a script is its main function, because that is always compiled first.
         main: proto,
         tallies: [],
         isChanged: false,
@@ -78,8 +78,8 @@ export class ScriptCounter implements Probe {
     return [...this.#texts.values()].flatMap((counted, index) => {
       if (!(which === 'all' ? counted.isChanged : counted.mayBeNew)) return [];
       const reached = counted.tallies.reduce((sum, tally) => sum + sizeOf(tally), 0);
-      // A long-running script may still be running, so check it again next time. Stop only once a check finds no newly
-      // covered code.
+      // A long-running script may not have finished yet, so keep checking it on later calls until a check finds no
+      // newly covered code.
       counted.mayBeNew = reached !== counted.taken;
       if (which === 'new' && !counted.mayBeNew) return [];
       counted.taken = reached;

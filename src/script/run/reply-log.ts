@@ -46,9 +46,9 @@ export class ReplyLog implements ScriptHost {
    */
   tank: Tank = { fuel: 0 };
   #isRecording = false;
-  /** How much more fuel commands may use before recording stops. */
+  /** The amount of fuel that commands may still use before their replies are no longer recorded. */
   #room = 0;
-  /** Free stack space is checked when the fuel drops below this value. */
+  /** The next check for free JS stack space happens when `tank.fuel` drops below this value. */
   #lookAt = 0;
   /** The recorded replies and their count. The array is reused for the next run. */
   #replies: Reply[] = [];

@@ -45,7 +45,10 @@ export class FilterTokens {
   /** The expression up to its first NUL byte, where Redis's C code stops reading. */
   readonly #text: string;
   #at = 0;
-  /** Decides what a minus means: subtraction after a value, and a negative number otherwise. */
+  /**
+   * Whether the previous token was a value. If so, a minus sign means subtraction; otherwise it starts a negative
+   * number.
+   */
   #isAfterValue = false;
 
   constructor(expression: ByteString) {

@@ -8,7 +8,7 @@ export interface Found {
   readonly distances: readonly number[];
 }
 
-/** A layer, and the vectors of its rows. */
+/** A layer of the HNSW graph, together with the vectors of the rows (graph nodes) in that layer. */
 export interface LinkedLayer {
   readonly layer: Layer;
   readonly vectors: VectorRows;
@@ -62,9 +62,10 @@ function compareWith(vectors: VectorRows, row: number, others: ArrayLike<number>
 }
 
 /**
- * Links two rows. If `other` has no free slot, it drops the farthest of those neighbours that are closer to `row` than
- * to itself, since a search can still reach that neighbour by way of `row`. If there is no such neighbour, no link is
- * made, which preserves the long links between clusters.
+ * Links `row` and `other`. If `other` has no free slot, one of its links is dropped first. The candidates are its
+ * neighbours that are closer to `row` than to `other`, since a search can still reach those by way of `row`, and the
+ * farthest candidate is unlinked. If there is no candidate, no link is made, which preserves the long links between
+ * clusters.
  */
 function join({ layer, vectors }: LinkedLayer, row: number, other: number): void {
   if (layer.isFull(row)) return;
@@ -89,8 +90,8 @@ function join({ layer, vectors }: LinkedLayer, row: number, other: number): void
 }
 
 /**
- * Connects a row for which no neighbour has a free slot. It splices the row into the link between `full` and whichever
- * of its neighbours has the most links.
+ * Connects a row whose neighbours have no free link slots. It takes the link from the row `full` to that row's
+ * best-connected neighbour, and replaces it with two links that pass through `row`.
  */
 function squeezeIn({ layer }: LinkedLayer, row: number, full: number): void {
   const links = layer.linksOf(full);

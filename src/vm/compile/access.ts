@@ -24,7 +24,7 @@ function guardOf({ table, isTable }: Holder): string {
   return isTable ? '' : `${table} instanceof T&&`;
 }
 
-/** A value of unknown type that has been copied to the temporary `x`. */
+/** Describes an indexed value of unknown type that the generated code has copied to its temporary variable `x`. */
 const IN_X: Holder = { table: 'x', isTable: false };
 
 function holderOf(writer: Writer, register: number): Holder {
@@ -33,9 +33,9 @@ function holderOf(writer: Writer, register: number): Holder {
 }
 
 /**
- * Returns JS that handles indexing nil, the most common error. Outside generators, the function returns the error to
- * its caller instead of throwing it, as the `error` builtin does, because throwing a JS exception takes longer than a
- * whole failing `pcall` in redis-server.
+ * Returns JS that handles an attempt to index nil, the most common error. Unless the compiled function is a generator,
+ * it returns the error to its caller instead of throwing it. The `error` builtin does the same, because throwing a JS
+ * exception takes longer than a whole failing `pcall` in redis-server.
  */
 function failIfNil(writer: Writer, { table, isTable }: Holder, site: string): string {
   if (isTable || writer.isLong || writer.shared.mode !== 'plain') return '';

@@ -67,8 +67,8 @@ class Structure {
   }
 
   /**
-   * Emits a block nested in a labelled JS block for each of `merges`. Returns the last merge block, which the caller
-   * must emit.
+   * Emits the basic block `index`, wrapped in one labelled JS block for each of `merges`. Each merge block is emitted
+   * after its JS block closes, except the last one, which is returned for the caller to emit.
    */
   #within(index: number, merges: readonly number[]): number | undefined {
     for (let i = merges.length - 1; i >= 0; i--) this.#writer.emit(`b${merges[i]}:{`);

@@ -26,7 +26,7 @@ interface Binary {
 }
 
 interface Comparison extends Binary {
-  /** The result of the comparison for which the jump is taken. */
+  /** The jump is taken if the comparison gives this result (1 for true, 0 for false). */
   readonly wanted: 0 | 1;
 }
 

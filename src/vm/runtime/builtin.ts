@@ -21,7 +21,10 @@
  */
 import type { LuaFunction, LuaGenerator, LuaResult, LuaTable, LuaValue } from '../value/value.ts';
 
-/** A builtin that calls Lua functions, in both forms. */
+/**
+ * A builtin that calls Lua functions. It needs two implementations: an ordinary JS function, and a generator, which can
+ * pause.
+ */
 export interface TwoForms {
   readonly plain: (...args: LuaValue[]) => LuaResult;
   readonly generator: (...args: LuaValue[]) => LuaGenerator;
@@ -36,7 +39,7 @@ export interface LuaHost {
   call(callee: LuaValue, ...args: LuaValue[]): LuaResult;
   /** A faster `call` for exactly two arguments. */
   callPair(callee: LuaFunction, a: LuaValue, b: LuaValue): LuaResult;
-  /** Calls a value from the generator form: `const result = yield* host.callGenerator(f, a, b)`. */
+  /** Like `call`, but for the generator form of a builtin: `const result = yield* host.callGenerator(f, a, b)`. */
   callGenerator(callee: LuaValue, ...args: LuaValue[]): LuaGenerator;
   /** Marks a JS function as a builtin that calls no Lua functions. */
   builtin(fn: (...args: LuaValue[]) => LuaResult): LuaFunction;
@@ -67,14 +70,14 @@ export interface LuaHost {
 
 type Builtin = (...args: LuaValue[]) => LuaResult;
 
-/** Marks a builtin that always returns exactly one value, or raises an error. */
+/** Declares that a builtin returns exactly one value whenever it returns. The builtin may still raise an error. */
 export function givesValue(fn: (...args: LuaValue[]) => LuaValue): Builtin {
   const marked: LuaFunction = fn;
   marked.gives = 'value';
   return fn;
 }
 
-/** Marks a builtin that always returns a string, or raises an error. */
+/** Declares that a builtin returns a string whenever it returns. The builtin may still raise an error. */
 export function givesString(fn: (...args: LuaValue[]) => string): Builtin {
   const marked: LuaFunction = fn;
   marked.gives = 'string';
@@ -82,8 +85,8 @@ export function givesString(fn: (...args: LuaValue[]) => string): Builtin {
 }
 
 /**
- * Marks a builtin that always returns a number, or raises an error.
- * @param operation its name in compile/builtin-call.ts, if compiled code can inline it
+ * Declares that a builtin returns a number whenever it returns. The builtin may still raise an error.
+ * @param operation the builtin's name in compile/builtin-call.ts, if compiled code can inline it
  */
 export function givesNumber(fn: (...args: LuaValue[]) => number, operation?: string): Builtin {
   const marked: LuaFunction = fn;

@@ -75,8 +75,8 @@ function constantName(proto: Proto, operand: number): string {
 }
 
 /**
- * The name of the global that a GETTABUP reads. Past 256 constants the index doesn't fit the operand, so the preceding
- * LOADK holds it.
+ * Returns the name of the global that a GETTABUP reads. If the name isn't among the first 256 constants, its index is
+ * too large for the operand, and is taken from the preceding LOADK instead.
  */
 function globalName(proto: Proto, pc: number): string {
   const operand = argC(proto.code[pc] as number);

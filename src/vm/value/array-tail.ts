@@ -9,7 +9,10 @@ const PART_BITS = 13;
 export const PART_SIZE = 1 << PART_BITS;
 const IN_PART = PART_SIZE - 1;
 
-/** The number of keys before the segment that contains `key + 1`. */
+/**
+ * Rounds `key` down to a multiple of PART_SIZE. The result is the number of keys that precede the segment containing
+ * `key + 1`.
+ */
 export const partStart = (key: number): number => key & ~IN_PART;
 
 export class ArrayTail<Value> {

@@ -23,8 +23,8 @@ const SHORT_LENGTH = 128;
 const MAX_LENGTH = 2 ** 26;
 
 /**
- * Using a variable instead of a literal makes V8 allocate the array literals below at their exact size, and not
- * copy-on-write.
+ * The array literals below contain this variable instead of a literal `undefined`. That makes V8 allocate them at their
+ * exact size, and not as copy-on-write arrays.
  */
 const NIL: Slot = undefined;
 /**

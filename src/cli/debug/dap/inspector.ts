@@ -14,7 +14,7 @@ const REDIS = /^redis\s+(.+)$/is;
 /** A scope or a table, which the user can expand in the editor. */
 interface Container {
   readonly contents: () => readonly ShownVariable[];
-  /** The stack frame in which to evaluate its expressions. 0 is the innermost frame. */
+  /** The stack frame in which to evaluate the expressions for this container's entries. 0 is the innermost frame. */
   readonly level: number;
   /**
    * The Lua expression for a table, or an empty string for a scope. Undefined if the entries can't be reached by an
@@ -40,7 +40,7 @@ export class Inspector {
     this.#whole = whole;
   }
 
-  /** Invalidates all variable references. Call it whenever the script has moved. */
+  /** Invalidates all variable references. Call it whenever the script has been stepped or resumed. */
   forget(): void {
     this.#containers = [];
   }

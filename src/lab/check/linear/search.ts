@@ -9,8 +9,8 @@ import { FREE, type MutexState, type Step, take, vacate } from './mutex.ts';
 export const MAX_STATES = 20_000;
 
 /**
- * The result of the search. If it is illegal, `step` is the return that no order explains, and `open` contains the
- * calls that were pending at that point.
+ * The result of the search. If the history is illegal (not linearizable), `step` is the call whose result no ordering
+ * of the calls can explain, and `open` contains the calls that were pending when it returned.
  */
 export type Linearity =
   | { readonly kind: 'legal' | 'unknown' }

@@ -62,7 +62,10 @@ export interface Band extends Span {
   /** Later violations of the same guarantee by the same clients. They are drawn, but not listed separately. */
   readonly repeats: readonly Span[];
   readonly verdict: 'inside' | 'outside';
-  /** Sentences that describe the assumptions that were broken first. Empty if the violation is a bug. */
+  /**
+   * Sentences that describe the assumptions that were broken before the violation. Empty if none was broken, which
+   * makes the violation a bug.
+   */
   readonly broken: readonly string[];
 }
 

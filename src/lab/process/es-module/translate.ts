@@ -58,7 +58,8 @@ export function transform(source: string, file: string, options: object): Transl
     format: 'cjs',
     platform: 'node',
     target: 'node20',
-    // With the extension .mjs, esbuild would treat every imported module as CommonJS.
+    // Report an .mjs or .mts file as .js or .ts, because esbuild would otherwise treat every module that it imports as
+    // CommonJS.
     sourcefile: file.replace(/\.m([jt]s)$/, '.$1'),
     define: { 'import.meta': IMPORT_META },
     // Translate dynamic imports too, so that they go through the simulated process's loader instead of Node's.

@@ -18,7 +18,7 @@ export type Ending =
   | { readonly kind: 'loop'; readonly pc: number; readonly yes: number; readonly no: number };
 
 export interface Block {
-  /** Index in reverse postorder; also its label in the generated code. */
+  /** The block's index in reverse postorder. The block's label in the generated code uses the same number. */
   readonly index: number;
   /**
    * The block's reverse-postorder index within the whole function, even if only part of the function is compiled. A
@@ -56,7 +56,10 @@ function jumpTarget(code: Int32Array, pc: number): number {
   return pc + 1 + argSBx(code[pc] as number);
 }
 
-/** Finds the end and terminator of the block that starts at `start`. Targets are still pcs here. */
+/**
+ * Finds the end and the terminator of the block that starts at `start`. The terminator's jump targets are instruction
+ * positions (pcs), which are converted to block indices later.
+ */
 function scan(
   code: Int32Array,
   leaders: ReadonlySet<number>,

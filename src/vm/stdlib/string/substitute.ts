@@ -98,7 +98,10 @@ class Substitution {
   #start = 0;
   #end = 0;
   #out = '';
-  /** The unflattened tail of the output, and the number of matches in it. */
+  /**
+   * The end of the output, which hasn't been flattened yet and may still be a V8 rope, and the number of matches in
+   * that part.
+   */
   #chunk = '';
   #chunkMatches = 0;
 
@@ -134,12 +137,12 @@ class Substitution {
     return true;
   }
 
-  /** The arguments for a replacement function. */
+  /** Returns the arguments to pass for the current match, when the replacement is a function. */
   captures(): LuaValue[] {
     return this.#pattern.pushCaptures([], true);
   }
 
-  /** The key for a replacement table. */
+  /** Returns the key to look up for the current match, when the replacement is a table. */
   key(): LuaValue {
     return this.#pattern.capture(0);
   }
@@ -165,7 +168,10 @@ class Substitution {
     return true;
   }
 
-  /** Fast path for templates. It skips the bookkeeping that `advance` does for each match, a fifth of the time. */
+  /**
+   * Fast path for a replacement string. It skips the bookkeeping that `advance` does for each match, which accounts for
+   * a fifth of the running time.
+   */
   #replaceMatches(regexp: RegExp, pieces: readonly (string | number)[]): void {
     let tried = 0;
     for (regexp.lastIndex = 0; this.#count < this.#max; this.#count++) {
