@@ -52,8 +52,8 @@ interface Encoded {
 const makers = new WeakMap<CommandClass, MakeEvalsha>();
 
 /**
- * Returns a factory of EVALSHA commands for clients with this command class. With a key prefix, the client must encode
- * the request itself.
+ * Returns a factory of EVALSHA commands for clients with this command class. If the client has a key prefix, the
+ * factory creates ordinary commands that the client encodes itself, so that it can add the prefix.
  */
 export function evalshaMaker(Command: CommandClass, keyPrefix?: string): MakeEvalsha {
   if (keyPrefix) {

@@ -36,7 +36,10 @@ export function contentsOf(snapshot: Snapshot): Core {
   return snapshot.core;
 }
 
-/** Copies everything. @throws CommandError OOM if there isn't enough memory, in which case nothing has changed */
+/**
+ * Copies the data, settings and scripts of `original` into `copy`.
+ * @throws CommandError OOM if there isn't enough memory, in which case nothing has changed
+ */
 export function copyInto(copy: Core, original: Core): void {
   try {
     copy.copyFrom(original);

@@ -9,7 +9,10 @@ import type { Scenario } from './search/runner.ts';
 
 type UserFunction = ExploreOptions['clients'][number];
 
-/** An arrow function without parameters can't use a client, so no library needs to be installed for it. */
+/**
+ * Matches the source of an arrow function without parameters. Such a function can't receive a Redis client, so no
+ * client library needs to be installed for it.
+ */
 const TAKES_NO_CLIENT = /^(async\s*)?\(\s*\)\s*=>/;
 
 export function createScenario(
@@ -90,7 +93,7 @@ class ClientSource {
     return this.#clientless.has(code) ? undefined : attachWorld(await this.#create?.(), this.#sandbox.world);
   }
 
-  /** `setup` and `finally` use one client for all schedules. */
+  /** Returns the client for the `setup` and `finally` hooks. It is created once and reused for all schedules. */
   async forHook(code: unknown): Promise<unknown> {
     if (this.#hookClient !== undefined) return this.#hookClient;
     this.#hookClient = await this.forCaller(code);

@@ -113,7 +113,10 @@ export class ScriptCache {
     this.#passing.delete(script);
   }
 
-  /** Looks like `clear` to clients, but keeps the compiled code for scripts that are sent again. */
+  /**
+   * Empties the cache as far as clients can tell, like `clear`, but keeps the compiled code so that a script that is
+   * sent again needn't be recompiled.
+   */
   rest(): void {
     const known = [...this.#resting, ...this.#bySource];
     this.clear();

@@ -6,7 +6,10 @@ import { type RemoteCall, RemoteFailure } from '../core/port/remote-call.ts';
 import { ReplyDecoder } from '../wire/reply-decoder.ts';
 import { encodeRequest } from '../wire/request.ts';
 
-/** Returns a function that makes such calls over TCP. Timeouts use the clock of `world`. */
+/**
+ * Returns a function that opens a TCP connection to another server, sends it requests and resolves with the replies.
+ * Timeouts use the clock of `world`.
+ */
 export function remoteCalls(world: World): RemoteCall {
   return ({ host, port, timeoutMs }, requests) =>
     new Promise((resolve, reject) => {

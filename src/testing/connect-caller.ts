@@ -17,8 +17,9 @@ const CONNECTING_FILE =
 /** The function in which node-redis 2 and 3 open sockets. */
 const LEGACY_FUNCTION = /\bcreate_stream$/;
 /**
- * The stack search stops at a frame in one of these files. Such a frame means that Node or a library called application
- * code, so the application opened the socket.
+ * Matches the files of Node and of client libraries, at which the search through the call stack stops. Reaching such a
+ * frame without having found a client's connection code means that Node or the library called application code, so the
+ * application opened the socket.
  */
 const CALLING_FILE = /^node:|\/built\/|\/dist\/lib\//;
 /** The number of stack frames to inspect. It leaves room for spies and instrumentation that wrap `net.connect`. */

@@ -123,7 +123,7 @@ export function embedSentinelOptions(options: SentinelOptions, servers: Servers)
   return {
     ...options,
     nodeClientOptions: withRoute(nodeClientOptions, route),
-    // The sentinel is also the master, so it takes the master's password.
+    // A single embedded server acts as both sentinel and master, so the sentinel client must use the master's password.
     sentinelClientOptions: withRoute(
       {
         ...withoutCredentials(sentinelClientOptions),

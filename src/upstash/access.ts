@@ -22,7 +22,8 @@ export function accessCheck(core: Core, token: string | undefined): (request: In
       throw new RestError(403, 'ERR requests from web pages are not allowed');
     if (token === undefined ? !core.users.default.isOpen : !matches(givenToken(request), token))
       throw new RestError(401, 'WRONGPASS invalid or missing auth token');
-    // Without a token, a page could reach us under its own host name by DNS rebinding.
+    // If no auth token is configured, only accept local host names. Otherwise a web page could use DNS rebinding to
+    // reach this server under the page's own host name.
     if (token === undefined && !isLoopback(host.replace(/:\d+$/, '')))
       throw new RestError(403, 'ERR without a token, the host in the URL must be localhost or 127.0.0.1');
   };

@@ -83,7 +83,8 @@ function respResponse(status: number, replies: readonly Reply[]): RestResponse {
 
 function envelope(reply: Reply, format: ReplyFormat): string {
   if (reply instanceof ErrorReply) return toJson(reply, format);
-  // The SDK base64-decodes a nested "OK", so only a top-level "OK" is sent unencoded.
+  // Only a top-level "OK" is sent without base64 encoding. An "OK" nested in an array is encoded like any other string,
+  // because Upstash's SDK decodes it.
   const isOk = reply instanceof Status && reply.text === 'OK';
   return `{"result":${isOk ? '"OK"' : toJson(reply, format)}}`;
 }

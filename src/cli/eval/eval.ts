@@ -25,7 +25,7 @@ export interface EvalOptions extends TlsOptions {
   readonly data?: string;
   readonly before?: readonly string[];
   readonly raw?: boolean;
-  /** False with --no-auth-warning. */
+  /** Whether to warn about a password given on the command line. `--no-auth-warning` sets it to false. */
   readonly authWarning: boolean;
 }
 

@@ -36,7 +36,10 @@ export function searchBar(library: string, { seconds, seeds }: Length): SearchBa
   };
 }
 
-/** Counts the runs of an exploration. Their total isn't known in advance, so there is a bar only with a time limit. */
+/**
+ * Shows a live count of an exploration's runs in the terminal. The total number of runs isn't known in advance, so a
+ * progress bar is only drawn if there is a time limit.
+ */
 export function runCounter(library: string, seconds?: number): { show(runs: number): void; end(): void } {
   if (!process.stderr.isTTY) return { show: () => {}, end: () => {} };
   const format = `{library}${seconds === undefined ? '' : ' {bar} {percentage}%'} | {runs} runs | {duration_formatted}`;

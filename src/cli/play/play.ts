@@ -68,7 +68,10 @@ export async function answerFor(
 }
 
 interface Named {
-  /** Undefined for a script embedded in a source file, which the playground can't save. */
+  /**
+   * The files that the playground can open and save. Undefined for a script that is embedded in a source file, because
+   * the playground can't save it.
+   */
   readonly files?: ProjectFiles;
   readonly input: NonNullable<Project['input']>;
 }

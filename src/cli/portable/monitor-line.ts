@@ -12,7 +12,8 @@ export interface MonitorLine {
 }
 
 /**
- * Parses a line that concerns scripts. Returns undefined for any other line.
+ * Parses a line of MONITOR output if a script sent the command, or if the command runs or manages scripts (such as EVAL
+ * or FUNCTION). Returns undefined for any other line.
  * @param isRaw whether the server leaves quotes and backslashes unescaped, as Valkey does
  */
 export function readMonitorLine(line: string, isRaw: boolean): MonitorLine | undefined {

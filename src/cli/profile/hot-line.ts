@@ -49,7 +49,7 @@ function add(
   line.samples.set(command, samples + (line.samples.get(command) ?? 0));
 }
 
-/** Names a script that is in no file by its first line of code. */
+/** Builds a title from a script's first line of code. It is used for scripts that weren't found in any file. */
 function titleOf(texts: readonly string[]): string {
   const code = texts.find((line) => /^\s*[a-z_]/i.test(line))?.trim() ?? '';
   return `(${code.slice(0, 30)}…)`;

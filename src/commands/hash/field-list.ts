@@ -24,8 +24,8 @@ export const BAD_COUNT = new ErrorReply(
 const LATEST_MS = 2 ** 46 - 1;
 
 /**
- * Looks up the hash and parses the request in the same order as the imitated server, which decides which error takes
- * precedence.
+ * Looks up the hash and parses the request. Valkey parses first and Redis looks up first, and we follow the emulated
+ * server, because the order determines which error is reported if both steps fail.
  */
 export function lookUpAndRead<Read>(
   { compat }: Context,

@@ -60,7 +60,10 @@ export class User {
     return this.#isUnrestricted;
   }
 
-  /** Whether the user needs no password. If this is true for `default`, new connections start out authenticated. */
+  /**
+   * Whether the user is enabled and needs no password. If this is true for the `default` user, new connections start
+   * out authenticated.
+   */
   get isOpen(): boolean {
     return this.isEnabled && this.hasNoPassword;
   }

@@ -1,7 +1,7 @@
 /** The latency monitor: for each event type, records the events that reached `latency-monitor-threshold`. */
 import type { Config } from '../parameter/config.ts';
 
-/** The longest event within one second. */
+/** One sample of the latency monitor: the duration of the longest event that occurred during the second `atSeconds`. */
 export interface LatencySample {
   readonly atSeconds: number;
   readonly ms: number;

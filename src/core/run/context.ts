@@ -28,8 +28,8 @@ export class Context {
   /** The protocol version of the reply: the session's, or the one that a script chose with redis.setresp. */
   resp: 2 | 3 = 2;
   /**
-   * The number of changes made by the current unit (`server.dirty` in Redis). A command that doesn't increase it isn't
-   * propagated.
+   * The number of changes made by the current command, script or transaction (`server.dirty` in Redis). A command that
+   * doesn't increase this number isn't propagated to replicas or the AOF.
    */
   dirty = 0;
   /** True while a script is running. Blocking commands then return immediately. */
@@ -59,7 +59,9 @@ export class Context {
     return this.session.mayBlock && !this.inTransaction;
   }
 
-  /** Returns the Unix time in milliseconds, which is frozen for the duration of a unit. */
+  /**
+   * Returns the Unix time in milliseconds. The time doesn't advance while a command, script or transaction is running.
+   */
   nowMs(): number {
     return this.keyspace.nowMs();
   }

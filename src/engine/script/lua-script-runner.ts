@@ -271,8 +271,8 @@ function sizeOf(libraries: Iterable<FunctionLibrary>): { libraries: number; byte
 }
 
 /**
- * Wraps a long-running script as a command that runs in slices. The script's session stays in the context until it
- * finishes.
+ * Wraps a long-running script as a command that runs in time slices. Between slices, the command context keeps using
+ * the script's own session, until the script finishes.
  */
 function unfinished(
   caller: ScriptCaller,

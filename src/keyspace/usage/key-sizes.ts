@@ -30,7 +30,9 @@ export const EXPIRY_BYTES = 24;
 const FEW = 24;
 /** Up to this size, a collection is measured in full whenever its element count crosses a power of two. */
 const MANY = 1024;
-/** The number of elements sampled to measure a larger collection. */
+/**
+ * The number of elements that are sampled to estimate the size of a collection that is too large to measure in full.
+ */
 const SAMPLES = 256;
 const MIN_CAPACITY = 16;
 
@@ -61,7 +63,7 @@ interface Large {
 
 export class KeySizes {
   readonly #all: DataSize;
-  /** This database's share of the total. */
+  /** The number of bytes that this database contributes to the engine-wide total in `#all`. */
   #own = 0;
   /** The size of each key and its value, by slot. 0 for a key that hasn't been measured yet. */
   #bytes = new Float64Array(MIN_CAPACITY);

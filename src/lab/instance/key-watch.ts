@@ -96,7 +96,10 @@ export class KeyWatch {
     return [...this.#keys.values()].map(({ key }) => key);
   }
 
-  /** Processes the writes of one command, script or transaction. Deletions are recorded as `goneKind`. */
+  /**
+   * Processes the writes of one command, script or transaction. `goneKind` is the kind of event to record in the
+   * history when one of the writes deletes a lock key.
+   */
   read(group: readonly Effect[], sender: Sender, goneKind: 'key-released' | 'key-evicted'): void {
     for (const { argv } of group) {
       const [name = '', key = ''] = argv as readonly string[];
@@ -235,7 +238,10 @@ function nameOf(key: string, reader: string): string {
   return `${key}\n${reader}`;
 }
 
-/** Returns when a key written by this SET expires, by the instance's wall clock, or NaN if it has no TTL. */
+/**
+ * Returns the time at which the key written by this SET expires, in milliseconds on the instance's wall clock. Returns
+ * NaN if the key has no TTL.
+ */
 function endOf(argv: readonly string[], before: Kept | undefined): number {
   // Fast path for the form that the engine propagates. Commands from clients may be spelled differently.
   if (argv[SET_OPTION] === 'PXAT') return Number(argv[SET_OPTION + 1]);

@@ -28,7 +28,10 @@ export function lookupError(hostname: string): Error {
   });
 }
 
-/** Creates the error for a file that the process isn't allowed to read. */
+/**
+ * Creates the error for a file that the simulated process isn't allowed to read. The error is ENOENT, as if the file
+ * didn't exist.
+ */
 export function fileError(path: string): Error {
   return systemError(`ENOENT: no such file or directory, open '${path}'`, {
     code: 'ENOENT',

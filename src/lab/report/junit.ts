@@ -6,8 +6,8 @@ import type { GuaranteeTally, LibraryTally } from './tally.ts';
 const US_PER_S = 1e6;
 
 /**
- * Formats search results as JUnit XML, with a test suite per library and a test case per guarantee. Only bugs count as
- * failures. Durations are in simulated seconds.
+ * Formats search results as JUnit XML, with a test suite per library and a test case per guarantee. A test case only
+ * fails for a bug, which is a violation that no broken assumption explains. Durations are in simulated seconds.
  *
  * @example
  * ```ts

@@ -23,7 +23,10 @@ async function loadAnyVersion(): Promise<Versioned> {
   }
 }
 
-/** Falls back to the copy in the working directory, because a global or npx install of tidelock can't resolve it. */
+/**
+ * Imports fast-check. If that fails, it loads the copy installed in the working directory, because a global or npx
+ * install of tidelock can't resolve the project's packages.
+ */
 async function importFastCheck(): Promise<Versioned> {
   try {
     return await import('fast-check');

@@ -69,7 +69,7 @@ export interface SearchSpace {
   readonly mostFaults: number;
   /** The assumptions that the library may rely on. Faults stay within them, unless `beyond` says otherwise. */
   readonly assume: Assumptions;
-  /** Overrides for the limits of the guarantees. */
+  /** Overrides for the thresholds that the checks of the guarantees use. */
   readonly promises: Partial<Plan['promises']>;
   /**
    * The assumptions to break on purpose.

@@ -38,7 +38,7 @@ export class Timeline {
   /** Called for uncaught errors; without it, an uncaught error ends the run. */
   onThrown: ThrownListener | undefined;
 
-  /** @param chance breaks ties between simultaneous events */
+  /** @param chance the random number generator that decides the order of simultaneous events */
   constructor(chance: Chance) {
     this.#queue = new EventQueue(() => chance.bits());
   }

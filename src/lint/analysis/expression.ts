@@ -66,10 +66,11 @@ export class ExpressionAnalyzer {
   /** Comparisons that always have the same result. */
   readonly settled = new Set<Expression>();
   /**
-   * Tests that aren't reported, because the rest of the condition covers the case they miss: `v == nil or v == false`.
+   * Tests that would be reported on their own, but whose missing case is covered by the rest of the condition. An
+   * example is `v == nil` in `v == nil or v == false`.
    */
   readonly #careful = new Set<Expression>();
-  /** Comparisons with nil or false whose subject is used again in the same condition. */
+  /** Comparisons of a value with nil or false, where the same condition also uses that value elsewhere. */
   readonly #guards = new Set<Expression>();
   /** Arrays whose length the script has checked. */
   #measured = new Set<Variable>();
@@ -146,7 +147,7 @@ export class ExpressionAnalyzer {
       const isLast = i === expressions.length - 1;
       const others = isLast && rest !== undefined ? rest : [];
       isOpen = others === 'unknown';
-      // Skip a last expression that may yield no value at all.
+      // If nothing is known about the last expression, it may yield no value at all, so don't add a value for it.
       const isSomething = value.types !== UNKNOWN.types || value.elements !== undefined || value.isMade;
       if (!isOpen || isSomething === true) values.push(value);
       if (others !== 'unknown') values.push(...others);
@@ -167,7 +168,10 @@ export class ExpressionAnalyzer {
     return this.functions.get(variable) ?? this.environment.get(variable) ?? UNKNOWN;
   }
 
-  /** The command whose unbounded reply determines the length of an array, if there is one. */
+  /**
+   * If an array's length depends on a command whose reply can be arbitrarily long, returns the name of that command.
+   * Otherwise returns undefined.
+   */
   growthOf({ variable }: Name): string | undefined {
     return variable && this.arrays.annotate(variable, this.#valueOf(variable)).growsWith;
   }
@@ -219,7 +223,7 @@ export class ExpressionAnalyzer {
 
   #call(e: Call): Value {
     const callee = this.evaluate(e.callee);
-    // Passing `#list` as an argument doesn't count as checking the length.
+    // Passing `#list` as an argument doesn't prove that the array is non-empty, so don't record it as a length check.
     const hasLength = e.args.some((arg) => arg.kind === 'unary' && arg.operator === '#');
     const args = hasLength ? this.measuredWithin(() => this.list(e.args)) : this.list(e.args);
     const wrong = refusedTypes(callee, TYPE.function | TYPE.table, TYPE.true | TYPE.number | TYPE.string);
@@ -268,8 +272,8 @@ export class ExpressionAnalyzer {
   }
 
   /**
-   * Runs `part`, then forgets the length checks inside it. After `for i = 1, #list do … end`, the array may still be
-   * empty.
+   * Runs `part`, then forgets any array length checks that it recorded. This is for uses of a length that prove
+   * nothing: after `for i = 1, #list do … end`, for example, the array may still be empty.
    */
   measuredWithin<Result>(part: () => Result): Result {
     const before = new Set(this.#measured);
@@ -334,8 +338,8 @@ export class ExpressionAnalyzer {
   }
 
   /**
-   * Whether a comparison with nil or false is only a redundant guard, which isn't worth reporting. It is a real mistake
-   * if it tests for nil where the value can be false.
+   * Whether a comparison with nil or false is only a redundant guard, which isn't worth reporting. Comparing with nil
+   * when the value can be false doesn't count as redundant, because that is a real mistake.
    */
   #isRedundant(e: Operation, left: Value, right: Value): boolean {
     if (!this.#guards.has(e) && this.#settings.isFollowingCalls !== true) return false;
@@ -402,7 +406,10 @@ export class ExpressionAnalyzer {
       : { value, whenTrue: joined(left.whenTrue, right.whenTrue), whenFalse: right.whenFalse };
   }
 
-  /** Returns the value of a name or literal, without reporting anything a second time. */
+  /**
+   * Returns the value of a name or literal. Unlike `evaluate`, it reports no diagnostics, so it can be used on an
+   * expression that has already been evaluated.
+   */
   #peek(e: Expression): Value {
     if (e.kind === 'name') return e.variable === undefined ? UNKNOWN : this.#valueOf(e.variable);
     if (e.kind === 'string' || e.kind === 'number') return constant(e.value);

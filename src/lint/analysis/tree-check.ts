@@ -86,13 +86,14 @@ function possibleCommands(e: Expression | undefined, uses: Uses, steps = MAX_STE
   const ofAll = (all: readonly (Expression | undefined)[]): readonly string[] =>
     all.length === 0 || steps === 0 ? [''] : all.flatMap((each) => possibleCommands(each, uses, steps - 1));
   if (e?.kind === 'string') return [e.value.toLowerCase()];
-  // For example, `isLifo and 'RPUSH' or 'LPUSH'`.
+  // Follow the operands of `and` and `or`, as in `isLifo and 'RPUSH' or 'LPUSH'`.
   if (e?.kind === 'binary' && e.operator === 'or') return ofAll([e.left, e.right]);
   if (e?.kind === 'binary' && e.operator === 'and') return ofAll([e.right]);
   const variable = e?.kind === 'name' && e.variable?.assignments.length === 0 ? e.variable : undefined;
   if (variable?.kind === 'parameter')
     return ofAll(uses.callsAround(e).map(({ call, parameters }) => call.args[parameters.indexOf(variable)]));
-  // For example, `redis.call(unpack(words))` after `local words = { 'XADD', key }`.
+  // If a table is unpacked, its first item is the command name, as in `redis.call(unpack(words))` after `local words =
+  // { 'XADD', key }`.
   const list = calledName(e) === 'unpack' ? fixedValue((e as Call).args[0]) : undefined;
   return ofAll(list?.kind === 'table' ? [list.items[0]?.value] : variable ? [variable.initial] : []);
 }

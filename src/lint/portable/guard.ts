@@ -12,7 +12,10 @@ interface Guarded {
   readonly end: number;
 }
 
-/** The members of `redis` that must exist if a condition is true (`held`), and if it is false (`missed`). */
+/**
+ * The result of analysing a condition. `held` lists the members of `redis` that must exist if the condition is true,
+ * and `missed` lists those that must exist if it is false.
+ */
 interface Looked {
   readonly held: readonly string[];
   readonly missed: readonly string[];
@@ -41,7 +44,10 @@ export class Guards {
       .map(({ member }) => member);
   }
 
-  /** Whether the script directly returns the reply, or the error, of the call whose command name is at this offset. */
+  /**
+   * Whether the script directly returns the result of a call, be it a reply or an error. `place` identifies the call by
+   * the offset of its command name.
+   */
   isReturned(place: number): boolean {
     return this.#returned.has(place);
   }

@@ -130,7 +130,8 @@ function isLimited({ call, args: [key] }: Request, uses: Uses): boolean {
   const isStored = (e: Expression): boolean => requestIn(e)?.name === 'get';
   const isCount = (e: Expression): boolean => {
     if (e === call) return true;
-    // A helper function that receives the key may return its count.
+    // If the key is passed to one of the script's own functions, assume that the function may return the counter's
+    // value.
     return isCallOfOwn(e)
       ? e.args.some((arg) => isSame(arg, key))
       : isStored(e) && isSame(requestIn(e)?.args[0], key);

@@ -5,7 +5,7 @@ import type { Around } from './walk.ts';
 
 export interface Branch {
   readonly statement: If;
-  /** Undefined for `else`. */
+  /** The `if` or `elseif` clause of this branch, or undefined for the `else` branch. */
   readonly clause: If['clauses'][number] | undefined;
   readonly block: Block;
 }

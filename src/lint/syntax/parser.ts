@@ -189,7 +189,7 @@ class StatementParser {
       for (const [i, variable] of variables.entries()) variable.initial = values[i];
       return { kind: 'local', at, variables, values };
     } finally {
-      this.#scopes.show(...variables); // Even if the value failed to parse.
+      this.#scopes.show(...variables); // Declare the variables even if their values failed to parse.
     }
   }
 
@@ -218,7 +218,10 @@ class StatementParser {
   }
 }
 
-/** Builds the expression `list[i]` for the `element` in `for i, element in ipairs(list)`. */
+/**
+ * For a loop such as `for i, element in ipairs(list)`, builds the expression `list[i]`, which is the value of
+ * `element`.
+ */
 function elementOf(iterator: Expression | undefined, variable: Variable | undefined): Expression | undefined {
   const isList = isCallOf('ipairs', iterator) || isCallOf('pairs', iterator);
   const object = iterator?.kind === 'call' && isList ? iterator.args[0] : undefined;

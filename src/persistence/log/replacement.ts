@@ -1,4 +1,7 @@
-/** Expresses the whole dataset as one group of effects, for the AOF, after the data was replaced without commands. */
+/**
+ * Generates the commands that recreate the whole dataset, as one group for the AOF. This is needed after the data was
+ * replaced without running commands, for example by loading a snapshot.
+ */
 import { type ByteString, bytes } from '../../base/bytes.ts';
 import type { Effect } from '../../core/command/effect.ts';
 import type { Core } from '../../core/core.ts';

@@ -48,12 +48,18 @@ export function refusalOf(target: Target, command: string): Fact | undefined {
   return row === undefined || isIn(target.release, row) ? undefined : { verdict: 'fails' };
 }
 
-/** Returns how a target rejects a member of the `redis` table. The name may include the `redis.` prefix. */
+/**
+ * Checks whether a target supports a member of the `redis` table. Returns a fact that describes the problem, or
+ * undefined if the member is allowed. The name may include the `redis.` prefix.
+ */
 export function refusalOfMember(target: Target, member: string): Fact | undefined {
   return factOf(target.members, member.replace(/^(redis|server)\./, ''));
 }
 
-/** Returns how a target rejects a flag in the `#!lua` line. */
+/**
+ * Checks whether a target supports a flag in a script's `#!lua` line. Returns a fact that describes the problem, or
+ * undefined if the flag is allowed.
+ */
 export function refusalOfFlag(target: Target, flag: string): Fact | undefined {
   if (flag === 'allow-key-locking' && target.name !== 'upstash') return { verdict: 'fails' };
   return factOf(target.flags, flag);

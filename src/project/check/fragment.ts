@@ -103,9 +103,10 @@ export class Fragments {
   readonly #declared = new Map<string, readonly string[]>();
 
   /**
-   * @param texts all the Lua that is checked together
-   * @param sources the application's source files, which may generate functions
-   * @param isDeclaredAround whether a header that is not among `texts` declares a name
+   * @param texts all the Lua strings and files that are checked together
+   * @param sources the application's source files, which may contain code that generates Lua functions
+   * @param isDeclaredAround returns whether a name is declared by a header (Lua that only contains declarations)
+   * outside `texts`
    */
   constructor(
     texts: readonly string[],
@@ -117,7 +118,10 @@ export class Fragments {
     this.#isDeclaredAround = isDeclaredAround;
   }
 
-  /** Replaces the diagnostics that only arise because a text is a fragment or a template. */
+  /**
+   * Removes the diagnostics that only arise because `text` is a fragment or a template rather than a complete script.
+   * Where code can't be checked, it adds a `not-checked` diagnostic instead.
+   */
   revise(text: string, found: readonly Diagnostic[], usage: Usage): readonly Diagnostic[] {
     const placeholder = findPlaceholder(text, found, usage);
     if (placeholder !== undefined) return [notChecked(placeholder, NOT_CHECKED_BECAUSE.template())];

@@ -55,8 +55,8 @@ function importOf(paths: readonly string[]): RegExp {
     const name = basename(path).replace(/\.\w+$/, '');
     return (name === 'index' ? basename(dirname(path)) : name).replace(/[^\w-]/g, '.');
   });
-  // Find the closing quote first, then look behind for the names. Otherwise every name would be tried at every
-  // character of every path.
+  // The pattern finds a specifier's closing quote first, and then checks the file names with a lookbehind. Otherwise
+  // the regex engine would try every name at every character of every path.
   return new RegExp(
     `['"]([.@~#][^'"\\n]{0,500}(?=['"])(?<=/(?:${names.join('|')})(?:/index)?(?:\\.\\w+)?))['"]`,
     'g',

@@ -19,7 +19,7 @@ export interface Outcome {
   /** The calls to objects in the `steps` option that changed something, sorted. */
   readonly writes: readonly string[];
   readonly hasCrash: boolean;
-  /** Returns everything that the callers sent, which shows which caller generated a random ID. */
+  /** Returns everything that each caller sent. This is used to work out which caller generated a random ID. */
   readonly sent: () => readonly (readonly [caller: number, text: string])[];
 }
 

@@ -36,7 +36,7 @@ export class RedisHost {
   readonly text = new RequestText();
   readonly connections = new Set<Connection>();
   readonly network: Network;
-  /** Whether several callers have queued commands on one connection, where the explorer can't reorder them. */
+  /** Whether several callers have queued commands on the same connection. The explorer can't reorder such commands. */
   hasFixedOrder = false;
   /** Called before a client connects, so that a client library that has just been loaded can be hooked. */
   onConnect = (): void => {};
@@ -136,7 +136,10 @@ export class RedisHost {
     this.hasFixedOrder = true;
   }
 
-  /** Marks a command as already scheduled inside its client, so that it isn't held again at the socket. */
+  /**
+   * Records that the scheduler has already picked this command while it was still inside the client library, so that
+   * the command isn't held back a second time when it reaches the socket.
+   */
   release(name: string, step: Step): void {
     this.#released.push({ name, step });
   }
@@ -181,7 +184,10 @@ export class RedisHost {
   }
 }
 
-/** Creates a wrapper that calls `replacement` for Redis clients, and the original function for all other code. */
+/**
+ * Creates a wrapper for a function that opens sockets. The wrapper calls `replacement` if the connection is for Redis,
+ * and the original function otherwise.
+ */
 function divertTo(replacement: Method): (original: Method) => Method {
   return (original) =>
     (...args) =>

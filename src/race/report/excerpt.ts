@@ -2,7 +2,7 @@
 
 const MAX_LENGTH = 140;
 const HEAD_LENGTH = 50;
-/** How much is shown before the first difference. */
+/** The number of characters that an excerpt shows before the first character at which the values differ. */
 const CONTEXT_LENGTH = 25;
 
 /** Keeps the start of `text`, and the place where it first differs from the most similar of `others`. */

@@ -41,8 +41,8 @@ interface Edge {
   readonly to: State;
   readonly footprint: Footprint;
   /**
-   * What the caller does next after this move. If that differs between two orders, the callers share state that the
-   * footprint doesn't show.
+   * A description of the caller's next action after this move. If swapping two steps changes this description, the
+   * callers share state that is missing from the footprint (the record of what a step reads and writes).
    */
   readonly reaction: string;
 }
@@ -52,7 +52,7 @@ interface Branch {
   readonly parent: Branch | undefined;
   readonly from: State;
   readonly move: Move;
-  /** The caller that has run last, including this move. */
+  /** The caller that ran most recently in this schedule prefix, counting `move` itself. */
   readonly last: number | undefined;
   readonly preemptions: number;
   /** Whether the branch starts identical callers out of order, and so mirrors another branch. */
@@ -97,7 +97,8 @@ export class ContextBoundedSearch {
     this.#runner = runner;
     this.#scope = scope;
     this.#options = options;
-    // Identical callers have different seeds, so the default check can't swap their results if they use random numbers.
+    // Identical callers have different random seeds. If they use random numbers, the default check can't treat their
+    // results as interchangeable, so the serial schedules must run them in every order.
     this.#permutesTwins =
       scope.callers.length <= MAX_PERMUTED_CALLERS ||
       (runner.usesDefaultCheck && runner.sandbox.stage.hasDrawnRandom);
@@ -118,7 +119,8 @@ export class ContextBoundedSearch {
   }
 
   /**
-   * Continues the search up to a bound, or until this share of the budget is spent. Returns the first run that fails.
+   * Continues the search until all schedules with up to `maxPreemptions` preemptions are explored, or until the
+   * fraction `budgetShare` of the budget is spent. Returns the first run that fails.
    * @throws Divergence
    */
   async explore(maxPreemptions: number, budgetShare: number): Promise<Run | undefined> {
@@ -174,12 +176,13 @@ export class ContextBoundedSearch {
   }
 
   /**
-   * Whether the branch needn't be explored: it preempts a caller whose next step, or every step so far, conflicts with
-   * no other caller.
+   * Whether the search can skip this branch. It can if the branch preempts a caller at a point that doesn't matter:
+   * either that caller's next step conflicts with no other caller, or none of its steps so far has conflicted.
    */
   #isRedundant({ from, move, parent, last }: Branch): boolean {
     const preempted = parent?.last;
-    // Nothing is redundant with `always`, because it may read keys that only one caller uses.
+    // If the user passed an `always` invariant, no branch can be skipped, because the invariant may read keys that only
+    // one caller uses.
     if (!this.#options.reduces || this.#runner.scenario.always !== undefined) return false;
     if (preempted === undefined || preempted === last || isFault(move)) return false;
     const isPrivate = (state: State, step: Move) => {
@@ -222,7 +225,8 @@ export class ContextBoundedSearch {
         !swapped.footprint.commutesWith(closing.footprint)
       )
         continue;
-      // The two orders would end with different callers in the middle of a pipeline, so their states aren't equal.
+      // Don't infer the edge if a caller is in the middle of a pipeline afterwards. With the two steps swapped, a
+      // different caller would be in that position, so the resulting states aren't equal.
       if (closing.to.isPinned) continue;
       this.skipped++;
       return connect({ ...swapped, from, to: closing.to });

@@ -7,7 +7,10 @@ import type { Actor, Footprint } from '../runtime/actor.ts';
 import type { Execution } from '../schedule/execution.ts';
 import { type Move, moveId } from '../schedule/move.ts';
 
-/** Gives each distinct history a small number. */
+/**
+ * Assigns a small number to each distinct happens-before history, so that state keys can contain the number instead of
+ * the whole history.
+ */
 export class HistoryTable {
   readonly #numbers = new Map<string, number>();
 
@@ -34,8 +37,8 @@ export class StateKey {
   readonly #histories: number[];
   readonly #lastWrites = new Map<string, number>();
   /**
-   * The history number of the last move that can affect every caller, such as advancing the clock. All later steps
-   * depend on it.
+   * Identifies the last move that can affect every caller, such as advancing the clock, by its number in
+   * `HistoryTable`. All later steps depend on that move.
    */
   #barrier = 0;
 

@@ -39,9 +39,9 @@ export function readZiplist(content: Buffer, offset: number): ByteString[] {
 }
 
 interface Head {
-  /** The size of the encoding. */
+  /** The number of bytes in the item's encoding field, which gives its type and length. */
   readonly size: number;
-  /** The size of the data. */
+  /** The number of bytes of data that follow the encoding field. */
   readonly length: number;
   readonly isInteger?: true;
   /** The value of a small integer, which is stored in the encoding byte itself. */

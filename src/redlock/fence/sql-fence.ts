@@ -109,9 +109,10 @@ export class SqlFence {
   }
 
   /**
-   * Updates columns of a row if no other holder has entered since you did.
+   * Updates columns of a row, provided that no other lock holder has called {@link SqlFence.enter} on the row since you
+   * did.
    *
-   * @throws {@link StaleToken} if another holder has entered, or you never did.
+   * @throws {@link StaleToken} if another holder has called `enter`, or you never called it.
    * @example
    * ```ts
    * await fence.update(lock, { table: 'orders', key: { id: 42 } }, { status: 'paid' });
@@ -140,8 +141,9 @@ export class SqlFence {
   }
 
   /**
-   * Returns a condition to add to your own statements. It is true as long as no other holder has entered. Pass the
-   * number of matched rows to {@link SqlFence.ensure}.
+   * Returns a condition to add to your own statements. The condition is true until another lock holder calls
+   * {@link SqlFence.enter} on the row. After running your statement, pass the number of matched rows to
+   * {@link SqlFence.ensure}.
    *
    * @param position The number of the condition's parameter, starting at 1. It only matters for numbered placeholders.
    * @example

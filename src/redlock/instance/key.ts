@@ -42,7 +42,10 @@ export function parseLockKey(prefix: string, key: string): { name: string; slot?
   return name === undefined ? undefined : { name, ...(slot !== undefined && { slot: Number(slot) }) };
 }
 
-/** Returns the key of an instance's record. On a cluster, `tag` selects the slot. */
+/**
+ * Returns the key of an instance's record, the hash in which check.lua tracks restarts. On a cluster, `tag` is the hash
+ * tag that selects the record's slot.
+ */
 export function recordKey(prefix: string, tag?: string): string {
   return tag === undefined ? `${prefix}record` : `${prefix}record:{${tag}}`;
 }
@@ -53,11 +56,15 @@ export function witnessKey(record: string): string {
 }
 
 /**
- * The record keys of a cluster, one per slot. Each uses as its hash tag the smallest number that hashes to that slot.
+ * The keys of a cluster's restart-tracking records, one per hash slot. The hash tag of each key is the smallest number
+ * that hashes to its slot.
  */
 export class SlotRecords {
   readonly #prefix: string;
-  /** Each slot's tag plus one, or 0 if no tag has been found for it yet. */
+  /**
+   * For each hash slot, the number that is used as its hash tag. The array stores that number plus one, so that 0 can
+   * mean that no number has been found for the slot yet.
+   */
   readonly #tags = new Int32Array(SLOT_COUNT);
   #nextTag = 0;
 
@@ -65,7 +72,7 @@ export class SlotRecords {
     this.#prefix = prefix;
   }
 
-  /** Returns the record in the same hash slot as `key`. */
+  /** Returns the key of the restart-tracking record that is in the same hash slot as `key`. */
   beside(key: string): string {
     return this.#of(slotOf(key));
   }
@@ -75,8 +82,9 @@ export class SlotRecords {
   }
 
   /**
-   * Returns a slot's record key, after searching for a number that hashes to the slot. The search always ends, because
-   * the numbers below 110,000 cover every slot.
+   * Returns the key of the restart-tracking record for a hash slot. The key's hash tag is a number, found by trying 0,
+   * 1, 2 and so on until one hashes to the slot. The search always ends, because the numbers below 110,000 cover every
+   * slot.
    */
   #of(slot: number): string {
     while (this.#tags[slot] === 0) this.#tags[slotOf(String(this.#nextTag++))] ||= this.#nextTag;
@@ -85,8 +93,8 @@ export class SlotRecords {
 }
 
 /**
- * A resource that begins with `}` can't be wrapped in braces, because `{}` isn't a hash tag. It gets the fixed tag
- * `{-}` instead.
+ * Returns the part of a key that names the resource, making sure that it contains a hash tag. A resource that begins
+ * with `}` can't be wrapped in braces, because `{}` isn't a hash tag, so it gets the constant tag `{-}` instead.
  */
 function nameWithBraces(resource: string): string {
   if (hashTagOf(resource) !== undefined) return `:${resource}`;

@@ -11,8 +11,8 @@ export function warnOfEviction(instance: string, policy: string): void {
 }
 
 /**
- * Warns that scripts can't detect a restart of this server.
- * @param hasId whether the client can identify the server with its own INFO command, although scripts can't
+ * Warns that Lua scripts running on this server can't detect that it has restarted.
+ * @param hasId whether the client can still identify the server by sending INFO itself, outside a script
  */
 export function warnOfUnknownServer(instance: string, hasId: boolean): void {
   const when = hasId ? 'when a client connects or reconnects' : 'by a lost connection';

@@ -37,7 +37,7 @@ export class PermitKind implements LockKind {
   #looks = 0;
   #soonestMs = MAX_SILENCE_MS;
 
-  /** @param terms the lock's terms, in which `keys` has one entry for each permit of the semaphore */
+  /** @param terms the parameters of the requested lock. `terms.keys` has one entry for each permit of the semaphore. */
   constructor(context: QuorumContext, terms: LockKindTerms) {
     this.#context = context;
     this.#terms = terms;
@@ -74,8 +74,8 @@ export class PermitKind implements LockKind {
   over(): void {}
 
   /**
-   * Finds the permits that are free on a majority of instances, and how long it will be until the next of the others
-   * expires.
+   * Finds the permits that are free on a majority of instances. For the permits that are taken, it also computes how
+   * long it will be until the first one expires.
    */
   async #look(): Promise<void> {
     const { quorum } = this.#context;
@@ -97,7 +97,10 @@ export class PermitKind implements LockKind {
   }
 }
 
-/** Returns the time until a slot is free on `votes` of the instances that replied. Locks without a TTL are ignored. */
+/**
+ * Returns the time until a permit is free on at least `votes` instances. `left` contains the permit's remaining TTL on
+ * each instance that replied. Locks without a TTL are ignored.
+ */
 function soonest(left: readonly number[], votes: number): number {
   const ends = left.filter((ms) => ms >= 0).sort((a, b) => a - b);
   return ends[votes - 1] ?? MAX_SILENCE_MS;

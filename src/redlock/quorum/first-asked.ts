@@ -40,7 +40,10 @@ export class FirstAsked {
     return this.#asked;
   }
 
-  /** Like `of`, but independent of other locks in this turn, because all waiters must queue on the same instances. */
+  /**
+   * Like `of`, but the choice depends only on this resource, and not on other locks requested in the same event loop
+   * turn. This is needed because all waiters for a lock must queue on the same instances.
+   */
   ofQueue(resource: string): readonly number[] {
     return this.#hasSpares ? this.#from(hashOf(resource) % this.#batchers.length) : this.#everyone;
   }

@@ -151,8 +151,8 @@ interface Refusal {
 }
 
 /**
- * Whether the failure is contention: a holder was seen, and enough instances are working that the lock could otherwise
- * have been granted.
+ * Whether the acquisition failed because of contention rather than an outage. That is the case if other callers were
+ * ahead in the queue, or if some instance reported another holder and enough instances are working to form a quorum.
  */
 export function isContended({ reason, verdicts, quorum }: Omit<Refusal, 'resources'>): boolean {
   if (reason === 'queued' || reason === 'behind') return true;
@@ -174,7 +174,8 @@ function describe(refusal: Refusal, isContention: boolean): string {
   if (reason === 'behind') return `${lock} is held or awaited by other callers that came first`;
   const held = verdicts.find((verdict) => verdict.kind === 'held');
   if (isContention && held !== undefined) return `${lock} is taken by another client (${describeVote(held)})`;
-  // Leave out instances that the round simply didn't wait for.
+  // Leave an instance out of the message if it has no connection error and simply hadn't replied when the attempt was
+  // decided.
   const known = verdicts.filter(({ kind, connectionError }) => kind !== 'unanswered' || connectionError);
   const said = known.map((verdict) => `${verdict.instance}: ${describeVerdict(verdict)}`).join('; ');
   if (reason === 'too-late')

@@ -14,9 +14,12 @@ export interface RoundEvent {
   readonly value: string;
   /** The number of this attempt within the call, starting at 1. */
   readonly attempt: number;
-  /** Whether the lock was granted. With `'too-late'`, too little of the TTL was left. */
+  /**
+   * The result of the attempt. `'won'` means that the lock was granted, `'refused'` that too few servers granted it,
+   * and `'too-late'` that the replies took so long that too little of the TTL was left.
+   */
   readonly outcome: 'won' | 'refused' | 'too-late';
-  /** The fencing token, or 0 if the round was lost. */
+  /** The lock's fencing token, or 0 if this attempt didn't acquire the lock. */
   readonly token: number;
   /** How long it took, in milliseconds. */
   readonly tookMs: number;
@@ -66,8 +69,8 @@ export interface ExtensionEvent {
   /** The lock's fencing token. */
   readonly token: number;
   /**
-   * With `'lost'`, Redis no longer has the lock. With `'refused'` and `'too-late'`, the lock keeps its previous
-   * deadline.
+   * The result of the extension. `'lost'` means that Redis no longer has the lock. After `'refused'` or `'too-late'`,
+   * the lock keeps its previous deadline.
    */
   readonly outcome: 'extended' | 'lost' | 'refused' | 'too-late';
   /** How long the lock is still valid, in milliseconds, or 0 if it is lost. */
@@ -106,7 +109,10 @@ export interface ReleaseEvent {
   readonly token: number;
   /** Whether a quorum of servers still had the lock. */
   readonly wasHeld: boolean;
-  /** Whether the lock had already expired or been lost, which was published as a `loss` event. */
+  /**
+   * Whether the lock had already expired or been lost before the release. If so, a `loss` event was published at that
+   * time.
+   */
   readonly hadEnded: boolean;
   /** How long the lock was held, in milliseconds. */
   readonly heldMs: number;

@@ -34,8 +34,8 @@ export class ReleaseFeed {
   readonly #channels = new Map<string, ReleaseChannel>();
   readonly #closeTimers = new Map<string, Timer>();
   /**
-   * For locks that other processes were waiting for, when this process last released them. The key is the name of the
-   * lock's first channel.
+   * The time at which this process last released each lock that other processes were waiting for. The map is keyed by
+   * the name of the lock's first channel.
    */
   readonly #contended = new Map<string, number>();
 
@@ -57,7 +57,8 @@ export class ReleaseFeed {
   }
 
   /**
-   * Returns how much longer this process should let other processes go first. Zero or less means that it may ask now.
+   * Returns how many more milliseconds this process should wait before it requests the lock again, so that other
+   * processes can go first. Zero or less means that it may request the lock now.
    */
   yieldMs([name = '']: readonly string[]): number {
     const atMs = this.#contended.get(name);

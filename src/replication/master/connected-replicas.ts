@@ -173,7 +173,10 @@ export class ConnectedReplicas implements Replicas {
     this.#farewell.check();
   }
 
-  /** Checks the waiting clients in a later turn, for callers that may be in the middle of sending replies. */
+  /**
+   * Checks whether the clients that are waiting for acknowledgements can be unblocked. The check is deferred to a later
+   * turn of the event loop, so this is safe to call while replies are being sent.
+   */
   acknowledgedSoon(): void {
     if (this.#acknowledgements.hasPending) this.#owner.core.world.defer(() => this.#acknowledgements.check());
   }

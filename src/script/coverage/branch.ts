@@ -25,7 +25,8 @@ export function branchesOf({ code, lines }: Proto, outcomes: Outcomes): BranchHi
   code.forEach((word, pc) => {
     if (!isTest(opOf(word))) return;
     const offset = argSBx(code[pc + 1] as number);
-    // Not a real branch: both outcomes lead to the same instruction, or only turn a comparison into a boolean value.
+    // Skip tests that aren't real branches: those whose two outcomes lead to the same instruction, and those that only
+    // turn a comparison into a boolean value.
     const next = code[pc + 2] as number;
     if (offset === 0 || (offset === 1 && opOf(next) === OP.LOADBOOL && argC(next) !== 0)) return;
     found.push({

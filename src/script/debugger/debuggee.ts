@@ -36,7 +36,10 @@ export interface Witness extends LibraryListener {
   replied(call: RecordedCall): void;
 }
 
-/** Code that the user asked to run at a pause. If it throws, the script raises that error at the current line. */
+/**
+ * Code that the user asked the debugger to run while the script is paused. If this code throws, the script raises that
+ * error at the current line.
+ */
 export type Act<Result = unknown> = (vm: LuaVm, call: ActiveCall | undefined) => Result;
 
 interface DoneAct {
@@ -240,7 +243,10 @@ export class Debuggee {
     return this.#machine;
   }
 
-  /** Selects Redis's or Valkey's table implementation, as every entry into the VM must. */
+  /**
+   * Runs `action` with Redis's or Valkey's implementation of Lua tables, whichever is being emulated. Every call into
+   * the VM must be wrapped like this.
+   */
   #withTables<Result>(action: () => Result): Result {
     return withTables(this.#record.compat.product === 'valkey', action);
   }

@@ -57,8 +57,8 @@ export class Navigator {
   }
 
   /**
-   * Identifies the stack frame at `level` (0 is the innermost) by the step at which it was entered, which is stable
-   * across replays.
+   * Returns an ID for the stack frame at `level`, where 0 is the innermost frame. The ID is the number of the step at
+   * which the frame was entered, so it stays the same when the script is replayed.
    */
   functionAt(level: number): number {
     const call = callsOf(this.#debuggee.stop?.call)[level];

@@ -48,7 +48,7 @@ class ValuePrinter {
     return value instanceof LuaTable ? this.#table(value, depth) : `"${this.#object(value)}"`;
   }
 
-  /** Prints only the values of an array, and the keys and values of any other table. */
+  /** Prints a table. For an array, it prints only the values. For any other table, it prints the keys too. */
   #table(table: LuaTable, depth: number): string {
     const keys: LuaValue[] = [];
     const values: string[] = [];

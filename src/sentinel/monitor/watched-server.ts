@@ -12,7 +12,10 @@ export interface WatchedServer extends Endpoint {
   /** The master that this server replicates, if any. */
   readonly master: Endpoint | undefined;
   readonly isConnectedToMaster: boolean;
-  /** The newest configuration that any sentinel has announced on this server. It replaces Sentinel's hello channel. */
+  /**
+   * The newest master configuration that any sentinel has announced on this server. This field takes the place of the
+   * hello channel that real sentinels publish to.
+   */
   hello: MasterConfig | undefined;
   /** Promotes the server to master, discarding the writes of the last `loseLastMs` milliseconds. */
   lead(loseLastMs?: number): void;

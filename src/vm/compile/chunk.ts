@@ -45,7 +45,10 @@ class CompiledUnit implements Unit {
   readonly #environment: CodeEnvironment;
   readonly #factories: Factories;
   #generator: Factory<GeneratorForm> | undefined = undefined;
-  /** Keeps the call sites alive as long as the functions are, because `ChunkRegistry` only holds weak references. */
+  /**
+   * Strong references to the call sites, which must not be garbage-collected while the compiled functions exist.
+   * `ChunkRegistry` only holds weak references to them.
+   */
   readonly sites: (readonly Site[])[];
 
   constructor(proto: Proto, environment: CodeEnvironment, { factories, names }: Compilation) {
@@ -69,7 +72,8 @@ class CompiledUnit implements Unit {
   }
 
   /**
-   * Compiles the source that `write` generates for this function alone, reusing the factories of its nested functions.
+   * Compiles only this function, from the JS source that `write` generates. Its nested functions aren't compiled again;
+   * their existing factories are reused.
    */
   #compileAlone(mode: Mode, write: (shared: Shared) => string): unknown {
     const { proto } = this;
@@ -152,8 +156,8 @@ function collect(proto: Proto, factories: Factories, apart: Apart): Proto[] {
 }
 
 /**
- * Returns a factory for a function that is compiled separately, along with its nested functions. Returns undefined
- * otherwise.
+ * Looks up whether a function, together with its nested functions, is compiled separately from its chunk. Returns the
+ * factory for the function's closures if so, and otherwise undefined.
  */
 export type Apart = (proto: Proto) => Factory<LuaFunction> | undefined;
 

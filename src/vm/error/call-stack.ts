@@ -26,11 +26,14 @@ type Level<Site> = Site | undefined;
 
 /** The JS methods through which builtins call Lua values. Each such frame stands for a builtin's stack level. */
 const BUILTIN_CALLS = new Set(['fromBuiltin', 'pairFromBuiltin', 'generatorFromBuiltin', 'guarded']);
-/** The JS methods that call an `xpcall` handler. In Lua's view, the failed calls are still below the handler. */
+/**
+ * The names of the JS methods that call an `xpcall` handler. While the handler runs, Lua expects the calls that failed
+ * to still be on the stack below it.
+ */
 const HANDLER_CALLS = new Set(['asHandler', 'generatorAsHandler']);
 /**
- * The JS function that creates errors for Lua operations. Any other error comes from a builtin, which counts as a
- * level.
+ * The name of the JS function that creates the errors for failed Lua operations. An error created anywhere else was
+ * raised by a builtin, and that builtin takes up one level of the Lua stack.
  */
 const LUA_RAISES = 'errorAt';
 /** The JS methods that execute a trampolined tail call, after the calling function has returned. */
@@ -121,7 +124,10 @@ export interface Handled {
 /** The parts of the VM's state that are needed to reconstruct its call stack. */
 interface Running<Site extends Place> {
   readonly chunks: ChunkRegistry<Site>;
-  /** The stack of the failed code that the innermost running `xpcall` handler was called for, if there is one. */
+  /**
+   * While an `xpcall` handler is running, this is the stack of the code whose error it is handling. If handlers are
+   * nested, it belongs to the innermost one. Undefined if no handler is running.
+   */
   readonly handled: Handled | undefined;
   readonly recorder: { readonly interpreted: InterpretedCall | undefined };
 }
@@ -248,7 +254,7 @@ function capture(holder: Holder, limit: number, below: unknown): void {
     Error.stackTraceLimit = limit;
     Error.captureStackTrace(holder, below as () => unknown);
   } catch {
-    // `Error` is frozen, so stack levels will have no position.
+    // Capturing fails if `Error` is frozen. The levels of the Lua stack then have no source position.
   } finally {
     Error.stackTraceLimit = stackTraceLimit;
   }

@@ -14,8 +14,8 @@ import { Frame, type FrameUnit } from './frame.ts';
 import { interpret } from './operation.ts';
 
 /**
- * A chunk is compiled after interpreting `PATIENCE` instructions, plus `PATIENCE_EACH` for each instruction that it
- * contains.
+ * A chunk is compiled once the interpreter has executed enough of its instructions. The threshold is `PATIENCE`, plus
+ * `PATIENCE_EACH` times the number of instructions in the chunk.
  */
 const PATIENCE = 1000;
 const PATIENCE_EACH = 10;

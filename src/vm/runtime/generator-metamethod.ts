@@ -1,4 +1,7 @@
-/** `__index` and `__lt` for the generator form of builtins. The plain equivalents are on `LuaHost`. */
+/**
+ * Implements indexing (`__index`) and comparison (`__lt`) for builtins that run as generators, so that the metamethods
+ * they call can pause. The non-generator versions are methods of `LuaHost`.
+ */
 
 import { first, type GeneratorOf, isTruthy, LuaTable, type LuaValue } from '../value/value.ts';
 import type { LuaHost } from './builtin.ts';

@@ -114,7 +114,7 @@ function makeMapper(host: LuaHost, map: (text: string) => string): (...args: Lua
   });
 }
 
-/** Up to this length, a loop is faster than a buffer. */
+/** Up to this length, reversing a string in a loop is faster than reversing it in a Buffer. */
 const SHORT_TEXT = 32;
 
 function reverse(text: string): string {

@@ -43,9 +43,9 @@ export interface LuaHook {
    */
   line?(call: ActiveCall, line: number): void;
   /**
-   * Like `line`, but can pause. If it returns true, the run pauses before the line until `LuaRun.step` resumes it, and
-   * then this is called again. Where the run can't pause, it is called again immediately. An error that it throws is
-   * raised in the Lua function.
+   * Like the `line` callback, but it can pause the run. If it returns true, the run pauses before the line, and when
+   * `LuaRun.step` resumes the run, `stop` is called again. If the run can't pause at this point, `stop` is called again
+   * immediately. An error that `stop` throws is raised in the Lua function.
    */
   stop?(call: ActiveCall, line: number): boolean;
 }
@@ -57,7 +57,10 @@ export function setHook(vm: LuaVm, hook: LuaHook): void {
     hook.watches?.(main.chunk) === false ? undefined : new WatchedUnit(main, tracer).closure(main, []);
 }
 
-/** Builds the runtime for generator form, whose helpers return a metamethod's generator instead of calling it. */
+/**
+ * Builds the runtime for functions that run as generators. When one of its helpers needs a metamethod, it returns the
+ * metamethod's generator instead of calling it.
+ */
 function generatorRuntime({ state, calls, arithmetic: plain }: Runtime): Runtime {
   const arithmetic = new Arithmetic(state, calls, calls.metaGenerator);
   return {
@@ -68,7 +71,10 @@ function generatorRuntime({ state, calls, arithmetic: plain }: Runtime): Runtime
   };
 }
 
-/** Whether an instruction only completes the previous one. In Lua 5.1, the pair is a single instruction. */
+/**
+ * Whether an instruction is only the second half of the previous instruction. The original Lua 5.1 executes each such
+ * pair as a single instruction.
+ */
 const isCompletion = (op: number): boolean => op === OP.EXTRAARG || op === OP.TFORLOOP;
 
 class Tracer {
@@ -206,7 +212,7 @@ class Tracer {
   }
 }
 
-/** A function of a watched chunk. */
+/** A Lua function in a chunk that a debug hook is watching. */
 class WatchedUnit implements Unit, FrameUnit {
   readonly proto: Proto;
   readonly sites: (Site | undefined)[] = [];
@@ -231,8 +237,8 @@ class WatchedUnit implements Unit, FrameUnit {
     if (proto !== this.proto) return this.#child(proto).closure(proto, captured);
     const { state } = this.runtime;
     const closure: LuaFunction = (...args) => {
-      // If there is no fuel left, this may not be a real call: `State.insidesOf` calls a closure that way to read its
-      // upvalues.
+      // `State.insidesOf` reads a closure's upvalues by calling it with `state.fuel` set to 0. In that case
+      // `state.enter` returns true, and the function must return without running.
       if (state.fuel <= 0 && state.enter(this, captured)) return NONE;
       return this.#tracer.runToEnd(closure, args);
     };

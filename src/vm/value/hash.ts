@@ -52,7 +52,8 @@ export function listSize(count: number): number {
 
 /** The hash of a string, as a signed 32-bit integer. */
 export function hashString(text: string): number {
-  // Reading the string may force V8 to flatten a rope (see cons-string.ts).
+  // Check for free heap first, because reading a concatenated string may force V8 to flatten it into a new copy (see
+  // cons-string.ts).
   checkHeapRoom(text.length);
   return isValkey ? murmur(text) : hashOfLua(text);
 }

@@ -4,7 +4,10 @@ import type { Database } from '../../../keyspace/database.ts';
 import { Digest } from './digest.ts';
 import { type DigestTerms, digestValue } from './value.ts';
 
-/** Returns the digest of a key's value and whether it has a TTL, or forty zeros if the key doesn't exist. */
+/**
+ * Returns a digest that covers both a key's value and whether the key has a TTL. Returns forty zeros if the key doesn't
+ * exist.
+ */
 export function valueDigest(db: Database, key: ByteString, terms: DigestTerms): ByteString {
   const digest = new Digest();
   addKey(digest, { db, key, terms });

@@ -18,8 +18,8 @@ export interface Occurrence {
 }
 
 /**
- * Finds the variable at a position in every script that contains it. A variable in an included file is part of each
- * script that includes the file.
+ * Finds all uses of the variable at a position, in every script that contains its declaration. If the variable is
+ * declared in an included file, every script that includes the file is searched.
  */
 export async function occurrences(place: FilePlace, project: Project): Promise<readonly Occurrence[]> {
   const declared = await declarationAt(place, project);

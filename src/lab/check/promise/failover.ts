@@ -41,8 +41,8 @@ function isMutex({ asked }: Hold): boolean {
 }
 
 /**
- * Whether the library guarantees to survive this loss. It does only if at most `promises.failovers` instances lost data
- * while the lock was held.
+ * Whether the library guarantees that a lock survives the data loss behind this violation. The guarantee only applies
+ * if at most `promises.failovers` instances lost data while the lock was held.
  */
 function isPromised(lost: Violation, losses: readonly Loss[], { header }: RunFacts): boolean {
   const felt = losses.filter(({ at }) => lost.sinceUs <= at && at <= lost.atUs);

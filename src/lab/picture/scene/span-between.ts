@@ -6,8 +6,8 @@ import type { Span } from '../../check/facts/span.ts';
 import type { LabEvent } from '../../history/event.ts';
 
 /**
- * Each function returns a name that identifies the span which the event opens or closes, or undefined for unrelated
- * events.
+ * Defines which events open and close a span. `opens` and `closes` return a name that identifies the span, or undefined
+ * if the event doesn't open or close one.
  */
 export interface Pairing {
   opens(event: LabEvent): string | undefined;

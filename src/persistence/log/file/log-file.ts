@@ -26,7 +26,10 @@ export type CommandGroup = readonly (readonly ByteString[])[];
 export interface LogFileOptions {
   /** The offset of the first command, which is after the RDB preamble if there is one. Default 0. */
   readonly start?: number;
-  /** Whether the file is an AOF's base. Nothing is ever appended to a base, so any checksum mismatch is corruption. */
+  /**
+   * Whether the file is the base file of an AOF. Nothing is ever appended to a base file, so a checksum mismatch in it
+   * always means corruption.
+   */
   readonly isBase?: boolean;
   /** Called with the number of bytes read so far. */
   readonly onRead?: (bytes: number) => void;
