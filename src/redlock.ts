@@ -95,7 +95,7 @@ export type AdoptOptions = Pick<LockOptions, 'ttlMs' | 'waitMs' | 'label' | 'max
 /** Options for `close`. */
 export interface CloseOptions {
   /**
-   * How long running callbacks may keep their locks before these are released anyway, in milliseconds.
+   * How long `close` waits for running callbacks to finish before it releases their locks anyway, in milliseconds.
    * @defaultValue `10_000`
    */
   readonly timeoutMs?: number;

@@ -132,7 +132,8 @@ export class Engine {
     this.#core = new Core(world, commands, config, compat);
     this.#counter = options.coverage === true ? new ScriptCounter() : undefined;
     this.#core.scripts.make = () => scriptRunner(this.#core, this.#counter, options);
-    // Creating the script runner now makes an unknown `like` name throw from the constructor.
+    // The script runner is normally created lazily. Create it now, so that the constructor throws if the `like` option
+    // names an unknown target.
     if (options.like) this.#core.scripts.get();
     this.#core.serializer = joinPayloads(this.#core);
     this.#core.callRemote = (...call) => remoteCalls(world)(...call);
@@ -231,7 +232,10 @@ export class Engine {
     }
   }
 
-  /** @internal The part that runs commands, for the server, lock clients, the lab and tests. */
+  /**
+   * @internal The engine's core, which runs commands. The TCP server, the lock clients, the lab and tests use it
+   * directly.
+   */
   get core(): Core {
     return this.#core;
   }

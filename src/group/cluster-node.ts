@@ -152,7 +152,8 @@ export class ClusterNode {
     this.#engine = engine;
     this.#state.restart(this.#parts.world.nowMs());
     this.#run();
-    // In the first tick the node pings the others, and in the second it knows whether it may serve its slots.
+    // Run two cluster ticks. In the first, the node pings the other nodes. In the second, it knows whether it may serve
+    // its slots.
     for (let turn = 0; turn < 2; turn++) {
       this.#running?.local.tick();
       this.#parts.bus.deliver();

@@ -21,8 +21,8 @@ const { basename, join, resolve } = require('node:path');
 const { runInThisContext, Script } = require('node:vm');
 
 /**
- * Once this many processes have added little to a cache file, later ones stop rewriting it, which takes a few
- * milliseconds.
+ * Rewriting a cache file takes a few milliseconds. Once this many processes have written the file without making it
+ * much larger, later processes no longer rewrite it.
  */
 const WRITERS = 4;
 /**
@@ -37,8 +37,8 @@ const MUCH = 1.01;
 const SOON_MS = 100;
 const LATER_MS = 2_000;
 /**
- * The exit listener is added only below this many listeners. Tests may load the package many times in one process,
- * which would trigger Node's MaxListenersExceededWarning.
+ * The cache only adds its `exit` listener if the process has fewer than this many. Tests may load the package many
+ * times in one process, which would otherwise trigger Node's MaxListenersExceededWarning.
  */
 const MOST_LISTENERS = 5;
 
@@ -49,8 +49,8 @@ const HEAD = '(function(exports,require,__filename){';
 
 /** Returns a cache that stores its files under `parent`, or undefined if caching isn't possible here. */
 function cacheIn(parent) {
-  // In a separate realm, such as Jest gives each test file, `runInThisContext` would run the package outside that
-  // realm.
+  // Don't use the cache in a bundle, or in a separate realm such as the one that Jest creates for each test file. In
+  // such a realm, `runInThisContext` would run the package outside the test's realm.
   if (IS_IN_BUNDLE || runInThisContext('globalThis') !== globalThis) return undefined;
   const folder = join(resolve(parent), `tidelock-${process.version}-${process.arch}-${kindOfCode()}`);
   /**
@@ -118,8 +118,9 @@ function cacheIn(parent) {
 }
 
 /**
- * Marks timers as tidelock's own. A file may first be loaded inside a simulated process, and the lab must not attribute
- * these timers to the library under test.
+ * Runs `work` in an async scope that marks the timers it starts as tidelock's own. A package file may first be loaded
+ * inside one of the lab's simulated processes, and the lab must not attribute the cache's timers to the library under
+ * test.
  */
 function asOwnWork(work) {
   const { AsyncResource } = require('node:async_hooks');
@@ -146,7 +147,8 @@ function replace(code) {
     const written = join(own, 'code');
     const compiled = script.createCachedData();
     if (compiled.length > MUCH * code.compiled.length) code.writers = 0;
-    // Keep the larger version, because V8 discards the bytecode of functions that haven't been called for a while.
+    // Keep whichever is larger, the cached code that was read or the code just created. The new code can be smaller,
+    // because V8 discards the bytecode of functions that haven't been called for a while.
     if (compiled.length > code.compiled.length) code.compiled = compiled;
     writeFileSync(written, sealed(code.compiled, source, code.writers + 1));
     renameSync(written, path);
@@ -164,8 +166,8 @@ function cacheBesidePackages() {
 /** Size of the trailer after the code: a four-byte checksum of the code and source, and the count of writers. */
 const SEAL_BYTES = 5;
 /**
- * The checksum samples one word per this many bytes. A file written before a power cut may lack whole pages, and V8
- * trusts what it reads.
+ * The checksum reads one 32-bit word out of every `SUMMED_EVERY` bytes. It is meant to detect missing pages: a file
+ * written just before a power cut may lack whole pages, and V8 trusts the cached code that it is given.
  */
 const SUMMED_EVERY = 1_024;
 

@@ -76,7 +76,7 @@ class FollowedClock implements World {
     return this.#real.randomName(bytes);
   }
 
-  /** Fires as soon as one of the clocks reaches the time. */
+  /** Sets a timer on each of the clocks. The callback runs once, as soon as any of them has advanced by `delayMs`. */
   setTimer(callback: () => void, delayMs: number, options?: TimerOptions): Timer {
     const timers: Timer[] = [];
     const cancel = () => {

@@ -1,10 +1,13 @@
-/** Adds advice to the error for an outage: what the quorum is waiting for, and for how long. */
+/**
+ * Builds the advice in the error message for a Redis outage: what must happen before locks can be granted again, and
+ * how long that will take.
+ */
 import type { Verdict } from './round/error.ts';
 import type { Quorum } from './round/quorum.ts';
 
 /**
- * A grace period longer than this gets an extra explanation in the message. With default options, even the one after a
- * failover is shorter.
+ * If more than this much of a grace period remains, the error message also explains why it is so long. With default
+ * options, even the grace period after a failover is shorter than this.
  */
 const LONG_GRACE_MS = 30_000;
 

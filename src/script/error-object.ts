@@ -43,7 +43,10 @@ export function objectReply(vm: LuaVm, error: LuaError, who: string): ErrorReply
   return new ErrorReply(errorLine(untilNul(text) + where), isCounted === true);
 }
 
-/** Runs the error handler on the object and returns the object, or the handler's own error if it failed. */
+/**
+ * Runs the error handler on the error object, and returns that object. If the handler itself fails, it is run again on
+ * its own error, which is then returned instead.
+ */
 function handledObject(vm: LuaVm, error: LuaError): LuaTable {
   const handler = vm.compile(HANDLER, HANDLER_NAME);
   let last = error;

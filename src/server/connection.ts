@@ -148,12 +148,13 @@ export class Connection implements Peer {
   }
 
   /**
-   * Whether the client has sent requests that are still waiting, behind a long script or a full socket, and that
-   * redis-server would answer before noticing the EOF.
+   * Whether the client has unanswered requests that redis-server would answer before noticing the EOF. These are
+   * requests that are held up by a long script, or by a socket that is full of unread replies.
    */
   get #hasRequests(): boolean {
     const { dialog, isSuspended, isWaiting, postponed } = this.session;
-    // A debugged script would wait forever for a client that can't send anything more.
+    // During a Lua debugging session, report no pending requests. Otherwise the paused script would wait forever for a
+    // debugger command from a client that can no longer send one.
     if (dialog !== undefined) return false;
     if (isWaiting) return isSuspended || (postponed !== undefined && this.#core.executor.slices.isActive);
     return this.#decoder.pendingBytes > 0 && leavesTooMuch(this.#transport);
@@ -184,8 +185,8 @@ export class Connection implements Peer {
   }
 
   /**
-   * Records the sizes for COMMANDLOG. The request is the last one decoded, because no other is decoded while the client
-   * waits.
+   * Records the sizes of a request and its reply for COMMANDLOG. The decoder still holds that request, because no
+   * further request is decoded while the client waits for the reply.
    */
   #noteSizes({
     reply,

@@ -8,9 +8,9 @@ import type { Core } from '../core/core.ts';
 import { type Flushable, GroupCommit } from './group-commit.ts';
 
 /**
- * Node accepts one client per turn, while redis-server accepts all that are waiting. When many clients connect
- * together, replies are held back until up to this many have been accepted, so that the first doesn't get a dozen
- * replies before the last gets one.
+ * Node accepts one client per event loop turn, while redis-server accepts all that are waiting. When many clients
+ * connect together, replies are held back until all of them, or this many, have been accepted. Otherwise the first
+ * client could get a dozen replies before the last client gets one.
  */
 const MOST_AWAITED_CLIENTS = 64;
 /** How long to sleep while waiting for more requests, which frees the CPU for the clients that will send them. */
@@ -21,7 +21,9 @@ export class PendingWrites {
   readonly #groupCommit: GroupCommit;
   #waiting: Flushable[] = [];
   #isDue = false;
-  /** How many clients have connected in the current run of consecutive turns. */
+  /**
+   * The number of clients accepted during the current streak of event loop turns in which new clients kept connecting.
+   */
   #accepted = 0;
   #acceptedBefore = 0;
 

@@ -20,7 +20,10 @@ export class TurnQueue {
   /** The first ready connection. Usually it is the only one, so no array is needed. */
   #first: Runnable | undefined;
   #others: Runnable[] = [];
-  /** The ticks that are left before the next turn, or -1 if no turn is scheduled. */
+  /**
+   * The number of times that `process.nextTick` may still be used before the next event loop turn, or -1 if no turn is
+   * scheduled.
+   */
   #ticksLeft = -1;
   #turnScheduledAtMs = 0;
 
@@ -36,7 +39,10 @@ export class TurnQueue {
     nextTick(this.#runReady);
   }
 
-  /** Schedules the next event loop turn, which also runs any work whose tick is held back by fake timers. */
+  /**
+   * Schedules a callback for the next event loop turn. That callback also runs any queued work whose `process.nextTick`
+   * callback was intercepted by fake timers.
+   */
   #scheduleTurn(): void {
     this.#ticksLeft = MAX_TICKS;
     this.#turnScheduledAtMs = dateNow();
@@ -46,8 +52,8 @@ export class TurnQueue {
   readonly #onTurn = (): void => {
     this.#ticksLeft = -1;
     if (this.#first === undefined) return;
-    // Schedule the next turn before sending the replies, so that the time that callers spend handling them counts
-    // towards the one-millisecond budget.
+    // Schedule the next event loop turn before sending the replies. This starts the one millisecond during which
+    // `process.nextTick` may be used, so the time that callers spend handling the replies counts towards it.
     this.#scheduleTurn();
     this.#runReady();
   };

@@ -19,7 +19,7 @@ export interface Registration {
 }
 
 interface Registrations {
-  /** Keyed by each realm's `Object.prototype`. */
+  /** The registration of each JavaScript realm (such as a Jest sandbox), keyed by that realm's `Object.prototype`. */
   readonly byRealm: WeakMap<object, Registration>;
   latest?: Registration;
 }
@@ -40,8 +40,8 @@ export function findRegistration(argument: unknown): Registration | undefined {
   const realm = rootPrototype(argument) ?? mainRealm;
   const found = state.byRealm.get(realm) ?? state.byRealm.get(mainRealm);
   if (found !== undefined || realm !== mainRealm) return found;
-  // The argument is a primitive or comes from the main realm, so it doesn't identify a test sandbox. Assume the test
-  // file that is running.
+  // The argument is a primitive or comes from the main realm, so it doesn't identify a test sandbox. Fall back to the
+  // test file that registered most recently, unless that file has finished.
   return state.latest?.hasEnded() ? undefined : state.latest;
 }
 

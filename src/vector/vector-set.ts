@@ -30,7 +30,10 @@ export interface VectorForm {
 /** An element to add or change. */
 export interface NewElement {
   readonly element: ByteString;
-  /** Must have the set's dimension, or the input dimension of its projection. */
+  /**
+   * The element's vector. Its length must be the set's dimension or, if the set has a projection (REDUCE), the
+   * projection's input dimension.
+   */
   readonly vector: Float32Array;
   /** The search effort for finding the element's neighbours (the EF option). */
   readonly effort: number;
@@ -125,7 +128,7 @@ export class VectorSet implements ModuleValue {
     return this.#numbers[place] as number;
   }
 
-  /** All places, the oldest element first. */
+  /** Returns the index of every element, ordered from the oldest element to the newest. */
   placesByAge(): number[] {
     return this.#numbers.map((_, place) => place).sort((a, b) => this.numberAt(a) - this.numberAt(b));
   }

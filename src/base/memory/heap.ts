@@ -39,7 +39,10 @@ function uncollectedRoom(): number {
   return pages < limit * FEW_PAGES ? room : Math.min(room, oldPagesRoom(limit - YOUNG_BYTES));
 }
 
-/** Free space in the old generation. Young objects count too, because the next collection may promote all of them. */
+/**
+ * Returns the free space in V8's old generation. Objects in the young generation are counted as using that space,
+ * because the next collection may promote all of them.
+ */
 function oldPagesRoom(limit: number): number {
   let pages = 0;
   for (const { name, size, used } of heapSpaces()) pages += YOUNG_SPACES.has(name) ? used : size;
@@ -61,7 +64,10 @@ export function heapUsedBytes(): number {
  * the next.
  */
 const PAUSE_RATIO = 3;
-/** Collect again without waiting once the new garbage may amount to this fraction of the heap limit. */
+/**
+ * The pause between two garbage collections is skipped if the garbage created since the last one may have reached this
+ * fraction of the heap limit.
+ */
 const WORTH_COLLECTING = 1 / 16;
 
 /** Makes V8 collect garbage, but not so often that it slows the process down. */

@@ -10,7 +10,10 @@ import { formatG } from './number.ts';
 const MOST_ZEROS = 7;
 /** A number with up to this many decimal places is printed without an exponent. */
 const MOST_DECIMALS = 6;
-/** Fractions from 10^-3 to 10^4 are always printed without an exponent. */
+/**
+ * A non-integer whose decimal exponent is between -3 and 3 (a magnitude from 10^-3 up to 10^4) is always printed
+ * without an exponent, however many decimal places it has.
+ */
 const MOST_POWER_NEAR_ONE = 3;
 /** Integers up to this value are printed in full. */
 const MOST_INTEGER = 2 ** 62;
@@ -69,7 +72,7 @@ const LEAST_POWER = -348;
 function digitsOf(value: number): Decimal {
   const exact = exactly(value);
   const above = normalized({ fraction: exact.fraction * 2n + 1n, exponent: exact.exponent - 1 });
-  // Below a power of two, the next double is half as far away.
+  // If the value is a power of two, the next smaller double is only half as far away as the next larger one.
   const shift = exact.fraction === HIDDEN_BIT ? 2 : 1;
   const below = (exact.fraction << BigInt(shift)) - 1n;
   const power = powerFor(above.exponent);

@@ -149,7 +149,8 @@ export function inProgram({ file, origins, isCertain, unknown, pieces }: Program
   text.split('\n').forEach((code, i) => {
     const [first, last] = [start + Math.max(0, code.search(/\S/)), start + code.trimEnd().length - 1];
     start += code.length + 1;
-    // Skip lines that the application interpolates. They never get a hit, so 100% would be unreachable.
+    // Skip lines whose text the application interpolates at run time. They are never counted as executed, so including
+    // them would make 100% coverage unreachable.
     if (![first, last].map(pieceAt).some(isSure)) return;
     const origin = placeOf(first);
     const own = lines.get(origin.file) ?? new Map<number, number>();
@@ -159,7 +160,10 @@ export function inProgram({ file, origins, isCertain, unknown, pieces }: Program
   return { place, source: text.replace(/^\s*#!.*/, ''), lines };
 }
 
-/** Returns the lines, functions and branches of a script with zero hits, or undefined if it doesn't compile. */
+/**
+ * Returns the coverage of a script that never ran: all its lines, functions and branches, each with zero hits. Returns
+ * undefined if the script doesn't compile.
+ */
 function unrunCoverage(source: string, place: string | undefined): ScriptCoverage | undefined {
   try {
     return unrunScript(source);

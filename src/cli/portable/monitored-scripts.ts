@@ -18,7 +18,10 @@ export class MonitoredScripts {
   readonly #recorder: UseRecorder;
   readonly #textOf: TextOf;
   readonly #scripts = new Map<ByteString, Recorded>();
-  /** Provides the command table, and loads the server's libraries to learn the names and flags of their functions. */
+  /**
+   * A local engine that provides the command table. The monitored server's function libraries are also loaded into it,
+   * to learn the names and flags of their functions.
+   */
   readonly #core = new Engine().core;
   readonly #functions = this.#core.scripts.get()?.functions;
   readonly #lines = new Map<Recorded, Map<ByteString, number>>();
@@ -42,7 +45,8 @@ export class MonitoredScripts {
     try {
       this.#functions?.load(source, { replace: true });
     } catch {
-      // Either the server rejected the library too, or it isn't written in Lua.
+      // Ignore a library that fails to load here. Either the monitored server rejected it too, or it isn't written in
+      // Lua.
     }
   }
 
@@ -62,8 +66,8 @@ export class MonitoredScripts {
     const { source, flags } = script;
     const call = { declared, isFunction, hasShebang: source.startsWith('#!'), flags };
     this.#called = { script, call };
-    // If the source is unknown, EVALSHA may have failed with NOSCRIPT. Record the call only once the script runs a
-    // command.
+    // If the script's source is unknown, this EVALSHA may have failed with NOSCRIPT. In that case, `#command` records
+    // the call later, once the script runs a command.
     if (!isUnknown(source)) this.#recorder.addCall(script, call);
   }
 

@@ -21,7 +21,10 @@ const INVALID = new ErrorReply('ERR Invalid cursor');
 const TWO_SLOTS = new ErrorReply('ERR SLOT option can only be specified once');
 const OTHER_SLOT = new ErrorReply('ERR Cursor slot mismatch with SLOT argument');
 const END = '0';
-/** Replaces the node identifier in a cursor that is at the start of a slot, and is therefore valid on any node. */
+/**
+ * A placeholder for the node identifier in a cursor. It is used in cursors that point to the start of a slot, which are
+ * valid on any node.
+ */
 const ANY_NODE = '0';
 const CURSOR = /^([^-]+)-([^-]+)-(\d+)$/;
 

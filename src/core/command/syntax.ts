@@ -63,7 +63,10 @@ const TYPES = new Map(
   Object.entries(NAMES).flatMap(([type, names]) => names.split(' ').map((name) => [name, type] as const)),
 );
 
-/** Matches a value: its name, then optionally ~display, <type>, @keySpec and !taken. */
+/**
+ * Matches a value argument in the syntax notation: its name, followed by the optional suffixes `~display`, `<type>`,
+ * `@keySpec` and `!taken` (what Redis actually accepts, see `Taken`).
+ */
 const VALUE = /^([^<@=~!]+)(?:~([^<@=!]+))?(?:<(\w+)>)?(?:@(\d))?(?:!(\w+))?$/;
 /** Matches a token with an explicit name, such as `change=CH`. */
 const NAMED_TOKEN = /^([a-z][\w-]*)=(.+)$/;

@@ -46,7 +46,7 @@ export interface MemoryUsers extends SizeTerms {
   };
   readonly clients: { readonly sessions: ReadonlyMap<number, Session> };
   readonly scripts: { readonly used: StoredScripts | undefined };
-  /** If `maxmemory` is set, Eviction already tracks the size of the data. */
+  /** `eviction` is defined if `maxmemory` is set. It tracks the size of the data, which then needn't be estimated. */
   readonly limits: { readonly eviction: { readonly dataBytes: number } | undefined };
 }
 

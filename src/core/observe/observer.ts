@@ -166,7 +166,10 @@ export class Observer {
     this.#record(ctx, call, ms);
   }
 
-  /** Records the duration of a slow script that wasn't suspended, unless it is already being timed as a command. */
+  /**
+   * Records the duration of a slow script that ran to its end without being suspended. Does nothing if the script's
+   * call is already being timed like any other command.
+   */
   scriptTook(ctx: Running, argv: readonly ByteString[], sinceMs: number): void {
     const command = this.#engine.commands.find(argv[0] as ByteString);
     if (command !== undefined && !this.#timesScript) this.tookLong(ctx, { command, argv }, sinceMs);

@@ -60,7 +60,7 @@ export function parseValue(rule: Rule, text: string): Parsed {
         "argument couldn't be parsed into an integer",
       );
     case 'octal':
-      // The octal digits are stored as if they were decimal: 700 stays 700.
+      // The octal digits are stored as if they were decimal: the string `'700'` becomes the number 700.
       return checkNumber(
         rule,
         /^[0-7]{1,5}$/.test(text) ? Number(text) : undefined,

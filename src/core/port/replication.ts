@@ -45,9 +45,10 @@ export interface Replication {
   /** Makes this engine a replica of the server at `address`. Returns false if it already is. */
   replicaOf(address: ServerAddress): boolean;
   /**
-   * Promotes this engine to master with its current data, or does nothing if it already is one. `loseLastMs` drops the
-   * most recent writes, as if the master had failed before sending them, except for writes that a client has already
-   * read from the replica. Returns the number of execution units dropped.
+   * Promotes this engine to master with its current data, or does nothing if it already is a master. `loseLastMs` drops
+   * the writes of the last that many milliseconds, as if the old master had failed before sending them. Writes that a
+   * client has already read from this replica are kept. Returns the number of execution units (commands, scripts or
+   * transactions) that were dropped.
    */
   promote(options?: { readonly loseLastMs?: number }): number;
   /**

@@ -157,7 +157,8 @@ export class ScriptCaller {
   }
 
   /**
-   * Implements redis.set_repl. Bit 1 selects the AOF and bit 2 the replicas. With 0, later writes aren't propagated.
+   * Implements redis.set_repl. `flags` is a bit mask in which 1 selects the AOF and 2 selects the replicas. With 0,
+   * later writes aren't propagated.
    */
   setReplication(flags: number): void {
     this.#server.effects.reach = REACHES[flags] ?? 'all';

@@ -77,7 +77,7 @@ export class Untouched implements UseRule {
   readonly #clock: UseClock;
   readonly #replaced: UseRule | undefined;
 
-  /** @param clock provides the LRU clock and the currently active rule, which this one temporarily replaces */
+  /** @param clock provides the LRU clock and the active `UseRule`, which this `Untouched` rule temporarily replaces */
   constructor(clock: UseClock) {
     this.#clock = clock;
     this.#replaced = clock.useRule;

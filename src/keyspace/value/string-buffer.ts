@@ -25,8 +25,8 @@ const NO_BYTES = Buffer.alloc(0);
 
 export interface StringBufferOptions {
   /**
-   * True for an unmodified result of INCRBYFLOAT. Redis encodes a short result as `embstr`, even if it is an integer.
-   * Defaults to false.
+   * True if the value is the result of INCRBYFLOAT and hasn't been modified since. If such a value is short, Redis
+   * encodes it as `embstr`, even if it is an integer. Defaults to false.
    */
   readonly computed?: boolean;
 }

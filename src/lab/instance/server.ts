@@ -20,7 +20,7 @@ export interface ServerTools extends KeyWatchTools {
   readonly pool: EnginePool;
   /** The instance's IP address. Only Sentinel groups and clusters need it. */
   readonly address?: string;
-  /** Defaults to a single server. */
+  /** The servers that make up the instance. Defaults to a single server. */
   readonly topology?: Topology;
   /** Whether real clients connect over sockets. Defaults to false. */
   readonly hasSockets?: boolean;
@@ -190,7 +190,10 @@ export class Server {
     );
   }
 
-  /** Clears the tracked keys, and returns the resources whose keys are not in `found`. */
+  /**
+   * Clears the list of tracked lock keys, and returns the resources that have lost a key. `found` contains the commands
+   * that would recreate the surviving keys.
+   */
   #lostKeys(found: readonly (readonly string[])[]): readonly string[] {
     const before = this.#watch.heldKeys;
     this.#watch.forget();

@@ -1,4 +1,7 @@
-/** Implements the Instance interface over a simulated link, for tidelock's own locks at the `port` level. */
+/**
+ * Implements the `Instance` interface over a simulated network link. tidelock's own locks use it when the lab runs with
+ * `level: 'port'`, which simulates the network without sockets or real Redis clients.
+ */
 import { engineInstance } from '../../client/engine.ts';
 import type { Instance, Script, Unsubscribe } from '../../client/instance.ts';
 import { nameOwners, recordOwners } from '../history/lock-value.ts';
@@ -150,7 +153,10 @@ export class PortInstance implements Instance {
       });
   }
 
-  /** Replaces random values by the names of their owners, so that the same seed gives the same text. */
+  /**
+   * Formats a value as JSON, replacing each random lock value with the name of its owner, so that the same seed always
+   * gives the same text.
+   */
   #readable(value: unknown): string {
     return nameOwners(this.#connection.link.recorder, JSON.stringify(value ?? null), this.#sender());
   }

@@ -3,7 +3,8 @@ import { failureSentence, MATRIX_LEGEND, matrixOf } from './matrix.ts';
 import type { LibraryTally } from './tally.ts';
 
 /**
- * Renders a Markdown table of guarantees by library, followed by the first violation of each and its replay command.
+ * Renders a Markdown table with one row per guarantee and one column per library. Below it, a numbered list describes
+ * the first violation in each failing cell and gives its replay command.
  */
 export function matrixMarkdown(tallies: readonly LibraryTally[]): string {
   const rows = matrixOf(tallies);

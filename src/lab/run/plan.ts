@@ -63,18 +63,18 @@ export type FaultKind = Fault['kind'];
 /** A behaviour that a simulated client shows in some of its rounds. */
 export type Habit =
   | 'extends'
-  /** Keeps working after the lock's TTL has passed. */
+  /** The client keeps working after the lock's TTL has passed. */
   | 'overruns'
   | 'releasesTwice'
-  /** Never releases the lock, as after a crash. */
+  /** The client never releases the lock, as after a crash. */
   | 'abandons'
-  /** Cancels an acquisition with an AbortSignal. */
+  /** The client cancels an acquisition with an AbortSignal. */
   | 'aborts'
-  /** Calls `using`, if the library has it, so that the library renews the lock. */
+  /** The client calls `using`, if the library has it, so that the library renews the lock. */
   | 'uses'
-  /** Requests two resources together, if the library supports it. */
+  /** The client requests two resources together, if the library supports it. */
   | 'joins'
-  /** Acquires a second lock while holding one. */
+  /** The client acquires a second lock while holding one. */
   | 'nests';
 
 export const HABITS: readonly Habit[] = [
@@ -158,8 +158,8 @@ export interface Plan {
   /** Individual messages to delay. */
   readonly late: readonly Late[];
   /**
-   * When all faults end while the clients keep running, in milliseconds. With 0, faults end only when the clients are
-   * done.
+   * The time at which all faults end while the clients keep running, in milliseconds from the start of the run. With 0,
+   * faults end only when the clients are done.
    */
   readonly healMs: number;
   /** The assumptions that the library may rely on. */

@@ -1,12 +1,15 @@
 /**
  * Temporarily turns off Node's promise hooks. While any async hook is enabled, Node calls into JavaScript three times
- * per promise, which takes half the time of a run with third-party code. The hooks are only needed if that code uses
- * AsyncLocalStorage.
+ * per promise. When the lab runs third-party code, those calls take half of the total time. The hooks are only needed
+ * if that code uses AsyncLocalStorage.
  */
 import { createHook } from 'node:async_hooks';
 import { promiseHooks } from 'node:v8';
 
-/** Enabling or disabling any hook makes Node remove its promise hooks and install them again. */
+/**
+ * An empty async hook that exists only to be toggled. Enabling or disabling any async hook makes Node remove its
+ * promise hooks and install them again.
+ */
 const SWITCH = createHook({ init() {} });
 
 let areNeeded = false;
@@ -17,8 +20,8 @@ let areNeeded = false;
  */
 function switchPromiseHooks(isOn: boolean): void {
   const { createHook: putOn } = promiseHooks;
-  // Node installs its promise hooks through `createHook`, so stub it. If a future version doesn't, the hooks stay on,
-  // which is slower but correct.
+  // Node installs its promise hooks by calling `promiseHooks.createHook`, so stubbing that function keeps them off. If
+  // a future version of Node installs them differently, the hooks stay on, which is slower but correct.
   if (!isOn) promiseHooks.createHook = () => () => {};
   try {
     SWITCH.enable();

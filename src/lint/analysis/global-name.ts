@@ -49,7 +49,8 @@ export class GlobalNames {
   }
 
   /**
-   * Looks up a library member. A missing member is either reported here, or returned as a nil that carries its name.
+   * Looks up a member of a library table, such as `string.format`. If the member doesn't exist, it is either reported
+   * here as unknown, or returned as a nil value that remembers the member's name.
    */
   member({ name: owner, members }: LibraryFacts, name: string, written: Expression): Value {
     if (owner === '_G') return this.find(name, written, members);

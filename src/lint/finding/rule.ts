@@ -89,7 +89,7 @@ export interface Details {
    * variable that another script fragment declares.
    */
   readonly isKnownMistake?: boolean | undefined;
-  /** The script does not compile, so no other rule has run. */
+  /** Whether the script fails to compile, in which case no other rule has run. */
   readonly isFatal?: boolean | undefined;
   readonly fix?: Fix | undefined;
 }

@@ -28,7 +28,10 @@ export class Services {
   /** The flags in the script's first line. */
   readonly flags: readonly string[];
   readonly guards: Guards;
-  /** The script checks which server it runs on, so we assume that it has a fallback for whatever that server lacks. */
+  /**
+   * Whether the script checks the name or version of the server that it runs on. If so, we assume that it has a
+   * fallback for any feature that a server lacks.
+   */
   readonly checksServer: boolean;
   readonly #targets: readonly Target[];
   readonly #sha: ByteString;

@@ -19,7 +19,8 @@ export function checkEmptyList(lists: readonly MadeList[], uses: Uses, report: R
     const command = commandTable.get(request?.name ?? '');
     const last = request?.args.at(-1);
     if (request === undefined || command === undefined || last === undefined || last !== unpack) continue;
-    // The value analysis may also report an unpacked reply. Use the same offset, so that the two become one diagnostic.
+    // If the array is a command's reply, the value analysis may report the same problem. Use the same offset as that
+    // analysis, so that the two reports are merged into one diagnostic.
     const at = isRequest(list.variable?.initial) ? last.at : list.at;
     checkUnpacked(command, { at, count: request.args.length }, report);
   }

@@ -57,8 +57,8 @@ export function checkLostExpiry(requests: readonly Request[], uses: Uses, report
 }
 
 /**
- * Whether the script only runs this SET when its caller asks for it with an option, as in `if options.keep then SET …
- * else … end`.
+ * Whether this SET only runs when the script's caller passes an option that asks for it, as in `if options.keep then
+ * SET … else … end`.
  */
 function isOption({ call }: Request, uses: Uses): boolean {
   const [branch] = branchesAround(call, uses);
@@ -110,7 +110,10 @@ function presenceOf(e: Expression, isValue: (e: Expression) => boolean): boolean
   return isValue(e.left) && isNothing ? /^(?:~=|>=?)$/.test(e.operator) : undefined;
 }
 
-/** Returns the local variables and arguments that a value is computed from. Command replies are not followed. */
+/**
+ * Returns the local variables and arguments that a value is computed from. If it uses a command's reply, the arguments
+ * of that command are not included.
+ */
 function partsOf(value: Expression): readonly Expression[] {
   switch (value.kind) {
     case 'name':

@@ -58,8 +58,9 @@ export function resolved(e: Expression): Expression {
 }
 
 /**
- * Whether two simple expressions are written the same, after resolving variables. If so, they have the same value
- * within one loop iteration. In two separate loops, as with `KEYS[i]`, we assume that they cover the same keys.
+ * Whether two simple expressions have the same source form, after resolving variables. If so, they have the same value
+ * within one loop iteration. If the same expression, such as `KEYS[i]`, appears in two separate loops, we assume that
+ * both loops visit the same keys.
  */
 export function isSame(a: Expression | undefined, b: Expression | undefined): boolean {
   if (a === undefined || b === undefined) return false;

@@ -15,7 +15,7 @@ export type Environment = ReadonlyMap<Variable, Value>;
 export interface Frame {
   /** The globals that are visible in this function. */
   readonly globals: LuaTable;
-  /** The function's return value becomes the reply to the client. */
+  /** Whether the function's return value becomes the reply to the client. */
   readonly isReply: boolean;
   /** Whether the script or function has the `no-writes` flag. */
   readonly isReadonly: boolean;
@@ -86,16 +86,19 @@ export interface Settings {
   readonly validRequests?: Set<string> | undefined;
   /** Collects the arguments that are passed to the script's own functions. */
   readonly helpers?: HelperCalls;
-  /** A function is being analysed again, with the values that its callers pass. */
+  /** Whether a function is being analysed again, this time with the values that its callers pass. */
   readonly isFollowingCalls?: boolean;
   /** Global variables that the user has declared. */
   readonly declared: ReadonlySet<string>;
   /** Globals that the script assigns to. The assignment is already an error, so reading them isn't reported again. */
   readonly assigned: ReadonlySet<string>;
   readonly isLibrary: boolean;
-  /** The globals inside functions. For a library, they differ from those at its top level. */
+  /**
+   * The globals that are visible inside functions. In a function library, they differ from the globals that the
+   * top-level code sees while the library loads.
+   */
   readonly globals: LuaTable;
   readonly callbacks: ReadonlyMap<FunctionBody | Variable, Callback>;
-  /** The script calls redis.setresp, which changes the types of replies. */
+  /** Whether the script calls redis.setresp, which changes the types of replies. */
   readonly hasOtherReplies: boolean;
 }

@@ -435,7 +435,7 @@ export class AppendLog {
     if (this.#manifest !== undefined) await this.#forget(this.#manifest);
     if (this.#isSingle) await disk.remove(this.#folder.singlePath).later();
     this.#isSingle = false;
-    await this.#folder.removeLeftovers(this.#manifest).catch(() => {}); // Retried at the next startup.
+    await this.#folder.removeLeftovers(this.#manifest).catch(() => {}); // A failed cleanup is retried at the next startup.
   }
 
   /** Deletes obsolete files. Any that can't be deleted now are deleted at the next start. */

@@ -143,7 +143,7 @@ export class LogFolder {
   async removeLeftovers(manifest: Manifest | undefined): Promise<void> {
     if (!isFolder(this.path)) return;
     const parts = manifest === undefined ? [] : [...partsOf(manifest), ...manifest.history];
-    // Compared by suffix, because some file systems change the case or the Unicode form of names.
+    // Compare the files by their suffix only, because some file systems change the case or the Unicode form of names.
     const listed = new Set(parts.map(({ name }) => PART_SUFFIX.exec(name)?.[0]));
     const isLeftover = (name: string): boolean => {
       const [suffix] = PART_SUFFIX.exec(name) ?? [];

@@ -18,7 +18,7 @@ const SAME_FIELDS = 2;
 const ID_BYTES = 16;
 /** The value for a consumer group whose `entries-read` is unknown. */
 const UNKNOWN = 2n ** 64n - 1n;
-/** The active time of a consumer that hasn't received any entry yet. */
+/** The value written as a consumer's `active-time` if the consumer hasn't received any entry yet. */
 const NEVER = -1;
 
 /** A stream with the RDB type to write it as. */

@@ -131,7 +131,10 @@ function withSafeFix(diagnostic: Diagnostic, { assembled, lines }: Text): Diagno
   return isInOnePiece === false ? { ...diagnostic, fix: undefined } : diagnostic;
 }
 
-/** A local of a shared fragment is only unused if every script that includes the fragment leaves it unused. */
+/**
+ * Whether a local variable is unused in every script that includes the source fragment that declares it. Only then is a
+ * variable in a shared fragment reported as unused.
+ */
 function isUnusedEverywhere(
   { diagnostic, piece }: Placed,
   all: readonly Placed[],

@@ -12,7 +12,7 @@ interface StringForm {
   readonly close?: string;
   /** Backslashes are literal characters, not escapes. */
   readonly isRaw?: true;
-  /** A quote inside the string is escaped by doubling it. */
+  /** Set if a quote inside the string is escaped by writing it twice. */
   readonly isDoubled?: true;
   /** Matches an interpolated expression. */
   readonly hole?: RegExp;
@@ -24,7 +24,7 @@ interface Language {
   readonly strings: readonly StringForm[];
   /** The concatenation operator, if it isn't `+`. */
   readonly joins?: string;
-  /** Adjacent string literals are concatenated. */
+  /** Set if the language concatenates adjacent string literals without an operator, as Python does with `'a' 'b'`. */
   readonly isJoining?: true;
 }
 

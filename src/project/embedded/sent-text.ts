@@ -41,7 +41,7 @@ interface Run {
 }
 
 export interface Pattern {
-  /** The constant runs. Any text may appear between them. */
+  /** The stretches of constant text that a matching script must contain, in order. Any text may appear between them. */
   readonly runs: readonly Run[];
   readonly isOpenAtStart: boolean;
   readonly isOpenAtEnd: boolean;
@@ -66,7 +66,10 @@ export function patternOf(pieces: readonly Piece[]): Pattern {
   return { runs, isOpenAtStart: isUnsure(pieces[0]), isOpenAtEnd: isUnsure(pieces.at(-1)) };
 }
 
-/** Like `compact`, but for any piece of a script after the first, where a leading `#!` is not a `#!lua` line. */
+/**
+ * Like `compact`, but doesn't skip a line that starts with `#!`. Use it for every fragment of a script except the
+ * first, because only the first can start with a shebang line.
+ */
 function compactPart(text: string): Compact {
   const { text: rest, indices } = compact(`x${text}`);
   return { text: rest.slice(1), indices: indices.slice(1).map((index) => index - 1) };

@@ -73,8 +73,8 @@ export class SerialOutcomes {
   }
 
   /**
-   * Whether a caller's result means that the call was refused and did nothing. A result doesn't count if the call also
-   * returns it when it runs alone, because `false` may then be an ordinary answer.
+   * Whether a caller's result means that the call was refused and did nothing. A result such as `false` is not treated
+   * as a refusal if the call returns the same result when it runs alone, because it may then be an ordinary answer.
    */
   #isRefusal({ results, refusals }: Outcome, caller: number, group: readonly number[]): boolean {
     if (refusals[caller] !== true) return false;
@@ -91,8 +91,8 @@ function countCalls({ results }: Outcome): number {
 }
 
 /**
- * Lists the differences in data and writes. Keys with a TTL are tolerated if they are missing, or were left behind by a
- * crash.
+ * Lists how an outcome's data and writes differ from those of a serial execution. Two differences are ignored: a key is
+ * missing that has a TTL in the serial execution, or a caller crashed and the key that differs has a TTL.
  */
 export function compareEffects(own: Outcome, serial: Outcome): readonly Difference[] {
   const differences: Difference[] = [];

@@ -15,7 +15,7 @@ type Receiver = (reply: Reply) => void;
 
 export class Channel implements Peer {
   readonly session: Session;
-  /** When the blocking command in progress times out; Infinity if it doesn't. */
+  /** The time at which the blocking command in progress times out, or Infinity if there is no timeout. */
   timesOutAtMs = Number.POSITIVE_INFINITY;
   /** Whether several callers use this channel. */
   isShared = false;

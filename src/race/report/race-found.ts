@@ -1,4 +1,4 @@
-/** The error that reports a failing schedule, and the first sentence of its message. */
+/** Defines `RaceFound`, the error that reports a failing schedule, and builds the first sentence of its message. */
 import { isError, recogniseCopies } from '../../base/error.ts';
 import type { Outcome } from '../check/outcome.ts';
 import { compareEffects, type Difference, type SerialOutcomes } from '../check/serial-outcomes.ts';

@@ -12,20 +12,26 @@ import type { Actor } from './actor.ts';
 import type { RealIo } from './real-io.ts';
 import type { Stage } from './stage.ts';
 
-/** How long to wait for a caller that no other caller can be blocking, before reporting that it hangs. */
+/**
+ * How long to wait for an unresponsive caller before reporting that it hangs. This limit applies when no other caller
+ * could be blocking it.
+ */
 export const MAX_WAIT_MS = 5_000;
 /** The shortest wait before a query to another process counts as blocked. */
 const MIN_BLOCKED_MS = 15;
 /**
- * How long to wait for a reply on a real socket outside `steps`, if the caller has already returned or has other
- * operations pending.
+ * How long to wait for a reply on a real socket that isn't used through the `steps` option, if the caller has already
+ * returned or has other operations pending.
  */
 const MAX_SIDE_WAIT_MS = 200;
-/** A reply from another process may come in several chunks, so a timer fires only after this much silence. */
+/**
+ * A reply from another process may arrive in several chunks, so a virtual timer only fires after the sockets have been
+ * silent for this many real milliseconds.
+ */
 const SILENCE_MS = 3;
 /**
- * Timers up to this long are assumed to possibly batch the work of several callers, so one caller may be waiting for
- * another's timer.
+ * A timer with a delay up to this long may be batching the work of several callers. So one caller may be waiting for
+ * such a timer even though another caller has set it.
  */
 export const MAX_BATCHING_MS = 100;
 /** After this many turns of the event loop without progress, the explorer sleeps between turns. */
@@ -117,10 +123,11 @@ export class Quiescence {
   canBeBlocked(silent: readonly Actor[], actors: readonly Actor[]): boolean {
     const isUnderWay = (actor: Actor) =>
       actor.hasStarted && (actor.role === 'background' || !actor.isFinished);
-    // A call can be waiting for its own caller's operations, as when a `fetch` in `steps` calls a server in this
-    // process.
+    // A call may be waiting for a pending operation of the same caller. This happens when a `fetch` in the `steps`
+    // option calls a server in this process, and that server's operations wait for the scheduler.
     const waitsForItself = (actor: Actor) => actor.pending.length > 0;
-    // A module may batch work behind a timer that an earlier caller has set.
+    // A caller may be waiting for a timer that an earlier caller has set, if a module uses that timer to batch the work
+    // of several callers.
     const { nextAtMs, elapsedMs } = this.#stage.clock;
     const mayAwaitTimer = ({ role, calls }: Actor) =>
       role !== 'hook' && calls.size === 0 && nextAtMs <= elapsedMs + MAX_BATCHING_MS;
@@ -138,8 +145,9 @@ export class Quiescence {
   }
 
   /**
-   * Returns how long to wait for sockets outside `steps`. A virtual timeout on such a socket may only fire after that
-   * much real time.
+   * Returns how many real milliseconds to wait for replies on real sockets, other than those used by calls in the
+   * `steps` option. A timeout on the virtual clock must not fire for such a socket until that much real time has
+   * passed.
    */
   #socketWaitMs(): number {
     if (!this.#io.hasSockets) return 0;

@@ -48,8 +48,8 @@ export function runner(move: Move | undefined): number | undefined {
 }
 
 /**
- * Picks the move that avoids a context switch. It prefers continuing `last`, then another running caller, then
- * advancing time, then starting a new caller.
+ * Picks the default move, avoiding a context switch if possible. In order of preference, it continues the caller that
+ * ran last (`last`), continues another running caller, advances time, or starts a new caller.
  */
 export function defaultMove(moves: readonly Move[], last: number | undefined): Move | undefined {
   const steps = moves.filter((move) => move.kind === 'step' && move.fault === undefined);

@@ -28,8 +28,9 @@ const MAX_PAIR_PREEMPTIONS = 2;
 const PAIR_SHARE = 0.5;
 const SEARCH_SHARE = 0.7;
 /**
- * The number of random schedules that double-check a complete search. Invariants may read in-memory state, which the
- * search's partial-order reductions can't see.
+ * The maximum number of random schedules to run after the systematic search is complete, as a double check. They are
+ * needed because invariants may read in-memory state, which the search's partial-order reductions don't take into
+ * account.
  */
 const MAX_EXTRA_SCHEDULES = 10;
 const MAX_RESTARTS = 100;
@@ -62,7 +63,7 @@ export class Explorer {
     this.#runner = runner;
   }
 
-  /** Returns a failing run, or the coverage if there is none. */
+  /** Runs the search. Returns a failing run or, if no schedule fails, a summary of how much the search covered. */
   search(): Promise<Run | Coverage> {
     return this.#withRestarts(async () => {
       const result = (await this.#calibrate()) ?? (await this.#explore());
@@ -138,13 +139,17 @@ export class Explorer {
     throw new Restart();
   }
 
-  /** Finds out why a schedule has diverged from the state graph. */
+  /**
+   * Finds out why a schedule behaved differently from what earlier runs recorded in the state graph. Then adjusts the
+   * search and restarts it, or throws if the test is not deterministic.
+   */
   async #diagnose(error: unknown): Promise<never> {
     if (!(error instanceof Divergence)) throw error;
     this.#compareRuns(await this.#repeat(error.run), await this.#repeat(error.run));
     const { quiescence } = this.#runner.sandbox;
-    // The schedule is repeatable. So either a slow caller was once mistaken for a blocked one, or the callers share
-    // state that the footprints don't show.
+    // Two reruns of the schedule agreed, so the test is deterministic. That leaves two causes for the divergence: a
+    // slow caller was once mistaken for a blocked one, or the callers share state that is missing from their steps'
+    // footprints (the recorded reads and writes).
     if (quiescence.hasGuessed && quiescence.patience === 1) quiescence.patience *= 4;
     else if (this.#options.reduces) this.#options.reduces = false;
     else throw nondeterminismError('the callers behaved differently from before');
@@ -186,8 +191,9 @@ export class Explorer {
   }
 
   /**
-   * Returns one pair of callers for each combination of functions. If the user has given an invariant, the other
-   * callers run after the pair, because the invariant may depend on all of them.
+   * Returns the pairs of callers to explore. Callers that run the same function are interchangeable, so there is only
+   * one pair for each combination of functions. If the user has given an invariant, the remaining callers run after the
+   * pair, because the invariant may depend on all callers.
    */
   #pairs(): readonly Scope[] {
     const { everyone, scenario, usesDefaultCheck } = this.#runner;
@@ -220,8 +226,9 @@ export class Explorer {
   /** Runs random schedules. Returns how many have passed, or the first that fails. */
   async #sample({ bound, skipped }: ContextBoundedSearch): Promise<Run | number> {
     const runner = this.#runner;
-    // With the default check, skip random schedules if the search is already complete, or if some serial outcomes to
-    // compare with are still unknown.
+    // The default check compares each outcome with those of the serial executions. With that check, skip the random
+    // schedules if not all serial executions have run yet (`bound < 0`), or if the systematic search is already
+    // complete.
     if (runner.usesDefaultCheck && (bound < 0 || bound === UNLIMITED)) return 0;
     const limit = bound === UNLIMITED ? Math.min(skipped, MAX_EXTRA_SCHEDULES) : UNLIMITED;
     const strategy = randomStrategy();

@@ -9,7 +9,10 @@ import type { Stage } from '../runtime/stage.ts';
 import { isThenable } from '../runtime/value-text.ts';
 import { type CallText, changedNothing, describeError, describeResult, isConnection } from './call-text.ts';
 
-/** All of `steps` counts as one resource, because two objects may be backed by the same database. */
+/**
+ * All objects in the `steps` option are treated as one shared resource, because two of them may be backed by the same
+ * database.
+ */
 export const STEPS_RESOURCE = 'steps';
 const POOL_RESOURCE = 'connection pool';
 
@@ -22,7 +25,7 @@ export interface CallTerms {
   /** Whether the call is on a dedicated connection that a pool or transaction handed out. */
   readonly isOwnConnection: boolean;
   readonly args: readonly unknown[];
-  /** The call stack at which a lazy query was built, if that was before it was awaited. */
+  /** For a lazy query, which only runs when it is awaited: the call stack of the code that built the query earlier. */
   readonly stack?: CallStack | undefined;
   /** Makes the real call. */
   invoke(args: readonly unknown[]): unknown;
@@ -31,7 +34,7 @@ export interface CallTerms {
 }
 
 export class HeldCall {
-  /** Settles as the real call does. */
+  /** Resolves or rejects with the result of the real call, once the scheduler has let that call run. */
   readonly promise: Promise<unknown>;
   readonly #stage: Stage;
   readonly #actor: Actor;

@@ -48,8 +48,8 @@ export interface RdbHash {
   /** Fields and values, alternating. */
   readonly pairs: readonly ByteString[];
   /**
-   * Whether the hash was stored as a listpack. If so, it stays a listpack unless it has too many fields, however long
-   * they are.
+   * Whether the hash was stored as a listpack. If so, the loaded hash stays a listpack unless it has too many fields.
+   * The length of the fields and values doesn't matter.
    */
   readonly isPacked: boolean;
   /**

@@ -1,4 +1,7 @@
-/** The ticket of a transferred lock: `tidelock1.`, its fields as JSON in base64url, a dot, and a checksum. */
+/**
+ * Encodes and decodes tickets, the strings with which one process transfers a lock to another. A ticket has the form
+ * `tidelock1.<body>.<checksum>`, where the body is base64url-encoded JSON.
+ */
 import { createHash } from 'node:crypto';
 
 const VERSION = 'tidelock1';
@@ -7,7 +10,7 @@ const CHECKSUM_LENGTH = 8;
 export interface Ticket {
   readonly prefix: string;
   readonly resources: readonly string[];
-  /** The sender's value and token. */
+  /** The lock value and fencing token of the holder that is transferring the lock. */
   readonly value: string;
   readonly token: number;
   readonly ttlMs: number;

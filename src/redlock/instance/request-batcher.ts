@@ -19,7 +19,10 @@ import type { Scripts } from './script.ts';
 
 /** The maximum number of requests in one script call. Each takes about 10 µs of the server's time. */
 const MAX_REQUESTS_IN_CALL = 128;
-/** How many requests may be unanswered, which allows for a burst; each takes about 3 KiB. */
+/**
+ * The maximum number of unanswered requests to one instance. The limit is high enough to allow for a burst. Each
+ * request takes about 3 KiB of memory.
+ */
 const MAX_UNANSWERED = 8_192;
 /**
  * The limit on unanswered requests for an instance that hasn't replied for SILENT_AFTER_MS. It keeps the client's queue
@@ -28,8 +31,8 @@ const MAX_UNANSWERED = 8_192;
 const MAX_UNANSWERED_WHEN_SILENT = 256;
 const SILENT_AFTER_MS = 250;
 /**
- * The time of the last reply is only recorded with at least this many unanswered requests, to avoid reading the clock
- * in the usual case.
+ * The time of the last reply is only recorded while at least this many requests are unanswered. This avoids reading the
+ * clock in the usual case.
  */
 const NOTED_FROM = 128;
 /**
@@ -52,7 +55,10 @@ export interface BatcherOptions {
   readonly world: World;
   /** The instance's index in its quorum, which is passed to listeners. Default 0. */
   readonly index?: number;
-  /** Shared by all instances of a quorum. By default, the batcher creates its own. */
+  /**
+   * Schedules callbacks for the end of the current tick. The batchers of all instances in a quorum share one scheduler.
+   * If this option is omitted, the batcher creates its own.
+   */
   readonly endOfTick?: EndOfTick;
   /** Like `endOfTick`, but fires at the end of the event loop's turn. */
   readonly endOfTurn?: EndOfTick;
@@ -60,8 +66,8 @@ export interface BatcherOptions {
 }
 
 /**
- * How often an instance that timed out or couldn't vote is tried again. It is then asked at the start of a round, in
- * addition to a quorum of healthy instances.
+ * The interval at which a suspected instance (one that timed out or couldn't grant locks) is tried again. When the
+ * interval has passed, the next round of lock requests includes that instance in addition to a quorum of healthy ones.
  */
 const PROBE_EVERY_MS = 250;
 
@@ -76,8 +82,8 @@ interface Queued {
 export class RequestBatcher {
   readonly instance: Instance;
   /**
-   * Whether the instance timed out or was unable to vote when last asked. Every round reads it; only this class sets
-   * it.
+   * Whether the instance timed out or was unable to grant locks when it was last asked. The field is public because
+   * every round of lock requests reads it, but only this class sets it.
    */
   isSuspected = false;
   readonly #options: BatcherOptions;
@@ -116,8 +122,8 @@ export class RequestBatcher {
   /** Whether the instance replies asynchronously, as remote servers do. */
   #answersLater = false;
   /**
-   * The request that was sent while nothing else was in flight, as most are. There is at most one, so its reply
-   * handlers can be reused instead of allocating closures.
+   * The request that was sent immediately because nothing else was in flight, which is the usual case. There is at most
+   * one such request at a time, so its reply handlers can be reused instead of allocating closures.
    */
   #alone: Queued | undefined;
   readonly #hearAlone = (reply: unknown) => {
@@ -136,7 +142,7 @@ export class RequestBatcher {
     this.#releaseRetries.flush();
     this.#options.onReconnect?.();
   };
-  /** When the last reply arrived, or when the number of unanswered requests reached NOTED_FROM. */
+  /** The time at which the last reply arrived, or at which the number of unanswered requests reached `NOTED_FROM`. */
   #heardAtMs = 0;
   #suspectedAtMs = 0;
 
@@ -207,8 +213,8 @@ export class RequestBatcher {
   }
 
   /**
-   * Marks the instance as suspected, because it timed out or can't vote. Rounds prefer the other instances until it
-   * replies again.
+   * Marks the instance as suspected of being unhealthy, because it timed out or can't grant locks. Requests for locks
+   * prefer the other instances until this one replies again.
    */
   suspect(): void {
     this.isSuspected = true;
@@ -223,7 +229,10 @@ export class RequestBatcher {
     return true;
   }
 
-  /** Returns the record to use with `key`: the instance's only record, or on a cluster the one in the key's slot. */
+  /**
+   * Returns the key of the restart record to use together with `key`. A standalone instance has only one such record. A
+   * cluster has one per hash slot, so this returns the one in the slot of `key`.
+   */
   recordBeside(key: string): string {
     return this.#slotRecords === undefined ? this.#record : this.#slotRecords.beside(key);
   }
@@ -272,7 +281,10 @@ export class RequestBatcher {
     else evaluateOnDisk(this.instance, call, head.onDiskWithinMs, receive);
   }
 
-  /** Builds a call's keys and arguments. All instances share the same arrays, except those with one record per slot. */
+  /**
+   * Builds a script call's keys and arguments. The arrays are cached on the request and shared by all instances. A
+   * sharded instance gets its own arrays, because the key of its restart record depends on the hash slot.
+   */
   #wordsOf(request: Request, record: string): CallWords {
     const head = this.#heads[request.script];
     if (this.#slotRecords !== undefined) return wordsOf(request, head, record);
@@ -296,7 +308,8 @@ export class RequestBatcher {
       if (head.needsCheck === true)
         this.#isDirect =
           record === this.#record && head.onDiskWithinMs === undefined && !this.#restartCheck.isSynced;
-      // Only a reply to a vote clears the suspicion, because an instance that can't vote still answers releases.
+      // Only a reply to a script that votes on a lock clears `isSuspected`, because an instance that can't grant locks
+      // still answers releases.
       if (head.isVote === true) this.isSuspected = false;
       this.#settle(batch, reply);
     }
@@ -309,8 +322,8 @@ export class RequestBatcher {
   }
 
   /**
-   * Handles a CROSSSLOT error, which reveals a sharded server behind a single address. From now on, each slot has its
-   * own record.
+   * Resends a batch after a CROSSSLOT error, which reveals that the single address leads to a sharded server. From now
+   * on, requests are grouped by hash slot, and each slot has its own key for the restart record.
    */
   #resendBySlot(batch: readonly Queued[]): void {
     this.#slotRecords ??= new SlotRecords(this.#options.prefix);
@@ -359,8 +372,8 @@ export class RequestBatcher {
 }
 
 /**
- * Groups requests by script, and also by slot if a call may only use one; the groups are in the order of their first
- * requests.
+ * Groups requests by script. If `bySlot` is set, because one script call can only use keys of one hash slot, they are
+ * also grouped by slot. The groups are in the order of their first requests.
  */
 function groupsOf(batch: readonly Queued[], bySlot: boolean): Iterable<readonly Queued[]> {
   const groups = new Map<string, Queued[]>();

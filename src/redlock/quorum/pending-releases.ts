@@ -1,6 +1,8 @@
 /**
- * Tracks the unanswered releases of one claim, per instance. If an instance grants the claim too late, it is sent
- * another release, unless a release sent after the request is still in flight and succeeds.
+ * Tracks the unanswered release requests of one claim (a lock that is requested or held), per instance.
+ *
+ * If an instance grants the lock too late to be used, that grant must be released too. If a release is already in
+ * flight to that instance, a new one is sent only if the one in flight fails or times out.
  */
 import { type Claim, type Request, releaseRequest } from '../instance/request.ts';
 import type { Timed } from '../instance/shared-timer.ts';
@@ -9,15 +11,18 @@ import { instanceTimeoutOf } from './option.ts';
 import type { QuorumContext } from './quorum-context.ts';
 
 export class PendingReleases {
-  /** Whether the request was sent twice, so that the duplicate may arrive after a release. */
+  /** Whether the request to acquire the lock was sent twice, in which case the duplicate may arrive after a release. */
   expectsCopies = false;
   readonly #context: QuorumContext;
   readonly #claim: Claim;
   readonly #ttlMs: number;
   readonly #undo: Request | undefined;
-  /** When the unanswered release was sent to each instance. */
+  /** For each instance, the time at which its unanswered release request was sent, or undefined if there is none. */
   readonly #underWay: (number | undefined)[] = [];
-  /** Instances that granted the claim while a release was on its way: if that release fails, another one is sent. */
+  /**
+   * A timeout for each instance whose late grant arrived while a release was in flight. If that release fails or times
+   * out, another one is sent.
+   */
   readonly #retries: (Timed | undefined)[] = [];
 
   /** @param undo the request that undoes an unused grant, if that isn't a plain release */
@@ -34,21 +39,28 @@ export class PendingReleases {
     this.#context.batchers[instance]?.send(request, (answer) => {
       this.#underWay[instance] = undefined;
       if (this.#retries[instance] !== undefined) this.#endRetry(instance, answer);
-      // The request for the lock was sent twice, and its duplicate may still arrive. A release only leaves a tombstone
-      // if it doesn't find the lock, so release again to block the duplicate.
+      // The request to acquire the lock was sent twice, and the duplicate may still arrive and take the lock again. To
+      // block it, release once more: a release that doesn't find the lock leaves a tombstone, but this one found the
+      // lock and left none.
       else if (this.expectsCopies && (releasedIn(answer) ?? 0) > 0) this.releaseUnused(instance);
       listener?.(answer, instance);
     });
   }
 
-  /** Handles the reply to a release that was in flight when the instance granted the claim. */
+  /**
+   * Handles the reply to a release that was still in flight when a late grant arrived from the same instance. If that
+   * release failed, sends another one.
+   */
   #endRetry(instance: number, answer: unknown): void {
     this.#context.sharedTimer.delete(this.#retries[instance] as Timed);
     this.#retries[instance] = undefined;
     if (releasedIn(answer) === undefined) this.releaseUnused(instance);
   }
 
-  /** Releases a claim that did not become a lock, so nobody needs to be notified. */
+  /**
+   * Releases an instance's grant for a claim that never became a held lock. The release isn't published, because nobody
+   * needs to be notified.
+   */
   releaseUnused(instance: number): void {
     this.send(instance, this.#undo ?? releaseRequest(this.#claim, 'nobody', this.#ttlMs));
   }

@@ -4,7 +4,7 @@ import type { Cancellation } from '../quorum/cancellation.ts';
 
 /** Ends a wait early. */
 export interface Waker {
-  /** Calls back when the wait should end; returns a function that removes the callback. */
+  /** Registers `wake` to be called when the wait should end. Returns a function that unregisters it. */
   onWake(wake: () => void): () => void;
 }
 

@@ -21,7 +21,10 @@ import { failureReply } from '../script-error.ts';
 import type { ReplyLog } from './reply-log.ts';
 import { SlicedRun } from './sliced-run.ts';
 
-/** Preallocated, because nothing can be constructed once the stack has overflowed. */
+/**
+ * The exception that restarts a run in resumable mode after a JS stack overflow. It is preallocated, because nothing
+ * can be constructed once the stack has overflowed.
+ */
 const STACK_FULL = new Unwind(SWITCH);
 
 /** The script or function being run, for error messages. */

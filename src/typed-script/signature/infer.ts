@@ -145,8 +145,9 @@ export class WordUses {
   }
 
   /**
-   * Marks the elements that a condition tests as optional, unless the script aborts without them. `isEnd` means that
-   * the branch aborts the script, and `isNegated` that the condition is true if the element is missing.
+   * Marks each element of KEYS or ARGV that the condition `e` tests as optional, unless the script aborts when that
+   * element is missing. `isEnd` is true if the branch that the condition guards aborts the script. `isNegated` is true
+   * if the condition holds when the element is missing.
    */
   #test(e: Expression, isEnd: boolean, isNegated = false): void {
     if (e.kind === 'group') this.#test(e.inner, isEnd, isNegated);
@@ -155,7 +156,8 @@ export class WordUses {
     else {
       const use = this.#use(e);
       if (use === undefined || use.isDecoded || (isNegated && isEnd)) return;
-      // `if tonumber(ARGV[1]) then` also tests whether the argument is numeric, so it may be any string.
+      // `if tonumber(ARGV[1]) then` tests whether the argument is numeric as well as present, so the script accepts any
+      // string for it.
       this.#add({ ...use, isOptional: true, isText: e.kind === 'call' });
     }
   }
@@ -167,7 +169,8 @@ export class WordUses {
       this.#test(right, isEnd, isNegated);
     } else if (operator !== '==' && operator !== '~=') this.#testLength(e, isEnd, isNegated);
     else if (right.kind === 'nil') this.#test(left, isEnd, isNegated !== (operator === '=='));
-    // In `if limit == '' then return … end`, the string is rejected as invalid, so the argument can still be a number.
+    // A check such as `if limit == '' then return … end` only rejects that string as invalid. It doesn't show that the
+    // script accepts strings, so the argument can still be typed as a number.
     else if (isEnd && isWord(right) && isNegated === (operator === '~=')) this.#known.add(e);
     else this.#testLength(e, isEnd, isNegated);
   }
@@ -198,7 +201,8 @@ export class WordUses {
       case 'binary': {
         const use = e.operator === 'or' ? this.#use(e.left) : undefined;
         if (use === undefined || use.isDecoded) return use;
-        // `tonumber(ARGV[1]) or ARGV[1]` accepts any string, while any other fallback is a default value.
+        // With `tonumber(ARGV[1]) or ARGV[1]`, the argument may be any string. Any other expression after `or` is a
+        // default value, which makes the argument optional.
         const other = this.#use(e.right);
         const isSame = other?.list === use.list && other.position === use.position;
         return { ...use, ...(isSame ? { isText: true } : { isOptional: true }) };

@@ -177,7 +177,8 @@ export class Layer {
   }
 
   /**
-   * Updates all references to a row whose number has changed. In the lowest layer, its entry has already been moved.
+   * Updates all references to a row after its number has changed from `from` to `to`. In the lowest layer, the row's
+   * own list of links has already been moved to index `to`.
    */
   #rename(from: number, to: number): void {
     const place = this.#places === undefined ? to : this.#places.get(from);

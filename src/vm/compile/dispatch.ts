@@ -8,7 +8,10 @@ import type { Block } from './flow/block.ts';
 import { type StructureHooks, writeClose } from './structure.ts';
 import type { Writer } from './writer.ts';
 
-/** Functions with more basic blocks use the `switch` form. A script of 300 lines has 100 to 200 blocks. */
+/**
+ * A function with more basic blocks than this is compiled to a `switch` inside a loop instead of structured code. For
+ * scale, a script of 300 lines has 100 to 200 blocks.
+ */
 export const MAX_STRUCTURED_BLOCKS = 1000;
 
 /** Emits the whole function body. */

@@ -45,7 +45,7 @@ export class FengariProto {
 }
 
 function append<Item>(items: Item[], item: Item): number {
-  // In C this is not a syntax error, so the message has no line.
+  // Lua's C implementation doesn't raise this as a syntax error, so the message has no line number.
   if (items.length >= MAX_CONSTANTS) throw new LuaError('constant table overflow');
   return items.push(item);
 }
@@ -113,7 +113,7 @@ const llex = {
   },
 };
 
-/** Lua 5.3's numbers for the arithmetic operators of 5.1 (lua.h). */
+/** The numeric codes that Lua 5.3's lua.h assigns to these arithmetic operators, all of which also exist in Lua 5.1. */
 const [LUA_OPADD, LUA_OPMOD, LUA_OPDIV, LUA_OPUNM] = [0, 3, 5, 12] as const;
 const BINARY_FOLDS: readonly Fold[] = [
   FOLD.add,

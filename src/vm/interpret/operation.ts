@@ -74,7 +74,7 @@ function tableOf(operations: readonly (readonly [number, Operation])[]): readonl
   return table;
 }
 
-/** The following EXTRAARG instruction, which holds an operand of the current one. */
+/** Returns the next instruction, an EXTRAARG that holds an operand of the current instruction. */
 function next({ proto, pc }: Frame): number {
   return proto.code[pc + 1] as number;
 }
@@ -100,7 +100,10 @@ function read(frame: Frame, object: LuaValue, operand: number): LuaValue {
     : access.getIndex(object, key, frame.site);
 }
 
-/** Stores a table entry. In generator form, the result may be the generator of a `__newindex` metamethod. */
+/**
+ * Stores a table entry. When the script runs in resumable mode, which uses generators, the return value may be the
+ * generator of a `__newindex` metamethod.
+ */
 function write(frame: Frame, object: LuaValue, word: number): LuaValue {
   const { access } = frame.runtime;
   const key = frame.operand(argB(word));
@@ -214,7 +217,10 @@ function call(frame: Frame, word: number): void {
   spread(frame, argA(word), argC(word), result);
 }
 
-/** Stores `packedCount` − 1 results in registers. A count of 0 keeps all results for the next instruction. */
+/**
+ * Stores the first `packedCount - 1` results in the registers from `start` upwards. If `packedCount` is 0, all results
+ * are kept in `frame.open` for the next instruction instead.
+ */
 export function spread(frame: Frame, start: number, packedCount: number, result: LuaResult): void {
   if (packedCount === 2) frame.set(start, first(result));
   else if (packedCount === 0) {

@@ -17,7 +17,10 @@ export function productError(a: number, b: number, product: number): number {
   return aHead * bHead - product + aHead * bTail + aTail * bHead + aTail * bTail;
 }
 
-/** a + b + rest, where |a| ≥ |b| or a is 0, and `rest` is much smaller than both. */
+/**
+ * Returns a + b + rest as a pair of doubles. Requires that |a| ≥ |b| or a is 0, and that `rest` is much smaller than
+ * both a and b.
+ */
 export function sumOf(a: number, b: number, rest: number): Pair {
   const sum = a + b;
   const all = a - sum + b + rest;

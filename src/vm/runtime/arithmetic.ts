@@ -86,8 +86,8 @@ export class Arithmetic {
   }
 
   /**
-   * Concatenates two values. `register` holds the left one and the next register the right one; errors use this to name
-   * them.
+   * Concatenates two values. `a` is in register number `register`, and `b` is in the next register. Error messages use
+   * these numbers to find the name of the invalid operand.
    */
   join(a: LuaValue, b: LuaValue, site: Site, register: number): LuaValue {
     if (isText(a) && isText(b)) {
@@ -101,7 +101,10 @@ export class Arithmetic {
     throw this.#calls.typeError(site, 'concatenate', isRight ? b : a, name);
   }
 
-  /** `==` for a table and a different value, using `__eq` if they share it. */
+  /**
+   * Evaluates `a == b` when `a` is a table and `b` is not that same table. The result is false unless both are tables
+   * with the same `__eq` metamethod, which then decides.
+   */
   equalTables(a: LuaTable, b: LuaValue, site: Site): boolean {
     const handler = this.equalityHandler(a, b);
     return handler !== undefined && isTruthy(this.#meta(handler, a, b, undefined, site));

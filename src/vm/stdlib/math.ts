@@ -1,5 +1,6 @@
 /**
- * The math library of Lua 5.1 (lmathlib.c) with Redis's random generator, and the members that redis-server lists.
+ * The math library of Lua 5.1 (lmathlib.c). It uses Redis's random number generator, and has the same members as the
+ * `math` table in redis-server.
  */
 // biome-ignore-all lint/complexity/noArguments: `arguments.length` tells a missing argument from nil; a rest array is slower.
 import { badArgument, raise } from '../error/error.ts';
@@ -117,7 +118,9 @@ function frexp(x?: LuaValue): LuaResult {
   return [scale(value, -exponent), exponent];
 }
 
-/** Beyond these exponents, the result is always infinite or zero. */
+/**
+ * `ldexp` clamps its exponent to plus or minus this value. Beyond that range, the result is always infinite or zero.
+ */
 const MAX_SCALE = 2000;
 
 /** math.ldexp. Computed from the mantissa, so that a denormal result is rounded only once. */

@@ -15,8 +15,8 @@ const SPECIAL =
   /^[ \t\n\v\f\r]*([+-]?)(?:(0[xX])([0-9a-fA-F]*)(\.[0-9a-fA-F]*)?(?:[pP]([+-]?\d+))?|(inf(?:inity)?)|(nan(?:\([0-9a-zA-Z_]*\))?))[ \t\n\v\f\r]*$/i;
 
 /**
- * With up to this many digits, both the digits and the power of ten are exact doubles, so one division gives the same
- * result as `strtod`.
+ * A decimal with up to this many digits can be parsed with one division. Its digits, read as an integer, and the power
+ * of ten to divide by are both exact as doubles, so the result is the same as that of `strtod`.
  */
 const EXACT_DIGITS = 15;
 const POWERS_OF_TEN = Array.from({ length: EXACT_DIGITS + 1 }, (_, i) => 10 ** i);

@@ -1,6 +1,6 @@
 /**
- * Decides which of a command's script calls the debugger pauses in. Without breakpoints, it pauses before the first
- * line of every call. With breakpoints, it only pauses in calls that hit one.
+ * Decides in which script calls the debugger pauses while it debugs a command such as `npm test`. Without breakpoints,
+ * it pauses before the first line of every call. With breakpoints, it only pauses in calls that hit a breakpoint.
  */
 import { basename } from 'node:path';
 import type { ByteString } from '../../../base/bytes.ts';

@@ -18,7 +18,10 @@ export interface Session {
   move(move: Move, direction: Direction, times?: number): Promise<void>;
   /** Jumps to a step number, and shows the new position. */
   goTo(step: number): Promise<void>;
-  /** Whether the script was called by a debugged command, such as `npm test`, which resumes afterwards. */
+  /**
+   * Whether the script was called by a shell command that is being debugged, such as `npm test`. That command resumes
+   * after the script has finished.
+   */
   readonly isCalled: boolean;
   leave(ending: 'quit' | 'detach'): void;
 }

@@ -26,7 +26,10 @@ export interface MutexState {
 /** The state before the first step. */
 export const FREE: MutexState = { governing: undefined, token: -1 };
 
-/** Converts the locks of one mutex into steps, sorted by when they returned. */
+/**
+ * Converts the granted locks of one mutex into steps of the model, one for each grant or renewal. The steps are sorted
+ * by the time at which their calls returned.
+ */
 export function stepsOf(holds: readonly Hold[]): readonly Step[] {
   return holds
     .flatMap((hold) => hold.claims.map((claim, index) => ({ ...claim, hold, isGrant: index === 0 })))

@@ -41,8 +41,8 @@ export class Pattern {
   /** Whether the pattern starts with `.*` or similar. Computed on the first search. */
   #takesAll: boolean | undefined = undefined;
   /**
-   * Set for single-class patterns, which scripts use to split strings. A byte loop finds each word twice as fast as a
-   * RegExp.
+   * Set if the pattern is a single character class, such as `[^,]+`, which scripts use to split strings. For these
+   * patterns, a loop over the bytes finds each match twice as fast as a RegExp.
    */
   readonly #onlyClass: OnlyClass | undefined;
   #uses = 0;

@@ -65,7 +65,7 @@ export function makeGmatch(host: LuaHost, cache: PatternCache): Builtin {
   };
 }
 
-/** Searching a subject up to this length costs no fuel. */
+/** Searching a string up to this length costs no fuel (the VM's budget of work). */
 const LIGHT = 64;
 
 /** Converts the `init` argument to a 0-based position, clamped to the subject. */
