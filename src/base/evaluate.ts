@@ -1,7 +1,7 @@
 /**
- * Evaluates code in this module's realm, so that both share the same built-in classes. Node's `vm` compiles for the
- * main realm, but Jest runs modules in another realm, which doesn't recognise the main realm's generators and errors.
- * In that case we use `eval`.
+ * Evaluates code in this module's realm, so that the code and this module share the same built-in classes. Node's `vm`
+ * compiles for the main realm, but Jest runs modules in another realm, which doesn't recognise the main realm's
+ * generators and errors. So outside the main realm, this module uses `eval` instead of `vm`.
  */
 import { vm } from '../platform/node.ts';
 

@@ -87,7 +87,10 @@ function subscribe(core: Core, channel: string, onMessage: (message: string) => 
   return () => core.clients.close(session);
 }
 
-/** Of the replies that a subscribed session receives, only pub/sub messages have `items`. */
+/**
+ * Whether a reply is a pub/sub message. Checking for `items` is enough, because a subscribed session receives no other
+ * reply with that property.
+ */
 function isPush(reply: Reply): reply is Push {
   return typeof reply === 'object' && reply !== null && 'items' in reply;
 }

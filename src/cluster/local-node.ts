@@ -33,7 +33,10 @@ import type { Message } from './state/message.ts';
 import { type NodeData, Step } from './state/step.ts';
 import { CLUSTER_HANDLERS } from './subcommand/table.ts';
 
-/** The maximum number of arguments for subcommands whose arity in the command table has no upper bound. */
+/**
+ * Limits the number of arguments of some CLUSTER subcommands, because their arity in the command table only gives a
+ * minimum.
+ */
 const MAX_WORDS: ReadonlyMap<string, number> = new Map([
   ['failover', 1],
   ['meet', 3],
@@ -251,7 +254,10 @@ export class LocalNode implements Membership, Receiver {
     return this.core.keyspace.databases[0] as Database;
   }
 
-  /** After a change of slots or roles, deletes the keys and redirects the clients that now belong to other nodes. */
+  /**
+   * Called after slots or roles have changed. Deletes the keys in the slots that this node has lost, and redirects the
+   * clients that must now use another node.
+   */
   #settle(lostSlots: readonly number[]): void {
     this.#version = this.state.version;
     const { executor } = this.core;

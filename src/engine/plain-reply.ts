@@ -58,7 +58,10 @@ export function toWord(word: Word): ByteString {
   throw new TypeError(`command arguments must be strings, numbers, bigints or Buffers, got ${typeof word}`);
 }
 
-/** @throws CommandError when the reply is an error */
+/**
+ * Converts a reply to a plain JavaScript value, and decodes bulk strings as text.
+ * @throws CommandError when the reply is an error
+ */
 export function toPlainText(reply: Reply): Plain<string> {
   if (typeof reply === 'string') return toText(reply);
   if (typeof reply === 'number') return reply;
@@ -92,7 +95,10 @@ function convert<Text>(reply: Reply, decode: (value: ByteString) => Text): Plain
   return null;
 }
 
-/** Avoids `map`, which needs a new closure. V8 takes 60 ns for the first call of each closure. */
+/**
+ * Converts an array of replies. It uses a loop because `map` would need a new closure, and V8 takes 60 ns for the first
+ * call of each closure.
+ */
 function convertAll<Text>(
   replies: readonly Reply[],
   decode: (value: ByteString) => Text,
@@ -100,7 +106,8 @@ function convertAll<Text>(
   const plain = new Array<Plain<Text>>(replies.length);
   for (let i = 0; i < replies.length; i++) {
     const reply = replies[i] as Reply;
-    // V8 does not inline `convert` into itself, and most elements are strings.
+    // Most elements are strings, so decode them here. Calling `convert` would be slower, because V8 doesn't inline
+    // recursive calls.
     plain[i] = typeof reply === 'string' ? decode(reply) : convert(reply, decode);
   }
   return plain;

@@ -31,7 +31,7 @@ export function isOfLoneNode(text: string): boolean {
 export function startLoneNode(core: Core, { port, saved, save }: LoneNodeOptions): void {
   const { world } = core;
   const id = /^[0-9a-f]{40}(?= )/m.exec(saved ?? '')?.[0] ?? world.randomName(ID_BYTES);
-  // With an empty IP, clients use the address that they connected to.
+  // Announce an empty IP, which tells clients to keep using the address that they connected to.
   const address = { ip: '', port, busPort: busPortOf(port), hostname: '' };
   const state = loneState({ id: bytes(id) as ByteString, address }, world.nowMs());
   state.isAlone = true;
@@ -48,7 +48,8 @@ export function startLoneNode(core: Core, { port, saved, save }: LoneNodeOptions
     if (text !== known) save(text);
     known = text;
   };
-  // Like redis-server, save before replying: an acknowledged change then survives both a shutdown and a crash.
+  // Like redis-server, save the cluster state before replying, so that an acknowledged change survives a shutdown or a
+  // crash.
   node.afterSubcommand = saveChanges;
   const tick = (): void => {
     if (core.isClosed) return;

@@ -65,10 +65,10 @@ export interface Key {
   readonly name: string;
   readonly type: string;
   readonly size: number;
-  /** Undefined if the key has no TTL. */
+  /** The key's remaining TTL, or undefined if it has none. */
   readonly ttlMs?: number;
   readonly change?: Change;
-  /** The rows to show. If not all fit, changed rows take priority. */
+  /** The rows that display the key's value. If there are too many to show, rows that have changed take priority. */
   readonly parts: readonly Part[];
   readonly hiddenParts: number;
 }
@@ -82,7 +82,7 @@ export interface KeyList {
 
 /** The state at one step of a run: before a line runs, or after the script has finished. */
 export interface Moment extends KeyList {
-  /** Starts at 1. The last step is the end of the script. */
+  /** The number of the step, starting at 1. The last step is the end of the script. */
   readonly step: number;
   /** The line that will run next. Undefined once the script has finished. */
   readonly line?: number;
@@ -103,7 +103,7 @@ export interface Run {
   readonly isLibrary: boolean;
   /** A message that explains why the script was stopped early. */
   readonly stopped?: string;
-  /** The first commands that the script called. `commandCount` is the total. */
+  /** The Redis commands that the script called. A long list is truncated, so use `commandCount` for the total. */
   readonly commands: readonly Command[];
   readonly commandCount: number;
   /** The output of `redis.log` and `redis.debug`. */
@@ -174,7 +174,10 @@ export type FromWorker =
   | { readonly kind: 'heard'; readonly client: number; readonly text: string; readonly isWaiting: boolean }
   /** The Data panel needs updating, because a console client has changed the data or a TTL has counted down. */
   | { readonly kind: 'data'; readonly data: KeyList }
-  /** The console's clients were disconnected and their changes dropped, because another run or step is shown. */
+  /**
+   * The worker has disconnected the console's clients and discarded their changes, because the page now shows another
+   * run or step.
+   */
   | { readonly kind: 'reset' }
   | { readonly kind: 'answer'; readonly number: number; readonly answer: Proposals | Explanation | undefined }
   | { readonly kind: 'begun'; readonly id: number }

@@ -9,9 +9,9 @@ import { LzfCompressor } from './lzf.ts';
 import { LENGTH_32, LENGTH_64, LENGTH_KIND, STRING_ENCODING } from './rdb-format.ts';
 
 const FIRST_CAPACITY = 256;
-/** Longer strings can't be a 32-bit integer. */
+/** A string longer than this can't represent a 32-bit integer. */
 const MAX_INTEGER_LENGTH = 11;
-/** Shorter strings are not worth compressing. */
+/** A string shorter than this is not worth compressing. */
 const MIN_COMPRESSED_LENGTH = 21;
 /** Compression is used only if it saves at least this many bytes. */
 const MIN_SAVED = 4;
@@ -21,7 +21,7 @@ const MOST_NUMBER = 9;
 /** `take` allocates a new buffer as large as the old one, but no larger than this. */
 const MOST_ROOM = 2 ** 17;
 
-/** How strings are written. */
+/** Options that control how strings are encoded. */
 export interface RdbWriterOptions {
   /** Compress strings (`rdbcompression`). Default true. */
   readonly compresses?: boolean;

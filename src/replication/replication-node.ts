@@ -240,7 +240,7 @@ export class ReplicationNode implements NeighbourReplication<Core>, Owner, Maste
     return this.#follower;
   }
 
-  /** Makes this engine a replica of the given address, and disconnects its blocked clients. */
+  /** Makes this engine a replica of the master at the given address, and disconnects this engine's blocked clients. */
   #obey({ host, port }: ServerAddress, connect: () => MasterSource): void {
     this.#source?.end();
     this.stream.stopWriting();

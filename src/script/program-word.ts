@@ -5,7 +5,7 @@
 
 export interface ProgramWord {
   readonly file: string;
-  /** Undefined if only the file was given. */
+  /** The script's name, or undefined if only the file was given. */
   readonly name: string | undefined;
 }
 

@@ -55,7 +55,7 @@ export interface SandboxOptions {
   readonly redis: Library;
   /** The generator behind `math.random`. redis-server shares one between scripts and functions. */
   readonly random: Random;
-  /** Whether the error handler is visible as a global. It is for scripts, but not for functions. */
+  /** Whether the error handler is visible as a global. This is true for EVAL scripts and false for Redis functions. */
   readonly showsErrorHandler: boolean;
 }
 
@@ -174,8 +174,8 @@ function handlerFailure(): LuaError {
 }
 
 /**
- * Emulates redis-server's error handler, which scripts can see as a global. Returns a table with the message and
- * position.
+ * Emulates redis-server's error handler, which scripts can access as a global function. Returns a table that contains
+ * the error's message and source position.
  */
 function complete(vm: LuaVm, value: LuaValue): LuaTable {
   if (value instanceof LuaTable && value.readonly) throw handlerFailure();

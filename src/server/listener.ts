@@ -6,7 +6,7 @@ import { createServer, type ListenOptions, type Server as NetServer, type Socket
 import type { TlsOptions, Server as TlsServer } from 'node:tls';
 import { formatAddress } from '../core/client/socket-facts.ts';
 
-/** How a listener accepts clients. */
+/** Options that control how a listener accepts clients. */
 export interface ListenerTerms {
   readonly accept: (socket: Socket) => void;
   readonly backlog: number;

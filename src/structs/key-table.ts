@@ -47,7 +47,10 @@ export class KeyTable {
   /** The hash of each key, by slot. Its length is the capacity of the current cells. */
   #hashes: Int32Array = NO_CELLS;
   #keys: ByteString[] = [];
-  /** During an incremental rehash, the old cells. They still serve the slots in [`#carried`, `#carryEnd`). */
+  /**
+   * The old hash cells during an incremental rehash. Slots in [`#carried`, `#carryEnd`) haven't been migrated yet, and
+   * are still looked up here.
+   */
   #old: Int32Array | undefined = undefined;
   #carried = 0;
   #carryEnd = 0;

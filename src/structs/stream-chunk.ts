@@ -35,7 +35,7 @@ export type SizeOfFields = (fields: readonly ByteString[]) => number;
 
 /** A run of consecutive stream entries. */
 export class StreamChunk {
-  /** The entries, unless they are packed. */
+  /** The entries as objects. This array is unused once the entries have been packed into `#packed`. */
   #entries: StreamEntry[] = NO_ENTRIES;
   #packed: PackedEntries | undefined = undefined;
   /**

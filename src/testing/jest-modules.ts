@@ -11,7 +11,7 @@ export interface JestModules {
 
 declare const jest: JestModules | undefined;
 
-/** Returns undefined outside Jest. */
+/** Returns the `jest` object, or undefined when not running under Jest. */
 export function findJest(): JestModules | undefined {
   if (typeof jest !== 'undefined') return jest;
   // With `injectGlobals: false`, the `jest` object has to be imported.

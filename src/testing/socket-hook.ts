@@ -1,6 +1,7 @@
 /**
- * Redirects Redis clients where they open their socket, in `net.connect` and `tls.connect`. Their options stay as given, and
- * no copy of a library or form of its constructor can bypass this. All other sockets connect as usual.
+ * Redirects the connections of Redis clients by patching `net.connect` and `tls.connect`. This leaves the clients'
+ * options unchanged, and works for every installed copy of a client library, however the client is constructed. All
+ * other sockets connect as usual.
  */
 import { syncBuiltinESMExports } from 'node:module';
 import net, { type Socket } from 'node:net';
@@ -15,7 +16,7 @@ import { findRegistration, type Router } from './registration.ts';
 /** Opens the connection that a client asked for, or returns the address to connect to instead. */
 export type Route = (options: ConnectOptions) => Duplex | ConnectOptions;
 
-/** A socket option that holds a `Route`. It works without `tidelock/register`. */
+/** The key of a socket option whose value is a `Route`. This option works even if `tidelock/register` isn't loaded. */
 export const ROUTE = Symbol.for('tidelock.route');
 
 type Connect = (...args: unknown[]) => Socket;

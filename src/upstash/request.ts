@@ -22,7 +22,7 @@ export const tooLarge = (): RestError => new RestError(413, 'ERR max request siz
 export interface RestRequest {
   /** The path and the query, still percent-encoded. */
   readonly target: string;
-  /** Keyed by lower-case header name. */
+  /** The request headers, keyed by lower-case name. */
   readonly headers: Readonly<Record<string, string | readonly string[] | undefined>>;
   readonly body: Buffer;
 }
@@ -104,7 +104,10 @@ function commandInPath(path: string, query: string, body: Buffer): RestCommand {
   return words;
 }
 
-/** Unlike decodeURIComponent, this allows any bytes, and keeps a stray `%`, which older SDKs send. */
+/**
+ * Decodes a percent-encoded string. Unlike decodeURIComponent, it accepts bytes that aren't valid UTF-8, and keeps a
+ * stray `%`, which older SDKs send.
+ */
 function percentDecode(segment: string): ByteString {
   return bytes(
     segment.replace(/%([0-9a-f]{2})/gi, (_, hex) => String.fromCharCode(Number.parseInt(hex, 16))),
@@ -117,13 +120,13 @@ function parseJson(body: Buffer): readonly unknown[] {
   try {
     value = JSON.parse(text);
   } catch {
-    // V8's message would quote the body, which may contain secrets.
+    // Don't pass on the message from JSON.parse, because it quotes the body, which may contain secrets.
     throw new RestError(400, 'ERR failed to parse command: the body is not valid JSON');
   }
   if (!Array.isArray(value)) throw new RestError(400, 'ERR expected a JSON array, such as ["GET", "key"]');
   if (!value.some((item) => isRounded(item) || (Array.isArray(item) && item.some(isRounded)))) return value;
-  // JSON.parse has rounded a 64-bit integer, which clients in other languages can send. Parse again with all numbers
-  // quoted.
+  // The body contains an integer too large for a double, so JSON.parse has rounded it. Clients in other languages can
+  // send such 64-bit integers. To keep every digit, quote all numbers and parse the body again.
   return JSON.parse(text.replace(JSON_SCALAR, (token) => (token.startsWith('"') ? token : `"${token}"`)));
 }
 

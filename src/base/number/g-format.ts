@@ -7,7 +7,10 @@
 
 /** Powers of ten that are exact as doubles. */
 export const POWERS = Array.from({ length: 23 }, (_, i) => Number(`1e${i}`));
-/** With more digits, the multiplication's rounding error would be too large. */
+/**
+ * The highest precision that the fast path supports. With more digits, the rounding error from scaling by a power of
+ * ten would be too large.
+ */
 const MOST_DIGITS = 14;
 const SMALLEST = 1e-8;
 const LARGEST = 1e21;
@@ -16,7 +19,8 @@ export const HALF = 7;
 export const HALF_UNIT = 1e7;
 
 /**
- * @param precision significant digits
+ * Formats a number like C's `%g`, using the fast path.
+ * @param precision the number of significant digits
  * @returns undefined if the caller must use the slow path
  */
 export function formatFewDigits(value: number, precision: number): string | undefined {

@@ -65,7 +65,7 @@ export function habitNames(words: string): readonly Habit[] {
 
 export function assumptionNames(words: string): readonly AssumptionName[] {
   return listOf(words).map((word) => {
-    if (word === 'amnesia') return word; // the deprecated name of data-loss
+    if (word === 'amnesia') return word; // `amnesia` is the deprecated name of `data-loss`.
     const name = Object.hasOwn(ASSUMPTION_WORDS, word) ? ASSUMPTION_WORDS[word] : undefined;
     if (name === undefined) throw unknown('assumption', word, Object.keys(ASSUMPTION_WORDS));
     return name;

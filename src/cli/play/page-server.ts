@@ -78,6 +78,7 @@ const ALWAYS = {
 };
 
 /**
+ * Starts the HTTP server for the playground.
  * @param folder the directory that contains the built page
  * @throws Node's error if the port is in use
  */

@@ -9,8 +9,8 @@ import { dirname, join, resolve } from 'node:path';
 const WRITTEN_OTHERWISE = /\s*["'`\\$\r\n]+\s*/;
 const OTHER_FORM = '[^]{0,40}?';
 /**
- * Search for up to PARTS consecutive fragments of a script. Together, they must have at least FEWEST_LETTERS
- * characters.
+ * The search uses up to PARTS consecutive fragments of a script. Those fragments must have at least FEWEST_LETTERS
+ * characters in total.
  */
 const [PARTS, FEWEST_LETTERS] = [12, 24];
 

@@ -7,7 +7,10 @@ import type { Core } from '../../core/core.ts';
 import { findParameter, formatParameter, type Parameter } from '../../core/parameter/parameter.ts';
 import { pathOf } from './server-files.ts';
 
-/** @throws Error that says which file is missing or cannot be read */
+/**
+ * Builds the options for Node's TLS server from the `tls-*` settings, and reads the files that they name.
+ * @throws Error that says which file is missing or cannot be read
+ */
 export function tlsOptionsOf({ config }: Core): TlsOptions {
   const text = (name: string): string => formatParameter(config, findParameter(`tls-${name}`) as Parameter);
   const path = (name: string): string => pathOf(text(name), config);

@@ -3,7 +3,10 @@ import { InvalidArgumentError } from 'commander';
 
 const MAX_PORT = 65535;
 
-/** @throws InvalidArgumentError, which commander shows with the name of the option */
+/**
+ * Parses a port number given on the command line.
+ * @throws InvalidArgumentError, which commander prints together with the option's name
+ */
 export function port(text: string): number {
   const value = Number(text);
   if (!Number.isInteger(value) || value < 0 || value > MAX_PORT)

@@ -15,8 +15,8 @@ const MIN_ELECTION_MS = 400;
 /** A failed election is retried after this many election timeouts. */
 const RETRY_TIMES = 2;
 /**
- * The default `repl-ping-replica-period`. It is added to the maximum age that a replica's data may have for the replica
- * to stand for election.
+ * The default value of `repl-ping-replica-period`. A replica may only stand for election if its data is younger than a
+ * maximum age, and this period is added to that maximum.
  */
 const REPLICATION_PING_MS = 10_000;
 

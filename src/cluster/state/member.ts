@@ -2,7 +2,7 @@
 import type { ByteString } from '../../base/bytes.ts';
 import { SlotSet } from './slot-set.ts';
 
-/** 40 hexadecimal digits. */
+/** A cluster node's ID, which consists of 40 hexadecimal digits. */
 export type NodeId = ByteString;
 
 /** A node's address, with one port for clients and one for the cluster bus. */
@@ -20,13 +20,13 @@ export interface Member {
   master: Member | undefined;
   readonly slots: SlotSet;
   configEpoch: number;
-  /** Shared by a master and its replicas. It stays the same across a failover. */
+  /** The ID of the node's shard, which a master shares with its replicas. It stays the same across a failover. */
   shardId: ByteString;
   /** The node's replication offset. */
   offset: number;
   /**
-   * `suspected` (PFAIL) means that the node doesn't respond to this one. `failed` (FAIL) means that a majority of
-   * masters agree.
+   * `suspected` (PFAIL) means that the member doesn't respond to the local node. `failed` (FAIL) means that a majority
+   * of masters agree that it is down.
    */
   health: 'ok' | 'suspected' | 'failed';
   failedAtMs: number;
@@ -43,13 +43,16 @@ export interface Member {
   /** Set for a replica that never starts an automatic failover. */
   noFailover: boolean;
   createdAtMs: number;
-  /** When the oldest unanswered ping was sent, or 0 if there is none. */
+  /** The time at which the oldest unanswered ping was sent, or 0 if there is none. */
   pingSentAtMs: number;
   pongReceivedAtMs: number;
   dataReceivedAtMs: number;
-  /** When we last voted for one of this member's replicas. */
+  /** The time at which the local node last voted for one of this member's replicas. */
   votedAtMs: number;
-  /** When this master was first seen with slots but without a working replica, or 0 if it has a working replica. */
+  /**
+   * The time at which this master was first seen with slots but without a working replica, or 0 if it has a working
+   * replica.
+   */
   orphanedAtMs: number;
   /** The masters that report this node as failing, with the time of each one's last report. */
   readonly reports: Map<NodeId, number>;

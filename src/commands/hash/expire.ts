@@ -15,7 +15,7 @@ import { writeHash } from './write.ts';
 
 const NO_COUNT = new ErrorReply('ERR Parameter `numFields` should be greater than 0');
 
-/** The reply codes for each field. */
+/** The status codes that these commands return, one for each field in the request. */
 const NO_FIELD = -2;
 const NO_EXPIRY = -1;
 const UNMET = 0;

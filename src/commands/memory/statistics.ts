@@ -45,7 +45,10 @@ type Field = readonly [name: string, value: Reply];
 const LAST_DATABASE = '';
 
 const REDIS_7_4: Since = ['7.4', '8.0'];
-/** Fields that newer versions added, each with the field that it follows. None applies to tidelock, so all are 0. */
+/**
+ * The fields that newer server versions added. `after` names the field that precedes them in the reply. tidelock has
+ * nothing to report for these fields, so all are 0.
+ */
 const ADDED: readonly (readonly [after: string, since: Since, names: string])[] = [
   ['replication.backlog', ['8.0', NEVER], 'replica.fullsync.buffer'],
   ['replication.backlog', [NEVER, '9.0'], 'replicas.repl.buffer'],

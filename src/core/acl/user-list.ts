@@ -8,9 +8,9 @@ const NOTHING_DONE =
   'WARNING: ACL errors detected, no change to the previously active ACL rules was performed';
 
 /**
- * Returns the contents of an ACL file. If the engine supports the commands of all versions (the default), rules are
- * written as they were given. Recomputing them could name newer commands such as VADD, and redis-server 7.0 would then
- * refuse to start with the file.
+ * Formats the users as an ACL file. If the engine supports the commands of all Redis versions (the default), each
+ * user's rules are written as they were given. Rules recomputed from the user's permissions could name newer commands
+ * such as VADD, and redis-server 7.0 would refuse to start with such a file.
  */
 export function formatUsers({ all }: Users): ByteString {
   const format = (user: User): string =>

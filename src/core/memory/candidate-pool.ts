@@ -14,14 +14,14 @@ import type { KeyUse, UseClock } from '../../keyspace/usage/key-use.ts';
  */
 const CAPACITY = 32;
 
-/** The access data that the pool needs from a database. */
+/** The parts of a database that the pool reads: its size, its keys' usage statistics, and which keys have a TTL. */
 interface UsedDatabase {
   readonly size: number;
   readonly use: Pick<KeyUse, 'markOf' | 'ageOf'>;
   readonly expiries: { has(slot: number): boolean };
 }
 
-/** Identifies a key by its database and slot. */
+/** Identifies a key by its database and its slot in that database's key table. */
 export interface Place<Database> {
   readonly db: Database;
   readonly slot: number;
@@ -33,7 +33,7 @@ interface Candidate<Database> extends Place<Database> {
 }
 
 export class CandidatePool<Database extends UsedDatabase> {
-  /** Sorted by age, youngest first. */
+  /** The candidates, sorted by age with the youngest first. */
   readonly #candidates: Candidate<Database>[] = [];
   readonly #clock: UseClock;
 

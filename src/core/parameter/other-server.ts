@@ -63,8 +63,8 @@ const SETTINGS: Readonly<Record<string, FixedParameter>> = {
   'hash-rdb-load-max-template-entries': [COUNT, '0', 'ignorable'],
   'hash-rdb-load-min-template-entries': [COUNT, '0', 'ignorable'],
   'hash-rdb-load-template-disassembly-threshold': [COUNT, '0', 'ignorable'],
-  // Valkey's default is yes. Ours is no, because tidelock's log does contain client and user names, so enabling this
-  // must trigger a warning.
+  // Valkey defaults to yes, but tidelock defaults to no, because its log does contain client and user names. With this
+  // default, a user who sets it to yes is warned that the setting is ignored.
   'hide-user-data-from-log': [BOOLEAN, 'no', 'ignorable'],
   'import-mode': [BOOLEAN, 'no'],
   'key-memory-histograms': [BOOLEAN, 'no', 'ignorable'],

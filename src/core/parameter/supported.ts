@@ -8,9 +8,11 @@ import { BOOLEAN, fileName, INT_MAX, integer, memory, oneOf, type Rule, TEXT } f
 export interface SupportedParameter {
   readonly rule: Rule;
   /**
-   * Restricts when the parameter can be changed. `immutable`: only at startup, and CONFIG SET rejects it. `start`: only
-   * at startup, although Redis can change it at runtime; CONFIG SET accepts only the current value. `never`: only the
-   * current value is accepted, even at startup.
+   * Restricts when the parameter can be changed:
+   * - `immutable`: it can only be set at startup, and CONFIG SET rejects it.
+   * - `start`: it can only be set at startup, although Redis can change it at runtime. CONFIG SET accepts only the
+   *   current value.
+   * - `never`: only the current value is accepted, even at startup.
    */
   readonly change?: 'immutable' | 'start' | 'never';
   /** Whether only the clients allowed by `enable-protected-configs` may change it. */
@@ -93,7 +95,8 @@ export const SUPPORTED: Readonly<Record<Exclude<keyof Config, Newer>, SupportedP
   'lfu-log-factor': { rule: integer(0, INT_MAX) },
   'lfu-decay-time': { rule: integer(0, INT_MAX) },
   'client-output-buffer-limit': { rule: { kind: 'output limits' } },
-  // These two only decide whether UNLINK or DEL is propagated. The garbage collector frees the memory either way.
+  // These two parameters only decide whether a deletion is propagated as UNLINK or DEL. The garbage collector frees the
+  // memory either way.
   'lazyfree-lazy-eviction': { rule: BOOLEAN },
   'lazyfree-lazy-expire': { rule: BOOLEAN },
   // An in-memory engine has no directory for an AOF, so the persistence layer refuses to enable `appendonly` on it.
@@ -141,8 +144,8 @@ export const SUPPORTED: Readonly<Record<Exclude<keyof Config, Newer>, SupportedP
   'replica-read-only': { rule: BOOLEAN },
   'replica-serve-stale-data': { rule: BOOLEAN },
   'propagation-error-behavior': { rule: oneOf('ignore', 'panic', 'panic-on-replicas') },
-  // These parameters tune redis-server's internals, so clients see no difference. `lazyfree-lazy-server-del` only
-  // decides whether UNLINK or DEL is propagated.
+  // In redis-server, these parameters only tune internals that clients can't observe. In tidelock, the only effect of
+  // `lazyfree-lazy-server-del` is whether a deletion is propagated as UNLINK or DEL.
   'list-compress-depth': { rule: integer(0, INT_MAX) },
   activerehashing: { rule: BOOLEAN },
   'active-expire-effort': { rule: integer(1, '10') },

@@ -11,8 +11,8 @@ import { Ldb } from '../../script/debugger/ldb/ldb.ts';
 import { type Invocation, scriptProgram } from '../../script/debugger/program.ts';
 
 /**
- * A script that runs for longer than `busy-reply-threshold` without pausing is stopped. This limit applies if that
- * setting is 0.
+ * The debugger stops a script that runs for longer than `busy-reply-threshold` without pausing. If
+ * `busy-reply-threshold` is 0, the debugger uses this limit instead.
  */
 const DEFAULT_LIMIT_MS = 5000;
 
@@ -118,7 +118,10 @@ export function endSession(client: Session, lines: readonly string[] = []): void
   endDebugging(client);
 }
 
-/** Closes the connection after the script's reply. The rest of a transaction runs without the debugger. */
+/**
+ * Arranges for the connection to close once the script's reply has been sent. If the script is part of a transaction,
+ * the remaining commands run without the debugger.
+ */
 export function endDebugging(client: Session): void {
   client.debugging = undefined;
   client.hasLastReply = true;

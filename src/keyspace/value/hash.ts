@@ -274,7 +274,10 @@ export class HashValue implements Held {
     this.#body = grown;
   }
 
-  /** Sets several pairs, copying the array at most once, with enough space for all of them to be new. */
+  /**
+   * Sets several field-value pairs in a hash that is stored as a flat array. The array is copied at most once, because
+   * the copy is large enough even if every field is new.
+   */
   #setFlat(body: ByteString[], words: readonly ByteString[], from: number, home: HashHome): void {
     const room = body.length + words.length - from;
     if (room > FLAT_PAIRS * 2) {

@@ -21,7 +21,10 @@ export interface AcquireRequest {
   readonly waitMs: number;
   /** Aborts when the caller gives up waiting. */
   readonly signal?: AbortSignal;
-  /** Whether to acquire a read lock, which other readers can share. Only `true` if the adapter has `readReader`. */
+  /**
+   * Whether to acquire a read lock, which other readers can share. The lab only passes `true` if your adapter defines
+   * `readReader`.
+   */
   readonly shared?: boolean;
 }
 
@@ -92,7 +95,7 @@ export interface LibraryTerms {
   readonly ttlMs: number;
   /** How long clients wait for a lock, in milliseconds. */
   readonly waitMs: number;
-  /** The maximum clock drift that the run declares, as a fraction such as 0.005. */
+  /** The maximum clock drift that the run assumes, as a fraction of elapsed time, such as 0.005. */
   readonly clockRateBound: number;
 }
 

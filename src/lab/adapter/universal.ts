@@ -24,7 +24,7 @@ interface Handle {
 interface Held {
   readonly lock: UniversalLock;
   readonly handle: Handle;
-  /** When the lock expires, by the process's wall clock. */
+  /** The time at which the lock expires, on the wall clock of the simulated process. */
   endsMs: number;
 }
 

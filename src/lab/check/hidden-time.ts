@@ -15,8 +15,9 @@ interface HiddenTime extends Span {
 }
 
 /**
- * Pairs each backward clock jump with each suspension of the same client. The span runs from the later start to the
- * earlier end, so that only a violation whose period overlaps both faults is excused.
+ * Returns a span for each pair of a backward clock jump and a suspension of the same client. A violation is only
+ * excused if its period overlaps both faults. To express that, the span starts at the later of their start times, and
+ * ends at the earlier of their end times.
  */
 export function hiddenTimes({ events, endAt }: RunFacts): readonly HiddenTime[] {
   const steps: EventOf<'clock-step'>[] = [];

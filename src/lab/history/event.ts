@@ -22,9 +22,9 @@ export interface RunHeader {
   readonly instances: readonly string[];
   /** The names of the clients: `c1`, `c2` and so on. */
   readonly clients: readonly string[];
-  /** The assumptions that the library could rely on. */
+  /** The limits on faults that the library was allowed to rely on in this run. */
   readonly assumptions: Assumptions;
-  /** The limits for the library's guarantees. */
+  /** The limits that the library's guarantees are checked against, such as how long a call may take. */
   readonly promises: Promises;
 }
 
@@ -66,15 +66,15 @@ export interface Promises {
   /** After all faults have ended, a free lock must go to a waiting caller within this many microseconds. */
   readonly progressUs: number;
   /**
-   * A key may outlive its TTL by this many microseconds. The TTL is counted from when the key's owner stopped holding
-   * or requesting the lock.
+   * Limits how long an abandoned lock key may remain. Once its owner stops holding or requesting the lock, the key must
+   * be gone within one TTL plus this many microseconds.
    */
   readonly orphanUs: number;
   /** The holder must be notified within this many microseconds after the lock's deadline. */
   readonly tellUs?: number;
   /** A waiting caller may be overtaken by at most this many later callers. */
   readonly bypass?: number;
-  /** A lock must survive failovers, with loss of the latest writes, on this many of its instances. */
+  /** A lock must survive when this many of its instances fail over and lose their latest writes. */
   readonly failovers?: number;
   /** Whether every grant has a fencing token, which must be unique per resource and increase from holder to holder. */
   readonly fenced: boolean;
@@ -93,7 +93,10 @@ interface OfClient extends At {
 interface OfCall extends OfClient {
   readonly op: number;
 }
-/** `lock` is the `op` of the call that acquired the lock; together with the client it identifies the lock. */
+/**
+ * An event about an acquired lock. `lock` is the number (`op`) of the call that acquired it. Together, `client` and
+ * `lock` identify the lock.
+ */
 interface OfLock extends OfClient {
   readonly lock: number;
 }
@@ -149,7 +152,10 @@ export type HoldEvent =
   | (OfLock & { readonly kind: 'asked'; readonly held: boolean; readonly untilUs?: number })
   /** The client enters or leaves its critical section. */
   | (OfLock & { readonly kind: 'enter' | 'leave' })
-  /** The client writes `value`, which is unique in the run, to the protected resource, after reading `read` from it. */
+  /**
+   * The client writes to the protected resource. `read` is the value that it read from the resource beforehand. `value`
+   * is the value that it writes, which is unique in the run.
+   */
   | (OfLock & {
       readonly kind: 'write';
       readonly resource: string;
@@ -161,7 +167,10 @@ export type HoldEvent =
 
 /** Faults of a client's process, or of the clock of a client or an instance. */
 export type ProcessEvent =
-  /** `suspend` also stops the monotonic clock; `resume` ends both kinds of pause. */
+  /**
+   * `pause` stops the client's process. `suspend` does the same, and also stops its monotonic clock. `resume` ends
+   * either of them.
+   */
   | (OfClient & { readonly kind: 'pause' | 'suspend' | 'resume' | 'kill' | 'restart' })
   | (At & { readonly kind: 'clock-step'; readonly node: string; readonly byUs: number })
   | (At & { readonly kind: 'clock-rate'; readonly node: string; readonly rate: number });

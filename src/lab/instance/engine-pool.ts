@@ -17,8 +17,8 @@ class LentWorld implements World {
   #world: World;
   #names = 0;
   /**
-   * Whether the engine's process is stopped. It can then read clocks, but sets no timers and consumes none of the run's
-   * random numbers.
+   * Whether the engine's simulated process is stopped. A stopped engine can still read the clocks, but it sets no
+   * timers and consumes none of the run's random numbers.
    */
   isStopped = false;
 
@@ -205,8 +205,8 @@ export class EnginePool {
   }
 
   /**
-   * Creates the engine outside the run's world. Otherwise a new engine would consume random numbers that a reused one
-   * doesn't.
+   * Creates an engine that isn't attached to any run's World yet. Otherwise a new engine would consume some of the
+   * run's random numbers, and the run would differ from one that reuses an engine.
    */
   #create(): Lent {
     const world = new LentWorld(NOWHERE, `engine-${++this.#created}`);

@@ -132,7 +132,7 @@ export class Link {
     }
   }
 
-  /** Resets all connections, as seen by the client. */
+  /** Resets all connections, so that the client sees them close immediately. */
   reset(): void {
     this.#write({ kind: 'reset' });
     this.cut();
@@ -281,7 +281,10 @@ export class Connection {
     if (wasOpen) this.#onClose();
   }
 
-  /** Resets the connection for the client. Messages that the client has already sent still arrive. */
+  /**
+   * Resets the connection, so that the client sees it close immediately. Messages that the client has already sent
+   * still reach the instance.
+   */
   cut(): void {
     if (!this.#isOpen) return;
     this.#isOpen = false;

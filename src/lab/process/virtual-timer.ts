@@ -9,7 +9,7 @@ type Callback = (...args: unknown[]) => void;
 /** A World's timer. Only some Worlds support `ref` and `unref`. */
 type WorldTimer = Timer & { ref?(): void; unref?(): void };
 
-/** Node treats a longer delay as 1 ms, and prints a warning. */
+/** The longest delay that Node's timers support. Node treats a longer delay as 1 ms, and prints a warning. */
 const LONGEST_DELAY_MS = 2 ** 31 - 1;
 const SHORTEST_DELAY_MS = 1;
 
@@ -206,7 +206,7 @@ function waitFor(world: World, { delayMs, value, signal, ref = true }: Wait): Pr
   });
 }
 
-/** The real AbortSignal, but `timeout` uses the process's clock. */
+/** Returns a proxy of the real `AbortSignal` class whose `timeout` method uses the simulated process's clock. */
 export function abortSignalOf(world: Pick<World, 'setTimer'>): typeof AbortSignal {
   const timeout = (delayMs: number): AbortSignal => {
     const controller = new AbortController();

@@ -33,8 +33,8 @@ export interface ExploreOptions {
    */
   readonly delaysMs?: readonly number[];
   /**
-   * Overrides for the plan, which has two clients with one round each, three instances, and a TTL of 100 ms. With a
-   * topology other than `'single'`, the first instance fails over while a lock is held.
+   * Overrides parts of the default plan. The default plan has two clients with one round each, three instances, and a
+   * TTL of 100 ms. With a topology other than `'single'`, the first instance fails over while a lock is held.
    */
   readonly plan?: PlanChanges;
   /**
@@ -65,7 +65,10 @@ export interface ExploreOptions {
 export interface ExploreFinding {
   /** The name of the violated guarantee. */
   readonly promise: GuaranteeName;
-  /** `'inside'` if all assumptions held, so the violation is a bug. Otherwise `'outside'`. */
+  /**
+   * `'inside'` means that the run stayed inside the library's assumptions, so the violation is a bug. `'outside'` means
+   * that the run broke an assumption.
+   */
   readonly verdict: 'inside' | 'outside';
   /** The delayed messages that trigger the violation. */
   readonly late: readonly Late[];
@@ -195,7 +198,8 @@ class Exploring {
     const history = await run({ ...request, pool: this.#pool, messages: true });
     this.#runs++;
     this.#options.onRun?.(this.#runs);
-    // Runs with fewer delayed messages were already checked at an earlier depth.
+    // Only check runs that have the full number of delayed messages. Runs with fewer were checked in an earlier pass of
+    // the search.
     if (more === 0) this.#look(history, late);
     return history.events.filter(({ kind }) => kind === 'sent').length;
   }

@@ -41,7 +41,9 @@ export interface Shrunk {
 type Move = (plan: CompletePlan) => Iterable<CompletePlan>;
 
 const MOST_RUNS = 500;
-/** Plans aren't shrunk below this, because a violation with fewer instances says nothing about quorums. */
+/**
+ * Shrinking keeps at least this many instances, because a violation with fewer instances says nothing about quorums.
+ */
 const LEAST_INSTANCES = 3;
 
 const TIMES = ['thinkMs', 'workMs', 'waitMs'] as const;

@@ -1,6 +1,7 @@
 /**
- * Runs code under a real-time limit, using the watchdog thread of `node:vm`. This can interrupt anything, including
- * loops, ticks and microtasks. Each call costs 0.3 ms, so it should cover many turns.
+ * Runs code with a limit on wall-clock time, using the watchdog thread of `node:vm`. The watchdog can interrupt
+ * anything, including loops, ticks and microtasks. Each call costs 0.3 ms, so run many turns of the simulation in one
+ * call.
  */
 
 import { Script } from 'node:vm';
@@ -12,7 +13,10 @@ const CALL = new Script(`globalThis[Symbol.for('${Symbol.keyFor(PLACE)}')]()`, {
 const GLOBAL = new Script('globalThis');
 const CODE = 'ERR_SCRIPT_EXECUTION_TIMEOUT';
 
-/** @throws whatever `act` throws, or a timeout error that `isTimeLimit` recognises */
+/**
+ * Runs `act` synchronously, and interrupts it if it takes longer than `limitMs`.
+ * @throws whatever `act` throws, or a timeout error that `isTimeLimit` recognises
+ */
 export function withinTime(limitMs: number, act: () => void): void {
   // A global is the only way to pass a function to a script that runs in this context.
   const place = GLOBAL.runInThisContext() as Record<symbol, () => void>;

@@ -47,7 +47,10 @@ function isMissing({ types, name }: Value): boolean {
   return types === TYPE.nil && name !== undefined;
 }
 
-/** Returns the variable that a condition tests, and its types if the condition is true (or false, for `~=`). */
+/**
+ * Returns the variable that a condition tests, and the types that the variable can have when the condition is true. For
+ * `~=`, these are its types when the condition is false.
+ */
 function claimOf(e: Expression, peek: (e: Expression) => Value): readonly [Variable, number] | undefined {
   if (e.kind === 'name') return e.variable && [e.variable, ~FALSY];
   if (e.kind !== 'binary' || (e.operator !== '==' && e.operator !== '~=')) return undefined;

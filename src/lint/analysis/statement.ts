@@ -69,7 +69,9 @@ export class StatementAnalyzer {
    * or `error`.
    */
   #loops: { hasBreak: boolean; hasExit: boolean }[] = [];
-  /** The usage of KEYS and ARGV, and of the corresponding parameters of registered functions. */
+  /**
+   * Records how the script uses KEYS and ARGV, and how each registered function uses its keys and arguments parameters.
+   */
   readonly usages: WordUsage[];
 
   constructor(settings: Settings, main: Frame) {
@@ -292,7 +294,8 @@ export class StatementAnalyzer {
       for (const [i, value] of values.entries()) this.#expressions.absences.use(value, places[i] ?? loop.at);
       const [, last, step] = loop.values;
       const array = arrayOfLength(last);
-      // A loop with a larger step processes the array in batches.
+      // A loop with a step of 1 or 2 visits every element or pair. A loop with a larger step is assumed to process the
+      // array in batches.
       const isEach = step === undefined || (step.kind === 'number' && step.value <= 2);
       const growsWith = array?.kind === 'name' && isEach ? this.#expressions.growthOf(array) : undefined;
       return { values: [changed(NUMBER, { fraction: fractionOf(values) })], growsWith };
@@ -357,7 +360,10 @@ export class StatementAnalyzer {
     return { body, returns: isOpen ? union(returns, nothing) : returns, writes };
   }
 
-  /** Tags each parameter's value, so that the portability check can look up later what the callers pass for it. */
+  /**
+   * Records in each parameter's value which parameter it came from. The portability check later uses this to look up
+   * the arguments that callers pass.
+   */
   #followParameters({ parameters }: FunctionBody): void {
     const environment = new Map(this.#expressions.environment);
     for (const parameter of parameters)

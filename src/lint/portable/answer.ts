@@ -14,7 +14,7 @@ export interface Objection {
   /** The key and the command, which replace `<key>` and `<command>` in the targets' error messages. */
   readonly key?: string | undefined;
   readonly command?: string | undefined;
-  /** Diagnostics with the same cause are shown once. */
+  /** Identifies the underlying problem. Of several diagnostics with the same cause, only one is shown. */
   readonly cause?: string;
 }
 

@@ -33,7 +33,7 @@ export function checkLibrary(
   }
 }
 
-/** The offset at which the library registers its function, or 0 if it registers several. */
+/** Returns the offset of the library's only `redis.register_function` call, or 0 if there isn't exactly one. */
 function findOnlyRegistration(source: string): number {
   const [first, second] = [...source.matchAll(/\bredis\s*\.\s*register_function\b/g)];
   return first === undefined || second !== undefined ? 0 : first.index;

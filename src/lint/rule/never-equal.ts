@@ -24,7 +24,7 @@ export function checkNeverEqual(e: Operation, left: Value, right: Value, report:
   );
 }
 
-/** Whether a reply that is false for a missing key is compared with nil. */
+/** Whether the script compares a reply with nil, although that reply is false, not nil, when the key is missing. */
 export function isNilForFalse({ types, sources }: Value, other: Value): boolean {
   return other.types === TYPE.nil && (types & TYPE.false) !== 0 && (sources & SOURCE.reply) !== 0;
 }

@@ -40,7 +40,10 @@ export interface Value {
   readonly likely: number;
   /** Where the value comes from, as SOURCE bits. This is 0 for a literal in the script. */
   readonly sources: number;
-  /** The script built the value or read it from data, so it neither is nor contains an element of KEYS. */
+  /**
+   * Set if the script built the value or read it from stored data. Such a value is not an element of KEYS, and doesn't
+   * contain one.
+   */
   readonly isMade?: true | undefined;
   /** Set if the value is a function parameter, or a member of one. */
   readonly parameter?: Variable | undefined;
@@ -64,13 +67,13 @@ export interface Value {
   /** The command that returned this value. */
   readonly command?: string | undefined;
   /**
-   * The offset of the command that this value came from: as its reply, an element of the reply, or `tonumber` of a
-   * reply that may be false.
+   * The source offset of the Redis call that this value came from. It is set if the value is the call's reply, an
+   * element of that reply, or the result of `tonumber` on a reply that may be false.
    */
   readonly repliedAt?: number | undefined;
   /**
-   * Set if the array's length grows with the stored data. It names the command whose unbounded reply the array is, or
-   * was built from.
+   * Set if the array's length grows with the stored data. The array is then a command's unbounded reply, or was built
+   * from one, and this field is that command's name.
    */
   readonly growsWith?: string | undefined;
   /**
@@ -81,7 +84,8 @@ export interface Value {
   /** The approximate magnitude of a number or numeric string. */
   readonly size?: number | undefined;
   /**
-   * Whether a number or numeric string has a fractional part. After a division by a constant, that is only `possible`.
+   * Set if a number or numeric string may have a fractional part. The result of dividing by a constant is marked
+   * `possible` rather than `likely`.
    */
   readonly fraction?: 'likely' | 'possible' | undefined;
   /** For an iterator: the values of the loop variables. */
@@ -122,9 +126,9 @@ export interface WordUsage {
   readonly source: 'keys' | 'args';
   /** The table's name in the script. */
   readonly name: string;
-  /** Maps each index to the offset of its first use. */
+  /** Maps each index of KEYS or ARGV that the script uses to the source offset of its first use. */
   readonly positions: Map<number, number>;
-  /** The script also uses the table as a whole, or with a non-constant index. */
+  /** Whether the script also uses the table as a whole, or with a non-constant index. */
   isOpen: boolean;
 }
 
@@ -218,8 +222,9 @@ export function union(a: Value, b: Value): Value {
     command: same('command'),
     repliedAt: a.repliedAt ?? b.repliedAt,
     growsWith: a.growsWith ?? b.growsWith,
-    // Keep the `json` marker only if both values have it, or one of them is nil or false. If the script may have
-    // created the table itself, cjson also wrote the stored JSON, so a round trip won't change it.
+    // Keep the `json` marker only if both values have it, or if one of them is nil or false. Otherwise the script may
+    // have created the table itself. In that case the stored JSON was also written by cjson, so decoding and
+    // re-encoding it changes nothing.
     json: (a.types & ~FALSY) === 0 ? b.json : (b.types & ~FALSY) === 0 ? a.json : same('json'),
     size: same('size'),
     fraction: fractionOf([a, b]),
@@ -243,8 +248,8 @@ export function formOf({ types, table, form = FORM.other }: Value): number {
 }
 
 /**
- * Returns the types that an operation rejects and that the value is expected to have in at least some runs, or 0 if
- * there are none.
+ * Returns the value's likely types that an operation would reject, as TYPE bits, or 0 if there are none. A type is
+ * likely if the value is expected to have it in at least some runs.
  */
 export function refusedTypes(value: Value, accepted: number, refused = ~accepted & ~FALSY): number {
   if ((value.types & accepted) === 0) return value.likely & ~FALSY || value.types;

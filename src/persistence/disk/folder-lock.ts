@@ -28,7 +28,7 @@ import { RealWorld, type Timer, type World } from '../../base/world.ts';
 import { DirectoryInUse } from './directory-in-use.ts';
 
 const LOCK_FILE = /^\.tidelock-([0-9a-f]{16})\.lock$/;
-/** Earlier versions listened on this socket in the directory. */
+/** The name of the socket that earlier tidelock versions created in the data directory. */
 const LEGACY_SOCKET = '.tidelock.sock';
 /** The longest socket path that every system accepts. Node 20 and 22 silently truncate a longer one. */
 const MAX_SOCKET_PATH_BYTES = 100;

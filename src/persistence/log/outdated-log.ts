@@ -1,7 +1,7 @@
 /**
- * Detects an AOF that is older than the snapshot next to it. redis-server leaves one behind when the AOF is turned off,
- * because it keeps writing snapshots without deleting the AOF. tidelock never does that, so its own snapshots don't
- * mark an AOF as outdated.
+ * Detects an AOF that is older than the snapshot in the same data directory. redis-server leaves such an AOF behind
+ * when `appendonly` is turned off, because it keeps writing snapshots without deleting the AOF. tidelock never leaves
+ * one behind, so a snapshot that tidelock wrote never marks an AOF as outdated.
  */
 import { existsSync, statSync } from 'node:fs';
 import { open } from 'node:fs/promises';
@@ -26,8 +26,9 @@ export async function isOutdated(log: LogFolder, snapshot: string): Promise<bool
   const notes = await notesOf(snapshot);
   const lastWriteSeconds = Math.max(...paths.map(writtenSeconds)) - clockError(notes, snapshot);
   if (notes.has(OWN_NOTE) || begunSeconds(notes) <= lastWriteSeconds) return false;
-  // Some copy and archive tools reset modification times. If the creation time recorded in the AOF's own base file is
-  // also later than the AOF's last write, the times can't be trusted.
+  // Some copy and archive tools reset modification times, which can make the AOF look older than it is. To detect that,
+  // read the creation time recorded in the AOF's base file. If that is later than the AOF's last modification, the
+  // modification times can't be trusted.
   return begunSeconds(await notesOf(paths[0] as string)) <= lastWriteSeconds;
 }
 
@@ -98,7 +99,7 @@ async function notesOf(snapshot: string): Promise<ReadonlyMap<string, string>> {
     });
     parser.push(buffer.subarray(0, bytesRead));
   } catch {
-    // Keep the fields read before the damage.
+    // The file is corrupt. Return the fields that were read before the error.
   } finally {
     await file.close();
   }

@@ -22,7 +22,10 @@ export class EngineClient {
   readonly #listener: EngineListener;
   #worker: Worker;
   #id = 0;
-  /** The latest run request, until the worker confirms it. It is sent again if the worker is replaced. */
+  /**
+   * The latest request to run a script, kept until the worker acknowledges it. If the worker is replaced before then,
+   * the request is sent to the new worker.
+   */
   #unseen: ToWorker | undefined;
   #isMoving = false;
   #wanted: number | undefined;

@@ -1,7 +1,10 @@
 /** Bundles the page and its current state into one HTML file that works offline. */
 import { WORKER_CODE } from './worker-start.ts';
 
-/** @param link the URL fragment with the state that the saved page should open */
+/**
+ * Returns the HTML of a self-contained copy of the playground.
+ * @param link the URL fragment that encodes the state that the copy shows when it is opened
+ */
 export async function savedPage(link: string): Promise<string> {
   const read = async (name: string): Promise<string> => (await fetch(name)).text();
   const [page, style, start, code, worker] = await Promise.all(

@@ -1,6 +1,7 @@
 /**
- * Types that describe a target: a service or server that scripts may be deployed to, and how it responds to each kind
- * of use that some servers don't allow. The data is in targets.ts, and the lookup functions are in target.ts.
+ * Types that describe a target, which is a service or server that scripts may be deployed to. They record how the
+ * target responds to each script behaviour that some servers don't allow. The data is in targets.ts, and the lookup
+ * functions are in target.ts.
  */
 import type { Release } from '../../compat/release.ts';
 
@@ -20,7 +21,7 @@ export interface Source {
   readonly date: string;
 }
 
-/** The kinds of use that some servers don't allow. */
+/** The script behaviours that some servers don't allow. */
 export type Rule =
   /** The script is called with no keys. */
   | 'keyless-call'
@@ -39,7 +40,7 @@ export type Rule =
   | 'declared-key'
   /** A key is not in KEYS, but shares a hash slot with one that is. */
   | 'undeclared-key'
-  /** A key is not in KEYS, and is in a different hash slot. */
+  /** The script uses a key that is not in KEYS, and whose hash slot differs from that of the declared keys. */
   | 'foreign-key'
   /** Like `foreign-key`, but in a function or a `#!lua` script without `allow-cross-slot-keys`. */
   | 'foreign-key-of-strict'
@@ -66,13 +67,13 @@ export interface Fact {
    * the error text isn't known.
    */
   readonly reply?: string | undefined;
-  /** Explains what the target does instead, or which setting allows the use. */
+  /** Explains how the target behaves instead, or which setting lifts the restriction. */
   readonly note?: string | undefined;
-  /** Defaults to the target's source. */
+  /** The evidence for this fact. Defaults to the target's `source`. */
   readonly source?: Source | undefined;
 }
 
-/** Pairs of a space-separated list of names and the fact that applies to all of them. */
+/** A list of `[names, fact]` pairs. `names` is a space-separated list, and `fact` applies to every name in it. */
 export type Named = readonly (readonly [names: string, fact: Fact])[];
 
 /**

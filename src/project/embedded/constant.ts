@@ -27,8 +27,8 @@ import {
 } from './value.ts';
 
 /**
- * How far the evaluator follows imports to resolve a name. `scripts` only follows them into the few files that may
- * contain a script, and `all` follows every import. `exact` is like `all`, but never guesses a value.
+ * Controls which imports the evaluator follows to resolve a name. With `scripts`, it only opens the few imported files
+ * that may contain a script. With `all`, it follows every import. `exact` is like `all`, but never guesses a value.
  */
 export type Reach = 'scripts' | 'all' | 'exact';
 
@@ -52,7 +52,7 @@ const MAX_SPREAD = 1000;
 /** String methods that are assumed not to change the meaning of a script. */
 const HARMLESS =
   /^(?:trim(?:Start|End|Left|Right|Indent)?|toString|valueOf|normalize|dedent|strip(?:Indent|_heredoc)?|freeze|squish|chomp|replace(?:All)?)$/;
-/** Matches a regular expression literal that only matches one fixed string. */
+/** Recognises regular expression literals that are equivalent to a fixed string, such as `/name/g`. */
 const PLAIN_PATTERN = /^\s*\/((?:[\w%@<>{}:#-]|\\\W)+)\/(g?)\s*$/;
 /** Java and C# string builders. The constructor's argument may be a capacity instead of a string. */
 const BUILDS_TEXT = /^String(?:Builder|Buffer)$/;
@@ -87,7 +87,10 @@ export class Constants {
       : this.#sum(position.tokens, position.index, scope);
   }
 
-  /** Marks a value as a guess, which the `exact` mode turns into unknown. */
+  /**
+   * Returns a value that is only a guess. The `exact` mode doesn't accept guesses, so in that mode the result is
+   * UNKNOWN.
+   */
   #guess(value: Value): Value {
     return this.#isExact ? UNKNOWN : value;
   }
@@ -326,8 +329,8 @@ export class Constants {
   }
 
   /**
-   * Evaluates `replace('__TTL__', ttl)`, which fills in a placeholder. Other patterns are assumed to strip only
-   * whitespace or comments.
+   * Evaluates a call such as `replace('__TTL__', ttl)`, which fills in a placeholder. A `replace` with any other kind
+   * of pattern is assumed to strip only whitespace or comments.
    */
   #replace(pieces: readonly Piece[], { tokens, index }: Position, scope: Scope): Value {
     const { path, source } = scope.program.file;
@@ -572,8 +575,8 @@ function pathOf(parts: readonly Value[]): Value {
 }
 
 /**
- * Computes the exact result of one of the HARMLESS methods. The result is unknown for those that aren't implemented
- * here.
+ * Computes the exact result of calling one of the string methods listed in HARMLESS. Returns UNKNOWN for a method that
+ * isn't implemented here.
  */
 function exactly(text: Value, method: string): Value {
   if (/^trim(?:Start|End|Left|Right)?$/.test(method)) return trimmed(text, method);
@@ -595,7 +598,7 @@ function isTokens(part: unknown): part is readonly Token[] {
   return Array.isArray(part);
 }
 
-/** Turns a number token, or its minus sign, into a piece of text. */
+/** Converts a number token, or the minus sign before a number, to a string fragment whose value is known. */
 function wordOf({ text, start }: Exclude<Token, StringToken>, { program }: Scope): Known {
   return { kind: 'known', value: text.replaceAll('_', ''), file: program.file, start };
 }

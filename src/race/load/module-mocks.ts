@@ -41,7 +41,8 @@ function findJestMock(file: string): { readonly exports: unknown } | undefined {
     const exports: unknown = require(file);
     return require.cache[file]?.exports === exports ? undefined : { exports };
   } catch {
-    // Requiring a mock wouldn't have thrown, so this is a real module that needs translating first.
+    // Requiring a mock wouldn't have thrown, so this is a real module, which has to be transpiled before it can be
+    // loaded.
     return undefined;
   }
 }

@@ -1,6 +1,6 @@
 /**
- * Reads the data at the end of a schedule in a form that can be compared: without expiry times, and without the order of sets
- * and hashes, which no client may rely on.
+ * Reads the data that is in Redis at the end of a schedule, and normalises it so that schedules can be compared. Expiry
+ * times are omitted. The element order of sets and hashes is ignored, because no client may rely on it.
  */
 import type { ByteString } from '../../base/bytes.ts';
 import { MapReply, type Reply, SetReply, type Status } from '../../base/reply.ts';

@@ -41,7 +41,8 @@ function whyNothingWasChecked(
       'no caller sent a Redis command or called a method in `steps`. ' +
       'If your application skips Redis while its client is disconnected, load `tidelock/register` before it'
     );
-  // Faults and `always` can reveal a bug in a single caller.
+  // Callers usually have to share data for a test to find anything. Injected faults and `always` assertions are the
+  // exception, because they can reveal a bug in a single caller.
   const needsSharing =
     scenario.callers.length > 1 && scenario.faults.length === 0 && scenario.always === undefined;
   if (needsSharing && contention.contested.length === 0) {

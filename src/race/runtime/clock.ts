@@ -4,7 +4,7 @@ import type { Actor } from './actor.ts';
 
 /** The wall clock at the start of every schedule. */
 const START_MS = 1_700_000_000_000;
-/** Node rounds shorter delays up to one millisecond. */
+/** The shortest timer delay. Like Node, this clock rounds shorter delays up to one millisecond. */
 const MIN_DELAY_MS = 1;
 
 export class VirtualTimer implements Timer {
@@ -14,8 +14,8 @@ export class VirtualTimer implements Timer {
   /** The scheduler never advances time just to fire an unreferenced timer. */
   isReferenced = true;
   /**
-   * Whether the timer belongs to an `AbortSignal.timeout`. Such a timer is unreferenced, but can still end a wait for
-   * Redis.
+   * Whether the timer belongs to an `AbortSignal.timeout`. Such a timer is unreferenced, but it can still fire to wake
+   * a caller that is waiting for Redis.
    */
   isDeadline = false;
   readonly #timers: Set<VirtualTimer>;
@@ -54,7 +54,7 @@ export class VirtualClock {
     return new VirtualTimer(this.#timers, owner, { atMs, callback });
   }
 
-  /** When a timer will wake the actor; Infinity if none will. */
+  /** Returns the time at which a timer will next wake the actor, or Infinity if no timer will. */
   wakesAtMs(actor: Actor): number {
     const waitsForRedis = actor.blocked.size > 0 || actor.isSubscribed;
     let atMs = Number.POSITIVE_INFINITY;
@@ -64,7 +64,7 @@ export class VirtualClock {
     return atMs;
   }
 
-  /** When the next timer of any actor fires, ignoring timers that were `unref`ed. */
+  /** The time at which the next timer of any actor fires. Timers that were `unref`ed are ignored. */
   get nextAtMs(): number {
     const timers = [...this.#timers].filter(({ isReferenced, owner }) => isReferenced && !owner.hasCrashed);
     return Math.min(...timers.map(({ atMs }) => atMs));
@@ -74,7 +74,9 @@ export class VirtualClock {
     return [...this.#timers].some(({ atMs, owner }) => atMs <= untilMs && !owner.hasCrashed);
   }
 
-  /** Removes and returns the first timer that is due by `untilMs`, and moves the clock to it. */
+  /**
+   * Removes and returns the earliest timer that is due by `untilMs`, and advances the clock to that timer's due time.
+   */
   takeDue(untilMs: number): VirtualTimer | undefined {
     let first: VirtualTimer | undefined;
     for (const timer of this.#timers)

@@ -1,7 +1,7 @@
 /** Formats JavaScript values, both for people and to compare the results of two schedules. */
 import { isError } from '../../base/error.ts';
 
-/** Thrown for a value whose JSON would hide its contents. */
+/** Thrown for a value whose contents wouldn't appear in its JSON representation, such as a function. */
 export class OpaqueValue extends Error {}
 
 /** JSON, extended with Map, Set, BigInt and errors. An opaque value is shown by its class. */

@@ -5,7 +5,7 @@ import type { Footprint } from '../runtime/actor.ts';
 interface Users {
   readonly all: Set<number>;
   readonly writers: Set<number>;
-  /** Callers that sent a command that can write the resource, even if it didn't. */
+  /** The callers that sent a write command for the resource, even if that command changed nothing. */
   readonly intending: Set<number>;
 }
 

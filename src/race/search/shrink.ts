@@ -8,15 +8,15 @@ const MAX_ATTEMPTS = 300;
 /** Runs a planned schedule, skipping moves that aren't possible, and checks the result. */
 export type Attempt = (scope: Scope, plan: readonly Move[]) => Promise<Run>;
 
-/** Leaves out the callers that a race doesn't need. */
+/** Shrinks a failing run by removing the callers that aren't needed to reproduce the race. */
 export async function dropCallers(failure: Run, everyone: Scope, attempt: Attempt): Promise<Run> {
   let best = failure;
   const tryOnly = async (callers: readonly number[]): Promise<void> => {
     const scope = { callers, othersFollow: false };
     const run = await attempt(scope, best.moves);
     if (run.problem?.kind !== best.problem?.kind) return;
-    // Keep the callers if the invariant also fails when the remaining ones run serially: it then fails only because a
-    // caller is missing.
+    // Reject this smaller set of callers if the invariant fails even when they run serially. Such a failure is caused
+    // by the missing caller, not by a race.
     if (run.problem?.kind === 'invariant' && (await attempt(scope, [])).problem !== undefined) return;
     best = run;
   };

@@ -34,11 +34,11 @@ export interface KeyFacts {
 /** Callbacks that receive the contents of an RDB file. */
 export interface RdbVisitor {
   key(key: ByteString, value: RdbValue, facts: KeyFacts): void;
-  /** The keys that follow belong to this database. */
+  /** Called when the file switches databases. The keys that follow belong to the database with this index. */
   database?(index: number): void;
   /**
-   * Announces roughly how many keys this database contains: the count in the file, capped at what the file's size
-   * allows.
+   * Receives an estimate of the number of keys in the current database. This is the count recorded in the file, limited
+   * to the number of keys that a file of this size could contain.
    */
   expect?(keyCount: number): void;
   /** Called after the last key, once the file is known to be intact. */
@@ -225,7 +225,7 @@ export class RdbParser {
       }
       case OPCODE.databaseSize: {
         const keyCount = reader.length();
-        reader.length(); // The number of keys with a TTL.
+        reader.length(); // Skip the number of keys that have a TTL.
         this.#visitor.expect?.(Math.min(keyCount, this.#mostKeys()));
         return;
       }
@@ -290,7 +290,7 @@ export class RdbParser {
   #moduleAux(): void {
     const reader = this.#reader;
     const module = readModuleName(reader);
-    reader.length(); // Skip a type tag, then the flag for whether the data was saved before or after the keys.
+    reader.length(); // Skip a type tag, then a flag that says whether the module's data was saved before or after the keys.
     reader.length();
     // Redis Stack writes an entry for each of its modules, even one without data. Ignore those empty entries.
     if (skipModuleItems(reader) > 0) this.#skipped(module, undefined);

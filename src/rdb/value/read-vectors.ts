@@ -42,8 +42,8 @@ function readElement(items: ItemReader, hasAttributes: boolean): RdbVectorElemen
   const form = items.count();
   const height = (form % ELEMENT_VERSION) + 1;
   const links: number[][] = [];
-  // Each layer has two counts and its links, and in the newer format also the distance to the farthest link. The final
-  // integer packs two floats.
+  // Each layer is stored as two counts followed by the layer's links. The newer format adds the distance to the
+  // farthest link. The loop stops before the element's last integer, which contains two packed floats.
   while (items.position < end - 1) {
     const count = items.count();
     items.count();

@@ -98,7 +98,7 @@ export class RedisFence {
     signal: AbortSignal = NEVER,
   ): Promise<unknown> {
     assertFenced(fenced);
-    // A string passed instead of an array would be split into one key per character.
+    // Require arrays, because a string would be spread into one key or argument per character.
     if (!Array.isArray(keys) || !Array.isArray(args))
       throw new TypeError(
         "keys and arguments must be arrays: fence.eval(lock, script, ['key'], ['argument'])",
@@ -115,8 +115,9 @@ export class RedisFence {
   }
 
   /**
-   * Returns the script's keys: for each resource, the key that stores its largest token, followed by `keys`.
-   * @throws RangeError on a cluster, if they aren't all in the same hash slot
+   * Returns the KEYS of the script. First come the keys that store the largest fencing token of each resource, and then
+   * the caller's `keys`.
+   * @throws RangeError on a cluster, if these keys aren't all in the same hash slot
    */
   #marksOf({ resources }: Fenced, keys: readonly string[]): readonly string[] {
     const all = [...resources.map((resource) => this.#markOf(resource)), ...keys];

@@ -1,7 +1,8 @@
 /**
- * Confirms a held lock in the background, without extending it or keeping the process alive. On a server in its grace
- * period this reclaims the lock, so that a lock whose TTL exceeds that period survives data loss. It is also how a
- * holder learns that its lock was removed. If no reply arrives, the holder keeps relying on its TTL.
+ * Periodically asks the instances to confirm a held lock, without extending the lock or keeping the process alive. On a
+ * server that is in its grace period after a restart, the request reclaims the lock. That is how a lock whose TTL
+ * exceeds the grace period survives data loss. The replies also tell a holder if its lock was removed. If no reply
+ * arrives, the holder keeps relying on the lock's TTL.
  */
 import type { Timer } from '../../base/world.ts';
 import type { Request } from '../instance/request.ts';
@@ -39,7 +40,7 @@ export class Reassertion {
     this.#unanswered = context.batchers.map(() => 0);
   }
 
-  /** Confirms the lock at intervals from now on. */
+  /** Schedules the next periodic request for the instances to confirm that they still have the lock. */
   schedule(): void {
     const { settings, quarantineMs } = this.#context;
     const send = () => {
@@ -49,7 +50,7 @@ export class Reassertion {
     this.#timer = settings.world.setTimer(send, Math.min(MAX_INTERVAL_MS, quarantineMs / CHANCES_IN_GRACE));
   }
 
-  /** Confirms the lock now, and at intervals after that. */
+  /** Asks the instances to confirm that they still have the lock, and schedules the next confirmation. */
   send(maxUnanswered = Number.POSITIVE_INFINITY): void {
     const { batchers, quorum } = this.#context;
     const request = this.#lock.request();
@@ -66,7 +67,8 @@ export class Reassertion {
         this.#unanswered[index] = 0;
         verdicts[index] = { instance: batcher.instance.name, ...vote };
         if (vote.kind === 'granted') this.#lock.onPlaced(index);
-        // The lock is only lost once a quorum lacks it. Until then, no other client can acquire it.
+        // The lock is only lost once a quorum of instances reports that they no longer have it. Until then, no other
+        // client can acquire it.
         if (verdicts.filter(({ kind }) => kind === 'lost').length >= quorum.votes)
           this.#lock.onLost(verdicts);
       });

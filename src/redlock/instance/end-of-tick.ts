@@ -7,7 +7,7 @@ import { nextTick } from '../../base/event-loop.ts';
 export class EndOfTick {
   readonly #schedule: (callback: () => void) => void;
   #due: (() => void)[] = [];
-  /** How many times the callbacks have run. It identifies the current tick. */
+  /** The number of ticks in which callbacks have run. It serves as an ID for the current tick. */
   count = 0;
   readonly #run = () => {
     this.count++;
@@ -25,7 +25,7 @@ export class EndOfTick {
     return this.#due.length > 0;
   }
 
-  /** Calls back once at the end of this tick, in the order of the calls. */
+  /** Schedules a callback to run once at the end of this tick. Callbacks run in the order in which they were added. */
   add(callback: () => void): void {
     if (this.#due.length === 0) this.#schedule(this.#run);
     this.#due.push(callback);

@@ -8,19 +8,20 @@ const KEEPS_ALIVE = { keepsAlive: true };
 /** How early a timer may fire, as measured by the monotonic clock. */
 export const TIMER_GRAIN_MS = 1;
 /**
- * The longest time between two checks. The timer isn't cancelled when nothing waits any more, so it can keep the
- * process alive for up to this long.
+ * The longest time between two checks for expired timeouts. The timer isn't cancelled when the last operation finishes,
+ * so it can keep the process alive for up to this long.
  */
 const LONGEST_SLEEP_MS = 20;
 /**
- * If the timer fires later than this, the process was busy, and replies may be waiting unread, because the event loop
- * runs timers before I/O. The check is then deferred until they have been read.
+ * If the timer fires more than this many milliseconds late, the process was busy. Replies may then have arrived without
+ * being read, because the event loop runs timers before I/O. So the check for expired timeouts is deferred until those
+ * replies have been read.
  */
 const BUSY_MS = 1;
 
 /** An operation with a timeout. */
 export interface Timed {
-  /** When the timeout expires, on the monotonic clock. */
+  /** The time at which the timeout expires, on the monotonic clock. */
   readonly dueAtMs: number;
   /** Called once, when the timeout expires. */
   onDue(): void;
@@ -34,7 +35,7 @@ export class SharedTimer {
   readonly #world: World;
   readonly #waiting = new Set<Timed>();
   #timer: Timer | undefined;
-  /** When the timer fires; infinite if it is not set. */
+  /** The time at which the timer will fire, or Infinity if no timer is set. */
   #wakesAtMs = Number.POSITIVE_INFINITY;
 
   constructor(world: World) {
@@ -64,7 +65,7 @@ export class SharedTimer {
     for (const timed of waiting) timed.onDue();
   }
 
-  /** Stops the timer if nothing waits for it. */
+  /** Stops the timer if no operation is waiting for a timeout. */
   rest(): void {
     if (this.#waiting.size > 0) return;
     this.#timer?.cancel();
@@ -82,7 +83,7 @@ export class SharedTimer {
   #wake(): void {
     this.#timer = undefined;
     const isBusy = this.#world.monotonicMs() > this.#wakesAtMs + BUSY_MS;
-    // Stops `add` from setting a timer until the check has finished.
+    // This value stops `add` from setting a new timer until `#look` has fired the timeouts that are due.
     this.#wakesAtMs = Number.NEGATIVE_INFINITY;
     if (isBusy) this.#world.defer(() => this.#look());
     else this.#look();
@@ -92,14 +93,14 @@ export class SharedTimer {
     try {
       this.#fireDue(this.#world.monotonicMs() + TIMER_GRAIN_MS);
     } finally {
-      // Reschedule even if a user's listener has thrown, or no timeout would ever fire again.
+      // Set the next timer even if a user's listener has thrown. Otherwise no timeout would ever fire again.
       this.#wakeForNext();
     }
   }
 
   #fireDue(nowMs: number): void {
-    // An operation that adds itself again must wait for the next check. Otherwise this loop would never end under a
-    // manual clock.
+    // Fire each operation at most once per check. Otherwise, under a manual clock, an operation that reschedules itself
+    // from `onDue` would keep this loop running forever.
     const fired = new Set<Timed>();
     for (const timed of this.#waiting) {
       if (timed.dueAtMs > nowMs || fired.has(timed)) continue;

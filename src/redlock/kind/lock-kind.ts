@@ -12,35 +12,40 @@ import type { Verdict } from '../round/error.ts';
 export interface Ask {
   readonly claim: Claim;
   readonly request: Request;
-  /** Undoes a grant if the round is lost. By default, the grant is released. */
+  /** The request that undoes an instance's grant if the round is lost. By default, a release request is sent. */
   readonly undo?: Request;
 }
 
 /** The strategy for requesting one kind of lock. Each acquisition creates its own. */
 export interface LockKind {
-  /** The channels on which a release may change the result of the next round. */
+  /**
+   * The pub/sub channels to listen on while waiting. A release announced on one of them may let the next round succeed.
+   */
   readonly channels: readonly string[];
   /** Names of the queues in this process in which the caller waits for its turn. */
   readonly queues: readonly string[];
   /**
-   * If true, the next caller in this process must wait until this lock has ended. If false, it may try as soon as this
-   * lock is acquired.
+   * If true, the next caller in this process must wait until this lock is no longer held. If false, the next caller may
+   * make its attempt as soon as this lock has been acquired.
    */
   readonly keepsTurn: boolean;
   /**
    * The resource whose queue in Redis the caller joins while waiting. Undefined for kinds that don't use that queue.
    */
   readonly queued?: ResourceKeys | undefined;
-  /** Resolves to whether it is this caller's turn. Only kinds with their own ordering implement it. */
+  /**
+   * Resolves to true if it is this caller's turn to request the lock. Only lock kinds that decide the order of callers
+   * themselves implement this method.
+   */
   mayAsk?(): Promise<boolean>;
   /** Builds the request for the next round. @param value identifies the holder */
   ask(value: string): Ask;
   /**
-   * Called after a lost round. Returns true to retry immediately, which it must only do a bounded number of times in a
-   * row.
+   * Called after a round has failed to acquire the lock. Return true to retry immediately. An implementation must limit
+   * how many times in a row it returns true.
    */
   refused(verdicts: readonly Verdict[]): Promise<boolean> | boolean;
-  /** The longest wait before the next round, however long the lock's remaining TTL is. */
+  /** The maximum time to wait before the next round, even if the current holder's lock has a longer TTL remaining. */
   readonly longestWaitMs: number;
   /** Called when the acquisition has finished, with or without a lock. */
   over(isAcquired: boolean): void;
@@ -50,7 +55,7 @@ export interface LockKind {
 export interface LockKindTerms {
   readonly keys: readonly ResourceKeys[];
   readonly ttlMs: number;
-  /** Returns the highest fencing counter known at the moment. */
+  /** Returns the highest value of the fencing token counter that this client currently knows of. */
   readonly hint: () => number;
 }
 
@@ -99,8 +104,8 @@ export class ExclusiveKind implements LockKind {
   }
 
   /**
-   * If the writer gives up, lets readers in again. If it got the lock, that has already removed its "writer waiting"
-   * marker.
+   * Removes the "writer waiting" marker if the writer gives up, so that readers can acquire the lock again. If the
+   * writer acquired the lock, acquiring it has already removed the marker.
    */
   over(isAcquired: boolean): void {
     if (this.#hasWanted && !isAcquired) this.#want?.(0);

@@ -3,10 +3,10 @@
  * many calls use it, because Node warns of a leak above ten listeners.
  */
 
-/** Whether and why one call is cancelled. */
+/** The cancellation state of one call: whether it has been cancelled, and why. */
 export interface Cancellation {
   readonly isCancelled: boolean;
-  /** @throws the signal's reason, or an error that the locks are closed */
+  /** @throws the signal's abort reason, or an Error if the Redlock has been closed */
   throwIfCancelled(): void;
   /** Calls back once when the call is cancelled; returns a function that removes the callback. */
   onCancel(callback: () => void): () => void;
@@ -23,7 +23,7 @@ export class Cancellations {
     return new Error('the locks are closed');
   }
 
-  /** @throws Error if the locks are closed */
+  /** @throws Error if the Redlock has been closed */
   throwIfClosed(): void {
     if (this.isClosed) throw this.closedError;
   }

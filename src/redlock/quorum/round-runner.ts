@@ -1,10 +1,11 @@
 /**
- * Drives one round: feeds replies, timeouts and cancellation to the reducer (see round.ts), and sends the requests that
- * the reducer asks for. It keeps listening after the round is decided, because late grants must be released.
+ * Runs one round of requests to the instances. It feeds replies, timeouts and cancellation to the reducer (the state
+ * machine in round.ts), and sends the requests that the reducer asks for. It keeps listening after the round is
+ * decided, because late grants must be released.
  *
- * The instance timeout decides when to ask the spare instances and when to resend a request. It only ends a round if
- * waiting can't help or would block others. Otherwise a slow reply counts until the caller's patience or the lease runs
- * out.
+ * The instance timeout decides when to ask the spare instances and when to resend a request. That timeout only ends a
+ * round if waiting can't help or would block other clients. Otherwise a slow reply is still accepted, until
+ * `patienceMs` has passed or the lease expires.
  *
  * It is long because the fast path and the reducer share the round's state, and the reducer can take over at any reply.
  */
@@ -38,17 +39,23 @@ export interface RoundTerms {
   readonly request: Request;
   readonly ttlMs: number;
   readonly minValidityMs: number;
-  /** True for an acquisition: if it is lost, its grants are released. False for an extension, which keeps them. */
+  /**
+   * Whether the grants are released if the round is lost. This is true when acquiring a lock, and false when extending
+   * one.
+   */
   readonly givesBack: boolean;
-  /** Undefined if the caller has no signal, in which case only `close` cancels the round. */
+  /**
+   * Cancels the round when the caller's signal aborts. Undefined if the caller has no signal, in which case only
+   * `close` cancels the round.
+   */
   readonly cancellation: Cancellation | undefined;
   /** The instances to ask first. The others are asked later, if they are still needed. */
   readonly asked: readonly number[];
   /** How long to wait for replies that are still needed for a quorum, in milliseconds. */
   readonly patienceMs: number;
-  /** The start of the lease, if that is before this round. */
+  /** The time at which the lease starts. Set it only if the lease starts earlier than this round. */
   readonly since?: Moment;
-  /** Undoes a grant if the round is lost. By default, the grant is released. */
+  /** The request that undoes an instance's grant if the round is lost. By default, a release request is sent. */
   readonly undo?: Request | undefined;
 }
 
@@ -57,7 +64,9 @@ const FIRST_REPEAT_AFTER_TIMEOUTS = 3;
 
 export class RoundRunner implements Timed {
   readonly claim: Claim;
-  /** The lease if the round is won; its time is counted from before the first request. */
+  /**
+   * The lease that the caller gets if the round is won. Its TTL is counted from just before the first request was sent.
+   */
   readonly lease: Lease;
   readonly #context: QuorumContext;
   readonly #terms: RoundTerms;
@@ -69,18 +78,24 @@ export class RoundRunner implements Timed {
   readonly #granted: number[] = [];
   /** How long it took to decide the round. */
   tookMs = 0;
-  /** The next timeout: when to ask the spares, or when the instances already asked are overdue. */
+  /**
+   * The time of the round's next timeout. At that time, the spare instances are asked, or the instances that were
+   * already asked are considered overdue.
+   */
   dueAtMs = 0;
   #timeouts = 0;
   #repeatAtTimeout = FIRST_REPEAT_AFTER_TIMEOUTS;
   /**
-   * Instances that hadn't replied yet when the round failed because someone else holds the lock. Their release is put
-   * off, because it is unnecessary if they refuse too.
+   * The instances that hadn't replied yet when the round failed because someone else holds the lock. Sending them a
+   * release request is postponed, because none is needed if they also refuse.
    */
   #undecided: Set<number> | undefined;
-  /** The proposed token, or after the first grant, the token that was granted. */
+  /**
+   * The fencing token. Before the first grant it is the token that this round proposed, and afterwards it is the token
+   * that was granted.
+   */
   #token: number;
-  /** How many more grants win the round on the fast path, or 0 if the fast path doesn't apply. */
+  /** The number of grants still needed to win the round on the fast path, or 0 if the fast path doesn't apply. */
   #missing: number;
   #isOver = false;
   /** The reducer's state. It is undefined while the fast path is only counting grants. */
@@ -110,17 +125,18 @@ export class RoundRunner implements Timed {
     const lease = { since: terms.since ?? momentOf(settings.world), ttlMs, driftMs: driftOf(context, ttlMs) };
     this.lease = lease;
     const validMs = ttlMs - lease.driftMs - Math.max(minValidityMs, LEAST_VALIDITY_MS);
-    // An instance may restart right after its vote. A lock with a TTL longer than the grace period must be reclaimed
-    // there before that period ends, so its round may only take half of the period.
+    // An instance may restart right after it grants the lock. If the lock's TTL is longer than the restart grace
+    // period, the holder must reclaim the lock on that instance before the grace period ends. To leave time for that,
+    // the round may take at most half of the grace period.
     const isLong = terms.givesBack && ttlMs > safeguards.protectedTtlMs;
     const budgetMs = isLong ? Math.min(validMs, safeguards.protectedTtlMs / 2) : validMs;
     this.#budgetMs = safeguards.validity ? budgetMs : Number.POSITIVE_INFINITY;
   }
 
   /**
-   * The reducer's state, created lazily. In most rounds a quorum grants the same token, and counting the grants takes a
-   * tenth as many function calls. So the reducer only gets the votes when something else happens, or when a caller
-   * needs the details.
+   * The state of the reducer (the round's state machine), created lazily. In most rounds, a quorum of instances grants
+   * the same fencing token. Simply counting those grants takes a tenth as many function calls as running the reducer.
+   * So the votes are only passed to the reducer when anything else happens, or when a caller needs the details.
    */
   get round(): Round {
     this.#missing = 0;
@@ -134,7 +150,7 @@ export class RoundRunner implements Timed {
     return this.#granted.length >= this.#context.quorum.votes && !this.#isOver;
   }
 
-  /** The fencing token; 0 until a quorum has granted. */
+  /** The fencing token, or 0 until a quorum of instances has granted the lock. */
   get token(): number {
     if (this.#round !== undefined) return this.#round.token;
     return this.isWon ? this.#token : 0;
@@ -145,7 +161,10 @@ export class RoundRunner implements Timed {
     return this.#round === undefined ? this.#terms.asked : askedOf(this.#round);
   }
 
-  /** The instance that will publish the lock's release. It is one that is known to have held the lock. */
+  /**
+   * The instance that will publish the notification when the lock is released. It is chosen from the instances that are
+   * known to have granted the lock.
+   */
   get notifier(): number {
     if (this.#round !== undefined) return notifierOf(this.#round);
     // Choose the same instance for all locks that were requested together, so that their releases are batched too.
@@ -158,7 +177,7 @@ export class RoundRunner implements Timed {
     return this.#round !== undefined || this.#granted.length < this.#terms.asked.length;
   }
 
-  /** Sends the releases of the claim. */
+  /** The object that sends the requests to release this round's claim. It is created on first use. */
   get pendingReleases(): PendingReleases {
     this.#pendingReleases ??= new PendingReleases(
       this.#context,
@@ -170,8 +189,8 @@ export class RoundRunner implements Timed {
   }
 
   /**
-   * Whether every instance that was asked replied `held` to a request sent only once. In that case, no release of the
-   * claim has been sent.
+   * Whether every instance that was asked replied `held` (someone else holds the lock), and no request had to be
+   * resent. In that case, this round has sent no release requests.
    */
   get isCleanRefusal(): boolean {
     if (this.#pendingReleases !== undefined) return false;
@@ -183,7 +202,7 @@ export class RoundRunner implements Timed {
     return this.#round?.states.some(({ kind }) => kind === 'against') ?? false;
   }
 
-  /** What each instance has answered so far. */
+  /** The answer of each instance so far. */
   get verdicts(): readonly Verdict[] {
     return this.#context.batchers.map(({ instance }, index) =>
       verdictOf(instance, verdictIn(this.round, index)),
@@ -208,7 +227,10 @@ export class RoundRunner implements Timed {
     this.#awaitAnswers(this.lease.since.monotonicMs, asked.length < quorum.instances);
   }
 
-  /** Decides the round from votes that arrived without a request, because a release handed the lock over. */
+  /**
+   * Decides the round from votes that the instances sent without being asked. That happens when the previous holder's
+   * release hands the lock directly to this caller.
+   */
   replay(answers: readonly (readonly [instance: number, vote: Vote])[]): void {
     for (const [instance, vote] of answers)
       if (vote.kind === 'granted') this.#hear(vote.token, instance);
@@ -216,7 +238,8 @@ export class RoundRunner implements Timed {
   }
 
   /**
-   * Cancels the round because the Redlock is closing. Extensions continue, because running callbacks keep their locks.
+   * Cancels an acquisition round because the Redlock is closing. A round that extends a lock is not cancelled, because
+   * callbacks that are still running must keep their locks.
    */
   cancel(): void {
     if (this.#terms.givesBack) this.#cancel();
@@ -227,7 +250,10 @@ export class RoundRunner implements Timed {
     this.#releaseUndecided();
   }
 
-  /** Handles a timeout. Instances that haven't replied yet become suspected, so later rounds don't ask them first. */
+  /**
+   * Handles a timeout. Instances that haven't replied yet are marked as suspect, so that later rounds ask other
+   * instances first.
+   */
   onDue(): void {
     const { states, phase } = this.round;
     states.forEach(({ kind }, index) => {
@@ -286,7 +312,10 @@ export class RoundRunner implements Timed {
     }));
   }
 
-  /** Called when the lock that this round won has ended. Grants that arrive from now on are released. */
+  /**
+   * Called when the lock acquired in this round is no longer held. If an instance grants the lock after this call, that
+   * grant is released.
+   */
   over(): void {
     this.#missing = 0;
     this.#isOver = true;
@@ -294,8 +323,9 @@ export class RoundRunner implements Timed {
   }
 
   /**
-   * Handles a reply. A timely grant with the same token as the earlier ones is just counted. Everything else goes to
-   * the reducer, including a grant that arrives too late to win the round or after the lock has ended.
+   * Handles an instance's reply. On the fast path, a grant is simply counted if it arrives in time and has the same
+   * fencing token as the earlier grants. Every other reply is passed to the round's state machine (the reducer in
+   * round.ts). That includes grants that arrive too late to win the round, or after the lock has ended.
    */
   #weigh(answer: unknown, instance: number): void {
     const { votes } = this.#context.quorum;
@@ -331,7 +361,7 @@ export class RoundRunner implements Timed {
     this.#onDecided?.();
   }
 
-  /** Creates the reducer's state from the grants that the fast path has counted. */
+  /** Creates the reducer's state by replaying the grants that the fast path has counted so far. */
   #replay(): Round {
     const { safeguards, quorum } = this.#context;
     const { givesBack, asked } = this.#terms;
@@ -427,8 +457,9 @@ export class RoundRunner implements Timed {
   }
 
   /**
-   * Schedules one timeout for all instances asked so far. If there are spares, it first waits only until they are due
-   * to be asked. A second round trip gets a full timeout again.
+   * Schedules a single timeout for all instances that have been asked so far. If some instances are still held back as
+   * spares, the timeout fires as soon as it is time to ask them. If the round needs a second round trip, that gets a
+   * full timeout of its own.
    */
   #awaitAnswers(sinceMs: number, hasSpares: boolean): void {
     const { settings, sharedTimer } = this.#context;

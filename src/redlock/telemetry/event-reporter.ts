@@ -7,19 +7,19 @@ import { LOCK_CHANNELS, type LockEvent, type LockEvents } from './event.ts';
 
 /** Totals since the `Redlock` was created. See {@link Redlock.counters}. */
 export interface LockCounters {
-  /** Attempts to acquire a lock, successful or not. One call can make several. */
+  /** The number of attempts to acquire a lock, successful or not. One call can make several attempts. */
   readonly rounds: number;
-  /** Locks acquired. */
+  /** The number of locks that were acquired. */
   readonly grants: number;
-  /** Calls that didn't get their lock. */
+  /** The number of calls that failed to acquire their lock. */
   readonly refusals: number;
-  /** Extensions, including those that failed. */
+  /** The number of attempts to extend a lock, including those that failed. */
   readonly extensions: number;
-  /** Locks that expired or were lost before they were released. */
+  /** The number of locks that expired or were lost before they were released. */
   readonly losses: number;
-  /** Locks released. */
+  /** The number of locks that were released. */
   readonly releases: number;
-  /** Locks held right now. */
+  /** The number of locks that are held right now. */
   readonly held: number;
 }
 
@@ -79,8 +79,8 @@ export class EventReporter {
   }
 
   /**
-   * Whether anyone listens to this kind of event. If so, it must be reported in the caller's async context, which costs
-   * extra promises.
+   * Whether this kind of event has a listener. An event with a listener must be reported in the caller's async context,
+   * which costs extra promises.
    */
   isHeard(kind: Kind): boolean {
     return this.hasSpans || this.#channels[kind].hasSubscribers;

@@ -18,7 +18,7 @@ export interface ChannelListener {
 }
 
 export class ReleaseChannel {
-  /** Resolves when the first attempt has succeeded or failed at every instance. */
+  /** Resolves when the first attempt to subscribe has succeeded or failed on every instance. */
   readonly ready: Promise<unknown>;
   readonly #context: QuorumContext;
   readonly #name: string;
@@ -84,7 +84,8 @@ export class ReleaseChannel {
     );
     if (this.#isClosed) return unsubscribe?.();
     if (unsubscribe === undefined || isLost) return this.#retry(batcher, failures + 1);
-    // Wrap it in a new function, because `#stops` is a set and instances may return the same function twice.
+    // Wrap `unsubscribe` in a new function, because `#stops` is a Set, and two subscriptions may return the same
+    // function.
     stop = () => unsubscribe();
     this.#stops.add(stop);
     if (failures > 0) for (const listener of this.#listeners) listener.missed();

@@ -6,7 +6,7 @@ import type { Executor } from '../../core/run/executor.ts';
 
 /** How far a client's writes have been replicated. */
 export interface Progress {
-  /** The reply that the command would give now. */
+  /** The reply that WAIT or WAITAOF would return if it stopped waiting now. */
   readonly reply: Reply;
   readonly isEnough: boolean;
 }

@@ -50,8 +50,8 @@ export class StreamReader {
   }
 
   /**
-   * Adds a command to the current unit, and returns true if that completes it. A SELECT belongs to the unit that
-   * follows.
+   * Adds a command to the current unit, which is either a single command or a whole MULTI/EXEC transaction. Returns
+   * true if the unit is now complete. A SELECT is treated as part of the unit that comes after it.
    */
   #take(argv: readonly ByteString[]): boolean {
     const name = toUpper(argv[0] as ByteString);

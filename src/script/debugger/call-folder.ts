@@ -34,7 +34,7 @@ const LOOKS = 50;
 export class CallFolder {
   readonly #path: string;
   readonly #world = new RealWorld();
-  /** Makes file names unique, because other threads and processes write to the same directory. */
+  /** A random prefix that keeps file names unique, because other threads and processes write to the same directory. */
   readonly #prefix = this.#world.randomName(8);
   #count = 0;
 

@@ -11,7 +11,7 @@ import {
   Userdata,
 } from '../../vm/index.ts';
 
-/** Changes to these options last until SCRIPT FLUSH, as in redis-server. */
+/** The settings of `cjson`. As in redis-server, a change made by a script lasts until SCRIPT FLUSH. */
 export interface CjsonOptions {
   sparseConvert: boolean;
   sparseRatio: number;

@@ -16,7 +16,10 @@ export interface MonitorSettings {
   readonly downAfterMs: number;
   /** After a failed failover attempt, the sentinel waits twice this long before it tries again. */
   readonly failoverTimeoutMs: number;
-  /** Reported by SENTINEL MASTER, but has no effect, because in-process replicas sync instantly. */
+  /**
+   * The `parallel-syncs` setting. SENTINEL MASTER reports it, but it has no effect, because in-process replicas sync
+   * instantly.
+   */
   readonly parallelSyncs?: number;
 }
 
@@ -194,8 +197,8 @@ export class Monitor {
   }
 
   /**
-   * The new master after a manual switch with FAILOVER or REPLICAOF: the former replica that the old master now
-   * replicates. Undefined if there was no such switch.
+   * Detects a manual switch of roles with FAILOVER or REPLICAOF, and returns the new master. That is the former replica
+   * from which the old master now replicates. Returns undefined if there was no such switch.
    */
   get #successor(): WatchedServer | undefined {
     const { master } = this;

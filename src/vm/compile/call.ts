@@ -109,8 +109,8 @@ function writeSeveral(writer: Writer, start: number, wanted: number): void {
 
 /**
  * TAILCALL: returns a `TailCall` for the caller to execute (a trampoline), so that tail calls can't overflow the stack.
- * In plain form only every `TAIL_CALLS`-th tail call does this, and the rest are ordinary calls. As in C Lua, builtins
- * are always called directly.
+ * Code that isn't compiled as a generator does this only once every `TAIL_CALLS` tail calls, and makes an ordinary call
+ * the rest of the time. As in C Lua, builtins are always called directly.
  */
 export function writeTailCall(writer: Writer, word: number): void {
   const builtin = builtinOf(writer, word);
@@ -145,7 +145,8 @@ function returnedText(writer: Writer, a: number, packedCount: number): string {
 }
 
 /**
- * VARARG: copies a fixed number of varargs into registers. If all are wanted, the next instruction reads `va` directly.
+ * VARARG: copies a fixed number of varargs into registers. If the instruction asks for all varargs, no code is emitted,
+ * because the next instruction reads the varargs array `va` directly.
  */
 export function writeVararg(writer: Writer, word: number): void {
   const count = argB(word) - 1;
@@ -164,8 +165,9 @@ export function writeSetList(writer: Writer, word: number, batch: number): void 
 
 /**
  * TFORCALL: calls the iterator of a generic `for`. The iterators of `pairs` and `ipairs` are recognised by identity and
- * inlined. `c` caches the position of the last key, and is revalidated because the table may have changed. At the
- * maximum call depth the iterator is really called, so that it overflows the stack as in C Lua.
+ * inlined. The generated code caches the position of the last key in a cursor variable, and revalidates it because the
+ * table may have changed. At the maximum call depth the iterator is called instead of inlined, so that the call
+ * overflows the stack as in C Lua.
  */
 export function writeIteratorCall(writer: Writer, word: number): void {
   const a = argA(word);

@@ -24,7 +24,7 @@ const { BRACKET_OPEN, BRACKET_CLOSE, BRACE_OPEN, BRACE_CLOSE } = SYMBOL;
 
 /** Number of array items that one SETLIST stores (LFIELDS_PER_FLUSH). */
 const ITEMS_A_STORE = 50;
-/** The largest batch number of SETLIST that fits into the instruction. */
+/** The largest batch number that fits in a SETLIST instruction's operand. */
 const MAX_STORE = 511;
 
 const VARARGS = { HAS_ARG: 1, ARE_THERE: 2, NEED_ARG: 4 } as const;

@@ -1,7 +1,7 @@
 /**
- * e^x, computed with nine extra bits of precision and rounded once. The nearest power of 2^(1/128) comes from a table,
- * and a short Taylor series covers the remainder. glibc's result is off by up to 0.51 ulp, and equals ours except for
- * one argument in a thousand.
+ * Computes e^x with nine extra bits of precision, and rounds the result once. The nearest power of 2^(1/128) comes from
+ * a table, and a short Taylor series covers the remainder. The result matches glibc's for all but about one argument in
+ * a thousand; glibc's own error is up to 0.51 ulp.
  */
 import { productError } from './pair.ts';
 import { MIN_NORMAL, STEP, STEP_BITS, STEP_REST, STEPS, STEPS_PER_UNIT, scale, stepTable } from './step.ts';

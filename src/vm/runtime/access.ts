@@ -20,7 +20,10 @@ export class Access {
   readonly #calls: Calls;
   readonly #state: State;
   readonly #meta: Metacall;
-  /** These hashes are per instance, because Redis and Valkey use different hash functions. */
+  /**
+   * The hashes of the metamethod names. They aren't module constants, because Redis and Valkey use different hash
+   * functions.
+   */
   readonly #indexHash = hashString('__index');
   readonly #newIndexHash = hashString('__newindex');
 
@@ -125,7 +128,10 @@ export class Access {
     return this.#calls.typeError(site, 'index', object, name);
   }
 
-  /** The error for indexing nil, wrapped so that the function can return it instead of throwing. */
+  /**
+   * Creates the "attempt to index" error for a nil value. It is wrapped in a `TailCall`, so that compiled code can
+   * return the error instead of throwing it.
+   */
   indexNil(site: Site): TailCall {
     return failing(this.#indexError(undefined, 0, site), site);
   }
@@ -148,13 +154,13 @@ export class Access {
   }
 
   /**
-   * Returns the cursor of the entry after `key`. `cursor` is where the key last was, which is stale if the table has
-   * changed.
+   * Returns the cursor of the entry after `key`. `cursor` is the key's last known position, which may be out of date if
+   * the table has changed.
    */
   advance(table: LuaTable, key: LuaValue, cursor: number, site: Site): number {
     if (key === undefined) return table.advance(0);
-    // Don't trust a cursor of 0. It means that the loop started from a given key or was compiled mid-run, and
-    // `keyAt(0)` would wrongly match the key 0.
+    // A cursor of 0 means that the position is unknown, because the loop started from an explicit key or was compiled
+    // while it was already running. Don't call `keyAt(0)` in that case, because it would wrongly match the Lua key 0.
     if (cursor > 0 && table.keyAt(cursor) === key) return table.advance(cursor);
     const next = table.nextCursor(key);
     if (next !== INVALID_KEY) return next;
@@ -188,8 +194,9 @@ export function setVarargs(table: LuaTable, values: readonly LuaValue[]): void {
 }
 
 /**
- * The slow path for initialising a field of a table with a precomputed hash layout, used when field names collide in
- * the hash. A nil value then changes which slots later fields get, so the table is rebuilt field by field.
+ * Initialises one field of a table whose hash layout was precomputed. This slow path is used when the table's field
+ * names have hash collisions. In that case, assigning nil to one field changes the slots of the fields after it, so the
+ * table is rebuilt field by field.
  */
 export function setLaidOut(
   table: LuaTable,

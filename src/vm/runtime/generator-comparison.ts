@@ -10,9 +10,9 @@ import type { Site, State } from './state.ts';
 interface Operations {
   readonly state: State;
   readonly calls: Calls;
-  /** The generator variant, whose metamethod calls may return generators. */
+  /** The arithmetic operations for Lua code that runs as a generator. Their metamethod calls may return generators. */
   readonly arithmetic: Arithmetic;
-  /** The plain variant. */
+  /** The ordinary arithmetic operations, whose metamethod calls never return generators. */
   readonly plain: Arithmetic;
 }
 

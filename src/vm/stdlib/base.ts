@@ -29,8 +29,8 @@ function checkAny(position: number, args: readonly LuaValue[]): LuaValue {
 }
 
 /**
- * Creates the iterators and `select`. They come first, because compiled code inlines them and so needs them in its
- * bindings.
+ * Creates the builtins that compiled code inlines: the iterators and `select`. They are created before the rest of the
+ * library, because compiled code needs references to them.
  */
 export function makeInlinedBuiltins(): Omit<InlinedBuiltins, 'yield'> {
   return {
@@ -113,7 +113,7 @@ function select(which: LuaValue, rest: LuaValue[], count: number): LuaResult {
   return index < 1 ? badArgument(1, 'index out of range') : rest.slice(index - 1);
 }
 
-/** Up to this many digits, integers are exact in every base. */
+/** An integer with up to this many digits is represented exactly by a double, in every base. */
 const EXACT_DIGITS = 10;
 
 /**
@@ -163,7 +163,7 @@ function toNumberIn(value?: LuaValue, inBase?: LuaValue): LuaValue {
   return parseDigits(text, base) ?? parseInBase(text, base);
 }
 
-/** `unpack` only charges fuel for more results than this. */
+/** `unpack` charges the VM's fuel budget only if it returns more than this many values. */
 const LIGHT = 64;
 
 function makeUnpack(state: State): (list?: LuaValue, from?: LuaValue, to?: LuaValue) => LuaResult {

@@ -1,6 +1,7 @@
 /**
  * Redis's random generator for scripts (rand.c): the 48-bit drand48 algorithm, which gives the same numbers on every
- * machine. Its state can be saved and restored, because a restarted run must get the same numbers.
+ * machine. Its state can be saved and restored, because a script that is run again from the start must get the same
+ * numbers.
  */
 
 /** REDIS_LRAND48_MAX: INT32_MAX. */

@@ -30,12 +30,15 @@ export class FixedGlobals {
     return place;
   }
 
-  /** The node array index of a global that the host sets, or undefined for any other name. */
+  /**
+   * Returns the index of a host-defined global in the node array (the hash part) of the globals table. Returns
+   * undefined for any other name.
+   */
   placeOf(name: string): number | undefined {
     return this.#isFixed ? this.#places.get(name) : undefined;
   }
 
-  /** Call this once the globals are final. */
+  /** Marks the globals as immutable. Call this once all globals have been defined. */
   fix(): void {
     this.#isFixed = true;
   }

@@ -43,7 +43,7 @@ interface ProgramEnd {
 }
 
 /**
- * Runs a command, and passes its script calls to a debugger front end.
+ * Runs the user's shell command, and passes the Redis script calls that it makes to a debugger front end.
  * @throws Error if the command can't be started
  */
 export async function runDebugged(

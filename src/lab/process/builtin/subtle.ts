@@ -76,7 +76,7 @@ function nameOf(algorithm: Algorithm): string {
   return (typeof algorithm === 'string' ? algorithm : algorithm.name).toUpperCase();
 }
 
-/** `SHA-256` is called `sha256` in `node:crypto`. */
+/** Converts a Web Crypto algorithm name, such as `SHA-256`, to the name that `node:crypto` uses, such as `sha256`. */
 function hashOf(algorithm: Algorithm): string {
   return nameOf(algorithm).replace('-', '').toLowerCase();
 }

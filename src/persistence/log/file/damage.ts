@@ -30,7 +30,8 @@ export function wasCutOff(rest: Buffer, offset: number): boolean {
   )
     return true;
   const next = findBatch(rest, 1);
-  // A power loss can drop any unsynced sector while keeping a later one.
+  // An intact batch follows the damage. That can still be a truncated write, because a power loss can drop an unsynced
+  // sector while keeping a later one.
   if (next !== undefined)
     return holdsEmptySector(rest.subarray(0, next), offset) && !isSynced(rest, next, offset);
   const sum = SUM_LINE.exec(rest.subarray(0, SUM_LINE_LENGTH).latin1Slice());
@@ -50,9 +51,10 @@ export interface BrokenBatch {
 }
 
 /**
- * Whether redis-server has continued this file after a crash truncated the batch. redis-server ignores our checksums,
- * so it keeps the batch's complete commands and appends after them, and we must replay those commands too. Where the
- * rest of the batch should be, the file then has redis-server's commands, or a later batch of ours.
+ * Whether redis-server appended to this file after a crash truncated the batch. redis-server ignores tidelock's
+ * checksums, so it keeps the batch's complete commands and appends after them. tidelock must then replay those commands
+ * too. Such a file contains redis-server's commands, or a later tidelock batch, where the rest of the truncated batch
+ * should be.
  */
 export function wasContinued({ content, length, selected }: BrokenBatch): boolean {
   const reader = new CommandReader(content);
@@ -64,8 +66,8 @@ export function wasContinued({ content, length, selected }: BrokenBatch): boolea
     if (found === 'cut' && content.length > length) return !holdsCommands(content.subarray(reader.at));
     // The file ends inside the batch, so the checksum can't verify these commands.
     if (found !== 'command' && found !== 'note') return !holdsEmptySector(content, 0);
-    // A redundant SELECT marks the start of redis-server's writes. tidelock only writes one in the first batch after a
-    // restart, and there it follows an annotation.
+    // A SELECT of the database that is already selected marks the start of redis-server's writes. tidelock writes such
+    // a SELECT only in the first batch after a restart, and always precedes it with an annotation.
     if (found === 'command' && !isNoted && isSelect(reader.argv) && reader.argv[1] === selected) return true;
     isNoted = found === 'note';
   }
@@ -78,7 +80,7 @@ export function isSelect(argv: readonly ByteString[]): boolean {
 
 /**
  * Whether the file ends in the middle of a command or transaction. If the incomplete command seems to contain further
- * commands, then its length field is corrupt, and the file wasn't truncated.
+ * commands, the result is false, because that indicates a corrupt length field rather than a truncated file.
  */
 function isCutCommand(content: Buffer): boolean {
   const reader = new CommandReader(content);

@@ -4,7 +4,7 @@
  * failures makes a search O(pattern length × subject length) instead of exponential.
  */
 
-/** Maximum size of a memo. A search that would need more runs without one. */
+/** The maximum size of a memo, in bytes. If a search would need a larger memo, it runs without memoisation. */
 const MAX_BYTES = 1 << 26;
 
 export class Memo {
