@@ -77,8 +77,8 @@ function plain(name: string): string {
 }
 
 /**
- * Returns the fraction of the longer name that differs, or Infinity for unrelated names. A name is similar to its
- * prefix (`ttlMs` and `ttl`).
+ * Returns the fraction of the longer name that differs from the shorter one, or Infinity for unrelated names. Two names
+ * also count as related if one is a prefix of the other, such as `ttl` and `ttlMs`.
  */
 function distanceOf(given: string, known: string): number {
   const short = given.length < known.length ? given : known;

@@ -7,7 +7,7 @@ import { isError } from '../base/error.ts';
 import { type Send, settingsIn } from './appendfsync.ts';
 import type { Instance } from './instance.ts';
 
-/** One connection, reserved for the caller. */
+/** A connection that is reserved for one caller, so that a script and its WAITAOF are sent on the same connection. */
 export interface AofConnection {
   readonly evaluate: Instance['evaluate'];
   readonly send: Send;

@@ -6,7 +6,7 @@
 import { isSince, NEVER, type Release, type Since } from './release.ts';
 
 export const DIFFERENCES = {
-  // Visible to scripts: the available globals, and the results of calls.
+  // The following differences affect scripts: which globals are available, and what calls return.
 
   /** Scripts may call blocking commands, which return immediately. */
   callsBlockingInScripts: ['7.2', '7.2'],
@@ -45,7 +45,7 @@ export const DIFFERENCES = {
   /** A library's source and a function's description are truncated at the first NUL. */
   endsLibraryAtNul: [NEVER, '8.0'],
 
-  // Visible in replies: a test that asserts on the exact reply would notice each of these.
+  // The following differences affect replies, so a test that asserts on the exact reply would notice them.
 
   /** Doubles are printed in their shortest form instead of with 17 digits. */
   shortensDoubles: ['7.2', '7.2'],
@@ -97,7 +97,7 @@ export const DIFFERENCES = {
   /** Small sets use the listpack encoding, which preserves insertion order. */
   packsSets: ['7.2', '7.2'],
 
-  // Visible to stream consumers: which entries and consumers exist, and the wording of errors.
+  // The following differences affect stream consumers: which entries and consumers exist, and how errors are worded.
 
   /** XREADGROUP, XCLAIM and XAUTOCLAIM create the consumer even if it receives no entries. */
   createsConsumersFirst: ['7.2', '7.2'],
@@ -119,8 +119,8 @@ export const DIFFERENCES = {
   /** XREAD's "unbalanced" error also lists `+`. */
   listsPlusForRead: ['8.0', NEVER],
 
-  // Visible in the content and timing of what clients receive without asking: messages, keyspace notifications and
-  // replies to blocked commands.
+  // The following differences affect the content and timing of pub/sub messages, keyspace notifications and replies to
+  // blocked commands.
 
   /** A push caused by the client's own request (PUBLISH, DEBUG PROTOCOL) is sent after the reply. */
   pushesAfterReply: ['7.2', '7.2'],
@@ -137,14 +137,14 @@ export const DIFFERENCES = {
   /** An LTRIM that removes nothing doesn't count as a modification for WATCH. */
   ignoresIdleTrim: [NEVER, '9.0'],
 
-  // Visible to replicas, the AOF and `effect` listeners.
+  // The following differences affect replicas, the AOF and `effect` listeners.
 
   /** XREADGROUP propagates the group's entries-read counter even without NOACK. */
   sharesEntriesRead: ['7.4', '8.0'],
   /** The lazyfree options are on by default, so keys that the server deletes itself are propagated as UNLINK. */
   freesLazily: [NEVER, '8.0'],
 
-  // Visible in ACL commands.
+  // The following differences affect ACL commands.
 
   /** New users get the sanitize-payload flag. */
   sanitizesPayloads: ['7.2', '7.2'],
@@ -161,7 +161,7 @@ export const DIFFERENCES = {
   /** ACL LOG entries include an ID and the timestamps of the first and last denial. */
   numbersDenials: ['7.2', '7.2'],
 
-  // Visible to introspection tools: dashboards, `redis-cli` and metrics exporters.
+  // The following differences affect introspection tools: dashboards, `redis-cli` and metrics exporters.
 
   /** Short lists report the listpack encoding. */
   packsLists: ['7.2', '7.2'],

@@ -46,7 +46,9 @@ export interface NewKeys {
   readonly values: readonly Value[];
   /** Expire times as Unix time in ms, or undefined for keys without a TTL. */
   readonly expiriesMs: readonly (number | undefined)[];
-  /** The LRU/LFU marks (see usage/key-use.ts). Undefined means that the key counts as just accessed. */
+  /**
+   * The LRU/LFU data of each key (see usage/key-use.ts). A key whose entry is undefined is treated as just accessed.
+   */
   readonly marks: readonly (number | undefined)[];
 }
 

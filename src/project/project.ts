@@ -50,7 +50,10 @@ export interface LuaFile {
   readonly source: string;
 }
 
-/** A file that contains lines of a received script, and the mapping from script lines to file lines. */
+/**
+ * A source file that contains lines of a script that the server received, with the mapping from script lines to file
+ * lines.
+ */
 export interface SentFile {
   readonly path: string;
   readonly lines: LineMap;
@@ -112,8 +115,8 @@ export class Project {
   }
 
   /**
-   * Finds the files that a script received by the server came from. The result is empty if the script isn't part of
-   * this project.
+   * Finds the source files of a script, given the text that the server received. The result is empty if the script
+   * isn't part of this project.
    */
   sent(text: string): readonly SentFile[] {
     const lines = linesOf(text);
@@ -123,8 +126,8 @@ export class Project {
     });
     const maps = inLua.map((file) => file.lines);
     if (maps.length > 0 && hasAllCode(maps, lines)) return inLua;
-    // Some of the script's lines have no file yet. They may come from an included file that is too short to recognise
-    // on its own, or from a string in the application that interpolates the Lua files.
+    // Some of the script's lines haven't been matched to a file yet. They may come from an included file that is too
+    // short to recognise on its own, or from a string in the application that interpolates the Lua files.
     const rest = this.#withIncluded(lines) ?? inPrograms(text, this.#patterns);
     const all = [...inLua, ...rest.filter(({ path }) => !inLua.some((file) => file.path === path))];
     return all.length > 0 ? all : inPrograms(text, this.#otherPatterns(text));

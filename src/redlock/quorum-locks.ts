@@ -1,10 +1,10 @@
 /**
- * The life of a lock, from the call to the release. To audit it, read in this order:
+ * Manages a lock from the `acquire` call to its release. To audit the algorithm, read the code in this order:
  *
- * 1. `#acquire` here, and acquisition.ts: rounds and waits until a round is won.
- * 2. round/round.ts: when the votes of a round make a lock. lua/acquire-v2.lua casts them.
- * 3. hold/held-lock.ts: the deadline, extensions and the release.
- * 4. lua/check.lua: when a server may have lost locks, and for how long it then grants none.
+ * 1. `#acquire` here, and acquisition.ts, run voting rounds until one is won, and wait between them.
+ * 2. round/round.ts decides whether a round's votes grant the lock. lua/acquire-v2.lua casts each server's vote.
+ * 3. hold/held-lock.ts handles the deadline, extensions and the release.
+ * 4. lua/check.lua detects that a server may have lost locks, and decides how long that server must refuse new ones.
  */
 import type { Instance } from '../client/instance.ts';
 import { type Acquired, Acquisition, type AcquisitionTerms, type SharedServices } from './acquisition.ts';
@@ -47,10 +47,11 @@ export class QuorumLocks {
     onEnd: (held, reason) => {
       const { turn } = held.terms;
       this.#held.delete(held);
-      // Check for instances that need recovery again, because those outside the quorum have replied by now.
+      // Check once more whether any instance needs recovery. The instances that were too slow to be part of the quorum
+      // have replied by now.
       this.#recover(held.won);
-      // Let the next caller in this process proceed. If it has to yield to waiters in other processes, `onNotified`
-      // does this later instead.
+      // Let the next caller in this process proceed. If waiters in other processes must go first, `onNotified` ends the
+      // turn later instead.
       if (reason !== 'released' || !turn.yieldsToOthers()) turn.leave();
     },
     onNotified: ({ terms, claim }, listeners) => {
@@ -187,7 +188,7 @@ export class QuorumLocks {
           ),
         );
       } else {
-        // Continue in a microtask, so that the lost round's releases are sent first.
+        // The round failed. Continue in a microtask, so that the requests that undo its partial grants are sent first.
         const begun = { turn, lost: round };
         resolve(Promise.resolve().then(() => this.#negotiate(request, this.#kindOf(request), begun)));
       }
@@ -198,7 +199,7 @@ export class QuorumLocks {
     const { reporter } = this.context;
     const { releaseFeed, client } = this.#services;
     if (!isPlainMutex(request) || request.terms.reentrant) return false;
-    // Listeners expect their events in the async context of the caller.
+    // Skip the fast path if there are event listeners, because they expect to be called in the caller's async context.
     if (reporter.isHeard('round') || reporter.isHeard('grant')) return false;
     if (!releaseFeed.isActive) return true;
     const keys = request.keys[0] as ResourceKeys;
@@ -251,7 +252,10 @@ export class QuorumLocks {
     return kindOf(this.context, request, () => `${this.#services.client}-${++this.#claims}`);
   }
 
-  /** Turns a won round into a lock. Rejects if the locks have been closed meanwhile. */
+  /**
+   * Creates the lock after a round has been won. If `close` was called in the meantime, this releases the lock and
+   * rejects.
+   */
   #hold(
     { resources, terms }: LockRequest,
     acquired: Acquired,
@@ -278,7 +282,10 @@ export class QuorumLocks {
     return held.release().then(() => Promise.reject(cancellations.closedError));
   }
 
-  /** Returns a new handle on the lock of an enclosing `using`, extended if necessary, or undefined if there is none. */
+  /**
+   * Re-enters a lock that an enclosing `using` call holds: returns a new handle on that lock, after extending it if
+   * necessary. Returns undefined if there is no such lock to re-enter.
+   */
   #reenter({ resources, terms }: LockRequest): Promise<Lock> | undefined {
     const { reentrant, permits, isShared, ttlMs, minValidityMs, signal } = terms;
     const held = reentrant ? this.#scopes?.find({ resources, permits, isShared }) : undefined;
@@ -307,7 +314,7 @@ export class QuorumLocks {
     const finished = new Promise<void>((resolve) => (finish = resolve));
     this.#running.add(finished);
     if (options.reentrant !== true || lock.isNested) return run();
-    // The outermost reentrant call: nested calls find the lock through its scope.
+    // This is the outermost reentrant call. Run the callback in a scope through which nested calls can find the lock.
     const coverage: Coverage = {
       resources: lock.resources,
       permits: options.permits ?? 0,

@@ -1,8 +1,9 @@
 /**
- * Presents an in-process connection as a `net.Socket`, for clients that open one themselves, such as node-redis.
+ * Presents an in-process connection as a `net.Socket`, for clients that open their own socket, such as node-redis.
  *
- * A real local socket would do, but Node accepts only one connection in each turn of the event loop. When a suite opens
- * hundreds at once, the last would wait for seconds behind the work of the first.
+ * A real local socket would also work, but Node accepts only one connection in each turn of the event loop. If a test
+ * suite opened hundreds of connections at once, the last ones would wait for seconds while the first ones were being
+ * served.
  */
 import { Duplex } from 'node:stream';
 import { nextTurn, startTimeout, stopTimeout } from '../base/event-loop.ts';

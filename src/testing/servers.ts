@@ -249,8 +249,8 @@ export class Servers {
   }
 
   /**
-   * Registers a listener of an engine, so that `stop` closes it and `start` reopens it. The setup files use this; tests
-   * rarely need it.
+   * Registers a network listener that serves an engine, so that `stop` closes the listener and `start` reopens it. The
+   * setup files use this; tests rarely need it.
    */
   async addEntrance(engine: Engine, entrance: Entrance): Promise<void> {
     this.#entrancesOf(engine).push(entrance);
@@ -329,7 +329,7 @@ export class Servers {
     if (!this.isReachable(seeds)) return undefined;
     const node = nodes.find((each) => normalizeAddress(each) === place);
     if (node !== undefined) return { host: node.host, port: node.port };
-    // The address isn't a node's own, so it is either one of the client's seed nodes or an address that a node
+    // No node listens on this address, so it is either one of the client's seed addresses or an address that a node
     // announces.
     const announced = nodes.find(
       (each) => each.announced !== undefined && place.endsWith(`:${each.announced.port}`),

@@ -129,7 +129,7 @@ function eventSink(response: ServerResponse): EventSink {
   return {
     write(event) {
       if (!response.headersSent) response.writeHead(200, STREAM_HEADERS);
-      // A response to HEAD has no body, and Node sends its headers only at the end.
+      // End a response to HEAD right away. It has no body, and Node doesn't send its headers until it ends.
       if (response.req.method === 'HEAD') response.end();
       else response.write(event);
     },

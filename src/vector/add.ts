@@ -76,7 +76,7 @@ function readOptions(argv: readonly ByteString[], first: number): Options {
   for (let at = first; at < argv.length; at++) {
     const name = arg(argv, at).toUpperCase();
     const value = argv[at + 1];
-    if (name === 'CAS') continue; // In Redis, CAS only moves the neighbour search to a thread.
+    if (name === 'CAS') continue; // Ignore CAS. In Redis, it only moves the neighbour search to a thread.
     if (name === 'NOQUANT') options.precision = 'float';
     else if (name === 'Q8') options.precision = 'byte';
     else if (name === 'BIN') options.precision = 'bit';
@@ -96,7 +96,7 @@ function readOptions(argv: readonly ByteString[], first: number): Options {
 interface Wanted extends Pick<Options, 'precision' | 'links'> {
   /** The target dimension given with REDUCE. */
   readonly reduced: number | undefined;
-  /** The dimension of the vector. */
+  /** The dimension of the vector in the request, before any reduction. */
   readonly given: number;
 }
 

@@ -31,9 +31,9 @@ export function checkStackRoom(): void {
 }
 
 /**
- * Builds a no-op function whose stack frame needs STACK_ROOM bytes, because it contains an unreached call with that
- * many arguments. V8 checks the stack on entry to a function. Building it takes 3 ms, but V8 only optimises it after
- * millions of calls.
+ * Builds a no-op function whose stack frame needs STACK_ROOM bytes, because it contains an unreached call with enough
+ * arguments to fill them. V8 checks the stack on entry to a function, so calling it performs the check. It takes only 3
+ * ms to build, but V8 doesn't optimise it until it has been called millions of times.
  */
 function makeCheck(): Check {
   const values = '0,'.repeat(STACK_ROOM / BYTES_PER_LOCAL - 1);

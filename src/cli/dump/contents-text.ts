@@ -1,7 +1,7 @@
 /** Formats the contents of a data file as a table. */
 import type { Contents, KeyLine } from './contents.ts';
 
-/** Longer keys are truncated. */
+/** The maximum length of a key in the table. Longer keys are truncated. */
 const LONGEST_KEY = 60;
 const HEAD = ['db', 'type', 'length', 'bytes', 'expires', 'key'] as const;
 

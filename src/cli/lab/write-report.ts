@@ -2,7 +2,10 @@
 import { writeFile } from 'node:fs/promises';
 import { reasonOf } from '../../base/system-error.ts';
 
-/** Does nothing if no file is given. @throws Error with the name of the file */
+/**
+ * Writes the report to `file`, or does nothing if `file` is undefined.
+ * @throws Error that names the file, if it can't be written
+ */
 export async function writeReport(file: string | undefined, text: () => string): Promise<void> {
   if (file === undefined) return;
   await writeFile(file, text()).catch((error: unknown) => {

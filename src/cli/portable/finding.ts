@@ -14,7 +14,7 @@ import { refusalOfMember } from '../../portable/target/target.ts';
 import { guardedLines } from './guarded-line.ts';
 import { columnsOf } from './written-command.ts';
 
-/** Keyed by target name. */
+/** The verdict for each target, keyed by the target's name. */
 export type Judgements = ReadonlyMap<string, Judgement>;
 
 /** The location of a script's source. */
@@ -41,8 +41,8 @@ export interface Finding {
   readonly place: ScriptPlace;
   readonly line: number;
   /**
-   * 1-based. Undefined for a finding about the whole call, or if the line doesn't show the position, as when the
-   * command name is in a variable.
+   * The 1-based column. Undefined for a finding about the whole call, or if the command can't be located in the line,
+   * as when its name is in a variable.
    */
   readonly column?: number | undefined;
   readonly rule: Rule;
@@ -54,7 +54,10 @@ export interface Finding {
   readonly cure?: string | undefined;
 }
 
-/** The verdicts for one line of a script. `line` counts within the script, and is 0 for the call as a whole. */
+/**
+ * The verdicts for one line of a script. `line` is the line number within the script, or 0 for verdicts about the
+ * script call as a whole.
+ */
 interface Judged extends Omit<Finding, 'place' | 'rule' | 'cure'> {
   readonly worst: Judgement;
 }

@@ -8,7 +8,9 @@ import { type SarifFinding, sarifOf } from '../lint/sarif.ts';
 import type { Finding, Result } from './finding.ts';
 
 export interface NotRun {
-  /** The file, and the script's name or line if the file has several. */
+  /**
+   * The path of the script's file, followed by the script's name or line number if the file contains several scripts.
+   */
   readonly name: string;
   readonly file: string;
   readonly line: number;

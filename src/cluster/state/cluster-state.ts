@@ -36,7 +36,7 @@ const DEFAULT_SETTINGS: ClusterSettings = {
 
 /** A replica's attempt to become master. */
 export interface Election {
-  /** When the replica will ask for votes, or 0 before the first election. */
+  /** The time at which the replica will ask for votes, or 0 before the first election. */
   startsAtMs: number;
   hasAsked: boolean;
   /** The epoch in which the replica asked for votes. */
@@ -49,11 +49,11 @@ export interface Election {
 /** A failover requested with CLUSTER FAILOVER. */
 export interface ManualFailover {
   readonly endsAtMs: number;
-  /** On the replica: the offset at which the master paused its clients. */
+  /** The replication offset at which the master paused its clients. Only used on the replica. */
   masterOffset: number | undefined;
-  /** On the master: the replica that takes over. */
+  /** The replica that takes over. Only used on the master. */
   readonly replica: NodeId | undefined;
-  /** On the replica: whether the election may start, because the replica has caught up or FORCE was given. */
+  /** Whether the election may start, because the replica has caught up or FORCE was given. Only used on the replica. */
   mayStart: boolean;
 }
 
@@ -84,7 +84,7 @@ export class ClusterState {
   /** The number of masters that own slots. */
   size = 1;
   startedAtMs: number;
-  /** When this node last saw only a minority of the masters. */
+  /** The last time at which this node could reach only a minority of the masters. */
   minorityAtMs = 0;
   ticks = 0;
   election: Election = { startsAtMs: 0, hasAsked: false, epoch: 0, votes: new Set(), rank: 0 };

@@ -33,7 +33,10 @@ export interface Envelope {
 }
 
 const ID_BYTES = 20;
-/** Gossip includes all members up to this many. In a larger cluster, it includes a random sample of about this size. */
+/**
+ * In a cluster with up to this many members, a gossip message describes all of them. In a larger cluster, it describes
+ * a random sample of about this size.
+ */
 const FEW_MEMBERS = 30;
 
 export class Step {

@@ -46,7 +46,7 @@ export function patternOf(element: ByteString): number {
   return (low & (REGISTERS - 1)) * 64 + runOf(low, high);
 }
 
-/** Counts the consecutive zero bits starting at bit 14, plus one. */
+/** Returns one plus the number of consecutive zero bits in the hash, counting upward from bit 14. */
 function runOf(low: number, high: number): number {
   const rest = low >>> 14;
   if (rest !== 0) return trailingZeros(rest) + 1;

@@ -154,7 +154,7 @@ function isCommand(value: unknown): value is Command {
   return typeof value === 'object' && value !== null && 'fullName' in value && 'handler' in value;
 }
 
-/** The values that a table supplies when it adds a command. */
+/** The values that a command table supplies when a command is added to it. */
 export interface TableFacts {
   readonly nextId: () => number;
   /** If set, subcommands that this release lacks are dropped. */

@@ -54,14 +54,17 @@ export class Keyspace implements DatabaseHost<Database> {
   idleClock = 0;
   /** Tracks how frequently keys are accessed. Undefined unless `maxmemory-policy` is an LFU policy. */
   useCount: UseCount | undefined;
-  /** Normally the same as `useCount`, but overridden while a command from a CLIENT NO-TOUCH client runs. */
+  /**
+   * The rule for updating a key's LRU/LFU data when the key is accessed. It is normally the same as `useCount`, but is
+   * replaced while a command from a CLIENT NO-TOUCH client runs.
+   */
   useRule: UseRule | undefined;
   /** True while an RDB or AOF file is being loaded. Most commands are rejected during that time. */
   isLoading = false;
   /** True while a replica is applying commands from its master. */
   isApplying = false;
   readonly #concerned: Concerned;
-  // Copied from `#concerned` to save a property load on every write.
+  // These fields are copied from `#concerned` to save a property load on every write.
   readonly #waiting: Concerned['waiting'];
   readonly #watches: Concerned['watches'];
   readonly #tracking: Concerned['tracking'];

@@ -89,7 +89,7 @@ class CopyDialog implements Dialog {
     return {
       push: (reply) => peer.push(reply),
       answer: (reply) => this.#isOver(reply),
-      // The real client is closed later, once it has its reply.
+      // Don't close the real client here. It is closed later, after it has received its reply.
       close: () => {},
       describe: () => peer.describe(),
     };
@@ -123,7 +123,10 @@ class CopyDialog implements Dialog {
 
 const ignored = (): void => undefined;
 
-/** Replication methods that are no-ops on the copy, so that they don't affect the original. */
+/**
+ * Replication methods that do nothing on the copied engine, so that debugging doesn't affect the original engine's
+ * replication.
+ */
 const OWN_OF_COPY: Partial<Replication> = {
   beforeRequest: ignored,
   settle: ignored,

@@ -15,7 +15,7 @@ export interface UseFacts {
 /** The state needed to decode a key's LRU/LFU mark. */
 export interface MarkReader {
   readonly idleClock: number;
-  /** Undefined unless an LFU policy is active. */
+  /** Encodes and decodes LFU access counts. Undefined unless an LFU policy is active. */
   readonly useCount: UseCount | undefined;
 }
 

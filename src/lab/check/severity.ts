@@ -1,4 +1,7 @@
-/** Sorts violations by severity: bugs before excused violations, then safety before liveness. */
+/**
+ * Sorts violations by severity. Bugs come before violations that a broken assumption explains, and within each group,
+ * safety violations come before liveness violations.
+ */
 import type { CheckedViolation } from './judge.ts';
 import type { GuaranteeName } from './promise/violation.ts';
 

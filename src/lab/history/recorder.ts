@@ -8,10 +8,10 @@ import type { LabEvent, RunHeader } from './event.ts';
 import type { History } from './history.ts';
 
 type Unstamped<Event> = Event extends LabEvent ? Omit<Event, 'at'> : never;
-/** An event before its time is added. */
+/** An event without its timestamp (`at`), which the recorder adds. */
 export type NewEvent = Unstamped<LabEvent>;
 type WithoutClient<Event> = Event extends { readonly client: string } ? Omit<Event, 'client'> : never;
-/** An event of a client before its time and client are added. */
+/** A client's event without its `at` and `client` fields, which are added when it is recorded. */
 export type NewClientEvent = WithoutClient<NewEvent>;
 
 /** The client and the operation on whose behalf something is sent. */
@@ -95,13 +95,13 @@ export class Recorder {
   }
 
   /**
-   * Returns the owner of a value that is being written to a lock key, whose previous owner was `before`. If all clients
-   * write the same value, such as `1`, the latest writer owns it.
+   * Returns the owner of a value that is being written to a lock key. `before` is the key's previous owner. If all
+   * clients write the same value, such as `1`, the latest writer owns that value.
    */
   setterOf(value: string, sender: Sender, before: string | undefined): string {
     const isPlain = !this.#owners.has(value) || this.#plainValues.has(value);
-    // `op` is 0 or undefined if no client made the write, as after a restart, or if the process has several concurrent
-    // callers.
+    // `op` is 0 or undefined in two cases: when no client made the write (after a restart, for example), and when the
+    // process has several concurrent callers.
     if (!isPlain || !sender.op) return this.ownerOf(value, sender);
     if (before?.startsWith(`${sender.client}/`)) return before;
     const owner = `${sender.client}/${sender.op}`;

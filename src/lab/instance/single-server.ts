@@ -100,7 +100,8 @@ export class SingleServer implements Deployment {
     this.#recoveriesLeft--;
     this.#follow();
     onChange(change);
-    // Returning the old engine flushes it. That must wait until after `onChange`, or the flush would be recorded.
+    // Giving the old engine back to the pool deletes its data. Do that only after `onChange`, or the deletion would be
+    // recorded in the history.
     pool.giveBack(before);
   }
 
@@ -109,7 +110,7 @@ export class SingleServer implements Deployment {
       this.#recoveriesLeft > 0 ? this.#tools.pool.follow(this.#engine, this.#machine) : undefined;
   }
 
-  /** Returns how many milliseconds of the most recent writes are lost, by the machine's monotonic clock. */
+  /** Returns how far back the loss of recent writes reaches, in milliseconds on the machine's monotonic clock. */
   #ageMs(loss: Exclude<Loss, 'all'>): number {
     if (loss === 'nothing') return 0;
     const { nowUs } = this.#tools.timeline;

@@ -132,7 +132,7 @@ export function surroundingsOf(
     tls: virtualTls(),
     tty: refusedModule('tty', { isatty: () => false }),
   };
-  // These are created lazily, because few processes need them.
+  // The stubs for unsupported modules are created lazily, because few processes need them.
   for (const name of REFUSED)
     Object.defineProperty(builtins, name, { enumerable: true, get: () => refusedModule(name) });
   // From Node 22 on, code can load built-in modules with this function instead of `require`.

@@ -26,7 +26,10 @@ interface CompiledFile {
   readonly isEsModule: boolean;
 }
 
-/** Caches module resolution by importing directory. Processes that share compiled files also share this cache. */
+/**
+ * Caches resolved module paths, separately for each directory that modules are imported from. Processes that share
+ * compiled files also share this cache.
+ */
 const RESOLVED = new WeakMap<CompiledFiles, Map<string, string>>();
 
 /** A compiled file's outer wrapper. It takes a process's globals and returns the module function. */
@@ -57,7 +60,7 @@ export class ForbiddenModule extends Error {
 export interface GraphOptions {
   /** A cache of compiled files to share with other processes. */
   readonly compiled?: CompiledFiles;
-  /** Defaults to a network without servers. */
+  /** The simulated network that the process connects to. Defaults to a network without servers. */
   readonly network?: Network;
   /** Observes the process while it runs. */
   readonly monitor?: ProcessMonitor;

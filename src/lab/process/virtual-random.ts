@@ -16,12 +16,15 @@ const BYTE = 256;
 /** Random buffers up to this many bytes are reported to the monitor, because they may become lock values. */
 const LONGEST_NAME = 64;
 
-/** `Math` with the random numbers of the process. */
+/** Creates a `Math` whose `random` uses the simulated process's random generator. */
 export function virtualMath(world: World): Math {
   return clone(Math, { random: () => world.random() });
 }
 
-/** `node:crypto` with the random numbers of the process; hashes and ciphers are the real ones. */
+/**
+ * Creates a `node:crypto` whose random functions use the simulated process's random generator. Hashes and ciphers are
+ * the real ones.
+ */
 export function virtualCrypto(world: World, monitor: ProcessMonitor = NO_MONITOR): typeof realCrypto {
   const fill = <View extends ArrayBufferView>(view: View): View => {
     const bytes = Buffer.isBuffer(view) ? view : Buffer.from(view.buffer, view.byteOffset, view.byteLength);

@@ -60,7 +60,7 @@ export interface RunRequest {
    * faster `port` level.
    */
   readonly sockets?: SocketLevel;
-  /** Where to load the library from at the `port` level. */
+  /** Controls how the library under test is loaded when the run uses the `port` level (without `sockets`). */
   readonly packages?: Packages;
   /**
    * How long the library may block the event loop, in real milliseconds, before the lab kills its simulated process.
@@ -263,8 +263,8 @@ class RunningWorld {
   }
 
   #drive(phase: Phase): Promise<void> {
-    // Third-party code gets a real-time limit and stack traces. tidelock's own locks need neither, so skip both for
-    // speed.
+    // Third-party code runs with a real-time limit and with stack traces. tidelock's own locks need neither, so they
+    // run without both, which is faster.
     const terms = this.#runsGuests ? { limitMs: this.#request.limitMs ?? LIMIT_MS } : { frames: 0 };
     return drive(this.#timeline, { ...phase, ...terms });
   }

@@ -55,7 +55,10 @@ function positionsFault(first: Expression, last: Expression): string | undefined
     : undefined;
 }
 
-/** Whether a score range is empty. One bound may be unknown (NaN): a minimum of +inf or a maximum of -inf is enough. */
+/**
+ * Whether a score range is empty. A range with a minimum of +inf or a maximum of -inf counts as empty even if its other
+ * bound is unknown (NaN).
+ */
 const isEmpty = (low: number, high: number): boolean =>
   low > high || (low !== high && (low === Number.POSITIVE_INFINITY || high === Number.NEGATIVE_INFINITY));
 

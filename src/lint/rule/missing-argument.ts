@@ -36,8 +36,8 @@ export function checkMissingArguments(calls: readonly CallSite[], uses: Uses, re
       const own = elements.filter((element) => positionOf(element) === position);
       const reads = own.flatMap((element) => followAliases(element, uses));
       if (reads.some((read) => isTested(read, uses))) continue;
-      // If only some call sites omit this element, only report it if the script always reads it. A read inside a
-      // condition may only run for the call sites that do pass it.
+      // If some call sites pass this element and others don't, report it only if the script reads it unconditionally. A
+      // conditional read might run only for the call sites that do pass it.
       const needed = short.length === calls.length ? reads : reads.filter((read) => alwaysRuns(read, uses));
       if (needed.length === 0) continue;
       const passed = `${call[field]} ${noun}${call[field] === 1 ? '' : 's'}`;
@@ -57,7 +57,10 @@ function followAliases(e: Expression, uses: Uses): readonly Expression[] {
   return variable === undefined ? [e] : uses.of(variable).flatMap((name) => followAliases(name, uses));
 }
 
-/** Whether nil is acceptable here: in a test, with a default, or as an argument of a helper, which may test it. */
+/**
+ * Whether the script tolerates nil for this expression: it is used in a condition, is given a default, or is passed to
+ * a helper function that may check it.
+ */
 function isTested(e: Expression, uses: Uses): boolean {
   const parent = uses.around(e);
   if (parent === undefined || 'condition' in parent) return true;
@@ -67,8 +70,8 @@ function isTested(e: Expression, uses: Uses): boolean {
 }
 
 /**
- * Whether `e` is compared with the result of a call. `redis.call('GET', key) == ARGV[1]` doesn't fail if ARGV[1] is
- * nil, but can never be true.
+ * Whether `e` is compared with the result of a call, in which case the script needs `e` to have a value. If ARGV[1] is
+ * nil, `redis.call('GET', key) == ARGV[1]` raises no error, but it can never be true.
  */
 function isRequiredBy(
   { operator, left, right }: Extract<Expression, { kind: 'binary' }>,

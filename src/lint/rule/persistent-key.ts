@@ -32,7 +32,10 @@ interface Step {
   readonly call: Call;
 }
 
-/** The maximum number of caller levels to follow from a helper function. */
+/**
+ * If a helper function leaves a key without a TTL, the rule checks whether its callers set one, up to this many levels
+ * of callers.
+ */
 const MAX_CALLS = 3;
 
 export function checkPersistentKey(requests: readonly Request[], uses: Uses, report: Report): void {
@@ -100,7 +103,7 @@ function callersOf({ request, key, call }: Step, uses: Uses): readonly Step[] {
 
 interface Script {
   readonly steps: readonly Step[];
-  /** The steps that set a TTL or delete a key. */
+  /** The commands in the script that set a TTL or delete a key. */
   readonly ends: readonly Step[];
   readonly uses: Uses;
 }
@@ -118,7 +121,8 @@ function isSettled(step: Step, { steps, ends, uses }: Script): boolean {
     steps.some((each) => creates(each.request) && isSame(each.key, key) && isBefore(each, end, uses));
   if (given.some((end) => isChoice(end.request, request, uses) && isMade(end))) return true;
   if (REPLACES.test(request.name)) return false;
-  // Accept `if isNew then SET … EX … else INCR … end`.
+  // Don't report `if isNew then SET … EX … else INCR … end`, where another branch of the same `if` creates the key with
+  // a TTL.
   const choice = branchesAround(call, uses)[0]?.statement;
   const isInstead = (end: Step): boolean =>
     /^p?set/.test(end.request.name) &&
@@ -143,7 +147,10 @@ function mayBe(ended: Expression, key: Expression): boolean {
 const isBefore = (first: Step, second: Step, uses: Uses): boolean =>
   first.call.at < second.call.at && !areApart(first.call, second.call, uses);
 
-/** Whether a later step expires or deletes the key. DEL and SET only count if they are certain to run. */
+/**
+ * Whether the step `end`, which expires or deletes the key, runs after the step `write`. A DEL or SET only qualifies if
+ * it is certain to run whenever `write` does.
+ */
 function follows(end: Step, write: Step, uses: Uses): boolean {
   if (!isBefore(write, end, uses)) return false;
   if (isEnd(end.request) && end.request.name !== 'set') return true;

@@ -30,7 +30,7 @@ export class Misread {
 }
 
 export interface TokenList {
-  /** The last token is always EOS. */
+  /** The tokens in source order. The last one is always EOS (end of source). */
   readonly tokens: readonly Token[];
   readonly remarks: readonly Remark[];
   /** The offset of a lexical error, if there is one. The token list ends there. */
@@ -63,7 +63,7 @@ export function readTokens(source: string): TokenList {
 /** A cursor over a list of tokens. */
 export class TokenReader {
   readonly #tokens: readonly Token[];
-  /** The script is still being typed, so blocks may be unclosed, and invalid statements are skipped. */
+  /** Whether the script is still being typed. If so, blocks may be unclosed, and invalid statements are skipped. */
   readonly isDraft: boolean;
   #next = 0;
   /** The end offset of the previous token. */

@@ -48,7 +48,7 @@ const COUNT = /^num(keys|fields|values)$/;
 const SCORE_LIMITS = new Set(['min', 'max']);
 
 export interface Matching {
-  /** An unknown number of further arguments may follow. */
+  /** Whether an unknown number of further arguments may follow. */
   readonly isOpen: boolean;
   readonly target: Target | undefined;
 }
@@ -214,7 +214,7 @@ class Matcher {
     const all = from.map((at) => {
       const start = this.#argument(number, [at]);
       if (start[0] === undefined) return [];
-      // Read the count just before `start`, because a keyword such as FIELDS may precede it.
+      // Read the count at `start - 1` rather than at `at`, because a keyword such as FIELDS may come before the count.
       const count = Number(this.#texts[start[0] - 1] ?? Number.NaN);
       if (!(count >= 1)) return this.#argument(counted, start);
       let positions = start;

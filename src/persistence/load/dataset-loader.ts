@@ -29,7 +29,7 @@ export interface LoadReport {
   readonly persistedFields: number;
 }
 
-/** The file is valid, but this engine can't load its contents. */
+/** Thrown when a file is valid, but this engine can't load its contents. */
 export class UnfitContent extends Error {
   override readonly name = 'UnfitContent';
 }
@@ -63,8 +63,8 @@ export class DatasetLoader implements RdbVisitor {
   readonly #expired: { readonly index: number; readonly key: ByteString }[] = [];
 
   /**
-   * The context for building values. Hash fields that have expired by its clock are skipped. With `keepsExpired`, the
-   * clock is fixed at 0, so none are.
+   * The context for building values. Hash fields that have expired according to its `nowMs` are skipped. With
+   * `keepsExpired`, `nowMs` always returns 0, so no field is skipped.
    */
   readonly #home: ValueHome;
 
@@ -234,7 +234,10 @@ function merge(db: Database, loaded: Database): void {
   }
 }
 
-/** Returns a host without notifications or expiry, for databases that are still being loaded. */
+/**
+ * Returns a `DatabaseHost` that sends no notifications and never expires keys, for databases that are still being
+ * loaded.
+ */
 function silentHost({ keyspace: { useRule } }: Core, nowMs: number): DatabaseHost<Database> {
   const nothing = (): void => {};
   return {

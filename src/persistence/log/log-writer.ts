@@ -40,11 +40,11 @@ export class LogWriter {
   /** The file's size up to the last complete batch. `#syncedBytes` is how much of that has been synced. */
   #size = 0;
   #syncedBytes = 0;
-  /** The offset of this file's start in the count of all bytes ever added to the AOF (see `#takenBytes`). */
+  /** The position at which the current file starts, counted in bytes across all AOF files (see `#takenBytes`). */
   #before = 0;
-  /** Whether the base and all earlier files are on disk. */
+  /** Whether the AOF base file and all earlier AOF files are on disk. */
   #hasBase = false;
-  /** Whether a failed write has left a partial batch after `#size`. */
+  /** Whether a failed write has left a partial batch in the file, beyond offset `#size`. */
   #hasRemains = false;
   #syncing: Promise<void> | undefined;
   #syncTimer: Timer | undefined;
@@ -103,8 +103,8 @@ export class LogWriter {
   }
 
   /**
-   * Accepts writes again, and retries the pending batch. After a failed fsync, the caller must have written a new base
-   * first.
+   * Accepts writes again, and retries the pending batch. After a failed fsync, write a new AOF base file before you
+   * call this.
    */
   recover(): void {
     if (this.refusal === undefined) return;
@@ -120,7 +120,7 @@ export class LogWriter {
     this.#hasBase = hasBase;
   }
 
-  /** Records that the base for the current file is on disk. */
+  /** Records that the AOF base file, which precedes the current file, is now on disk. */
   baseWritten(): void {
     this.#hasBase = true;
     this.#core.replication.used?.logSynced();
@@ -215,7 +215,10 @@ export class LogWriter {
     return this.#core.config['no-appendfsync-on-rewrite'] && this.#events.isDiskBusy();
   }
 
-  /** Schedules a commit before the next replies are sent, or in the next turn if there are none. */
+  /**
+   * Schedules the pending batch to be written before the next replies are sent. If no replies are waiting, it is
+   * written in the next turn of the event loop.
+   */
   #announce(): void {
     this.#core.logSync.beforeReplies = this.commit;
     if (this.#isDeferred) return;

@@ -40,7 +40,7 @@ interface Content extends GradualWalk {
 export interface FileTerms {
   readonly config: Config;
   readonly dialect: RdbDialect;
-  /** The file's writer, whose settings the value's own writer copies. */
+  /** The writer of the enclosing file. The large value gets a separate writer with the same settings. */
   readonly like: RdbWriter;
   /** Writes the opcode that selects the key's database. */
   readonly select: (to: RdbWriter) => void;
@@ -165,8 +165,8 @@ function withEnd(walk: GradualWalk, end: () => void): Content {
 }
 
 /**
- * Writes a long string in chunks. Strings are immutable, so no copy is needed. It isn't compressed, because that would
- * take as long as writing the rest of the file.
+ * Writes a long string in chunks. Strings are immutable, so no copy is needed. The string isn't compressed, because
+ * compressing it would take as long as writing the rest of the file.
  */
 function textContent(text: ByteString, writer: RdbWriter): Content {
   let at = 0;

@@ -72,7 +72,8 @@ function extensionsFor({ changed, ask, seek }: EditorUser): Extension {
 export function makeEditor(place: HTMLElement, user: EditorUser): Editor {
   const root = place.attachShadow({ mode: 'open' });
   let opened = 0;
-  // Drop answers about a script that has since been replaced, because CodeMirror would show them anyway.
+  // Discard the worker's answer if another script has been opened since the question was asked. Otherwise CodeMirror
+  // would show it in the new script.
   const ask: Ask = async (question) => {
     const askedIn = opened;
     const answer = await user.ask(question);

@@ -1,6 +1,6 @@
 /**
- * Records how this process's scripts use keys and commands, in the directory that `tidelock portable` provides. The
- * results are written soon after each new kind of use is seen.
+ * Records how this process's scripts use keys and commands, and writes the results to the directory that `tidelock
+ * portable` provides. They are written soon after each new kind of use is seen.
  */
 import { nextTurn } from '../../base/event-loop.ts';
 import { type ResultFolder, sharedTool } from '../../script/coverage/result-folder.ts';

@@ -16,7 +16,7 @@ const LINES: readonly RegExp[] = [
   /^function\s+\w+\s*\(/,
   // An assignment.
   /^[\w.[\]'"]+(?:\s*,\s*[\w.]+)*\s*=[^>]/,
-  // A call, which ends the line, or is followed by another statement.
+  // A function call that either ends the line or is followed by another statement.
   /^\w+(?:\.\w+)?\s*\((?:[^()]|\([^()]*\))*(?:\)\s*(?:[;,)\]}]|--|$|(?:local|return|end|if|for|redis|server)\b)|$)/,
 ];
 /** The minimum share of lines that must look like Lua. */
@@ -29,8 +29,8 @@ const NO_LUA = /(?:^|[;{}\n])\s*(?:const|let|var|import|export|await)\s|=>|===|!
  */
 const ONLY_LUA = /\b(?:KEYS|ARGV)\b|\b(?:local|then)\s[^;]{0,200}\bredis\.p?call\(/;
 /**
- * Signs of real JavaScript, which override ONLY_LUA: code that embeds a script, or browser code where KEYS means
- * keyboard keys.
+ * Matches signs that the text really is JavaScript, and takes precedence over ONLY_LUA. This catches JavaScript that
+ * embeds a Lua script, and browser code in which KEYS means keyboard keys.
  */
 const PROGRAM = /\b(?:import|export|await)\s|`|\bdocument\.\w+\(/;
 

@@ -18,7 +18,10 @@ export function nextAfter(tokens: readonly Token[], start: number, end: number):
   return end;
 }
 
-/** Returns the index of the `?` if the tokens from `start` are the rest of a ternary's condition. */
+/**
+ * Scans forward from `start` for the `?` of a ternary, and returns its index. Returns undefined if the expression ends
+ * without one.
+ */
 export function questionFrom(tokens: readonly Token[], start: number): number | undefined {
   for (let i = start; i < tokens.length; i++) {
     const text = textOf(tokens[i]);

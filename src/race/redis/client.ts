@@ -65,7 +65,8 @@ function ioredisFactory(): () => unknown {
   );
   return () => {
     const client = new Redis({ enableReadyCheck: false, disableClientInfo: true });
-    // bee-queue mistakes an ioredis client for options and copies it, which fails if the copy includes an open socket.
+    // Make the socket non-enumerable. bee-queue mistakes an ioredis client for an options object and copies it, which
+    // fails if the copy includes an open socket.
     return silence(Object.defineProperty(client, 'stream', { enumerable: false, writable: true }));
   };
 }

@@ -39,7 +39,7 @@ interface Usage {
   readonly clock: VirtualClock;
 }
 
-/** Exists when `tidelock/register` is active (see testing/servers.ts). */
+/** The key of a global property that exists while `tidelock/register` is active (see testing/servers.ts). */
 const SERVERS = Symbol.for('tidelock.servers');
 
 export class SharedClients {

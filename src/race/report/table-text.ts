@@ -3,7 +3,10 @@ import type { Table } from './row.ts';
 
 const MAX_WIDTH = 130;
 const GAP = '   ';
-/** In list form, longer steps are ignored when aligning the source locations. */
+/**
+ * When a schedule is printed as a list, the source locations are aligned in a column after the steps. Steps longer than
+ * this don't affect that column's position.
+ */
 const MAX_ALIGNED_WIDTH = 80;
 
 export function printTable(table: Table): string {

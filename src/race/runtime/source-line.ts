@@ -47,7 +47,7 @@ export function isUserFrame({ file }: Frame): boolean {
 export interface CallSite {
   /** The innermost line of the user's code, such as `src/seats.ts:12`. */
   readonly user: string | undefined;
-  /** The line of a package that has issued the operation on the user's behalf. */
+  /** The file and line in a third-party package, if that package issued the operation on the user's behalf. */
   readonly library: string | undefined;
   /** Whether the user's code wasn't on the stack. `user` is then the user's line that ran most recently. */
   readonly isIndirect: boolean;

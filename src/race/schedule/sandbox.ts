@@ -39,8 +39,8 @@ export class Sandbox {
 
   /** Patches the process's globals. Call `close` to restore them. */
   static async open(options: SandboxOptions): Promise<Sandbox> {
-    // A client that was just created opens its socket in the next turn. Wait for that, so that it isn't patched halfway
-    // through.
+    // A client that was just created opens its socket in the next turn of the event loop. Wait for that turn, so that
+    // the globals aren't patched while the client is halfway through connecting.
     await new Promise<void>((resolve) => nextTurn(() => resolve()));
     return new Sandbox(options);
   }

@@ -6,7 +6,7 @@ import { defaultMove, type Move } from '../schedule/move.ts';
 import type { ReplayCode, Token } from '../schedule/replay-code.ts';
 import { lastRunner, type Run, type Runner, type Strategy } from './runner.ts';
 
-/** Thrown when a replay code asks for a step that the callers don't make. */
+/** Thrown when a replay code asks for a step that none of the test's callers can take at that point. */
 export class ScheduleMismatch extends RangeError {
   readonly reason: string;
 

@@ -23,9 +23,9 @@ const ID_BYTES = 16;
 interface Layout {
   readonly counts: boolean;
   readonly activeTime: boolean;
-  /** Producer IDs for idempotent XADD (Redis 8.6). They are skipped. */
+  /** Whether the format stores producer IDs for idempotent XADD (Redis 8.6). The reader skips them. */
   readonly producers: boolean;
-  /** Pending entries that a consumer has released (Redis 8.8). */
+  /** Whether the format stores pending entries that a consumer has released (Redis 8.8). */
   readonly released: boolean;
 }
 
@@ -43,9 +43,9 @@ export function readStream(reader: RdbReader, type: number): RdbStream {
   const layout = layoutOf(type);
   const nodes: RdbStreamNode[] = [];
   for (let left = reader.count(2); left > 0; left--) nodes.push(readNode(reader));
-  reader.uint64(); // The number of entries, which is also known from the nodes.
+  reader.uint64(); // Skip the entry count, which can be derived from the nodes.
   const lastId = readId(reader);
-  if (layout.counts) readId(reader); // The id of the first entry, which is also known from the nodes.
+  if (layout.counts) readId(reader); // Skip the ID of the first entry, which can be derived from the nodes.
   const counters = layout.counts
     ? { maxDeletedId: readId(reader), entriesAdded: reader.uint64() }
     : undefined;
@@ -72,7 +72,7 @@ function readNode(reader: RdbReader): RdbStreamNode {
   const deleted = Number(items.integer());
   const names: ByteString[] = [];
   for (let left = Number(items.integer()); left > 0; left--) names.push(items.text());
-  items.integer(); // The terminator after the field names.
+  items.integer(); // Skip the terminator that follows the field names.
   const node = { ms: [], seq: [], fields: [], names, bytes: content.length } as RdbStreamNode;
   while (!items.isAtEnd) readEntry(items, first, node);
   const found = node.fields.reduce((sum, fields) => sum + (fields === undefined ? 0 : 1), 0);
@@ -88,7 +88,7 @@ function readEntry(items: ListpackReader, first: RdbStreamId, node: RdbStreamNod
   const fields: ByteString[] = [];
   if ((flags & SAME_FIELDS) !== 0) for (const name of node.names) fields.push(name, items.text());
   else for (let left = Number(items.integer()); left > 0; left--) fields.push(items.text(), items.text());
-  items.integer(); // The entry's item count, which Redis uses to iterate in reverse.
+  items.integer(); // Skip the entry's item count, which Redis uses to iterate in reverse.
   node.fields.push((flags & DELETED) === 0 ? fields : undefined);
 }
 

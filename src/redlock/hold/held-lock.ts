@@ -1,8 +1,9 @@
 /**
- * The state of a held lock: it tracks the deadline, notifies the holder when that passes, and performs extensions.
- * Users get a `Lock`, which is a handle on it. A re-entered lock has several handles.
+ * HeldLock is the state of a held lock. It tracks the deadline, notifies the holder when the deadline passes, and
+ * performs extensions. Users get a `Lock`, which is a handle on a HeldLock. A re-entered lock has several handles.
  *
- * It is long because extensions, transfers and the release all race with the deadline, which needs one owner.
+ * It is long because extensions, transfers and the release all race with the deadline, so one class has to manage them
+ * all.
  */
 import type { Timer } from '../../base/world.ts';
 import { type Claim, extendRequest, joinRequest } from '../instance/request.ts';
@@ -51,30 +52,31 @@ export interface ExtendOptions {
    */
   readonly ttlMs?: number;
   /**
-   * Fails the extension if less than this is left of the new TTL when Redis confirms it, in milliseconds.
+   * The minimum time, in milliseconds, that must be left of the new TTL when Redis confirms the extension. If less is
+   * left, the extension fails.
    * @defaultValue The `minValidityMs` passed to `new Redlock`, or `0`
    */
   readonly minValidityMs?: number;
-  /** Stops waiting for the extension. You keep the lock. */
+  /** Aborting this signal stops waiting for the extension. You keep the lock. */
   readonly signal?: AbortSignal;
 }
 
 /** The inputs of a HeldLock, other than the round that won it. */
 export interface HeldLockTerms {
-  /** The names that the caller used. */
+  /** The resource names, as the caller passed them. */
   readonly resources: readonly string[];
   /** The channels on which waiters for this lock listen. */
   readonly channels: readonly string[];
   /** The caller's place at the head of this process's LocalQueue. Other local callers wait until it is given up. */
   readonly turn: Turn;
   readonly owner: HeldLockOwner;
-  /** Whether this is a mutex on one resource that was won in the first round. */
+  /** Whether this lock is a single-resource mutex and was acquired in the first round. */
   readonly wasFree: boolean;
   /** Extensions can't keep the lock for longer than this after the grant. */
   readonly maxHoldMs: number;
 }
 
-/** Receives notifications about the locks that it created. */
+/** The callbacks through which a HeldLock notifies the object that created it. */
 export interface HeldLockOwner {
   /** Called once when the lock is no longer held. */
   onEnd(heldLock: HeldLock, reason: LossReason): void;
@@ -84,7 +86,7 @@ export interface HeldLockOwner {
 
 export class HeldLock implements Timed {
   readonly resources: readonly string[];
-  /** Identifies the holder at the instances. */
+  /** The value that is stored in the lock's keys, which identifies the holder to the instances. */
   readonly value: string;
   readonly token: number;
   readonly terms: HeldLockTerms;
@@ -92,8 +94,8 @@ export class HeldLock implements Timed {
   readonly won: RoundRunner;
   readonly claim: Claim;
   /**
-   * When the shared timer calls `onDue`, which starts the deadline timer and background work. Most locks are released
-   * before then.
+   * The time at which the shared timer calls `onDue` to start this lock's deadline timer and background work. Most
+   * locks are released before then.
    */
   readonly dueAtMs: number;
   readonly #context: QuorumContext;
@@ -127,7 +129,10 @@ export class HeldLock implements Timed {
     context.sharedTimer.add(this);
   }
 
-  /** Aborts when the lock ends, at the latest at its deadline; the reason is a LockLost. */
+  /**
+   * A signal that aborts when the lock is no longer held, which is no later than the lock's deadline. The abort reason
+   * is a LockLost error.
+   */
   get signal(): AbortSignal {
     this.#checkDeadline();
     if (this.#signal === undefined) {
@@ -138,8 +143,8 @@ export class HeldLock implements Timed {
   }
 
   /**
-   * The remaining time after allowing for drift, by whichever of the wall clock and the monotonic clock leaves less. It
-   * is 0 once the lock has ended.
+   * The time until the lock expires, after allowing for clock drift. It is measured with both the wall clock and the
+   * monotonic clock, and the smaller result is used. It is 0 once the lock is no longer held.
    */
   get remainingMs(): number {
     this.#checkDeadline();
@@ -294,7 +299,8 @@ export class HeldLock implements Timed {
   release(): Promise<Release> {
     if (this.#releasing === undefined) {
       const at = momentOf(this.#context.settings.world);
-      // Send the requests first, so that the instances work while the lock is being ended locally.
+      // Send the release requests before updating the local state, so that the instances can process them in the
+      // meantime.
       this.#releasing = this.#context.reporter.isHeard('release')
         ? reportRelease(this.#context, this, {
             at,
@@ -398,8 +404,8 @@ export class HeldLock implements Timed {
   }
 
   /**
-   * Called for a lock that is held longer than most: copies it to all instances, starts the deadline timer and
-   * schedules confirmations.
+   * Called once the lock has been held for longer than most locks are. Copies the lock to all instances, starts the
+   * deadline timer, and schedules checks that the instances still have the lock.
    */
   onDue(): void {
     this.#joinRemaining();

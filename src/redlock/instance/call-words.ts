@@ -15,14 +15,19 @@ export interface CallHead {
    */
   readonly keys?: 'record' | 'witness';
   readonly args: readonly string[];
-  /** Whether the script votes on a lock. A reply to such a script shows that a suspected instance is working again. */
+  /**
+   * Whether the script votes on a lock. If an instance that was suspected of being down replies to such a script, it is
+   * considered to be working again.
+   */
   readonly isVote?: boolean;
   /**
    * Whether the reply is only valid if check.lua has run since the server last restarted or the client last
    * reconnected.
    */
   readonly needsCheck?: boolean;
-  /** If set, the reply only counts once the writes are on disk, and this is the timeout for that. */
+  /**
+   * If set, the reply is only accepted once the script's writes are on disk. The value is how long to wait for that.
+   */
   readonly onDiskWithinMs?: number | undefined;
 }
 

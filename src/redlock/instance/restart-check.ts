@@ -14,7 +14,7 @@ import { warnOfEviction, warnOfUnknownServer } from './warning.ts';
 /** How the lock scripts detect that the server has restarted or changed since the last check (see part/record.lua). */
 export type Sign = 'witness' | 'id' | 'record' | 'nothing';
 
-/** The options of the locks that concern restarts. */
+/** The lock options that control how server restarts are handled. */
 export interface RestartPolicy {
   /**
    * The effective `restart` option. `disk` assumes that stored data is never out of date, and `run-id` compares the
@@ -42,7 +42,7 @@ interface Seen {
   /** The server's run ID or replication ID, or an empty string if the server reveals neither. */
   readonly id: string;
   readonly since: string;
-  /** The number of reconnects before the check. */
+  /** The number of times that the client had reconnected when the check was made. */
   readonly reconnects: number;
 }
 
@@ -62,19 +62,20 @@ interface Running {
 }
 
 /**
- * What the client looks up outside of scripts: the INFO reply, and the run ID of a server with `appendfsync always`.
+ * Server information that the client fetches with ordinary commands instead of in a script: the INFO reply, and the
+ * server's run ID if it uses `appendfsync always`.
  */
 type Facts = readonly [info: string, syncedRun: string];
 
 const NO_FACTS: Facts = ['', ''];
 /**
- * How many times check.lua is rerun when it asks for fresh `Facts`, which it does again if the server restarts during
- * the lookup. The last attempt sends empty facts, which it always accepts.
+ * The maximum number of times that check.lua is rerun because it has asked for fresh `Facts`. It asks again if the
+ * server restarts during a lookup. The last attempt sends empty facts, which check.lua always accepts.
  */
 const MAX_LOOK_UPS = 3;
 /**
- * A request shares a running check only if that began less than this long ago, because an older one may never be
- * answered.
+ * A request may wait for a check that is already running, instead of starting a new one, but only if that check began
+ * less than this long ago. An older check may never be answered.
  */
 const JOIN_WITHIN_MS = 500;
 /**
@@ -108,8 +109,8 @@ export class RestartCheck {
   }
 
   /**
-   * Starts the first check of a record. Requests don't wait for it, because it only tells this client which server
-   * process it is talking to.
+   * Starts the first check of a restart record. Lock requests don't wait for this check, because its only purpose is to
+   * tell the client which server process it is talking to.
    */
   use(record: string): void {
     if (this.#used.has(record) || this.sign === 'nothing') return;
@@ -124,8 +125,8 @@ export class RestartCheck {
   }
 
   /**
-   * Checks the records right after a reconnect, so that any grace period starts now instead of at the next lock
-   * request.
+   * Checks the restart records right after a reconnect. If the server needs a grace period, it then starts now instead
+   * of at the next lock request.
    */
   onReconnect(records: readonly string[] = [...this.#used].slice(-MAX_PROBED_RECORDS)): void {
     this.#reconnects++;
@@ -219,8 +220,9 @@ export class RestartCheck {
   }
 
   /**
-   * Checks the records of all hash slots of a cluster. When one slot starts a grace period, this starts it for all
-   * others, where it would otherwise only begin at the next lock, perhaps hours later. Stops at the first error.
+   * Checks the restart records of all hash slots of a cluster. When one slot starts a grace period, this starts the
+   * grace period of all other slots too. Otherwise each slot's grace period would only begin at its next lock request,
+   * perhaps hours later. Stops at the first error.
    */
   async #sweep(): Promise<void> {
     const nowMs = this.#tools.world.monotonicMs();
@@ -247,7 +249,7 @@ function parseResult(reply: unknown): CheckResult | Error {
   return { needsFacts: kind === 'needs-facts', signs, id, since, hasBegun: hasBegun === '1', policy };
 }
 
-/** Whether a script has refused to run until its record is checked. */
+/** Whether a lock script has refused to run because check.lua must first check the instance's restart record. */
 export function isUnchecked(reply: unknown): boolean {
   return reply === 'unchecked' || (typeof reply === 'object' && textOf(reply) === 'unchecked');
 }

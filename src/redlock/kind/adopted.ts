@@ -1,6 +1,7 @@
 /**
- * Adopts a transferred lock. This is an ordinary round, except that an instance only votes for the adopter if the
- * sender's value still holds the lock there. Each instance can do that once, so only one adopter gets a quorum.
+ * Adopts a lock that another process has transferred. Adoption is an ordinary voting round, except that an instance
+ * only votes for the adopter if it still stores the transferring process's lock value. Each instance can hand the lock
+ * over only once, so only one adopter gets a quorum.
  */
 import type { Ticket } from '../hold/ticket.ts';
 import type { ResourceKeys } from '../instance/key.ts';
@@ -13,7 +14,8 @@ import { type Ask, type LockKind, MAX_SILENCE_MS } from './lock-kind.ts';
 import { permitKeysOf } from './semaphore.ts';
 
 /**
- * How many times to retry after a split vote, in which all competing adopters may have lost and undone their grants.
+ * How many times to retry an adoption after a split vote. If several processes try to adopt the lock at once, they may
+ * all miss the quorum and undo their grants.
  */
 const MAX_SPLITS = 3;
 
@@ -56,7 +58,7 @@ export class AdoptedKind implements LockKind {
     };
   }
 
-  /** @throws LockLost if the sender's value can no longer reach a quorum */
+  /** @throws LockLost if too few instances still store the transferring process's lock value to form a quorum */
   refused(verdicts: readonly Verdict[]): boolean {
     const { quorum, settings } = this.#context;
     if (verdicts.filter(({ kind }) => kind === 'lost').length < readersOf(quorum)) return false;

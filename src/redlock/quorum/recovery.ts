@@ -1,21 +1,24 @@
 /**
- * Starts a new quorum, and lets an instance that has lost its data rejoin one. (check.lua handles what a single
- * instance can decide alone: it starts grace periods, and starts a quorum of one.) There are four cases:
+ * Initialises a new quorum, and lets an instance that has lost its data rejoin an existing one. Each instance stores a
+ * restart record, so an instance without one is either new or has lost its data. (check.lua handles what a single
+ * instance can decide alone: it starts grace periods, and initialises a quorum of one.) There are four cases:
  *
- * - All instances reply, and none has a record. The quorum is new, and can vote immediately. (Losing the data of all
- *   instances looks the same. Their locks are gone, and tokens continue from the servers' clocks.) Replies from
- *   different moments don't prove this, because an instance may have started, voted and lost its data in between. So
- *   each read leaves a mark where there is no record, and a second read must find all marks of the first. That proves
- *   that there was a moment when no instance had a record. An instance only starts while its mark is still there, and
- *   stores the marks of all instances in its record.
- * - Other instances have records, and one of those contains this instance's mark. The instance hasn't changed since
- *   that moment, and the client that started the others failed before reaching it. So it starts too.
- * - Other instances have records, and none contains this instance's mark. The instance has lost its data, and waits for
- *   a grace period. Then it takes the largest counter of n − q + 1 other instances, at least one of which was in any
- *   earlier quorum. The counters are read after the wait, because until then a lock may still be confirmed on the
- *   others.
- * - All instances have restarted together, and none can vote. After all grace periods, they use the largest of all
- *   counters and the clock. This is a fallback that the safety proof doesn't cover.
+ * - All instances reply, and none has a record. The quorum is new, and can vote immediately. (A quorum whose instances
+ *   have all lost their data looks the same. Its locks are gone, and fencing tokens continue from the servers' clocks.)
+ *   One read doesn't prove that the quorum is new: the replies come from different moments, and an instance may have
+ *   been initialised, voted and lost its data in between. So each read leaves a marker on every instance without a
+ *   record, and a second read must find all markers of the first. That proves that there was a moment when no instance
+ *   had a record. An instance is only initialised while its marker is still there, and it stores the markers of all
+ *   instances in its record.
+ * - Other instances have records, and one of those records contains this instance's marker. This instance hasn't
+ *   changed since the marker was left, and the client that initialised the others failed before reaching it. So it is
+ *   initialised too.
+ * - Other instances have records, and none contains this instance's marker. This instance has lost its data, and waits
+ *   for a grace period. Then it takes the largest token counter of n − q + 1 other instances (for n instances and a
+ *   quorum of q), because every earlier quorum included at least one of them. The counters are read after the wait,
+ *   because until then a lock may still be confirmed on the other instances.
+ * - All instances have restarted together, and none can vote. Once all grace periods have ended, the instances continue
+ *   from the largest of their counters and the clock. This is a fallback that the safety proof doesn't cover.
  */
 import { isError } from '../../base/error.ts';
 import type { Timer } from '../../base/world.ts';
@@ -54,7 +57,10 @@ export interface RecoveryView {
   /** The states from the previous read. */
   readonly earlier?: readonly RecordState[];
   readonly quarantineMs: number;
-  /** Returns when an instance's grace period ended, if that was known before the states were read. */
+  /**
+   * Returns the time at which an instance's grace period ended, or undefined unless the client knew that it had ended
+   * before it read the states.
+   */
   readonly endedMs: (instance: number) => number | undefined;
 }
 
@@ -80,9 +86,9 @@ function isAmnesiac(state: RecordState): state is Amnesiac {
 }
 
 /**
- * Plans the start of a new quorum. All instances get the same fencing counter, so that their first tokens agree: the
- * latest time on any of their clocks. A larger value would be unsafe, because if the quorum soon lost all its data, it
- * would restart from the clock, below tokens that it had already granted.
+ * Plans the initialisation of a new quorum. All instances start their fencing counter at the same value, so that their
+ * first tokens agree. That value is the latest time on any of their clocks. A larger value would be unsafe: if the
+ * quorum soon lost all its data, its counters would restart from the clock, below tokens that it had already granted.
  */
 function bootstrap(states: readonly Amnesiac[], earlier: readonly RecordState[]): readonly RecoveryStep[] {
   if (!isSteady(states, earlier)) return [];
@@ -103,8 +109,8 @@ function isSteady(states: readonly Amnesiac[], earlier: readonly RecordState[]):
 }
 
 /**
- * Plans the initialisation of an instance that was missed when the quorum was started. This is safe if another
- * instance's record lists this instance's marker, which proves that it hasn't changed since.
+ * Plans the initialisation of an instance that was missed when the quorum was first initialised. This is safe if
+ * another instance's record lists this instance's marker, which proves that this instance hasn't changed since then.
  */
 function bootstrapWith(
   states: readonly RecordState[],
@@ -130,7 +136,10 @@ function recoveredHigh(states: readonly RecordState[], view: RecoveryView): numb
   return known.length === states.length ? Math.max(...known) : undefined;
 }
 
-/** The client's knowledge of one record across all instances. A cluster has one record per slot. */
+/**
+ * The client's information about one restart record, across all instances. A Redis Cluster has a separate record for
+ * each hash slot.
+ */
 interface KnownRecord {
   /** The last answer of each instance. */
   seen: readonly RecordState[];
@@ -233,8 +242,8 @@ export class Recovery {
       states[i] = state;
       if (state.kind === 'voting') onRecord();
     });
-    // A new quorum needs every reply. But once any instance is known to vote, the quorum isn't new, so stop waiting for
-    // slow ones.
+    // Initialising a new quorum requires a reply from every instance. But as soon as one instance reports that it can
+    // vote, the quorum can't be new, so the remaining replies only get a limited time.
     let timer: Timer | undefined;
     await new Promise<unknown>((resolve) => {
       const afterMs = instanceTimeoutOf(settings, settings.maxTtlMs);

@@ -8,7 +8,7 @@
  */
 import type { World } from '../../base/world.ts';
 
-/** The resolution of Redis's expiry and of the wall clock together. */
+/** The sum of the resolutions of Redis's key expiry (1 ms) and of the wall clock (1 ms). */
 export const CLOCK_GRAIN_MS = 2;
 
 /**

@@ -10,7 +10,10 @@
  * as many times as there were waiters when this process got it. Then the process yields once.
  */
 
-/** A caller's exclusive right to ask for its resources. */
+/**
+ * A caller's turn in the local queue. Until the turn ends, no other caller in this process asks the instances for the
+ * same resources.
+ */
 export interface Turn {
   /** Whether other processes should go first before the next local caller gets its turn. */
   yieldsToOthers(): boolean;
@@ -58,8 +61,8 @@ export class LocalQueue {
 
   /**
    * Marks the resources as taken, and returns the Turn for them.
-   * @param handovers how many more callers in this process may follow before it yields to other processes, or undefined
-   * if that isn't decided yet
+   * @param handovers how many more local callers may get a turn before this process lets other processes go first, or
+   * undefined if that isn't decided yet
    */
   #take(resources: readonly string[], handovers: number | undefined): Turn {
     for (let i = 0; i < resources.length; i++) this.#taken.add(resources[i] as string);
@@ -68,7 +71,7 @@ export class LocalQueue {
 
   /**
    * Ends a turn and passes its resources to the next callers.
-   * @param handovers how many more callers in this process may follow before it yields to other processes
+   * @param handovers how many more local callers may get a turn before this process lets other processes go first
    */
   giveBack(resources: readonly string[], handovers: number): void {
     for (let i = 0; i < resources.length; i++) this.#taken.delete(resources[i] as string);
@@ -131,7 +134,7 @@ class TakenTurn implements Turn {
     this.#queue.giveBack(this.#resources, this.#mayFollow());
   }
 
-  /** Returns how many more local turns may follow before this process yields. */
+  /** Returns how many more local callers may get a turn before this process lets other processes go first. */
   #mayFollow(): number {
     return this.#handovers ?? this.#queue.countWaiting(this.#resources);
   }

@@ -11,7 +11,7 @@ export class History {
   secondId = NO_ID;
   /** The first offset for which `secondId` is invalid, or -1 if there is no second ID. */
   secondOffset = -1;
-  /** Bytes written so far. */
+  /** The replication offset: the number of bytes written to the replication stream so far. */
   offset = 0;
   backlog: Backlog | undefined;
   readonly #firstId: () => string;

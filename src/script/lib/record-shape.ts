@@ -26,7 +26,10 @@ export class RecordShape {
     return isRecord && !names.some((name) => ESCAPED.test(name)) ? new RecordShape(names) : undefined;
   }
 
-  /** Builds a table whose first fields have these values, none of which may be nil. */
+  /**
+   * Builds a table by assigning `values` to this shape's fields in order. There may be fewer values than fields, but no
+   * value may be nil.
+   */
   table(values: readonly LuaValue[]): LuaTable {
     const table = new LuaTable();
     if (values.length < this.names.length) {
@@ -59,7 +62,7 @@ export class RecordShapes {
     return this.#shapes[depth]?.names[place];
   }
 
-  /** Like `nameAt`, but uses the previous shape. */
+  /** Like `nameAt`, but predicts the name from the second most recent shape at this depth. */
   earlierNameAt(depth: number, place: number): string | undefined {
     return this.#earlier[depth]?.names[place];
   }

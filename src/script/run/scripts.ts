@@ -90,8 +90,8 @@ export class Scripts {
   }
 
   /**
-   * Looks like `flush` to clients, but keeps the VM and the compiled code, so a script that is sent again isn't
-   * recompiled.
+   * Empties the script cache as far as clients can tell. Unlike `flush`, this keeps the VM and the compiled code, so a
+   * script that is sent again isn't recompiled.
    */
   rest(): void {
     this.#cache.rest();
@@ -174,7 +174,7 @@ export class Scripts {
   }
 }
 
-/** Names that let a script reach a global without mentioning it. */
+/** Functions and tables through which a script can access a global variable without naming that variable. */
 const ROUNDABOUT = ['_G', 'load', 'loadstring'];
 
 /** Whether a script may use KEYS and ARGV, judging by its string constants, which include the names of globals. */

@@ -7,7 +7,7 @@ import { nameInComments } from './comment-name.ts';
 import type { List, WordUses } from './infer.ts';
 
 export interface Parameter {
-  /** In camel case, unique within the script. */
+  /** The parameter's name, in camel case and unique within the script. */
   readonly name: string;
   /** Whether the script only accepts a number for this parameter. */
   readonly isNumber: boolean;

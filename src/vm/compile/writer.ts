@@ -80,7 +80,10 @@ export class Writer {
   facts: Map<number, Fact> = new Map();
   /** Whether the previous call's result, in `m`, is known to be a single value rather than an array. */
   isOpenBare = false;
-  /** The code so far: `#pieces` holds joined fragments, and `#parts` the most recent ones. */
+  /**
+   * The code generated so far. New fragments are collected in `#parts`, and are periodically joined into one string
+   * that is added to `#pieces`.
+   */
   readonly #pieces: string[] = [];
   #parts: string[] = [];
 
@@ -176,12 +179,15 @@ export class Writer {
     else this.emit(`if(${left}<0&&S.pause(${site})){yield;S.wake(${site});}`);
   }
 
-  /** Emits the probe's statement for an instruction in the current block. */
+  /**
+   * Emits the instrumentation code that runs before the instruction at `pc`, which must be in the current block. Emits
+   * nothing if no probe is installed.
+   */
   probe(pc: number): void {
     this.emit(this.shared.probe?.before(this.#pointAt(pc)) ?? '');
   }
 
-  /** Lets the probe wrap the current test's condition. */
+  /** Returns the current test instruction's condition, wrapped in the probe's instrumentation code if there is any. */
   probedTest(condition: string): string {
     return this.shared.probe?.test?.(condition, this.#pointAt(this.pc)) ?? condition;
   }

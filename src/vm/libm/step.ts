@@ -14,7 +14,7 @@ export const STEP = Math.round((Math.LN2 / STEPS) * 2 ** 41) / 2 ** 41;
 const LN2_REST = 2.3190468138462996e-17;
 export const STEP_REST = Math.LN2 / STEPS - STEP + LN2_REST / STEPS;
 
-/** 2^(i/128), and the relative rounding error of each. */
+/** A table of 2^(i/128) for i from 0 to 127, with the relative rounding error of each entry. */
 export interface StepTable {
   readonly powers: Float64Array;
   readonly rests: Float64Array;

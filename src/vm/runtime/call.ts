@@ -264,7 +264,7 @@ export class Calls {
       : generator(...args);
   }
 
-  /** Starts a returned tail call in generator form. */
+  /** Starts the call that a function has returned as a `TailCall`, using the callee's generator form. */
   restart(call: TailCall): LuaResult | LuaGenerator {
     const begun = this.#beginAgain(call);
     return begun instanceof Gen ? this.restarted(begun as LuaGenerator, SHOWN_TAIL_CALLS) : begun;

@@ -66,8 +66,8 @@ export class TailCall extends Array<LuaValue> {
 }
 
 /**
- * Wraps an error so that it can be returned instead of thrown. `site` is the running builtin's call site, or the failed
- * operation.
+ * Wraps an error so that it can be returned instead of thrown. `site` is the call site of the running builtin, or the
+ * site of the operation that failed.
  */
 export function failing(error: LuaError, site: Site | undefined): TailCall {
   const call = new TailCall();
@@ -76,7 +76,7 @@ export function failing(error: LuaError, site: Site | undefined): TailCall {
   return call;
 }
 
-/** A function prototype as loaded into a VM, which can create the function's generator form. */
+/** A function prototype that has been loaded into a VM, together with a factory for the function's generator form. */
 export interface Unit {
   readonly proto: Proto;
   /** Creates the generator form of the closure with these upvalues. */
@@ -99,7 +99,7 @@ export function fuelFor(instructions: number): number {
   return Math.max(1, Math.ceil(instructions / FUEL_INSTRUCTIONS));
 }
 
-/** One in this many tail calls is trampolined through the caller, which unwinds the JS stack. */
+/** After this many tail calls, one is returned to the caller to execute (a trampoline), which unwinds the JS stack. */
 export const TAIL_CALLS = 200;
 
 /** Maximum nesting of generators before the next call is moved to a fresh JS stack (see `Handover`). */
@@ -122,7 +122,7 @@ export class State {
   nesting = 0;
   /** Resumable mode: all functions run as generators, so the run can pause at any fuel check (see thread.ts). */
   isResumable = false;
-  /** Set to terminate a paused run when it resumes. */
+  /** If this is set while a run is paused, it is thrown when the run resumes, which terminates the run. */
   ending: Unwind | undefined = undefined;
   current: Coroutine | undefined = undefined;
   /** The globals table, preallocated to the same size as in C Lua. */
@@ -132,7 +132,10 @@ export class State {
   readonly consStrings = new ConsStrings();
   readonly recorder = new StackRecorder();
   readonly chunks = new ChunkRegistry<Site>();
-  /** The stack of the failed code that the innermost running `xpcall` handler was called for, if there is one. */
+  /**
+   * While an `xpcall` handler runs, the call stack of the code that raised the error. If handlers are nested, it
+   * belongs to the innermost one. Undefined outside a handler.
+   */
   handled: Handled | undefined = undefined;
   /**
    * Called when the fuel runs out. Returns more fuel, or throws an `Unwind`. In a sliced run, returning 0 ends the
@@ -149,7 +152,10 @@ export class State {
   #isRevealing = false;
   #revealed: Insides | undefined = undefined;
 
-  /** Refills the fuel. `at` is the current site or, inside a builtin, its call site. */
+  /**
+   * Refills the fuel. `at` is the location in the Lua code that is running. Inside a builtin, it is the location from
+   * which the builtin was called.
+   */
   spend(at: Site | undefined = this.at): void {
     try {
       this.fuel = this.onFuel();
@@ -180,7 +186,7 @@ export class State {
   }
 
   /**
-   * Called after a pause.
+   * Called by generator code when it resumes after a pause.
    * @throws Unwind if the run has been terminated
    */
   wake(at: Site): void {
@@ -266,7 +272,10 @@ export class State {
     throw thrown;
   }
 
-  /** Like `caught`, for an exception that is leaving the VM. Returns other exceptions instead of rethrowing them. */
+  /**
+   * Converts an exception that is leaving the VM to a finished Lua error. If the exception can't be converted, it is
+   * returned, whereas `caught` would rethrow it.
+   */
   leaving(thrown: unknown): unknown {
     try {
       return this.caught(thrown);

@@ -20,7 +20,7 @@ import {
 type Less = (a: LuaValue, b: LuaValue) => boolean;
 type LessGenerator = (a: LuaValue, b: LuaValue) => GeneratorOf<boolean>;
 
-/** `sort(t, less)` */
+/** Creates the `table.sort(t, less)` builtin. */
 export function makeSort(host: LuaHost): TwoForms {
   return {
     plain(...args) {

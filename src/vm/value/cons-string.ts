@@ -26,7 +26,10 @@ export function inOnePiece(text: string): string {
 /** Tracks the total size of the ropes that one run has created. */
 export class ConsStrings {
   #bytes = 0;
-  /** The allowance in bytes, or 0 until it is first needed. */
+  /**
+   * The total size in bytes of the ropes that a run may create before strings are flattened immediately. It is computed
+   * on first use, and is 0 until then.
+   */
   #limitBytes = 0;
 
   begin(): void {

@@ -12,7 +12,9 @@ import { lineOf, type Origin, type WholeScript } from '../../../script/include/w
 import { codeLineAt, fileNamed, filesOf } from './code-line.ts';
 
 export interface Breakpoint extends Origin {
-  /** A Lua expression. Without one, the breakpoint always pauses. */
+  /**
+   * A Lua expression that must be true for the breakpoint to pause. Without a condition, the breakpoint always pauses.
+   */
   readonly condition?: string | undefined;
 }
 

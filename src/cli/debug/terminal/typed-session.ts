@@ -22,7 +22,10 @@ export type Ending = 'quit' | 'go on' | 'detach' | 'end of input';
 
 interface SessionOptions {
   readonly breakpoints?: Breakpoints;
-  /** Whether the script was called by a debugged command, such as `npm test`, which resumes afterwards. */
+  /**
+   * Whether the script was called by a program that is being debugged, such as `npm test`. That program resumes when
+   * the session ends.
+   */
   readonly isCalled?: boolean;
 }
 

@@ -12,7 +12,7 @@ import type { Span } from './span.ts';
 export interface Call {
   readonly asked: EventOf<'acquire' | 'extend' | 'release'>;
   readonly resource: string;
-  /** Undefined if the call never settled. */
+  /** The event that settled the call, or undefined if it never settled. */
   outcome?: EventOf<'granted' | 'refused' | 'failed' | 'settled'>;
   /** When the client was killed, if that happened during the call. */
   killedAt?: number;

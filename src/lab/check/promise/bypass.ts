@@ -20,7 +20,8 @@ export const bypass: Checker = {
       for (const resource of resources) {
         let queue = waiting.get(resource);
         if (queue === undefined) waiting.set(resource, (queue = new Map()));
-        // A multi-resource caller needs all its resources at once, so others may legitimately overtake it on one.
+        // Only track callers that wait for a single resource. A caller that wants several needs them all at once, so
+        // others may legitimately overtake it on any one of them.
         if (begins && resources.length === 1) queue.set(call, 0);
         if (begins) continue;
         queue.delete(call);

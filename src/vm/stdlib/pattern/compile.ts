@@ -25,7 +25,7 @@ export interface MatchState {
   steps: number;
   /** Charges fuel for the steps taken, and grants more. May throw. */
   readonly spend: () => void;
-  /** Only set once a search has taken many steps. */
+  /** Records failed match attempts so that they aren't repeated. Undefined until a search has taken many steps. */
   memo: Memo | undefined;
 }
 

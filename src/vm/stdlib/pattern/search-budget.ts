@@ -17,19 +17,20 @@ const MAX_REGEXP_STEPS = 2 ** 22;
 /** A RegExp search that can't exceed this many steps costs no fuel. */
 const FREE_STEPS = 2 ** 13;
 /**
- * log2 of the steps per unit of fuel: for a RegExp, for scanning the subject to estimate a search, and for our matcher.
+ * One unit of fuel pays for 2^shift steps. There are separate shifts for a RegExp search, for the scan of the subject
+ * that estimates a search's cost, and for our own matcher.
  */
 const REGEXP_SHIFT = 8;
 const ESTIMATE_SHIFT = 6;
 const MATCHER_SHIFT = 2;
-/** Longer subjects could overflow V8's RegExp backtracking stack. */
+/** The maximum subject length for a RegExp search. A longer subject could overflow V8's backtracking stack. */
 const MAX_REGEXP_SUBJECT = 2 ** 20;
 
 /** The matcher charges fuel every this many steps. */
 const CHUNK = 4096;
 /**
- * A search fails with "pattern too complex" after `MAX_STEPS` (about a second), plus `MAX_STEPS_A_PLACE` for each
- * combination of pattern item and subject byte.
+ * A search fails with "pattern too complex" once it exceeds its step limit. The limit is `MAX_STEPS` (about a second)
+ * plus `MAX_STEPS_A_PLACE` × the number of pattern items × the subject's length.
  */
 const MAX_STEPS = 2 ** 25;
 const MAX_STEPS_A_PLACE = 8;
@@ -87,8 +88,8 @@ export class SearchBudget {
   }
 
   /**
-   * The steps per attempt if every repetition spans the whole subject. Cached, because `gsub` asks again for each
-   * match.
+   * Returns the worst-case number of steps for one match attempt, assuming that every repetition spans the whole
+   * subject. The result is cached, because `gsub` needs it again for each match.
    */
   #worstCase(cost: SearchCost, length: number, starts: number): number {
     const key = starts > 1 ? length : -length;
