@@ -51,8 +51,8 @@ interface SubscribingClient {
 }
 
 /**
- * Options for the duplicate: they turn off anything that would alter our commands. SOCKET_OVERRIDES turns off
- * reconnection.
+ * Options for the duplicated client that subscribes. They turn off any of the user's options that would alter
+ * tidelock's commands. Reconnection is turned off separately, in SOCKET_OVERRIDES.
  */
 const OVERRIDES = {
   clientSideCache: undefined,
@@ -111,7 +111,7 @@ export function sentinelSource(
     open: async (_, owner) => {
       const duplicate = sentinel.duplicate({ masterPoolSize: 1, replicaPoolSize: 0, reserveClient: false });
       const connection = await open(duplicate, owner, false);
-      // Listen only now, because the first `topology-change` fires during the initial connect.
+      // Add the listeners only after connecting, because the initial connect also fires `topology-change`.
       duplicate.on('topology-change', owner.onLost);
       duplicate.on('client-error', owner.onLost);
       return connection;

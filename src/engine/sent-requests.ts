@@ -10,7 +10,10 @@ const QUIET_TURNS = 3;
 /** The most event loop turns to wait, so that clients that keep sending can't delay closing forever. */
 const MAX_TURNS = 32;
 
-/** Resolves when no more input arrives. */
+/**
+ * Resolves once the engine has received no input for `QUIET_TURNS` turns of the event loop, or after `MAX_TURNS` at the
+ * latest.
+ */
 export async function answerSentRequests({ stats }: Core): Promise<void> {
   for (let turn = 0, quiet = 0; turn < MAX_TURNS && quiet < QUIET_TURNS; turn++) {
     const { inputBytes } = stats;

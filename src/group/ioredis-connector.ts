@@ -12,7 +12,7 @@ export type IoredisCluster = [
 interface ConnectableNode extends ClusterAddress {
   /** The address that the node announces to clients. */
   readonly announced: { readonly ip: string; readonly port: number };
-  /** Undefined while the node is down. */
+  /** The ioredis options for connecting to the node, or undefined while the node is down. */
   readonly client: SocketlessOptions | undefined;
 }
 

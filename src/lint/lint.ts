@@ -118,7 +118,10 @@ export interface ScriptContext {
   /** Globals that the application adds to this script. */
   readonly globals?: readonly string[];
   readonly calls?: readonly CallSite[];
-  /** Removes and adds diagnostics. Settings and `ignore` comments apply to the added ones, too. */
+  /**
+   * A hook that receives the script's diagnostics, and may remove some or add new ones. Rule settings and `ignore`
+   * comments also apply to the diagnostics that it adds.
+   */
   readonly revise?: (found: readonly Diagnostic[]) => readonly Diagnostic[];
 }
 
@@ -182,7 +185,8 @@ interface Setup {
 
 function defaultSeverity(name: RuleName, services: Targets['services']): Severity | 'off' {
   const { severity, isOptional } = RULES[name];
-  // Undeclared keys are fine on a single server, but not on the services that a target names.
+  // `undeclared-key` is normally off, because undeclared keys work on a single server. Turn it on if the target
+  // includes a service, such as a cluster, where they are a problem.
   if (name === 'undeclared-key' && services.length > 0) return severity;
   return isOptional === true ? 'off' : severity;
 }
@@ -312,7 +316,10 @@ class Linter {
     checkTree(chunk.block, report, { isOn, calls: this.#context.calls ?? [] });
   }
 
-  /** Applies the settings and `ignore` comments, and sorts by position. */
+  /**
+   * Drops the diagnostics that are turned off or suppressed by an `ignore` comment, gives the rest their configured
+   * severity, and sorts them by position.
+   */
   #shown(found: readonly Diagnostic[], { isIgnored }: Directives): readonly Diagnostic[] {
     return found
       .flatMap((each) => {

@@ -52,8 +52,8 @@ export interface ScriptHost {
   /** A monotonic clock for measuring how long a script runs. */
   monotonicMs(): number;
   /**
-   * Called when a script runs long. Freezes the time used for key expiry until the script ends, unless it is frozen
-   * already.
+   * Called when a script has been running for a long time. Freezes the clock that is used for key expiry until the
+   * script ends. Does nothing if that clock is already frozen.
    */
   holdTime(): void;
 }

@@ -77,8 +77,8 @@ export function socketless(
  */
 export class SocketlessStream extends EventEmitter implements Runnable {
   /**
-   * Starts as true, because for an already connected stream ioredis would wait for process.nextTick, which fake timers
-   * may stop.
+   * The stream starts in the connecting state. If it were already connected, ioredis would wait for `process.nextTick`,
+   * which fake timers may have frozen.
    */
   connecting = true;
   readonly remoteAddress = 'in-process';
@@ -90,7 +90,7 @@ export class SocketlessStream extends EventEmitter implements Runnable {
   readonly #queue: TurnQueue;
   readonly #input = new PendingInput();
   #output: Buffer | undefined;
-  /** Output after the first buffer, which is rare. */
+  /** Any further buffers that are waiting to be emitted after `#output`. There are rarely any. */
   #moreOutput: Buffer[] = [];
   #scheduled = false;
   readonly #keepAlive = new KeepAlive();
@@ -224,8 +224,8 @@ export class SocketlessStream extends EventEmitter implements Runnable {
 
   /**
    * Keeps the process alive, as a socket would, while the client waits for a reply or for messages. Unlike a socket, an
-   * idle connection doesn't, so applications exit even if they never close their clients. Nor does a client that has
-   * reconnected after the engine was closed.
+   * idle connection lets the process exit, so applications exit even if they never close their clients. A client that
+   * has reconnected after the engine was closed also lets the process exit.
    */
   #updateKeepAlive(): void {
     const { session } = this.#connection;

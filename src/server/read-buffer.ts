@@ -9,7 +9,10 @@ import { Socket } from 'node:net';
 /** Receives bytes `start` to `end` of a buffer that the next read overwrites. */
 export type OnRead = (chunk: Buffer, start: number, end: number) => void;
 
-/** Returns the new socket, paused. The old one must not be used any more. */
+/**
+ * Makes an accepted connection read into the shared `buffer`. Returns a paused socket, which you must use instead of
+ * `accepted` from then on.
+ */
 export function readInto(accepted: Socket, buffer: Buffer, onRead: OnRead): Socket {
   const inner = accepted as unknown as { _handle: unknown };
   const handle = inner._handle;

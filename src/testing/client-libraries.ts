@@ -43,7 +43,7 @@ function patchCreate<Options>(embed: (options: Options, servers: Servers) => Opt
 
 const PATCHES: readonly Patch[] = [
   { packages: IOREDIS, file: 'built/Redis.js', apply: patchRedis },
-  // ioredis 4
+  // ioredis 4 defines the `Redis` class in this file instead.
   { packages: IOREDIS, file: 'built/redis/index.js', apply: patchRedis },
   {
     packages: IOREDIS,
@@ -55,7 +55,8 @@ const PATCHES: readonly Patch[] = [
   { packages: NODE_REDIS, file: 'dist/lib/cluster/index.js', apply: patchCreate(embedClusterOptions) },
   { packages: NODE_REDIS, file: 'dist/lib/sentinel/index.js', apply: patchCreate(embedSentinelOptions) },
   {
-    // This handshake, for Redis Enterprise, looks up the host name, which need not exist in a test.
+    // Disable node-redis's handshake for Redis Enterprise. It does a DNS lookup of the host name, which may not exist
+    // in a test.
     packages: NODE_REDIS,
     file: 'dist/lib/client/enterprise-maintenance-manager.js',
     apply: (exported) => void Object.assign(exported.default, { getHandshakeCommand: async () => undefined }),

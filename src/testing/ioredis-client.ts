@@ -128,7 +128,10 @@ function prepare(engine: () => Engine, options: Options): void {
   delete (options as { data?: InitialData }).data;
 }
 
-/** Clears the options that only make sense for the application's real servers, such as credentials and TLS. */
+/**
+ * Overrides that clear the options which only make sense for the application's real servers, such as credentials and
+ * TLS.
+ */
 const PRODUCTION_OPTIONS = {
   username: undefined,
   password: undefined,

@@ -203,8 +203,8 @@ export class LuaVm {
   }
 
   /**
-   * Promises that the globals will no longer change, except through `globalSetter`, which makes code compiled
-   * afterwards faster. The globals must be read-only, and `withGlobals` must not be called.
+   * Declares that the globals will no longer change, except through `globalSetter`. Code that is compiled after this
+   * call runs faster. The globals must be read-only, and `withGlobals` must not be called.
    */
   fixGlobals(): void {
     this.#state.fixedGlobals.fix();

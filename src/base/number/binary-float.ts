@@ -90,7 +90,8 @@ export function roundBinary(
 }
 
 /**
- * Returns undefined if the value overflows. A short mantissa may still fit, even if the exponent exceeds the maximum.
+ * Returns the given mantissa and exponent, or undefined if their value overflows the format. A value with a short
+ * mantissa may still fit, even if its exponent exceeds the format's maximum.
  */
 function fitLarge(mantissa: bigint, exponent: number, format: FloatFormat): Magnitude | undefined {
   return bitLength(mantissa) + exponent > format.bits + format.maxExponent

@@ -4,7 +4,10 @@ import type { Origin } from '../../script/include/whole-script.ts';
 import type { Parameter } from '../../typed-script/signature/parameter-name.ts';
 import type { Signature } from '../../typed-script/signature/signature.ts';
 
-/** `types` is TypeScript. The other two are JavaScript, with their types in JSDoc comments. */
+/**
+ * The format of the generated module. `types` is TypeScript. `module` and `commonjs` are JavaScript, with types in
+ * JSDoc comments.
+ */
 export type ModuleKind = 'types' | 'module' | 'commonjs';
 
 export interface NamedScript {

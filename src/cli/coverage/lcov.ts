@@ -33,8 +33,8 @@ function recordOf(file: FileCoverage): string {
 }
 
 /**
- * Adds a line record for each function's first line, because lcov requires one. That line counts as executed if any
- * line in the file was.
+ * Adds a line record for each function's first line, because lcov requires one. The added line is marked as executed if
+ * any line of the file was executed.
  */
 function withFunctionLines({ lines, functions }: FileCoverage): FileCoverage['lines'] {
   const isRun = lines.some(([, hits]) => hits > 0);

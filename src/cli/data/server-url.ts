@@ -46,7 +46,7 @@ export function parseServerUrl(text: string): ServerUrl {
 interface Use {
   /** The name of the option that the URL came from, for the warning. */
   readonly option: string;
-  /** False with --no-auth-warning. */
+  /** Whether to warn about a password in the URL. `--no-auth-warning` turns this off. */
   readonly authWarning: boolean;
 }
 

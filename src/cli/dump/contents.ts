@@ -27,7 +27,7 @@ export interface Contents {
   readonly libraries: number;
   /** The modules that have data in the file. Their data can't be shown. */
   readonly modules: readonly string[];
-  /** Sorted by size, largest first. */
+  /** A summary of each key, sorted by size, largest first. */
   readonly keys: readonly KeyLine[];
 }
 

@@ -8,7 +8,10 @@ import { upstashVariables, usesUpstash } from '../../upstash/environment.ts';
 import type { ClusterPlan, SentinelPlan, ServersPlan, Settings } from './plan.ts';
 
 const HOST = '127.0.0.1';
-/** Some clients resolve `localhost` to `::1` only. The `-` skips that address on machines without IPv6. */
+/**
+ * The addresses that a server with a fixed port listens on. They include `::1`, because some clients resolve
+ * `localhost` only to that address. The `-` prefix makes it optional, for machines without IPv6.
+ */
 const FIXED_PORT_HOSTS = [HOST, '-::1'];
 /**
  * How long a node may be unresponsive before a failover starts. The servers share one process, so a test's slow command
@@ -23,7 +26,10 @@ export interface Service {
   close(): Promise<unknown>;
 }
 
-/** If the project uses Upstash, the first server also speaks its REST protocol. */
+/**
+ * Starts one server for each of `ports`. If the project uses Upstash, the first server also serves the Upstash REST
+ * protocol.
+ */
 export async function startServers({ ports, databases }: ServersPlan, settings: Settings): Promise<Service> {
   const engines: Engine[] = [];
   const close = () => Promise.all(engines.map((engine) => engine.close()));

@@ -7,7 +7,7 @@ import { fail } from '../terminal/output.ts';
 import { runCommand } from '../terminal/run-command.ts';
 import { type ServerOptions, serversOf } from './server.ts';
 
-/** Durations are in milliseconds. */
+/** The options of `tidelock lock`. Durations are in milliseconds. */
 interface RunOptions extends ServerOptions {
   readonly wait?: number | boolean;
   readonly ttl?: number;
@@ -43,7 +43,8 @@ export async function runLocked(name: string, words: readonly string[], options:
     return running;
   };
   try {
-    // Without `--wait`, keep retrying while someone else holds the lock. An outage still ends the wait.
+    // If `--wait` sets no time limit, retry for as long as someone else holds the lock. Any other error, such as a
+    // Redis outage, stops the retries.
     for (;;) {
       try {
         process.exitCode = await locks.using(name, terms, run);

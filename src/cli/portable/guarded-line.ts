@@ -1,6 +1,6 @@
 /**
- * Finds the `redis` members that a script feature-tests before it calls a command. On a server that lacks them, the
- * call is never reached.
+ * Finds the feature tests that guard a command call: the members of the `redis` table whose existence the script checks
+ * first. On a server that lacks those members, the script never reaches the call.
  */
 import { Guards } from '../../lint/portable/guard.ts';
 import { parseChunk } from '../../lint/syntax/parser.ts';

@@ -3,7 +3,10 @@
 import { reasonOf } from '../../base/system-error.ts';
 import { secretsIn, withoutSecrets } from './redaction.ts';
 
-/** Redacts passwords that were given on the command line or in REDISCLI_AUTH, and the value of an unknown option. */
+/**
+ * Removes secrets from a message: passwords from the command line or REDISCLI_AUTH, and the value in an "unknown option
+ * '--name=value'" error.
+ */
 export function hideSecrets(text: string): string {
   const secrets = secretsIn(process.argv.slice(2));
   const inherited = process.env.REDISCLI_AUTH ?? '';

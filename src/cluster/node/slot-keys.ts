@@ -35,8 +35,8 @@ export class SlotKeys {
   }
 
   /**
-   * Returns up to `count` keys of a slot, oldest first, starting at `index`. Keys keep their positions while `mark` is
-   * unchanged, so a scan misses none.
+   * Returns up to `count` keys of a hash slot, oldest first, starting at `index`. As long as `this.mark` doesn't
+   * change, every key keeps its index, so a scan misses none.
    */
   from(
     slot: number,
@@ -88,7 +88,7 @@ export class SlotKeys {
     return used;
   }
 
-  /** Must be called for each new key. */
+  /** Adds a key to the index. Call this for each new key in the database. */
   added(key: ByteString): void {
     if (this.#slots === undefined) return;
     add(this.#slots, key);

@@ -17,7 +17,10 @@ import { readStream, type Stream } from '../../keyspace/value/stream/stream.ts';
 import { MAX_STREAM_ID, MIN_STREAM_ID, type Uint64 } from '../../structs/stream-id.ts';
 import { entriesReply, entriesReverseReply } from './entry.ts';
 
-/** The default COUNT of XINFO STREAM FULL, which limits the stream entries and the pending entries that it lists. */
+/**
+ * The default COUNT of XINFO STREAM FULL: the maximum number of stream entries, and of pending entries, that the reply
+ * lists.
+ */
 const DEFAULT_COUNT = 10;
 /** The active time of a consumer that has never received an entry. */
 const NEVER = -1;

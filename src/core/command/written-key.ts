@@ -1,6 +1,6 @@
 /**
- * Finds the keys that a request may write. Separate from request.ts, so that it isn't loaded for an engine's first
- * command.
+ * Finds the keys that a request may write. This code is kept out of request.ts so that an engine doesn't have to load
+ * it to run its first command.
  */
 import type { ByteString } from '../../base/bytes.ts';
 import { FLAGS } from './command.ts';

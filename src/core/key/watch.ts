@@ -47,7 +47,8 @@ export class WatchTable {
   }
 
   /**
-   * For FLUSHDB and SWAPDB: marks every watched key as modified if it exists in `db` or in its replacement, `willHave`.
+   * Marks every watched key as modified if it exists in `db`, or in the database `willHave` whose contents are about to
+   * replace those of `db`. Used by FLUSHDB and SWAPDB.
    */
   touchAll(db: Database, willHave: Database | undefined): void {
     for (const [key, sessions] of this.#watchers.get(db) ?? [])

@@ -7,9 +7,10 @@ import { type Command, FLAGS } from '../command/command.ts';
 const SHORT = 64;
 
 /**
- * The most arguments (including the name) with which each command counts as fast, for commands whose `fast` flag is
- * misleading. Some have the flag but can be slow, because they take a count or do work for each subscriber. Others lack
- * the flag, although their cost only depends on the number of arguments.
+ * Overrides for commands whose `fast` flag is misleading. Each value is the maximum number of arguments, including the
+ * command name, with which a request still counts as fast. Some of these commands have the flag but can be slow,
+ * because they take a count or do work for each subscriber. Others lack the flag, although their cost only depends on
+ * the number of arguments.
  */
 const MOST_WORDS: Readonly<Record<string, number>> = {
   lpop: 2,

@@ -15,7 +15,10 @@ import {
 } from './parameter-type.ts';
 import type { SupportedParameter } from './supported.ts';
 
-/** The validation rule, the default as a string, and any restriction on when it can be changed. */
+/**
+ * Describes a configuration parameter: its validation rule, its default value as a string, and any restriction on when
+ * the parameter can be changed.
+ */
 type StoredParameter = readonly [rule: Rule, initial: string, change?: SupportedParameter['change']];
 
 const PORT = integer(0, '65535');
@@ -66,7 +69,7 @@ export const STORED: Readonly<Record<string, StoredParameter>> = {
   'sanitize-dump-payload': [oneOf('no', 'yes', 'clients'), 'no'],
   'rdb-save-incremental-fsync': [BOOLEAN, 'yes'],
   'set-proc-title': [BOOLEAN, 'yes', 'immutable'],
-  // These are handled by the code that starts the server.
+  // The following parameters are handled by the code that starts the server.
   aclfile: FILE,
   daemonize: [BOOLEAN, 'no', 'immutable'],
   logfile: FILE,

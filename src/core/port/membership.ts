@@ -19,7 +19,10 @@ export interface ScriptRequest {
 
 /** An index of a node's keys by hash slot. */
 export interface SlotIndex {
-  /** A version tag that changes whenever keys are renumbered, which invalidates existing cursors. */
+  /**
+   * A version tag for scan cursors. It changes whenever the keys' positions in the index change, which invalidates
+   * existing cursors.
+   */
   readonly mark: string;
   /** Returns a short string that hashes to the given slot. */
   nameIn(slot: number): string;

@@ -42,8 +42,8 @@ export function reportInternalError(
 
 /** Reports the exception that a command's handler threw, and propagates whatever the command may have changed. */
 export function recoverCommand(ctx: Context, call: Call, thrown: unknown): ErrorReply {
-  // If the RangeError was a stack overflow caused by the script, this check throws it again, so that the Lua VM handles
-  // it.
+  // The RangeError may be a stack overflow that the script caused. In that case `checkStackRoom` throws a new one,
+  // which the Lua VM handles.
   if (ctx.inScript && isRangeError(thrown)) checkStackRoom();
   const { server } = ctx;
   const { command } = call;

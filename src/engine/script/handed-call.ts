@@ -35,7 +35,10 @@ export interface HandedCall {
   /** The caller's ACL user and its rules, if that user is restricted. */
   readonly user?: { readonly name: ByteString; readonly rules: string };
   readonly config: Partial<Config>;
-  /** If undefined, the engine behaves like Redis 7.0, plus the commands of newer versions. */
+  /**
+   * The server version that the engine emulates. If undefined, the engine behaves like Redis 7.0, and also has the
+   * commands of newer versions.
+   */
   readonly compat?: CompatServer;
 }
 
@@ -45,7 +48,10 @@ export interface CallOutcome {
   readonly effects: readonly Effect[];
 }
 
-/** Settings that are reset, because they must not carry over to the debugger's copy. */
+/**
+ * Overrides for the debugger's copy of the engine, which must not inherit the original's persistence settings or
+ * passwords.
+ */
 const OWN_SETTINGS: Partial<Config> = { appendonly: false, dir: '', requirepass: '', masterauth: '' };
 
 /**

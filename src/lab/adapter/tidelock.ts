@@ -38,8 +38,8 @@ const LIVES = 2;
 /** The extra grace period after a failover, in TTLs. This matches the real defaults of 15 s and a 10 s TTL. */
 const OVERLAP_TTLS = 1.5;
 /**
- * The longest that a holder takes to notice expiry after a clock jump: the one-second interval at which it checks its
- * clocks, plus 1 ms of timer precision.
+ * The maximum time that a holder needs to notice that a clock jump has expired its lock. The holder checks its clocks
+ * once per second, and timer precision adds 1 ms.
  */
 const LOOK_EVERY_US = 1_001_000;
 
@@ -107,8 +107,8 @@ function library(locks: QuorumLocks, kind: TidelockOptions['kind']): LockLibrary
 
 /** A lock's key is `lock:{resource}` and its value is `holder|token`. A permit's key is `lock:permit:n:{resource}`. */
 const readLock: LockKeyReader = (key, value) => {
-  // Fencing counters and tombstones are written as often as locks, and their keys don't end in `}`. This is a hot path,
-  // so it uses slices instead of a regular expression where it can.
+  // This is a hot path. Fencing counters and tombstones are written as often as locks, so reject them first: their keys
+  // don't end in `}`. For the same reason, plain lock keys are parsed with `slice` instead of a regular expression.
   if (!key.endsWith('}')) return undefined;
   const resource = key.startsWith('lock:{') ? key.slice(6, -1) : /^lock:permit:\d+:\{(.+)\}$/.exec(key)?.[1];
   const end = value.lastIndexOf('|');

@@ -99,7 +99,7 @@ const RUN: { readonly [Field in Exclude<keyof RunHeader, 'kind' | 'version'>]-?:
   assumptions: undefined,
   promises: undefined,
 };
-/** Validators of declared assumptions. */
+/** A validator for each of the assumptions that the header of a run can declare. */
 export const ASSUMPTIONS: { readonly [Field in keyof Assumptions]-?: Validator } = {
   clockRateBound: amount,
   clockStepUs: count,

@@ -30,7 +30,7 @@ function namesOf(core: Core): NameTable<Command> {
 export function openConnection(core: Core, { addr, laddr, send, end }: ConnectionEnd): Connection {
   return new Connection(core, namesOf(core), {
     flushAtEnd: (connection) => connection.flush(),
-    // A copy, because the connection reuses its buffer.
+    // Copy the bytes, because the connection reuses its buffer.
     write: (bytes) => send(Buffer.from(bytes)),
     pendingBytes: 0,
     pause: () => {},

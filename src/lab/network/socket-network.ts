@@ -1,6 +1,7 @@
 /**
- * The network of a process at the `socket` level, with TCP semantics. A partition delays the handshake, a closed port
- * refuses connections, a FIN arrives after the link's delay, and a reset arrives once the return path is unblocked.
+ * The simulated network for a process that uses a real Redis client (the lab's `socket` level). It has TCP semantics: a
+ * partition delays the handshake, a closed port refuses connections, a FIN arrives after the link's delay, and a reset
+ * arrives once the return path is unblocked.
  */
 
 import type { Core } from '../../core/core.ts';

@@ -81,7 +81,7 @@ ${body}
 }
 
 function sectionsOf(runs: readonly CheckedRun[]): readonly RunSection[] {
-  // Violations of different guarantees may have been shrunk to the same run.
+  // Remove duplicate runs, because shrinking may reduce violations of different guarantees to the same run.
   const distinct = new Map(runs.map((run) => [run.history.header.replay || run, run]));
   return [...distinct.values()].sort(byMostSevere).map((run, place) => ({
     ...run,

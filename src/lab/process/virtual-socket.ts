@@ -138,7 +138,7 @@ export class VirtualSocket extends Duplex implements SocketEvents {
   override _read(): void {}
 
   override _write(chunk: Buffer | string, encoding: BufferEncoding, written: Written): void {
-    // A copy, because a library may reuse its buffer.
+    // Copy the chunk, because the client library may reuse its buffer.
     this.#send(typeof chunk === 'string' ? Buffer.from(chunk, encoding) : Buffer.from(chunk), written);
   }
 

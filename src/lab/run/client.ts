@@ -33,12 +33,14 @@ interface PendingAcquire {
   readonly request: AcquireRequest;
   /** Whether the client has cancelled the call. */
   readonly isAborted: () => boolean;
-  /** Marks the call as settled, so that it is no longer aborted. */
+  /** Call this once `acquire` has settled. It cancels the timer that would otherwise abort the call. */
   readonly settle: () => void;
 }
 
 const US_PER_MS = 1000;
-/** The longest that a client works, in TTLs, when it deliberately outlasts its lock. */
+/**
+ * The maximum time that a client works when it deliberately continues past its lock's expiry, as a multiple of the TTL.
+ */
 const OVERRUN_TTLS = 2;
 /** The fraction of `using` callbacks that may run longer than the TTL, to exercise automatic renewal. */
 const LONG_ROUTINES = 0.5;
@@ -77,7 +79,7 @@ export class Client {
     return this.#isGone || this.#roundsLeft.every((left) => left === 0);
   }
 
-  /** Starts the library and the callers, in a new event on the client's machine. */
+  /** Schedules an event on the client's simulated machine that starts the lock library and its callers. */
   start(): void {
     const machine = this.#machine;
     machine.after(1, () => {
@@ -107,7 +109,7 @@ export class Client {
     this.start();
   }
 
-  /** Closes the library, in a new event on the client's machine. */
+  /** Schedules an event on the client's simulated machine that closes the lock library. */
   close(): void {
     this.#machine.after(1, () => void this.#library?.close?.());
   }
@@ -235,8 +237,8 @@ export class Client {
   }
 
   /**
-   * Returns a random duration for the work.
-   * @param overruns the probability that the duration may exceed the TTL
+   * Returns a random time for the client to work while it holds the lock.
+   * @param overruns the probability of picking the time from a longer range, which extends past the TTL
    */
   #workMs(overruns: number): number {
     const { ttlMs, workMs } = this.#tools.workload;

@@ -1,6 +1,7 @@
 /**
- * Starts a library in a simulated process. At the `port` level, tidelock gets simulated Instances and other libraries
- * get stand-in clients. At the `socket` level, all libraries use real clients.
+ * Starts a lock library in a simulated process. The lab has two levels of simulation. At the `port` level, tidelock
+ * gets simulated `Instance` objects, and other libraries get fake Redis clients. At the `socket` level, all libraries
+ * use real Redis clients.
  */
 import type { LabAdapter, LibraryTerms, LockLibrary } from '../adapter/adapter.ts';
 import { portClient } from '../network/port-client.ts';

@@ -9,11 +9,11 @@ export class SetUpCheck {
   #runs = 0;
   #grants = 0;
   #firstError: string | undefined;
-  /** A resource name from `readLock` that no client requested. */
+  /** A resource name that the adapter's `readLock` returned, although no client requested that resource. */
   #strange: string | undefined;
   /** Whether `readLock` has returned any resource that a client did request. */
   #knowsKeys = false;
-  /** The number of runs that had both lock keys and several instances. */
+  /** The number of runs with more than one instance in which at least one lock key was seen. */
   #withSeveral = 0;
   /** Whether any run had lock keys on more than one instance. */
   #usesSeveral = false;

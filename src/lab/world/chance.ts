@@ -11,7 +11,7 @@ function hashOf(label: string): number {
 }
 
 const TWO_32 = 2 ** 32;
-/** The first numbers are discarded, because they depend on only some bits of the seed. */
+/** How many of the generator's first outputs are discarded, because they depend on only some bits of the seed. */
 const WARM_UP = 12;
 
 export class Chance {

@@ -10,9 +10,9 @@ import { calledName } from '../syntax/variable-use.ts';
 import { walk } from '../syntax/walk.ts';
 
 interface Tests {
-  /** Tests that would be a mistake alone, but not together with the rest of the condition. */
+  /** Tests that would be a mistake on their own, but are correct in combination with the rest of the condition. */
   readonly completed: readonly Expression[];
-  /** Comparisons with nil or false that guard a value which another part of the condition uses. */
+  /** Comparisons with nil or false that protect a use of the same value in another part of the condition. */
   readonly guards: readonly Expression[];
 }
 

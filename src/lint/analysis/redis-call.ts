@@ -39,7 +39,10 @@ export interface CommandSurroundings {
   readonly onWrite: (name: string) => void;
 }
 
-/** Placeholder for a non-constant argument, where only its position matters. It is neither a number nor an option. */
+/**
+ * A placeholder for a non-constant argument, used in checks where only the argument's position matters. Its value can't
+ * be mistaken for a number or an option.
+ */
 const ANY_WORD = bytes('\0');
 /**
  * Redis commands that tidelock doesn't implement. Their arguments aren't checked, but they aren't reported as unknown.
@@ -88,7 +91,7 @@ function checkType({ value, at }: Word, report: Report): void {
 function findCommand(request: Words, around: CommandSurroundings): Command | undefined {
   const [first, second] = request.words as readonly [Word, Word | undefined];
   const name = (first.text as ByteString).toLowerCase();
-  if (name.includes('.')) return undefined; // A module command, such as JSON.GET.
+  if (name.includes('.')) return undefined; // Module commands, such as JSON.GET, aren't checked.
   const container = commandTable.get(name);
   if (container === undefined) {
     const later = LATER_COMMANDS.get(name);

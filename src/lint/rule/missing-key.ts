@@ -24,7 +24,7 @@ interface Key {
   /** The script has tested whether the key exists. */
   isKnown: boolean;
   isReported: boolean;
-  /** The hash fields that the script has tested, each with its own HGET. */
+  /** The hash fields that the script has read with separate HGET calls and then tested. */
   readonly lookedFor: Set<string>;
   /** The script has written hash fields whose names are not constants. */
   hasAnyField: boolean;
@@ -77,9 +77,10 @@ export class Absences {
 
   /**
    * Analyses an `if` statement by calling `choice`.
-   * Testing a hash field normally marks the hash as existing. This undoes that if the statement neither returns nor
-   * runs a command on the hash, because the script then continues even if the field is missing. For example, `if mode
-   * == false or mode == 'LRU'` proves nothing about the hash's other fields.
+   *
+   * Testing a hash field normally marks the hash as existing. This method removes that mark again if the `if` statement
+   * neither returns nor runs a command on the hash, because the script then continues even if the field is missing. For
+   * example, `if mode == false or mode == 'LRU'` proves nothing about the hash's other fields.
    */
   inChoice(choice: () => { readonly hasExit: boolean }): void {
     const unknown = this.#hashes
@@ -119,8 +120,8 @@ export class Absences {
   }
 
   #compareWith(e: Expression, value: Value, other: Value): void {
-    // Leave variables to type narrowing, which is more precise: it only treats the variable as a string in the branch
-    // where the two sides are equal.
+    // A variable is skipped here, because type narrowing handles it more precisely: narrowing treats the variable as a
+    // string only in the branch where the two sides are equal.
     const isNarrowed = e.kind === 'name' && (other.types & TYPE.false) === 0;
     if (value.repliedAt === undefined) return;
     const isOfList = this.#keyOf(value.repliedAt)?.commands.includes('hmget') === true;
@@ -136,8 +137,9 @@ export class Absences {
     if (key === undefined || !isEither || this.#present.has(repliedAt as number)) return;
     const field = this.#fieldAt.get(repliedAt);
     if (field !== undefined && key.lookedFor.has(field)) return;
-    // Testing one field normally counts for the whole hash. But a script that tests several fields separately evidently
-    // expects any of them to be missing, so each field then needs its own test.
+    // Once a script has tested one field of a hash, the rule normally assumes that the other fields exist too. But a
+    // script that tests several fields separately evidently expects that any of them may be missing, so each field then
+    // needs its own test.
     if (key.isKnown && (field === undefined || key.lookedFor.size < 2)) return;
     if (key.isReported) return;
     key.isReported = true;
@@ -148,8 +150,9 @@ export class Absences {
   }
 
   /**
-   * Whether the script has checked the size or existence of the key that this reply came from. That doesn't prove that
-   * a score range or a later page is non-empty.
+   * Whether the script has checked the size or existence of the key that this reply came from. Such a check isn't
+   * enough for a reply that contains only part of the key: a score range requires ZCOUNT, and a range whose LIMIT skips
+   * elements always gives false.
    */
   isCounted({ repliedAt, command = '' }: Value): boolean {
     if (this.#laterPages.has(repliedAt)) return false;

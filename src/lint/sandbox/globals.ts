@@ -53,7 +53,10 @@ export function makeSandboxes(): Sandboxes {
   };
 }
 
-/** Looks up a member of a sandbox table. A missing member is nil, or undefined if reading it would raise an error. */
+/**
+ * Looks up a member of a sandbox table. If the member is missing, this returns the linter's nil value, or undefined if
+ * reading a missing member of that table would raise a Lua error.
+ */
 export function memberOf(table: LuaTable, name: string, owner: string): Value | undefined {
   const path = owner === '' || owner === '_G' ? name : `${owner}.${name}`;
   const value = table.get(bytes(name));

@@ -51,8 +51,8 @@ export function madeLists(uses: Uses): readonly MadeList[] {
 }
 
 /**
- * Finds where a parameter is unpacked although a caller passes decoded JSON or an array reply, and neither side checks
- * its length.
+ * Returns the places where a function calls `unpack` on a parameter that may be an empty array. That is the case if a
+ * caller passes decoded JSON or an array reply, and neither the caller nor the function checks its length.
  */
 function unpackedParameter(parameter: Variable, uses: Uses): readonly Name[] {
   const names = uses.of(parameter);
@@ -145,7 +145,10 @@ function roleOf(name: Name, uses: Uses): { readonly role: Role } {
   return { role: isEncoded(name, uses) ? 'encoded' : 'unknown' };
 }
 
-/** Comparing a length with this number or more tests for a full batch, not for an empty array. */
+/**
+ * If a script compares an array's length with a number at least this large, the linter assumes that it is testing for a
+ * full batch, not for an empty array.
+ */
 const MIN_BATCH = 10;
 
 /**
@@ -176,8 +179,8 @@ function isPosition(key: Expression): boolean {
 }
 
 /**
- * Whether one of these enclosing nodes is a condition or a loop that may not run. For `unpack`, a loop over KEYS or
- * ARGV is assumed to run at least once.
+ * Whether the code inside these enclosing nodes may be skipped, because one of them is a condition or a loop that may
+ * run zero times. When checking an `unpack` call, a loop over KEYS or ARGV is assumed to run at least once.
  */
 function mayBeLeftOut(parts: readonly Around[], role: Role): boolean {
   for (const around of parts) {
@@ -223,9 +226,9 @@ function aroundOnly(part: Name, other: Name, uses: Uses): readonly Around[] {
 }
 
 /**
- * Whether an enclosing condition or loop checks that an array isn't empty. Checking the length of another array also
- * counts, because this one may be built from it, unless the elements are filtered (`isFiltered`). An upper limit such
- * as `#list < 100` doesn't count.
+ * Whether an enclosing condition or loop checks that the array `part` isn't empty. A check on the length of a different
+ * array is accepted too, because `part` may be built from that array; but it isn't accepted if the elements are
+ * filtered on the way (`isFiltered`). An upper limit such as `#list < 100` is never accepted.
  */
 function isGuarded(part: Name, isFiltered: boolean, uses: Uses): boolean {
   for (const around of uses.allAround(part)) {

@@ -15,12 +15,13 @@ export interface Variable {
   /** The offsets where the variable is reassigned. */
   readonly assignments: number[];
   /**
-   * The initialiser in its `local` statement. For the value variable of a `pairs` or `ipairs` loop, this is `list[i]`.
+   * The expression that initialises the variable in its `local` statement. For the value variable of a `pairs` or
+   * `ipairs` loop, this is the equivalent expression `list[i]`.
    */
   initial: Expression | undefined;
   /** Whether this is the variable of a numeric `for`, or the index of an `ipairs` loop. */
   isCounter: boolean;
-  /** An inner function assigns to the variable, so any call may change it. */
+  /** Whether a nested function assigns to this variable. If so, any function call may change its value. */
   isChangedInside: boolean;
 }
 
@@ -74,7 +75,7 @@ export interface Name {
   readonly at: number;
   readonly end: number;
   readonly name: string;
-  /** Undefined for a global variable. */
+  /** The local variable that the name refers to, or undefined if the name is a global. */
   readonly variable: Variable | undefined;
 }
 

@@ -16,7 +16,10 @@ export interface Manifest {
   readonly history: readonly LogPart[];
 }
 
-/** The only line of the manifest while the first base is being written. It means that there is no valid AOF yet. */
+/**
+ * The only line of the manifest while the AOF's first base file is being written. It means that there is no valid AOF
+ * yet.
+ */
 const UNFINISHED = '# tidelock: the first base is not written yet';
 export const UNFINISHED_MANIFEST = `${UNFINISHED}\n`;
 
@@ -46,8 +49,8 @@ export function partsOf({ base, increments }: Manifest): readonly LogPart[] {
 }
 
 /**
- * Matches a line with an unquoted name. Older tidelock versions wrote names with spaces and quotes that way, and
- * redis-server does so for names with a single quote.
+ * Matches a manifest line whose file name isn't quoted, even if the name needs quoting. Older tidelock versions didn't
+ * quote names that contain spaces or quotes, and redis-server doesn't quote names that contain a single quote.
  */
 const UNQUOTED = /^file ([^"].*\.\d+\.(?:base\.(?:rdb|aof)|incr\.aof)) seq (\d+) type ([bhi])$/;
 

@@ -64,8 +64,8 @@ export class RdbForm implements DatasetForm {
   }
 
   /**
-   * Returns the buffered chunk. Each chunk selects its database again, because a large value from another database may
-   * be written between two chunks.
+   * Returns the buffered chunk and starts a new one. Each chunk repeats the SELECTDB opcode, because a large value from
+   * another database may be written between two chunks.
    */
   take(): Buffer | undefined {
     const { writer } = this.#values;

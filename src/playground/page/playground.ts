@@ -40,9 +40,9 @@ export class Playground {
   readonly #menu = new ScriptMenu((input) => this.#switchTo(input));
   #rest: number | undefined;
   #run: Run | undefined;
-  /** The step from a link, to show once the script has run. */
+  /** The step number that a shared link specifies. The page shows that step once the script has run. */
   #wanted: number | undefined;
-  /** The console commands from a link, to send once the script has run. */
+  /** The console commands that a shared link contains. The page sends them once the script has run. */
   #typed: string | undefined;
   #shown: number | undefined;
   #links = 0;

@@ -90,8 +90,8 @@ class PageWorker {
   }
 
   /**
-   * Disconnects the console's clients. The Data panel is about to show another run or step, and the console must start
-   * from that data too.
+   * Disconnects the console's clients. The Data panel is about to show the data of another run or step, and the console
+   * must then reconnect to a copy of that data.
    */
   #closeRoom(): void {
     if (this.#room === undefined) return;

@@ -18,14 +18,16 @@ import {
   touchedByCommand,
 } from '../touched-rule.ts';
 
-/** One kind of use, with the first example that was seen. */
+/**
+ * One distinct way in which a script used a command or its keys, with the first example of it that the recorder saw.
+ */
 export interface SeenUse {
   /** The 1-based line. It is 0 for the script call itself, or if the line is unknown. */
   readonly line: number;
   /** The command's name. Undefined for the script call itself. */
   readonly command?: string;
   readonly touched: readonly Touched[];
-  /** The keys in KEYS. */
+  /** The keys that the script was given in `KEYS`. */
   readonly declared: readonly ByteString[];
 }
 
@@ -48,8 +50,8 @@ export interface Recorded {
   /** A bit set of the kinds of call seen so far: no keys, one key, several slots, or several keys in one slot. */
   calls: number;
   /**
-   * For each line, the single-key commands that have already run there with a key from KEYS. Repeats of these are
-   * skipped quickly.
+   * For each line, the single-key commands that have already run on that line with a key from KEYS. The recorder uses
+   * this to skip repeated calls quickly.
    */
   readonly plain: (ByteString[] | undefined)[];
   isNew: boolean;
@@ -75,8 +77,8 @@ export class UseRecorder implements Probe {
   before({ proto: { chunk, lines, code }, pc, isBeginning, name }: Point): string {
     // Code that a script compiles with `loadstring` has no lines in the user's file, so it isn't instrumented.
     const isUsers = chunk.name === '@user_script' || chunk.name === '@user_function';
-    // Set the line again before each call, because a Lua function that computed one of the arguments may have
-    // overwritten it.
+    // Record the line number again before each call, because a Lua function that computed one of the call's arguments
+    // may have overwritten the recorded number.
     const op = opOf(code[pc] as number);
     const isCall = op === OP.CALL || op === OP.TAILCALL;
     return (isBeginning || isCall) && isUsers ? `${name(this.#cells)}[0]=${lines[pc]};` : '';
@@ -133,7 +135,10 @@ export class UseRecorder implements Probe {
     this.#onNew();
   }
 
-  /** Returns the scripts with new uses since the last call, each with its index. */
+  /**
+   * Returns the scripts for which new uses have been recorded since the last `take()`, each with its index among all
+   * scripts.
+   */
   take(): readonly (readonly [index: number, script: RecordedScript])[] {
     return [...this.#scripts.values()].flatMap((script, index) => {
       if (!script.isNew) return [];

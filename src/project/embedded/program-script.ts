@@ -25,7 +25,7 @@ export interface ProgramScript extends WholeScript {
   readonly unknown: readonly Unknown[];
   /** The string is certainly Lua: it is run as a script, is named like one, or reads like Lua. */
   readonly isCertain: boolean;
-  /** The application runs this string unchanged. */
+  /** Whether the application sends this string to Redis as a script, without changing it. */
   readonly isRun: boolean;
   /** The application appends this string to something else. */
   readonly isAppended: boolean;
@@ -51,7 +51,7 @@ export function programScripts(texts: readonly ScriptText[], programs: Programs)
     .map((text) => scriptOf(text, programs));
 }
 
-/** Identifies each piece by its file and start offset. */
+/** Returns an ID for each fragment of a script, made of the fragment's file path and start offset. */
 function idsOf(pieces: readonly Piece[]): readonly string[] {
   return pieces.map((piece) =>
     piece.kind === 'known' ? `${piece.file.path}:${piece.start}` : `?${piece.file.path}:${piece.offset}`,

@@ -15,7 +15,7 @@ export interface PlainToken {
 
 export interface StringToken {
   readonly kind: 'string';
-  /** The range includes the quotes. */
+  /** The string's range in the source, including its quotes. */
   readonly start: number;
   readonly end: number;
   /** The content between the quotes. A template also has the tokens of each `${…}` expression. */
@@ -58,7 +58,10 @@ interface Level {
 }
 
 class TokenReader {
-  /** False if something was mistaken for a JSX tag, which would hide the code after it. */
+  /**
+   * Becomes false if the tokeniser has mistaken other syntax for a JSX tag. Such a mistake hides the code that follows
+   * it.
+   */
   isJsxIntact = true;
   readonly #source: string;
   readonly #outer: Level[] = [];

@@ -52,7 +52,8 @@ export class ModuleLoader {
   }
 
   /**
-   * Loads a fresh copy of the module. The exports are wrapped in an object, because `await` would call a `then` export.
+   * Loads a fresh copy of the module. The exports are wrapped in an object, because `await` would treat a module that
+   * exports `then` as a promise.
    */
   async load(world: World, network: Network = NO_NETWORK): Promise<{ readonly exports: unknown }> {
     const graph = new ModuleGraph(world, {

@@ -37,16 +37,22 @@ export interface ConnectionHost {
 interface Queued {
   readonly request: Request;
   readonly context: Context;
-  /** Undefined for an unscheduled request, which runs as soon as the requests before it have run. */
+  /**
+   * The operation that the scheduler must pick before this request runs. It is undefined for an unscheduled request,
+   * which runs as soon as the requests before it have run.
+   */
   readonly operation?: Operation;
 }
 
 export class Connection implements ClientConnection {
   readonly localPort = 1;
   readonly opener: Actor;
-  /** Whether a later schedule has reused this connection, which means that the application keeps its client. */
+  /**
+   * Whether this connection has been reused by a later schedule. If so, the application keeps its Redis client open
+   * between runs.
+   */
   isLongLived = false;
-  /** With `sharesClient`: the channel on which the commands of all callers run. */
+  /** The server-side channel that runs the commands of all callers. Only set with the `sharesClient` option. */
   pooled: Channel | undefined;
   readonly #events: SocketEvents;
   readonly #writer = new ReplyWriter();
@@ -117,8 +123,8 @@ export class Connection implements ClientConnection {
   }
 
   /**
-   * Runs the unscheduled requests at the head of the queue. Replies must stay in order, so they can't overtake a held
-   * request.
+   * Runs the requests at the head of the queue that don't need to wait for the scheduler. It stops at the first request
+   * that does, because replies must be sent in order.
    */
   #runUnscheduled(): void {
     while (
@@ -160,7 +166,7 @@ export class Connection implements ClientConnection {
   }
 
   #break(context: Context): void {
-    // Deferred, so that the other commands of this step still run.
+    // Break the connection in the next tick, so that the other commands of this step still run.
     nextTick(() => {
       this.pooled?.reset();
       this.close();

@@ -32,7 +32,10 @@ async function answer(host: RedisHost, request: Request): Promise<Response> {
   return toResponse(await runCall(call, createSender(host)), 0);
 }
 
-/** Each request has a session of its own, because the protocol is stateless. */
+/**
+ * Returns a function that runs the commands of one REST request. Each request gets its own session, because the
+ * protocol is stateless.
+ */
 function createSender(host: RedisHost): Send {
   return (commands) =>
     new Promise((resolve, reject) => {

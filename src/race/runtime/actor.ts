@@ -15,7 +15,7 @@ export interface CallStack {
   readonly previous: CallStack | undefined;
 }
 
-/** A Redis command, or a call of a method in `steps`, that has been issued but has not run yet. */
+/** A Redis command, or a call to one of the methods in the `steps` option, that has been issued but has not run yet. */
 export interface Operation {
   /**
    * The connection or object that the operation is queued on. An actor's operations on the same lane run in the order
@@ -24,7 +24,10 @@ export interface Operation {
   readonly lane: object;
   /** The Redis command in lower case, or the name of the method, such as `db.query`. */
   readonly name: string;
-  /** Redis commands that were issued together, as in a pipeline, have the same number. */
+  /**
+   * The number of the batch that a Redis command belongs to. Commands that were issued together, as in a pipeline,
+   * share a batch.
+   */
   readonly batch?: number;
   /** The call stack. It is recorded only when a failing schedule is rerun for the report. */
   readonly stack: CallStack | undefined;
@@ -78,8 +81,8 @@ export class Step {
   /** The step was blocked, so other steps ran before its reply. */
   wasBlocked = false;
   /**
-   * Set if the actor's next command belongs to this step, because the actor is inside MULTI or resends a script after
-   * NOSCRIPT.
+   * Set if the actor's next command is also part of this step. That happens while the actor is inside MULTI, and when
+   * it is about to resend a script after a NOSCRIPT error.
    */
   continuation: 'transaction' | 'script' | undefined;
 
@@ -96,14 +99,20 @@ export class Actor {
   /** The caller's index, or -1 for `setup` and `finally`. */
   readonly index: number;
   readonly role: Role;
-  /** Each caller has its own seed. With a shared seed, two locks would get the same random value. */
+  /**
+   * The actor's source of random numbers. Each caller has its own seed, because with a shared seed two callers would
+   * generate the same random lock value.
+   */
   readonly random: ManualWorld;
   pending: Operation[] = [];
   /** Blocking Redis commands that wait for a key. */
   readonly blocked = new Set<Step>();
-  /** Calls of methods in `steps` that have begun and not finished. */
+  /** The calls to methods in the `steps` option that have started but not yet finished. */
   readonly calls = new Set<Step>();
-  /** The calls in `steps` that changed something, described for the default check. */
+  /**
+   * Descriptions of the actor's calls to methods in the `steps` option that changed something. The default check, which
+   * compares a run with serial executions, uses them.
+   */
   readonly writes: string[] = [];
   /**
    * Callbacks that simulate the death of the caller's process, by releasing its database connections and transactions.

@@ -7,13 +7,16 @@ import { nextTurn, startTimeout, stopTimeout } from '../../base/event-loop.ts';
 import { Actor, type CallStack, type Step } from './actor.ts';
 import { VirtualClock } from './clock.ts';
 
-/** Deep enough to reach the application from inside a client library. */
+/** How many stack frames to record. This is enough to reach the application's code from inside a client library. */
 const MAX_STACK_FRAMES = 60;
 const MAX_TRACED_PROMISES = 10_000;
 
 export interface Context {
   readonly actor: Actor;
-  /** Whether the code is inside a method in `steps`, where it runs unscheduled and with real timers. */
+  /**
+   * Whether the code is running inside one of the methods in the `steps` option. Such code bypasses the scheduler and
+   * uses real timers.
+   */
   readonly isInsideCall?: boolean;
   readonly step?: Step | undefined;
 }
@@ -22,13 +25,13 @@ export class Stage {
   clock = new VirtualClock();
   /** The actor that the scheduler resumed last. Code without a context belongs to it. */
   active = new Actor(-1, 'hook');
-  /** The number of calls in `steps` that are in progress. */
+  /** How many calls to the methods in the `steps` option are currently in progress. */
   openCalls = 0;
   /** Whether the run records what a report needs: call stacks, replies and the names of scripts. */
   isTracing = false;
   /**
-   * Set when an operation bypassed the scheduler in this run, but is now known and will be intercepted next time. The
-   * search then restarts.
+   * Set if this run has discovered an operation that bypassed the scheduler. Later runs will intercept that operation,
+   * so the search has to restart.
    */
   hasLearned = false;
   hasDrawnRandom = false;
@@ -125,7 +128,7 @@ export class Stage {
     });
   }
 
-  /** Turns off context tracking, which slows down all promises of the process. */
+  /** Disables AsyncLocalStorage, because it slows down every promise in the process while it is enabled. */
   close(): void {
     this.#storage.disable();
     this.active = this.#housekeeper;

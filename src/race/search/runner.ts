@@ -15,17 +15,20 @@ import { describeActor } from './state-key.ts';
 export interface Scenario extends ExecutionOptions {
   /** For each caller, the index of the first caller with the same function. */
   readonly twins: readonly number[];
-  /** Runs `setup` and instruments `steps`. */
+  /** Runs the user's `setup` hook, and instruments the methods in the `steps` option. */
   prepare(): Promise<void>;
   readonly always: (() => unknown) | undefined;
   readonly finally: ((results: readonly unknown[]) => Promise<Ending>) | undefined;
   readonly refused: ((result: unknown) => unknown) | undefined;
 }
 
-/** Which callers take part. Background callers always do. */
+/** Selects the callers that take part in a run. Background callers always take part. */
 export interface Scope {
   readonly callers: readonly number[];
-  /** Whether the remaining callers then run one at a time, once these callers can't continue. */
+  /**
+   * Whether the callers that aren't in `callers` also run. If so, they run one at a time, once none of `callers` can
+   * continue.
+   */
   readonly othersFollow: boolean;
 }
 
@@ -41,7 +44,10 @@ export interface Run {
   readonly events: readonly TraceEvent[];
   /** How each caller ended. Undefined for callers that didn't finish, or crashed. */
   readonly endings: readonly (Ending | undefined)[];
-  /** What each caller was about to do after each of its moves. Empty if `detail` is `none`. */
+  /**
+   * One entry per move, describing what the caller that moved was about to do next. Empty if the run's `detail` is
+   * `none`.
+   */
   readonly log: readonly LogEntry[];
   /** The outcome to compare with serial executions. Only set if the default check applies. */
   readonly outcome: Outcome | undefined;
@@ -54,11 +60,14 @@ export interface LogEntry {
   readonly values: string;
 }
 
-/** How much a run records: a `log` to compare it with another run, or also everything for a `report`. */
+/**
+ * How much a run records. `log` records enough to compare the run with another one, and `report` adds everything that a
+ * report needs.
+ */
 export type Detail = 'none' | 'log' | 'report';
 
 export interface Strategy {
-  /** Returns undefined to end the schedule. */
+  /** Picks the next move from the possible `moves`, or returns undefined to end the schedule. */
   choose(moves: readonly Move[], execution: Execution): Move | undefined;
   observe?(move: Move, footprint: Footprint): void;
 }
@@ -99,7 +108,10 @@ export class Runner {
     return this.randomNames.mask(captureOutcome(execution, this.sandbox.host.server, this.scenario.refused));
   }
 
-  /** @throws Restart */
+  /**
+   * Runs one schedule, in which `strategy` picks the moves.
+   * @throws Restart if the run discovered something new to intercept, so that the search must start again
+   */
   async run(scope: Scope, strategy: Strategy, detail: Detail = 'none'): Promise<Run> {
     const { stage, host } = this.sandbox;
     stage.beginSchedule(detail === 'report');
@@ -131,7 +143,8 @@ export class Runner {
     while (problem === undefined) {
       const possible = moves.length < MAX_MOVES ? possibleMoves(execution, scope) : [];
       const move = strategy.choose(possible, execution);
-      // Skip `always` in the middle of a pipeline, which no other client can observe unless the schedule splits it.
+      // Don't check the `always` invariant in the middle of a pipeline. No other client can observe that state, unless
+      // the schedule splits the pipeline.
       const isInsidePipeline = move !== undefined && execution.pinned?.caller === (runner(move) ?? -1);
       if (!isInsidePipeline) problem = this.#checkAlways();
       if (move === undefined || problem !== undefined) break;
@@ -168,7 +181,8 @@ export class Runner {
           cause: ending.error,
         });
     const stuck = execution.running.filter(({ role }) => role === 'client').map(({ index }) => index);
-    // If some callers were left out, the stuck ones may just be waiting for them.
+    // Stuck callers are only a problem if every caller took part in the run. Otherwise they may just be waiting for a
+    // caller that was left out.
     if (stuck.length > 0)
       return omitsCallers(scope, this.everyone) ? {} : { problem: { kind: 'stuck', callers: stuck } };
     if (this.usesDefaultCheck) return { outcome: this.captureOutcome(execution) };

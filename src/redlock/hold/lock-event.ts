@@ -15,7 +15,10 @@ export interface ReportedLock {
   readonly remainingMs: number;
 }
 
-/** Runs a release and reports it. Listeners see the caller's async context, and errors of telemetry reach the caller. */
+/**
+ * Releases a lock by calling `run`, and reports the release. Listeners run in the caller's async context, and an error
+ * that the telemetry code throws is passed on to the caller.
+ */
 export async function reportRelease(
   { reporter }: QuorumContext,
   { resources, value, token, won }: ReportedLock,

@@ -15,7 +15,10 @@ import { askAll } from '../quorum/ask-all.ts';
 import type { QuorumContext } from '../quorum/quorum-context.ts';
 import type { Ask, LockKind } from './lock-kind.ts';
 
-/** How long a waiter that has died keeps its place, by the instance's clock. */
+/**
+ * How long a waiter's place in the queue lasts without renewal, measured on the Redis instance's clock. This is how a
+ * crashed waiter is removed.
+ */
 const PLACE_TTL_MS = 2_000;
 /** A waiter renews its place at least this often. */
 const RENEW_MS = 500;
@@ -48,7 +51,10 @@ interface Place {
 
 export class FairKind implements LockKind {
   readonly channels: readonly string[];
-  /** Empty, because callers in this process use the queues in Redis like everyone else. */
+  /**
+   * Fair locks use no in-process queues, because callers in this process wait in the queues in Redis like all other
+   * callers.
+   */
   readonly queues: readonly string[] = [];
   readonly keepsTurn = true;
   readonly longestWaitMs = RENEW_MS;
@@ -75,8 +81,8 @@ export class FairKind implements LockKind {
   }
 
   /**
-   * Whether this waiter is first in the queue at a quorum. Also renews its place. If too few instances answer, the
-   * result is true, and the attempt to get the lock reports the reason.
+   * Renews this waiter's place, and returns whether it is first in the queue on a quorum of instances. If too few
+   * instances answer, this returns true, so that the following attempt to acquire the lock reports why they failed.
    */
   async mayAsk(): Promise<boolean> {
     const nowMs = this.#context.settings.world.monotonicMs();
@@ -108,8 +114,8 @@ export class FairKind implements LockKind {
   }
 
   /**
-   * Takes or renews the caller's place on all instances. Resolves to the positions from a quorum, or from fewer on
-   * timeout.
+   * Takes or renews the caller's place in the queue on every instance. Resolves to the positions that a quorum of
+   * instances report. If the request times out, there may be fewer.
    */
   #takePlaces(): Promise<readonly Place[]> {
     return askAll(this.#context, {
@@ -122,8 +128,8 @@ export class FairKind implements LockKind {
 }
 
 /**
- * Whether a quorum agrees on whether the caller is first. If not, the remaining instances are waited for, so that one
- * stale instance doesn't hold the caller back.
+ * Returns true once a quorum says that the caller is first in the queue, or a quorum says that it isn't. Until then,
+ * the caller waits for the remaining instances, so that one stale instance doesn't hold it back.
  */
 function isDecided(places: readonly Place[], votes: number): boolean {
   const first = places.filter(({ before }) => before === 0).length;

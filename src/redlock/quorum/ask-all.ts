@@ -1,6 +1,6 @@
 /**
- * Sends one request to all instances outside of a round, and collects the answers until there are enough or the request
- * times out.
+ * Sends one request to all instances, and collects their answers until there are enough or the request times out. This
+ * is for requests that aren't part of a voting round on a lock.
  */
 import type { Request } from '../instance/request.ts';
 import { LockUnavailable } from '../round/error.ts';
@@ -55,11 +55,11 @@ export function askAll<Answer>(
 /** A request about one resource that a quorum must answer. */
 export interface QuorumQuestion<Answer> extends Pick<Question<Answer>, 'request' | 'read'> {
   readonly resource: string;
-  /** The verb for the error's message. */
+  /** The verb that names the failed action in the error message, if there is no quorum. */
   readonly action: string;
   /**
-   * Whether a quorum's answers already decide the result. By default, all instances are waited for unless they are
-   * slow.
+   * Returns true if the answers from a quorum already decide the result, so that there is no need to wait for more. By
+   * default, the request waits for every instance that isn't slow.
    */
   readonly isEnough?: (answers: readonly Answer[]) => boolean;
 }
@@ -101,6 +101,9 @@ export async function askQuorum<Answer>(
 }
 
 const ANSWERED: Vote = { kind: 'granted', token: 0 };
-/** The verdict reported for instances that did answer, so that the error message doesn't list them as failing. */
+/**
+ * The verdict that is substituted for an instance that gave a valid answer. Despite its name, it is used because the
+ * error message doesn't list an `unanswered` instance as failing.
+ */
 const UNANSWERED = { kind: 'unanswered' } as const;
 const KEEPS_ALIVE = { keepsAlive: true };

@@ -17,10 +17,12 @@ export type Vote =
       readonly pttlMs: number;
       readonly token: number;
       readonly by?: 'readers' | 'waiting-writer';
-      /** @internal Set if the holder runs version 0.1, whose release ignores the queue of waiters. */
+      /** @internal Set if the holder uses tidelock 0.1, which ignores the queue of waiters when it releases a lock. */
       readonly ignoresQueue?: true;
     }
-  /** The request was delayed, and arrived after its own release. */
+  /**
+   * The request was delayed, and reached the server after the client had already released the lock that it asks for.
+   */
   | { readonly kind: 'released' }
   /** The server doesn't have this holder's lock, so it can't extend or confirm it. */
   | { readonly kind: 'lost' }
@@ -61,8 +63,8 @@ const GARBAGE_LENGTH = 80;
 const EXTENDED: Vote = { kind: 'granted', token: 0 };
 
 /**
- * Parses one answer of extend-v2.lua. A successful extension becomes a grant with token 0. An actual grant is invalid
- * here.
+ * Parses a server's reply to extend-v2.lua. A successful extension is returned as a `granted` vote with fencing token
+ * 0. That script never grants a new lock, so a reply that does is treated as malformed.
  */
 export function readExtension(answer: unknown): Vote {
   if (Array.isArray(answer) && textOf(answer[0]) === 'extended') return EXTENDED;
@@ -70,7 +72,10 @@ export function readExtension(answer: unknown): Vote {
   return vote.kind === 'granted' ? garbage(answer) : vote;
 }
 
-/** Reads one answer of acquire, raise or join. A number is the token of a grant. */
+/**
+ * Parses a server's reply to the `acquire`, `raise` or `join` script. A plain integer means that the lock was granted,
+ * and is its fencing token.
+ */
 export function readVote(answer: unknown): Vote {
   if (Number.isSafeInteger(answer) && (answer as number) >= 0)
     return { kind: 'granted', token: answer as number };

@@ -1,11 +1,13 @@
 /**
- * A caller's place in a mutex's queue in Redis (see wait.lua). A release grants the lock directly to the first waiter
- * and notifies only that waiter (see part/hand-over.lua), which takes two network hops instead of four.
+ * A caller's place in a mutex's queue in Redis (see wait.lua). When the lock is released, each instance grants it
+ * directly to the first waiter and notifies only that waiter (see part/hand-over.lua). This takes two network hops
+ * instead of four.
  *
- * These hand-over messages count as votes on the caller's last request. They form a lock if a quorum carries the same
- * token and every instance had refused that request, so that no release of its value can be in flight. In any other
- * case, such as a lost message or instances that chose different waiters, the caller asks again with a new value, which
- * takes over whatever the previous value was granted.
+ * The caller treats these hand-over messages as votes on its last request. It holds the lock if a quorum of them carry
+ * the same fencing token, and every instance had refused that request. The second condition ensures that no release of
+ * the request's lock value can be in flight. In any other case, such as a lost message or instances that chose
+ * different waiters, the caller sends a new request with a new lock value. That request takes over any grants that were
+ * made to the previous value.
  */
 import type { Timer } from '../../base/world.ts';
 import type { ResourceKeys } from '../instance/key.ts';
@@ -15,12 +17,15 @@ import { RoundRunner, type RoundTerms } from '../quorum/round-runner.ts';
 import { CLOCK_GRAIN_MS, type Moment, momentOf } from '../round/validity.ts';
 import type { Vote } from '../round/vote.ts';
 
-/** After the first hand-over message, the caller waits this long for the others before it asks again. */
+/**
+ * How long the caller waits, after the first instance has handed the lock over to it, for the same message from the
+ * other instances. After that, it sends a new request.
+ */
 const GRANTS_WITHIN_MS = 20;
 
 /**
- * When told to retry later, a queued caller waits this long, so that waiters that can't join the queue, such as
- * readers, go first.
+ * How long a queued caller waits when an instance tells it to retry later. The delay lets waiters that can't join the
+ * queue, such as readers, go first.
  */
 const OTHERS_FIRST_MS = 5;
 
@@ -71,8 +76,8 @@ export class QueuePlace {
   }
 
   /**
-   * Creates a round that takes or renews the place in the queue. It includes the instances where the previous request
-   * is queued.
+   * Creates a voting round whose request takes or renews the caller's place in the queue. The instances that it asks
+   * include all those where the previous request is queued.
    */
   round(terms: Omit<RoundTerms, 'request' | 'asked'>): RoundRunner {
     const { firstAsked, hints } = this.#context;
@@ -99,7 +104,10 @@ export class QueuePlace {
       onStray(message, instance);
   }
 
-  /** Returns a won round if the hand-over messages received so far form a lock. */
+  /**
+   * Returns a successful voting round if the hand-over messages received so far are enough to hold the lock. Otherwise
+   * returns undefined.
+   */
   takeLock(): RoundRunner | undefined {
     const last = this.#last;
     const grants = [...this.#grants];
@@ -125,7 +133,10 @@ export class QueuePlace {
     return runner.isWon ? runner : undefined;
   }
 
-  /** Leaves the queues. If the caller didn't get the lock, it releases anything it was granted meanwhile. */
+  /**
+   * Removes the caller from the queue on each instance. If the caller didn't get the lock, this also releases any
+   * grants that single instances made to it while it waited.
+   */
   leave(isAcquired: boolean): void {
     const runner = this.#last?.runner;
     const instances = new Set([...this.#queuedAt(), ...(isAcquired ? [] : this.#grants.keys())]);
@@ -140,8 +151,8 @@ export class QueuePlace {
   }
 
   /**
-   * Releases the previous value on instances that may have missed the last request, and so may still hold a grant for
-   * it.
+   * Releases the lock value of the previous request. This is only needed on instances that may have missed the latest
+   * request, because they may still hold a grant for the previous value.
    */
   #releasePrevious(): void {
     const runner = this.#last?.runner;
@@ -177,8 +188,8 @@ export class QueuePlace {
   }
 
   /**
-   * Returns the earliest time at which the grants can have been made: when the request was sent, plus its wait in the
-   * queue.
+   * Returns the earliest time at which the servers can have granted the lock: the time when the request was sent, plus
+   * the time that it waited in the queue.
    */
   #leaseStart(sent: Moment, waitedMs: number): Moment {
     const { clockRateBound, world } = this.#context.settings;

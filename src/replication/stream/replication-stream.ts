@@ -82,7 +82,10 @@ export class ReplicationStream {
     this.history.adopt(id, offset);
   }
 
-  /** Starts an unrelated history after the data was replaced, so that all replicas need a full sync. */
+  /**
+   * Starts a new replication history that is unrelated to the old one, so that all replicas need a full sync. Call this
+   * after the dataset has been replaced.
+   */
   restart(): void {
     this.feed.beginReading();
     this.history.restart();

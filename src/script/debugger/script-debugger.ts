@@ -38,7 +38,10 @@ export interface ShownVariable {
 
 /** A stack frame and its current line. */
 export interface ShownFunction {
-  /** Undefined for the main chunk, and for a function called by the server or by a library function. */
+  /**
+   * The function's name. It is undefined for the main chunk, and for a function that was called by the server or by a
+   * library function.
+   */
   readonly name: string | undefined;
   readonly line: number;
 }
@@ -169,8 +172,8 @@ export class ScriptDebugger {
   }
 
   /**
-   * The first `count` commands, up to the current line. `effect` shows a command's writes if they differ from the
-   * command itself.
+   * Returns the first `count` commands that the script has called so far. Each entry's `effect` contains the writes
+   * that the command propagated, or is empty if they are identical to the command.
    */
   commandsUpTo(
     count: number,

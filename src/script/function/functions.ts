@@ -27,7 +27,7 @@ export class Functions {
     this.#makeVm = () => new LibraryVm(host, random, options);
   }
 
-  /** Created when the first library is loaded. */
+  /** The Lua VM that runs the libraries. It is created when the first library is loaded. */
   get #vm(): LibraryVm {
     this.#madeVm ??= this.#makeVm();
     return this.#madeVm;

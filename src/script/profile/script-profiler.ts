@@ -35,7 +35,7 @@ const msOf = ([seconds, nanoseconds]: readonly [number, number]): number => seco
 
 export class ScriptProfiler implements Probe {
   readonly #sampler = new Sampler();
-  /** Indexed by position ID. ID 0 means that no script is running. */
+  /** The script positions, indexed by their numeric ID. ID 0 means that no script is running. */
   readonly #places: (Known | undefined)[] = [undefined];
   readonly #numbers = new Map<string, Map<string, number>>();
   readonly #commands = new Map<string, number>();

@@ -11,7 +11,7 @@ export interface ReplyMaker {
   /** Whether to use Valkey's table implementation. */
   readonly isValkey: boolean;
   fromResult(result: LuaValue): Reply;
-  /** Rethrows anything that isn't a script error. */
+  /** Converts a script error to a reply. Any other exception is rethrown. */
   fromError(thrown: unknown): Reply;
 }
 

@@ -69,7 +69,8 @@ function listOf(element: string): string {
 function tupleOf({ items }: TableConstructor, facts: ReplyFacts): string {
   const elements = items.filter(({ key }) => key === undefined).map((item) => item.value);
   const last = elements.at(-1);
-  // The length is unknown for `{}`, which is usually filled later, and if the last item may expand to several values.
+  // The table's length is unknown in two cases: if it is `{}`, which is usually filled later, and if its last item may
+  // expand to several values.
   if (last === undefined || facts.values.get(last)?.rest !== undefined) return LIST;
   const types: string[] = [];
   let mayEnd = false;

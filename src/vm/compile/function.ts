@@ -97,8 +97,9 @@ function writeForPreparation(writer: Writer, word: number): void {
 }
 
 /**
- * The step of a numeric `for`, if it is a constant. That is the case if the instruction before FORPREP loads it and no
- * jump skips that load, as one would for `x or 2`.
+ * Returns the step of a numeric `for` loop if it is a constant, and undefined otherwise. The step is a constant if the
+ * instruction before FORPREP loads a constant into the step's register, and no jump skips that instruction. A step such
+ * as `x or 2` compiles to such a jump.
  */
 function constantStep(proto: Proto, pc: number): number | undefined {
   const a = argA(proto.code[pc] as number);
@@ -194,7 +195,10 @@ function declarations(writer: Writer, registers: readonly string[]): string {
   return variables.length === 0 ? '' : `let ${variables.join(',')};`;
 }
 
-/** Declarations for the registers that aren't parameters, and boxes for the captured ones. */
+/**
+ * Returns the JS declarations for a function's registers. A register that a closure captures is wrapped in a `Box`.
+ * Parameters are already declared, so they are only included if they need a `Box`.
+ */
 function freshRegisters({ proto, captured }: Writer): string[] {
   const registers: string[] = [];
   for (let register = 0; register < proto.registers; register++) {

@@ -222,7 +222,10 @@ const WITHOUT_VM: readonly Patch[] = [
   { why: 'nothing is popped from a stack', find: 'delete L.stack[--L.top];', replace: '' },
 ];
 
-/** A new process compiles its first scripts before V8 has optimised anything, so every call and allocation counts. */
+/**
+ * Patches that make fengari faster. A new process compiles its first scripts before V8 has optimised anything, so every
+ * call and allocation matters.
+ */
 const SPEED: readonly Patch[] = [
   {
     why: 'for speed, integer fields start as 0: after NaN, V8 would box every value that they hold',

@@ -51,7 +51,7 @@ function nearPoint(angle: Pair): Point {
   const r = Math.abs(angle.high) - index / POINTS;
   const rest = isBelow ? -angle.low : angle.low;
   const square = r * r;
-  // sin r = r + more, and cos r = 1 - less.
+  // `more` and `less` are the small Taylor series corrections, such that sin(r) = r + more and cos(r) = 1 - less.
   const more = rest - r * square * (1 / 6 - square * (1 / 120 - square / 5040));
   const less = r * rest + square * (1 / 2 - square * (1 / 24 - square / 720));
   const up = cosine.high * r;

@@ -18,12 +18,12 @@ import { type Calls, Gen } from './call.ts';
 import { failing, MAX_NESTING, type State, TailCall } from './state.ts';
 
 /**
- * Maximum number of generators in a thread. Each holds up to `MAX_NESTING` calls, which adds up to LUAI_MAXCALLS
- * (20,000).
+ * The maximum number of generators in a thread. Each generator holds up to `MAX_NESTING` calls, so a thread can reach
+ * Lua's call limit of 20,000 (LUAI_MAXCALLS).
  */
 const MAX_FRAMES = 100;
 
-/** Fuel for coroutine.resume. */
+/** The fuel (units of VM work) that each call of `coroutine.resume` costs. */
 const RESUME_FUEL = 30;
 
 /** The result of coroutine.resume. */

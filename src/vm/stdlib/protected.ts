@@ -26,7 +26,7 @@ interface Saved {
   readonly nesting: number;
 }
 
-/** Fuel for catching an error. */
+/** The fuel (units of VM work) that catching an error costs. */
 const CATCH_FUEL = 30;
 
 function failed(state: State, saved: Saved, thrown: unknown): LuaError {
@@ -40,8 +40,8 @@ function failed(state: State, saved: Saved, thrown: unknown): LuaError {
 }
 
 /**
- * The plain form of `pcall`. It is a method because error/call-stack.ts recognises it by name, and minifiers don't
- * rename methods.
+ * The non-generator implementation of `pcall`. It is written as a method because error/call-stack.ts recognises it by
+ * name, and minifiers don't rename methods.
  */
 const plainCall = {
   guarded(host: Host, args: LuaValue[]): LuaResult {

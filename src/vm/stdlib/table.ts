@@ -19,7 +19,7 @@ import {
 } from '../value/value.ts';
 import { makeSort } from './table-sort.ts';
 
-/** Makes the library for one VM. */
+/** Creates Lua's `table` library for one VM. */
 export function tableLibrary(host: LuaHost): Library {
   return {
     concat: makeConcat(host),
@@ -113,7 +113,7 @@ function makeMaxn(host: LuaHost): (t?: LuaValue) => LuaResult {
   });
 }
 
-/** Fuel is charged every this many elements. Must be a power of two. */
+/** `table.concat` charges fuel in batches of this many elements. Must be a power of two. */
 const CONCAT_TURNS = 256;
 
 function makeConcat(host: LuaHost): (...args: LuaValue[]) => LuaResult {

@@ -79,8 +79,9 @@ function linesOf(file: string, count: number): readonly Origin[] {
 }
 
 /**
- * Returns an origin for every line of the script. Blank lines and comments may be unmapped, so they are placed relative
- * to the previous mapped line, or to the first one.
+ * Returns the source file and line for every line of the script. Blank lines and comments may have no mapping, so their
+ * position is calculated from the nearest mapped line before them, or from the first mapped line if there is none
+ * before.
  */
 function extended(files: readonly SentFile[], count: number): readonly Origin[] {
   const places = new Map<number, Origin>();

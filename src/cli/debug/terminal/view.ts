@@ -113,8 +113,8 @@ export class View {
   source(script: ScriptDebugger, { file, line: around }: Origin, context: number): void {
     const own = this.#lines.flatMap((source, i) => {
       const origin = originOf(this.whole, i + 1);
-      // Skip a blank line that maps to the same source line as the next one. This happens before a fragment that starts
-      // on its file's first line.
+      // Skip a blank line of the script if the script line after it maps to the same line number in the source, or that
+      // number would be listed twice. This happens before a fragment that starts on its file's first line.
       const isDouble = source.trim() === '' && this.whole.origins[i + 1]?.line === origin.line;
       return origin.file === file && !isDouble ? [{ line: origin.line, source, inScript: i + 1 }] : [];
     });

@@ -3,7 +3,7 @@ const ACROSS = 2;
 const DOWN = 4;
 /** The first Braille character, which has no dots. */
 const EMPTY = 0x2800;
-/** The bit of each dot, row by row. */
+/** The bit that represents each dot of a Braille character, listed row by row. */
 const DOTS = [0x01, 0x08, 0x02, 0x10, 0x04, 0x20, 0x40, 0x80];
 
 export class DotCanvas {

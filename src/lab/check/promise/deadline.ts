@@ -43,7 +43,8 @@ function dead({ asked: { client, resource, at }, granted, name }: Hold): Violati
     locks: [name],
     resource,
     sentence: `${client} acquires ${resource} at ${formatInstant(granted.at)}, but the lock has already expired.`,
-    // No fault excuses this, because the library only has to check its clock again before returning.
+    // No injected fault can excuse this violation, because the library could always avoid it by checking its clock
+    // again before it returns the lock.
     reliesOn: [],
   };
 }
@@ -54,8 +55,8 @@ export function quorumOf({ header }: RunFacts): number {
 }
 
 /**
- * Treats keys as still existing if they were lost to data loss that the assumptions allow. The library is expected to
- * tolerate such a loss, with a larger quorum or by quarantining the instance.
+ * Treats a key as if it still existed if it disappeared in a data loss that the run's assumptions allow. The library is
+ * expected to tolerate such a loss, with a larger quorum or by quarantining the instance.
  */
 function forgive(lives: readonly KeyLife[], amnesia: number): readonly KeyLife[] {
   if (amnesia === 0) return lives;
@@ -71,7 +72,10 @@ function isForgotten({ end }: KeyLife): boolean {
   return end === 'back' || end === 'flush' || end === 'failover';
 }
 
-/** Returns the resources for which any key was recorded. The keys of other resources can't be checked. */
+/**
+ * Returns the resources for which the history contains at least one Redis key. The lab can't check the keys of any
+ * other resource.
+ */
 function watchedResources({ keys }: RunFacts): ReadonlySet<string> {
   const names = new Set<string>();
   for (const lives of keys.values()) for (const { key } of lives) names.add(key);

@@ -15,7 +15,7 @@ import type { Band, Lane, LaneIndex, Mark, Scene } from './mark.ts';
 import { messageMarks } from './message-mark.ts';
 import { skewOf } from './skew.ts';
 
-/** More marks than this would make the picture unreadable and the browser slow. */
+/** The maximum number of marks in a picture. More would make it unreadable, and the browser slow. */
 const MAX_MARKS = 50_000;
 
 const OVERLAPS: ReadonlySet<string> = new Set(['exclusion', 'readers-writers', 'permits']);

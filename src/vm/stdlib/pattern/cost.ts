@@ -13,8 +13,8 @@ export type RunLength = (set: CharSet) => number;
 type SetItem = Extract<Item, { kind: 'set' }>;
 
 /**
- * The cost of one item: a single step (`one`), one step per repeated byte (`run`), or the cost of all following items
- * for every possible length (`runs`).
+ * One pattern item, classified by its cost. `one` costs a single step. `run` costs one step per byte that it repeats
+ * over. `runs` may backtrack, so it incurs the cost of all following items for every possible length of the repetition.
  */
 interface Part {
   readonly kind: 'one' | 'run' | 'runs';
@@ -24,7 +24,10 @@ interface Part {
 export class SearchCost {
   /** The items, in reverse order. */
   readonly #parts: readonly Part[];
-  /** Whether the attempts from all start positions together scan the subject only once. */
+  /**
+   * Whether a search takes linear time: its match attempts from all start positions, taken together, scan the subject
+   * only once.
+   */
   readonly #isOneRun: boolean;
 
   constructor(items: readonly Item[]) {
@@ -48,7 +51,10 @@ export class SearchCost {
     return attempt;
   }
 
-  /** The longest subject for which a search never exceeds `limit` steps, starting from one position or from all. */
+  /**
+   * Returns the maximum subject length for which a search never exceeds `limit` steps. `places` says whether the search
+   * tries one start position or all of them.
+   */
   lengthWithin(limit: number, places: 'one' | 'all'): number {
     let low = 0;
     for (let step = 2 ** 20; step >= 1; step /= 2) {
@@ -101,7 +107,10 @@ function overlap(a: CharSet, b: CharSet): boolean {
   return a.some((flag, code) => flag === 1 && b[code] === 1);
 }
 
-/** Whether no repetition in the pattern accepts a byte that a match can start with. */
+/**
+ * Whether the bytes that a match can start with are disjoint from the bytes that the pattern's repeated items (such as
+ * `%d*`) accept.
+ */
 function startsApart(items: readonly Item[]): boolean {
   const first = firstItem(items);
   if (first?.kind !== 'set' || first.repeat !== 'once') return false;
