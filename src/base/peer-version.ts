@@ -4,7 +4,10 @@
  */
 
 export interface PeerRequirement {
-  /** The feature that needs the package, as the subject of a sentence. */
+  /**
+   * The name of the feature that needs the package. The error message starts with it: "… requires <name> <minimum> or
+   * later".
+   */
   readonly feature: string;
   readonly name: string;
   /** The oldest supported version, such as `4` or `0.18`. */

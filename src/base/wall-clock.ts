@@ -39,9 +39,9 @@ export class WallClock {
   }
 
   /**
-   * Reads the wall clock. If it has ticked since the previous read, it can't tick again until almost 1 ms after that
-   * previous read, so the reading is reused until then. This saves a busy server from reading two clocks for every
-   * TIME.
+   * Reads the wall clock. If its value has changed since the previous read, it can't change again until almost 1 ms
+   * after that previous read, so the new value is reused until then. This saves a busy server from reading two clocks
+   * for every TIME.
    */
   #ask(steady: number): void {
     const ms = this.#wallMs();

@@ -42,10 +42,13 @@ export const ADDITIONS = {
   readsFieldOptionsAnywhere: ['8.4', NEVER],
 } as const satisfies Readonly<Record<string, Since>>;
 
-/** The additions that an engine supports. */
+/** One flag for each command option in ADDITIONS, which is true if the engine supports that option. */
 export type Additions = Readonly<Record<keyof typeof ADDITIONS, boolean>>;
 
-/** Builds the set of supported additions by calling `has` with the versions that introduced each one. */
+/**
+ * Builds the flags that say which command options in ADDITIONS are supported. For each option, `has` receives the Redis
+ * and Valkey versions that introduced it, and returns the flag.
+ */
 export function additionsIf(has: (since: Since) => boolean): Additions {
   return Object.fromEntries(
     Object.entries(ADDITIONS).map(([name, since]) => [name, has(since)]),

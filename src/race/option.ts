@@ -73,8 +73,9 @@ export interface ExploreOptions<Client = Untyped> {
    */
   readonly always?: (view: RaceView) => unknown;
   /**
-   * Tells the default check which results mean "I did nothing, try again". Such a call is accepted if it changed no
-   * data. Errors, `null`, `false` and HTTP 409, 423 and 429 are recognised without this option.
+   * Identifies the results with which a caller says "I did nothing, try again". The default check, which compares
+   * outcomes with those of serial executions, accepts such a call if it changed no data. Errors, `null`, `false` and
+   * HTTP 409, 423 and 429 are recognised without this option.
    */
   readonly refused?: (result: Untyped) => unknown;
   /**

@@ -22,9 +22,9 @@ export const SWITCH = Symbol('switch');
 
 /** How much fuel is granted at a time. Tests override these values to force a mode switch at any point in a run. */
 export interface BudgetOptions {
-  /** Fuel before the first clock check, a fraction of a millisecond's worth. */
+  /** The amount of fuel that a run gets before the clock is first checked. It lasts a fraction of a millisecond. */
   readonly first?: number;
-  /** Fuel between later checks. */
+  /** The amount of fuel that a run gets at each refill, and therefore between two clock checks. */
   readonly ration?: number;
   /** How long a run may take before it switches to resumable mode. */
   readonly fastMs?: number;
@@ -44,8 +44,8 @@ const FIRST_RATION = 20_000;
 const FAST_MS = 40;
 const SLICE_MS = 5;
 /**
- * The most fuel refills (rations) in a run in plain mode, and in one time slice of resumable mode. These limits take
- * effect if the clock doesn't advance, as with a manual clock.
+ * The maximum number of fuel refills (rations) in a plain-mode run, and in one time slice of resumable mode. These
+ * limits take over from the time limits if the clock doesn't advance, as with a manual clock.
  */
 const MAX_FAST_RATIONS = 100;
 const MAX_SLICE_RATIONS = 20;
@@ -83,8 +83,9 @@ export class RunBudget {
   /** Total fuel granted in this run, which `maxSteps` limits. */
   #given = 0;
   /**
-   * `#rations` counts the fuel refills in the plain-mode run or the current time slice. `#sinceMs` is when timing
-   * started: at the first refill of a plain-mode run, or at the start of the slice.
+   * `#rations` counts the fuel refills since the run began (in plain mode) or since the current time slice began (in
+   * resumable mode). `#sinceMs` is the time at which timing started: the first refill in plain mode, or the start of
+   * the slice in resumable mode.
    */
   #rations = 0;
   #sinceMs = 0;
@@ -107,7 +108,7 @@ export class RunBudget {
   /** Starts a run. This is kept to a few assignments, because every script call goes through it. */
   begin({ maySuspend, limits }: RunTerms): void {
     this.#mode = maySuspend ? 'fast' : 'unbroken';
-    // Set this every time, because loading a library installs its own callback.
+    // Set the refill callback on every run, because loading a function library replaces it with another one.
     this.#tank.onFuel = this.#onFuel;
     this.#rations = 0;
     this.#limits = limits;

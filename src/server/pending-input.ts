@@ -9,7 +9,10 @@ const MAX_BYTES_PER_UNIT = 3;
 const MAX_TEXT_LENGTH = Math.floor(SCRATCH_BYTES / MAX_BYTES_PER_UNIT);
 
 export interface Receiver {
-  /** The bytes may be overwritten after the call. */
+  /**
+   * Receives the bytes of `chunk` from `start` to `end`. Copy them if you need them later, because the buffer may be
+   * reused after the call.
+   */
   receive(chunk: Buffer, start: number, end: number): void;
 }
 

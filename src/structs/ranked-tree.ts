@@ -218,7 +218,7 @@ export class RankedTree {
     return copy;
   }
 
-  /** Checks counts, bounds, heights and links, for tests. @throws Error when one is wrong */
+  /** Verifies the tree's invariants (counts, bounds, heights and links), for tests. @throws Error if one is violated */
   verify(): void {
     verifyTree(this.#root, this.#height, this.#size);
   }

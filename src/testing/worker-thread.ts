@@ -97,7 +97,8 @@ function withPreload(thread: typeof Worker): typeof Worker {
       try {
         return start(process.execArgv);
       } catch (error) {
-        // The error lists the flags that are only valid for a process. They apply to its threads anyway, so drop them.
+        // Node rejects flags that are only valid for a whole process, and lists them in the error message. Retry
+        // without them, because they apply to all threads anyway.
         const { code, message } = error as NodeJS.ErrnoException;
         if (code !== 'ERR_WORKER_INVALID_EXEC_ARGV') throw error;
         return start(process.execArgv.filter((flag) => !message.includes(flag)));

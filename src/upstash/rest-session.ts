@@ -53,7 +53,7 @@ export function openEventStream(core: Core, argv: readonly ByteString[], sink: E
   let hasEnded = false;
   const close = (): void => core.clients.close(session);
   const end = (): void => {
-    // The engine may close a session, and then its peer, more than once.
+    // This can be called more than once, because the engine calls `peer.close` each time it closes the session.
     if (hasEnded) return;
     hasEnded = true;
     close();

@@ -17,7 +17,10 @@ export interface MemoryGauge {
 /** Fraction of the free memory granted as an allowance. It is small because other code in the process allocates too. */
 const ALLOWANCE = 1 / 8;
 const MAX_ALLOWANCE_BYTES = 2 ** 24;
-/** Below this much free memory, allocations are refused. Otherwise every write would have to query V8. */
+/**
+ * Allocations are refused when less than this much memory is free. Without this floor, the allowance would become so
+ * small that every write would have to query V8.
+ */
 const LEAST_ROOM_BYTES = 2 ** 20;
 /**
  * Fraction of the heap that data may not use, on top of the reserve in heap.ts. Data is long-lived, and the more of the

@@ -212,8 +212,8 @@ function isOdd(digits: string): boolean {
 }
 
 /**
- * Decrements the last digit, where JS rounded a tie up and C would round it down to even. The digit is odd, so it is
- * never 0.
+ * Decrements the last digit of a formatted number. This corrects a tie that JS rounded up but that C would round down
+ * to an even digit. The last digit is always odd, so no borrow is needed.
  */
 function lastDigitLess(digits: string): string {
   const last = digits.length - 1;

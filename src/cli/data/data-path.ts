@@ -7,8 +7,8 @@ import { isOutdated } from '../../persistence/log/outdated-log.ts';
 const SNAPSHOT = 'dump.rdb';
 
 /**
- * Returns the path itself for a file, or for a directory with a current AOF. For a directory whose AOF is missing or
- * outdated, returns the path of its snapshot.
+ * Returns the path to read data from. That is `path` itself if it is a file, or a directory with an up-to-date AOF. If
+ * the directory's AOF is missing or outdated, it is the path of the RDB snapshot in that directory.
  * @throws Error if there is no data at the path
  */
 export async function findData(path: string): Promise<string> {

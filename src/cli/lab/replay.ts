@@ -39,7 +39,10 @@ export async function labReplay(token: string, words: ReplayWords): Promise<void
   if (verdict.status === 'inside') process.exitCode = 1;
 }
 
-/** The error message for a user's own library, whose adapter only exists in their tests. */
+/**
+ * Returns the error message for a replay token of a library that isn't built in. The CLI can't replay such a run,
+ * because the library's adapter only exists in the user's tests.
+ */
 function elsewhere(library: string): string {
   return `this replay token is for ${library}, which is not built in: rerun its tests with TIDELOCK_REPLAY set to the token`;
 }

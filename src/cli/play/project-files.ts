@@ -55,8 +55,8 @@ export class ProjectFiles {
   }
 
   /**
-   * Whether a file, after resolving symlinks, is inside the directory that the user named or that contains the named
-   * script.
+   * Whether a file, after resolving symlinks, is inside the directory that the user named. If the user named a script
+   * instead, the script's directory is used.
    */
   async #mayInclude(file: string): Promise<boolean> {
     const named = await stat(this.#word).catch(() => undefined);

@@ -1,6 +1,6 @@
 /**
- * Limits the size of V8's young generation in a server. Most objects either become garbage immediately or live long, so
- * more than a few MiB only costs memory and saves no time.
+ * Limits the size of V8's young generation in a server. Most objects either become garbage immediately or live for a
+ * long time, so a young generation larger than a few MiB only costs memory and saves no time.
  */
 import { PerformanceObserver } from 'node:perf_hooks';
 import { getHeapSpaceStatistics, setFlagsFromString } from 'node:v8';

@@ -17,13 +17,16 @@ const FORWARDED_SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGQUIT'] as const;
 const KEYBOARD_SIGNALS: ReadonlySet<string> = new Set(['SIGINT', 'SIGQUIT']);
 
 export interface CommandOptions {
-  /** Receives the command's output; the command then has no standard input. By default, it inherits the terminal. */
+  /**
+   * Receives the command's output. If you set this, the command gets no standard input. By default, the command
+   * inherits the terminal.
+   */
   readonly onOutput?: (stream: 'stdout' | 'stderr', chunk: Buffer) => void;
   /** Stops the command with SIGTERM when aborted. */
   readonly signal?: AbortSignal;
   /**
-   * How long after `signal` aborts the command and its children are killed with SIGKILL, in milliseconds. By default,
-   * they never are.
+   * The delay between the abort of `signal` and a SIGKILL to the command and its children, in milliseconds. By default,
+   * no SIGKILL is sent.
    */
   readonly killAfterMs?: number;
   /** The command's working directory. Defaults to that of this process. */

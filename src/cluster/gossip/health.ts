@@ -8,7 +8,10 @@ import type { Step } from '../state/step.ts';
  * redis-server, the wait ends early once all other masters have responded.
  */
 const START_MS = 2000;
-/** A master that was in a minority partition waits for the node timeout before it rejoins, clamped to these bounds. */
+/**
+ * After being in a minority partition, a master waits before it rejoins. The delay is the node timeout, clamped to
+ * these bounds.
+ */
 const MIN_REJOIN_MS = 500;
 const MAX_REJOIN_MS = 5000;
 

@@ -10,7 +10,7 @@ export interface PlannedNode {
   readonly master: number | undefined;
 }
 
-/** One node's state, with its members in the same order as the planned nodes. */
+/** One node's view of the cluster. `members` lists all cluster nodes in the same order as the `PlannedNode` array. */
 interface View {
   readonly state: ClusterState;
   readonly members: readonly Member[];

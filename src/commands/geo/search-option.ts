@@ -23,8 +23,10 @@ export interface SearchForm {
    */
   readonly hasShapeOptions: boolean;
   /**
-   * How results are stored. `key`: STORE and STOREDIST each take a key. `flag`: the key is a positional argument, and
-   * STOREDIST is a flag.
+   * How the command specifies the key in which results are stored:
+   * - `key`: the options STORE and STOREDIST are each followed by the key.
+   * - `flag`: the key is a positional argument, and STOREDIST is a flag.
+   * - `none`: the command can't store results.
    */
   readonly store: 'key' | 'flag' | 'none';
   /** Whether BYPOLYGON is supported. */

@@ -24,7 +24,7 @@ export interface Options {
   atMs?: number;
   /** The TTL option that takes no time argument, if it was given: KEEPTTL or PERSIST. */
   other?: string;
-  /** FNX or FXX. */
+  /** The condition on the fields, FNX or FXX, if one was given. */
   condition?: string;
   /** NX or XX, which apply to the key rather than the fields. */
   keyCondition?: string;

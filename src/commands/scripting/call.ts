@@ -25,7 +25,7 @@ export const readonlyCallRow = {
   keys: [keyNum(2, 'RO access')],
 } as const satisfies Partial<CommandSpec>;
 
-/** The key specification of `callRow`, plus the note that COMMAND INFO shows. */
+/** The same key specification as in `callRow`, with the `notes` field that COMMAND INFO shows. */
 export const notedKeys = [
   {
     ...keyNum(2, 'RW access update'),

@@ -71,8 +71,8 @@ export const flushall = command(
     const reply = flush(ctx, argv, ctx.keyspace.databases);
     const { persistence, stats, config } = ctx.server;
     persistence.used?.flushed();
-    // If save points are configured, Redis's FLUSHALL saves the empty dataset, so its own changes don't count as
-    // unsaved.
+    // If save points are configured, FLUSHALL in Redis saves the empty dataset, so the deletions don't count as unsaved
+    // changes.
     const isSaved = stats.unsavedChanges === 0 || config.dir === '';
     if (config.save !== '' && isSaved) stats.unsavedChanges = -ctx.dirty;
     return reply;

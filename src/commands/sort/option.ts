@@ -15,7 +15,7 @@ export interface SortOptions {
   storeKey: ByteString | undefined;
 }
 
-/** Settings for parsing the options. */
+/** Determines which SORT options the command and the client may use. */
 export interface SortRules {
   readonly mayStore: boolean;
   /**

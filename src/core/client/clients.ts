@@ -114,8 +114,9 @@ export class Clients {
   }
 
   /**
-   * Recomputes the pause in effect from all active pauses: the strictest mode wins, until the last pause with that mode
-   * ends. If the pause has ended or weakened, postponed requests are retried, and writes may be postponed again.
+   * Recomputes the pause in effect from all active pauses. The strictest mode applies until the last pause with that
+   * mode ends. If the pause has ended, or has weakened from ALL to WRITE, postponed requests are retried. Under a WRITE
+   * pause, the writes among them are then postponed again.
    */
   #followPauses(): void {
     const { pause: before } = this;

@@ -125,15 +125,18 @@ export class Config {
   'cluster-replica-no-failover' = false;
   'cluster-replica-validity-factor' = 10;
   loglevel = 'notice';
-  /** In microseconds. A negative value disables the slow log. */
+  /**
+   * The run time, in microseconds, from which a command is added to the slow log. A negative value disables the slow
+   * log.
+   */
   'slowlog-log-slower-than' = 10_000;
   'slowlog-max-len' = 128;
-  /** In bytes. A negative value disables the log. */
+  /** The request size, in bytes, above which COMMANDLOG records a request. A negative value disables this log. */
   'commandlog-request-larger-than' = 1024 * 1024;
   'commandlog-large-request-max-len' = 128;
   'commandlog-reply-larger-than' = 1024 * 1024;
   'commandlog-large-reply-max-len' = 128;
-  /** In milliseconds. 0 disables the latency monitor. */
+  /** The latency, in milliseconds, from which the latency monitor records an event. 0 disables the monitor. */
   'latency-monitor-threshold' = 0;
   'tracking-table-max-keys' = 1_000_000;
   'latency-tracking' = true;

@@ -43,13 +43,13 @@ const RULES: readonly (readonly [since: Since, name: string, rule: Rule, change?
   [[NEVER, '9.0'], 'shutdown-on-sigterm', shutdownWords('safe', 'failover')],
 ];
 
-/** Fixed parameters whose default is different in Valkey. */
+/** Valkey's defaults for parameters that can't be changed in tidelock, where they differ from Redis's defaults. */
 const VALKEY_VALUES: Readonly<Record<string, string>> = {
   'hide-user-data-from-log': 'yes',
   'syslog-ident': 'valkey',
 };
 
-/** New parameters that tidelock implements. */
+/** The parameters added after Redis 7.0 that have an effect in tidelock. */
 const FOLLOWED: Readonly<Record<string, Rule>> = {
   'commandlog-large-reply-max-len': integer(),
   'commandlog-large-request-max-len': integer(),

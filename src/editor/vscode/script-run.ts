@@ -10,7 +10,7 @@ import { MISSING } from './language-server.ts';
 
 const TYPE = 'tidelock';
 
-/** What the prompt for a script's keys and arguments needs from the rest of the extension. */
+/** The dependencies of the prompt that asks for a script's keys and arguments. */
 export interface Answers {
   /** Stores the user's input for the next run. */
   readonly memory: Memento;

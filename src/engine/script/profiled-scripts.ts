@@ -24,7 +24,7 @@ export function profiledScripts(core: Core, profiler: ScriptProfiler, options?: 
     profiler.count();
     return inSlices(profiler.time(run));
   };
-  /** Times only the script's slices, not the work that runs between them. */
+  /** Profiles a long-running script one time slice at a time, so that other work between the slices isn't counted. */
   const inSlices = (outcome: Outcome): Outcome => {
     if (!(outcome instanceof UnfinishedCommand)) return outcome;
     const step = (): Outcome | undefined => profiler.time(outcome.step);

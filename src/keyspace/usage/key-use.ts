@@ -11,11 +11,11 @@ export interface UseClock {
   readonly useRule: UseRule | undefined;
 }
 
-/** Computes marks that aren't plain access times, such as LFU counters. */
+/** Computes a key's access data (its mark) when that data isn't a plain access time, for example an LFU counter. */
 export interface UseRule {
-  /** Returns the mark for a new key. */
+  /** Returns the initial access data (the mark) for a new key. */
   first(): number;
-  /** Returns a key's new mark after an access. */
+  /** Returns the updated access data (the mark) for a key that has just been accessed. */
   next(mark: number): number;
   /** Returns a key's eviction score. Keys with higher scores are evicted first. */
   ageOf(mark: number): number;
@@ -49,7 +49,7 @@ export class KeyUse {
     if (clock.useRule === undefined) this.#marks[slot] = clock.idleClock;
   }
 
-  /** Initialises the mark for a new key in `slot`. */
+  /** Initialises the last access time or LFU counter for a new key in `slot`. */
   begin(slot: number, clock: UseClock): void {
     if (slot >= this.#marks.length) this.#grow();
     this.#marks[slot] = clock.useRule === undefined ? clock.idleClock : clock.useRule.first();
@@ -74,7 +74,10 @@ export class KeyUse {
     return clock.useRule === undefined ? clock.idleClock - mark : clock.useRule.ageOf(mark);
   }
 
-  /** Resets every mark as if the key were new. Needed when switching between LRU and LFU. */
+  /**
+   * Resets every key's last access time or LFU counter as if the key were new. This is needed when the eviction policy
+   * switches between LRU and LFU.
+   */
   restart(clock: UseClock): void {
     this.#marks.fill(clock.useRule === undefined ? clock.idleClock : clock.useRule.first());
   }

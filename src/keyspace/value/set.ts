@@ -132,7 +132,8 @@ export class SetValue implements Held {
   }
 
   /**
-   * Starts an incremental walk over the current members. Returns undefined for an intset or listpack, which is small.
+   * Starts an incremental walk over the current members. Returns undefined for an intset or listpack, because such a
+   * set is small enough to read at once.
    */
   startWalk(visit: (member: ByteString) => void): GradualWalk | undefined {
     return this.#keys?.startWalk(visit);

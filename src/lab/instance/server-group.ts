@@ -51,7 +51,9 @@ export interface ServerGroupTools {
   readonly topology: 'sentinel' | 'cluster';
   /** The address of all servers, which listen on different ports. */
   readonly address: string;
-  /** Whether real clients connect over sockets, and so find the master themselves. */
+  /**
+   * Whether the clients are real Redis clients that connect over sockets. Such clients discover the master themselves.
+   */
   readonly hasSockets: boolean;
   readonly onChange: (change: Change) => void;
   /**
@@ -208,7 +210,7 @@ async function startCluster(place: Place, runsOn: SimulatedHost): Promise<Group>
     heal: () => cluster.heal(),
     failover: (node, loseLastMs) => {
       const master = find(node);
-      // This rejects if the replica is down, in which case there is nothing to promote.
+      // `failover` rejects if the replica is down. Ignore that error, because there is then no replica to promote.
       if (master !== undefined) cluster.failover(master, { loseLastMs }).catch(() => {});
     },
     close: () => cluster.close(),

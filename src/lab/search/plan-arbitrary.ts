@@ -31,21 +31,24 @@ export type Fast = Pick<
 const FULL = 65_535;
 /** In runs that inject faults during startup, all faults begin within this time. */
 const OPENING_MS = 400;
-/** In other runs, faults begin after this time, when the clients have connected to a quorum. */
+/**
+ * In runs that don't inject faults during startup, faults begin after this time. By then, the clients have connected to
+ * a quorum.
+ */
 const BEGUN_MS = 200;
 const US_PER_MS = 1_000;
 const PPM = 1e6;
 /** A duration that is "about the TTL" differs from the TTL by at most this much. */
 const EDGE_MS = 30;
-/** The longest faults last two TTLs plus up to this many more. */
+/** The longest faults last two TTLs, plus up to this many additional TTLs. */
 const LONG_TTLS = 20;
 /** The longest downtime of an instance that loses data. */
 const AWAY_MS = 500;
 /** The longest downtime of a quick restart, which clients barely notice. */
 const SOON_MS = 30;
 /**
- * Controls how far a fault exceeds an assumption that is broken on purpose. Drift exceeds its bound by up to about this
- * factor. Durations exceed theirs by at least LEAST_BEYOND_MS.
+ * Controls how far a fault goes beyond an assumption that the search breaks on purpose. Clock drift exceeds the assumed
+ * bound by a factor of up to about TIMES_BEYOND. A duration exceeds its assumed bound by at least LEAST_BEYOND_MS.
  */
 const TIMES_BEYOND = 10;
 const LEAST_BEYOND_MS = 100;
@@ -77,7 +80,7 @@ interface FaultScope {
   /** Faults begin between `fromMs` and `fromMs + spanMs`. */
   readonly fromMs: number;
   readonly spanMs: number;
-  /** The number of the one instance that may lose data within the declared assumptions. */
+  /** Identifies the only instance that may lose data in a run that stays within the declared assumptions. */
   readonly forgetful: number;
 }
 
@@ -249,12 +252,15 @@ export function planner(fc: Fast, changes: SpaceChanges = {}): (seed: number) =>
 }
 
 /**
- * Faults that need replicas. In one run they all target the same instance, because the `failover` guarantee covers only
- * one.
+ * The kinds of fault that need replicas. Within one run they all target the same instance, because the `failover`
+ * guarantee only covers failovers of a single instance.
  */
 const OF_GROUPS: ReadonlySet<FaultKind> = new Set(['failover', 'lag', 'isolate']);
 
-/** Whether the search space allows a kind of fault, either within its assumptions or by listing one in `beyond`. */
+/**
+ * Whether the search space allows a kind of fault. It does if the fault stays within the declared assumptions, or if
+ * `beyond` lists the assumption that the fault breaks.
+ */
 function hasRoom(space: Required<SearchSpace>, kind: FaultKind): boolean {
   const { assume, beyond } = space;
   const needed = NEEDS[kind];
@@ -344,8 +350,8 @@ interface FaultPlace {
 }
 
 /**
- * Creates a clock jump. Within the assumptions only clients' clocks jump, because a jump on a server expires locks
- * early.
+ * Creates a clock jump. In runs that stay within the declared assumptions, only clients' clocks jump, because a jump on
+ * a server would expire locks early.
  */
 function stepOf(
   draft: FaultDraft,
@@ -373,7 +379,10 @@ function rateOf(
   return [{ kind: 'clock-rate', node: draft.isServer ? instance : client, atMs, driftPpm: draft.sign * ppm }];
 }
 
-/** Creates a crash. It loses data only on the one instance where that is allowed, or if `beyond` asks for data loss. */
+/**
+ * Creates a crash fault. A crash only loses data on the one instance where the assumptions allow that, unless `beyond`
+ * asks for data loss.
+ */
 function crashOf(
   draft: FaultDraft,
   { space, forgetful, topology }: FaultScope,

@@ -91,7 +91,7 @@ function told({ violations }: Verdict): readonly string[] {
 }
 
 function row(name: string, lane: string): string {
-  // The ID stays visible, because plans and histories use it.
+  // Show the ID next to the display name, because plans and histories refer to clients and servers by ID.
   const label = displayName(name);
   const short = clean(label === name ? name : `${label} (${name})`);
   const cut = short.length > MAX_NAME ? `${short.slice(0, MAX_NAME - 1)}…` : short;

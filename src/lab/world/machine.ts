@@ -13,7 +13,7 @@ import type { Owner, Timeline } from './timeline.ts';
 const US_PER_MS = 1000;
 /** Node rounds shorter delays up to one millisecond. */
 const SHORTEST_DELAY_MS = 1;
-/** Node treats longer delays as one millisecond. No run lasts this long. */
+/** The longest timer delay. Node replaces any longer delay with one millisecond. No simulated run lasts this long. */
 const LONGEST_DELAY_MS = 2 ** 31 - 1;
 
 /** The initial time and the rate of a machine's clocks. */
@@ -65,8 +65,8 @@ export class Machine implements World, Owner {
   readonly #monotonic: DriftingClock;
   readonly #timers: Pending[] = [];
   /**
-   * Timer events have a separate `Owner`, which holds them back in their own list during a pause. On resume they then
-   * run before the queued messages, as in Node.
+   * Timer events have their own `Owner`, which collects them in `#heldTimers` while the machine is paused. That lets
+   * them run before the queued messages when the machine resumes, as in Node.
    */
   readonly #timerOwner: Owner;
   readonly #heldTimers: PlannedEvent<Owner>[] = [];
@@ -131,7 +131,8 @@ export class Machine implements World, Owner {
   }
 
   setTimer(callback: () => void, delayMs: number): MachineTimer {
-    // A process that is killed while it handles an event still finishes that event, and may set timers.
+    // A dead process can still get here, because a process that is killed while it handles an event finishes that
+    // event. Ignore its timers.
     if (this.#state === 'dead') return NO_TIMER;
     const delay = delayMs >= SHORTEST_DELAY_MS && delayMs <= LONGEST_DELAY_MS ? delayMs : SHORTEST_DELAY_MS;
     const dueUs = this.#monotonic.readAt(this.#timeline.nowUs) + Math.ceil(delay * US_PER_MS);

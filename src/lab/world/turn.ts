@@ -9,13 +9,19 @@ import { isTimeLimit, withinTime } from './time-limit.ts';
 import type { Timeline } from './timeline.ts';
 
 const REAL = new RealWorld();
-/** The number of turns to run before yielding to the real event loop, so that the process stays responsive. */
+/**
+ * The number of simulated events (turns) to run before yielding to the real event loop, so that the process stays
+ * responsive.
+ */
 const TURNS_PER_ROUND = 512;
 /**
- * The number of turns per round under a time limit. It is higher because arming the limit costs as much as 50 turns.
+ * Replaces TURNS_PER_ROUND when a time limit is set. The batches are larger because the limit is armed once per batch,
+ * and arming it costs as much as running 50 simulated events.
  */
 const LIMITED_TURNS_PER_ROUND = 16_384;
-/** The real clock is read only once per this many turns, because a read costs a tenth of a turn. */
+/**
+ * The real clock is read only once per this many simulated events, because one read costs a tenth as much as an event.
+ */
 const TURNS_PER_LOOK = 16;
 /** The default depth of stack traces: enough to show where an error was thrown. */
 const FRAMES = 1;
@@ -33,18 +39,19 @@ function findDrain(): (() => void) | undefined {
 
 export interface DriveOptions {
   readonly untilUs: number;
-  /** Called after each turn; true ends the run early. */
+  /** Called after each simulated event. Return true to end the run early. */
   readonly isOver?: () => boolean;
-  /** Runs each turn in its own event loop iteration, as if `process._tickCallback` didn't exist. */
+  /** Runs each simulated event in its own event loop iteration, as if `process._tickCallback` didn't exist. */
   readonly onLoop?: boolean;
   /**
-   * Interrupts a turn after this much real time, and reports an error to its owner. Requires `process._tickCallback`.
+   * Interrupts a simulated event after this much real time, and reports an error to the process that owns the event.
+   * Requires `process._tickCallback`.
    */
   readonly limitMs?: number;
   /**
-   * The depth of stack traces during the run; 1 by default. Errors are frequent, and histories don't store their
-   * stacks. Full stacks would take a tenth of a run's time. Even one frame takes a twentieth with tidelock's locks,
-   * which create an error whenever a lock ends.
+   * The depth of stack traces during the run; 1 by default. It is low because errors are frequent, and histories don't
+   * store their stacks. Capturing full stacks would take 10% of a run's time. Even one frame takes 5% with tidelock's
+   * locks, which create an error whenever a lock ends.
    */
   readonly frames?: number;
 }
@@ -107,7 +114,10 @@ function rounds(timeline: Timeline, options: DriveOptions): Promise<void> {
   });
 }
 
-/** Runs one round of turns, draining microtasks and ticks after each. Returns false when the run is over. */
+/**
+ * Runs a batch of simulated events (turns), and drains the microtask and `nextTick` queues after each one. Returns
+ * false when the run is over.
+ */
 function turnsOf(timeline: Timeline, options: DriveOptions, drain: () => void): boolean {
   // An earlier turn may have thrown an error before all its microtasks had run.
   timeline.isInterrupted = false;
@@ -125,7 +135,10 @@ function turnsOf(timeline: Timeline, options: DriveOptions, drain: () => void): 
   return true;
 }
 
-/** Runs one turn; the event loop runs its microtasks and ticks. */
+/**
+ * Runs one simulated event (a turn), and leaves its microtasks and `nextTick` callbacks to the real event loop. Returns
+ * false when the run is over.
+ */
 function turnOnLoop(timeline: Timeline, options: DriveOptions): boolean {
   timeline.isInterrupted = false;
   timeline.endTurn();

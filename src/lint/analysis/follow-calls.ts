@@ -67,7 +67,7 @@ export class CallFollower implements HelperCalls {
     const calls = this.#calls.get(body);
     if (calls === undefined) return [];
     const passed = [...calls.values()];
-    // A function that is also stored, passed on or called recursively has callers that were not seen.
+    // If a function is also stored, passed on or called recursively, it has callers that this analysis hasn't seen.
     const isEscaping = [...calls.keys()].some(
       ({ callee }) => callee.kind !== 'name' || callee.variable?.reads !== calls.size,
     );
@@ -79,9 +79,9 @@ export class CallFollower implements HelperCalls {
 }
 
 /**
- * Merges the values that callers pass for one parameter. If they pass different types, the function may tell them apart
- * by another parameter, so no type is assumed. Constants and missing arguments are not relied on either: they select
- * branches, and other scripts that share the function may pass different ones.
+ * Merges the values that callers pass for one parameter. If the values have different types, no type is assumed,
+ * because the function may use another parameter to tell which type it received. Constants and missing arguments aren't
+ * relied on either: they select branches, and other scripts that share the function may pass different values.
  */
 function joinArguments(values: readonly Value[]): Value {
   const all = values.reduce(union);

@@ -2,9 +2,9 @@
 import { type ByteString, bytes, LINE_BREAK, toText } from '../../base/bytes.ts';
 
 export interface Place {
-  /** 1-based. */
+  /** The line number, starting at 1. */
   readonly line: number;
-  /** 1-based, and counted in characters rather than bytes, as editors do. */
+  /** The column, starting at 1. As in editors, it counts characters rather than bytes. */
   readonly column: number;
 }
 

@@ -1,4 +1,7 @@
-/** Finds code that may fail or behave differently on a `--target` service, where the source alone can't show that it will fail. */
+/**
+ * Finds code that may fail or behave differently on a `--target` service. This rule covers the cases in which the
+ * source alone can't prove that the code will fail.
+ */
 import type { Command } from '../../core/command/command.ts';
 import { suggestFix } from '../../portable/explanation.ts';
 import { warning } from '../finding/rule.ts';

@@ -17,7 +17,10 @@ export const FRACTION_ARGUMENT = warning(
 /** Sample value for an argument that may have a fractional part. */
 const SOME_FRACTION = bytes('0.5');
 
-/** Checks the arguments after the command name. They must already match the command's syntax in all other respects. */
+/**
+ * Reports an argument that may have a fractional part where the command requires an integer. `args` excludes the
+ * command name, and must already match the command's syntax in all other respects.
+ */
 export function checkFractionArgument(
   command: Command,
   args: readonly Word[],

@@ -12,8 +12,8 @@ import { calledName, type Uses } from '../syntax/variable-use.ts';
 export const LOST_ERROR = warning('an error from `pcall` or `redis.pcall` that is never checked');
 
 /**
- * Commands whose errors are safe to ignore. They work on keys of any type, except XGROUP, whose usual error only means
- * that the group exists.
+ * Commands whose errors are safe to ignore. All except XGROUP work on keys of any type, so they can't fail with
+ * WRONGTYPE. XGROUP's usual error only means that the group already exists.
  */
 const HARMLESS =
   /^(?:del|unlink|exists|touch|type|p?ttl|p?expire(?:at)?|persist|publish|time|scan|dbsize|xgroup)$/;

@@ -23,7 +23,10 @@ export interface Arguments {
 /** The arguments of a call, with their source offsets. */
 export interface Passed extends Arguments {
   readonly places: readonly number[];
-  /** The offset of a trailing `unpack` whose array may be unexpectedly empty. */
+  /**
+   * If the last argument is an `unpack` call whose array may be unexpectedly empty, this is the source offset of that
+   * call.
+   */
   readonly mayBeNothing?: number | undefined;
 }
 
@@ -41,7 +44,10 @@ function sourcesOf({ values, isOpen }: Arguments): number {
   return values.reduce((sources, value) => sources | sourceOf(value), start);
 }
 
-/** Returns a value's SOURCE bits. The strings in one of the script's own tables may come from anywhere. */
+/**
+ * Returns the origins of a value, as SOURCE bits. A table that the script built itself may contain strings of any
+ * origin, so it also gets `SOURCE.unknown`.
+ */
 export function sourceOf({ sources, table, types, isMade }: Value): number {
   if (isMade === true) return sources;
   if (table?.kind === 'words') return SOURCE[table.usage.source];
@@ -162,7 +168,10 @@ export function elementOf({ table }: Value): Value {
 /** Roughly the current Unix time in seconds, used to estimate the magnitude of the TIME reply. */
 const SECONDS_NOW = 1.8e9;
 
-/** Returns the element at an index. Unlike with `elementOf`, it may be nil. */
+/**
+ * Infers the element of an array at `position`. Unlike `elementOf`, this doesn't assume that the element exists, so the
+ * result may be nil.
+ */
 export function elementAt(value: Value, position?: number): Value {
   if (value.command === 'time' && position === 1) return changed(elementOf(value), { size: SECONDS_NOW });
   const item = value.table?.kind === 'list' ? value.table.items?.[(position ?? 0) - 1] : undefined;

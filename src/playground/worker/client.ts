@@ -16,9 +16,9 @@ import { requestsOf } from './request.ts';
 import type { ConsoleData } from './workbench.ts';
 
 export interface RoomListener {
-  /** A client has received a reply, or is blocked and waiting for one. */
+  /** Called when a client has received a reply, or is blocked and waiting for one. */
   heard(client: number, text: string, isWaiting: boolean): void;
-  /** The Data panel needs to be redrawn. */
+  /** Called when the Data panel needs to be redrawn. */
   changed(data: KeyList): void;
 }
 
@@ -72,7 +72,7 @@ export class ClientRoom {
       const reply = core.executor.execute(session, core.commands.find(argv[0] as ByteString), argv);
       this.#heard(client, reply === undefined ? '' : textOf(reply), reply === undefined);
     } catch (error) {
-      // The command needs something that browsers lack, such as a socket.
+      // A command throws if it needs something that browsers lack, such as a socket.
       this.#heard(client, `(error) ${(error as Error).message}`, false);
     }
     this.#refresh();

@@ -29,7 +29,10 @@ const MOST_COMMANDS = 1000;
 const MOST_KEYS = 100;
 const MOST_PRINTED = 200;
 const MOST_CHARACTERS = 2000;
-/** The reply's limit is much higher, because the visitor can copy the full reply. */
+/**
+ * The size limit for the script's reply. It is much higher than the other limits, because the visitor can copy the full
+ * reply.
+ */
 const MOST_OF_REPLY = 10_000_000;
 
 /** How long the profiler repeats a script. The first `WARM_SHARE` of that time warms up the JIT and isn't counted. */
@@ -93,7 +96,7 @@ export class Workbench {
     let failure: ErrorReply | undefined;
     const stopped = isOpen
       ? await runToEnd(script, goesOn).catch((error: Error) => {
-          // A command needs something that browsers lack, such as a socket.
+          // The run rejects if a command needs something that browsers lack, such as a socket.
           failure = new ErrorReply(`ERR ${error.message}`);
           return undefined;
         })
@@ -196,7 +199,7 @@ export class Workbench {
     return { engine, listKeys: () => consoleKeys(data, engine, written, engine.clock.nowMs() - startMs) };
   }
 
-  /** Lists the keys as the script has left them so far. */
+  /** Lists the keys, including the changes that the script has made up to the current step. */
   #keys(script: ScriptDebugger | undefined): KeyList {
     const data = this.#data as Data;
     const written = writtenKeys(script?.effects ?? [], data);
@@ -327,7 +330,7 @@ function open(input: Input, engine: Engine, print: (text: string) => void): Scri
 
 /** Runs the script to completion. If it is stopped early, returns a message that says why. */
 async function runToEnd(script: ScriptDebugger, goesOn: () => Promise<boolean>): Promise<string | undefined> {
-  // Run towards an infinite step number, because moving to a step ignores breakpoints.
+  // Moving to a step number ignores breakpoints, so moving to step Infinity runs the script to its end.
   const slices = script.forward(Number.POSITIVE_INFINITY);
   let slice = slices.next();
   while (slice.done !== true) {

@@ -75,7 +75,9 @@ export function isFixedField(
   return isOwner && !tokens.some((token, i) => i !== own && textOf(token) === name && isChanged(tokens, i));
 }
 
-/** Whether the name at this index is assigned to, or something inside its value is. */
+/**
+ * Whether the variable named at this token index is reassigned here, or one of its properties or elements is modified.
+ */
 function isChanged(tokens: readonly Token[], index: number): boolean {
   if (/^(?:\+\+|--|delete)$/.test(textOf(tokens[index - 1]) ?? '') || textOf(tokens[index - 2]) === 'assign')
     return true;

@@ -20,7 +20,10 @@ export interface ScriptText {
   readonly name: string;
   /** Other names for the same script, such as a custom command that is defined from a constant. */
   readonly aliases?: readonly string[];
-  /** The evidence that the string is Lua: a call or option that runs it, or only its name. */
+  /**
+   * The evidence that the string is Lua. It is `run` if the string is passed to a call or option that runs scripts, and
+   * `name` if only a name or tag suggests Lua.
+   */
   readonly evidence: 'run' | 'name' | undefined;
   /** The start of the string's expression. */
   readonly position: Position;
@@ -113,8 +116,9 @@ function textsOf(program: Program, [near, all]: readonly [Constants, Constants])
 }
 
 /**
- * Whether a string with unknown parts should be evaluated again, following all imports. Its `redis.call`s may all be in
- * a fragment that it imports through a file without scripts, such as an index.ts.
+ * Whether a string with unknown parts should be evaluated again, this time following all imports. The first evaluation
+ * can miss a script whose `redis.call`s are all in an imported fragment, if the fragment is re-exported by a file that
+ * contains no scripts, such as an index.ts.
  */
 function mayBeMore(script: ScriptText): boolean {
   const hasArguments = ({ value }: Known): boolean => /\b(?:KEYS|ARGV)\b/.test(value);
@@ -207,7 +211,7 @@ function nameBefore(source: string, tokens: readonly Token[], index: number): st
   if (before !== '=' && before !== ':') return '';
   const at = nameIndex(tokens, index - 1);
   const name = tokens[at];
-  // The colon in `a ? b : c` doesn't follow a property name.
+  // In `a ? b : c`, `b` is not a property name, although a colon follows it.
   if (textOf(tokens[at - 1]) === '?') return '';
   if (name?.kind === 'word') return name.text;
   const isKey = name?.kind === 'string' && before === ':' && /^[{,]$/.test(textOf(tokens[at - 1]) ?? '');

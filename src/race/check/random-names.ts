@@ -7,8 +7,8 @@ import { callerLetter } from '../runtime/actor.ts';
 import type { Outcome } from './outcome.ts';
 
 /**
- * Matches candidates for random IDs. Shorter words are ignored, so that a counter that `setup` forgot to reset is still
- * reported.
+ * Matches words of 8 or more characters, which are the candidates for random IDs. Shorter words are never treated as
+ * random, so that a counter that `setup` forgot to reset is still reported.
  */
 const NAME = /[\w-]{8,}/g;
 const LOOKS_RANDOM = /\d|.{16}/;
@@ -41,7 +41,7 @@ export class RandomNames {
         counts[caller] = (counts[caller] ?? 0) + 1;
         labels.set(name, `<random ${callerLetter(caller)}${counts[caller]}>`);
       }
-    // An ID that no caller sent must have come from `setup`.
+    // A random ID that no caller sent must have come from `setup`, so it gets a generic label.
     const mask = (text: string) =>
       text.replace(NAME, (name) => labels.get(name) ?? (this.#isRandom(name) ? '<random>' : name));
     return {

@@ -113,8 +113,8 @@ export class Execution {
       .map(({ index }): Move => ({ kind: 'start', caller: index }));
     const steps = this.actors.flatMap((actor) => (actor === this.#spinning ? [] : this.#stepsOf(actor)));
     const wait = steps.length > 0 ? undefined : this.#nextWait(starts.length > 0);
-    // While a caller is polling, don't offer to start another caller: the result would be the same in every iteration
-    // of the loop.
+    // While a caller is polling, don't offer to start another caller, because starting it has the same result in every
+    // iteration of the polling loop.
     const isPolling = this.#idlePolls > 0 && this.#writesAtLastWait === this.#writes;
     const moves = wait === undefined ? [...steps, ...starts] : [wait, ...(isPolling ? [] : starts)];
     if (moves.length === 0 && this.#spinning !== undefined) moves.push(...this.#stepsOf(this.#spinning));
@@ -264,7 +264,8 @@ export class Execution {
     const releases = actor.onCrash
       .splice(0)
       .map((release) => stage.run({ actor, isInsideCall: true }, async () => release()));
-    // Don't wait if a query is blocked: its rollback is queued behind it, and only runs once the query is unblocked.
+    // Don't wait for the cleanup if the caller has a blocked query. The rollback is queued behind that query, so it
+    // can't run until the query is unblocked.
     let isDone = releases.length === 0 || actor.calls.size > 0;
     void Promise.allSettled(releases).then(() => (isDone = true));
     for (let waitedMs = 0; !isDone && waitedMs < MAX_CLEANUP_WAIT_MS; waitedMs++) await stage.nap();

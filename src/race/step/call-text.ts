@@ -1,4 +1,7 @@
-/** Describes the calls of methods in `steps`, and guesses from their names and SQL whether they change anything. */
+/**
+ * Describes calls to the objects in the `steps` option, such as a database pool. Guesses from each call's method name
+ * and SQL whether it changes anything.
+ */
 import { isError } from '../../base/error.ts';
 import { showValue } from '../runtime/value-text.ts';
 
@@ -7,7 +10,10 @@ const SQL_START =
 const SQL_CONTROL = /^(begin|start|commit|end|rollback|savepoint|release|set|show|lock)\b/i;
 const SQL_CHANGE = /\b(insert into|delete from|merge into|update \S+ set)\b/i;
 const SQL_SIDE_EFFECT = /\bfor (no key |key )?(update|share)\b|lock|nextval|setval/i;
-/** Method names that suggest a read. Only the default check relies on this guess. */
+/**
+ * Matches method names that suggest a read. This guess is only used by the default check of `explore`, which compares
+ * outcomes with those of serial executions.
+ */
 const READING_METHOD =
   /^(get|find|read|list|fetch|select|count|has|exists|is|load|lookup|search|query|aggregate|group|retrieve|check|verify|connect|acquire|transaction)(?![a-z])(?!.*(Or|And)[A-Z])/;
 
@@ -16,7 +22,7 @@ export interface CallText {
   readonly text: string;
   /** The statement, if the call runs SQL. */
   readonly sql: string | undefined;
-  /** Whether the call certainly changes and locks nothing, so that it commutes with other pure reads. */
+  /** Whether the call is certain to neither change nor lock anything, so that it commutes with other pure reads. */
   readonly isPureRead: boolean;
   /** Whether the call probably changes something. */
   readonly isWrite: boolean;
@@ -94,7 +100,10 @@ export function describeError(error: unknown): string {
   return `throws ${isError(error) ? error.message.trim().split('\n').at(-1) : showValue(error)}`;
 }
 
-/** Whether a value is a database connection or a transaction, whose own calls must be steps too. */
+/**
+ * Whether a value looks like a database connection or a transaction. Calls on such an object must also be intercepted,
+ * so that they can be interleaved as steps.
+ */
 export function isConnection(value: unknown): value is object {
   const { query, execute, unsafe } = Object(value) as Readonly<Record<string, unknown>>;
   return [query, execute, unsafe].some((each) => typeof each === 'function');

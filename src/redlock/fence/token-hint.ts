@@ -1,17 +1,18 @@
 /**
- * Token hints: the highest fencing counters that this client has seen. Each request carries a hint, and the granted
- * token is larger than it. So instances with different counters usually grant the same token, and a second round trip
- * is rarely needed. Mutual exclusion holds for any hint.
+ * Tracks token hints: the highest fencing counters that this client has seen. Each request carries a hint, and a server
+ * always grants a fencing token that is larger than the hint. As a result, instances with different counters usually
+ * grant the same token, and a second round trip is rarely needed. Mutual exclusion holds whatever the hint is.
  *
- * The first hint comes from the clock, in ms. Counters start at the servers' clock time and grow by one per lock, so a
- * time well after the quorum started usually exceeds all of them.
+ * The first hint is derived from the client's clock, in milliseconds. Each counter starts at its server's clock time
+ * and grows by only one per lock, so once the servers have been running for a while, that hint usually exceeds all
+ * counters.
  */
 import type { World } from '../../base/world.ts';
 
 /**
- * How far behind this client's clock the first hint is set. After losing all data, servers restart their counters from
- * their own clocks, so tokens only keep increasing if no hint has pushed them past the real time. A day's margin covers
- * even a client whose clock is set to the wrong time zone.
+ * The first token hint is this client's clock time minus this margin. A server that loses all its data restarts its
+ * fencing counters from its own clock, so fencing tokens only keep increasing if no hint has pushed them past the real
+ * time. A margin of one day covers even a client whose clock is set to the wrong time zone.
  */
 const WRONG_CLOCK_MS = 86_400_000;
 /** How many resources have their own hint. All others use the highest counter seen for any resource. */

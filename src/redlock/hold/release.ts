@@ -29,7 +29,7 @@ const NOTIFIER_TIMEOUT_MS = 10;
 /** The lock being released. */
 export interface EndedLock {
   readonly claim: Claim;
-  /** Called with the number of subscribers that received the notifier's message. */
+  /** Called with the number of subscribers that received the published release message. */
   notified(listeners: number): void;
 }
 
@@ -60,7 +60,10 @@ export function releaseClaim(context: QuorumContext, terms: ReleaseTerms): Promi
 }
 
 class ClaimRelease implements Timed {
-  /** The next timeout: first the notifier's, then the one for all instances. */
+  /**
+   * The time of the next timeout. It starts as the deadline for the instance that publishes the release, and then
+   * becomes the deadline for all instances.
+   */
   dueAtMs: number;
   readonly #context: QuorumContext;
   readonly #terms: ReleaseTerms;
@@ -101,7 +104,11 @@ class ClaimRelease implements Timed {
     this.#context.sharedTimer.add(this);
   }
 
-  /** Handles the notifier's timeout, or the timeout for all instances. */
+  /**
+   * Handles the two timeouts of a release. If the instance that should publish the release (the notifier) hasn't
+   * replied in time, the other instances publish it. If the deadline for all replies has passed, the result is decided
+   * without the missing ones.
+   */
   onDue(): void {
     if (!this.#hasNotified) {
       this.#hasNotified = true;

@@ -27,7 +27,10 @@ export class ReleaseRetries {
     this.#send = send;
   }
 
-  /** Tries again after a delay that grows with the outage, until the lock has expired anyway. */
+  /**
+   * Schedules a retry of a failed release. The delay grows with the length of the outage, and retries stop once the
+   * lock would have expired anyway.
+   */
   add(request: Request): void {
     const nowMs = this.#world.monotonicMs();
     const failedAtMs = this.#failedAtMs.get(request) ?? nowMs;

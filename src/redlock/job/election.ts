@@ -10,7 +10,7 @@ import { inspect, type LockHolder } from './inspect.ts';
 
 /** Options for {@link Redlock.elect}. */
 export interface ElectOptions extends Pick<LockOptions, 'ttlMs' | 'label' | 'maxHoldMs'> {
-  /** Resigns from the election when it aborts. */
+  /** When this signal aborts, the process resigns from the election. */
   readonly signal?: AbortSignal;
   /**
    * Receives the errors that your callback throws, and a `LockUnavailable` for each outage that lasts longer than 10
@@ -148,7 +148,10 @@ export class Election {
   }
 }
 
-/** Whether the error only says that someone else leads, or that a term has ended. */
+/**
+ * Whether the error is a normal part of an election: another process is the leader, or this process has lost the
+ * leadership.
+ */
 function isExpected(error: unknown): boolean {
   return error instanceof LockLost || (error instanceof LockUnavailable && error.isContention);
 }

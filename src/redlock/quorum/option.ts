@@ -49,7 +49,7 @@ export interface LockOptions {
    */
   readonly ttlMs?: number;
   /**
-   * Rejects a grant that has less than this left of its TTL when it arrives, in milliseconds.
+   * Rejects a grant if, by the time it arrives, less than this many milliseconds of its TTL are left.
    * @defaultValue `0`
    */
   readonly minValidityMs?: number;
@@ -141,8 +141,8 @@ export interface RedlockOptions
   readonly instanceTimeoutMs?: number;
   /**
    * With several servers, a request goes to a quorum first, and to the remaining servers after this delay, in
-   * milliseconds. Most locks are granted without those, and a lock that is held for longer is copied to them
-   * afterwards. With 0, all servers are asked at once.
+   * milliseconds. Most locks are granted without the remaining servers. A lock that is held for longer is copied to
+   * them afterwards. With 0, all servers are asked at once.
    * @defaultValue `20`
    */
   readonly spareAfterMs?: number;
@@ -212,7 +212,10 @@ export interface Settings {
    * milliseconds.
    */
   readonly protectedTtlMs: number;
-  /** Whether a grace period extends `waitMs`. False if the user has set `waitMs`. */
+  /**
+   * Whether callers wait beyond `waitMs` while a restarted server is in its grace period. False if the user has set
+   * `waitMs`.
+   */
   readonly waitsOutGrace: boolean;
   /** The label, percent-encoded as it is stored in Redis. */
   readonly label: string;
@@ -232,15 +235,15 @@ export interface Terms {
   readonly retry: Backoff | RetryDelay;
   readonly signal: AbortSignal | undefined;
   readonly isShared: boolean;
-  /** 0 for a mutex. */
+  /** The semaphore's number of permits, or 0 if the lock isn't a semaphore. */
   readonly permits: number;
   readonly reentrant: boolean;
   readonly isFair: boolean;
-  /** Whether a grace period extends `waitMs`. */
+  /** Whether the caller waits beyond `waitMs` while a restarted server is in its grace period. */
   readonly waitsOutGrace: boolean;
   /** The label, percent-encoded as it is stored in Redis. */
   readonly label: string;
-  /** `Infinity` if there is no limit. */
+  /** The longest time that the lock may be held, including renewals, or `Infinity` if there is no limit. */
   readonly maxHoldMs: number;
 }
 
@@ -254,8 +257,8 @@ export const SHORTEST_TTL_MS = 5;
 const DEFAULT_TTL_MS = 10_000;
 const MAX_LABEL_LENGTH = 200;
 /**
- * The shortest wait for a reply that is needed for a quorum, even if less of the caller's `waitMs` is left. A shorter
- * TTL still ends the wait earlier.
+ * A call waits at least this long for a reply that it needs to reach a quorum, even if less of the caller's `waitMs` is
+ * left. If the lock's TTL is shorter than this, the wait ends earlier.
  */
 const MIN_PATIENCE_MS = 1_000;
 /**
@@ -268,8 +271,8 @@ export const LONGEST_MS = 366 * 86_400_000;
 const INSTANCE_TIMEOUT_CAP_MS = 200;
 const INSTANCE_SHARE_OF_TTL = 0.1;
 /**
- * The instance timeout with `waitForDisk`. With `everysec`, an fsync starts within a second, and a slow disk may need
- * more time to finish it.
+ * The upper limit of the default instance timeout when `waitForDisk` is set. With `appendfsync everysec`, an fsync
+ * starts within a second, and a slow disk may need more time to finish it.
  */
 const DISK_TIMEOUT_CAP_MS = 2_000;
 const DISK_SHARE_OF_TTL = 0.25;

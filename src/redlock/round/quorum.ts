@@ -8,8 +8,8 @@ export const MAX_INSTANCES = 64;
 /** The faults that a quorum must survive without granting a lock twice. See the option `tolerate`. */
 export interface FaultBudget {
   /**
-   * How many servers may lose their locks, or have their clocks jump, at the same time and without a grace period. With
-   * 0, safety depends on the grace period (see the option `restart`).
+   * How many servers may fail at the same time, by losing their locks or through a clock jump, without the need for a
+   * grace period. With 0, safety depends on the grace period (see the option `restart`).
    * @defaultValue `0`
    */
   readonly dataLoss?: number;
@@ -66,7 +66,10 @@ export function quorumOf(instances: number, tolerate: FaultBudget = {}, votes?: 
   };
 }
 
-/** How many other instances must be read so that at least one of them was in any earlier quorum: n − q + 1. */
+/**
+ * Returns how many other instances must be read to be sure that they overlap every earlier quorum. With n instances and
+ * a quorum of q, that is n − q + 1.
+ */
 export function readersOf(quorum: Quorum): number {
   return quorum.instances - quorum.votes + 1;
 }

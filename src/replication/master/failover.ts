@@ -21,7 +21,7 @@ const NOT_ONLINE = new ErrorReply('ERR FAILOVER target replica is not online.');
 /** The longest write pause, used if FAILOVER has no timeout. */
 const LONGEST_PAUSE_MS = 2 ** 31 - 1;
 
-/** The interface of the master that steps down. */
+/** The parts of the master that Failover needs in order to demote it. */
 export interface Retiring {
   readonly core: Core;
   readonly isReplica: boolean;
@@ -29,7 +29,10 @@ export interface Retiring {
   readonly replicas: readonly ReplicaFacts[];
   /** Asks the replicas for their offsets. */
   requestAcknowledgements(): void;
-  /** Promotes the replica and becomes its replica. `answered` is called with whether the replica accepted. */
+  /**
+   * Promotes the replica at `to`, and makes this server a replica of the new master. `answered` is called with whether
+   * the promotion was accepted.
+   */
   handOver(to: ServerAddress, answered: (hasAgreed: boolean) => void): void;
   /** Becomes a master again, because the failover was aborted. */
   promote(): void;
@@ -71,7 +74,10 @@ export class Failover {
     });
   }
 
-  /** Hands over if a suitable replica has caught up. Called after each acknowledgement. */
+  /**
+   * Starts promoting a suitable replica if one has caught up with this master. Called each time a replica acknowledges
+   * its offset.
+   */
   check(): void {
     if (this.state !== 'waiting-for-sync') return;
     const { replicas, offset } = this.#node;

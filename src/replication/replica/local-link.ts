@@ -33,7 +33,7 @@ export interface MasterEnd {
     acknowledgedSoon(): void;
   };
   readonly stream: ReplicationStream;
-  /** Applies the writes that the master has received from its own master. */
+  /** If the master is itself a replica, applies the writes that it has received from its own master. */
   settle(): void;
 }
 
@@ -52,7 +52,10 @@ export class LocalLink implements ReplicaLink<Core>, MasterSource, LocalFollower
   #isDelivering = false;
   #timer: Timer | undefined;
   downSinceMs: number;
-  /** When the link went down, on the master's monotonic clock, which also timestamps the writes. */
+  /**
+   * The time at which the link went down. It is read from the master's monotonic clock, so it can be compared with the
+   * timestamps of the writes.
+   */
   #downAtMs: number;
 
   constructor(replica: Follower, master: MasterEnd, address: ServerAddress) {
@@ -171,7 +174,10 @@ export class LocalLink implements ReplicaLink<Core>, MasterSource, LocalFollower
     if (this.isUp) this.master.replicas.acknowledgedSoon();
   }
 
-  /** Applies the writes that have arrived, and schedules the rest, so that the master sees an up-to-date offset. */
+  /**
+   * Applies the writes that have reached the replica and schedules delivery of the others, so that the master sees an
+   * up-to-date offset.
+   */
   requestAcknowledgement(): void {
     this.settle();
     this.#deliverSoon();
@@ -225,8 +231,9 @@ export class LocalLink implements ReplicaLink<Core>, MasterSource, LocalFollower
   }
 
   /**
-   * Schedules delivery of the queued writes, for clients that wait without sending the replica a request: its
-   * subscribers and blocked clients, and WAIT on the master.
+   * Schedules delivery of the queued writes. Writes are normally applied when the replica gets a request, but some
+   * clients wait without sending it one: the replica's subscribers and blocked clients, and clients that run WAIT on
+   * the master.
    */
   #deliverSoon(): void {
     const [next] = this.#waiting;

@@ -28,8 +28,8 @@ export interface MasterSource {
   /** Reconnects, because the replica's data no longer matches the master's. */
   reconnect(): void;
   /**
-   * Applies the writes that had arrived `agoMs` ago, and closes the link permanently. Returns how many later commands
-   * or transactions were dropped.
+   * Applies the writes that had already arrived `agoMs` milliseconds ago, drops the newer ones, and closes the link
+   * permanently. Returns the number of commands or transactions that were dropped.
    */
   end(agoMs?: number): number;
 }

@@ -14,8 +14,8 @@ export interface LibraryListener {
 }
 
 /**
- * Working versions of `redis.breakpoint` and `redis.debug`, which do nothing outside the debugger. This replaces
- * `SCRIPT_MEMBERS`, and keeps its order.
+ * Returns working versions of `redis.breakpoint` and `redis.debug`. Outside the debugger, these two functions do
+ * nothing. The result is used in place of `SCRIPT_MEMBERS`, and lists its members in the same order.
  */
 export function debugMembers(listener: LibraryListener): Library {
   return {

@@ -46,7 +46,7 @@ export function unpackItems(
 interface Frame {
   readonly table: LuaTable;
   readonly isFull: boolean;
-  /** The predicted name of the next field. */
+  /** The key that probably comes next in this map, predicted from maps that were decoded earlier. */
   readonly nextName: string | undefined;
   put(value: LuaValue): void;
 }
@@ -89,7 +89,7 @@ class ArrayFrame implements Frame {
   }
 }
 
-/** A large map. Holds each key until its value has been decoded. */
+/** Decodes a large map directly into a Lua table. Each key is kept until its value has been decoded. */
 class MapFrame implements Frame {
   readonly table = new LuaTable();
   readonly nextName = undefined;
@@ -115,7 +115,10 @@ class MapFrame implements Frame {
   }
 }
 
-/** A small map. Its table is built at the end, because it probably has the same shape as earlier ones. */
+/**
+ * Decodes a small map. The Lua table is only built once all entries have been read, because it can probably reuse the
+ * shape (key layout) of an earlier map.
+ */
 class RecordFrame implements Frame {
   readonly #shapes: RecordShapes;
   readonly #depth: number;

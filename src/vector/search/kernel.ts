@@ -11,7 +11,9 @@ export type Compare = (
   query: number,
   rows: number,
   stride: number,
-  /** The number of bytes per row that the main loop handles. A scalar loop handles any rest, up to `length`. */
+  /**
+   * The number of bytes per row that the main loop handles. A scalar loop handles the remaining bytes, up to `length`.
+   */
   even: number,
   length: number,
   ids: number,
@@ -162,7 +164,8 @@ const DOT_BYTES = forEachRow(
 );
 
 /**
- * Emits code that multiplies four floats, sums the products from first to last, and adds the result to the local `sum`.
+ * Emits code that multiplies four floats of the query by four floats of the row, sums the products from first to last,
+ * and adds the result to the local `sum`.
  */
 function addFour(sum: number, offset: number): Code {
   const products = [

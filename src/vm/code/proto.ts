@@ -85,7 +85,10 @@ export interface Proto {
   /** Number of named parameters, not counting the implicit `arg`. */
   readonly params: number;
   readonly isVararg: boolean;
-  /** Lua 5.1's implicit local `arg`: a table of the extra arguments, or nil if the function uses `...`. */
+  /**
+   * The value of Lua 5.1's implicit local variable `arg` in a vararg function. It is a table of the extra arguments, or
+   * nil if the function's body uses `...`.
+   */
   readonly arg: 'absent' | 'nil' | 'table';
   readonly registers: number;
   readonly lineDefined: number;

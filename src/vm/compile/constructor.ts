@@ -8,8 +8,8 @@ import { layoutOf } from '../value/constructor-layout.ts';
 import type { Field, Writer } from './writer.ts';
 
 /**
- * The largest field count that NEWTABLE stores exactly. It rounds larger counts, so we can't tell how many fields such
- * a constructor has.
+ * The largest field count that a NEWTABLE instruction stores exactly. Larger counts are rounded, so we can't tell how
+ * many fields a larger constructor has.
  */
 const MAX_FIELDS = 15;
 

@@ -57,8 +57,9 @@ export class Names {
   }
 
   /**
-   * The generated code's parameter names: the arrays of all sites and constants, then the first `MAX_NAMED` of each by
-   * name.
+   * Returns the parameter names of the generated code. `s` and `k` are the arrays of all call sites and all constants.
+   * They are followed by one parameter for each of the first `MAX_NAMED` call sites, and then likewise for the
+   * constants.
    */
   parameters(): string[] {
     const first = (name: 's' | 'k', all: number): string[] =>
@@ -66,7 +67,7 @@ export class Names {
     return ['s', 'k', ...first('s', this.sites.length), ...first('k', this.#fixed.size)];
   }
 
-  /** The values for `parameters()`. */
+  /** Returns the arguments for the generated code, in the same order as the names from `parameters()`. */
   arguments(): readonly unknown[] {
     const fixed = [...this.#fixed.keys()];
     return [this.sites, fixed, ...this.sites.slice(0, MAX_NAMED), ...fixed.slice(0, MAX_NAMED)];

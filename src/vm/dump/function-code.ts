@@ -54,7 +54,10 @@ export interface Reader {
 /** Stands for "no register" (NO_REG in lopcodes.h). */
 export const NOWHERE = 255;
 
-/** The offset that ends a jump list (NO_JUMP). It would be a jump to itself, which never really occurs. */
+/**
+ * The jump offset that marks the end of a jump list (NO_JUMP). As a real offset, -1 would make an instruction jump to
+ * itself, so it is free to use as a marker.
+ */
 const LAST = -1;
 
 export class FunctionCode {
@@ -159,7 +162,10 @@ export class FunctionCode {
     return true;
   }
 
-  /** The index of a constant, which is added if it is new. 0 and -0 share one, as in Lua 5.1. */
+  /**
+   * Returns the index of a constant, adding it to the constant table if it is new. As in Lua 5.1, 0 and -0 share one
+   * entry.
+   */
   constant(value: Constant): number {
     let place = this.#places.get(value);
     if (place === undefined) {
@@ -240,7 +246,8 @@ export class FunctionCode {
   }
 
   /**
-   * Patches a jump list with two targets: one for jumps whose test stores a value in `register`, and one for the rest.
+   * Patches each jump in a list to one of two targets. Jumps whose test stores a value in `register` go to `test`, and
+   * all others go to `plain`.
    */
   direct(jumps: Jumps, { test, plain, register }: Landing): void {
     for (let jump = jumps, next = jumps; jump !== NO_JUMPS; jump = next) {

@@ -9,9 +9,9 @@ import { type LuaValue, typeName } from '../value/value.ts';
 import { type InterpretedCall, RaisedStack } from './call-stack.ts';
 
 /**
- * The number of errors inside `xpcall`, per run, for which we capture the whole stack, at 60 to 400 µs each. Later
- * errors capture only the innermost few calls. For scale, a handler that keeps failing is called 200 times, each time
- * with a new error.
+ * In each run, only this many errors inside `xpcall` capture the whole stack, because each capture takes 60 to 400 µs.
+ * Later errors capture only the innermost few calls. For comparison, an error handler that keeps failing is called 200
+ * times, each time with a new error.
  */
 const MOST_WHOLE = 500;
 
@@ -47,8 +47,9 @@ export class StackRecorder {
 }
 
 /**
- * The running VM's recorder. It is module state because the functions that create errors don't know their VM. Code that
- * enters a VM sets it and restores it afterwards, because a script may pause or call into another engine.
+ * The StackRecorder of the VM that is running. It is a module variable because the functions that create errors don't
+ * know their VM. Code that enters a VM sets this variable and restores it afterwards, because a script may pause or
+ * call into another engine.
  */
 let running = new StackRecorder();
 

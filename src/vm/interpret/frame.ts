@@ -32,14 +32,17 @@ export class Frame implements InterpretedCall {
   readonly extra: readonly LuaValue[];
   /** The index of the current instruction. */
   pc = -1;
-  /** If the next instruction consumes all results of the previous one: those results, and the register of the first. */
+  /**
+   * Holds the results of an instruction that produces a variable number of values, until the next instruction consumes
+   * them all. `openStart` is the register of the first result.
+   */
   open: readonly LuaValue[] = NONE;
   openStart = 0;
   result: LuaResult = undefined;
   isOver = false;
   /**
-   * Set to the current call site when the time slice runs out of fuel. Only the debugger's interpreter, which is a
-   * generator, can then pause.
+   * The call site at which the time slice ran out of fuel, if it has. Only the debugger's interpreter can pause there,
+   * because it runs as a generator.
    */
   pausedAt: Site | undefined = undefined;
   /** The pc where compiled code should take over, or −1 if the interpreter ran to the end. */

@@ -1,18 +1,19 @@
 /**
- * Natural logarithms, computed with twenty extra bits of precision and rounded once. glibc's results are off by up to
- * 0.52 ulp, and equal ours except for one argument in ten thousand (one in a thousand between 1/2 and 2).
+ * Computes natural logarithms with twenty extra bits of precision, and rounds them once. The results match glibc's,
+ * which are off by up to 0.52 ulp, for all but one argument in ten thousand. For arguments between 1/2 and 2, one in a
+ * thousand differs.
  */
 import { type Pair, productError, sumOf } from './pair.ts';
 import { STEP, STEP_BITS, STEP_REST, STEPS, STEPS_PER_UNIT, scale, stepTable } from './step.ts';
 
-/** C's log. */
+/** Returns the natural logarithm, like C's `log`. */
 export function log(x: number): number {
   return x > 0 && x < Infinity ? logarithm(x).high : Math.log(x);
 }
 
 /**
- * ln x for a positive, finite x: the logarithm of the nearest power of 2^(1/128), plus the series of ln(1 + r) for the
- * rest.
+ * Returns ln x for a positive, finite x. It writes x as p × (1 + r), where p is the nearest power of 2^(1/128), and
+ * adds ln p to the Taylor series of ln(1 + r).
  */
 export function logarithm(x: number): Pair {
   const { powers, rests } = stepTable();

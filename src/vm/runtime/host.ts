@@ -21,8 +21,8 @@ import type { Runtime } from './code-environment.ts';
 import type { State } from './state.ts';
 
 /**
- * Free heap is checked when a builtin charges more than this much fuel at once, because the builtin may be about to
- * allocate `UNIT_BYTES` bytes for each unit.
+ * When a builtin charges more than this many units of fuel at once, the VM checks that enough heap is free, because the
+ * builtin may be about to allocate `UNIT_BYTES` bytes per unit.
  */
 const LARGE_UNITS = 2 ** 17;
 const UNIT_BYTES = 16;
@@ -73,8 +73,8 @@ export class Host implements LuaHost {
   }
 
   /**
-   * Creates a builtin with two forms. The generator form is stored on the plain function and belongs to this VM, so the
-   * same function must not be given to several VMs.
+   * Creates a builtin that has both a plain and a generator implementation. The generator belongs to this VM and is
+   * stored as a property of the plain function, so the same plain function must not be passed to several VMs.
    */
   twoForms({ plain, generator }: TwoForms): LuaFunction {
     if ((plain as LuaFunction).isBuiltin)

@@ -35,7 +35,10 @@ function* attemptGenerator(host: Host, load: () => GeneratorOf<LuaFunction>): Lu
   }
 }
 
-/** Saves the VM's state. Returns an error handler that restores it and returns nil plus the message. */
+/**
+ * Saves the VM's call state, and returns an error handler. The handler restores that state, and returns nil and the
+ * error message as Lua results.
+ */
 function undoer({ runtime: { state } }: Host): (thrown: unknown) => LuaResult {
   const { at, depth, nesting } = state;
   return (thrown) => {

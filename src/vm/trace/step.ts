@@ -25,8 +25,8 @@ export interface Step {
 
 /** Indexed by opcode. Undefined for instructions that never call a function. */
 export const STEPS: readonly (Step | undefined)[] = tableOf([
-  // These handlers may leave a metamethod's generator in the target register. It is then run, and replaced by its
-  // result.
+  // The handlers for these opcodes may leave a metamethod's generator in the target register. The generator is then
+  // run, and its result replaces it in the register.
   ...[OP.GETTABUP, OP.GETTABLE, OP.SELF].map(intoRegister),
   ...[OP.ADD, OP.SUB, OP.MUL, OP.MOD, OP.POW, OP.DIV, OP.UNM, OP.LEN, OP.CONCAT].map(intoRegister),
   ...[OP.SETTABUP, OP.SETTABLE].map((op): [number, Step] => [

@@ -67,7 +67,7 @@ export class LuaTable<Value> {
   #tail: ArrayTail<Value> | undefined = undefined;
   /** The hash part's nodes, in one flat array (see `STRIDE`). Public, because compiled code uses it directly. */
   nodes = NO_NODES;
-  /** The number of nodes minus 1. That number is a power of two, so this is a bit mask. */
+  /** The number of hash nodes minus 1. The node count is always a power of two, so this value works as a bit mask. */
   mask = 0;
   /** `lastfree` in ltable.c, as an offset. All nodes at or above it are in use. */
   lastFree = 0;
@@ -82,8 +82,8 @@ export class LuaTable<Value> {
   readonly = false;
 
   /**
-   * Keep this constructor short. It and the other functions that compiled code calls for `return #{...}` must fit V8's
-   * inlining budget together.
+   * Keep this constructor short. For an expression such as `return #{...}`, compiled code calls this constructor and
+   * several other functions, and together they must fit in V8's inlining budget.
    */
   constructor(arraySize = 0, hashSize = 0) {
     if (arraySize > PART_SIZE) this.reserveArray(arraySize);
@@ -231,7 +231,10 @@ export class LuaTable<Value> {
     return at === END ? INVALID_KEY : this.advance(this.#arraySize() + 1 + at / STRIDE);
   }
 
-  /** The cursor of the first entry after `cursor`, or -1. Start from 0. */
+  /**
+   * Returns the cursor of the first entry after `cursor`, or -1 if there is none. Pass 0 to get the table's first
+   * entry.
+   */
   advance(cursor: number): number {
     const { array, nodes } = this;
     let next = cursor + 1;
@@ -410,8 +413,8 @@ export class LuaTable<Value> {
   }
 
   /**
-   * Whether `key` appends to a small, full array part whose size is a power of two, in a table with no hash part. A
-   * rehash would then simply double the array, so the keys needn't be counted.
+   * Whether inserting `key` would append to a small, full array part whose size is a power of two, in a table with no
+   * hash part. A rehash would then simply double the array, so the keys needn't be counted.
    */
   #isNextOfMany(key: unknown): boolean {
     const { array } = this;

@@ -68,7 +68,8 @@ const INTERRUPTING: Readonly<Record<string, 'pause' | 'end'>> = {
 };
 
 /**
- * Requests that are answered while the script runs. It yields between time slices, so breakpoints can change safely.
+ * Requests that are answered immediately, even while the script runs. The script yields between time slices, so
+ * breakpoints can change safely.
  */
 const ANSWERED_AT_ONCE: ReadonlySet<string> = new Set([
   ...['initialize', 'threads', 'pause', 'setBreakpoints', 'setExceptionBreakpoints', 'setDataBreakpoints'],
@@ -147,7 +148,7 @@ export class Adapter {
 
   async close(): Promise<void> {
     this.#interruption = 'end';
-    await this.#run.catch(() => undefined); // The transport reports this error through `standstill`.
+    await this.#run.catch(() => undefined); // Ignore any error: the transport reports it via `standstill`.
     this.#endProgram();
     await this.#program?.ended;
     await this.#session?.close();
@@ -186,7 +187,10 @@ export class Adapter {
     ),
   );
 
-  /** Actions that start after the response to their request has been sent. */
+  /**
+   * The action for each DAP request that has one, such as a step. It starts only after the response to the request has
+   * been sent.
+   */
   readonly #moves: Readonly<Record<string, () => void | Promise<void>>> = {
     launch: () => this.#event('initialized'),
     configurationDone: () => this.#begin(),

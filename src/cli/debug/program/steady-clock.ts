@@ -1,6 +1,6 @@
 /**
- * A clock for the debugged command that skips the time during which a script is paused, so that tests don't time out
- * and keys don't expire. It is installed first in every process, thread and VM context.
+ * Gives the debugged command a clock that skips the time during which a script is paused, so that tests don't time out
+ * and keys don't expire. The clock is installed before any other code runs in each process, thread and VM context.
  */
 
 import type { SteadyClock } from '../../../base/event-loop.ts';

@@ -21,7 +21,7 @@ export function drawTide({ columns, rows, random }: TideOptions): string {
   const moon = { x: columns * (0.2 + 0.6 * random()), y: rows * 0.25, radius: Math.max(1, rows * 0.16) };
   const phase = random() * 2 * Math.PI;
   const greyAt = (x: number, y: number): Grey => {
-    // A character is twice as high as it is wide.
+    // Halve the horizontal distance so that the moon looks round: a terminal character is twice as high as it is wide.
     const fromMoon = (x - moon.x) / 2;
     if (y < horizon) {
       if (Math.hypot(fromMoon, y - moon.y) <= moon.radius) return WHITE;

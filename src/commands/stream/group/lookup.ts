@@ -37,8 +37,9 @@ export function seeConsumer(ctx: Context, { key, group }: Found, name: ByteStrin
 }
 
 /**
- * Returns the claiming consumer, creating it if necessary. Only newer servers do this up front, even if there is
- * nothing to claim. For older ones this returns undefined, and the consumer is created when it first claims an entry.
+ * Returns the consumer that is claiming entries. Newer server versions create a missing consumer up front, even if
+ * there is nothing to claim. When imitating an older version, this returns undefined, and the consumer is only created
+ * when it first claims an entry.
  */
 export function firstConsumer(ctx: Context, found: Found, name: ByteString): Consumer | undefined {
   return ctx.compat.createsConsumersFirst ? seeConsumer(ctx, found, name) : undefined;

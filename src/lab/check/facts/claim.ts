@@ -80,7 +80,10 @@ export class ClaimTracker {
     this.end(name, event.at, 'told');
   }
 
-  /** Handles the library's answer to "is the lock still held?". A yes counts as a claim, even after the deadline. */
+  /**
+   * Records the library's answer when the client asks whether it still holds the lock. If the answer is yes, the
+   * library is claiming that the lock is held at that moment, even if its deadline has passed.
+   */
   ask(name: string, { at, held, untilUs }: EventOf<'asked'>): void {
     const hold = this.#holds.get(name);
     const last = hold?.claims.at(-1);
@@ -138,8 +141,9 @@ function renew(hold: OpenHold, { askedUs, fromUs, untilUs }: Claim): void {
 }
 
 /**
- * At the end of the history, closes the lock's last claim if it has no deadline. Claims with a deadline keep it, even
- * if it is later.
+ * Closes the lock's last claim (a period during which the client is told that it holds the lock) at the end of the
+ * history, if the claim has no deadline. A claim with a deadline is left unchanged, even if the deadline is after the
+ * end of the history.
  */
 function finishClaim({ claims }: OpenHold, endAt: number): void {
   const last = claims.at(-1);

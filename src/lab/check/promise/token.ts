@@ -39,8 +39,8 @@ function* repeated(holds: readonly Hold[]): Iterable<Violation> {
 }
 
 /**
- * Finds fencing tokens that are smaller than one granted before the request was made. Readers may share a token with
- * each other and with the preceding writer.
+ * Finds grants whose fencing token is smaller than a token that had already been granted when the lock was requested.
+ * Readers may share a token with each other and with the preceding writer.
  */
 function* falling(holds: readonly Hold[]): Iterable<Violation> {
   const asking = [...holds].sort((a, b) => a.asked.at - b.asked.at);

@@ -2,7 +2,10 @@
 import { Pattern } from './pattern.ts';
 import type { Charge } from './search-budget.ts';
 
-/** Maximum size of each cache. Scripts use few, but generated patterns must not fill the heap. */
+/**
+ * The maximum number of patterns in each cache. Most scripts use only a few, but a script that generates patterns must
+ * not be able to fill the heap.
+ */
 const MAX_PATTERNS = 500;
 /** Longer patterns are not cached. */
 const MAX_KEPT_LENGTH = 4096;
@@ -12,13 +15,16 @@ const FUEL_A_BYTE = 8;
 
 export class PatternCache {
   readonly #patterns = new Map<string, Pattern>();
-  /** Keyed by the source with its `^`, because V8 would have to hash a new substring on every call. */
+  /**
+   * The cache for anchored patterns. Its keys include the leading `^`, because removing it would create a new
+   * substring, which V8 would have to hash on every call.
+   */
   readonly #anchored = new Map<string, Pattern>();
   readonly #charge: Charge;
   /**
-   * A ring buffer of the most recently used patterns. Only these keep a reference to the string that they last
-   * searched, so that old strings can be freed. We keep several because `gsub` still needs its match after its callback
-   * has used other patterns.
+   * A ring buffer of the most recently used patterns. Only the patterns in it keep a reference to the string that they
+   * last searched, so that older strings can be garbage-collected. It holds several patterns because `gsub` still needs
+   * its own match after its callback has used other patterns.
    */
   readonly #recent: (Pattern | undefined)[] = new Array<undefined>(RECENT).fill(undefined);
   #turn = 0;

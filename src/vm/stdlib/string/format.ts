@@ -44,8 +44,8 @@ const MAX_KEPT_LENGTH = 4096;
  */
 const FUEL_A_BYTE = 4;
 /**
- * The most `%` directives that are parsed in one format. A builtin can't receive this many arguments, so a longer
- * format always fails before it reaches the rest.
+ * The maximum number of `%` directives that are parsed in one format string. A builtin can't receive this many
+ * arguments, so formatting always runs out of arguments and fails before it reaches an unparsed directive.
  */
 const MAX_DIRECTIVES = 8000;
 
@@ -88,7 +88,7 @@ export function formatString(host: LuaHost, cache: FormatCache, args: readonly L
 }
 
 const DIRECTIVE = /([-+ #0]*)(\d{0,2})(\.\d{0,2})?/y;
-/** There are five flags; more are the error "repeated flags" (lstrlib.c). */
+/** A directive can have up to five flags. More than that raises the error "repeated flags", as in lstrlib.c. */
 const MAX_FLAGS = 5;
 
 function parseFormat(text: string): ParsedFormat {
