@@ -58,8 +58,8 @@ export interface RecoveryView {
   readonly earlier?: readonly RecordState[];
   readonly quarantineMs: number;
   /**
-   * Returns the time at which an instance's grace period ended, or undefined unless the client knew that it had ended
-   * before it read the states.
+   * Returns the time at which an instance's grace period ended, provided that the client knew this before it read the
+   * states. Otherwise returns undefined.
    */
   readonly endedMs: (instance: number) => number | undefined;
 }

@@ -64,7 +64,7 @@ export interface LuaFunction {
 
 /** Light userdata, such as `cjson.null`. It has an identity but no contents. */
 export class Userdata {
-  /** The fake address that `tostring` shows after `userdata: `. */
+  /** The address that `tostring` shows after `userdata: `. */
   readonly address: string;
   metatable: LuaTable | undefined = undefined;
   constructor(address = '(nil)') {
