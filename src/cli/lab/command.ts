@@ -142,7 +142,7 @@ Examples:
 }
 
 function withSearchOptions(command: Command): Command {
-  return command
+  command
     .option(
       '-s, --seconds <n>',
       'time limit for each library (default: 10, or none with --seeds)',
@@ -181,7 +181,16 @@ function withSearchOptions(command: Command): Command {
       '--habits <names>',
       'comma-separated client behaviours, such as extends or abandons, or none (default: all except joins and nests)',
       habitNames,
-    )
+    );
+  return withFaultOptions(command)
+    .optionsGroup('Report options:')
+    .option('--html <file>', 'write an HTML report')
+    .option('--json <file>', 'write the results as JSON')
+    .option('--junit <file>', 'write a JUnit XML report for CI');
+}
+
+function withFaultOptions(command: Command): Command {
+  return command
     .optionsGroup('Fault options:')
     .option(
       '--faults <kinds>',
@@ -199,9 +208,5 @@ function withSearchOptions(command: Command): Command {
       new Option('--beyond <assumptions>', 'comma-separated assumptions to break on purpose')
         .argParser(assumptionNames)
         .default([], 'none'),
-    )
-    .optionsGroup('Report options:')
-    .option('--html <file>', 'write an HTML report')
-    .option('--json <file>', 'write the results as JSON')
-    .option('--junit <file>', 'write a JUnit XML report for CI');
+    );
 }
