@@ -34,7 +34,7 @@ export async function renderLintRules(): Promise<string> {
 This page lists every rule of the linter, with a script that triggers it and the corrected script. To run the linter, change a rule's
 severity or silence one diagnostic, see [Linting scripts](../lint.md).
 
-| rule | default | reports |
+| Rule | Default | Reports |
 |---|---|---|
 ${rows.join('\n')}
 
