@@ -156,7 +156,9 @@ export class KeyWatch {
 
   #keep(name: string, kept: Kept): void {
     const before = this.#keys.get(name);
-    if (before !== undefined) this.#unplan(before);
+    // Overwriting another owner's key ends it, as a DEL would.
+    if (before?.owner === kept.owner) this.#unplan(before);
+    else this.#delete(name, 'key-released');
     this.#keys.set(name, kept);
     this.#write(before?.owner === kept.owner ? 'key-extended' : 'key-granted', kept, this.#plan(name, kept));
   }

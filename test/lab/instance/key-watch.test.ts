@@ -6,10 +6,11 @@ import { clocksOf, Machine } from '../../../src/lab/world/machine.ts';
 import { Timeline } from '../../../src/lab/world/timeline.ts';
 import { drive } from '../../../src/lab/world/turn.ts';
 
-/** What the history says of keys that one client writes, each until its own end. */
+/** Returns the events for these writes, until the keys have expired. `clients` names each writer, by default c1. */
 async function historyOf(
   writes: readonly (readonly string[])[],
   readers: Pick<KeyWatchTools, 'readLock' | 'readReader'>,
+  clients: readonly string[] = [],
 ): Promise<readonly unknown[]> {
   const chance = new Chance(3);
   const timeline = new Timeline(chance.fork('ties'));
@@ -17,7 +18,8 @@ async function historyOf(
   const clocks = clocksOf({ wallUs: 0, monotonicUs: 0, driftPpm: 0 });
   const machine = new Machine(timeline, 'i1', { chance, clocks });
   const watch = new KeyWatch(machine, { timeline, recorder, ...readers });
-  for (const argv of writes) watch.read([{ argv }] as never, { client: 'c1', op: 1 }, 'key-released');
+  for (const [index, argv] of writes.entries())
+    watch.read([{ argv }] as never, { client: clients[index] ?? 'c1', op: 1 }, 'key-released');
   await drive(timeline, { untilUs: 40_000 });
   return recorder.historyOf(undefined as never).events.map(({ kind, at }) => [kind, at]);
 }
@@ -31,6 +33,20 @@ it('a reader that has asked twice, by two values, is gone with the last of them'
   const readReader = (resource: string, holder: string) => ({ resource, holder });
   expect(await historyOf(writes, { readLock: () => undefined, readReader })).toEqual([
     ['key-granted', 0],
+    ['key-granted', 0],
+    ['key-expired', 30_000],
+  ]);
+});
+
+it("ends an owner's key when another client overwrites it", async () => {
+  const writes = [
+    ['SET', 'r1', 'first', 'PXAT', '9'],
+    ['SET', 'r1', 'second', 'PXAT', '29'],
+  ];
+  const readLock = (resource: string, holder: string) => ({ resource, holder });
+  expect(await historyOf(writes, { readLock }, ['c1', 'c2'])).toEqual([
+    ['key-granted', 0],
+    ['key-released', 0],
     ['key-granted', 0],
     ['key-expired', 30_000],
   ]);
