@@ -222,9 +222,9 @@ export function union(a: Value, b: Value): Value {
     command: same('command'),
     repliedAt: a.repliedAt ?? b.repliedAt,
     growsWith: a.growsWith ?? b.growsWith,
-    // Keep the `json` marker only if both values have it, or if one of them is nil or false. Otherwise the script may
-    // have created the table itself. In that case the stored JSON was also written by cjson, so decoding and
-    // re-encoding it changes nothing.
+    // Keep the `json` marker only if both values have it, or if one of them is nil or false. A script that falls back to
+    // a table of its own, as in `stored and cjson.decode(stored) or {}`, probably wrote the stored JSON itself, and
+    // re-encoding JSON that came from cjson changes nothing.
     json: (a.types & ~FALSY) === 0 ? b.json : (b.types & ~FALSY) === 0 ? a.json : same('json'),
     size: same('size'),
     fraction: fractionOf([a, b]),

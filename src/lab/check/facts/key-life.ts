@@ -22,8 +22,8 @@ export class KeyTracker {
   readonly #open = new Map<string, Set<OpenLife>>();
 
   /**
-   * Starts a key's lifetime, unless the owner already has that key. So an extension that recreates an expired key
-   * counts as a new grant.
+   * Records a grant or an extension. It starts a new lifetime if the owner's key doesn't exist at that moment, which
+   * also happens when an extension recreates an expired key.
    */
   grant({ at, instance, key, owner }: EventOf<'key-granted' | 'key-extended'>): void {
     if (this.#find(instance, key, owner) !== undefined) return;
