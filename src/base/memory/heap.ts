@@ -15,8 +15,8 @@ const RESERVED = 1 / 4;
  */
 const RESERVED_PAGES = 1 / 10;
 /**
- * Only check the free space in V8's pages once their total size exceeds this fraction of the heap limit, because that
- * check is slower.
+ * Measuring the free space inside V8's pages is slow, so it is skipped while the pages take up less than this fraction
+ * of the heap limit.
  */
 const FEW_PAGES = 0.7;
 /** The young generation's share of the heap limit: three times V8's default semi-space size. */

@@ -60,7 +60,7 @@ export interface RunRequest {
    * faster `port` level.
    */
   readonly sockets?: SocketLevel;
-  /** Controls how the library under test is loaded when the run uses the `port` level (without `sockets`). */
+  /** Controls how the library under test is loaded. It only applies to runs that don't set `sockets`. */
   readonly packages?: Packages;
   /**
    * How long the library may block the event loop, in real milliseconds, before the lab kills its simulated process.

@@ -33,9 +33,9 @@ function holderOf(writer: Writer, register: number): Holder {
 }
 
 /**
- * Returns JS that handles an attempt to index nil, the most common error. Unless the compiled function is a generator,
- * it returns the error to its caller instead of throwing it. The `error` builtin does the same, because throwing a JS
- * exception takes longer than a whole failing `pcall` in redis-server.
+ * Returns JS that handles an attempt to index nil, the most common error. The generated code returns the error as a
+ * value instead of throwing it, as the `error` builtin does, because a JS exception alone takes longer than redis-server
+ * needs for a `pcall` that fails. Functions that are compiled as generators don't get this shortcut.
  */
 function failIfNil(writer: Writer, { table, isTable }: Holder, site: string): string {
   if (isTable || writer.isLong || writer.shared.mode !== 'plain') return '';

@@ -1,4 +1,4 @@
-/** `node:os` of a simulated process: the same values on every machine, so that histories are equal. */
+/** `node:os` for a simulated process. It returns fixed values, so that a run replays identically on any real computer. */
 import type { World } from '../../../base/world.ts';
 import { refusedModule } from './refused.ts';
 
