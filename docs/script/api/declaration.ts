@@ -18,7 +18,7 @@ export type FindLink = (declaration: DeclarationReflection) => string | undefine
 const MAX_LINE_LENGTH = 90;
 
 /** The class names with which a `@throws` tag starts. */
-const ERROR_NAMES = /(?<=^(?:\w+(?:, | or ))*)[A-Z]\w+/g;
+const ERROR_NAMES = /(?<=^(?:\w+(?:, | or ))*)(?!The\b)[A-Z]\w+/g;
 
 /** Lists the members that get a section of their own. */
 export function methodsOf(owner: DeclarationReflection): readonly DeclarationReflection[] {
