@@ -92,7 +92,10 @@ it.each([
     'lua/read.lua is a script, not a command: pass a command that runs it, such as npm test',
   ],
   [['--root', '/no/such/folder', 'node'], 'the --root directory /no/such/folder does not exist'],
-  [['-o', '/no/such/folder/report', 'node'], 'cannot write /no/such/folder/report: no such file or directory'],
+  [
+    ['-o', '/no/such/folder/report', 'node'],
+    'cannot write /no/such/folder/report: no such file or directory',
+  ],
   [['no-such-command'], 'cannot run no-such-command'],
 ])('refuses %j', async (words, reason) => {
   expect(await tidelock.run(['portable', ...words], '', {}, folder)).toEqual({
