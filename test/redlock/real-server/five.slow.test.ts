@@ -113,23 +113,21 @@ describe.skipIf(!oracleAvailable)('five redis-servers (needs redis-server)', () 
     };
     for (let i = 0; i < 20; i++) await take();
     for (const server of servers.slice(0, 2)) await server.restartEmpty();
-    let wereAmnesiac = false;
+    const others = servers.slice(3);
+
+    for (const server of others) server.stall();
+    await expect(locks.tryAcquire('a')).rejects.toMatchObject({ isContention: false });
+    for (const server of others) server.resume();
+
+    // The two take their fencing counters from the other three, so those must stay reachable meanwhile.
+    const recovering = new Set([0, 1]);
     await until('the two to vote again', async () => {
-      await take();
-      for (const server of servers.slice(3)) server.stall();
-      const withThem = await locks
-        .tryAcquire('a')
-        .catch((error: Error) => void expect(error).toMatchObject({ isContention: false }));
-      for (const server of servers.slice(3)) server.resume();
-      if (withThem === undefined) {
-        wereAmnesiac = true;
-        return false;
-      }
-      expect(withThem.token).toBeGreaterThan(last);
-      await withThem.release();
-      return true;
+      for (const [index, kind] of (await take()).entries()) if (kind === 'granted') recovering.delete(index);
+      return recovering.size === 0;
     });
-    expect(wereAmnesiac).toBe(true);
+
+    for (const server of others) server.stall();
+    expect((await take()).slice(0, 3)).toEqual(['granted', 'granted', 'granted']);
   });
 
   five(
