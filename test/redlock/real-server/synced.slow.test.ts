@@ -159,11 +159,15 @@ describe.skipIf(!oracleAvailable)('a server that syncs each write (needs redis-s
     expect(await votes(server)).toBe(false);
   });
 
-  it('waits if it is told that its log is not whole', async () => {
+  // Clients check the server as soon as they reconnect, so deleting the key after the restart would be too late.
+  it('waits if the witness key was deleted before the restart', async () => {
     const server = await start();
     await use(locksAt(server));
-    await restart(server);
+    await until('the client to record that writes are synced', async () =>
+      /[0-9a-f]{40}/.test(await server.call('HGET', 'lock:record', 'synced')),
+    );
     await server.call('DEL', 'lock:record:memory');
+    await restart(server);
     expect(await votes(server)).toBe(false);
   });
 
