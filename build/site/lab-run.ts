@@ -40,8 +40,8 @@ export async function renderLabRun(): Promise<{ readonly page: string; readonly 
   return { page, picture: renderSvg(scene) };
 }
 
-/** Adds a link below the picture of the run. The Markdown file can't contain it, because the page exists only on the site. */
+/** Adds a link after each link to the run's picture. The Markdown file can't contain it, because the page exists only on the site. */
 export function withLinkToLabRun(markdown: string, page: string): string {
   const link = posix.relative(posix.dirname(page), LAB_RUN_PAGE);
-  return markdown.replace(/^!\[.*two-holders\.svg\)$/m, `$&\n\n[Step through this run](${link})`);
+  return markdown.replace(/\]\([\w/]*two-holders\.svg\)/g, `$& ([step through it](${link}))`);
 }

@@ -165,7 +165,9 @@ describe.skipIf(chromiumPath === undefined)('in a browser', () => {
   });
 
   it('steps through the run of the lab with the arrow keys', async () => {
-    await open('docs/picture/run.html');
+    await open('docs/lab.html');
+    await page.getByRole('link', { name: 'step through it' }).click();
+    await page.waitForURL(/picture\/run\.html/);
     const current = page.locator('.lab-run [aria-current=true]');
     expect(await current.getAttribute('class')).toBe('violation');
     await page.getByLabel('Time in the run').press('ArrowLeft');
