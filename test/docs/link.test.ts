@@ -1,15 +1,14 @@
 /** The table of contents lists every page of the manual, and every link leads to a file and a heading that exist. */
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { CONTENTS_PAGE, readContents } from '../../docs/.vitepress/contents.ts';
 import { type Link, linksOf, withoutCodeBlocks } from '../../docs/.vitepress/link.ts';
 import { anchorsOf } from '../../docs/script/markdown.ts';
+import { listPages } from '../support/docs/page.ts';
 import { ROOT } from '../support/project-files.ts';
 
-const PAGES = readdirSync(join(ROOT, 'docs'), { recursive: true, encoding: 'utf8' })
-  .filter((name) => name.endsWith('.md') && !name.startsWith('.vitepress'))
-  .map((name) => `docs/${name.replaceAll('\\', '/')}`);
+const PAGES = listPages();
 
 const read = (page: string): string => readFileSync(join(ROOT, page), 'utf8');
 

@@ -1,12 +1,17 @@
-/** The pages that people write, as opposed to the generated reference. */
+/** Lists and reads the pages of the manual. */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { ROOT } from '../project-files.ts';
 
-/** Returns the text of the README and of each guide, by its path from the repository's root. */
+/** Returns the path of every page in docs/, from the repository's root. */
+export function listPages(): readonly string[] {
+  return readdirSync(join(ROOT, 'docs'), { recursive: true, encoding: 'utf8' })
+    .filter((name) => name.endsWith('.md') && !name.startsWith('.vitepress'))
+    .map((name) => `docs/${name.replaceAll('\\', '/')}`);
+}
+
+/** Returns the text of the README and of each page outside docs/reference, by its path. */
 export function readGuides(): ReadonlyMap<string, string> {
-  const guides = readdirSync(join(ROOT, 'docs'), { recursive: true, encoding: 'utf8' })
-    .map((name) => `docs/${name.replaceAll('\\', '/')}`)
-    .filter((path) => path.endsWith('.md') && !/^docs\/(reference\/|\.)/.test(path));
+  const guides = listPages().filter((path) => !path.startsWith('docs/reference/'));
   return new Map(['README.md', ...guides].map((path) => [path, readFileSync(join(ROOT, path), 'utf8')]));
 }
