@@ -47,8 +47,9 @@ const firstUse: Plugin = {
       return { path: `${LATER}./${late.part}.js`, external: true };
     });
     onResolve({ filter: new RegExp(`^(${PACKAGES.join('|')})$`) }, ({ path, importer, kind }) =>
-      // The lab is exempt, because it enumerates these modules' exports, and is itself loaded lazily.
-      kind === 'import-statement' && !importer.startsWith(join(SRC, 'lab/'))
+      // The lab and its simulated process are exempt: they enumerate these modules' exports, and are loaded lazily.
+      kind === 'import-statement' &&
+      !['lab/', 'simulation/'].some((folder) => importer.startsWith(join(SRC, folder)))
         ? { path: LATER + path, external: true }
         : undefined,
     );

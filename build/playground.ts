@@ -3,8 +3,8 @@ import { copyFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { build, transform } from 'esbuild';
+import { THEME } from '../src/base/markup/theme.ts';
 import { COMPAT_SERVERS } from '../src/compat/compat.ts';
-import { THEME } from '../src/lab/picture/style.ts';
 import { forBrowsers } from './browser.ts';
 import { licencesOf } from './licence.ts';
 

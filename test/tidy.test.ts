@@ -88,9 +88,10 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
     'portable',
   ],
   'scripts.ts': ['typed-script', 'engine'],
-  lab: ['base', 'wire', 'core', 'server', 'engine', 'group', 'client', 'redlock'],
+  simulation: ['base'],
+  lab: ['base', 'simulation', 'wire', 'core', 'server', 'engine', 'group', 'client', 'redlock'],
   'lab.ts': ['lab'],
-  race: ['upstash', 'base', 'wire', 'core', 'server', 'engine', 'testing', 'lab'],
+  race: ['upstash', 'base', 'wire', 'core', 'server', 'engine', 'testing', 'simulation'],
   'race.ts': ['race'],
   portable: ['base', 'compat', 'core', 'commands', 'vm', 'script'],
   // The command table and the sandbox say what there is.
@@ -123,6 +124,7 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
     'group',
     'client',
     'redlock',
+    'simulation',
     'lab',
     'race',
     'lint',
@@ -144,16 +146,17 @@ const PACKAGES: Readonly<Record<string, readonly string[]>> = {
     'typed-script',
     'client',
     'redlock',
+    'simulation',
     'lab',
     'race',
     'cli',
   ],
   'node:dns': ['race'],
   'node:dns/promises': ['race'],
-  'node:async_hooks': ['redlock', 'lab', 'race'],
-  'node:diagnostics_channel': ['redlock', 'lab', 'race'],
-  'node:module': ['vm', 'lab', 'race', 'cli'],
-  'node:net': ['server', 'upstash', 'persistence', 'replication', 'cli', 'lab', 'race'],
+  'node:async_hooks': ['redlock', 'simulation', 'lab', 'race'],
+  'node:diagnostics_channel': ['redlock', 'simulation', 'race'],
+  'node:module': ['vm', 'simulation', 'lab', 'race', 'cli'],
+  'node:net': ['server', 'upstash', 'persistence', 'replication', 'cli', 'simulation', 'race'],
   'node:tls': ['server', 'replication', 'race', 'cli'],
   'node:fs': [
     'upstash',
@@ -163,6 +166,7 @@ const PACKAGES: Readonly<Record<string, readonly string[]>> = {
     'persistence',
     'replication',
     'cli',
+    'simulation',
     'lab',
     'race',
     'editor',
@@ -170,13 +174,13 @@ const PACKAGES: Readonly<Record<string, readonly string[]>> = {
   ],
   'node:fs/promises': ['persistence', 'cli', 'project'],
   'node:http': ['upstash', 'cli'],
-  'node:events': ['server', 'group', 'client', 'lab', 'race'],
-  'node:stream': ['server', 'testing', 'persistence', 'lab'],
-  'node:path': ['upstash', 'script', 'persistence', 'cli', 'lab', 'race', 'editor', 'project'],
+  'node:events': ['server', 'group', 'client', 'simulation', 'race'],
+  'node:stream': ['server', 'testing', 'persistence', 'simulation'],
+  'node:path': ['upstash', 'script', 'persistence', 'cli', 'simulation', 'lab', 'race', 'editor', 'project'],
   'node:os': ['platform', 'persistence', 'server', 'redlock', 'cli'],
   'node:child_process': ['cli', 'editor'],
   'node:worker_threads': ['script'],
-  'node:url': ['cli', 'editor', 'lab', 'race'],
+  'node:url': ['cli', 'editor', 'simulation', 'lab', 'race'],
   // Nobody: importing it opens process.stdin, and then reading stdin synchronously fails. Use the global `process`.
   'node:process': [],
   'node:tty': ['cli'],
@@ -184,7 +188,7 @@ const PACKAGES: Readonly<Record<string, readonly string[]>> = {
   'node:perf_hooks': ['cli'],
   'node:timers': ['platform', 'race'],
   'node:timers/promises': ['race'],
-  'node:v8': ['platform', 'cli', 'lab'],
+  'node:v8': ['platform', 'cli', 'simulation'],
   commander: ['cli'],
   'cli-progress': ['cli'],
   'js-tokens': ['project'],
@@ -195,20 +199,20 @@ const PACKAGES: Readonly<Record<string, readonly string[]>> = {
   'vscode-languageclient/node': ['editor'],
   'vscode-languageserver-textdocument': ['editor'],
   // Node's own modules that programs in a simulated process may use unchanged.
-  'node:assert': ['lab'],
-  'node:buffer': ['lab'],
-  'node:constants': ['lab'],
-  'node:stream/consumers': ['lab'],
-  'node:stream/web': ['lab'],
-  'node:querystring': ['lab'],
-  'node:string_decoder': ['lab'],
-  'node:util': ['lab'],
+  'node:assert': ['simulation'],
+  'node:buffer': ['simulation'],
+  'node:constants': ['simulation'],
+  'node:stream/consumers': ['simulation'],
+  'node:stream/web': ['simulation'],
+  'node:querystring': ['simulation'],
+  'node:string_decoder': ['simulation'],
+  'node:util': ['simulation'],
   'node:vm': ['platform', 'lab'],
-  'node:zlib': ['persistence', 'lab'],
+  'node:zlib': ['persistence', 'simulation', 'lab'],
   // An optional peer dependency: the lab makes its arbitraries.
   'fast-check': ['lab'],
   // Finds the file that an `import` refers to.
-  'resolve.exports': ['lab'],
+  'resolve.exports': ['simulation'],
 };
 
 /** Further packages that only one folder or file may import, because it replaces them or is built with them. */
@@ -252,7 +256,7 @@ const RESTRICTED: readonly (readonly [RegExp, RegExp, string])[] = [
   [/\bMath\.random\b/, /^base\/world/, 'use the random numbers of a World'],
   [
     /(?<!\.)\bset(Timeout|Interval)\((?!\))/,
-    /^(base\/event-loop|testing\/fake-timer|server\/in-process-socket|cli\/|lab\/process\/virtual-|playground\/page\/)/,
+    /^(base\/event-loop|testing\/fake-timer|server\/in-process-socket|cli\/|simulation\/virtual-|playground\/page\/)/,
     'use a timer of a World',
   ],
   [
@@ -262,7 +266,7 @@ const RESTRICTED: readonly (readonly [RegExp, RegExp, string])[] = [
   ],
   [
     /(?<!\.)\b(setImmediate|queueMicrotask)\((?!\))|\bprocess\.nextTick\(/,
-    /^(base\/event-loop|platform\/|cli\/|editor\/|lab\/)/,
+    /^(base\/event-loop|platform\/|cli\/|editor\/|lab\/|simulation\/)/,
     'use src/base/event-loop.ts, whose functions fake timers do not replace',
   ],
   [
@@ -422,7 +426,7 @@ const SHARED_STATE: Readonly<Record<string, string>> = {
 describe('state', () => {
   it('is not in variables of modules, which all engines of a process would share', () => {
     const held = sources
-      .filter(({ path }) => !/^(lab|cli)\//.test(path))
+      .filter(({ path }) => !/^(lab|simulation|cli)\//.test(path))
       .flatMap((source) => moduleState(source).map((name) => `${source.path} ${name}`));
     expect(
       held
@@ -481,7 +485,8 @@ describe('tests', () => {
             ? `differential/${parts[1]}`
             : '(none)';
       const covers = (folder: string): boolean =>
-        folder === dirname(stem) || (folder.includes('/') && stem.startsWith(`${folder}/`));
+        folder === dirname(stem) ||
+        ((folder.includes('/') || folder === 'simulation') && stem.startsWith(`${folder}/`));
       return [...tested].some((test) => covers(dirname(test)) || test.startsWith(family));
     };
     const untested = sources.filter(({ path }) => !covered(path));

@@ -9,9 +9,9 @@ import { hashHistory } from '../../src/lab/history/history.ts';
 import type { Topology } from '../../src/lab/instance/deployment.ts';
 import { EnginePool } from '../../src/lab/instance/engine-pool.ts';
 import type { ClientName } from '../../src/lab/network/redis-client.ts';
-import type { CompiledFiles } from '../../src/lab/process/module-graph.ts';
 import { run } from '../../src/lab/run/run.ts';
 import { planner } from '../../src/lab/search/plan-arbitrary.ts';
+import type { CompiledFiles } from '../../src/simulation/module-graph.ts';
 
 const [levels = '', first = 1, count = 1, order] = process.argv.slice(2);
 const pool = new EnginePool();

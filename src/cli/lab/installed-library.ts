@@ -2,7 +2,7 @@
 import { join } from 'node:path';
 import type { LabAdapter } from '../../lab/adapter/adapter.ts';
 import { type KnownLibrary, libraryOf } from '../../lab/adapter/library.ts';
-import { packageNamed } from '../../lab/process/es-module/resolve.ts';
+import { packageNamed } from '../../simulation/es-module/resolve.ts';
 
 /**
  * Returns the version in the installed package's manifest, or undefined if the package is missing or has a different

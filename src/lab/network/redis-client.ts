@@ -3,10 +3,10 @@
  * As in production, they connect to a single server, through sentinels, or to a cluster.
  */
 
+import type { ModuleGraph } from '../../simulation/module-graph.ts';
 import type { Topology } from '../instance/deployment.ts';
 import { CLUSTER_PORTS, MASTER_NAME, SENTINEL_PORTS } from '../instance/server-group.ts';
 import { PORT } from '../instance/single-server.ts';
-import type { ModuleGraph } from '../process/module-graph.ts';
 
 /** The name or npm alias of a Redis client package. */
 export type ClientName = 'ioredis' | 'ioredis6' | 'redis';

@@ -6,10 +6,10 @@
 
 import type { Core } from '../../core/core.ts';
 import type { Connection as ServerConnection } from '../../server/connection.ts';
+import type { ClientConnection, Network, Peer, SocketEvents, SocketFault } from '../../simulation/network.ts';
 import type { Sender } from '../history/recorder.ts';
 import type { Server } from '../instance/server.ts';
 import { openConnection } from '../instance/socket-connection.ts';
-import type { ClientConnection, Network, Peer, SocketEvents, SocketFault } from '../process/network.ts';
 import type { Machine } from '../world/machine.ts';
 import type { Connection, Link } from './link.ts';
 import { readableReply, readableRequest } from './resp-text.ts';

@@ -3,11 +3,12 @@
  * and events. All of it is readable without JavaScript, which only adds zooming and tooltips.
  */
 
+import { escapeJson, escapeMarkup } from '../../base/markup/escape.ts';
+import { THEME } from '../../base/markup/theme.ts';
 import type { CheckedViolation, Verdict } from '../check/judge.ts';
 import { bySeverity } from '../check/severity.ts';
 import type { History } from '../history/history.ts';
 import { headlineOf } from '../story/headline.ts';
-import { escapeJson, escapeMarkup } from './escape.ts';
 import { PAGE_SCRIPT } from './page-script.ts';
 import { PAGE_STYLE } from './page-style.ts';
 import {
@@ -19,7 +20,7 @@ import {
   runSection,
 } from './run-section.ts';
 import { buildScene } from './scene/scene.ts';
-import { DRAWING, THEME } from './style.ts';
+import { DRAWING } from './style.ts';
 
 /**
  * Renders one run as a self-contained HTML page, with its violations, a zoomable timeline and a list of events.

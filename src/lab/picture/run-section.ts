@@ -1,11 +1,12 @@
 /** Renders the part of an HTML report that covers one run: its summary, violations, picture and events. */
+
+import { escapeMarkup } from '../../base/markup/escape.ts';
 import type { Verdict } from '../check/judge.ts';
 import type { History } from '../history/history.ts';
 import { formatSeconds } from '../story/duration.ts';
 import { type ReplayCommand, replayCommand } from '../story/replay-command.ts';
 import { tellStory } from '../story/story.ts';
 import { BADGE_SPACING } from './badge.ts';
-import { escapeMarkup } from './escape.ts';
 import { across, GUTTER, layOut, RIGHT, UNITS, WIDTH } from './layout.ts';
 import { legendOf, SAMPLE_HEIGHT, SAMPLE_WIDTH } from './legend.ts';
 import { type Band, describeBand, type Scene } from './scene/mark.ts';

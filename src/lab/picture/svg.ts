@@ -3,11 +3,12 @@
  * the image to fit a phone, so a media query then swaps the caption and legend for shorter ones in larger type.
  */
 
-import { escapeMarkup } from './escape.ts';
+import { escapeMarkup } from '../../base/markup/escape.ts';
+import { THEME } from '../../base/markup/theme.ts';
 import { layOut, MARGIN, WIDTH } from './layout.ts';
 import { type LegendEntry, legendOf, SAMPLE_HEIGHT, SAMPLE_WIDTH } from './legend.ts';
 import { describeBand, type Mark, type Scene } from './scene/mark.ts';
-import { DRAWING, SMALL_DRAWING, THEME } from './style.ts';
+import { DRAWING, SMALL_DRAWING } from './style.ts';
 import { draw, drawBadge } from './timeline.ts';
 
 /** The caption lists this many violations, and counts the rest. */

@@ -2,9 +2,11 @@
  * Draws a scene as SVG. All bars and lines are in one group whose x axis is time, so the page can zoom by changing a
  * single transform. Labels and symbols are in another group, where they are moved but not stretched.
  */
+
+import { escapeMarkup } from '../../base/markup/escape.ts';
+import { COLOURS } from '../../base/markup/theme.ts';
 import { formatLength } from '../history/instant.ts';
 import { spreadOut } from './badge.ts';
-import { escapeMarkup } from './escape.ts';
 import {
   across,
   barOf,
@@ -21,7 +23,6 @@ import {
   WIDTH,
 } from './layout.ts';
 import type { Band, Lane, Mark, Scene, SkewPoint } from './scene/mark.ts';
-import { COLOURS } from './style.ts';
 
 /** The width in pixels of one unit of the time axis, before zooming. */
 const SCALE = (WIDTH - GUTTER - RIGHT) / UNITS;

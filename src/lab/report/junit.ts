@@ -1,5 +1,5 @@
 /** Writes the results of a search as JUnit XML for CI. */
-import { escapeMarkup } from '../picture/escape.ts';
+import { escapeMarkup } from '../../base/markup/escape.ts';
 import { failureSentence } from './matrix.ts';
 import type { GuaranteeTally, LibraryTally } from './tally.ts';
 

@@ -2,8 +2,8 @@
  * Renders the table of guarantees and libraries as a self-contained HTML page. Cells with a violation expand to show
  * it.
  */
-import { escapeMarkup } from '../picture/escape.ts';
-import { THEME } from '../picture/style.ts';
+import { escapeMarkup } from '../../base/markup/escape.ts';
+import { THEME } from '../../base/markup/theme.ts';
 import { type Cell, failureSentence, MATRIX_LEGEND, type MatrixRow, matrixOf } from './matrix.ts';
 import type { LibraryTally } from './tally.ts';
 

@@ -5,12 +5,12 @@
 import { join } from 'node:path';
 import type { Instance } from '../../client/instance.ts';
 import { type LockClient, toInstance } from '../../client/to-instance.ts';
+import { type CompiledFiles, ModuleGraph } from '../../simulation/module-graph.ts';
 import { recordOwners } from '../history/lock-value.ts';
 import type { Recorder, Sender } from '../history/recorder.ts';
 import type { Topology } from '../instance/deployment.ts';
 import { type ClientName, type OpenClients, openClients } from '../network/redis-client.ts';
 import { addressOf, type Route, SocketNetwork } from '../network/socket-network.ts';
-import { type CompiledFiles, ModuleGraph } from '../process/module-graph.ts';
 import { BusyLoopGuard } from '../world/busy-loop.ts';
 import type { Machine } from '../world/machine.ts';
 import type { Timeline } from '../world/timeline.ts';

@@ -4,6 +4,7 @@
  */
 import { isError } from '../../base/error.ts';
 import { checkOptions, optionNames } from '../../base/option-name.ts';
+import type { CompiledFiles } from '../../simulation/module-graph.ts';
 import type { LabAdapter, LockLibrary } from '../adapter/adapter.ts';
 import type { FindingEvent } from '../history/event.ts';
 import type { History } from '../history/history.ts';
@@ -14,7 +15,6 @@ import { Server } from '../instance/server.ts';
 import { Link } from '../network/link.ts';
 import type { ClientName } from '../network/redis-client.ts';
 import { addressOf } from '../network/socket-network.ts';
-import type { CompiledFiles } from '../process/module-graph.ts';
 import { BusyLoop } from '../world/busy-loop.ts';
 import { Chance } from '../world/chance.ts';
 import { clocksOf, Machine } from '../world/machine.ts';

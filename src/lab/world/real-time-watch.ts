@@ -3,7 +3,7 @@
  * asynchronous resource, which Node reports to async hooks.
  */
 import { AsyncLocalStorage, AsyncResource, createHook, executionAsyncResource } from 'node:async_hooks';
-import { forgetPromiseHooks, needPromiseHooks, withoutPromiseHooks } from './promise-hook.ts';
+import { forgetPromiseHooks, watchPromiseHooks, withoutPromiseHooks } from '../../simulation/promise-hook.ts';
 import type { Timeline } from './timeline.ts';
 
 /** Async resource types that always complete within the current simulated event, and so never wait for real time. */
@@ -69,6 +69,7 @@ export function watchForRealTime(timeline: Timeline, onFound: RealTimeListener):
   watches.add(watch);
   keepContexts();
   hook.enable();
+  watchPromiseHooks();
   return () => {
     watches.delete(watch);
     if (watches.size > 0) return;
@@ -84,9 +85,4 @@ export function watchForRealTime(timeline: Timeline, onFound: RealTimeListener):
 export function underWatch(turns: () => void): void {
   if (watches.size === 0) turns();
   else withoutPromiseHooks(turns);
-}
-
-/** Keeps promise hooks on until the last watch ends. Called when third-party code creates an AsyncLocalStorage. */
-export function followPromises(): void {
-  if (watches.size > 0) needPromiseHooks();
 }

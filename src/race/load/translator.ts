@@ -1,6 +1,6 @@
 /** Translates the application's TypeScript and ES modules for `load`, with decorator metadata, top-level await and source maps. */
 import { createRequire, SourceMap } from 'node:module';
-import { type Translation, transform } from '../../lab/process/es-module/translate.ts';
+import { type Translation, transform } from '../../simulation/es-module/translate.ts';
 import type { Frame } from '../runtime/source-line.ts';
 
 /**

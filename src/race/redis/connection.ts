@@ -5,7 +5,7 @@
 import { nextTick, nextTurn } from '../../base/event-loop.ts';
 import type { Reply } from '../../base/reply.ts';
 import type { Command } from '../../core/command/command.ts';
-import type { ClientConnection, SocketEvents } from '../../lab/process/network.ts';
+import type { ClientConnection, SocketEvents } from '../../simulation/network.ts';
 import { RequestDecoder } from '../../wire/decoder.ts';
 import { ReplyWriter } from '../../wire/encoder.ts';
 import type { Actor, Operation, Step } from '../runtime/actor.ts';

@@ -1,6 +1,6 @@
 /** Draws a schedule as a self-contained SVG, with the same colours as the lab's diagrams. */
-import { escapeMarkup } from '../../lab/picture/escape.ts';
-import { COLOURS, THEME } from '../../lab/picture/style.ts';
+import { escapeMarkup } from '../../base/markup/escape.ts';
+import { COLOURS, THEME } from '../../base/markup/theme.ts';
 import type { Row, Table } from './row.ts';
 import { columnWidths } from './table-text.ts';
 

@@ -6,9 +6,9 @@ import { retriesWithin } from '../../../src/lab/adapter/retry-interval.ts';
 import { judge } from '../../../src/lab/check/judge.ts';
 import { type History, hashHistory } from '../../../src/lab/history/history.ts';
 import { EnginePool } from '../../../src/lab/instance/engine-pool.ts';
-import type { CompiledFiles } from '../../../src/lab/process/module-graph.ts';
 import { type Plan, planOf } from '../../../src/lab/run/plan.ts';
 import { run } from '../../../src/lab/run/run.ts';
+import type { CompiledFiles } from '../../../src/simulation/module-graph.ts';
 
 const LEVELS: readonly Level[] = ['port', 'socket'];
 const folder = import.meta.dirname;

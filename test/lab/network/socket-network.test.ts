@@ -8,11 +8,11 @@ import { Server } from '../../../src/lab/instance/server.ts';
 import { PORT } from '../../../src/lab/instance/single-server.ts';
 import { Link } from '../../../src/lab/network/link.ts';
 import { addressOf, SocketNetwork } from '../../../src/lab/network/socket-network.ts';
-import { type CompiledFiles, ModuleGraph } from '../../../src/lab/process/module-graph.ts';
 import { Chance } from '../../../src/lab/world/chance.ts';
 import { clocksOf, Machine } from '../../../src/lab/world/machine.ts';
 import { Timeline } from '../../../src/lab/world/timeline.ts';
 import { drive } from '../../../src/lab/world/turn.ts';
+import { type CompiledFiles, ModuleGraph } from '../../../src/simulation/module-graph.ts';
 
 const here = fileURLToPath(import.meta.url);
 const compiled: CompiledFiles = new Map();

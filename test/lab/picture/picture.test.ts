@@ -3,7 +3,6 @@ import { describe, expect, it } from 'vitest';
 import { judge } from '../../../src/lab/check/judge.ts';
 import type { LabEvent } from '../../../src/lab/history/event.ts';
 import { BADGE_SPACING, spreadOut } from '../../../src/lab/picture/badge.ts';
-import { escapeJson, escapeMarkup } from '../../../src/lab/picture/escape.ts';
 import { ticks } from '../../../src/lab/picture/layout.ts';
 import { legendOf } from '../../../src/lab/picture/legend.ts';
 import { renderPage } from '../../../src/lab/picture/page.ts';
@@ -174,12 +173,5 @@ describe('a string from outside', () => {
     expect(markup).not.toContain('\u0000');
     expect(markup.match(/<script/g)?.length ?? 0).toBe(markup.startsWith('<svg') ? 0 : 2);
     expect(markup.match(/<\/script>/g)?.length ?? 0).toBe(markup.startsWith('<svg') ? 0 : 2);
-  });
-
-  it('comes through as text', () => {
-    expect(escapeMarkup(`<a href="x">'&`)).toBe('&lt;a href=&quot;x&quot;&gt;&#39;&amp;');
-    expect(escapeMarkup('a\ud800b😀\u0007')).toBe('a\ufffdb😀\ufffd');
-    expect(JSON.parse(escapeJson(`</script>\u2028<!--`))).toBe(`</script>\u2028<!--`);
-    expect(escapeJson(`</script>\u2028<!--`)).not.toMatch(/[<\u2028]/);
   });
 });

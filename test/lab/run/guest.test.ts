@@ -6,9 +6,9 @@ import { afterAll, describe, expect, it } from 'vitest';
 import type { ClientAdapter, LockLibrary } from '../../../src/lab/adapter/adapter.ts';
 import { judge } from '../../../src/lab/check/judge.ts';
 import { EnginePool } from '../../../src/lab/instance/engine-pool.ts';
-import type { CompiledFiles } from '../../../src/lab/process/module-graph.ts';
 import { planOf } from '../../../src/lab/run/plan.ts';
 import { run } from '../../../src/lab/run/run.ts';
+import type { CompiledFiles } from '../../../src/simulation/module-graph.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'tidelock-guest-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));

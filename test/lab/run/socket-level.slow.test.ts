@@ -6,10 +6,10 @@ import { judge } from '../../../src/lab/check/judge.ts';
 import { type History, hashHistory } from '../../../src/lab/history/history.ts';
 import { EnginePool } from '../../../src/lab/instance/engine-pool.ts';
 import type { ClientName } from '../../../src/lab/network/redis-client.ts';
-import type { CompiledFiles } from '../../../src/lab/process/module-graph.ts';
 import { planOf } from '../../../src/lab/run/plan.ts';
 import { run } from '../../../src/lab/run/run.ts';
 import { planner } from '../../../src/lab/search/plan-arbitrary.ts';
+import type { CompiledFiles } from '../../../src/simulation/module-graph.ts';
 
 const adapter = tidelockAdapter();
 const pool = new EnginePool();

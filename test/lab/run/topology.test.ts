@@ -7,9 +7,9 @@ import { judge } from '../../../src/lab/check/judge.ts';
 import type { EventKind } from '../../../src/lab/history/event.ts';
 import { type History, hashHistory } from '../../../src/lab/history/history.ts';
 import { EnginePool } from '../../../src/lab/instance/engine-pool.ts';
-import type { CompiledFiles } from '../../../src/lab/process/module-graph.ts';
 import { type PlanChanges, planOf } from '../../../src/lab/run/plan.ts';
 import { run } from '../../../src/lab/run/run.ts';
+import type { CompiledFiles } from '../../../src/simulation/module-graph.ts';
 import { plainLock } from '../../support/lab/plain-lock.ts';
 
 const pool = new EnginePool();

@@ -5,12 +5,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, expect, it } from 'vitest';
-import { ModuleGraph } from '../../../src/lab/process/module-graph.ts';
 import { Chance } from '../../../src/lab/world/chance.ts';
 import { clocksOf, Machine } from '../../../src/lab/world/machine.ts';
 import { watchForRealTime } from '../../../src/lab/world/real-time-watch.ts';
 import { Timeline } from '../../../src/lab/world/timeline.ts';
 import { drive } from '../../../src/lab/world/turn.ts';
+import { ModuleGraph } from '../../../src/simulation/module-graph.ts';
 
 const here = fileURLToPath(import.meta.url);
 const folder = mkdtempSync(join(tmpdir(), 'tidelock-context-'));

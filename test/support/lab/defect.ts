@@ -10,11 +10,11 @@ import { type JudgedViolation, judge } from '../../../src/lab/check/judge.ts';
 import type { PromiseName } from '../../../src/lab/check/promise/violation.ts';
 import type { History } from '../../../src/lab/history/history.ts';
 import { EnginePool } from '../../../src/lab/instance/engine-pool.ts';
-import type { CompiledFiles } from '../../../src/lab/process/module-graph.ts';
 import type { FaultKind, Plan } from '../../../src/lab/run/plan.ts';
 import { run } from '../../../src/lab/run/run.ts';
 import { planner } from '../../../src/lab/search/plan-arbitrary.ts';
 import type { SearchSpace } from '../../../src/lab/search/space.ts';
+import type { CompiledFiles } from '../../../src/simulation/module-graph.ts';
 
 /** What is known of some libraries. */
 export interface Defect {

@@ -5,7 +5,7 @@
  */
 import { isIP } from 'node:net';
 import { Duplex } from 'node:stream';
-import type { Timer, World } from '../../base/world.ts';
+import type { Timer, World } from '../base/world.ts';
 import type { ClientConnection, Network, Peer, SocketEvents, SocketFault } from './network.ts';
 import { lookupError, socketError } from './system-error.ts';
 

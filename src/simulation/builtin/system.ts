@@ -1,5 +1,5 @@
 /** `node:os` for a simulated process. It returns fixed values, so that a run replays identically on any real computer. */
-import type { World } from '../../../base/world.ts';
+import type { World } from '../../base/world.ts';
 import { refusedModule } from './refused.ts';
 
 const MEMORY = 2 ** 33;

@@ -19,13 +19,13 @@ import url from 'node:url';
 import util from 'node:util';
 import v8 from 'node:v8';
 import zlib from 'node:zlib';
-import type { World } from '../../base/world.ts';
-import { followPromises } from '../world/real-time-watch.ts';
+import type { World } from '../base/world.ts';
 import { REFUSED, refusedModule } from './builtin/refused.ts';
 import { virtualSystem } from './builtin/system.ts';
 import { clone } from './clone.ts';
 import type { Network } from './network.ts';
 import { MonitoredWorld, type ProcessMonitor } from './process-monitor.ts';
+import { needPromiseHooks } from './promise-hook.ts';
 import { virtualDate } from './virtual-date.ts';
 import { virtualFiles } from './virtual-file.ts';
 import { virtualDns, virtualNet, virtualTls } from './virtual-net.ts';
@@ -39,7 +39,7 @@ import { virtualTimers } from './virtual-timer.ts';
 class Contexts<Store> extends asyncHooks.AsyncLocalStorage<Store> {
   constructor() {
     super();
-    followPromises();
+    needPromiseHooks();
   }
 }
 

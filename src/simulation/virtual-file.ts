@@ -4,7 +4,7 @@
  */
 import fs from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import type { World } from '../../base/world.ts';
+import type { World } from '../base/world.ts';
 import { refusedModule } from './builtin/refused.ts';
 import { fileError } from './system-error.ts';
 

@@ -6,8 +6,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, describe, expect, it } from 'vitest';
-import { ManualWorld } from '../../../src/base/world.ts';
-import { ModuleGraph } from '../../../src/lab/process/module-graph.ts';
+import { ManualWorld } from '../../src/base/world.ts';
+import { ModuleGraph } from '../../src/simulation/module-graph.ts';
 
 const here = fileURLToPath(import.meta.url);
 const folder = mkdtempSync(join(tmpdir(), 'tidelock-graph-'));

@@ -6,7 +6,7 @@ import {
   type randomFillSync as realFill,
   webcrypto as realWebcrypto,
 } from 'node:crypto';
-import type { World } from '../../base/world.ts';
+import type { World } from '../base/world.ts';
 import { virtualSubtle } from './builtin/subtle.ts';
 import { clone } from './clone.ts';
 import { NO_MONITOR, type ProcessMonitor } from './process-monitor.ts';

@@ -1,5 +1,5 @@
 /** `Date` for a simulated process. It behaves like the real one, but reads the process's simulated wall clock. */
-import type { World } from '../../base/world.ts';
+import type { World } from '../base/world.ts';
 
 /**
  * Creates a Date constructor that reads `world`'s clock. Its instances are real Dates, so it can replace the global.

@@ -3,7 +3,7 @@
  * the process's simulated clock.
  */
 import { promisify } from 'node:util';
-import type { Timer, World } from '../../base/world.ts';
+import type { Timer, World } from '../base/world.ts';
 
 type Callback = (...args: unknown[]) => void;
 /** A World's timer. Only some Worlds support `ref` and `unref`. */

@@ -4,9 +4,9 @@ import { createRequire } from 'node:module';
 import type { Socket } from 'node:net';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
-import { ManualWorld } from '../../../src/base/world.ts';
-import { ModuleGraph } from '../../../src/lab/process/module-graph.ts';
-import type { ClientConnection, Network, Peer, SocketEvents } from '../../../src/lab/process/network.ts';
+import { ManualWorld } from '../../src/base/world.ts';
+import { ModuleGraph } from '../../src/simulation/module-graph.ts';
+import type { ClientConnection, Network, Peer, SocketEvents } from '../../src/simulation/network.ts';
 
 const here = fileURLToPath(import.meta.url);
 type Net = typeof import('node:net');

@@ -12,6 +12,7 @@ import { promiseHooks } from 'node:v8';
  */
 const SWITCH = createHook({ init() {} });
 
+let areWatched = false;
 let areNeeded = false;
 
 /**
@@ -47,14 +48,20 @@ export function withoutPromiseHooks(act: () => void): void {
   }
 }
 
+/** Declares that an async hook is enabled, and that promise hooks may be off, until `forgetPromiseHooks`. */
+export function watchPromiseHooks(): void {
+  areWatched = true;
+}
+
 /** Turns promise hooks on immediately, and keeps them on until `forgetPromiseHooks`. */
 export function needPromiseHooks(): void {
-  if (areNeeded) return;
+  if (areNeeded || !areWatched) return;
   areNeeded = true;
   switchPromiseHooks(true);
 }
 
 /** Allows promise hooks to be turned off again, once the code that needed them has finished. */
 export function forgetPromiseHooks(): void {
+  areWatched = false;
   areNeeded = false;
 }

@@ -3,7 +3,7 @@
  * and HMACs are supported, because lock libraries use them to generate holder IDs; other functions throw.
  */
 import { createHash, createHmac, webcrypto } from 'node:crypto';
-import type { World } from '../../../base/world.ts';
+import type { World } from '../../base/world.ts';
 import { refusal } from './refused.ts';
 
 type Algorithm = string | { readonly name: string; readonly hash?: Algorithm };

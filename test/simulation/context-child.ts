@@ -1,10 +1,10 @@
 /** A host that asks for a context only after guests were ended within a hook; prints what the context carries. */
 import { AsyncLocalStorage } from 'node:async_hooks';
-import { Chance } from '../../../src/lab/world/chance.ts';
-import { clocksOf, Machine } from '../../../src/lab/world/machine.ts';
-import { watchForRealTime } from '../../../src/lab/world/real-time-watch.ts';
-import { Timeline } from '../../../src/lab/world/timeline.ts';
-import { drive } from '../../../src/lab/world/turn.ts';
+import { Chance } from '../../src/lab/world/chance.ts';
+import { clocksOf, Machine } from '../../src/lab/world/machine.ts';
+import { watchForRealTime } from '../../src/lab/world/real-time-watch.ts';
+import { Timeline } from '../../src/lab/world/timeline.ts';
+import { drive } from '../../src/lab/world/turn.ts';
 
 /** Not every end falls within a hook; most do. */
 const GUESTS = 4;

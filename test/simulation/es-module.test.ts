@@ -3,8 +3,8 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
-import { ManualWorld } from '../../../src/base/world.ts';
-import { ModuleGraph } from '../../../src/lab/process/module-graph.ts';
+import { ManualWorld } from '../../src/base/world.ts';
+import { ModuleGraph } from '../../src/simulation/module-graph.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'tidelock-es-module-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));

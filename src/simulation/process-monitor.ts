@@ -1,5 +1,5 @@
 /** ProcessMonitor observes the code of a simulated process while it runs, and can break out of an infinite loop. */
-import type { Timer, World } from '../../base/world.ts';
+import type { Timer, World } from '../base/world.ts';
 
 export interface ProcessMonitor {
   /** Called when the process reads a clock or calls `nextTick`. May throw to break out of a busy loop. */
