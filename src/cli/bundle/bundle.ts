@@ -15,9 +15,10 @@ import { readWhole } from '../../script/include/expand.ts';
 import { originOf, type WholeScript } from '../../script/include/whole-script.ts';
 import { isJavaScriptFile, splitProgramWord } from '../../script/program-word.ts';
 import { isLibrary } from '../../script/shebang.ts';
-import { toCamelCase } from '../../typed-script/signature/camel-case.ts';
+import { type Spelling, toCamelCase, toLegacyCamelCase } from '../../typed-script/signature/camel-case.ts';
 import { signatureReader } from '../../typed-script/signature/signature.ts';
 import { fail } from '../terminal/output.ts';
+import { functionName, functionNames, type Unnamed } from './function-names.ts';
 import { digestIn, type ModuleKind, moduleText, type NamedScript } from './module-text.ts';
 
 export interface BundleWords {
@@ -49,10 +50,11 @@ export async function bundle(paths: readonly string[], { out, check = false }: B
     // `./lua/a.lua` and `lua/a.lua` are one file.
     const files = new Set(found.map(({ path }) => normalize(path).replaceAll('\\', '/')));
     const scripts = await readScripts([...files, ...named].filter((path) => !isSame(path, out)));
-    const text = kind === 'lua' ? onlyText(scripts) : moduleText(namedScripts(scripts), kind);
+    const functions = kind === 'lua' ? scripts : withoutLibraries(scripts);
+    const text = kind === 'lua' ? onlyText(scripts) : moduleText(namedScripts(functions), kind);
     if (out === undefined) process.stdout.write(text);
     else if (!check) await writeNew(out, text);
-    else if (!(await isCurrent(out, text, kind)))
+    else if (!(await isCurrent(out, text, { kind, scripts: functions })))
       throw new Error(
         `${out} is not up to date: run tidelock bundle ${[...paths, '--out', out].map(quoted).join(' ')}`,
       );
@@ -173,15 +175,37 @@ function nameAndKeys(file: string, text: string): readonly [name: string, keys: 
   return isCount ? [name, Number(keys)] : [whole, 0];
 }
 
+function withoutLibraries(scripts: Scripts): Scripts {
+  const kept = new Map<string, WholeScript>();
+  for (const [file, script] of scripts) {
+    if (!isLibrary(script.text)) kept.set(file, script);
+    else console.error(`Warning: ${file} was skipped, because it is a function library for FUNCTION LOAD.`);
+  }
+  if (kept.size === 0) throw new Error('found no scripts to bundle');
+  return kept;
+}
+
 function namedScripts(scripts: Scripts): readonly NamedScript[] {
-  const readSignature = signatureReader();
+  const read = readSignatures(scripts, toCamelCase);
+  const namesOf = functionNames(read);
+  return read.map((script) => ({ ...script, ...namesOf(script) }));
+}
+
+/** Returns the modules that tidelock 0.2 and 0.1 generated for these scripts. They had one spelling, and no aliases. */
+function releasedModules(scripts: Scripts, kind: ModuleKind): readonly string[] {
+  return [toCamelCase, toLegacyCamelCase].map((spell) => {
+    const read = readSignatures(scripts, spell);
+    return moduleText(
+      read.map((script) => ({ ...script, name: functionName(script.stem, spell) })),
+      kind,
+    );
+  });
+}
+
+function readSignatures(scripts: Scripts, spell: Spelling): readonly (Omit<NamedScript, 'name'> & Unnamed)[] {
+  const readSignature = signatureReader(spell);
   const check = scriptLinter({});
-  const byName = new Map<string, string>();
-  const named = [...scripts].flatMap(([file, script]) => {
-    if (isLibrary(script.text)) {
-      console.error(`Warning: ${file} was skipped, because it is a function library for FUNCTION LOAD.`);
-      return [];
-    }
+  return [...scripts].map(([file, script]) => {
     const [stem, keys] = nameAndKeys(file, script.text);
     const signature = readSignature(script.text, keys);
     if (signature === undefined) {
@@ -193,16 +217,8 @@ function namedScripts(scripts: Scripts): readonly NamedScript[] {
     const text = toText(script.text).replaceAll('\r\n', '\n');
     if (fromText(toText(script.text)) !== script.text)
       throw new Error(`${file} is not valid UTF-8: convert the file to UTF-8`);
-    const camelCase = toCamelCase(stem);
-    const name = camelCase === 'defineScript' ? 'defineScript_' : camelCase;
-    const other = byName.get(name);
-    if (other !== undefined)
-      throw new Error(`${other} and ${file} would both be called ${name}: rename one, or write two modules`);
-    byName.set(name, file);
-    return [{ name, file: shown(file), text, origins: script.origins.map(asShown), signature }];
+    return { stem, file: shown(file), text, origins: script.origins.map(asShown), signature };
   });
-  if (named.length === 0) throw new Error('found no scripts to bundle');
-  return named;
 }
 
 /** Returns a relative path with forward slashes, so that the output is the same on every machine. */
@@ -220,9 +236,15 @@ function isSame(path: string, out: string | undefined): boolean {
 
 /**
  * Whether the output file is up to date. A formatter may have changed a module, so only the digest in its first line is
- * compared.
+ * compared. A module that an earlier release generated from the same scripts is up to date too.
  */
-async function isCurrent(out: string, text: string, kind: ModuleKind | 'lua'): Promise<boolean> {
+async function isCurrent(
+  out: string,
+  text: string,
+  { kind, scripts }: { readonly kind: ModuleKind | 'lua'; readonly scripts: Scripts },
+): Promise<boolean> {
   const found = await readFile(out, 'utf8').catch(() => '');
-  return kind === 'lua' ? found === text : digestIn(found) === digestIn(text);
+  if (kind === 'lua') return found === text;
+  const matches = (module: string): boolean => digestIn(module) === digestIn(found);
+  return matches(text) || releasedModules(scripts, kind).some(matches);
 }

@@ -13,6 +13,8 @@ export type ModuleKind = 'types' | 'module' | 'commonjs';
 export interface NamedScript {
   /** The name of the exported function, in camelCase. */
   readonly name: string;
+  /** The name that tidelock 0.1 gave the function, if it differs. It is exported as a deprecated alias. */
+  readonly alias?: string | undefined;
   readonly file: string;
   readonly text: string;
   /** The source file and line of each line of `text`. */
@@ -27,7 +29,9 @@ export function digestIn(text: string): string | undefined {
 }
 
 export function moduleText(scripts: readonly NamedScript[], kind: ModuleKind): string {
-  const definitions = scripts.map((script) => definition(script, kind)).join('\n');
+  const definitions = scripts
+    .map((script) => definition(script, kind) + aliasDefinition(script, kind))
+    .join('\n');
   const types = kind === 'types' && /\bWord\b/.test(scripts.map(typesOf).join()) ? ', type Word' : '';
   const load =
     kind === 'commonjs'
@@ -59,6 +63,13 @@ function definition(script: NamedScript, kind: ModuleKind): string {
     `  source: \`${inTemplate(text)}\`,`,
     '});\n',
   ].join('\n');
+}
+
+function aliasDefinition({ name, alias }: NamedScript, kind: ModuleKind): string {
+  if (alias === undefined) return '';
+  const assignment =
+    kind === 'commonjs' ? `exports.${alias} = exports.${name}` : `export const ${alias} = ${name}`;
+  return `/** @deprecated Use \`${name}\`. */\n${assignment};\n`;
 }
 
 /** Control characters must be escaped, or many tools would treat the module as a binary file. */

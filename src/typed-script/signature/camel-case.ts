@@ -9,11 +9,18 @@ const RESERVED = new Set(
   ).split(' '),
 );
 
+/** Converts a name to an identifier. */
+export type Spelling = (name: string) => string;
+
 /** Converts `take-token` and `TAKE_TOKEN` to `takeToken`. */
 export function toCamelCase(name: string): string {
-  const mixed = name === name.toUpperCase() ? name.toLowerCase() : name;
+  return toLegacyCamelCase(name === name.toUpperCase() ? name.toLowerCase() : name);
+}
+
+/** The spelling of tidelock 0.1, which kept capitals after the first word: `TAKE_TOKEN` became `takeTOKEN`. */
+export function toLegacyCamelCase(name: string): string {
   // Normalise first, because macOS stores accented letters in file names in decomposed form.
-  const [first = '', ...rest] = mixed.normalize('NFC').match(/[\p{L}\p{N}]+/gu) ?? [];
+  const [first = '', ...rest] = name.normalize('NFC').match(/[\p{L}\p{N}]+/gu) ?? [];
   const head = /^[A-Z0-9]+$/.test(first)
     ? first.toLowerCase()
     : first.charAt(0).toLowerCase() + first.slice(1);

@@ -10,6 +10,7 @@ import { Misread, readTokens } from '../../lint/syntax/token-list.ts';
 import type { Block, Chunk, Expression } from '../../lint/syntax/tree.ts';
 import type { Frame, Settings } from '../../lint/value/frame.ts';
 import { NIL, SOURCE, type Value, type WordUsage } from '../../lint/value/value.ts';
+import { type Spelling, toCamelCase } from './camel-case.ts';
 import { type List, WordUses } from './infer.ts';
 import { numberVariables } from './number-variable.ts';
 import { type Parameter, parametersOf } from './parameter-name.ts';
@@ -33,7 +34,9 @@ const MAX_NAMED = 100;
  * `lintScript` to find out why. `leastKeys` is the minimum number of keys: a script may take keys that it never uses,
  * because they also select the cluster node.
  */
-export function signatureReader(): (source: ByteString, leastKeys?: number) => Signature | undefined {
+export function signatureReader(
+  spell: Spelling = toCamelCase,
+): (source: ByteString, leastKeys?: number) => Signature | undefined {
   const { script: globals } = makeSandboxes();
   return (source, leastKeys = 0) => {
     const script = read(source);
@@ -58,7 +61,12 @@ export function signatureReader(): (source: ByteString, leastKeys?: number) => S
     const main: Frame = { globals, isReply: true, isReadonly: false, returns: undefined, writes: undefined };
     const analyzer = new StatementAnalyzer(settings, main);
     if (analyzer.block(chunk.block)) returned.push({ e: undefined, value: NIL });
-    const words = wordsOf(chunk.block, comments, analyzer.usages as [WordUsage, WordUsage], leastKeys);
+    const words = wordsOf(
+      chunk.block,
+      { comments, spell },
+      analyzer.usages as [WordUsage, WordUsage],
+      leastKeys,
+    );
     const facts = { values, numbers: numberVariables(chunk.block), isGiven: givenIn(words) };
     // `redis.setresp` changes the types of command replies, and how true and false are converted.
     const reply = /\bsetresp\b/.test(source) ? 'unknown' : replyTypeOf(returned, facts);
@@ -68,7 +76,7 @@ export function signatureReader(): (source: ByteString, leastKeys?: number) => S
 
 function wordsOf(
   block: Block,
-  comments: string,
+  naming: { readonly comments: string; readonly spell: Spelling },
   [keys, args]: readonly [WordUsage, WordUsage],
   leastKeys: number,
 ): Omit<Signature, 'reply'> {
@@ -77,7 +85,7 @@ function wordsOf(
     Math.max(least, uses.count(list), ...usage.positions.keys());
   const hasMore = (list: List, usage: WordUsage): boolean =>
     (usage.isOpen && uses.isWhole(list)) || count(list, usage) > MAX_NAMED;
-  const parameters = parametersOf(uses, comments, {
+  const parameters = parametersOf(uses, naming, {
     keys: Math.min(count('KEYS', keys, leastKeys), MAX_NAMED),
     args: Math.min(count('ARGV', args), MAX_NAMED),
   });

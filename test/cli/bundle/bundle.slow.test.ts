@@ -287,3 +287,26 @@ it('turns a constant in capitals into camelCase', async () => {
   await run('a.ts', '--out', 'out.ts');
   expect(written('out.ts')).toContain('export const dropLockIfOwned =');
 });
+
+it.each([
+  ['out.ts', 'export const dropLOCK = dropLock;'],
+  ['out.cjs', 'exports.dropLOCK = exports.dropLock;'],
+])('keeps the name from 0.1 as a deprecated alias in %s', async (out, alias) => {
+  await write({ 'a.ts': `const DROP_LOCK = "return redis.call('DEL', KEYS[1])";` });
+  await run('a.ts', '--out', out);
+  expect(written(out)).toContain(`/** @deprecated Use \`dropLock\`. */\n${alias}`);
+});
+
+it('keeps both names from 0.1 where the new spelling would clash', async () => {
+  await write({
+    'a.ts': `const DROP_LOCK = "return redis.call('DEL', KEYS[1])";`,
+    'drop-lock.lua': 'return 1',
+  });
+  await run('a.ts', 'drop-lock.lua', '--out', 'out.ts');
+  expect(written('out.ts').match(/(?<=export const )\w+|(?<=name: ').*(?=')/g)).toEqual([
+    'dropLOCK',
+    'a.ts:DROP_LOCK',
+    'dropLock',
+    'drop-lock.lua',
+  ]);
+});
