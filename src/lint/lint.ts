@@ -147,6 +147,8 @@ export function scriptLinter(options: LintOptions): ScriptLinter {
     services,
     globals,
     validRequests: new Set(),
+    reportsFieldsAsKeys:
+      'missing-key' in rules && !('missing-field' in rules || ignore.includes('missing-field')),
     severities: new Map(
       (Object.keys(RULES) as RuleName[]).map((rule) => [
         rule,
@@ -181,6 +183,8 @@ interface Setup {
   readonly globals: readonly string[];
   readonly validRequests: Set<string>;
   readonly severities: ReadonlyMap<RuleName, Severity | 'off'>;
+  /** A configured `missing-key` also covers hash fields, as it did in 0.1, unless `missing-field` is configured too. */
+  readonly reportsFieldsAsKeys: boolean;
 }
 
 function defaultSeverity(name: RuleName, services: Targets['services']): Severity | 'off' {
@@ -254,7 +258,8 @@ class Linter {
   /** Returns a function that records diagnostics. The positions passed to that function are relative to `offset`. */
   #reporter(offset: number): Report {
     const placeOf = (at: number): Place => this.#places.of(at + offset);
-    return (rule, at, message, { fix, ...details } = {}) => {
+    return (name, at, message, { fix, ...details } = {}) => {
+      const rule = name === 'missing-field' && this.#setup.reportsFieldsAsKeys ? 'missing-key' : name;
       const severity = this.#setup.severities.get(rule) ?? 'off';
       const id = `${at + offset} ${rule}`;
       if (severity === 'off' || this.#found.has(id)) return;

@@ -1,6 +1,6 @@
 /** Fields that may be missing in a key that is there. */
 import { expect, it } from 'vitest';
-import { lintScript } from '../../../src/lint.ts';
+import { type LintOptions, lintScript } from '../../../src/lint.ts';
 
 const found = (source: string): readonly string[] =>
   lintScript(source, { rules: { 'missing-field': 'warning' } }).map(
@@ -45,3 +45,20 @@ it.each([
   expect(found(wrong)).toEqual([finding]);
   expect(found(right)).toEqual([]);
 });
+
+const FIELD = "return redis.call('HGET', KEYS[1], 'n') + 1";
+
+it.each<[LintOptions, string, readonly string[]]>([
+  [{}, FIELD, []],
+  [{ rules: { 'missing-key': 'error' } }, FIELD, ['error missing-key']],
+  [{ rules: { 'missing-key': 'error' } }, `${FIELD} -- tidelock: ignore missing-key`, []],
+  [{ rules: { 'missing-key': 'off' } }, FIELD, []],
+  [{ rules: { 'missing-key': 'error', 'missing-field': 'off' } }, FIELD, []],
+  [{ rules: { 'missing-key': 'error' }, ignore: ['missing-field'] }, FIELD, []],
+  [{ rules: { 'missing-key': 'error', 'missing-field': 'warning' } }, FIELD, ['warning missing-field']],
+])(
+  'lets a configured missing-key cover hash fields unless missing-field is configured: %j, %s',
+  (options, source, expected) => {
+    expect(lintScript(source, options).map(({ severity, rule }) => `${severity} ${rule}`)).toEqual(expected);
+  },
+);
