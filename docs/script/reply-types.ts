@@ -12,7 +12,7 @@ const FILE = fileURLToPath(new URL('../../src/engine/reply-type.ts', import.meta
 /** The file as it should be. */
 export function renderReplyTypes(): string {
   const lines = [...commandTable.values()].flatMap(({ name, reply }) =>
-    reply === undefined ? [] : [`  ${name.toUpperCase()}: ${typeOf(reply)};`],
+    reply === undefined || reply === 'other?' ? [] : [`  ${name.toUpperCase()}: ${typeOf(reply)};`],
   );
   return `/**
  * The types of replies that \`engine.call\` returns, for commands in upper or lower case. Other commands

@@ -35,6 +35,7 @@ const usage = command(
     acl: 'read slow',
     keys: [keyAt(2, 'RO')],
     syntax: 'key [SAMPLES count]',
+    reply: 'integer?',
   },
   ({ server, db }, argv) => {
     const samples = samplesArg(argv);

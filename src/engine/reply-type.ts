@@ -11,6 +11,8 @@ export interface Replies {
   BITCOUNT: number;
   BITOP: number;
   BITPOS: number;
+  BLMOVE: string | null;
+  BRPOPLPUSH: string | null;
   COPY: number;
   DBSIZE: number;
   DECR: number;
@@ -28,6 +30,7 @@ export interface Replies {
   FLUSHALL: 'OK';
   FLUSHDB: 'OK';
   GEOADD: number;
+  GEODIST: string | null;
   GEOHASH: (string | null)[];
   GEOSEARCHSTORE: number;
   GET: string | null;
@@ -122,6 +125,8 @@ export interface Replies {
   TTL: number;
   TYPE: 'none' | 'string' | 'list' | 'set' | 'zset' | 'hash' | 'stream' | 'vectorset';
   UNLINK: number;
+  VGETATTR: string | null;
+  VRANDMEMBER: string | string[] | null;
   XACK: number;
   XACKDEL: number[];
   XADD: string | null;

@@ -15,6 +15,7 @@ export const vgetattr = command(
     acl: 'read fast',
     keys: [keyAt(1, 'RO ACCESS')],
     syntax: 'key element',
+    reply: 'string?',
   },
   (ctx, argv) => {
     checkCount(argv, 3);

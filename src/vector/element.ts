@@ -27,6 +27,7 @@ export const vemb = command(
     acl: 'read fast',
     keys: [keyAt(1, 'RO ACCESS')],
     syntax: 'key element [RAW]',
+    reply: 'other?',
   },
   (ctx, argv) => {
     checkCount(argv, 3, Number.POSITIVE_INFINITY);

@@ -41,7 +41,7 @@ export const vdim = command(
 );
 
 export const vinfo = command(
-  { ...readRow, name: 'vinfo', summary: 'Returns the size and settings of a vector set.' },
+  { ...readRow, name: 'vinfo', reply: 'other?', summary: 'Returns the size and settings of a vector set.' },
   (ctx, argv) => {
     checkCount(argv, 2);
     const set = readVectorSet(ctx, arg(argv, 1));
@@ -68,6 +68,7 @@ export const vlinks = command(
     summary: 'Returns the neighbours of an element in each layer of the HNSW graph, highest layer first.',
     keys: [keyAt(1, 'RO ACCESS')],
     syntax: 'key element [WITHSCORES]',
+    reply: 'other?',
   },
   (ctx, argv) => {
     const withScores = argv.length === 4 && isWord(argv[3], 'WITHSCORES');
@@ -97,6 +98,7 @@ export const vrandmember = command(
     keys: [keyAt(1, 'RO ACCESS')],
     tips: ['nondeterministic_output'],
     syntax: 'key [count]',
+    reply: 'string? | string[] with count',
   },
   (ctx, argv) => {
     checkCount(argv, 2, 3);

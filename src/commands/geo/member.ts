@@ -132,6 +132,7 @@ export const geodist = command(
     complexity: 'O(1)',
     arity: -4,
     syntax: 'key member1 member2 [unit(M|KM|FT|MI)]',
+    reply: 'decimal?',
   },
   (ctx, argv) => {
     if (argv.length > 5) throw SYNTAX;

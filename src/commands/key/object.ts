@@ -74,6 +74,7 @@ function objectCommand(name: string, summary: string, ask: Ask): Command {
     keys: [keyAt(2, 'RO')],
     tips: ['nondeterministic_output'],
     syntax: 'key',
+    reply: name === 'encoding' ? 'string?' : 'integer?',
   } as const;
   return command(spec, (ctx, argv) => {
     const value = lookUp(ctx, argv);

@@ -27,6 +27,7 @@ const popRow = {
   arity: -3,
   keys: [keyRange(1, -2, 1, 'RW ACCESS DELETE')],
   syntax: 'key ... timeout',
+  reply: 'other?',
 } as const satisfies Partial<CommandSpec>;
 
 export const blpop = command(
@@ -80,6 +81,7 @@ export const blmpop = command(
     flags: 'write blocking movablekeys',
     keys: [keyNum(2, 'RW ACCESS DELETE')],
     syntax: 'timeout numkeys key ... where(LEFT|RIGHT) [COUNT count]',
+    reply: 'other?',
   },
   (ctx, argv) => {
     const request = multiPopArgs(argv, 2);
@@ -105,6 +107,7 @@ export const blmove = command(
     flags: 'write denyoom noscript blocking',
     keys: [keyAt(1, 'RW ACCESS DELETE'), keyAt(2, 'RW INSERT')],
     syntax: 'source destination@1 wherefrom(LEFT|RIGHT) whereto(LEFT|RIGHT) timeout',
+    reply: 'string?',
   },
   (ctx, argv) => {
     const route = routeOf(argv[1], argv[2], argv[3], argv[4]);
@@ -127,6 +130,7 @@ export const brpoplpush = command(
     flags: 'write denyoom noscript blocking',
     keys: [keyAt(1, 'RW ACCESS DELETE'), keyAt(2, 'RW INSERT')],
     syntax: 'source destination@1 timeout',
+    reply: 'string?',
     history: ['6.0.0 The timeout can be fractional.'],
     deprecated: ['6.2.0', '`BLMOVE` from `RIGHT` to `LEFT`'],
   },

@@ -72,6 +72,7 @@ export const lmpop = command(
     acl: 'write list slow',
     keys: [keyNum(1, 'RW ACCESS DELETE')],
     syntax: 'numkeys key ... where(LEFT|RIGHT) [COUNT count]',
+    reply: 'other?',
   },
   (ctx, argv) => {
     const request = multiPopArgs(argv, 1);

@@ -36,6 +36,7 @@ export const xread = command(
     acl: 'read stream slow blocking',
     keys: [keysAfter('STREAMS', 1, { lastKey: -1, step: 1, limit: 2 }, 'RO ACCESS')],
     syntax: '[COUNT count] [BLOCK milliseconds] STREAMS streams(key ... id ...)',
+    reply: 'other?',
   },
   (ctx, argv) => {
     const request = readRequest(ctx, 'xread', argv);

@@ -136,6 +136,7 @@ export const zmpop = command(
     acl: 'write sortedset slow',
     keys: [keyNum(1, 'RW ACCESS DELETE')],
     syntax: 'numkeys key ... where(MIN|MAX) [COUNT count]',
+    reply: 'other?',
   },
   (ctx, argv) => {
     const asked = manyPopArg(argv, 1);
@@ -171,6 +172,7 @@ function blockingPop(where: Where): Command {
       acl: 'write sortedset fast blocking',
       keys: [keyRange(1, -2, 1, 'RW ACCESS DELETE')],
       syntax: 'key ... timeout',
+      reply: 'other?',
       history: ['6.0.0 The timeout can be fractional.'],
     },
     (ctx, argv) => {
@@ -197,6 +199,7 @@ export const bzmpop = command(
     acl: 'write sortedset slow blocking',
     keys: [keyNum(2, 'RW ACCESS DELETE')],
     syntax: 'timeout numkeys key ... where(MIN|MAX) [COUNT count]',
+    reply: 'other?',
   },
   (ctx, argv) => {
     const asked = manyPopArg(argv, 2);

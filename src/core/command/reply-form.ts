@@ -7,7 +7,8 @@
  * - Suffixes: `?` means nullable, `[]` an array, `[n]` an array with one element per argument, and `[*]` an array that
  *   can be as large as the stored value.
  * - `with GET NX` marks the reply to requests that include one of these options or optional arguments.
- * - `other` is a reply whose shape isn't specified.
+ * - `other` is a reply whose shape isn't specified. Every reply that can be nil must have a `?`, if only as `other?`,
+ *   because the linter relies on it.
  */
 export type ReplyForm =
   | { readonly kind: 'integer' | 'double' | 'string' | 'decimal' | 'map' | 'other' }

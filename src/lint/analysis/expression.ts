@@ -194,6 +194,8 @@ export class ExpressionAnalyzer {
       else checkAttempt('index', { types: wrong, at: e.at }, report);
       return UNKNOWN;
     }
+    if ((object.likely & TYPE.false) !== 0 && (object.types & TYPE.table) !== 0)
+      this.absences.use(object, e.at);
     const { table } = object;
     if (table?.kind === 'library')
       return typeof key.constant === 'string' ? this.#names.member(table, key.constant, e) : UNKNOWN;

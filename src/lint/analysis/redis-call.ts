@@ -18,6 +18,7 @@ import { checkUndeclaredKeys } from '../rule/undeclared-key.ts';
 import { reportUnknownCommand, reportUnknownSubcommand } from '../rule/unknown-command.ts';
 import { checkWholeCollection } from '../rule/whole-collection.ts';
 import { reportWriteInReadonly } from '../rule/write-in-readonly.ts';
+import { ANY_WORD } from '../syntax/argument-role.ts';
 import type { ServiceCheck } from '../value/frame.ts';
 import { pageOf, replyOf } from '../value/reply.ts';
 import { TYPE, typeName, UNKNOWN, type Value } from '../value/value.ts';
@@ -39,11 +40,6 @@ export interface CommandSurroundings {
   readonly onWrite: (name: string) => void;
 }
 
-/**
- * A placeholder for a non-constant argument, used in checks where only the argument's position matters. Its value can't
- * be mistaken for a number or an option.
- */
-const ANY_WORD = bytes('\0');
 /**
  * Redis commands that tidelock doesn't implement. Their arguments aren't checked, but they aren't reported as unknown.
  */

@@ -6,6 +6,7 @@
 
 import { optional, type Report, warning } from '../finding/rule.ts';
 import { NEEDED_BY } from '../sandbox/argument-type.ts';
+import { firstKeyOf } from '../syntax/argument-role.ts';
 import { COUNTS, isSame, LISTS, type Request, rangeOptions, requestIn, textOf } from '../syntax/request.ts';
 import { type Call, type Expression, type Operation, startOf } from '../syntax/tree.ts';
 import { FALSY, TYPE, type Value } from '../value/value.ts';
@@ -176,8 +177,9 @@ export class Absences {
     if (request !== undefined) this.#note(request);
   }
 
-  #note({ name, at, args }: Request): void {
-    const [key] = args;
+  #note(request: Request): void {
+    const { name, at, args } = request;
+    const key = firstKeyOf(request);
     if (key === undefined) return;
     let known = this.#keys.find((each) => isSame(each.key, key));
     if (known === undefined) {

@@ -2,6 +2,7 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { commandTable } from '../../../src/commands/table.ts';
+import type { Command } from '../../../src/core/command/command.ts';
 import { type ReplyForm, readReply } from '../../../src/core/command/reply-form.ts';
 import { Engine } from '../../../src/engine/engine.ts';
 import { requestsOf, type Vocabulary } from '../../fuzz/row-grammar.ts';
@@ -51,16 +52,19 @@ const KEYS: Readonly<Record<string, string>> = {
   'sorted-set': 'zset',
   stream: 'stream',
   string: 'string',
+  'vector-set': 'vectors',
 };
 
 /** Per-command argument values, for argument names that mean something different in other commands. */
 const OWN_WORDS: Readonly<Record<string, Vocabulary>> = {
+  freq: { key: ['missing'] },
   restore: { key: ['none'] },
   zrangestore: { min: ['0'], max: ['1'] },
 };
 
 const DATA = `SET string 10 | HSET hash a 1 b 2 | RPUSH list a b a | SADD set a b | ZADD zset 1 a 2 b | PFADD counted a
-  | XADD stream 1-1 a b | GEOADD places 13 38 a 15 37 b | HELLO 3`;
+  | XADD stream 1-1 a b | GEOADD places 13 38 a 15 37 b 
+  | VADD vectors VALUES 2 1 2 a | XGROUP CREATE stream a 0 | HELLO 3`;
 
 function connect(): OurConnection {
   const connection = new OurConnection(new Engine());
@@ -71,26 +75,38 @@ function connect(): OurConnection {
 const dump = connect().call(['DUMP', 'string']);
 const payload = dump.slice(dump.indexOf('\n') + 1, -2);
 
-it.each([...commandTable.values()].filter(({ reply }) => reply !== undefined))(
-  `$name replies what its row says (seed ${SEED})`,
+const COMMANDS = [...commandTable.values()].flatMap((command) => command.subcommands ?? [command]);
+
+function sampleRequests(command: Command, keys: readonly string[]): readonly (readonly string[])[] {
+  const requests = requestsOf(command, {
+    key: keys,
+    id: ['2-2'],
+    group: ['a'],
+    start: ['0'],
+    stop: ['-1'],
+    threshold: ['1'],
+    increment: ['1'],
+    timeout: ['1'],
+    'last-id': ['9-9'],
+    operation: ['AND'],
+    'serialized-value': [payload],
+    ...OWN_WORDS[command.name],
+  });
+  return fc.sample(requests, { numRuns: 25, seed: Number(SEED) });
+}
+
+function keysFor({ group }: Command): readonly string[] {
+  const key = KEYS[group];
+  return key === undefined ? Object.values(KEYS) : [key];
+}
+
+it.each(COMMANDS.filter(({ reply }) => reply !== undefined && reply !== 'other?'))(
+  `$fullName replies with its declared type (seed ${SEED})`,
   (command) => {
-    const key = KEYS[command.group];
-    const requests = requestsOf(command, {
-      key: key === undefined ? Object.values(KEYS) : [key],
-      id: ['2-2'],
-      start: ['0'],
-      stop: ['-1'],
-      threshold: ['1'],
-      increment: ['1'],
-      'last-id': ['9-9'],
-      operation: ['AND'],
-      'serialized-value': [payload],
-      ...OWN_WORDS[command.name],
-    });
     const cases = readReply(command.reply as string);
     const wrong: string[] = [];
     let answered = 0;
-    for (const argv of fc.sample(requests, { numRuns: 25, seed: Number(SEED) })) {
+    for (const argv of sampleRequests(command, keysFor(command))) {
       const reply = connect().call(argv);
       if (reply.startsWith('-')) continue;
       answered++;
@@ -102,3 +118,23 @@ it.each([...commandTable.values()].filter(({ reply }) => reply !== undefined))(
     expect(answered).toBeGreaterThan(0);
   },
 );
+
+it(`declares every command that can reply nil to a script as nullable (seed ${SEED})`, () => {
+  const isNullable = ({ reply = 'other' }: Command): boolean =>
+    readReply(reply).some(({ form }) => form.kind === 'optional');
+  const repliesNil = (command: Command): boolean => {
+    const connection = connect();
+    return sampleRequests(command, ['missing', ...keysFor(command)]).some(
+      (argv) =>
+        connection.call(['EVAL', 'return redis.pcall(unpack(ARGV)) == false', '0', ...argv]) === ':1\r\n',
+    );
+  };
+  // XRANGE and XREVRANGE reply nil only to `COUNT 0`, whatever the data is. MIGRATE would open a connection.
+  const withKeys = COMMANDS.filter(
+    ({ keys, name }) => keys !== undefined && !/^(x(rev)?range|migrate)$/.test(name),
+  );
+  expect(
+    withKeys.filter((each) => !isNullable(each) && repliesNil(each)).map(({ fullName }) => fullName),
+  ).toEqual([]);
+  expect(withKeys.filter(repliesNil).map(({ fullName }) => fullName)).toContain('memory|usage');
+});

@@ -41,6 +41,7 @@ export const xreadgroup = command(
     keys: [keysAfter('STREAMS', 4, { lastKey: -1, step: 1, limit: 2 }, 'RO ACCESS')],
     syntax:
       'GROUP group_consumer(group consumer) [COUNT count] [BLOCK milliseconds] [NOACK] STREAMS streams(key ... id ...)',
+    reply: 'other?',
   },
   (ctx, argv) => {
     const request = readRequest(ctx, 'xreadgroup', argv);
