@@ -1,11 +1,15 @@
 /**
  * Reply: the reply of a command, independent of the protocol. Common types are plain JS values, the others small
  * classes. src/wire encodes them in RESP2 or RESP3, and src/script converts them to Lua.
+ *
+ * The classes form a closed union. Converters switch on `kind` without a default, so the compiler lists every converter
+ * that a new class needs.
  */
 import { type ByteString, bytes } from './bytes.ts';
 
 /** A simple string such as `OK`; never holds CR or LF. */
 export class Status {
+  readonly kind = 'status';
   readonly text: ByteString;
   constructor(text: ByteString) {
     this.text = text;
@@ -14,6 +18,7 @@ export class Status {
 
 /** An error reply, including its code (`ERR …`, `WRONGTYPE …`). Handlers throw or return it. It has no stack trace. */
 export class ErrorReply {
+  readonly kind = 'error';
   readonly text: ByteString;
   /**
    * True if the error is already counted in the statistics, as when a script returns the error of a command it called.
@@ -36,6 +41,7 @@ export class ErrorReply {
  * digits, or in the shortest form when imitating newer versions.
  */
 export class Double {
+  readonly kind = 'double';
   readonly value: number;
   readonly text: ByteString | undefined;
   constructor(value: number, text?: ByteString) {
@@ -46,6 +52,7 @@ export class Double {
 
 /** Key-value pairs in one flat array (key, value, key, value …): a map in RESP3, a flat array in RESP2. */
 export class MapReply {
+  readonly kind = 'map';
   readonly flat: readonly Reply[];
   constructor(flat: readonly Reply[]) {
     this.flat = flat;
@@ -61,6 +68,7 @@ export class MapReply {
 
 /** RESP3 set, RESP2 array. */
 export class SetReply {
+  readonly kind = 'set';
   readonly items: readonly Reply[];
   constructor(items: readonly Reply[]) {
     this.items = items;
@@ -69,6 +77,7 @@ export class SetReply {
 
 /** RESP3 push, RESP2 array: published messages and subscription confirmations. */
 export class Push {
+  readonly kind = 'push';
   readonly items: readonly Reply[];
   constructor(items: readonly Reply[]) {
     this.items = items;
@@ -77,6 +86,7 @@ export class Push {
 
 /** RESP3 verbatim string with a three-letter format, RESP2 bulk string. */
 export class Verbatim {
+  readonly kind = 'verbatim';
   readonly format: 'txt' | 'mkd' | (string & {});
   readonly text: ByteString;
   constructor(text: ByteString, format: string = 'txt') {
@@ -87,6 +97,7 @@ export class Verbatim {
 
 /** RESP3 big number (decimal digits), RESP2 bulk string. */
 export class BigNumber {
+  readonly kind = 'big-number';
   readonly digits: ByteString;
   constructor(digits: ByteString) {
     this.digits = digits;
@@ -95,6 +106,7 @@ export class BigNumber {
 
 /** Several replies to one command, sent one after another. An empty sequence sends nothing. */
 export class Sequence {
+  readonly kind = 'sequence';
   readonly replies: readonly Reply[];
   constructor(replies: readonly Reply[]) {
     this.replies = replies;
@@ -103,6 +115,7 @@ export class Sequence {
 
 /** A reply with RESP3 attributes (key-value pairs in a flat array). RESP2 omits the attributes. */
 export class Attributed {
+  readonly kind = 'attributed';
   readonly attributes: readonly Reply[];
   readonly reply: Reply;
   constructor(attributes: readonly Reply[], reply: Reply) {
@@ -142,6 +155,12 @@ export type Reply =
   | Attributed
   | NullArray
   | readonly Reply[];
+
+/** The replies that are instances of a class. */
+export type TaggedReply = Extract<Reply, { readonly kind: string }>;
+
+/** Like `Array.isArray`, which can't narrow a readonly array out of a union. */
+export const isArrayReply = Array.isArray as (reply: Reply) => reply is readonly Reply[];
 
 export const OK = new Status(bytes('OK'));
 export const PONG = new Status(bytes('PONG'));

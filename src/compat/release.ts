@@ -21,6 +21,7 @@ export interface Origin {
 
 /**
  * The Redis and Valkey versions that introduced a behaviour, such as `8.1`, or NEVER if that server doesn't have it.
+ * A behaviour that was later removed has a range: `8.0..<8.4` applies from 8.0 up to, but not including, 8.4.
  */
 export type Since = readonly [redis: string, valkey: string];
 
@@ -34,9 +35,10 @@ export function releaseOf({ product, version }: Pick<ServerVersion, 'product' | 
   return { product, version: readVersion(version) };
 }
 
-/** Whether a release is at least the given version of its product. */
+/** Whether a release is at least the given version of its product, and below the end of the range if there is one. */
 export function isSince({ product, version }: Release, [redis, valkey]: Since): boolean {
-  const since = product === 'valkey' ? valkey : redis;
+  const [since = NEVER, until] = (product === 'valkey' ? valkey : redis).split('..<');
+  if (until !== undefined && isUpTo(readVersion(until), version)) return false;
   return since !== NEVER && isUpTo(readVersion(since), version);
 }
 

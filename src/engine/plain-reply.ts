@@ -4,21 +4,7 @@
  */
 
 import { type ByteString, bytes, fromBuffer, isAscii, toBuffer, toText } from '../base/bytes.ts';
-import {
-  Attributed,
-  BigNumber,
-  Double,
-  ErrorReply,
-  MapReply,
-  NullArray,
-  OK,
-  Push,
-  type Reply,
-  Sequence,
-  SetReply,
-  Status,
-  Verbatim,
-} from '../base/reply.ts';
+import { ErrorReply, isArrayReply, type MapReply, OK, type Reply } from '../base/reply.ts';
 import { type Peer, SILENT_PEER } from '../core/client/session.ts';
 import { CommandError } from './command-error.ts';
 import { fromName, nameOf } from './field-name.ts';
@@ -81,18 +67,30 @@ export function toPlainBuffer(reply: Reply): Plain<Buffer> {
 function convert<Text>(reply: Reply, decode: (value: ByteString) => Text): Plain<Text> {
   if (typeof reply === 'string') return decode(reply);
   if (reply === null || typeof reply !== 'object') return reply;
-  if (Array.isArray(reply)) return convertAll(reply, decode);
-  if (reply instanceof Status) return toText(reply.text);
-  if (reply instanceof NullArray) return null;
-  if (reply instanceof Double) return reply.value;
-  if (reply instanceof MapReply) return toObject(reply, decode);
-  if (reply instanceof SetReply || reply instanceof Push) return convertAll(reply.items, decode);
-  if (reply instanceof Verbatim) return decode(reply.text);
-  if (reply instanceof BigNumber) return BigInt(reply.digits);
-  if (reply instanceof ErrorReply) return new CommandError(reply);
-  if (reply instanceof Sequence) return convertAll(reply.replies, decode);
-  if (reply instanceof Attributed) return convert(reply.reply, decode);
-  return null;
+  if (isArrayReply(reply)) return convertAll(reply, decode);
+  switch (reply.kind) {
+    case 'status':
+      return toText(reply.text);
+    case 'null-array':
+      return null;
+    case 'double':
+      return reply.value;
+    case 'map':
+      return toObject(reply, decode);
+    case 'set':
+    case 'push':
+      return convertAll(reply.items, decode);
+    case 'verbatim':
+      return decode(reply.text);
+    case 'big-number':
+      return BigInt(reply.digits);
+    case 'error':
+      return new CommandError(reply);
+    case 'sequence':
+      return convertAll(reply.replies, decode);
+    case 'attributed':
+      return convert(reply.reply, decode);
+  }
 }
 
 /**

@@ -6,17 +6,14 @@ import { type ByteString, bytes } from '../base/bytes.ts';
 import { formatG } from '../base/number/number.ts';
 import { formatShortest } from '../base/number/shortest-double.ts';
 import {
-  BigNumber,
   Double,
-  ErrorReply,
+  isArrayReply,
   MapReply,
-  NullArray,
-  Push,
   type Reply,
-  Sequence,
-  SetReply,
+  type SetReply,
   Status,
-  Verbatim,
+  type TaggedReply,
+  type Verbatim,
 } from '../base/reply.ts';
 import type { ScriptWords } from '../base/script-call.ts';
 import { fieldTable, LuaTable, type LuaValue, listSize, listTable, makesFullLists } from '../vm/index.ts';
@@ -24,13 +21,12 @@ import { fieldTable, LuaTable, type LuaValue, listSize, listTable, makesFullList
 /** Converts a reply with the types of RESP2 or RESP3. */
 export function toLua(reply: Reply, resp: 2 | 3): LuaValue {
   if (typeof reply === 'string' || typeof reply === 'number') return reply;
-  if (reply === null || reply instanceof NullArray) return resp === 2 ? false : undefined;
+  if (reply === null) return resp === 2 ? false : undefined;
   if (typeof reply === 'bigint') return Number(reply);
   if (typeof reply === 'boolean') return resp === 3 ? reply : reply ? 1 : 0;
-  if (Array.isArray(reply)) return replyTable(reply, resp);
-  if (reply instanceof Status) return fieldTable('ok', reply.text);
-  if (reply instanceof ErrorReply) return fieldTable('err', reply.text);
-  return resp === 2 ? plainToLua(reply) : richToLua(reply);
+  if (isArrayReply(reply)) return replyTable(reply, resp);
+  // Most writes reply with a status, so it is checked before the general case.
+  return reply instanceof Status ? fieldTable('ok', reply.text) : taggedToLua(reply, resp);
 }
 
 /** Like `toLua`, for server versions that format doubles with the fewest digits needed. */
@@ -44,24 +40,31 @@ function shortened(reply: Reply): Reply {
   return reply instanceof MapReply ? reply.flat.map(shortened) : reply;
 }
 
-/** Converts a reply with the types of RESP2: maps and sets are flat arrays, doubles are strings. */
-function plainToLua(reply: Reply): LuaValue {
-  if (reply instanceof Double) return reply.text ?? formatG(reply.value, 17);
-  if (reply instanceof MapReply) return replyTable(reply.flat, 2);
-  if (reply instanceof SetReply || reply instanceof Push) return replyTable(reply.items, 2);
-  if (reply instanceof Verbatim) return reply.text;
-  if (reply instanceof BigNumber) return reply.digits;
-  return reply instanceof Sequence ? replyTable(reply.replies, 2) : false;
-}
-
-function richToLua(reply: Reply): LuaValue {
-  if (reply instanceof Double) return fieldTable('double', reply.value);
-  if (reply instanceof MapReply) return fieldTable('map', mapTable(reply));
-  if (reply instanceof SetReply) return fieldTable('set', setTable(reply));
-  if (reply instanceof Push) return replyTable(reply.items, 3);
-  if (reply instanceof BigNumber) return fieldTable('big_number', reply.digits);
-  if (reply instanceof Verbatim) return fieldTable('verbatim_string', verbatimTable(reply));
-  return reply instanceof Sequence ? replyTable(reply.replies, 3) : undefined;
+/** In RESP2, maps and sets become flat arrays, and doubles become strings. */
+function taggedToLua(reply: Exclude<TaggedReply, Status>, resp: 2 | 3): LuaValue {
+  switch (reply.kind) {
+    case 'error':
+      return fieldTable('err', reply.text);
+    case 'double':
+      return resp === 2 ? (reply.text ?? formatG(reply.value, 17)) : fieldTable('double', reply.value);
+    case 'map':
+      return resp === 2 ? replyTable(reply.flat, 2) : fieldTable('map', mapTable(reply));
+    case 'set':
+      return resp === 2 ? replyTable(reply.items, 2) : fieldTable('set', setTable(reply));
+    case 'push':
+      return replyTable(reply.items, resp);
+    case 'verbatim':
+      return resp === 2 ? reply.text : fieldTable('verbatim_string', verbatimTable(reply));
+    case 'big-number':
+      return resp === 2 ? reply.digits : fieldTable('big_number', reply.digits);
+    case 'sequence':
+      return replyTable(reply.replies, resp);
+    case 'null-array':
+    case 'attributed':
+      return toLua(null, resp);
+  }
+  // LuaValue includes undefined, so the return type alone wouldn't catch a missing case.
+  return reply satisfies never;
 }
 
 function replyTable(items: readonly Reply[], resp: 2 | 3): LuaTable {

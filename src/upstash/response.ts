@@ -4,20 +4,7 @@
  */
 import { type ByteString, toBuffer, toText } from '../base/bytes.ts';
 import { formatShortest } from '../base/number/shortest-double.ts';
-import {
-  Attributed,
-  BigNumber,
-  Double,
-  ErrorReply,
-  MapReply,
-  NullArray,
-  Push,
-  type Reply,
-  Sequence,
-  SetReply,
-  Status,
-  Verbatim,
-} from '../base/reply.ts';
+import { ErrorReply, isArrayReply, Push, type Reply, Sequence, Status } from '../base/reply.ts';
 import { ReplyWriter } from '../wire/encoder.ts';
 import type { ReplyFormat } from './request.ts';
 
@@ -95,14 +82,28 @@ function toJson(reply: Reply, format: ReplyFormat): string {
     return format === 'base64' ? `"${toBuffer(reply).toString('base64')}"` : JSON.stringify(toText(reply));
   if (typeof reply === 'boolean') return reply ? '1' : '0';
   if (typeof reply !== 'object') return String(reply);
-  if (reply === null || reply instanceof NullArray) return 'null';
-  if (reply instanceof ErrorReply) return JSON.stringify({ error: toText(reply.text) });
-  if (reply instanceof Status || reply instanceof Verbatim) return toJson(reply.text, format);
-  if (reply instanceof Double) return toJson(reply.text ?? formatShortest(reply.value), format);
-  if (reply instanceof BigNumber) return toJson(reply.digits, format);
-  if (reply instanceof Attributed) return toJson(reply.reply, format);
-  if (reply instanceof MapReply) return toJson(reply.flat, format);
-  if (reply instanceof SetReply || reply instanceof Push) return toJson(reply.items, format);
-  if (reply instanceof Sequence) return toJson(reply.replies, format);
-  return `[${reply.map((item) => toJson(item, format)).join(',')}]`;
+  if (reply === null) return 'null';
+  if (isArrayReply(reply)) return `[${reply.map((item) => toJson(item, format)).join(',')}]`;
+  switch (reply.kind) {
+    case 'null-array':
+      return 'null';
+    case 'error':
+      return JSON.stringify({ error: toText(reply.text) });
+    case 'status':
+    case 'verbatim':
+      return toJson(reply.text, format);
+    case 'double':
+      return toJson(reply.text ?? formatShortest(reply.value), format);
+    case 'big-number':
+      return toJson(reply.digits, format);
+    case 'attributed':
+      return toJson(reply.reply, format);
+    case 'map':
+      return toJson(reply.flat, format);
+    case 'set':
+    case 'push':
+      return toJson(reply.items, format);
+    case 'sequence':
+      return toJson(reply.replies, format);
+  }
 }

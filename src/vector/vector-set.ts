@@ -54,7 +54,7 @@ export interface KeptElement {
   readonly attributes: ByteString;
 }
 
-export class VectorSet implements ModuleValue {
+export class VectorSet implements ModuleValue<'vectorset'> {
   readonly type = 'vectorset';
   readonly form: VectorForm;
   /** An ID that is unique within the engine. VINFO reports it as `vset-uid`. */

@@ -4,19 +4,7 @@
  */
 import { type ByteString, bytes } from '../base/bytes.ts';
 import { quoteWord } from '../base/quoted-words.ts';
-import {
-  BigNumber,
-  Double,
-  ErrorReply,
-  MapReply,
-  NullArray,
-  Push,
-  type Reply,
-  Sequence,
-  SetReply,
-  Status,
-  Verbatim,
-} from '../base/reply.ts';
+import { isArrayReply, type Reply } from '../base/reply.ts';
 import { ReplyWriter } from './encoder.ts';
 import { ReplyDecoder } from './reply-decoder.ts';
 
@@ -42,31 +30,13 @@ export function formatReply(reply: Reply, { raw }: ReplyTextOptions): ByteString
 }
 
 function rawText(reply: Reply): string {
-  const items = itemsOf(reply);
-  if (items !== undefined) return items.map(rawText).join('\n');
-  if (reply === null || reply instanceof NullArray) return '';
-  if (typeof reply === 'string') return reply;
-  if (reply instanceof Status || reply instanceof ErrorReply || reply instanceof Verbatim) return reply.text;
-  if (reply instanceof Double) return String(reply.value);
-  if (reply instanceof BigNumber) return reply.digits;
-  return String(reply);
+  const shown = displayed(reply);
+  return 'raw' in shown ? shown.raw : shown.map(rawText).join('\n');
 }
 
 function pretty(reply: Reply, indent: string): string {
-  const items = itemsOf(reply);
-  if (items !== undefined) return prettyItems(items, indent);
-  return `${prettyScalar(reply)}\n`;
-}
-
-function prettyScalar(reply: Reply): string {
-  if (reply === null || reply instanceof NullArray) return '(nil)';
-  if (typeof reply === 'string') return quoteWord(reply);
-  if (typeof reply === 'boolean') return `(${reply})`;
-  if (typeof reply === 'number' || typeof reply === 'bigint') return `(integer) ${reply}`;
-  if (reply instanceof Status) return reply.text;
-  if (reply instanceof ErrorReply) return `(error) ${reply.text}`;
-  if (reply instanceof Double) return `(double) ${reply.value}`;
-  return rawText(reply);
+  const shown = displayed(reply);
+  return 'raw' in shown ? `${shown.pretty ?? shown.raw}\n` : prettyItems(shown, indent);
 }
 
 function prettyItems(items: readonly Reply[], indent: string): string {
@@ -80,10 +50,41 @@ function prettyItems(items: readonly Reply[], indent: string): string {
     .join('');
 }
 
-function itemsOf(reply: Reply): readonly Reply[] | undefined {
-  if (Array.isArray(reply)) return reply;
-  if (reply instanceof MapReply) return reply.flat;
-  if (reply instanceof SetReply || reply instanceof Push) return reply.items;
-  if (reply instanceof Sequence) return reply.replies;
-  return undefined;
+/** The text of a reply without elements. `pretty` is only set if a terminal shows something else than a pipe. */
+interface Scalar {
+  readonly raw: string;
+  readonly pretty?: string;
+}
+
+const NIL: Scalar = { raw: '', pretty: '(nil)' };
+
+/** Returns a reply's elements, or its text if it isn't an aggregate. */
+function displayed(reply: Reply): Scalar | readonly Reply[] {
+  if (reply === null) return NIL;
+  if (typeof reply === 'string') return { raw: reply, pretty: quoteWord(reply) };
+  if (typeof reply === 'boolean') return { raw: `${reply}`, pretty: `(${reply})` };
+  if (typeof reply !== 'object') return { raw: `${reply}`, pretty: `(integer) ${reply}` };
+  if (isArrayReply(reply)) return reply;
+  switch (reply.kind) {
+    case 'null-array':
+      return NIL;
+    case 'status':
+    case 'verbatim':
+      return { raw: reply.text };
+    case 'error':
+      return { raw: reply.text, pretty: `(error) ${reply.text}` };
+    case 'double':
+      return { raw: `${reply.value}`, pretty: `(double) ${reply.value}` };
+    case 'big-number':
+      return { raw: reply.digits };
+    case 'map':
+      return reply.flat;
+    case 'set':
+    case 'push':
+      return reply.items;
+    case 'sequence':
+      return reply.replies;
+    case 'attributed':
+      return displayed(reply.reply);
+  }
 }

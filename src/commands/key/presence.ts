@@ -6,7 +6,7 @@ import { keyAt, keyRange } from '../../core/command/key-spec.ts';
 import { prefetchKeys } from '../../core/command/prefetch.ts';
 import type { Context } from '../../core/run/context.ts';
 import { command } from '../../core/run/handler.ts';
-import { typeOf } from '../../keyspace/value/value.ts';
+import { type TypeName, typeOf } from '../../keyspace/value/value.ts';
 
 const row = {
   group: 'generic',
@@ -99,13 +99,14 @@ export const touch = command(
 );
 
 const NONE = new Status(bytes('none'));
-const TYPE_STATUS: Readonly<Record<string, Status>> = {
+const TYPE_STATUS: Readonly<Record<TypeName, Status>> = {
   string: new Status(bytes('string')),
   list: new Status(bytes('list')),
   set: new Status(bytes('set')),
   zset: new Status(bytes('zset')),
   hash: new Status(bytes('hash')),
   stream: new Status(bytes('stream')),
+  vectorset: new Status(bytes('vectorset')),
 };
 
 export const type = command(
@@ -124,8 +125,6 @@ export const type = command(
   },
   (ctx, argv) => {
     const value = ctx.db.look(argv[1]);
-    if (value === undefined) return NONE;
-    const type = typeOf(value);
-    return TYPE_STATUS[type] ?? new Status(bytes(type));
+    return value === undefined ? NONE : TYPE_STATUS[typeOf(value)];
   },
 );

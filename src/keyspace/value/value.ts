@@ -8,8 +8,11 @@ import type { PrefetchedSlots } from '../../structs/hash-table/prefetch.ts';
 import type { StringPool } from '../../structs/string-pool.ts';
 import type { SizeLimits } from './size-limits.ts';
 
-/** Redis's built-in types, as opposed to module types. */
-export type TypeName = 'string' | 'list' | 'set' | 'zset' | 'hash' | 'stream';
+/** The types that Redis implements in its bundled modules, by the names that TYPE returns. */
+export type ModuleTypeName = 'vectorset';
+
+/** Every data type. If you add one, the compiler lists the code that must handle it (see ../typed-value.ts). */
+export type TypeName = 'string' | 'list' | 'set' | 'zset' | 'hash' | 'stream' | ModuleTypeName;
 
 /** Options for measuring a value's size. */
 export interface Measuring {
@@ -21,8 +24,7 @@ export interface Measuring {
 
 /** The interface implemented by every value that is stored as an object. */
 export interface Held {
-  /** A TypeName, or the name of the module type that Redis uses for this kind of value. */
-  readonly type: string;
+  readonly type: TypeName;
   /** Returns the encoding name for OBJECT ENCODING. */
   encoding(config: SizeLimits): string;
   /** A deep copy that shares nothing mutable. */
@@ -34,7 +36,10 @@ export interface Held {
 }
 
 /** A value of a module type, such as a vector set. */
-export interface ModuleValue extends Held {
+export interface ModuleValue<Name extends ModuleTypeName> extends Held {
+  readonly type: Name;
+  /** The number of elements, which decides whether a snapshot writes the value in several steps. */
+  readonly size: number;
   /** Returns the strings that DEBUG DIGEST hashes for each element. */
   digestTexts(): Iterable<readonly [string, string]>;
 }
@@ -52,7 +57,7 @@ const BYTES_PER_ELEMENT = 48;
 
 export type Value = ByteString | number | Held;
 
-export function typeOf(value: Value): string {
+export function typeOf(value: Value): TypeName {
   return typeof value === 'object' ? value.type : 'string';
 }
 

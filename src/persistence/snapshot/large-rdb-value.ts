@@ -5,13 +5,11 @@
 import { type ByteString, bytes } from '../../base/bytes.ts';
 import type { Config } from '../../core/parameter/config.ts';
 import type { WalkedKey } from '../../keyspace/key-walk.ts';
+import { typed } from '../../keyspace/typed-value.ts';
 import type { UseFacts } from '../../keyspace/usage/use-facts.ts';
 import type { HashValue } from '../../keyspace/value/hash.ts';
-import { ListValue } from '../../keyspace/value/list.ts';
 import { SetValue } from '../../keyspace/value/set.ts';
-import { Stream } from '../../keyspace/value/stream/stream.ts';
 import { textOf } from '../../keyspace/value/string.ts';
-import { StringBuffer } from '../../keyspace/value/string-buffer.ts';
 import type { Value } from '../../keyspace/value/value.ts';
 import { ZSetValue } from '../../keyspace/value/zset.ts';
 import { ListpackWriter } from '../../rdb/packed/listpack-writer.ts';
@@ -63,10 +61,7 @@ export class LargeRdbValue {
       writer.string(key);
       if (count !== undefined) writer.length(count);
     };
-    const content =
-      value instanceof Stream
-        ? streamContent({ stream: value, type: dialect.stream }, writer, begin)
-        : contentOf(value, writer, begin);
+    const content = contentOf(value, { writer, begin, dialect });
     return content === undefined ? undefined : new LargeRdbValue(writer, content);
   }
 
@@ -89,11 +84,11 @@ export class LargeRdbValue {
 }
 
 /** Whether a value is too large to write in one step. */
-export function isLarge(value: Value): boolean {
-  if (typeof value !== 'object') return typeof value === 'string' && value.length >= LONG;
-  if (value instanceof StringBuffer) return value.length >= LONG;
-  if (value instanceof ListValue) return value.length >= MANY;
-  return (value as HashValue | SetValue | ZSetValue | Stream).size >= MANY;
+export function isLarge(stored: Value): boolean {
+  if (typeof stored !== 'object') return typeof stored === 'string' && stored.length >= LONG;
+  const value = typed(stored);
+  if (value.type === 'string') return value.length >= LONG;
+  return (value.type === 'list' ? value.length : value.size) >= MANY;
 }
 
 type Begin = (type: number, count?: number) => void;
@@ -102,24 +97,37 @@ type Begin = (type: number, count?: number) => void;
  * Writes the value's type and length, and returns a walk over its contents. Returns undefined, without writing
  * anything, if it can't be walked.
  */
-function contentOf(value: Value, writer: RdbWriter, begin: Begin): Content | undefined {
-  if (typeof value !== 'object' || value instanceof StringBuffer) {
-    const text = textOf(value);
-    begin(TYPE.string, text.length);
-    return textContent(text, writer);
+function contentOf(
+  stored: Value,
+  {
+    writer,
+    begin,
+    dialect,
+  }: { readonly writer: RdbWriter; readonly begin: Begin; readonly dialect: RdbDialect },
+): Content | undefined {
+  if (typeof stored !== 'object') return textContent(textOf(stored), writer, begin);
+  const value = typed(stored);
+  switch (value.type) {
+    case 'string':
+      return textContent(textOf(value), writer, begin);
+    case 'list':
+      begin(TYPE.list, value.length);
+      return withEnd(
+        value.items.startWalk((element) => writer.string(element)),
+        () => value.items.endWalk(),
+      );
+    case 'hash':
+    case 'set':
+    case 'zset':
+      return tableContent(value, writer, begin);
+    case 'stream':
+      return streamContent({ stream: value, type: dialect.stream }, writer, begin);
+    case 'vectorset':
+      begin(TYPE.module);
+      return vectorContent(value as VectorSet, writer);
+    default:
+      return value satisfies never;
   }
-  if (value instanceof ListValue) {
-    begin(TYPE.list, value.length);
-    return withEnd(
-      value.items.startWalk((element) => writer.string(element)),
-      () => value.items.endWalk(),
-    );
-  }
-  if (value.type === 'vectorset') {
-    begin(TYPE.module);
-    return vectorContent(value as VectorSet, writer);
-  }
-  return tableContent(value as HashValue | SetValue | ZSetValue, writer, begin);
 }
 
 /** Writes a clone of the vector set. Cloning a million elements takes a fraction of a second. */
@@ -168,7 +176,8 @@ function withEnd(walk: GradualWalk, end: () => void): Content {
  * Writes a long string in chunks. Strings are immutable, so no copy is needed. The string isn't compressed, because
  * compressing it would take as long as writing the rest of the file.
  */
-function textContent(text: ByteString, writer: RdbWriter): Content {
+function textContent(text: ByteString, writer: RdbWriter, begin: Begin): Content {
+  begin(TYPE.string, text.length);
   let at = 0;
   return {
     step: (isFull) => {
@@ -180,13 +189,13 @@ function textContent(text: ByteString, writer: RdbWriter): Content {
 }
 
 /** Serialises the stream's counters and consumer groups now, and appends them after the entries. */
-function streamContent(typed: TypedStream, writer: RdbWriter, begin: Begin): Content {
-  const { log } = typed.stream;
-  begin(typed.type, log.chunkCount);
+function streamContent(stream: TypedStream, writer: RdbWriter, begin: Begin): Content {
+  const { log } = stream.stream;
+  begin(stream.type, log.chunkCount);
   const chunks = log.freeze();
   const listpack = new ListpackWriter();
   const rest = writer.sibling();
-  writeStreamRest(rest, typed);
+  writeStreamRest(rest, stream);
   let at = 0;
   return {
     step: (isFull) => {

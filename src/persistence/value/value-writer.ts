@@ -6,15 +6,13 @@ import type { ByteString } from '../../base/bytes.ts';
 import { formatG } from '../../base/number/number.ts';
 import { formatShortest } from '../../base/number/shortest-double.ts';
 import type { Config } from '../../core/parameter/config.ts';
+import { typed } from '../../keyspace/typed-value.ts';
 import type { UseFacts } from '../../keyspace/usage/use-facts.ts';
-import { HashValue } from '../../keyspace/value/hash.ts';
-import { ListValue } from '../../keyspace/value/list.ts';
-import { SetValue } from '../../keyspace/value/set.ts';
-import { Stream } from '../../keyspace/value/stream/stream.ts';
+import type { HashValue } from '../../keyspace/value/hash.ts';
+import type { SetValue } from '../../keyspace/value/set.ts';
 import { textOf } from '../../keyspace/value/string.ts';
-import { StringBuffer } from '../../keyspace/value/string-buffer.ts';
 import type { Value } from '../../keyspace/value/value.ts';
-import { ZSetValue } from '../../keyspace/value/zset.ts';
+import type { ZSetValue } from '../../keyspace/value/zset.ts';
 import { writeIntset } from '../../rdb/packed/intset.ts';
 import { ListpackWriter } from '../../rdb/packed/listpack-writer.ts';
 import { OPCODE, TYPE } from '../../rdb/rdb-format.ts';
@@ -73,19 +71,41 @@ export class ValueWriter {
   }
 
   /** Writes a value without its type byte. */
-  content(value: Value): void {
-    if (typeof value !== 'object' || value instanceof StringBuffer) this.writer.string(textOf(value));
-    else if (value instanceof HashValue) this.#hash(value);
-    else if (value instanceof ListValue)
-      writeList(this.writer, this.#listpack, value, {
-        fill: this.#config['list-max-listpack-size'],
-        hasPlainNodes: this.#dialect.hasPlainNodes,
-      });
-    else if (value instanceof SetValue) this.#set(value);
-    else if (value instanceof ZSetValue) this.#zset(value);
-    else if (value instanceof Stream)
-      writeStream(this.writer, this.#listpack, { stream: value, type: this.#dialect.stream });
-    else this.#vectorSet(value as VectorSet);
+  content(stored: Value): void {
+    const { writer } = this;
+    if (typeof stored !== 'object') {
+      writer.string(textOf(stored));
+      return;
+    }
+    const value = typed(stored);
+    switch (value.type) {
+      case 'string':
+        writer.string(textOf(value));
+        break;
+      case 'hash':
+        this.#hash(value);
+        break;
+      case 'list':
+        writeList(writer, this.#listpack, value, {
+          fill: this.#config['list-max-listpack-size'],
+          hasPlainNodes: this.#dialect.hasPlainNodes,
+        });
+        break;
+      case 'set':
+        this.#set(value);
+        break;
+      case 'zset':
+        this.#zset(value);
+        break;
+      case 'stream':
+        writeStream(writer, this.#listpack, { stream: value, type: this.#dialect.stream });
+        break;
+      case 'vectorset':
+        this.#vectorSet(value as VectorSet);
+        break;
+      default:
+        value satisfies never;
+    }
   }
 
   #hash(value: HashValue): void {
@@ -207,22 +227,23 @@ export class ValueWriter {
 }
 
 /** Returns the RDB type byte for a value in this dialect. */
-function typeOf(value: Value, dialect: RdbDialect): number {
-  if (typeof value !== 'object') return TYPE.string;
+function typeOf(stored: Value, dialect: RdbDialect): number {
+  if (typeof stored !== 'object') return TYPE.string;
+  const value = typed(stored);
   switch (value.type) {
     case 'string':
       return TYPE.string;
     case 'list':
       return TYPE.listOfListpacks;
     case 'set':
-      return TYPE_OF_SET[(value as SetValue).encoding()] ?? TYPE.set;
+      return TYPE_OF_SET[value.encoding()] ?? TYPE.set;
     case 'zset':
-      return (value as ZSetValue).encoding() === 'listpack' ? TYPE.zsetListpack : TYPE.zset;
+      return value.encoding() === 'listpack' ? TYPE.zsetListpack : TYPE.zset;
     case 'hash':
-      return typeOfHash(value as HashValue, dialect);
+      return typeOfHash(value, dialect);
     case 'stream':
       return dialect.stream;
-    default:
+    case 'vectorset':
       return TYPE.module;
   }
 }

@@ -2,17 +2,7 @@
 import { bytes } from '../../base/bytes.ts';
 import { formatG } from '../../base/number/number.ts';
 import { quoteWord } from '../../base/quoted-words.ts';
-import {
-  BigNumber,
-  Double,
-  ErrorReply,
-  MapReply,
-  NullArray,
-  type Reply,
-  SetReply,
-  Status,
-  Verbatim,
-} from '../../base/reply.ts';
+import { type Double, isArrayReply, type MapReply, type Reply } from '../../base/reply.ts';
 
 const NULL = { 2: 'NULL', 3: '(null)' } as const;
 
@@ -20,37 +10,42 @@ const NULL = { 2: 'NULL', 3: '(null)' } as const;
 export function replyText(reply: Reply, resp: 2 | 3): string {
   if (typeof reply === 'string') return quoteWord(reply);
   if (typeof reply === 'number' || typeof reply === 'bigint') return `${reply}`;
-  if (reply === null || reply instanceof NullArray) return NULL[resp];
+  if (reply === null) return NULL[resp];
   if (typeof reply === 'boolean') return resp === 3 ? `#${reply}` : reply ? '1' : '0';
-  if (reply instanceof Status) return quoteWord(bytes(`+${reply.text}`));
-  if (reply instanceof ErrorReply) return quoteWord(bytes(`-${reply.text}`));
-  if (Array.isArray(reply)) return list(reply, resp);
-  return resp === 2 ? flatText(reply) : richText(reply);
+  if (isArrayReply(reply)) return `[${joined(reply, resp)}]`;
+  switch (reply.kind) {
+    case 'null-array':
+      return NULL[resp];
+    case 'status':
+      return quoteWord(bytes(`+${reply.text}`));
+    case 'error':
+      return quoteWord(bytes(`-${reply.text}`));
+    case 'double':
+      return resp === 2 ? quoteWord(doubleText(reply)) : `(double) ${doubleText(reply)}`;
+    case 'map':
+      return resp === 2 ? replyText(reply.flat, 2) : mapText(reply);
+    case 'set':
+      return resp === 2 ? replyText(reply.items, 2) : `~(${joined(reply.items, 3)})`;
+    // redis-server's debugger prints nothing for the RESP3 types that it doesn't know.
+    case 'verbatim':
+      return resp === 2 ? quoteWord(reply.text) : '';
+    case 'big-number':
+      return resp === 2 ? quoteWord(reply.digits) : '';
+    case 'push':
+    case 'sequence':
+    case 'attributed':
+      return '';
+  }
 }
 
-function list(items: readonly Reply[], resp: 2 | 3): string {
-  return `[${items.map((item) => replyText(item, resp)).join(',')}]`;
+function joined(items: readonly Reply[], resp: 2 | 3): string {
+  return items.map((item) => replyText(item, resp)).join(',');
 }
 
-function flatText(reply: Reply): string {
-  if (reply instanceof Double) return quoteWord(doubleText(reply));
-  if (reply instanceof MapReply) return list(reply.flat, 2);
-  if (reply instanceof SetReply) return list(reply.items, 2);
-  if (reply instanceof Verbatim) return quoteWord(reply.text);
-  return reply instanceof BigNumber ? quoteWord(reply.digits) : '';
-}
-
-/**
- * Formats RESP3 types. Types that redis-server's debugger doesn't know, such as verbatim strings, print as an empty
- * string.
- */
-function richText(reply: Reply): string {
-  if (reply instanceof Double) return `(double) ${doubleText(reply)}`;
-  if (reply instanceof SetReply) return `~(${reply.items.map((item) => replyText(item, 3)).join(',')})`;
-  if (!(reply instanceof MapReply)) return '';
+function mapText({ flat }: MapReply): string {
   const pairs: string[] = [];
-  for (let i = 0; i + 1 < reply.flat.length; i += 2)
-    pairs.push(`${replyText(reply.flat[i] as Reply, 3)} => ${replyText(reply.flat[i + 1] as Reply, 3)}`);
+  for (let i = 0; i + 1 < flat.length; i += 2)
+    pairs.push(`${replyText(flat[i] as Reply, 3)} => ${replyText(flat[i + 1] as Reply, 3)}`);
   return `{${pairs.join(',')}}`;
 }
 

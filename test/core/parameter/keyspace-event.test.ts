@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import type { Push } from '../../../src/base/reply.ts';
 import { formatEventClasses, parseEventClasses } from '../../../src/core/parameter/keyspace-event.ts';
 import { Engine } from '../../../src/engine/engine.ts';
 
@@ -22,7 +23,7 @@ describe('keyspace events', () => {
     const engine = new Engine();
     const heard: unknown[] = [];
     const listener = engine.core.clients.open({
-      push: (reply) => heard.push((reply as { items: unknown[] }).items.slice(-2)),
+      push: (reply) => heard.push((reply as Push).items.slice(-2)),
       answer: () => {},
       close: () => {},
       describe: () => ({ addr: '', laddr: '', fd: -1, inputBytes: 0, outputBytes: 0 }),

@@ -3,14 +3,12 @@ import type { ByteString } from '../../../base/bytes.ts';
 import { formatG } from '../../../base/number/number.ts';
 import { formatDigits } from '../../../base/number/shortest-double.ts';
 import type { Differences } from '../../../compat/difference.ts';
-import { HashValue } from '../../../keyspace/value/hash.ts';
-import { ListValue } from '../../../keyspace/value/list.ts';
-import { SetValue } from '../../../keyspace/value/set.ts';
-import { Stream } from '../../../keyspace/value/stream/stream.ts';
+import { typed } from '../../../keyspace/typed-value.ts';
+import type { HashValue } from '../../../keyspace/value/hash.ts';
+import type { Stream } from '../../../keyspace/value/stream/stream.ts';
 import { textOf } from '../../../keyspace/value/string.ts';
-import { StringBuffer } from '../../../keyspace/value/string-buffer.ts';
-import type { ModuleValue, TypeName, Value } from '../../../keyspace/value/value.ts';
-import { ZSetValue } from '../../../keyspace/value/zset.ts';
+import { type TypeName, typeOf, type Value } from '../../../keyspace/value/value.ts';
+import type { ZSetValue } from '../../../keyspace/value/zset.ts';
 import { MAX_STREAM_ID, MIN_STREAM_ID } from '../../../structs/stream-id.ts';
 import { Digest } from './digest.ts';
 
@@ -21,28 +19,43 @@ const TYPE = {
   set: '\0\0\0\x02',
   zset: '\0\0\0\x03',
   hash: '\0\0\0\x04',
+  vectorset: '\0\0\0\x05',
   stream: '\0\0\0\x06',
 } as const satisfies Readonly<Record<TypeName, string>>;
-const MODULE_TYPE = '\0\0\0\x05';
 
 /** The version differences that affect digests. */
 export type DigestTerms = Pick<Differences, 'digestsShortScores' | 'digestsFieldExpiry'>;
 
 /** Adds a value's type and contents to the digest. */
-export function digestValue(digest: Digest, value: Value, terms: DigestTerms): void {
-  if (typeof value !== 'object' || value instanceof StringBuffer) {
-    digest.mix(TYPE.string);
-    digest.mix(textOf(value));
+export function digestValue(digest: Digest, stored: Value, terms: DigestTerms): void {
+  digest.mix(TYPE[typeOf(stored)]);
+  if (typeof stored !== 'object') {
+    digest.mix(textOf(stored));
     return;
   }
-  digest.mix(TYPE[value.type as TypeName] ?? MODULE_TYPE);
-  if (value instanceof ListValue)
-    for (const element of value.items.slice(0, value.length)) digest.mix(element);
-  else if (value instanceof SetValue) for (const member of value.members()) digest.add(member);
-  else if (value instanceof ZSetValue) digestZSet(digest, value, terms);
-  else if (value instanceof HashValue) digestHash(digest, value, terms);
-  else if (value instanceof Stream) digestStream(digest, value);
-  else for (const texts of (value as ModuleValue).digestTexts()) digest.addDigest(digestOf(...texts));
+  const value = typed(stored);
+  switch (value.type) {
+    case 'string':
+      digest.mix(textOf(value));
+      break;
+    case 'list':
+      for (const element of value.items.slice(0, value.length)) digest.mix(element);
+      break;
+    case 'set':
+      for (const member of value.members()) digest.add(member);
+      break;
+    case 'zset':
+      digestZSet(digest, value, terms);
+      break;
+    case 'hash':
+      digestHash(digest, value, terms);
+      break;
+    case 'stream':
+      digestStream(digest, value);
+      break;
+    default:
+      for (const texts of value.digestTexts()) digest.addDigest(digestOf(...texts));
+  }
 }
 
 function digestZSet(digest: Digest, value: ZSetValue, { digestsShortScores }: DigestTerms): void {

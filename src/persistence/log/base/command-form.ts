@@ -6,11 +6,13 @@ import { type ByteString, bytes } from '../../../base/bytes.ts';
 import type { Core } from '../../../core/core.ts';
 import type { Serializer } from '../../../core/port/serializer.ts';
 import type { WalkedKey } from '../../../keyspace/key-walk.ts';
+import { typed } from '../../../keyspace/typed-value.ts';
 import { HashValue } from '../../../keyspace/value/hash.ts';
 import { ListValue } from '../../../keyspace/value/list.ts';
 import { SetValue } from '../../../keyspace/value/set.ts';
-import { Stream } from '../../../keyspace/value/stream/stream.ts';
-import { isString, textOf } from '../../../keyspace/value/string.ts';
+import type { Stream } from '../../../keyspace/value/stream/stream.ts';
+import { textOf } from '../../../keyspace/value/string.ts';
+import type { Value } from '../../../keyspace/value/value.ts';
 import type { ZSetValue } from '../../../keyspace/value/zset.ts';
 import type { GradualWalk } from '../../../structs/hash-table/walk.ts';
 import { ANY_DATABASE } from '../../../wire/command-stream.ts';
@@ -65,23 +67,22 @@ export class CommandForm implements DatasetForm {
 
   key(index: number, { key, value, expiresAtMs }: WalkedKey): void {
     const write = this.#writers[index] as WriteCommand;
-    if (isString(value)) write([bytes('SET'), key, textOf(value)]);
-    else if (value instanceof Stream) writeStream(write, key, value);
-    else if (value.type === 'vectorset')
-      write([bytes('RESTORE'), key, bytes('0'), (this.#core.serializer as Serializer).dump(value)]);
-    else writeCollection(write, key, value as Collection);
+    const form = formOf(value);
+    if (form.kind === 'string') write([bytes('SET'), key, form.text]);
+    else if (form.kind === 'stream') writeStream(write, key, form.value);
+    else if (form.kind === 'collection') writeCollection(write, key, form.value);
+    else write([bytes('RESTORE'), key, bytes('0'), (this.#core.serializer as Serializer).dump(value)]);
     if (expiresAtMs !== undefined) write(expiryCommand(key, expiresAtMs));
   }
 
   large(index: number, { key, value, expiresAtMs }: WalkedKey): LargeValue | undefined {
-    if (typeof value === 'object' && value.type === 'vectorset') return undefined;
+    const form = formOf(value);
+    if (form.kind === 'payload') return undefined;
     const write = this.#writers[index] as WriteCommand;
     const expiry = expiresAtMs === undefined ? undefined : expiryCommand(key, expiresAtMs);
-    if (isString(value)) return new LongText(textOf(value), { database: index, key, expiry });
+    if (form.kind === 'string') return new LongText(form.text, { database: index, key, expiry });
     const walk =
-      value instanceof Stream
-        ? walkStream(write, key, value)
-        : walkCollection(write, key, value as Collection);
+      form.kind === 'stream' ? walkStream(write, key, form.value) : walkCollection(write, key, form.value);
     if (walk === undefined) return undefined;
     return {
       step: () => {
@@ -97,6 +98,31 @@ export class CommandForm implements DatasetForm {
 
   /** This format has no trailer. */
   end(): void {}
+}
+
+/** The commands that recreate a value. A `payload` is written as one RESTORE command. */
+type ValueForm =
+  | { readonly kind: 'string'; readonly text: ByteString }
+  | { readonly kind: 'stream'; readonly value: Stream }
+  | { readonly kind: 'collection'; readonly value: Collection }
+  | { readonly kind: 'payload' };
+
+function formOf(stored: Value): ValueForm {
+  if (typeof stored !== 'object') return { kind: 'string', text: textOf(stored) };
+  const value = typed(stored);
+  switch (value.type) {
+    case 'string':
+      return { kind: 'string', text: textOf(value) };
+    case 'stream':
+      return { kind: 'stream', value };
+    case 'list':
+    case 'set':
+    case 'zset':
+    case 'hash':
+      return { kind: 'collection', value };
+    case 'vectorset':
+      return { kind: 'payload' };
+  }
 }
 
 function expiryCommand(key: ByteString, atMs: number): readonly ByteString[] {
