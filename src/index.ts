@@ -27,6 +27,7 @@ export type { RestartOptions } from './group/server.ts';
 export { SlotMove } from './group/slot-move.ts';
 export { DirectoryInUse, FolderInUse } from './persistence/disk/directory-in-use.ts';
 export type { LoadReport } from './persistence/load/dataset-loader.ts';
+export type { DroppedData } from './persistence/load/dropped-data.ts';
 export type { LoadOptions } from './persistence/load/load.ts';
 export { AofFileError, LogFileError } from './persistence/log/file/aof-file-error.ts';
 export type { TargetName } from './portable/target/row.ts';

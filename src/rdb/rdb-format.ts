@@ -2,8 +2,15 @@
 
 /** The length of a file's header: `REDIS` or `VALKEY`, followed by the version's digits. */
 export const MAGIC_LENGTH = 9;
-/** The newest RDB versions that we can read, by the header's magic word: those of Redis 8.10 and Valkey 9. */
-export const NEWEST_READ = { REDIS: 15, VALKEY: 80 } as const;
+/**
+ * The newest RDB versions that we know of, by the header's magic word: those of Redis 8.12 and Valkey 9.2. A newer file
+ * loads too, unless it contains a type or an opcode that we don't know.
+ */
+export const NEWEST_KNOWN = { REDIS: 16, VALKEY: 81 } as const;
+/** Valkey shares Redis's type numbers up to this one, and gives its own meanings to higher ones. */
+export const LAST_TYPE_OF_VALKEY = 22;
+/** Types are numbered upwards from 0 and opcodes downwards from 255, so an unknown byte from here on is an opcode. */
+export const FIRST_OPCODE = 0xe0;
 /** Since this version, files end with a checksum. */
 export const CHECKSUM_SINCE = 5;
 
@@ -35,6 +42,8 @@ export const OPCODE = {
   slotInfo: 0xf4,
   keyMetadata: 0xf3,
   hashTemplate: 0xf2,
+  /** Protects the next key from eviction (Redis 8.12). It has no payload. */
+  neverEvicted: 0xf1,
   /** These two occur in Redis Enterprise exports. Each is followed by a length, which we ignore. */
   enterprise: 0x6b,
   enterpriseOther: 0x79,

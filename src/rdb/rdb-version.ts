@@ -2,7 +2,7 @@
  * RDB dialects: how each Redis and Valkey version writes data, and which DUMP payloads it accepts. The dialect doesn't
  * limit which files can be loaded.
  */
-import { NEWEST_READ, TYPE } from './rdb-format.ts';
+import { NEWEST_KNOWN, TYPE } from './rdb-format.ts';
 
 export interface RdbDialect {
   /** The magic word at the start of a file. */
@@ -41,7 +41,7 @@ export const REDIS_7_0: RdbDialect = {
 };
 
 /** The default engine's dialect: it writes like Redis 7.0, but also accepts payloads from newer servers. */
-export const REDIS_7_0_AND_NEWER: RdbDialect = { ...REDIS_7_0, takes: NEWEST_READ };
+export const REDIS_7_0_AND_NEWER: RdbDialect = { ...REDIS_7_0, takes: NEWEST_KNOWN };
 
 /** Valkey 7.2 to 8.1, and Redis 7.2. */
 export const VALKEY_8: RdbDialect = {

@@ -41,7 +41,10 @@ export function addServe(program: Command): void {
     )
     .option('--databases <count>', 'number of databases (default: 16)', positive)
     .addOption(compatOption())
-    .option('--skip-modules', 'skip module data, such as RediSearch indexes, when loading an RDB file or AOF')
+    .option(
+      '--skip-modules',
+      'skip module data, such as RediSearch indexes, and arrays when loading an RDB file or AOF',
+    )
     .option('--quiet', 'print errors only')
     .helpOption('--help', 'show this help')
     .allowUnknownOption()

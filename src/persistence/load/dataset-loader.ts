@@ -16,6 +16,7 @@ import { writeLibraries } from '../../rdb/file/function-payload.ts';
 import type { RdbValue } from '../../rdb/value/rdb-value.ts';
 import { KeyTable } from '../../structs/key-table.ts';
 import { type ValueHome, valueFrom } from '../value/from-rdb.ts';
+import { type DroppedData, DroppedTally } from './dropped-data.ts';
 
 /** A summary of a loaded file, passed to `onLoaded`. */
 export interface LoadReport {
@@ -25,6 +26,8 @@ export interface LoadReport {
   readonly keysExpired: number;
   /** The names of the Redis modules whose data was skipped. */
   readonly modules: readonly string[];
+  /** Anything else that wasn't loaded, such as arrays that `skipModules` skipped. Undefined if there is nothing. */
+  readonly dropped?: readonly DroppedData[];
   /** Always 0. In earlier versions, this was the number of hash fields whose TTL was dropped during loading. */
   readonly persistedFields: number;
 }
@@ -44,6 +47,7 @@ export class DatasetLoader implements RdbVisitor {
   readonly #databases: readonly Database[];
   readonly #libraries: ByteString[] = [];
   readonly #modules = new Set<string>();
+  readonly #dropped = new DroppedTally();
   readonly #nowMs: number;
   #database: Database;
   /** Keys waiting to be inserted into the database. */
@@ -115,6 +119,10 @@ export class DatasetLoader implements RdbVisitor {
 
   module(name: string): void {
     this.#modules.add(name);
+  }
+
+  dropped(what: string, key: ByteString | undefined): void {
+    this.#dropped.add(what, key);
   }
 
   key(key: ByteString, rdb: RdbValue, facts: KeyFacts): void {
@@ -192,6 +200,7 @@ export class DatasetLoader implements RdbVisitor {
       keysLoaded: this.#keysLoaded,
       keysExpired: this.#keysExpired,
       modules: [...this.#modules],
+      ...this.#dropped.field,
       persistedFields: 0,
     };
   }

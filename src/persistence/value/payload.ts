@@ -5,7 +5,7 @@ import { FOOTER_LENGTH, type OpenPayload, openPayload, sealPayload } from '../..
 import { RdbDamage } from '../../rdb/rdb-damage.ts';
 import { RdbReader } from '../../rdb/rdb-reader.ts';
 import { RdbWriter } from '../../rdb/rdb-writer.ts';
-import { ModuleValue, readValue } from '../../rdb/value/read-value.ts';
+import { readValue, SkippedValue } from '../../rdb/value/read-value.ts';
 import { valueFrom } from './from-rdb.ts';
 import { dialectOf } from './rdb-version.ts';
 import { ValueWriter } from './value-writer.ts';
@@ -45,7 +45,7 @@ function readPayload(core: Core, { content, isValkey }: OpenPayload): ReturnType
   const reader = new RdbReader(content.subarray(0, content.length - FOOTER_LENGTH));
   const type = reader.byte();
   const read = readValue(reader, type, { isValkey, templates: new Map() });
-  if (read instanceof ModuleValue) return 'damaged';
+  if (read instanceof SkippedValue) return 'damaged';
   if (typeof read === 'string') return { value: read };
   const { config, stats, keyspace } = core;
   const { fieldNames } = keyspace;

@@ -2,16 +2,16 @@
  * A streaming parser for RDB files, which calls a visitor for each key. The caller pushes chunks, so the bytes can come
  * from a file or a socket. A value that is cut off at the end of a chunk is parsed again once more bytes arrive.
  */
-import type { ByteString } from '../../base/bytes.ts';
+import { type ByteString, toText } from '../../base/bytes.ts';
 import { Crc64 } from '../crc64.ts';
 import { RdbDamage, Shortage } from '../rdb-damage.ts';
-import { CHECKSUM_SINCE, MAGIC_LENGTH, NEWEST_READ, OPCODE } from '../rdb-format.ts';
+import { CHECKSUM_SINCE, FIRST_OPCODE, MAGIC_LENGTH, NEWEST_KNOWN, OPCODE } from '../rdb-format.ts';
 import { RdbReader } from '../rdb-reader.ts';
 import { readCandidateLibrary } from '../value/library.ts';
 import { readModuleName, skipModuleItems } from '../value/module.ts';
 import type { RdbValue } from '../value/rdb-value.ts';
 import { type HashTemplates, readHashTemplate } from '../value/read-hash.ts';
-import { isValueType, ModuleValue, readValue } from '../value/read-value.ts';
+import { isValueType, readValue, SkippedValue } from '../value/read-value.ts';
 import { describeForeign } from './foreign-file.ts';
 
 const CHECKSUM_LENGTH = 8;
@@ -49,11 +49,13 @@ export interface RdbVisitor {
   aux?(name: ByteString, value: ByteString): void;
   /** Called when module data is skipped. `key` is undefined if the data doesn't belong to a key. */
   module?(name: string, key: ByteString | undefined): void;
+  /** Called for anything else in the file that tidelock can't keep. `what` is a noun phrase, such as `arrays`. */
+  dropped?(what: string, key: ByteString | undefined): void;
 }
 
 export interface RdbParserOptions {
   /**
-   * Skips the data of Redis modules instead of rejecting the file.
+   * Skips the data of Redis modules, and the arrays of Redis 8.8, instead of rejecting the file.
    *
    * @defaultValue false
    */
@@ -72,6 +74,8 @@ export interface RdbParserOptions {
 }
 
 const NO_FACTS: KeyFacts = {};
+/** Opcodes that Redis added after Valkey forked, and to which Valkey may give other meanings. */
+const ONLY_IN_REDIS: ReadonlySet<number> = new Set([OPCODE.hashTemplate, OPCODE.neverEvicted]);
 
 export class RdbParser {
   readonly #visitor: RdbVisitor;
@@ -79,6 +83,9 @@ export class RdbParser {
   readonly #reader = new RdbReader(NOTHING);
   readonly #crc = new Crc64();
   readonly #templates: HashTemplates = new Map();
+  /** Descriptions of the parts of the current key that can't be kept. */
+  readonly #dropped = new Set<string>();
+  #lastKey: ByteString | undefined;
   #content: Buffer = NOTHING;
   /** Chunks received after `#content`, buffered until there are enough bytes to continue parsing. */
   #pieces: Buffer[] = [];
@@ -192,25 +199,21 @@ export class RdbParser {
     if (name !== undefined && magic.length < MAGIC_LENGTH) reader.raw(MAGIC_LENGTH - magic.length);
     if (name === undefined) throw new RdbDamage(`this is not an RDB file: ${describeForeign(magic)}`, 0);
     const version = Number(digits);
-    const newest = NEWEST_READ[name as keyof typeof NEWEST_READ];
-    if (version < 1 || version > newest)
-      throw new RdbDamage(
-        `RDB version ${version} is not supported (the newest is ${newest}). Upgrade tidelock, or save the data with an older server`,
-        0,
-      );
+    if (version < 1) throw new RdbDamage('the file is corrupt: there is no RDB version 0', 0);
     this.#version = version;
     this.#isValkey = name === 'VALKEY';
   }
 
   #next(opcode: number): void {
     const reader = this.#reader;
-    if (isValueType(opcode)) this.#key(opcode);
+    if (isValueType(opcode, this.#isValkey)) this.#key(opcode);
     else if (opcode === OPCODE.expiryMs) this.#facts = { ...this.#facts, expiresAtMs: reader.int64() };
     else if (opcode === OPCODE.expirySeconds)
       this.#facts = { ...this.#facts, expiresAtMs: reader.int32() * 1000 };
     else if (opcode === OPCODE.idle) this.#facts = { ...this.#facts, idleSeconds: reader.length() };
     else if (opcode === OPCODE.frequency) this.#facts = { ...this.#facts, frequency: reader.byte() };
     else if (opcode === OPCODE.end) this.#finish();
+    else if (this.#isValkey && ONLY_IN_REDIS.has(opcode)) throw this.#unknown(opcode);
     else this.#between(opcode);
   }
 
@@ -248,16 +251,11 @@ export class RdbParser {
         readHashTemplate(reader, this.#templates);
         return;
       case OPCODE.keyMetadata:
-        // Valkey 9 uses this opcode for a slot import: a name, then ranges as pairs of first and last slot.
-        if (this.#isValkey) {
-          reader.string();
-          for (let left = reader.count(2); left > 0; left--) for (let i = 0; i < 2; i++) reader.length();
-          return;
-        }
-        for (let left = reader.count(5); left > 0; left--) {
-          reader.raw(4);
-          skipModuleItems(reader);
-        }
+        if (this.#isValkey) this.#skipSlotImport();
+        else this.#skipKeyMetadata();
+        return;
+      case OPCODE.neverEvicted:
+        this.#dropped.add('the protection from eviction');
         return;
       case OPCODE.moduleAux:
         this.#moduleAux();
@@ -267,7 +265,52 @@ export class RdbParser {
         reader.length();
         return;
       default:
-        throw reader.damage(`unknown opcode ${opcode}`);
+        throw this.#unknown(opcode);
+    }
+  }
+
+  /** Skips Valkey 9's record of a slot import: a name, then ranges as pairs of first and last slot. */
+  #skipSlotImport(): void {
+    const reader = this.#reader;
+    reader.string();
+    for (let left = reader.count(2); left > 0; left--) for (let i = 0; i < 2; i++) reader.length();
+    this.#visitor.dropped?.('the state of an unfinished slot import', undefined);
+  }
+
+  #skipKeyMetadata(): void {
+    const reader = this.#reader;
+    for (let left = reader.count(5); left > 0; left--) {
+      reader.raw(4);
+      skipModuleItems(reader);
+      this.#dropped.add('the metadata that modules attached');
+    }
+  }
+
+  /** Returns the error for a byte that is neither a type nor an opcode that we know. */
+  #unknown(byte: number): RdbDamage {
+    const reader = this.#reader;
+    const { offset } = reader;
+    const place =
+      this.#lastKey === undefined ? 'before the first key' : `after the key ${quoted(this.#lastKey)}`;
+    const key = byte < FIRST_OPCODE ? this.#tryString() : undefined;
+    const what =
+      key === undefined
+        ? `unknown opcode ${byte} ${place}`
+        : `the key ${quoted(key)} has the unknown type ${byte}`;
+    const isRecent = this.#version >= NEWEST_KNOWN[this.#isValkey ? 'VALKEY' : 'REDIS'];
+    const advice = isRecent
+      ? `The file has RDB version ${this.#version}: upgrade tidelock, or remove that data on the server and save again`
+      : 'The file is probably corrupt: restore it from a backup';
+    return new RdbDamage(`${what}. ${advice}`, offset);
+  }
+
+  /** Reads a string, or returns undefined if the bytes aren't one. */
+  #tryString(): ByteString | undefined {
+    try {
+      return this.#reader.string();
+    } catch (error) {
+      if (error instanceof RdbDamage) return undefined;
+      throw error;
     }
   }
 
@@ -280,11 +323,16 @@ export class RdbParser {
   #key(type: number): void {
     const reader = this.#reader;
     const key = reader.string();
-    const value = readValue(reader, type, { isValkey: this.#isValkey, templates: this.#templates });
+    const dropped = this.#dropped;
+    const value = readValue(reader, type, { isValkey: this.#isValkey, templates: this.#templates, dropped });
+    this.#lastKey = key;
     const facts = this.#facts;
     this.#facts = NO_FACTS;
-    if (value instanceof ModuleValue) this.#skipped(value.module, key);
+    if (value instanceof SkippedValue) this.#skipped(value.module, key);
     else this.#visitor.key(key, value, facts);
+    if (dropped.size === 0) return;
+    for (const what of dropped) this.#visitor.dropped?.(what, key);
+    dropped.clear();
   }
 
   #moduleAux(): void {
@@ -296,12 +344,15 @@ export class RdbParser {
     if (skipModuleItems(reader) > 0) this.#skipped(module, undefined);
   }
 
-  #skipped(module: string, key: ByteString | undefined): void {
+  /** Reports the data of a module, or an array if `module` is undefined. */
+  #skipped(module: string | undefined, key: ByteString | undefined): void {
+    const what = module === undefined ? 'is an array' : `contains data from the module '${module}'`;
     if (this.#options.skipModules !== true)
       throw this.#reader.damage(
-        `${key === undefined ? 'the file' : `the key ${JSON.stringify(key)}`} contains data from the module '${module}', which tidelock does not support. To load everything else, set skipModules, or pass --skip-modules to tidelock serve`,
+        `${key === undefined ? 'the file' : `the key ${quoted(key)}`} ${what}, which tidelock does not support. To load everything else, set skipModules, or pass --skip-modules to tidelock serve`,
       );
-    this.#visitor.module?.(module, key);
+    if (module === undefined) this.#visitor.dropped?.('arrays', key);
+    else this.#visitor.module?.(module, key);
   }
 
   #finish(): void {
@@ -319,6 +370,10 @@ export class RdbParser {
     this.#isComplete = true;
     this.#visitor.end?.();
   }
+}
+
+function quoted(key: ByteString): string {
+  return JSON.stringify(toText(key));
 }
 
 /** Whether the checksum is all zeros, which is what a server writes with `rdbchecksum no`. */

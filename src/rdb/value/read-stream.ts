@@ -39,7 +39,11 @@ function layoutOf(type: number): Layout {
 }
 
 /** @throws RdbDamage */
-export function readStream(reader: RdbReader, type: number): RdbStream {
+export function readStream(
+  reader: RdbReader,
+  type: number,
+  { dropped }: { readonly dropped?: Set<string> },
+): RdbStream {
   const layout = layoutOf(type);
   const nodes: RdbStreamNode[] = [];
   for (let left = reader.count(2); left > 0; left--) nodes.push(readNode(reader));
@@ -50,8 +54,8 @@ export function readStream(reader: RdbReader, type: number): RdbStream {
     ? { maxDeletedId: readId(reader), entriesAdded: reader.uint64() }
     : undefined;
   const groups: RdbGroup[] = [];
-  for (let left = reader.count(5); left > 0; left--) groups.push(readGroup(reader, layout));
-  if (layout.producers) skipProducers(reader);
+  for (let left = reader.count(5); left > 0; left--) groups.push(readGroup(reader, layout, dropped));
+  if (layout.producers && skipProducers(reader) > 0) dropped?.add('the idempotency IDs of XADD IDMP');
   return { kind: 'stream', nodes, lastId, counters, groups };
 }
 
@@ -100,7 +104,7 @@ function plus(base: Uint64, step: Uint64): Uint64 {
   return exact <= Number.MAX_SAFE_INTEGER ? Number(exact) : exact;
 }
 
-function readGroup(reader: RdbReader, layout: Layout): RdbGroup {
+function readGroup(reader: RdbReader, layout: Layout, dropped: Set<string> | undefined): RdbGroup {
   const name = reader.string();
   const lastId = readId(reader);
   const entriesRead = layout.counts ? reader.uint64() : undefined;
@@ -114,8 +118,10 @@ function readGroup(reader: RdbReader, layout: Layout): RdbGroup {
   if (layout.released) for (let left = reader.count(ID_BYTES); left > 0; left--) readRawId(reader);
   if (pending.size > 0 && !layout.released) throw reader.damage('a pending entry has no consumer');
   // Released entries have no consumer, but our engine requires one, so assign them to a consumer with an empty name.
-  if (pending.size > 0)
+  if (pending.size > 0) {
     consumers.push({ name: EMPTY, seenAtMs: 0, activeAtMs: undefined, pending: [...pending.values()] });
+    dropped?.add('the released state of entries after XNACK');
+  }
   return { name, lastId, entriesRead, consumers };
 }
 
@@ -139,10 +145,12 @@ function keyOf({ ms, seq }: RdbStreamId): string {
   return `${ms}-${seq}`;
 }
 
-function skipProducers(reader: RdbReader): void {
+/** Returns the number of producers. */
+function skipProducers(reader: RdbReader): number {
   reader.uint64();
   reader.uint64();
-  for (let left = reader.count(2); left > 0; left--) {
+  const count = reader.count(2);
+  for (let left = count; left > 0; left--) {
     reader.binary();
     for (let entries = reader.count(3); entries > 0; entries--) {
       reader.binary();
@@ -151,4 +159,5 @@ function skipProducers(reader: RdbReader): void {
   }
   reader.uint64();
   reader.uint64();
+  return count;
 }

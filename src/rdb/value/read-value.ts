@@ -5,8 +5,9 @@ import { readIntset } from '../packed/intset.ts';
 import { readListpack } from '../packed/listpack.ts';
 import { readZiplist } from '../packed/ziplist.ts';
 import { readZipmap } from '../packed/zipmap.ts';
-import { NODE, TYPE } from '../rdb-format.ts';
+import { LAST_TYPE_OF_VALKEY, NODE, TYPE } from '../rdb-format.ts';
 import type { RdbReader } from '../rdb-reader.ts';
+import { skipArray } from './array.ts';
 import { readModuleName, skipModuleItems } from './module.ts';
 import type { RdbHash, RdbList, RdbValue, RdbVectorSet, RdbZSet } from './rdb-value.ts';
 import { type HashTemplates, readExpiringHash, readExpiringListpack, readTemplateHash } from './read-hash.ts';
@@ -22,19 +23,22 @@ export interface ValueTerms {
    */
   readonly isValkey: boolean;
   readonly templates: HashTemplates;
+  /** Collects a description of each part of the value that tidelock can't keep. */
+  readonly dropped?: Set<string>;
 }
 
-/** Placeholder for a module's value, which was skipped because only the module can decode it. */
-export class ModuleValue {
-  readonly module: string;
+/** Placeholder for a value that was skipped, because tidelock doesn't implement its type. */
+export class SkippedValue {
+  /** The module that owns the type, or undefined for an array. */
+  readonly module: string | undefined;
 
-  constructor(module: string) {
+  constructor(module?: string) {
     this.module = module;
   }
 }
 
 type Unpack = (content: Buffer, offset: number) => ByteString[];
-type Read = (reader: RdbReader, type: number, terms: ValueTerms) => RdbValue | ModuleValue;
+type Read = (reader: RdbReader, type: number, terms: ValueTerms) => RdbValue | SkippedValue;
 
 function readPlainHash(reader: RdbReader): RdbValue {
   return { kind: 'hash', pairs: strings(reader, 2 * reader.count(2)), isPacked: false };
@@ -74,12 +78,12 @@ const READERS: Readonly<Record<number, Read>> = {
   [TYPE.stream3]: readStream,
   [TYPE.stream4]: readStream,
   [TYPE.stream5]: readStream,
+  [TYPE.array]: readArray,
 };
 
 /** Error messages for the types that we recognise but can't load. */
 const UNKEPT: Readonly<Record<number, string>> = {
   [TYPE.moduleOld]: 'module data from a Redis 4.0 release candidate can be neither loaded nor skipped',
-  [TYPE.array]: 'the array type of Redis 8.8 is not supported',
 };
 
 const IS_VALUE_TYPE = Uint8Array.from({ length: 256 }, (_, type) =>
@@ -87,14 +91,14 @@ const IS_VALUE_TYPE = Uint8Array.from({ length: 256 }, (_, type) =>
 );
 
 /** Whether a byte is a value type that we recognise, including those that we can't load. */
-export function isValueType(type: number): boolean {
-  return IS_VALUE_TYPE[type] === 1;
+export function isValueType(type: number, isValkey: boolean): boolean {
+  return IS_VALUE_TYPE[type] === 1 && (!isValkey || type <= LAST_TYPE_OF_VALKEY);
 }
 
 /** Reads a value with the given type byte. @throws RdbDamage if it is corrupt or unsupported */
-export function readValue(reader: RdbReader, type: number, terms: ValueTerms): RdbValue | ModuleValue {
+export function readValue(reader: RdbReader, type: number, terms: ValueTerms): RdbValue | SkippedValue {
   if (type === TYPE.string) return reader.string();
-  const read = READERS[type];
+  const read = isValueType(type, terms.isValkey) ? READERS[type] : undefined;
   if (read !== undefined) return read(reader, type, terms);
   throw reader.damage(UNKEPT[type] ?? `unknown value type ${type}`);
 }
@@ -174,9 +178,14 @@ function readNode(reader: RdbReader): readonly ByteString[] {
   return unpacked(reader, readListpack);
 }
 
-function readModule(reader: RdbReader): RdbVectorSet | ModuleValue {
+function readArray(reader: RdbReader): SkippedValue {
+  skipArray(reader);
+  return new SkippedValue();
+}
+
+function readModule(reader: RdbReader): RdbVectorSet | SkippedValue {
   const module = readModuleName(reader);
   if (module === VECTOR_MODULE_NAME) return readVectorSet(reader);
   skipModuleItems(reader);
-  return new ModuleValue(module);
+  return new SkippedValue(module);
 }

@@ -93,8 +93,7 @@ describe('a file', () => {
   it.each([
     ['', 'the file is empty'],
     ['REDIS', 'at least 4 bytes are missing'],
-    ['REDIS0099', 'RDB version 99 is not supported (the newest is 15)'],
-    ['VALKEY099', 'RDB version 99 is not supported (the newest is 80)'],
+    ['REDIS0000', 'there is no RDB version 0'],
     ['*2\r\n$6\r\nSELECT\r\n', 'it looks like an append-only file'],
     ['\x28\xb5\x2f\xfd12345678', 'compressed with Zstandard'],
     ['BZh91AY&SY', 'compressed with bzip2'],
@@ -161,5 +160,47 @@ describe('data of a module', () => {
     const { keys, modules } = read(file, 4, { skipModules: true });
     expect(modules).toEqual(['test__rdb', 'test__rdb']);
     expect(keys).toEqual([['a', 'one']]);
+  });
+});
+
+describe('a file from a newer server', () => {
+  const first = [0, str('a'), str('one')];
+
+  it.each(['REDIS0016', 'REDIS0099', 'VALKEY081', 'VALKEY099'])('loads with the header %s', (magic) => {
+    expect(read(fileOf(first, magic)).keys).toEqual([['a', 'one']]);
+  });
+
+  it.each([
+    [
+      'REDIS0017',
+      [40, str('new'), 0],
+      'the key "new" has the unknown type 40. The file has RDB version 17: upgrade',
+    ],
+    ['REDIS0017', [0xf0], 'unknown opcode 240 after the key "a". The file has RDB version 17: upgrade'],
+    ['REDIS0010', [40, str('new'), 0], 'the key "new" has the unknown type 40. The file is probably corrupt'],
+    // In Redis, these numbers are hashes with expiring fields, and a hash template.
+    ['VALKEY081', [23, str('path'), 0], 'the key "path" has the unknown type 23'],
+    ['VALKEY082', [24, str('set'), 0], 'the key "set" has the unknown type 24'],
+    ['VALKEY082', [0xf2, 0, 0], 'unknown opcode 242 after the key "a"'],
+  ])('is refused at the first unknown type or opcode: %s %j', (magic, parts, message) => {
+    for (const pieceSize of [1, 100])
+      expect(() => read(fileOf([...first, ...parts], magic), pieceSize)).toThrow(message);
+  });
+
+  it('reports once for each key what it cannot keep, however the file is split', () => {
+    const elements = [0, 0, str('long'), 1, 1, '\0'.repeat(8), 2, 2, '\0'.repeat(8), 9, 3, str('x')];
+    const file = fileOf(
+      [28, str('array'), 4, 1, 9, ...elements, 0xf1, ...first, 0, str('b'), str('two')],
+      'REDIS0016',
+    );
+    expect(() => read(file)).toThrow('the key "array" is an array, which tidelock does not support');
+    const seen: string[] = [];
+    const parser = new RdbParser(
+      { key: (key) => seen.push(key), dropped: (what, key) => seen.push(`${key}: ${what}`) },
+      { skipModules: true },
+    );
+    for (const byte of file) parser.push(Buffer.of(byte));
+    parser.end();
+    expect(seen).toEqual(['array: arrays', 'a', 'a: the protection from eviction', 'b']);
   });
 });

@@ -129,9 +129,9 @@ describe('files of Redis 8', () => {
 
   it('are refused where they hold what cannot be kept', () => {
     const write = (writer: RdbWriter): void => {
-      writer.byte(TYPE.array);
+      writer.byte(TYPE.moduleOld);
       text(writer, 'k');
     };
-    expect(() => read(write)).toThrow('the array type of Redis 8.8 is not supported');
+    expect(() => read(write)).toThrow('can be neither loaded nor skipped');
   });
 });
