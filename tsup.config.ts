@@ -14,6 +14,8 @@ export const ENTRIES = {
   scripts: 'src/scripts.ts',
   redis: 'src/redis.ts',
   register: 'src/register.ts',
+  // The target of `require('tidelock/vitest')`.
+  'vitest-plugin': 'src/vitest-plugin.ts',
 };
 /** What `require` returns of these is their default export itself: the class, as ioredis has it, or Jest's function. */
 export const CALLED = { ioredis: 'src/ioredis.ts', jest: 'src/jest.ts' };

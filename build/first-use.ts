@@ -155,8 +155,8 @@ export const PARTS: Parts = {
   },
   upstash: { 'upstash/http-server.ts': [ENVIRONMENT] },
   'upstash-fetch': {
-    'upstash/fetch.ts': ['testing/servers.ts'],
-    'upstash/test-hook.ts': ['register.ts', 'testing/setup.ts'],
+    'upstash/fetch.ts': ['testing/router.ts'],
+    'testing/upstash.ts': ['testing/redirect.ts', 'testing/setup.ts'],
   },
   'remote-call': { 'server/remote-call.ts': [ENVIRONMENT] },
   // INFO needs these modules, and every ioredis client sends INFO when it connects.
@@ -263,7 +263,7 @@ export const PARTS: Parts = {
   },
   cluster: {
     'group/cluster-option.ts': [CLUSTER],
-    'group/ioredis-connector.ts': [CLUSTER, 'testing/ioredis-client.ts'],
+    'group/ioredis-connector.ts': [CLUSTER, 'intercept/redis/ioredis.ts'],
     'cluster/gossip/tick.ts': [CLUSTER],
     'cluster/node/bus.ts': [CLUSTER],
     'cluster/node/first-state.ts': [CLUSTER],

@@ -9,15 +9,16 @@
  * ```
  */
 import type * as ioredis from 'ioredis';
-import { installed } from './testing/installed-client.ts';
-import { type ExtraOptions, embedIoredis } from './testing/ioredis-client.ts';
+import { installed } from './intercept/base/installed-client.ts';
+import { embedIoredis } from './intercept/redis/ioredis.ts';
+import type { ExtraOptions } from './testing/initial-data.ts';
 import { servers } from './testing/servers.ts';
 
 export type * from 'ioredis';
 export { type ExtraOptions, servers };
 
 const real = installed('ioredis') as typeof ioredis;
-const embedded = embedIoredis(real, servers, { servers });
+const embedded = embedIoredis(real, servers.router, { servers });
 
 /**
  * The `Redis` class of ioredis, connected to an embedded server. It accepts the usual options, and also
@@ -31,7 +32,10 @@ const embedded = embedIoredis(real, servers, { servers });
  * await redis.get('greeting'); // 'hello'
  * ```
  */
-export const Redis = embedded.Redis;
+export const Redis: typeof ioredis.Redis &
+  (new (
+    options: ioredis.RedisOptions & ExtraOptions,
+  ) => ioredis.Redis) = embedded.Redis;
 /** An ioredis client. */
 export type Redis = ioredis.Redis;
 /**

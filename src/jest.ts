@@ -8,7 +8,9 @@
  * module.exports = { setupFilesAfterEnv: ['tidelock/jest'] };
  * ```
  */
-import { installed } from './testing/installed-client.ts';
+import { installed } from './intercept/base/installed-client.ts';
+import { isRedirected, redirectClients } from './testing/redirect.ts';
+import { addToJestConfig } from './testing/runner-config.ts';
 import { servers } from './testing/servers.ts';
 import { engineOfTests, type Hooks, serveTests } from './testing/setup.ts';
 
@@ -26,6 +28,26 @@ import { engineOfTests, type Hooks, serveTests } from './testing/setup.ts';
  */
 export const engine = engineOfTests(servers);
 export { servers };
+
+/**
+ * Returns a Jest configuration in which every Redis client connects to embedded servers, as with `tidelock/register`.
+ * Unlike a setup file, this also covers `projects` and `globalSetup`.
+ *
+ * @throws TypeError if `projects` lists a path. Call this function in that project's own configuration instead.
+ * @example
+ * ```ts
+ * // jest.config.js
+ * const { withTidelock } = require('tidelock/jest');
+ *
+ * module.exports = withTidelock({ testEnvironment: 'node' });
+ * ```
+ */
+export function withTidelock<Config extends object>(config: Config = {} as Config): Config {
+  const extended = addToJestConfig(config);
+  // Jest runs `globalSetup` and `globalTeardown` in the process that loads its configuration.
+  if (!isRedirected()) redirectClients(process.env);
+  return extended;
+}
 
 interface JestGlobals extends Hooks {
   beforeAll(hook: () => Promise<void>): void;
@@ -66,4 +88,4 @@ if (isBeforeJest30 && home[STARTED] === undefined && home.expect?.getState().cur
   jestGlobals().beforeAll(() => started);
 }
 
-export default Object.assign(setUp, { engine, servers });
+export default Object.assign(setUp, { engine, servers, withTidelock });

@@ -9,8 +9,9 @@
  * ```
  */
 import type * as redis from 'redis';
-import { installed } from './testing/installed-client.ts';
-import { embedNodeRedis } from './testing/node-redis-client.ts';
+import { installed } from './intercept/base/installed-client.ts';
+import { embedNodeRedis } from './intercept/redis/node-redis.ts';
+import { hookSockets } from './intercept/socket-hook.ts';
 import { servers } from './testing/servers.ts';
 
 export type * from 'redis';
@@ -19,7 +20,8 @@ export { servers };
 // Accept any version here, so that importing this module never fails on an old node-redis. Creating a client checks the
 // version.
 const real = installed('redis', '0') as typeof redis;
-const embedded = embedNodeRedis(real, servers);
+hookSockets();
+const embedded = embedNodeRedis(real, servers.router);
 
 /**
  * Creates a node-redis client that connects to an embedded server. It accepts the usual options.

@@ -13,26 +13,20 @@
  * mocha --require tidelock/register
  * ```
  */
-import { patchLibraries, patchLibrariesInJest } from './testing/client-libraries.ts';
-import { findJest } from './testing/jest-modules.ts';
-import { registerRealm } from './testing/registration.ts';
+import { findJest } from './intercept/base/jest-modules.ts';
+import { findLoadedLibrary } from './intercept/module-hook.ts';
+import { isRedirected, redirectClients } from './testing/redirect.ts';
 import { servers } from './testing/servers.ts';
-import { hookSockets } from './testing/socket-hook.ts';
 import { hookWorkers, shareWithThreads } from './testing/worker-thread.ts';
-import { usesUpstash } from './upstash/environment.ts';
-import { registerUpstash } from './upstash/test-hook.ts';
 
 export { servers };
 
-const jestModules = findJest();
-if (jestModules === undefined) patchLibraries(servers);
-else patchLibrariesInJest(servers, jestModules);
-
-registerRealm({
-  servers,
-  hasEnded: () => jestModules?.isEnvironmentTornDown?.() === true,
-  prepareThread: shareWithThreads(servers),
-});
-hookSockets();
+// A library that is already loaded may have connected to a real server.
+const loaded = isRedirected() || findJest() !== undefined ? undefined : findLoadedLibrary();
+if (loaded !== undefined)
+  throw new Error(
+    `tidelock/register must be loaded before all client libraries, but ${loaded} is already loaded. ` +
+      'Make it the first setup file, or the first --import or --require.',
+  );
+redirectClients(process.env, shareWithThreads(servers));
 hookWorkers();
-if (usesUpstash(process.env)) registerUpstash(servers, process.env);

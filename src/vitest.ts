@@ -10,7 +10,6 @@
  * export default defineConfig({ test: { setupFiles: ['tidelock/vitest'] } });
  * ```
  */
-import { afterEach, beforeEach } from 'vitest';
 import { servers } from './testing/servers.ts';
 import { engineOfTests, serveTests } from './testing/setup.ts';
 
@@ -28,6 +27,11 @@ import { engineOfTests, serveTests } from './testing/setup.ts';
  * ```
  */
 export const engine = engineOfTests(servers);
+export { type PluginOptions, tidelock, type VitePlugin } from './vitest-plugin.ts';
 export { servers };
 
-await serveTests(servers, { beforeEach, afterEach }, process.env);
+// A configuration file imports this module for the plugin. There is no test file to serve then.
+if ('__vitest_worker__' in globalThis) {
+  const { beforeEach, afterEach } = await import('vitest');
+  await serveTests(servers, { beforeEach, afterEach }, process.env);
+}

@@ -31,12 +31,14 @@ const OF_ONE_KIND = new Set(['commands', 'lint/rule']);
 
 /** For each folder of src, and each file directly in it: from which others it may import. */
 const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
-  testing: ['upstash', 'base', 'core', 'server', 'engine', 'cluster', 'group'],
-  'ioredis.ts': ['testing'],
-  'redis.ts': ['testing'],
-  'jest.ts': ['testing'],
-  'vitest.ts': ['testing'],
-  'register.ts': ['upstash', 'testing'],
+  intercept: ['upstash', 'base', 'server', 'group'],
+  testing: ['intercept', 'upstash', 'base', 'core', 'server', 'engine', 'cluster'],
+  'ioredis.ts': ['intercept', 'testing'],
+  'redis.ts': ['intercept', 'testing'],
+  'jest.ts': ['intercept', 'testing'],
+  'vitest.ts': ['testing', 'vitest-plugin.ts'],
+  'vitest-plugin.ts': ['testing'],
+  'register.ts': ['intercept', 'testing'],
   platform: [],
   base: ['platform'],
   structs: ['platform', 'base'],
@@ -91,7 +93,7 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   simulation: ['base'],
   lab: ['base', 'simulation', 'wire', 'core', 'server', 'engine', 'group', 'client', 'redlock'],
   'lab.ts': ['lab'],
-  race: ['upstash', 'base', 'wire', 'core', 'server', 'engine', 'testing', 'simulation'],
+  race: ['upstash', 'base', 'wire', 'core', 'server', 'engine', 'intercept', 'testing', 'simulation'],
   'race.ts': ['race'],
   portable: ['base', 'compat', 'core', 'commands', 'vm', 'script'],
   // The command table and the sandbox say what there is.
@@ -227,18 +229,19 @@ const REPLACED_PACKAGES: Readonly<Record<string, readonly string[]>> = {
     '@codemirror/view',
     '@lezer/highlight',
   ],
-  testing: [
+  intercept: [
     'ioredis',
     'redis',
+    'node:events',
+    'node:fs',
     'node:module',
     'node:net',
+    'node:path',
+    'node:stream',
     'node:tls',
     'node:vm',
-    'node:worker_threads',
-    'node:fs',
-    'node:os',
-    'node:path',
   ],
+  testing: ['node:module', 'node:net', 'node:worker_threads', 'node:fs', 'node:os', 'node:path'],
   // Only their types, for the clients that callers are given.
   race: ['ioredis', 'redis'],
   'ioredis.ts': ['ioredis'],
@@ -261,7 +264,7 @@ const RESTRICTED: readonly (readonly [RegExp, RegExp, string])[] = [
   ],
   [
     /\bprocess\.env\b/,
-    /^(cli\/|editor\/|lab\/suite\/environment|race\/environment|engine\/(option\/(coverage-option|environment)|script\/watched-scripts)|(jest|vitest|register|testing\/(worker-thread|server-option|jest-modules))\.ts$|package-loader\/)/,
+    /^(cli\/|editor\/|lab\/suite\/environment|race\/environment|engine\/(option\/(coverage-option|environment)|script\/watched-scripts)|(jest|vitest|vitest-plugin|register|testing\/(worker-thread|server-option)|intercept\/base\/jest-modules)\.ts$|package-loader\/)/,
     'make it an option: only the command line, the set-up of tests and coverage read environment variables',
   ],
   [
@@ -486,7 +489,8 @@ describe('tests', () => {
             : '(none)';
       const covers = (folder: string): boolean =>
         folder === dirname(stem) ||
-        ((folder.includes('/') || folder === 'simulation') && stem.startsWith(`${folder}/`));
+        ((folder.includes('/') || folder === 'simulation' || folder === 'intercept') &&
+          stem.startsWith(`${folder}/`));
       return [...tested].some((test) => covers(dirname(test)) || test.startsWith(family));
     };
     const untested = sources.filter(({ path }) => !covered(path));

@@ -38,12 +38,14 @@ export interface SocketlessTerms {
   readonly commands?: CommandsByName;
   /** Whether new connections are accepted at the moment. By default they always are. */
   readonly isOpen?: () => boolean;
+  /** Whether a subscribed or blocked connection keeps the process alive. By default it does. */
+  readonly keepsAlive?: boolean;
 }
 
 /** Returns ioredis options with a Connector class for one engine. `duplicate()` preserves them. */
 export function socketless(
   core: Core,
-  { commands = core.commands, isOpen }: SocketlessTerms = {},
+  { commands = core.commands, isOpen, keepsAlive = true }: SocketlessTerms = {},
 ): SocketlessOptions {
   const names = namesOf(commands);
   return {
@@ -61,7 +63,7 @@ export function socketless(
 
       connect(): Promise<unknown> {
         this.#stream = new SocketlessStream(core, names, isOpen?.() === false ? this.#place : undefined);
-        return Promise.resolve(this.#stream);
+        return Promise.resolve(keepsAlive ? this.#stream : this.#stream.unref());
       }
 
       disconnect(): void {

@@ -22,6 +22,25 @@ export type InitialValue =
 /** The keys to create, with their values. */
 export type InitialData = { readonly [key: string]: InitialValue };
 
+/** Options that `new Redis()` accepts under tidelock, in addition to those of ioredis. They work as in ioredis-mock. */
+export interface ExtraOptions {
+  /**
+   * Keys to write when the client is created, replacing existing ones. Use strings or numbers for Redis strings, arrays
+   * for lists, Sets for sets, objects for hashes and Maps for sorted sets. The client's `db` and `keyPrefix` apply.
+   *
+   * @example
+   * ```ts
+   * const redis = new Redis({ data: { visits: 1, queue: ['a', 'b'], 'user:1': { name: 'Ada' } } });
+   * ```
+   */
+  readonly data?: InitialData;
+  /**
+   * The keyspace notifications to enable on the server, such as `'KEA'`. This has the same effect as `CONFIG SET
+   * notify-keyspace-events`.
+   */
+  readonly notifyKeyspaceEvents?: string;
+}
+
 /** The database to write to, and the prefix to add to each key. */
 export interface Target {
   readonly db: number;
@@ -58,4 +77,14 @@ function requestsFor(value: InitialValue): readonly Request[] {
 
 function scoreOf(score: Score): Word {
   return typeof score === 'object' ? score.score : score;
+}
+
+/** Applies the {@link ExtraOptions} of an ioredis client to its server. */
+export function applyExtraOptions(engine: () => Engine, options: ExtraOptions & Partial<Target>): void {
+  if (options.notifyKeyspaceEvents)
+    engine().call('CONFIG', 'SET', 'notify-keyspace-events', options.notifyKeyspaceEvents);
+  if (options.data === undefined) return;
+  fill(engine(), options.data, { db: options.db ?? 0, keyPrefix: options.keyPrefix ?? '' });
+  // `client.duplicate()` reuses these options, and must not write the initial data again.
+  delete (options as { data?: InitialData }).data;
 }

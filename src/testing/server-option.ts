@@ -1,7 +1,7 @@
 /** The options of `servers.configure`, and the environment variables that provide their defaults. */
 import { checkOptions } from '../base/option-name.ts';
 import type { EngineOptions } from '../engine/option/engine-option.ts';
-import { type Address, normalizeAddress } from './address.ts';
+import { type Address, normalizeAddress } from '../intercept/base/address.ts';
 
 /** The settings of one embedded server. Without a `password`, the server accepts any credentials. */
 export type ServerSettings = Pick<EngineOptions, 'password' | 'databases' | 'config'>;

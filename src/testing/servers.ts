@@ -1,45 +1,26 @@
 /**
- * The registry of embedded servers for tests: one engine for each address that a client uses.
+ * The registry of embedded servers for tests: one engine for each address that a client uses. Its router (router.ts)
+ * connects clients to them.
  *
  * The test and the code under test must get the same engines, whichever entry point and module system they use. So
  * there is a single instance, stored on the global object, and `reset` clears its data. Each entry point may bundle its
- * own copy of this code, and only the copy that created an engine may connect to it, so all connections are opened
- * here.
- *
- * It is long because every kind of connection needs the same private state, and the public methods have examples.
+ * own copy of this code, and only the copy that created an engine may connect to it, so all use this instance's router.
  */
 
 import { RealWorld } from '../base/world.ts';
-import type { CommandsByName } from '../core/command/command-table.ts';
-import type { Core } from '../core/core.ts';
 import { Engine } from '../engine/engine.ts';
 import { applyConfig } from '../engine/option/config-option.ts';
 import { optionsOfTests } from '../engine/option/environment.ts';
 import type { Snapshot } from '../engine/snapshot.ts';
-import { namesOf } from '../server/command-names.ts';
-import { InProcessSocket } from '../server/in-process-socket.ts';
-import { type SocketlessOptions, SocketlessStream, socketless } from '../server/ioredis-connector.ts';
-import { fetchFromEngine } from '../upstash/fetch.ts';
-import { type Address, type ConnectOptions, normalizeAddress, toAddress } from './address.ts';
-import { commandsOfSentinel, commandsOfServer, type Node } from './client-commands.ts';
-import { commandsOfNode } from './cluster.ts';
+import { type Address, normalizeAddress } from '../intercept/base/address.ts';
+import type { StartedCluster, StartedNode, StartedReplicaSet } from '../intercept/base/started-group.ts';
+import type { SocketlessOptions } from '../server/ioredis-connector.ts';
+import type { Node } from './client-commands.ts';
 import { FakeTimerWorld } from './fake-timer.ts';
+import { LocalRouter, WorkerRouter } from './router.ts';
 import { type ServerSettings, ServersConfig, type ServersOptions } from './server-option.ts';
-import { type Entrance, localSocket, socketPath } from './unix-socket.ts';
+import type { Entrance } from './unix-socket.ts';
 import { gateOfParent } from './worker-thread.ts';
-
-/**
- * The address that cluster and Sentinel clients are told to connect to. It is only a placeholder, because their
- * connections are redirected to the engine's local socket anyway.
- */
-const NODE: Node = { host: 'localhost', port: 6379 };
-
-/** The command table for each kind of client that connects over a socket. */
-const COMMANDS = {
-  single: commandsOfServer,
-  cluster: (core: Core) => commandsOfNode(core, NODE),
-  sentinel: (core: Core) => commandsOfSentinel(core, NODE),
-} as const;
 
 /** Jest defines this object in every module. `isEnvironmentTornDown` exists since Jest 29.5. */
 declare const jest: { isEnvironmentTornDown?(): boolean } | undefined;
@@ -49,42 +30,6 @@ const haveTestsEnded = (): boolean => typeof jest !== 'undefined' && jest.isEnvi
 
 /** How often to check whether the test file has finished. */
 const END_CHECK_MS = 1_000;
-
-/** A server of a cluster or a replica set. */
-interface StartedNode extends Node {
-  readonly isRunning: boolean;
-  /** The address that a cluster node announces to its clients. */
-  readonly announced?: { readonly port: number };
-  readonly engine: { call(name: string, ...args: readonly string[]): unknown };
-}
-
-/** A cluster that you started with `Cluster.start()`. */
-export interface StartedCluster {
-  readonly nodes: readonly StartedNode[];
-  ioredis(): readonly [
-    startupNodes: readonly { readonly host: string; readonly port: number }[],
-    options: { readonly redisOptions: SocketlessOptions },
-  ];
-  nodeRedis(): {
-    readonly rootNodes: readonly { readonly url: string }[];
-    readonly defaults?: { readonly password: string };
-  };
-}
-
-/** A master with replicas and sentinels that you started with `ReplicaSet.start()`. */
-export interface StartedReplicaSet {
-  readonly nodes: readonly StartedNode[];
-  ioredis(): {
-    readonly name: string;
-    readonly sentinels: { host: string; port: number }[];
-    readonly password?: string;
-  };
-  nodeRedis(): {
-    readonly name: string;
-    readonly sentinelRootNodes: { host: string; port: number }[];
-    readonly nodeClientOptions?: { readonly password: string };
-  };
-}
 
 /**
  * The embedded servers that clients connect to in tests, one for each address. Use the shared `servers` object to seed,
@@ -125,25 +70,15 @@ export class Servers {
   replicaSet: StartedReplicaSet | undefined;
   readonly #engines = new Map<string, Engine>();
   readonly #blank = new Map<Engine, Snapshot>();
-  /**
-   * Each engine's command table for in-process clients. Connections that share a table also share its cache of command
-   * names.
-   */
-  readonly #commands = new Map<Engine, CommandsByName>();
   /** Addresses at which an engine has a real TCP listener. */
   readonly #listening = new Set<string>();
   #config = new ServersConfig();
-  #refusedPath: string | undefined;
-  /** Each engine's socket path, by kind of client. */
-  readonly #paths = {
-    single: new Map<Engine, string>(),
-    cluster: new Map<Engine, string>(),
-    sentinel: new Map<Engine, string>(),
-  };
   readonly #entrances = new Map<Engine, Entrance[]>();
   readonly #stopped = new Set<Engine>();
   /** Defined only in a worker thread that the code under test started. The servers then live in the parent thread. */
   readonly #gate = gateOfParent();
+  /** @internal */
+  readonly router: LocalRouter = this.#gate ? new WorkerRouter(this, this.#gate) : new LocalRouter(this);
 
   /**
    * Sets which addresses accept connections and how their servers are configured. Call it in a setup file, before any
@@ -319,30 +254,9 @@ export class Servers {
     });
   }
 
-  /**
-   * Picks the node of `cluster` that a client with these seed addresses reaches at `address`. Returns undefined if the
-   * connection is refused. @internal
-   */
-  findClusterNode(seeds: readonly Address[], address: Address): Node | undefined {
-    const { nodes = [] } = this.cluster ?? {};
-    const place = normalizeAddress(address);
-    if (!this.isReachable(seeds)) return undefined;
-    const node = nodes.find((each) => normalizeAddress(each) === place);
-    if (node !== undefined) return { host: node.host, port: node.port };
-    // No node listens on this address, so it is either one of the client's seed addresses or an address that a node
-    // announces.
-    const announced = nodes.find(
-      (each) => each.announced !== undefined && place.endsWith(`:${each.announced.port}`),
-    );
-    const isSeed = seeds.some((seed) => normalizeAddress(seed) === place);
-    if (isSeed && !this.isReachable([address])) return undefined;
-    const found = (isSeed ? undefined : announced) ?? nodes.find(({ isRunning }) => isRunning);
-    return found && { host: found.host, port: found.port };
-  }
-
-  /** The path of a socket at which nothing listens. @internal */
-  get refusedPath(): string {
-    return (this.#refusedPath ??= socketPath(new RealWorld().randomName(8)));
+  /** @internal */
+  isStopped(engine: Engine): boolean {
+    return this.#stopped.has(engine);
   }
 
   /**
@@ -352,24 +266,7 @@ export class Servers {
    * sentinels
    */
   connect(address: Address, via: readonly Address[] = [address]): SocketlessOptions {
-    if (this.#gate !== undefined) return this.#gate.connector('pathTo', address, via);
-    const engine = this.at(address);
-    return this.#socketless(engine, this.#commandsOf(engine), via);
-  }
-
-  /**
-   * Opens an in-process connection for a client that asked for a socket. In a worker thread, returns a socket path to
-   * connect to instead. @internal
-   */
-  openSocket(options: ConnectOptions): InProcessSocket | { readonly path: string } {
-    const address = toAddress(options);
-    if (this.#gate !== undefined) return { path: this.pathTo(address) };
-    const engine = this.at(address);
-    const refusedAt = this.isReachable([address]) ? undefined : options;
-    return new InProcessSocket(
-      new SocketlessStream(engine.core, namesOf(this.#commandsOf(engine)), refusedAt),
-      options.signal,
-    );
+    return this.router.connect(address, via);
   }
 
   /**
@@ -379,18 +276,7 @@ export class Servers {
    * @param node the address that the cluster reports for its only node
    */
   connectToCluster(addresses: readonly Address[], node: Node): SocketlessOptions {
-    if (this.#gate !== undefined) return this.#gate.connector('pathToCluster', addresses);
-    const engine = this.join(addresses);
-    return this.#socketless(engine, commandsOfNode(engine.core, node), addresses);
-  }
-
-  /** Answers a request in Upstash's REST protocol. If the server is stopped, it rejects like `fetch`. @internal */
-  async fetch(address: Address, request: Request): Promise<Response> {
-    if (this.isReachable([address])) return fetchFromEngine(this.at(address).core, request);
-    const cause = Object.assign(new Error(`connect ECONNREFUSED ${normalizeAddress(address)}`), {
-      code: 'ECONNREFUSED',
-    });
-    throw new TypeError('fetch failed', { cause });
+    return this.router.connectToCluster(addresses, node);
   }
 
   /**
@@ -400,8 +286,7 @@ export class Servers {
    * @param via connections are refused unless one of these addresses is reachable when you call this
    */
   pathTo(address: Address, via: readonly Address[] = [address]): string {
-    if (this.#gate !== undefined) return this.#gate.path('pathTo', address, via);
-    return this.isReachable(via) ? this.#socketOf(this.at(address), 'single') : this.refusedPath;
+    return this.router.pathTo(address, via);
   }
 
   /**
@@ -409,8 +294,7 @@ export class Servers {
    * cluster.
    */
   pathToCluster(addresses: readonly Address[]): string {
-    if (this.#gate !== undefined) return this.#gate.path('pathToCluster', addresses);
-    return this.isReachable(addresses) ? this.#socketOf(this.join(addresses), 'cluster') : this.refusedPath;
+    return this.router.pathToCluster(addresses);
   }
 
   /**
@@ -418,37 +302,11 @@ export class Servers {
    * called `name`.
    */
   pathToSentinel(name: string, sentinels: readonly Address[] = [{ host: name }]): string {
-    if (this.#gate !== undefined) return this.#gate.path('pathToSentinel', name, sentinels);
-    return this.isReachable(sentinels)
-      ? this.#socketOf(this.at({ host: name }), 'sentinel')
-      : this.refusedPath;
-  }
-
-  #commandsOf(engine: Engine): CommandsByName {
-    const commands = this.#commands.get(engine) ?? commandsOfServer(engine.core);
-    this.#commands.set(engine, commands);
-    return commands;
+    return this.router.pathToSentinel(name, sentinels);
   }
 
   #exists(place: string): boolean {
     return this.#config.exists(place) || this.#listening.has(place);
-  }
-
-  #socketless(engine: Engine, commands: CommandsByName, via: readonly Address[]): SocketlessOptions {
-    return socketless(engine.core, {
-      commands,
-      isOpen: () => !this.#stopped.has(engine) && this.isReachable(via),
-    });
-  }
-
-  /** Returns the path of the engine's socket for this kind of client, and opens the socket on first use. */
-  #socketOf(engine: Engine, kind: keyof typeof COMMANDS): string {
-    const known = this.#paths[kind].get(engine);
-    if (known !== undefined) return known;
-    const socket = localSocket(engine.core, COMMANDS[kind](engine.core));
-    this.#paths[kind].set(engine, socket.path);
-    void this.addEntrance(engine, socket);
-    return socket.path;
   }
 
   #entrancesOf(engine: Engine): Entrance[] {

@@ -8,8 +8,8 @@ import type { Engine } from '../engine/engine.ts';
 import type { Snapshot } from '../engine/snapshot.ts';
 import type { ListenOptions, Server } from '../server/server.ts';
 import { usesUpstash } from '../upstash/environment.ts';
-import { serveUpstash } from '../upstash/test-hook.ts';
 import type { Servers } from './servers.ts';
+import { serveUpstash } from './upstash.ts';
 
 /** The lifecycle hooks that a test runner provides to setup files. */
 export interface Hooks {
@@ -66,7 +66,7 @@ export async function serveTests(
     serve({}, (port) => {
       environment.REDIS_URL = `redis://${credentials}127.0.0.1:${port}`;
     }),
-    usesUpstash(environment) && serveUpstash(servers, environment, serve),
+    usesUpstash(environment) && serveUpstash(servers.router, environment, serve),
   ]);
 }
 

@@ -13,10 +13,10 @@ import threads, {
   type WorkerOptions,
 } from 'node:worker_threads';
 import { RealWorld } from '../base/world.ts';
+import type { Address } from '../intercept/base/address.ts';
+import { mainGlobal, oncePerProcess } from '../intercept/base/realm.ts';
+import { findRegistration } from '../intercept/base/registration.ts';
 import type { SocketlessOptions } from '../server/ioredis-connector.ts';
-import type { Address } from './address.ts';
-import { mainGlobal, oncePerProcess } from './realm.ts';
-import { findRegistration } from './registration.ts';
 import { socketPath } from './unix-socket.ts';
 
 /** The methods of `Servers` that return socket paths. */
@@ -87,7 +87,7 @@ export function hookWorkers(): void {
 function withPreload(thread: typeof Worker): typeof Worker {
   return new Proxy(thread, {
     construct(_, [program, options]: [string, WorkerOptions?], made) {
-      const preload = findRegistration(options)?.prepareThread();
+      const preload = findRegistration(options)?.prepareThread?.();
       if (preload === undefined) return Reflect.construct(thread, [program, options], made);
       const start = (flags: readonly string[]): Worker => {
         const execArgv = [...flags, '--require', preload];

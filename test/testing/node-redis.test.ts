@@ -5,9 +5,12 @@ import * as redis6 from 'redis';
 import * as redis5 from 'redis5';
 import { afterAll, afterEach, describe, expect, it } from 'vitest';
 import { Cluster } from '../../src/group/cluster.ts';
+import { embedNodeRedis } from '../../src/intercept/redis/node-redis.ts';
+import { hookSockets } from '../../src/intercept/socket-hook.ts';
 import * as replacement from '../../src/redis.ts';
-import { embedNodeRedis } from '../../src/testing/node-redis-client.ts';
 import { Servers } from '../../src/testing/servers.ts';
+
+hookSockets();
 
 const MAJORS = [
   ['node-redis 6', redis6],
@@ -21,7 +24,7 @@ interface Client {
 
 describe.each(MAJORS)('%s without a server', (_name, real) => {
   const servers = new Servers();
-  const { createClient, createClientPool, createCluster } = embedNodeRedis(real, servers);
+  const { createClient, createClientPool, createCluster } = embedNodeRedis(real, servers.router);
   const clients: Client[] = [];
   const open = async <C extends Client>(client: C): Promise<C> => {
     clients.push(client);

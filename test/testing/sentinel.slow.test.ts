@@ -6,9 +6,12 @@ import * as redis6 from 'redis';
 import * as redis5 from 'redis5';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { ReplicaSet } from '../../src/group/replica-set.ts';
-import { embedIoredis } from '../../src/testing/ioredis-client.ts';
-import { embedNodeRedis } from '../../src/testing/node-redis-client.ts';
+import { embedIoredis } from '../../src/intercept/redis/ioredis.ts';
+import { embedNodeRedis } from '../../src/intercept/redis/node-redis.ts';
+import { hookSockets } from '../../src/intercept/socket-hook.ts';
 import { Servers } from '../../src/testing/servers.ts';
+
+hookSockets();
 
 /** Of servers that do not exist. */
 const SENTINELS = [{ host: 'sentinel.invalid', port: 26_379 }];
@@ -26,7 +29,7 @@ type Open = (servers: Servers) => Promise<Client>;
 const openIoredis =
   (real: typeof ioredis5): Open =>
   async (servers) => {
-    const { Redis } = embedIoredis(real, servers);
+    const { Redis } = embedIoredis(real, servers.router);
     const options = { sentinels: SENTINELS, name: 'mymaster', password: 'secret', sentinelPassword: 'other' };
     const redis = new Redis(options);
     redis.on('error', () => {});
@@ -49,7 +52,7 @@ const openIoredis =
 const openNodeRedis =
   (real: typeof redis6): Open =>
   async (servers) => {
-    const { createSentinel } = embedNodeRedis(real, servers);
+    const { createSentinel } = embedNodeRedis(real, servers.router);
     const sentinel = createSentinel({
       name: 'mymaster',
       sentinelRootNodes: SENTINELS,

@@ -5,18 +5,21 @@ import * as ioredis from 'ioredis';
 import * as redis from 'redis';
 import { afterEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { Cluster as StartedCluster } from '../../src/group/cluster.ts';
-import { embedIoredis } from '../../src/testing/ioredis-client.ts';
-import { embedNodeRedis } from '../../src/testing/node-redis-client.ts';
+import { embedIoredis } from '../../src/intercept/redis/ioredis.ts';
+import { embedNodeRedis } from '../../src/intercept/redis/node-redis.ts';
+import { hookSockets } from '../../src/intercept/socket-hook.ts';
 import type { ServersOptions } from '../../src/testing/server-option.ts';
 import { Servers } from '../../src/testing/servers.ts';
 import { serveTests } from '../../src/testing/setup.ts';
+
+hookSockets();
 
 afterEach(() => void vi.unstubAllEnvs());
 
 function setUp(options?: ServersOptions) {
   const servers = new Servers();
   if (options !== undefined) servers.configure(options);
-  const { Redis, Cluster } = embedIoredis(ioredis, servers);
+  const { Redis, Cluster } = embedIoredis(ioredis, servers.router);
   const keep = <Client extends ioredis.Redis | ioredis.Cluster>(client: Client): Client => {
     onTestFinished(() => client.disconnect());
     client.on('error', () => {});
@@ -24,7 +27,7 @@ function setUp(options?: ServersOptions) {
   };
   return {
     servers,
-    ...embedNodeRedis(redis, servers),
+    ...embedNodeRedis(redis, servers.router),
     open: (given: ioredis.RedisOptions) => keep(new Redis({ retryStrategy: () => null, ...given })),
     openCluster: (port: number) =>
       keep(new Cluster([{ host: 'node', port }], { clusterRetryStrategy: () => null })),

@@ -19,8 +19,8 @@ which one to choose.
 | Entry point | What it does | Exports |
 |---|---|---|
 | \`tidelock/register\` | Connects every ioredis and node-redis client in the process to embedded servers. Load it as a setup file, or with \`node --import tidelock/register\`. | \`servers\` |
-| \`tidelock/vitest\` | Starts a server for each test file, sets \`REDIS_URL\`, and undoes each test's changes. Add it to Vitest's \`setupFiles\`. | \`engine\`, \`servers\` |
-| \`tidelock/jest\` | Does the same in Jest. Add it to \`setupFilesAfterEnv\`. | \`engine\`, \`servers\` |
+| \`tidelock/vitest\` | Starts a server for each test file, sets \`REDIS_URL\`, and undoes each test's changes. Add it to Vitest's \`setupFiles\`. Also exports the Vitest plugin. | \`tidelock\`, \`engine\`, \`servers\` |
+| \`tidelock/jest\` | Does the same in Jest. Add it to \`setupFilesAfterEnv\`. | \`engine\`, \`servers\`, \`withTidelock\` |
 | \`tidelock/ioredis\` | Replaces the \`ioredis\` module, for example in \`vi.mock()\` or \`jest.mock()\`. \`Redis\` and \`Cluster\` connect to embedded servers, and \`Redis\` also accepts [\`ExtraOptions\`](#extraoptions). | Everything that ioredis exports, and \`servers\` |
 | \`tidelock/redis\` | Replaces the \`redis\` module (node-redis). \`createClient\`, \`createClientPool\`, \`createCluster\` and \`createSentinel\` connect to embedded servers. | Everything that node-redis exports, and \`servers\` |
 

@@ -1,6 +1,6 @@
 /** Creates the client that a caller is given: one from the installed library, or whatever the user's function returns. */
 import type { World } from '../../base/world.ts';
-import { clientClassOf, installed } from '../../testing/installed-client.ts';
+import { clientClassOf, installed } from '../../intercept/base/installed-client.ts';
 
 /**
  * The Redis client for the callers: `'ioredis'`, `'redis'` (node-redis), or a function that returns a client or a

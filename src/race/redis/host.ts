@@ -1,36 +1,38 @@
 /** Connects the process's Redis clients to the embedded server, whatever address they were given. */
 import dns from 'node:dns';
 import dnsPromises from 'node:dns/promises';
-import net from 'node:net';
-import tls from 'node:tls';
+import type { Socket } from 'node:net';
 import { ManualWorld } from '../../base/world.ts';
 import { FLAGS } from '../../core/command/command.ts';
+import type { Method, Patches } from '../../intercept/base/patches.ts';
+import { oncePerProcess } from '../../intercept/base/realm.ts';
+import { setExclusiveRouter } from '../../intercept/base/registration.ts';
+import type { ExclusiveRouter } from '../../intercept/base/router.ts';
+import { identifyCaller } from '../../intercept/connect-caller.ts';
+import { hookSockets } from '../../intercept/socket-hook.ts';
 import type { Network } from '../../simulation/network.ts';
 import { virtualDns } from '../../simulation/virtual-net.ts';
-import { type ConnectOptions, type SocketSite, VirtualSocket } from '../../simulation/virtual-socket.ts';
+import { type SocketSite, VirtualSocket } from '../../simulation/virtual-socket.ts';
 import type { Actor, CallStack, Operation, Step } from '../runtime/actor.ts';
-import type { Method, Patches } from '../runtime/patches.ts';
 import type { Stage } from '../runtime/stage.ts';
 import { Channel } from './channel.ts';
 import { Connection } from './connection.ts';
+import { DivertedSockets } from './diverted-sockets.ts';
 import { commandName, RequestText } from './request-text.ts';
 import { type Argv, RedisServer, SERVER_ADDRESS } from './server.ts';
 
-/** Recognises a client library in a call stack. */
-const CLIENT_LIBRARY = /[\\/]node_modules[\\/][^:]*(redis|valkey)/i;
 /**
- * The global slot for the `RedisHost` of the latest exploration. Connections left over from an earlier exploration
- * switch to that host.
+ * Holds the `RedisHost` of the latest exploration. Connections left over from an earlier exploration switch to that
+ * host.
  */
-const LATEST = Symbol.for('tidelock.race.host');
-const home = globalThis as { [LATEST]?: RedisHost };
+const latest = oncePerProcess<{ host?: RedisHost }>('race host', () => ({}));
 
 export interface HostOptions {
   readonly hasReplica: boolean;
   readonly sharesClient: boolean;
 }
 
-export class RedisHost {
+export class RedisHost implements ExclusiveRouter {
   readonly stage: Stage;
   readonly server: RedisServer;
   readonly text = new RequestText();
@@ -38,8 +40,9 @@ export class RedisHost {
   readonly network: Network;
   /** Whether several callers have queued commands on the same connection. The explorer can't reorder such commands. */
   hasFixedOrder = false;
-  /** Called before a client connects, so that a client library that has just been loaded can be hooked. */
-  onConnect = (): void => {};
+  /** Called before a socket connects, so that a client library that has just been loaded can be hooked. */
+  willConnect = (): void => {};
+  readonly #diverted = new DivertedSockets(this);
   readonly #sharesClient: boolean;
   /** The environment of the virtual sockets. Its clock never advances, so they never time out. */
   readonly #site: SocketSite;
@@ -61,11 +64,11 @@ export class RedisHost {
       connect: (_peer, events) => this.#add(new Connection(this, events)),
     };
     this.#site = { world: new ManualWorld(), network: this.network };
-    home[LATEST] = this;
+    latest.host = this;
   }
 
   get successor(): RedisHost {
-    return home[LATEST] ?? this;
+    return latest.host ?? this;
   }
 
   #add(connection: Connection): Connection {
@@ -80,19 +83,22 @@ export class RedisHost {
     return connection;
   }
 
+  /** Routes all Redis traffic of the process to this host, until `patches` is undone. */
   patchNetwork(patches: Patches): void {
-    const open = (...args: readonly unknown[]) => {
-      this.onConnect();
-      const socket = this.openSocket();
-      const listener = args.find((each) => typeof each === 'function') as (() => void) | undefined;
-      return listener === undefined ? socket : socket.once('connect', listener);
-    };
+    hookSockets();
+    setExclusiveRouter(this);
+    patches.onUndo(() => setExclusiveRouter(undefined));
     const names = virtualDns(this.#site) as { lookup: Method; promises: { lookup: Method } };
-    patches.wrap(net, 'connect', divertTo(open));
-    patches.wrap(net, 'createConnection', divertTo(open));
-    patches.wrap(tls, 'connect', divertTo(open));
-    patches.wrap(dns, 'lookup', divertTo(names.lookup));
-    patches.wrap(dnsPromises, 'lookup', divertTo(names.promises.lookup));
+    patches.wrap(dns, 'lookup', forRedisClients(names.lookup));
+    patches.wrap(dnsPromises, 'lookup', forRedisClients(names.promises.lookup));
+  }
+
+  hasDiverted(socket: Socket): boolean {
+    return this.#diverted.has(socket);
+  }
+
+  divert(socket: Socket, data: Buffer): boolean {
+    return this.#diverted.write(socket, data);
   }
 
   openSocket(): VirtualSocket {
@@ -180,21 +186,15 @@ export class RedisHost {
   }
 
   close(): void {
+    this.#diverted.giveBack();
     for (const connection of this.connections) connection.suspend();
   }
 }
 
-/**
- * Creates a wrapper for a function that opens sockets. The wrapper calls `replacement` if the connection is for Redis,
- * and the original function otherwise.
- */
-function divertTo(replacement: Method): (original: Method) => Method {
+/** Creates a wrapper that calls `replacement` for a Redis client, and the original function for all other code. */
+function forRedisClients(replacement: Method): (original: Method) => Method {
   return (original) =>
-    (...args) =>
-      isForRedis(args[0]) ? replacement(...args) : original(...args);
-}
-
-function isForRedis(target: unknown): boolean {
-  const port = typeof target === 'object' ? (target as ConnectOptions | null)?.port : target;
-  return Number(port) === SERVER_ADDRESS.port || CLIENT_LIBRARY.test(new Error('call site').stack ?? '');
+    function lookup(...args) {
+      return identifyCaller(lookup) === 'redis-client' ? replacement(...args) : original(...args);
+    };
 }

@@ -5,32 +5,14 @@
  * the client library therefore hold them inside the client until the scheduler picks them. A client that connected
  * before the exploration is reconnected to the embedded server at its first command, and to its own server at the end.
  */
+
 import { type ByteString, fromBuffer, fromText } from '../../base/bytes.ts';
+import type { ClientControl, CommandRouter, OutgoingCommand } from '../../intercept/base/router.ts';
 import type { Actor } from '../runtime/actor.ts';
 import type { VirtualClock } from '../runtime/clock.ts';
 import { isHandshake } from './connection.ts';
 import type { RedisHost } from './host.ts';
 import { commandName } from './request-text.ts';
-
-/** A common interface to the clients of all supported libraries. */
-export interface ClientControl {
-  readonly client: object;
-  isReady(): boolean;
-  /** Whether the client was closed on purpose, and so rejects all commands. */
-  isClosed(): boolean;
-  /** Replaces the client's connection with a new one, without emitting an error. */
-  redial(): void;
-  /** Disconnects the client until its next command, if the library supports that. */
-  rest?(): void;
-}
-
-export interface OutgoingCommand {
-  readonly name: unknown;
-  /** The command and its arguments. */
-  words(): readonly unknown[];
-  /** Hands the command to the client library. */
-  send(): void;
-}
 
 interface Usage {
   /** The actor that connected the client, if one did. */
@@ -42,7 +24,7 @@ interface Usage {
 /** The key of a global property that exists while `tidelock/register` is active (see testing/servers.ts). */
 const SERVERS = Symbol.for('tidelock.servers');
 
-export class SharedClients {
+export class SharedClients implements CommandRouter {
   readonly host: RedisHost;
   /** Clients that are connected to the embedded server. */
   readonly #usages = new WeakMap<object, Usage>();
@@ -51,6 +33,22 @@ export class SharedClients {
 
   constructor(host: RedisHost) {
     this.host = host;
+  }
+
+  get isTracing(): boolean {
+    return this.host.stage.isTracing;
+  }
+
+  nameScript(sha: string, name: string): void {
+    this.host.text.nameScript(sha, name);
+  }
+
+  openSocket(): ReturnType<RedisHost['openSocket']> {
+    return this.host.openSocket();
+  }
+
+  noteChange(): void {
+    this.host.stage.hasLearned = true;
   }
 
   noteConnect(client: object): void {

@@ -1,25 +1,19 @@
 /** Answers the REST requests of `@upstash/redis` from the embedded server. Their commands are scheduled like any others. */
 import type { Reply } from '../../base/reply.ts';
+import type { Patches } from '../../intercept/base/patches.ts';
+import { interceptFetch } from '../../intercept/fetch-hook.ts';
 import type { Send } from '../../upstash/dialect.ts';
 import { readCall, toResponse } from '../../upstash/fetch.ts';
-import { upstashUrlOf } from '../../upstash/recognize.ts';
 import { failureResponse } from '../../upstash/rest-session.ts';
 import { runCall } from '../../upstash/run-call.ts';
 import type { Step } from '../runtime/actor.ts';
-import type { Patches } from '../runtime/patches.ts';
 import { Channel } from './channel.ts';
 import type { RedisHost } from './host.ts';
 import type { Argv } from './server.ts';
 
 export function patchUpstash(host: RedisHost, environment: NodeJS.ProcessEnv, patches: Patches): void {
-  patches.wrap(
-    globalThis,
-    'fetch',
-    (original) =>
-      (...args: Parameters<typeof fetch>) =>
-        upstashUrlOf(args, environment) === undefined
-          ? original(...args)
-          : answer(host, new Request(...args)),
+  patches.wrap(globalThis, 'fetch', (original) =>
+    interceptFetch(original as typeof fetch, environment, () => (request) => answer(host, request)),
   );
 }
 

@@ -8,10 +8,10 @@ import timers from 'node:timers';
 import timersPromises from 'node:timers/promises';
 import { microtask, nextTick, nextTurn, startTimeout, stopTimeout } from '../../base/event-loop.ts';
 import { drawName, RealWorld, type Timer, type World } from '../../base/world.ts';
+import type { Patches } from '../../intercept/base/patches.ts';
 import { virtualDate } from '../../simulation/virtual-date.ts';
 import { virtualCrypto } from '../../simulation/virtual-random.ts';
 import { abortSignalOf, virtualTimers } from '../../simulation/virtual-timer.ts';
-import type { Patches } from './patches.ts';
 import type { Stage } from './stage.ts';
 
 const NS_PER_MS = 1_000_000;

@@ -5,8 +5,8 @@
 import { createHook } from 'node:async_hooks';
 import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import net, { type Server, type Socket } from 'node:net';
+import type { Method, Patches } from '../../intercept/base/patches.ts';
 import type { Actor } from './actor.ts';
-import type { Method, Patches } from './patches.ts';
 import type { Context, Stage } from './stage.ts';
 
 /** Matches the names in `getActiveResourcesInfo` of work that the event loop will soon finish by itself. */
@@ -20,6 +20,7 @@ export class RealIo {
   /** Whether any real socket has been used. Loopback data needs extra turns of the event loop to arrive. */
   hasSockets = false;
   readonly #stage: Stage;
+  readonly #isDiverted: (socket: Socket) => boolean;
   /** Sockets that are connecting, or that have sent something and received nothing since. */
   readonly #unanswered = new Map<Socket, Context>();
   /** The client ports of connections that a server in this process has accepted. */
@@ -27,7 +28,9 @@ export class RealIo {
   readonly #servers = new Map<Server, Actor>();
   #cryptoJobs = 0;
 
-  constructor(stage: Stage, patches: Patches) {
+  /** @param isDiverted whether a socket's writes go to the embedded Redis */
+  constructor(stage: Stage, patches: Patches, isDiverted: (socket: Socket) => boolean) {
+    this.#isDiverted = isDiverted;
     this.#stage = stage;
     this.#watchSockets(patches);
     this.#watchServers(patches);
@@ -95,8 +98,10 @@ export class RealIo {
     const io = this;
     const sending = (original: Method) =>
       function (this: Socket, ...args: unknown[]) {
-        io.#sent(this);
-        return original.apply(this, args);
+        const result = original.apply(this, args);
+        if (io.#isDiverted(this)) io.#unanswered.delete(this);
+        else io.#sent(this);
+        return result;
       };
     for (const name of ['connect', '_write', '_writev']) patches.wrap(net.Socket.prototype, name, sending);
     patches.wrap(

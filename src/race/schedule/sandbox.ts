@@ -5,13 +5,15 @@
 import { syncBuiltinESMExports } from 'node:module';
 import { nextTurn } from '../../base/event-loop.ts';
 import type { World } from '../../base/world.ts';
-import { ClientHooks } from '../redis/client-hooks.ts';
+import { Patches } from '../../intercept/base/patches.ts';
+import type { CommandRouter } from '../../intercept/base/router.ts';
+import { LibraryHooks } from '../../intercept/module-hook.ts';
+import { REDIS_LIBRARIES } from '../../intercept/redis/libraries.ts';
 import { type HostOptions, RedisHost } from '../redis/host.ts';
 import { SharedClients } from '../redis/shared-clients.ts';
 import { patchUpstash } from '../redis/upstash.ts';
 import { Actor, type Ending } from '../runtime/actor.ts';
 import { createWorld, patchRandom, patchRealWorld, patchTime } from '../runtime/globals.ts';
-import { Patches } from '../runtime/patches.ts';
 import { MAX_WAIT_MS, Quiescence } from '../runtime/quiescence.ts';
 import { RealIo } from '../runtime/real-io.ts';
 import { Stage } from '../runtime/stage.ts';
@@ -35,7 +37,7 @@ export class Sandbox {
   readonly steps: StepInstruments;
   readonly #patches = new Patches();
   readonly #clients: SharedClients;
-  readonly #hooks: ClientHooks;
+  readonly #hooks: LibraryHooks<CommandRouter>;
 
   /** Patches the process's globals. Call `close` to restore them. */
   static async open(options: SandboxOptions): Promise<Sandbox> {
@@ -49,22 +51,23 @@ export class Sandbox {
     const [stage, patches] = [this.stage, this.#patches];
     this.host = new RedisHost(stage, options);
     this.#clients = new SharedClients(this.host);
-    this.#hooks = new ClientHooks(this.#clients, patches);
+    this.#hooks = new LibraryHooks(REDIS_LIBRARIES, this.#clients, patches);
     this.steps = new StepInstruments(stage, patches);
-    this.io = new RealIo(stage, patches);
+    // RealIo wraps the socket hook, so that hook must be installed first.
+    this.host.patchNetwork(patches);
+    this.io = new RealIo(stage, patches, (socket) => this.host.hasDiverted(socket));
     this.quiescence = new Quiescence(stage, this.io);
     patchTime(stage, this.world, patches);
     patchRandom(this.world, patches);
     patchRealWorld(stage, this.world, patches);
-    this.host.patchNetwork(patches);
     patchUpstash(this.host, options.environment, patches);
-    this.host.onConnect = () => this.hookClients();
+    this.host.willConnect = () => this.hookClients();
     syncBuiltinESMExports();
   }
 
   /** Hooks the client libraries that have been loaded since the last call. */
   hookClients(): void {
-    this.#hooks.hookLoadedLibraries();
+    this.#hooks.hookLoaded();
   }
 
   start(actor: Actor, work: () => unknown): void {

@@ -6,8 +6,8 @@
  * declared `async` runs unscheduled once. If it turns out to be asynchronous, the schedule is repeated.
  */
 import { EventEmitter } from 'node:events';
+import type { Method, Patches } from '../../intercept/base/patches.ts';
 import type { Actor } from '../runtime/actor.ts';
-import type { Method, Patches } from '../runtime/patches.ts';
 import type { Stage } from '../runtime/stage.ts';
 import { isPlainObject, isThenable } from '../runtime/value-text.ts';
 import { describeCall } from './call-text.ts';

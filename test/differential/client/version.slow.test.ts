@@ -10,7 +10,7 @@ import * as redis47 from 'redis-4.7';
 import * as redis50 from 'redis-5.0';
 import * as redis60 from 'redis-6.0';
 import * as redis5 from 'redis5';
-import type { Factories } from '../../../src/testing/node-redis-client.ts';
+import type { Factories } from '../../../src/intercept/redis/node-redis.ts';
 import { type IoredisClass, ioredisContract } from './ioredis/contract.ts';
 import { nodeRedisContract } from './node-redis/contract.ts';
 

@@ -2,11 +2,12 @@
 import { EventEmitter } from 'node:events';
 import * as redis from 'redis';
 import type { Engine } from '../../../../src/engine/engine.ts';
+import type { AddressRouter } from '../../../../src/intercept/base/router.ts';
+import { embedNodeRedis, type Factories } from '../../../../src/intercept/redis/node-redis.ts';
+import { hookSockets } from '../../../../src/intercept/socket-hook.ts';
 import { namesOf } from '../../../../src/server/command-names.ts';
 import { InProcessSocket } from '../../../../src/server/in-process-socket.ts';
 import { SocketlessStream } from '../../../../src/server/ioredis-connector.ts';
-import { embedNodeRedis, type Factories } from '../../../../src/testing/node-redis-client.ts';
-import type { Servers } from '../../../../src/testing/servers.ts';
 import type { Open } from '../../../support/client/call-row.ts';
 import { clientContract } from '../../../support/client/contract.ts';
 import type { Place } from '../../../support/client/place.ts';
@@ -16,6 +17,8 @@ import { newerRows } from './newer-rows.ts';
 import { orderedRows } from './ordered-rows.ts';
 import { connectionRows, serverRows } from './server-rows.ts';
 import { valueRows } from './value-rows.ts';
+
+hookSockets();
 
 /** Methods that send no command of their own. */
 const LEFT_OUT = [
@@ -48,7 +51,7 @@ export function nodeRedisContract(version: string, module: Factories, options: o
     const { createClient } =
       engine === undefined
         ? module
-        : embedNodeRedis(module, { openSocket: () => openSocket(engine) } as unknown as Servers);
+        : embedNodeRedis(module, { openSocket: () => openSocket(engine) } as unknown as AddressRouter);
     const socket = { ...(port !== undefined && { port }), reconnectStrategy: false as const };
     return createClient({ ...options, ...(isNewest && { scripts }), socket }) as unknown as Client;
   };

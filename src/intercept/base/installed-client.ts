@@ -1,10 +1,8 @@
 /** Loads the user's own client library, even if a test has mocked it with this package. */
 import { createRequire } from 'node:module';
 import { dirname, join } from 'node:path';
-import { checkPeerVersion } from '../base/peer-version.ts';
-
-/** Jest defines this object in every module. Under Jest, a plain `require` would return the mock. */
-declare const jest: { requireActual(name: string): unknown } | undefined;
+import { checkPeerVersion } from '../../base/peer-version.ts';
+import { findJest } from './jest-modules.ts';
 
 /** Older versions lack the connection options that tidelock relies on. */
 const MINIMUM_VERSIONS: Readonly<Record<string, string>> = { ioredis: '5', redis: '4' };
@@ -15,7 +13,8 @@ const MINIMUM_VERSIONS: Readonly<Record<string, string>> = { ioredis: '5', redis
  */
 export function installed(name: string, minimum = MINIMUM_VERSIONS[name] ?? '0'): unknown {
   const require = createRequire(import.meta.url);
-  const load = typeof jest === 'undefined' ? require : jest.requireActual;
+  // Under Jest, a plain `require` would return the mock.
+  const load: (name: string) => unknown = findJest()?.requireActual ?? require;
   try {
     // Load the package by path, because Jest's `moduleNameMapper` may map its name back to tidelock.
     const description = require.resolve(`${name}/package.json`);

@@ -1,30 +1,33 @@
-/** Records which realms have loaded `tidelock/register`, so that the process-wide hooks know whose servers to use. */
-import type { Duplex } from 'node:stream';
-import type { Address, ConnectOptions } from './address.ts';
+/** Records the active routers, so that the process-wide hooks know which one to use. */
 import { mainGlobal, oncePerProcess } from './realm.ts';
+import type { AddressRouter, ExclusiveRouter } from './router.ts';
 
-/** The methods of `Servers` that decide where a socket goes. */
-export interface Router {
-  openSocket(options: ConnectOptions): Duplex | { readonly path: string };
-  isReal(address: Address): boolean;
-  listensAt(address: Address): boolean;
-}
-
+/** A realm that has loaded `tidelock/register`. */
 export interface Registration {
-  readonly servers: Router;
+  readonly router: AddressRouter;
   /** Whether the test file has finished. */
   hasEnded(): boolean;
   /** Prepares for a new worker thread, and returns the file that it must preload. */
-  prepareThread(): string;
+  readonly prepareThread: (() => string) | undefined;
 }
 
 interface Registrations {
   /** The registration of each JavaScript realm (such as a Jest sandbox), keyed by that realm's `Object.prototype`. */
   readonly byRealm: WeakMap<object, Registration>;
   latest?: Registration;
+  exclusive?: ExclusiveRouter | undefined;
 }
 
 const state = oncePerProcess<Registrations>('registrations', () => ({ byRealm: new WeakMap() }));
+
+/** Lets a router take precedence over all registrations, until this is called with `undefined`. */
+export function setExclusiveRouter(router: ExclusiveRouter | undefined): void {
+  state.exclusive = router;
+}
+
+export function findExclusiveRouter(): ExclusiveRouter | undefined {
+  return state.exclusive;
+}
 
 export function registerRealm(registration: Registration): void {
   state.byRealm.set(Object.prototype, registration);

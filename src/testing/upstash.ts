@@ -3,18 +3,18 @@
  * use one of those SDKs.
  */
 import { RealWorld } from '../base/world.ts';
+import { interceptFetch } from '../intercept/fetch-hook.ts';
 import type { ListenOptions } from '../server/server.ts';
-import { isLoopback } from './access.ts';
-import { upstashUrls, upstashVariables } from './environment.ts';
-import { upstashUrlOf } from './recognize.ts';
+import { isLoopback } from '../upstash/access.ts';
+import { upstashUrls, upstashVariables } from '../upstash/environment.ts';
 
 interface Address {
   readonly host?: string;
   readonly port?: number;
 }
 
-/** The part of `servers` (src/testing/servers.ts) that is used here. */
-interface Servers {
+/** The part of the router (router.ts) that is used here. */
+interface Router {
   listensAt(address: Address): boolean;
   isReal(address: Address): boolean;
   fetch(address: Address, request: Request): Promise<Response>;
@@ -39,10 +39,10 @@ type Fetch = typeof fetch & { readonly [HOOK]?: { routing: Routing } };
  * Sets up Upstash for `tidelock/register`: redirects the SDK's requests, and fills in any Upstash environment variables
  * that are unset.
  */
-export function registerUpstash(servers: Servers, environment: Environment): void {
+export function registerUpstash(router: Router, environment: Environment): void {
   const [url = PLACEHOLDER_URL] = upstashUrls(environment);
   for (const [name, value] of Object.entries(upstashVariables(url, 'tidelock'))) environment[name] ||= value;
-  hookFetch(servers, environment, { replacesLocal: true });
+  hookFetch(router, environment, { replacesLocal: true });
 }
 
 /**
@@ -50,19 +50,19 @@ export function registerUpstash(servers: Servers, environment: Environment): voi
  * engine, and points the Upstash environment variables at it. Child processes and fetch polyfills need that real port.
  */
 export function serveUpstash(
-  servers: Servers,
+  router: Router,
   environment: Environment,
   serve: (options: ListenOptions, announce: (port: number) => void) => Promise<void>,
 ): Promise<void> {
   const token = new RealWorld().randomName(16);
   return serve({ http: { token } }, (port) => {
     Object.assign(environment, upstashVariables(`http://127.0.0.1:${port}`, token));
-    hookFetch(servers, environment, { remote: { port } });
+    hookFetch(router, environment, { remote: { port } });
   });
 }
 
 /** Answers the SDK's requests in this process, so that they work under fake timers and never reach the real service. */
-function hookFetch(servers: Servers, environment: Environment, routing: Routing): void {
+function hookFetch(router: Router, environment: Environment, routing: Routing): void {
   const original: Fetch | undefined = globalThis.fetch;
   if (original === undefined) return;
   const installed = original[HOOK];
@@ -71,11 +71,10 @@ function hookFetch(servers: Servers, environment: Environment, routing: Routing)
     return;
   }
   const state = { routing };
-  const fetch = async (...args: Parameters<Fetch>): Promise<Response> => {
-    const url = upstashUrlOf(args, environment);
-    const address = url && route(servers, url, state.routing);
-    return address === undefined ? original(...args) : servers.fetch(address, new Request(...args));
-  };
+  const fetch = interceptFetch(original, environment, (url) => {
+    const address = route(router, url, state.routing);
+    return address && ((request) => router.fetch(address, request));
+  });
   globalThis.fetch = Object.assign(fetch, { [HOOK]: state });
 }
 
@@ -83,10 +82,10 @@ function hookFetch(servers: Servers, environment: Environment, routing: Routing)
  * Returns the embedded server's address for a URL, or undefined to let the request through. As at Upstash, a URL
  * without a port has the same data as `rediss://host:6379`.
  */
-function route(servers: Servers, url: URL, { replacesLocal, remote }: Routing): Address | undefined {
+function route(router: Router, url: URL, { replacesLocal, remote }: Routing): Address | undefined {
   if (url.origin === PLACEHOLDER_URL) return {};
   const address = { host: url.hostname, ...(url.port !== '' && { port: Number(url.port) }) };
-  if (servers.isReal(address)) return undefined;
+  if (router.isReal(address)) return undefined;
   if (!isLoopback(url.hostname)) return remote ?? address;
-  return replacesLocal || servers.listensAt(address) ? address : undefined;
+  return replacesLocal || router.listensAt(address) ? address : undefined;
 }

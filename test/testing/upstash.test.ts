@@ -6,8 +6,8 @@ import { Redis } from '@upstash/redis';
 import { afterEach, beforeEach, expect, it, onTestFinished, vi } from 'vitest';
 import { Servers } from '../../src/testing/servers.ts';
 import { engineOfTests, serveTests } from '../../src/testing/setup.ts';
+import { registerUpstash } from '../../src/testing/upstash.ts';
 import { usesUpstash } from '../../src/upstash/environment.ts';
-import { registerUpstash } from '../../src/upstash/test-hook.ts';
 import { until } from '../support/until.ts';
 
 const realFetch = fetch;
@@ -28,7 +28,7 @@ const connect = (url = '', token = 'token'): Redis =>
 
 it('register sets missing variables, which lead to the default server', async () => {
   const environment: Record<string, string> = {};
-  registerUpstash(servers, environment);
+  registerUpstash(servers.router, environment);
   await connect(environment.UPSTASH_REDIS_REST_URL, environment.UPSTASH_REDIS_REST_TOKEN).set('key', 'value');
   expect(servers.at().call('GET', 'key')).toBe('value');
   expect(environment.KV_REST_API_URL).toBe(environment.UPSTASH_REDIS_REST_URL);
@@ -36,7 +36,7 @@ it('register sets missing variables, which lead to the default server', async ()
 
 it('register gives each database its own engine, and leaves other requests alone', async () => {
   servers.configure({ passthrough: ['allowed.upstash.io'] });
-  registerUpstash(servers, { KV_REST_API_URL: 'https://kv.example.com' });
+  registerUpstash(servers.router, { KV_REST_API_URL: 'https://kv.example.com' });
   await connect('https://one.upstash.io').incr('n');
   await connect('https://proxy.example.com').incr('n');
   await fetch('https://kv.example.com/incr/n');
@@ -63,7 +63,7 @@ it('the setup files replace real credentials and hard-coded hosts, and open a po
 });
 
 it('streams messages until the client unsubscribes, and fails while the server is stopped', async () => {
-  registerUpstash(servers, {});
+  registerUpstash(servers.router, {});
   const redis = connect('https://one.upstash.io');
   const messages: unknown[] = [];
   const subscriber = redis.subscribe('chat');

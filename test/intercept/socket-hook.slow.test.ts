@@ -76,7 +76,7 @@ it('redirects cluster and Sentinel clients of both libraries', async () => {
   expect(lines).toEqual(['2,2,2,2']);
 });
 
-it('blocks a client that it cannot redirect, unless its address is passed through', async () => {
+it('blocks a client that it cannot redirect, except for PING and addresses that are passed through', async () => {
   const port = await startOutsideServer();
   const [blocked, ...others] = await run(`
     const send = (text) => {
@@ -86,13 +86,14 @@ it('blocks a client that it cannot redirect, unless its address is passed throug
     };
     console.log(await send(Buffer.from('*1\\r\\n$8\\r\\nFLUSHALL\\r\\n')));
     console.log(await send('another protocol'));
-    servers.configure({ passthrough: [${port}] });
     console.log(await send('*1\\r\\n$4\\r\\nPING\\r\\n'));
+    servers.configure({ passthrough: [${port}] });
+    console.log(await send('*1\\r\\n$6\\r\\nDBSIZE\\r\\n'));
     const redis = new (require('ioredis'))(${port}, '127.0.0.1', { enableReadyCheck: false, disableClientInfo: true });
     console.log(await redis.ping());
     redis.disconnect();`);
   expect(blocked).toContain(`blocked a Redis command to the real server at localhost:${port}`);
-  expect(others).toEqual([':1', ':2', '3']);
+  expect(others).toEqual([':1', ':2', ':3', '4']);
 });
 
 it("leaves alone the test's own servers, sockets opened by a client's listener, and other modules", async () => {
@@ -110,4 +111,31 @@ it("leaves alone the test's own servers, sockets opened by a client's listener, 
     console.log(styles.exports);
     process.exit();`);
   expect(lines).toEqual(['+PONG true', 'red']);
+});
+
+it('keeps a wrapper of `socket.write`', async () => {
+  const lines = await run(`
+    const socket = net.connect(${await startOutsideServer()}, '127.0.0.1');
+    const { write } = socket;
+    socket.write = (line) => (console.log(line), write.call(socket, line));
+    for (const line of ['HELO', 'QUIT']) socket.write(line);
+    socket.destroy();`);
+  expect(lines).toEqual(['HELO', 'QUIT']);
+});
+
+it('lets a package with "redis" in its name talk to another service during `explore`', async () => {
+  const lines = await run(`
+    const { explore } = await import('tidelock/race');
+    const cache = new (require('node:module'))('redis-cache');
+    cache._compile("exports.open = (net, port) => net.connect(port, '127.0.0.1')", '/node_modules/redis-cache/index.js');
+    let reply;
+    const setup = async () => {
+      const socket = cache.exports.open(net, ${await startOutsideServer()});
+      socket.write('stats');
+      reply ??= String(await once(socket, 'data')).trim();
+      socket.destroy();
+    };
+    await explore({ setup, clients: [(redis) => redis.incr('visits')] });
+    console.log(reply);`);
+  expect(lines).toEqual([':1']);
 });

@@ -13,6 +13,8 @@ declare const jest: JestModules | undefined;
 
 /** Returns the `jest` object, or undefined when not running under Jest. */
 export function findJest(): JestModules | undefined {
+  // Bun's test runner defines a `jest` object too, but loads modules as Node does.
+  if ('bun' in process.versions) return undefined;
   if (typeof jest !== 'undefined') return jest;
   // With `injectGlobals: false`, the `jest` object has to be imported.
   try {

@@ -3,7 +3,8 @@
  * installed.
  */
 import { dirname } from 'node:path';
-import { mainGlobal } from './realm.ts';
+import { mainGlobal } from './base/realm.ts';
+import { REDIS_LIBRARIES } from './redis/libraries.ts';
 
 /**
  * The kind of code that opens a socket. `trusted` means Node itself (for example `http.get`) or tidelock (for example
@@ -11,11 +12,6 @@ import { mainGlobal } from './realm.ts';
  */
 export type Caller = 'redis-client' | 'trusted' | 'unknown';
 
-/** The files in which ioredis, iovalkey and node-redis 4 or later open sockets. */
-const CONNECTING_FILE =
-  /\/built\/connectors\/(StandaloneConnector|SentinelConnector\/index)\.js$|\/@(redis|node-redis|valkey)\/client\/dist\/lib\/client\/socket\.js$/;
-/** The function in which node-redis 2 and 3 open sockets. */
-const LEGACY_FUNCTION = /\bcreate_stream$/;
 /**
  * Matches the files of Node and of client libraries, at which the search through the call stack stops. Reaching such a
  * frame without having found a client's connection code means that Node or the library called application code, so the
@@ -30,9 +26,8 @@ export function identifyCaller(hook: CallableFunction): Caller {
   const frames = captureFrames(hook, MAX_FRAMES);
   for (const frame of frames) {
     const file = fileOf(frame);
-    if (CONNECTING_FILE.test(file)) return 'redis-client';
-    if (file.endsWith('/index.js') && LEGACY_FUNCTION.test(frame.getFunctionName() ?? ''))
-      return 'redis-client';
+    const name = frame.getFunctionName() ?? '';
+    if (REDIS_LIBRARIES.some((library) => library.connectsIn(file, name))) return 'redis-client';
     if (CALLING_FILE.test(file)) break;
   }
   const file = fileOf(frames[0]);

@@ -1,0 +1,132 @@
+/**
+ * Finds the files of client libraries and applies their patches: as they load, for `tidelock/register`, or once they
+ * are loaded, for `explore`. A copy of a library that is missed here is still caught by socket-hook.ts.
+ *
+ * Only inner files are patched. The packages' entry points stay untouched, so tests can mock them as usual.
+ */
+import { existsSync } from 'node:fs';
+import Module from 'node:module';
+import { dirname, join } from 'node:path';
+import { findInstalledCopies } from './base/installed-copies.ts';
+import type { JestModules } from './base/jest-modules.ts';
+import type { Exports, Library, LibraryModule } from './base/library.ts';
+import type { Patches } from './base/patches.ts';
+import { oncePerProcess } from './base/realm.ts';
+import type { AddressRouter } from './base/router.ts';
+import { REDIS_LIBRARIES } from './redis/libraries.ts';
+
+/** A CommonJS module; `_compile` runs its code, also when an ES module imports it. */
+interface NodeModule {
+  readonly exports: Exports;
+  readonly loaded: boolean;
+  _compile(code: string, file: string, ...others: readonly unknown[]): unknown;
+}
+
+const PATCHED = Symbol.for('tidelock.patched');
+
+function findModule<Router>(
+  libraries: readonly Library<Router>[],
+  file: string,
+): LibraryModule<Router> | undefined {
+  const path = file.replaceAll('\\', '/');
+  for (const { packages, modules } of libraries)
+    for (const module of modules) {
+      if (!path.endsWith(`/${module.file}`)) continue;
+      const directory = path.slice(0, -module.file.length - 1);
+      const name = /(?:@[^/]+\/)?[^/]+$/.exec(directory)?.[0] ?? '';
+      if (packages.some((each) => name.startsWith(each) || name.endsWith(`/${each}`))) return module;
+    }
+  return undefined;
+}
+
+/**
+ * Redirects a file's clients once. A module that is still loading, as in a circular import, is skipped now and patched
+ * when it has finished.
+ */
+function redirectOnce(file: string, exported: () => Exports, router: AddressRouter): void {
+  const redirect = findModule(REDIS_LIBRARIES, file)?.redirect;
+  if (redirect === undefined || exported().default === undefined || PATCHED in exported()) return;
+  Object.defineProperty(exported(), PATCHED, { value: true });
+  redirect(exported() as { default: object }, router);
+}
+
+/** Returns a file of a client library that Node has already loaded, if there is one. */
+export function findLoadedLibrary(): string | undefined {
+  const { cache } = Module.createRequire(import.meta.url);
+  return Object.keys(cache).find(
+    (file) => cache[file]?.loaded && findModule(REDIS_LIBRARIES, file)?.redirect,
+  );
+}
+
+/** Patches the client libraries that Node loads from now on. */
+export function redirectLibraries(router: AddressRouter): void {
+  const prototype = Module.prototype as unknown as NodeModule;
+  const compile = prototype._compile;
+  prototype._compile = function (code, file, ...others) {
+    const result = compile.call(this, code, file, ...others);
+    redirectOnce(file, () => this.exports, router);
+    return result;
+  };
+}
+
+/** Patches the client libraries under Jest, which has its own module loader. */
+export function redirectLibrariesInJest(router: AddressRouter, jest: JestModules): void {
+  const ownFile = Module.createRequire(import.meta.url).resolve('tidelock/package.json');
+  const files = oncePerProcess(`files to redirect for ${ownFile}`, () =>
+    findInstalledFiles(REDIS_LIBRARIES, [dirname(ownFile)], ({ redirect }) => redirect !== undefined),
+  );
+  for (const file of files)
+    jest.mock(file, () => {
+      const exported = jest.requireActual(file) as Exports;
+      redirectOnce(file, () => exported, router);
+      return exported;
+    });
+}
+
+/** Lists the wanted files in every copy of the libraries that the working directory or `starts` can reach. */
+function findInstalledFiles<Router>(
+  libraries: readonly Library<Router>[],
+  starts: readonly string[],
+  isWanted: (module: LibraryModule<Router>) => boolean,
+): readonly string[] {
+  const wanted = libraries.filter(({ modules }) => modules.some(isWanted));
+  const names = wanted.flatMap(({ packages }) => packages);
+  const files = wanted.flatMap(({ modules }) => modules.filter(isWanted).map(({ file }) => file));
+  return findInstalledCopies(names, [process.cwd(), ...starts])
+    .flatMap((directory) => files.map((file) => join(directory, file)))
+    .filter((file) => findModule(wanted, file) !== undefined && existsSync(file));
+}
+
+/** Makes the commands or queries of loaded libraries wait for a router, until `patches` is undone. */
+export class LibraryHooks<Router> {
+  readonly #libraries: readonly Library<Router>[];
+  readonly #router: Router;
+  readonly #patches: Patches;
+  readonly #seen = new Set<string>();
+
+  constructor(libraries: readonly Library<Router>[], router: Router, patches: Patches) {
+    this.#libraries = libraries;
+    this.#router = router;
+    this.#patches = patches;
+  }
+
+  /**
+   * Hooks the CommonJS files that have been loaded since the last call, and returns whether there were any. Under Jest,
+   * `require.cache` shows the test's own modules.
+   */
+  hookLoaded(): boolean {
+    const { cache } = Module.createRequire(import.meta.url);
+    let hasHooked = false;
+    for (const file of Object.keys(cache)) {
+      if (this.#seen.has(file)) continue;
+      const hold = findModule(this.#libraries, file)?.hold;
+      if (hold !== undefined && cache[file]?.loaded === false) continue;
+      this.#seen.add(file);
+      if (hold === undefined) continue;
+      const sibling = (name: string) => cache[join(dirname(file), name)]?.exports;
+      hold({ exports: cache[file]?.exports, sibling }, this.#router, this.#patches);
+      hasHooked = true;
+    }
+    return hasHooked;
+  }
+}

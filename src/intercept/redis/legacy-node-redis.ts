@@ -1,0 +1,47 @@
+/** Hooks for node-redis 2.6 to 3.1, which bee-queue, rsmq and older session stores use. */
+import { findPrototype, type LoadedModule, notingConnect, type RedisLibrary } from '../base/library.ts';
+import type { Patches } from '../base/patches.ts';
+import type { ClientControl, CommandRouter } from '../base/router.ts';
+
+export const LEGACY_NODE_REDIS: RedisLibrary = {
+  packages: ['redis'],
+  connectsIn: (file, functionName) => file.endsWith('/index.js') && /\bcreate_stream$/.test(functionName),
+  modules: [{ file: 'index.js', hold: holdCommands }],
+};
+
+function holdCommands({ exports }: LoadedModule, router: CommandRouter, patches: Patches): void {
+  const prototype = findPrototype(exports, 'RedisClient');
+  if (prototype === undefined || !('internal_send_command' in prototype)) return;
+  patches.wrap(prototype, 'create_stream', notingConnect(router));
+  patches.wrap(
+    prototype,
+    'internal_send_command',
+    (sendCommand) =>
+      function (this: LegacyClient, command: { command: string; args: readonly unknown[] }) {
+        const send = () => sendCommand.call(this, command);
+        const words = () => [command.command, ...command.args];
+        return router.intercept(controlLegacy(this), { name: command.command, words, send }) || send();
+      },
+  );
+}
+
+interface LegacyClient {
+  ready: boolean;
+  connected: boolean;
+  retry_timer: NodeJS.Timeout | null;
+  readonly closing: boolean;
+  create_stream(): void;
+}
+
+function controlLegacy(client: LegacyClient): ClientControl {
+  return {
+    client,
+    isReady: () => client.ready,
+    isClosed: () => client.closing,
+    redial: () => {
+      if (client.retry_timer) clearTimeout(client.retry_timer);
+      Object.assign(client, { ready: false, connected: false, retry_timer: null });
+      client.create_stream();
+    },
+  };
+}

@@ -1,0 +1,35 @@
+/** Adds tidelock's setup files to the configuration of a test runner. */
+import { createRequire } from 'node:module';
+import { dirname, join } from 'node:path';
+
+/** Returns the absolute path of a built file, which also works in a project that doesn't depend on tidelock itself. */
+export function resolveOwnFile(name: string): string {
+  return join(dirname(createRequire(import.meta.url).resolve('tidelock/register')), name);
+}
+
+/** Puts a file at the start of an option that takes one file or several. */
+export function addFirst(file: string, others: string | readonly string[] = []): string[] {
+  return [file, ...[others].flat().filter((each) => each !== file)];
+}
+
+export interface JestConfig {
+  readonly setupFiles?: readonly string[];
+  readonly projects?: readonly (string | JestConfig)[];
+}
+
+/** @throws TypeError if a project is listed by its path */
+export function addToJestConfig<Config extends object>(config: Config): Config {
+  const { setupFiles, projects } = config as JestConfig;
+  const addToProject = (project: string | JestConfig): JestConfig => {
+    if (typeof project !== 'string') return addToJestConfig(project);
+    throw new TypeError(
+      `withTidelock() can't change the Jest project '${project}', so its clients would connect to real servers. ` +
+        "Call withTidelock() in each project's own configuration instead of in the root configuration.",
+    );
+  };
+  return {
+    ...config,
+    setupFiles: addFirst(resolveOwnFile('register.cjs'), setupFiles),
+    ...(projects && { projects: projects.map(addToProject) }),
+  };
+}

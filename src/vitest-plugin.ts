@@ -1,0 +1,76 @@
+/**
+ * The Vitest plugin. `tidelock/vitest` exports it, and resolves to this file when a configuration is loaded as
+ * CommonJS.
+ */
+import { isRedirected, redirectClients } from './testing/redirect.ts';
+import { addFirst, resolveOwnFile } from './testing/runner-config.ts';
+
+/** Options of the {@link tidelock} plugin. */
+export interface PluginOptions {
+  /**
+   * Whether Redis clients connect to embedded servers instead of real ones.
+   *
+   * @defaultValue `true`
+   */
+  readonly redirect?: boolean;
+}
+
+/** A Vite plugin. Its hooks are left out of the type, so that it fits every version of Vite. */
+export interface VitePlugin {
+  readonly name: string;
+}
+
+interface TestConfig {
+  setupFiles?: string | string[];
+  globalSetup?: string | string[];
+  readonly browser?: { readonly enabled?: boolean };
+}
+
+/**
+ * Returns the Vitest plugin that connects every Redis client to embedded servers, as `tidelock/register` does. Unlike
+ * a setup file, it also covers all `projects` and `globalSetup`. It does nothing in `vite dev` and `vite build`.
+ *
+ * @example
+ * ```ts
+ * // vitest.config.ts
+ * import { tidelock } from 'tidelock/vitest';
+ * import { defineConfig } from 'vitest/config';
+ *
+ * export default defineConfig({ plugins: [tidelock()] });
+ * ```
+ */
+export function tidelock({ redirect = true }: PluginOptions = {}): VitePlugin[] {
+  return redirect ? [redirectPlugin()] : [];
+}
+
+function redirectPlugin(): VitePlugin & Record<string, unknown> {
+  return {
+    name: 'tidelock:redirect',
+    enforce: 'pre',
+    config(config: { test?: TestConfig }): void {
+      if (process.env.VITEST === undefined) return;
+      const test = (config.test ??= {});
+      addSetupFile(test);
+      test.globalSetup = addFirst(resolveOwnFile('vitest-plugin.js'), test.globalSetup);
+      // Global setup files run in this process.
+      if (!isRedirected()) redirectClients(process.env);
+    },
+  };
+}
+
+function addSetupFile(config: TestConfig): void {
+  if (!config.browser?.enabled)
+    config.setupFiles = addFirst(resolveOwnFile('register.js'), config.setupFiles);
+}
+
+/**
+ * The global setup that the plugin adds. Projects inherit neither plugins nor setup files from the root configuration,
+ * but its global setup always runs, and can reach them all. @internal
+ */
+export function setup({
+  vitest,
+}: {
+  readonly vitest?: { readonly projects: readonly { config: TestConfig }[] };
+}): void {
+  for (const { config } of vitest?.projects ?? []) addSetupFile(config);
+}

@@ -1,0 +1,72 @@
+/** The Vitest plugin and `withTidelock` keep `projects` and `globalSetup` off the real server. */
+import { mkdirSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, afterEach, expect, it } from 'vitest';
+import { Engine } from '../../src/index.ts';
+import { APP, run, tool, write } from './run.ts';
+
+const real = new Engine();
+const { port } = await real.listen();
+afterEach(() => expect(real.call('KEYS', '*')).toEqual([]));
+afterAll(() => real.close());
+
+const WRITE = `async () => {
+  const redis = new (require('ioredis'))(${port}, '127.0.0.1');
+  await redis.set('written', 1);
+  console.log('wrote', await redis.get('written'));
+  redis.disconnect();
+}`;
+
+function writeProject(directory: string): void {
+  mkdirSync(join(APP, directory, 'api'), { recursive: true });
+  write(`${directory}/api/global.cjs`, `module.exports = ${WRITE};`);
+  write(`${directory}/api/write.test.js`, `test('writes', ${WRITE});`);
+}
+
+it.each([
+  ['mjs', "import { tidelock } from 'tidelock/vitest'; export default"],
+  ['cjs', "const { tidelock } = require('tidelock/vitest'); module.exports ="],
+])('covers the projects and global setup of a vitest.config.%s', async (extension, head) => {
+  const root = `vitest-projects-${extension}`;
+  writeProject(root);
+  write(
+    `${root}/api/vitest.config.mjs`,
+    "export default { test: { globals: true, globalSetup: 'global.cjs' } };",
+  );
+  write(
+    `${root}/vitest.config.${extension}`,
+    `${head} { plugins: [tidelock()], test: { projects: ['api'] } };`,
+  );
+  const output = await run(join(APP, root), process.execPath, tool('vitest/vitest.mjs'), 'run');
+  expect(output).toMatch(/Tests +1 passed/);
+  expect(output.match(/wrote 1/g)).toHaveLength(2);
+});
+
+function runJest(root: string, config: object): Promise<string> {
+  write(
+    `${root}/jest.config.js`,
+    `module.exports = require('tidelock/jest').withTidelock(${JSON.stringify(config)});`,
+  );
+  return run(join(APP, root), process.execPath, tool('jest/bin/jest.js'), '--ci');
+}
+
+it('covers the projects and global setup of Jest, which exits although a subscriber is left open', async () => {
+  writeProject('jest-projects');
+  write(
+    'jest-projects/api/listen.test.js',
+    "test('listens', () => new (require('ioredis'))().subscribe('news'));",
+  );
+  const output = await runJest('jest-projects', {
+    globalSetup: './api/global.cjs',
+    projects: [{ transform: {} }],
+  });
+  expect(output).toMatch(/Tests: +2 passed/);
+  expect(output.match(/^\s*wrote 1/gm)).toHaveLength(2);
+});
+
+it('stops Jest if a project is listed by its path', async () => {
+  writeProject('jest-paths');
+  await expect(runJest('jest-paths', { projects: ['api'] })).rejects.toThrow(
+    "can't change the Jest project 'api'",
+  );
+});
