@@ -20,7 +20,7 @@ export class Functions {
   readonly #compat: ScriptHost['compat'];
   readonly #makeVm: () => LibraryVm;
   #madeVm: LibraryVm | undefined;
-  #store = LibraryStore.EMPTY;
+  #store = new LibraryStore();
 
   constructor(host: ScriptHost, random: Random, options?: VmOptions) {
     this.#compat = host.compat;
@@ -61,20 +61,18 @@ export class Functions {
    * @throws ErrorReply if the library is invalid or conflicts with a loaded one
    */
   load(source: ByteString, { replace }: { readonly replace: boolean }): ByteString {
-    const library = this.#load(source, replace ? LibraryStore.EMPTY : this.#store);
-    this.#store = this.#store.with([library]);
+    const library = this.#load(source, replace ? undefined : this.#store);
+    this.#store.add([library]);
     return library.name;
   }
 
   /** Removes a library. Returns false if it doesn't exist. */
   delete(name: ByteString): boolean {
-    if (!this.#store.libraries.has(name)) return false;
-    this.#store = this.#store.without(name);
-    return true;
+    return this.#store.delete(name);
   }
 
   flush(): void {
-    this.#store = LibraryStore.EMPTY;
+    this.#store = new LibraryStore();
   }
 
   /**
@@ -82,22 +80,23 @@ export class Functions {
    * @throws ErrorReply if any of them is invalid or conflicts with a loaded one
    */
   restore(sources: Iterable<ByteString>, policy: RestorePolicy): void {
-    let restored = LibraryStore.EMPTY;
-    for (const source of sources) restored = restored.with([this.#load(source, restored)]);
-    this.#store = policy === 'flush' ? restored : this.#joined(restored, policy);
+    const restored = new LibraryStore();
+    for (const source of sources) restored.add([this.#load(source, restored)]);
+    if (policy === 'flush') this.#store = restored;
+    else this.#join(restored, policy);
   }
 
-  #joined(restored: LibraryStore, policy: 'append' | 'replace'): LibraryStore {
+  #join(restored: LibraryStore, policy: 'append' | 'replace'): void {
     for (const name of restored.libraries.keys())
       if (policy === 'append' && this.#store.libraries.has(name))
         throw new ErrorReply(`ERR Library ${name} already exists`);
-    return this.#store.with(restored.libraries.values());
+    this.#store.add([...restored.libraries.values()]);
   }
 
   /** Compiles and runs a library. Throws if `others` already contains a library with its name. */
-  #load(source: ByteString, others: LibraryStore): FunctionLibrary {
+  #load(source: ByteString, others: LibraryStore | undefined): FunctionLibrary {
     const { name, body } = readLibraryHead(source, this.#compat);
-    if (others.libraries.has(name)) throw new ErrorReply(`ERR Library '${name}' already exists`);
+    if (others?.libraries.has(name)) throw new ErrorReply(`ERR Library '${name}' already exists`);
     const functions = this.#vm.load(body);
     if (functions.length === 0) throw NONE_REGISTERED;
     return { name, source, functions };

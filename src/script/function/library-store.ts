@@ -1,27 +1,21 @@
-/**
- * An immutable index of libraries and their functions. Every change creates a new store, so a change that fails halfway
- * has no effect.
- */
+/** An index of libraries and their functions. A change that would conflict is rejected before anything is modified. */
 import type { ByteString } from '../../base/bytes.ts';
 import { ErrorReply } from '../../base/reply.ts';
 import type { FunctionLibrary, LibraryFunction } from './library.ts';
 
 export class LibraryStore {
+  readonly #libraries = new Map<ByteString, FunctionLibrary>();
+  /** Functions by lower-case name. If two names in one library differ only in case, the first wins. */
+  readonly #functions = new Map<string, { readonly fn: LibraryFunction; readonly library: ByteString }>();
+
   /** Libraries by name, in load order. */
-  readonly libraries: ReadonlyMap<ByteString, FunctionLibrary>;
-  /** Functions by lower-case name. */
-  readonly #functions: ReadonlyMap<string, LibraryFunction>;
-
-  private constructor(libraries: ReadonlyMap<ByteString, FunctionLibrary>) {
-    this.libraries = libraries;
-    this.#functions = indexOf(libraries.values());
+  get libraries(): ReadonlyMap<ByteString, FunctionLibrary> {
+    return this.#libraries;
   }
-
-  static readonly EMPTY = new LibraryStore(new Map());
 
   /** Finds a function by name, ignoring case. */
   find(name: string): LibraryFunction | undefined {
-    return this.#functions.get(name) ?? this.#functions.get(name.toLowerCase());
+    return (this.#functions.get(name) ?? this.#functions.get(name.toLowerCase()))?.fn;
   }
 
   get functionCount(): number {
@@ -29,35 +23,30 @@ export class LibraryStore {
   }
 
   /**
-   * Returns a store with these libraries added. They replace any libraries with the same names.
-   * @throws ErrorReply if one of their functions has the same name as a function in another library
+   * Adds libraries, which replace any with the same names.
+   * @throws ErrorReply if one of their functions has the same name as a function in a library that stays
    */
-  with(added: Iterable<FunctionLibrary>): LibraryStore {
-    const libraries = new Map(this.libraries);
-    const newcomers = [...added];
-    for (const { name } of newcomers) libraries.delete(name);
-    const taken = indexOf(libraries.values());
-    for (const { functions } of newcomers)
-      for (const { name } of functions)
-        if (taken.has(name.toLowerCase())) throw new ErrorReply(`ERR Function ${name} already exists`);
-    for (const library of newcomers) libraries.set(library.name, library);
-    return new LibraryStore(libraries);
-  }
-
-  without(name: ByteString): LibraryStore {
-    const libraries = new Map(this.libraries);
-    libraries.delete(name);
-    return new LibraryStore(libraries);
-  }
-}
-
-/** Indexes functions by lower-case name. If two names in one library differ only in case, the first wins. */
-function indexOf(libraries: Iterable<FunctionLibrary>): Map<string, LibraryFunction> {
-  const index = new Map<string, LibraryFunction>();
-  for (const { functions } of libraries)
-    for (const fn of functions) {
-      const name = fn.name.toLowerCase();
-      if (!index.has(name)) index.set(name, fn);
+  add(added: readonly FunctionLibrary[]): void {
+    const replaced = new Set(added.map(({ name }) => name));
+    for (const { name } of added.flatMap(({ functions }) => functions)) {
+      const owner = this.#functions.get(name.toLowerCase())?.library;
+      if (owner !== undefined && !replaced.has(owner))
+        throw new ErrorReply(`ERR Function ${name} already exists`);
     }
-  return index;
+    for (const name of replaced) this.delete(name);
+    for (const library of added) {
+      this.#libraries.set(library.name, library);
+      for (const fn of library.functions) {
+        const name = fn.name.toLowerCase();
+        if (!this.#functions.has(name)) this.#functions.set(name, { fn, library: library.name });
+      }
+    }
+  }
+
+  /** Removes a library. Returns false if it doesn't exist. */
+  delete(name: ByteString): boolean {
+    for (const fn of this.#libraries.get(name)?.functions ?? [])
+      this.#functions.delete(fn.name.toLowerCase());
+    return this.#libraries.delete(name);
+  }
 }

@@ -145,18 +145,20 @@ describe('the store of libraries', () => {
   });
 
   it('finds the first of two functions of a library whose names differ in case only', () => {
-    const store = LibraryStore.EMPTY.with([library('a', 'F', 'f')]);
+    const store = new LibraryStore();
+    store.add([library('a', 'F', 'f')]);
     expect(store.find('f')?.name).toBe('F');
     expect(store.functionCount).toBe(1);
-    expect(store.without(bytes('a')).find('f')).toBeUndefined();
+    store.delete(bytes('a'));
+    expect(store.find('f')).toBeUndefined();
   });
 
-  it('is not changed by what is made of it', () => {
-    const store = LibraryStore.EMPTY.with([library('a', 'f')]);
-    store.with([library('b', 'g')]);
-    store.without(bytes('a'));
-    expect(() => store.with([library('b', 'F')])).toThrow();
-    expect([...store.libraries.keys()]).toEqual(['a']);
-    expect(LibraryStore.EMPTY.functionCount).toBe(0);
+  it('is unchanged after a conflict, but lets a function move between replaced libraries', () => {
+    const store = new LibraryStore();
+    store.add([library('a', 'f'), library('b', 'g')]);
+    expect(() => store.add([library('c', 'h'), library('b', 'F')])).toThrow();
+    expect([[...store.libraries.keys()], store.functionCount]).toEqual([['a', 'b'], 2]);
+    store.add([library('b', 'f'), library('a', 'g', 'h')]);
+    expect([[...store.libraries.keys()], store.functionCount]).toEqual([['b', 'a'], 3]);
   });
 });
