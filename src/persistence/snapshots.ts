@@ -1,6 +1,8 @@
 /**
  * Coordinates an engine's persistence: loads the data at startup, and writes snapshots at save points, on command and
  * at shutdown, one at a time. An engine without a data directory persists nothing, but still supports DEBUG RELOAD.
+ *
+ * It is long because snapshots, the AOF and shutdown exclude each other, which needs one place that knows all three.
  */
 
 import { existsSync } from 'node:fs';
@@ -13,8 +15,9 @@ import type { LogLevel } from '../core/parameter/log.ts';
 import { dueMs, parseSavePoints, type SavePoint } from '../core/parameter/save-point.ts';
 import type { Persistence, PersistenceFacts, ReloadOptions, Transfer } from '../core/port/persistence.ts';
 import type { Disk } from './disk/disk.ts';
-import { DatasetLoader } from './load/dataset-loader.ts';
-import { type LoadOptions, loadOwn } from './load/load.ts';
+import { DatasetLoader, type LoadReport } from './load/dataset-loader.ts';
+import { describeLosses } from './load/dropped-data.ts';
+import { deliverReport, type LoadOptions, loadOwn } from './load/load.ts';
 import { LoadingLog } from './load/loading-log.ts';
 import { readRdbBytesNow, readRdbFileNow } from './load/rdb-input.ts';
 import { AppendLog } from './log/append-log.ts';
@@ -115,11 +118,13 @@ export class Snapshots implements Persistence {
       };
       const outdated = await findOutdated(this.#options, this.path, core.config);
       const report = outdated === undefined ? await log?.load(reading) : undefined;
-      if (report !== undefined) this.loaded = report;
-      else if (this.path !== undefined && existsSync(this.path))
-        this.loaded = await loadOwn(core, this.path, reading);
+      const loaded = report ?? (await this.#loadSnapshot(reading));
       told.end(report === undefined ? 'disk' : 'append only file');
-      if (report !== undefined) options.onLoaded?.(report);
+      if (loaded !== undefined) {
+        this.loaded = loaded;
+        for (const loss of describeLosses(loaded)) this.#log(loss, 'warning');
+        deliverReport(core, loaded, options);
+      }
       await outdated?.setAside();
       core.config.appendonly = appendonly ?? (outdated ?? report) !== undefined;
       if (core.config.appendonly) await log?.start(report);
@@ -228,7 +233,8 @@ export class Snapshots implements Persistence {
     }
     if (options.keepsData && !options.merges && loader.isOverlapping) throw NOT_LOADED;
     this.loaded = loader.finish({ keepsData: options.keepsData });
-    if (!options.skipsSave) return;
+    // Expired keys were left out without a DEL, so the AOF and the replicas would still have them.
+    if (!options.skipsSave && this.loaded.keysExpired === 0) return;
     this.dataReplaced();
     this.#core.replication.used?.dataReplaced();
   }
@@ -344,6 +350,11 @@ export class Snapshots implements Persistence {
       return undefined;
     const reason = isActive ? 'a script was running' : (this.#writer.failure as Error).message;
     return `the last changes are not saved in ${this.#options.folder}: ${log?.refusal?.text ?? reason}`;
+  }
+
+  async #loadSnapshot(options: LoadOptions): Promise<LoadReport | undefined> {
+    const { path } = this;
+    return path !== undefined && existsSync(path) ? loadOwn(this.#core, path, options) : undefined;
   }
 
   #startSave(path: string): Running {

@@ -3,11 +3,33 @@ import { existsSync, statSync } from 'node:fs';
 import type { Core } from '../../core/core.ts';
 import { Engine } from '../../engine/engine.ts';
 import { runLater } from '../../persistence/disk/operation.ts';
+import type { LoadReport } from '../../persistence/load/dataset-loader.ts';
+import { describeLosses } from '../../persistence/load/dropped-data.ts';
 import type { ReadOptions } from '../../persistence/load/rdb-input.ts';
-import { isLogFile, loadLog } from '../../persistence/log/load-log.ts';
+import {
+  describeCut,
+  isLogFile,
+  type LogFiles,
+  type LogReport,
+  loadLog,
+} from '../../persistence/log/load-log.ts';
 import { LogFolder } from '../../persistence/log/log-folder.ts';
 import { DatasetWriter } from '../../persistence/snapshot/dataset-writer.ts';
 import { RdbParser, type RdbVisitor } from '../../rdb/file/file-parser.ts';
+
+/** An AOF doesn't say how many databases its server had, so replay it with more than any usual configuration has. */
+const DATABASES = 1024;
+
+/** Creates an engine into which any AOF can be replayed. */
+export function replayEngine(): Engine {
+  return new Engine({ databases: DATABASES });
+}
+
+/** Prints a warning for everything that a load left out. */
+export function warnOfLosses(report: LoadReport & Partial<LogReport>): void {
+  const cut = report.cut === undefined ? [] : [describeCut(report.cut)];
+  for (const loss of [...describeLosses(report), ...cut]) console.error(`Warning: ${loss}`);
+}
 
 export function isLog(path: string): boolean {
   return existsSync(path) && (statSync(path).isDirectory() || isLogFile(path));
@@ -19,10 +41,10 @@ export async function readLog(
   visitor: RdbVisitor,
   options: Pick<ReadOptions, 'onProgress'>,
 ): Promise<RdbParser> {
-  const engine = new Engine();
+  const engine = replayEngine();
   const { core } = engine;
   try {
-    await loadLogInto(core, path, options);
+    warnOfLosses(await loadLogInto(core, path, options));
     const parser = new RdbParser(visitor);
     const writer = new DatasetWriter(core, { atOnce: true });
     for (let piece = writer.next(); piece !== undefined; piece = writer.next()) parser.push(piece);
@@ -42,10 +64,19 @@ export async function loadLogInto(
   core: Core,
   path: string,
   options: Pick<ReadOptions, 'onProgress'>,
-): Promise<void> {
+): Promise<LogReport> {
   const paths = statSync(path).isDirectory() ? await LogFolder.in(path).paths() : [path];
+  return replayInto(core, { paths, repair: `tidelock check --fix ${path}` }, options);
+}
+
+/** @throws LogFileError or RdbFileError */
+export async function replayInto(
+  core: Core,
+  files: LogFiles,
+  options: Pick<ReadOptions, 'onProgress'> = {},
+): Promise<LogReport> {
   core.keyspace.isLoading = true;
-  const files = { paths, repair: `tidelock check --fix ${path}` };
-  await runLater(loadLog(core, files, { ...options, skipModules: true }));
+  const report = await runLater(loadLog(core, files, { ...options, skipModules: true }));
   core.keyspace.isLoading = false;
+  return report;
 }

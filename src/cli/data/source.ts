@@ -6,7 +6,7 @@ import type { Engine } from '../../engine/engine.ts';
 import { loadInto } from '../../persistence/load/load.ts';
 import { findData } from './data-path.ts';
 import { loadingBar } from './loading-bar.ts';
-import { isLog, loadLogInto } from './log-contents.ts';
+import { isLog, loadLogInto, warnOfLosses } from './log-contents.ts';
 import { loadFromServer } from './server-data.ts';
 import { serverOf } from './server-url.ts';
 
@@ -44,11 +44,7 @@ async function loadData(engine: Engine, given: string): Promise<void> {
   const { core } = engine;
   const path = await findData(given);
   const bar = loadingBar();
-  const options = { onProgress: bar.show, skipModules: true };
-  try {
-    if (isLog(path)) await loadLogInto(core, path, options);
-    else await loadInto(core, path, options);
-  } finally {
-    bar.end();
-  }
+  const options = { onProgress: bar.show, skipModules: true, onLoaded: () => {} };
+  const loading = isLog(path) ? loadLogInto(core, path, options) : loadInto(core, path, options);
+  warnOfLosses(await loading.finally(() => bar.end()));
 }

@@ -3,12 +3,15 @@
  * the first damaged write.
  */
 import { statSync } from 'node:fs';
-import { dirname } from 'node:path';
+import { dirname, resolve } from 'node:path';
 import { RealWorld } from '../../base/world.ts';
 import { lockFolder } from '../../persistence/disk/folder-lock.ts';
+import { describeLosses } from '../../persistence/load/dropped-data.ts';
 import { type CheckedFile, checkLog, repairFile, repairLog } from '../../persistence/log/check-log.ts';
+import { AofFileError } from '../../persistence/log/file/aof-file-error.ts';
 import { isLogFile } from '../../persistence/log/load-log.ts';
 import { LogFolder } from '../../persistence/log/log-folder.ts';
+import { replayEngine, replayInto } from '../data/log-contents.ts';
 
 /** The lines to print, and whether the data is intact. */
 export interface Verdict {
@@ -28,16 +31,57 @@ export async function checkPath(
   const files = await checkLog(paths);
   const broken = files.find(({ state }) => state !== 'whole');
   const lines = files.map(lineOf);
-  if (broken === undefined) return { lines: [...lines, 'No damage found.'], isWhole: true };
-  if (!fixes) return { lines: [...lines, adviceOn(broken, paths, path)], isWhole: false };
+  if (broken !== undefined && !fixes)
+    return { lines: [...lines, adviceOn(broken, paths, path)], isWhole: false };
+  const outcome =
+    broken === undefined
+      ? 'No damage found.'
+      : `Truncated the AOF at that byte, so it can be loaded again. The original is kept in ${(await repair(broken, folder)).join(' and ')}`;
+  const replayed = await checkCommands(folder === undefined ? await filesUpTo(path) : await folder.paths());
+  if (replayed.isWhole) return { lines: [...lines, ...replayed.lines, outcome], isWhole: true };
+  return { lines: [...lines, ...(broken === undefined ? [] : [outcome]), ...replayed.lines], isWhole: false };
+}
+
+/** Returns the paths of the backups. */
+async function repair(broken: CheckedFile, folder: LogFolder | undefined): Promise<readonly string[]> {
   const name = new RealWorld().randomName(4);
-  const lock = await lockFolder(folder?.dataFolder ?? dirname(path));
+  const lock = await lockFolder(folder?.dataFolder ?? dirname(broken.path));
   try {
-    const kept = folder === undefined ? [await repairFile(broken)] : await repairLog(folder, broken, name);
-    const told = `Truncated the AOF at that byte, so it can be loaded again. The original is kept in ${kept.join(' and ')}`;
-    return { lines: [...lines, told], isWhole: true };
+    return folder === undefined ? [await repairFile(broken)] : await repairLog(folder, broken, name);
   } finally {
     await lock.release();
+  }
+}
+
+/**
+ * Returns the files that must be replayed to check this one: those before it in its manifest, and itself. Returns
+ * undefined for an incremental file without a manifest, whose commands may depend on data that isn't there.
+ */
+async function filesUpTo(path: string): Promise<readonly string[] | undefined> {
+  const listed = await LogFolder.in(dirname(path))
+    .paths()
+    .catch(() => [] as readonly string[]);
+  const index = listed.indexOf(resolve(path));
+  if (index >= 0) return listed.slice(0, index + 1);
+  return path.endsWith('.incr.aof') ? undefined : [path];
+}
+
+/** Replays the files in a temporary engine, because an intact command may still be one that tidelock can't apply. */
+async function checkCommands(paths: readonly string[] | undefined): Promise<Verdict> {
+  if (paths === undefined)
+    return {
+      lines: ['The commands were not replayed, because the other files of this AOF are missing.'],
+      isWhole: true,
+    };
+  const engine = replayEngine();
+  try {
+    const report = await replayInto(engine.core, { paths, repair: 'tidelock check --fix' });
+    return { lines: describeLosses(report), isWhole: true };
+  } catch (error) {
+    if (!(error instanceof AofFileError)) throw error;
+    return { lines: [error.message], isWhole: false };
+  } finally {
+    await engine.close();
   }
 }
 

@@ -1,4 +1,5 @@
 /** Formats the contents of a data file as a table. */
+import { describeLosses } from '../../persistence/load/dropped-data.ts';
 import type { Contents, KeyLine } from './contents.ts';
 
 /** The maximum length of a key in the table. Longer keys are truncated. */
@@ -19,13 +20,14 @@ export function contentsText(contents: Contents, keys: readonly KeyLine[]): stri
   return [summaryText(contents), '', ...lines, ...rest].join('\n');
 }
 
-export function summaryText({ file, version, notes, keys, libraries, modules }: Contents): string {
+export function summaryText({ file, version, notes, keys, libraries, modules, dropped }: Contents): string {
   const writer = notes['redis-ver'] ?? notes['valkey-ver'];
   const expiring = keys.filter((key) => key.expiresAt !== undefined).length;
   return [
     `${file}: RDB version ${version}${writer === undefined ? '' : `, written by version ${writer}`}`,
     `${keys.length} ${keys.length === 1 ? 'key' : 'keys'}, ${expiring} with a TTL; ${libraries} function ${libraries === 1 ? 'library' : 'libraries'}`,
     ...(modules.length === 0 ? [] : [`module data, not shown: ${modules.join(', ')}`]),
+    ...describeLosses({ dropped }),
   ].join('\n');
 }
 

@@ -1,5 +1,6 @@
 /** Reads a data file into a summary of each key, plus the file's metadata. */
 import { type ByteString, toText } from '../../base/bytes.ts';
+import { type DroppedData, DroppedTally } from '../../persistence/load/dropped-data.ts';
 import { type ReadOptions, readRdbFile } from '../../persistence/load/rdb-input.ts';
 import type { KeyFacts, RdbVisitor } from '../../rdb/file/file-parser.ts';
 import type { RdbValue } from '../../rdb/value/rdb-value.ts';
@@ -27,6 +28,8 @@ export interface Contents {
   readonly libraries: number;
   /** The modules that have data in the file. Their data can't be shown. */
   readonly modules: readonly string[];
+  /** Anything else in the file that tidelock can't keep. */
+  readonly dropped?: readonly DroppedData[];
   /** A summary of each key, sorted by size, largest first. */
   readonly keys: readonly KeyLine[];
 }
@@ -41,6 +44,7 @@ export async function readContents(
 ): Promise<Contents> {
   const notes: Record<string, string> = {};
   const modules = new Set<string>();
+  const dropped = new DroppedTally();
   const keys: KeyLine[] = [];
   let libraries = 0;
   let db = 0;
@@ -49,13 +53,14 @@ export async function readContents(
     aux: (name, value) => void (notes[name] = toText(value)),
     library: () => void libraries++,
     module: (name) => void modules.add(name),
+    dropped: (what, key) => dropped.add(what, key),
     key: (key, value, facts) => void keys.push(lineOf(db, key, value, facts)),
   };
   const { version } = isLog(file)
     ? await readLog(file, visitor, options)
     : await readRdbFile(file, visitor, { ...options, skipModules: true });
   keys.sort((a, b) => b.bytes - a.bytes);
-  return { file, version, notes, libraries, modules: [...modules], keys };
+  return { file, version, notes, libraries, modules: [...modules], ...dropped.field, keys };
 }
 
 function lineOf(db: number, key: ByteString, value: RdbValue, { expiresAtMs }: KeyFacts): KeyLine {

@@ -107,6 +107,11 @@ export class Config {
    * `panic-on-replicas` only if it came from the master.
    */
   'propagation-error-behavior': 'ignore' | 'panic' | 'panic-on-replicas' = 'ignore';
+  /**
+   * Whether to skip commands in the AOF or from the master that can't be applied, and a master's unsupported data
+   * types, instead of refusing them. Redis has no such setting.
+   */
+  'skip-unsupported-data' = false;
   /** Whether the engine is a node of a cluster (src/cluster). */
   'cluster-enabled' = false;
   'cluster-node-timeout' = 15_000;

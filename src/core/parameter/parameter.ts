@@ -70,6 +70,7 @@ const HIDDEN: ReadonlySet<string> = new Set([
   'key-load-delay',
   'loading-process-events-interval-bytes',
   'rdb-key-save-delay',
+  'skip-unsupported-data',
   'use-exit-on-panic',
   'watchdog-period',
 ]);

@@ -144,6 +144,7 @@ export const SUPPORTED: Readonly<Record<Exclude<keyof Config, Newer>, SupportedP
   'replica-read-only': { rule: BOOLEAN },
   'replica-serve-stale-data': { rule: BOOLEAN },
   'propagation-error-behavior': { rule: oneOf('ignore', 'panic', 'panic-on-replicas') },
+  'skip-unsupported-data': { rule: BOOLEAN },
   // In redis-server, these parameters only tune internals that clients can't observe. In tidelock, the only effect of
   // `lazyfree-lazy-server-del` is whether a deletion is propagated as UNLINK or DEL.
   'list-compress-depth': { rule: integer(0, INT_MAX) },

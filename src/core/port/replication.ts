@@ -40,9 +40,14 @@ export interface Replication {
    * can resync partially.
    */
   resume(place: StreamPlace): void;
+  /**
+   * Why this replica couldn't apply its master's last write, or undefined if it could. Such a replica must not be
+   * promoted automatically, because it lacks writes that the master has acknowledged.
+   */
+  readonly applyError: string | undefined;
   /** The session that represents the master's network connection, or undefined if there is none. */
   readonly masterSession: Session | undefined;
-  /** Makes this engine a replica of the server at `address`. Returns false if it already is. */
+  /** Makes this engine a replica of the server at `address`. Returns false if it already is, and is healthy. */
   replicaOf(address: ServerAddress): boolean;
   /**
    * Promotes this engine to master with its current data, or does nothing if it already is a master. `loseLastMs` drops

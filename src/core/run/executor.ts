@@ -266,7 +266,11 @@ export class Executor implements CommandRunner {
    * Applies commands from the master as one unit. Request checks are skipped, and keys don't expire unless the master
    * deletes them. Errors are passed to `onError`.
    */
-  apply(session: Session, unit: readonly QueuedCommand[], onError: (error: ErrorReply) => void): void {
+  apply(
+    session: Session,
+    unit: readonly QueuedCommand[],
+    onError: (error: ErrorReply, argv: Argv) => void,
+  ): void {
     const { keyspace, limits, memory, stats } = this.#engine;
     this.#enter(session);
     keyspace.isApplying = true;
@@ -274,7 +278,7 @@ export class Executor implements CommandRunner {
       for (const { command, argv } of unit) {
         if (limits.eviction !== undefined) memory.stored = argv;
         const outcome = this.invoke(command, argv);
-        if (outcome instanceof ErrorReply) onError(outcome);
+        if (outcome instanceof ErrorReply) onError(outcome, argv);
       }
     } finally {
       this.#running = false;

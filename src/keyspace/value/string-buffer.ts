@@ -20,7 +20,7 @@ import { textBytes } from './value-size.ts';
 export const TEXT_LIMIT = 1024;
 /** The buffer doubles until it reaches this size, then grows by this amount (SDS_MAX_PREALLOC in Redis). */
 const MAX_PREALLOCATION = 1024 * 1024;
-const TOO_LONG = new ErrorReply(`ERR string exceeds maximum allowed size (${MAX_STRING_BYTES} bytes)`);
+export const TOO_LONG = new ErrorReply(`ERR string exceeds maximum allowed size (${MAX_STRING_BYTES} bytes)`);
 const NO_BYTES = Buffer.alloc(0);
 
 export interface StringBufferOptions {

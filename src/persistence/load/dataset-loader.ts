@@ -47,7 +47,7 @@ export class DatasetLoader implements RdbVisitor {
   readonly #databases: readonly Database[];
   readonly #libraries: ByteString[] = [];
   readonly #modules = new Set<string>();
-  readonly #dropped = new DroppedTally();
+  readonly #dropped: DroppedTally;
   readonly #nowMs: number;
   #database: Database;
   /** Keys waiting to be inserted into the database. */
@@ -72,8 +72,12 @@ export class DatasetLoader implements RdbVisitor {
    */
   readonly #home: ValueHome;
 
-  constructor(core: Core, options: { readonly keepsExpired?: boolean } = {}) {
+  constructor(
+    core: Core,
+    options: { readonly keepsExpired?: boolean; readonly dropped?: DroppedTally } = {},
+  ) {
     this.#core = core;
+    this.#dropped = options.dropped ?? new DroppedTally();
     this.#keepsExpired = options.keepsExpired ?? false;
     const { config, stats, keyspace } = core;
     const nowMs = this.#keepsExpired ? () => 0 : () => keyspace.nowMs();

@@ -1,22 +1,25 @@
 /** Loads an RDB file or buffer into an engine. */
 import type { Core } from '../../core/core.ts';
 import { DatasetLoader, type LoadReport } from './dataset-loader.ts';
+import { describeLosses } from './dropped-data.ts';
 import { type ReadOptions, readRdbBytes, readRdbFile } from './rdb-input.ts';
 
 /** Options for loading an RDB file with {@link Engine.load} or {@link Engine.open}. */
 export interface LoadOptions extends ReadOptions {
-  /** Called after loading, with a summary of what was loaded and what was skipped. */
+  /**
+   * Called after loading, with a summary of what was loaded and what was skipped. Without it, anything in the report's
+   * `dropped` is printed as a process warning.
+   */
   readonly onLoaded?: (report: LoadReport) => void;
 }
 
 /** Loads the engine's own snapshot file, and resumes replication from the offset that it records. */
-export async function loadOwn(core: Core, path: string, options: LoadOptions): Promise<LoadReport> {
+export async function loadOwn(core: Core, path: string, options: ReadOptions): Promise<LoadReport> {
   // A replica keeps expired keys, because only its master decides what has expired.
   const loader = new DatasetLoader(core, { keepsExpired: core.config.replicaof !== '' });
   await readRdbFile(path, loader, options);
   const report = loader.finish();
   loader.resumeStream();
-  options.onLoaded?.(report);
   return report;
 }
 
@@ -30,6 +33,14 @@ export async function loadInto(
   if (typeof source === 'string') await readRdbFile(source, loader, options);
   else await readRdbBytes(source, loader, options);
   const report = loader.finish();
-  options.onLoaded?.(report);
+  deliverReport(core, report, options);
   return report;
+}
+
+/** Passes a report to `onLoaded`. If neither that nor a log listener would learn of dropped data, warns about it. */
+export function deliverReport(core: Core, report: LoadReport, { onLoaded }: LoadOptions): void {
+  if (onLoaded !== undefined) onLoaded(report);
+  else if (!core.log.hasListener('warning'))
+    for (const loss of describeLosses({ dropped: report.dropped }))
+      process.emitWarning(loss, { type: 'TidelockWarning', code: 'TIDELOCK_DATA_DROPPED' });
 }

@@ -17,7 +17,7 @@ import { DatasetWriter } from '../snapshot/dataset-writer.ts';
 import { RdbForm } from '../snapshot/rdb-form.ts';
 import { LogGrowth } from './auto-rewrite.ts';
 import { CommandForm } from './base/command-form.ts';
-import { type LogReport, loadLog } from './load-log.ts';
+import { describeCut, type LogReport, loadLog } from './load-log.ts';
 import { LogFolder } from './log-folder.ts';
 import { NO_LOG } from './log-info.ts';
 import { LogWriter } from './log-writer.ts';
@@ -118,18 +118,7 @@ export class AppendLog {
     const report = await runLater(loadLog(this.#core, this.#folder.filesOf(manifest), options));
     this.#manifest = manifest;
     this.#isSingle = manifest === undefined;
-    if (report.failures.length > 0)
-      this.#options.log(
-        `${report.failures.length} commands in the AOF failed when they were replayed. The first error was: ${report.failures[0]}`,
-        'warning',
-      );
-    if (report.cut !== undefined) {
-      const { path, wholeBytes, size } = report.cut;
-      this.#options.log(
-        `The last write to ${path} was cut off: discarding ${size - wholeBytes} bytes from offset ${wholeBytes}`,
-        'warning',
-      );
-    }
+    if (report.cut !== undefined) this.#options.log(describeCut(report.cut), 'warning');
     return report;
   }
 

@@ -3,24 +3,19 @@
  * reported.
  */
 import { closeSync, openSync, readSync, statSync } from 'node:fs';
-import type { ByteString } from '../../base/bytes.ts';
-import { ErrorReply } from '../../base/reply.ts';
-import { Session, SILENT_PEER } from '../../core/client/session.ts';
-import { type Argv, type Command, FLAGS } from '../../core/command/command.ts';
-import { resolveSubcommand } from '../../core/command/request.ts';
 import type { Core } from '../../core/core.ts';
 import { RdbParser } from '../../rdb/file/file-parser.ts';
 import { MAGIC_LENGTH } from '../../rdb/rdb-format.ts';
 import { InputFile } from '../disk/input-file.ts';
 import { type Procedure, perform } from '../disk/operation.ts';
 import { DatasetLoader, type LoadReport } from '../load/dataset-loader.ts';
+import { DroppedTally } from '../load/dropped-data.ts';
 import { failureOf, type ReadOptions } from '../load/rdb-input.ts';
 import { AofFileError } from './file/aof-file-error.ts';
-import { type CommandGroup, readLogFile } from './file/log-file.ts';
+import { readLogFile } from './file/log-file.ts';
+import { Replay } from './replay.ts';
 
 const PIECE_BYTES = 256 * 1024;
-const NO_ROOM =
-  'its data does not fit into the Node.js heap (raise the limit with node --max-old-space-size)';
 
 export interface LogFiles {
   /** The files in order. The first may be an RDB file, or begin with an RDB preamble. */
@@ -33,8 +28,6 @@ export interface LogFiles {
 
 /** The result of loading an AOF. */
 export interface LogReport extends LoadReport {
-  /** The errors of commands that failed during replay, although they succeeded when they were written. */
-  readonly failures: readonly string[];
   /** If the last write was truncated: the file, and how many of its bytes are intact. */
   readonly cut: { readonly path: string; readonly wholeBytes: number; readonly size: number } | undefined;
 }
@@ -43,7 +36,8 @@ export interface LogReport extends LoadReport {
 export function* loadLog(core: Core, files: LogFiles, options: ReadOptions = {}): Procedure<LogReport> {
   const sizes = files.paths.map((path) => statSync(path).size);
   const totalBytes = sizes.reduce((sum, size) => sum + size, 0);
-  const replay = new Replay(core);
+  const dropped = new DroppedTally();
+  const replay = new Replay(core, dropped);
   let report: LoadReport = { keysLoaded: 0, keysExpired: 0, modules: [], persistedFields: 0 };
   let before = 0;
   let cut: LogReport['cut'];
@@ -51,13 +45,12 @@ export function* loadLog(core: Core, files: LogFiles, options: ReadOptions = {})
     const onRead = (bytes: number): void => options.onProgress?.({ bytes: before + bytes, totalBytes });
     let start = 0;
     if (index === 0 && beginsWithRdb(path)) {
-      const loader = new DatasetLoader(core, { keepsExpired: true });
+      const loader = new DatasetLoader(core, { keepsExpired: true, dropped });
       start = yield* readPreamble(path, loader, { ...options, onProgress: ({ bytes }) => onRead(bytes) });
       report = loader.finish();
     }
-    replay.path = path;
     const isBase = index === 0 && files.paths.length > 1;
-    const end = yield* readLogFile(path, replay.run, { start, isBase, onRead });
+    const end = yield* readLogFile(path, replay.of(path), { start, isBase, onRead });
     if (end.state !== 'whole') {
       const isLast = !isBase && sizes.slice(index + 1).every((size) => size === 0);
       if (end.state === 'damaged' || !isLast || files.isComplete)
@@ -68,7 +61,11 @@ export function* loadLog(core: Core, files: LogFiles, options: ReadOptions = {})
     before += sizes[index] as number;
   }
   const keysLoaded = core.keyspace.databases.reduce((sum, db) => sum + db.size, 0);
-  return { ...report, keysLoaded, failures: replay.failures, cut };
+  return { ...report, keysLoaded, ...dropped.field, cut };
+}
+
+export function describeCut({ path, wholeBytes, size }: NonNullable<LogReport['cut']>): string {
+  return `The last write to ${path} was cut off: discarding ${size - wholeBytes} bytes from offset ${wholeBytes}`;
 }
 
 function damageOf(
@@ -92,50 +89,6 @@ function cutOf(path: string, offset: number, repair: string): AofFileError {
     `its last write was cut off at byte ${offset}, and aof-load-truncated is off. Run \`${repair}\` to discard that write`,
     offset,
   );
-}
-
-/** Replays AOF commands in a session that has no client. */
-class Replay {
-  path = '';
-  readonly failures: string[] = [];
-  readonly #core: Core;
-  readonly #session: Session;
-
-  constructor(core: Core) {
-    this.#core = core;
-    const db = core.keyspace.databases[0] as Session['db'];
-    this.#session = new Session(0, SILENT_PEER, db, core.identity.startedAtMs, true);
-    this.#session.mayBlock = false;
-    this.#session.terms = { maySuspend: false };
-  }
-
-  readonly run = (group: CommandGroup): void => {
-    const { config, executor, memory } = this.#core;
-    for (const argv of group) {
-      const command = this.#find(argv);
-      if ((command.mask & FLAGS.denyoom) !== 0 && !memory.admits(argv))
-        throw new AofFileError(this.path, NO_ROOM);
-      const outcome = executor.replay(this.#session, command, argv as Argv);
-      if (!(outcome instanceof ErrorReply)) continue;
-      const failure = `${argv[0]}: ${outcome.text}`;
-      if (config['propagation-error-behavior'] === 'panic')
-        throw new AofFileError(
-          this.path,
-          `a command failed (${failure}), and propagation-error-behavior is panic`,
-        );
-      this.failures.push(failure);
-    }
-  };
-
-  #find(argv: readonly ByteString[]): Command {
-    const found = this.#core.commands.findWritten(argv[0] as string);
-    const command = found === undefined ? undefined : resolveSubcommand(found, argv);
-    if (command?.handler !== undefined) return command;
-    throw new AofFileError(
-      this.path,
-      `it contains the command '${argv[0]}', which tidelock does not support`,
-    );
-  }
 }
 
 export function beginsWithRdb(path: string): boolean {

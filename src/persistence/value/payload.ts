@@ -49,6 +49,8 @@ function readPayload(core: Core, { content, isValkey }: OpenPayload): ReturnType
   if (typeof read === 'string') return { value: read };
   const { config, stats, keyspace } = core;
   const { fieldNames } = keyspace;
-  const made = valueFrom(read, { config, stats, fieldNames, nowMs: () => keyspace.nowMs() });
+  // The AOF and the master delete expired hash fields with commands of their own, and may extend their TTLs first.
+  const nowMs = (): number => (keyspace.expiredKeys === 'kept' ? 0 : keyspace.nowMs());
+  const made = valueFrom(read, { config, stats, fieldNames, nowMs });
   return made === 'empty' || 'problem' in made ? 'damaged' : made;
 }

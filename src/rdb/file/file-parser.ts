@@ -60,6 +60,8 @@ export interface RdbParserOptions {
    * @defaultValue false
    */
   readonly skipModules?: boolean;
+  /** How the user can turn on `skipModules`, for the error message. @internal */
+  readonly skipOption?: string;
   /**
    * The file's size in bytes, if known. A value that claims to be longer than the rest of the file is then rejected
    * immediately.
@@ -347,9 +349,11 @@ export class RdbParser {
   /** Reports the data of a module, or an array if `module` is undefined. */
   #skipped(module: string | undefined, key: ByteString | undefined): void {
     const what = module === undefined ? 'is an array' : `contains data from the module '${module}'`;
-    if (this.#options.skipModules !== true)
+    const { skipModules, skipOption = 'set skipModules, or pass --skip-modules to tidelock serve' } =
+      this.#options;
+    if (skipModules !== true)
       throw this.#reader.damage(
-        `${key === undefined ? 'the file' : `the key ${quoted(key)}`} ${what}, which tidelock does not support. To load everything else, set skipModules, or pass --skip-modules to tidelock serve`,
+        `${key === undefined ? 'the file' : `the key ${quoted(key)}`} ${what}, which tidelock does not support. To load everything else, ${skipOption}`,
       );
     if (module === undefined) this.#visitor.dropped?.('arrays', key);
     else this.#visitor.module?.(module, key);

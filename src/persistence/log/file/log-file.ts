@@ -23,6 +23,9 @@ const NOTE = 35;
 /** A single command, or the commands of one transaction. */
 export type CommandGroup = readonly (readonly ByteString[])[];
 
+/** Receives a group, and the file offset at which it starts. */
+export type GroupVisitor = (group: CommandGroup, offset: number) => void;
+
 export interface LogFileOptions {
   /** The offset of the first command, which is after the RDB preamble if there is one. Default 0. */
   readonly start?: number;
@@ -46,7 +49,7 @@ export interface LogFileEnd {
 /** Passes every intact command group to `visit`. @throws Error if the disk fails or `visit` throws */
 export function* readLogFile(
   path: string,
-  visit: (group: CommandGroup) => void,
+  visit: GroupVisitor,
   { start = 0, isBase = false, onRead }: LogFileOptions = {},
 ): Procedure<LogFileEnd> {
   const file = new InputFile(path);
@@ -119,14 +122,14 @@ interface GroupsEnd {
 function* readGroups(
   view: FileView,
   { start, isBase }: { readonly start: number; readonly isBase: boolean },
-  handOn: (group: CommandGroup) => void,
+  handOn: GroupVisitor,
 ): Procedure<GroupsEnd> {
   let at = start;
   let brokenUntil = 0;
   let selected: ByteString | undefined;
-  const visit = (group: CommandGroup): void => {
+  const visit: GroupVisitor = (group, offset) => {
     for (const argv of group) if (isSelect(argv)) selected = argv[1];
-    handOn(group);
+    handOn(group, offset);
   };
   while (at < view.size) {
     if (view.lengthFrom(at) < SUM_LINE_LENGTH) yield* view.show(at, SUM_LINE_LENGTH);
@@ -144,7 +147,7 @@ function* readGroups(
     if (view.lengthFrom(begin) < length) yield* view.show(at, SUM_LINE_LENGTH + length);
     const content = view.from(begin, length);
     if (content.length === length && hasChecksum(content, Number.parseInt(sum[2] as string, 16))) {
-      if (readWhole(content, visit) !== length) break;
+      if (readWhole(content, begin, visit) !== length) break;
       at = begin + length;
       continue;
     }
@@ -160,14 +163,10 @@ function* readGroups(
 }
 
 /** Reads commands that have no checksum, until the next batch or the first incomplete command. */
-function* readUnsummed(
-  view: FileView,
-  start: number,
-  visit: (group: CommandGroup) => void,
-): Procedure<number> {
+function* readUnsummed(view: FileView, start: number, visit: GroupVisitor): Procedure<number> {
   for (let wanted = PIECE_BYTES; ; wanted *= 2) {
     const content = view.from(start);
-    const end = start + readWhole(content, visit);
+    const end = start + readWhole(content, start, visit);
     const isAtEnd = start + content.length >= view.size;
     if (end > start || isAtEnd) return end;
     yield* view.show(start, Math.max(wanted, 2 * content.length));
@@ -178,7 +177,7 @@ function* readUnsummed(
  * Visits the complete command groups, and returns how many bytes they take. Stops at a batch header, because that
  * batch's checksum must be verified first.
  */
-function readWhole(content: Buffer, visit: (group: CommandGroup) => void): number {
+function readWhole(content: Buffer, offset: number, visit: GroupVisitor): number {
   const reader = new CommandReader(content);
   let whole = 0;
   let open: (readonly ByteString[])[] | undefined;
@@ -190,10 +189,10 @@ function readWhole(content: Buffer, visit: (group: CommandGroup) => void): numbe
       const name = (reader.argv[0] as string).toLowerCase();
       if (name === 'multi') open = [];
       else if (name === 'exec' && open !== undefined) {
-        visit(open);
+        visit(open, offset + whole);
         open = undefined;
       } else if (open !== undefined) open.push(reader.argv);
-      else visit([reader.argv]);
+      else visit([reader.argv], offset + whole);
     }
     if (open === undefined) whole = reader.at;
   }
