@@ -184,7 +184,9 @@ export class LocalNode implements Membership, Receiver {
   }
 
   tick(): void {
-    this.state.myself.noFailover = this.core.config['cluster-replica-no-failover'];
+    const { config, replication } = this.core;
+    this.state.myself.noFailover =
+      config['cluster-replica-no-failover'] || replication.used?.applyError !== undefined;
     this.perform(tick);
     this.updateRole();
   }

@@ -114,9 +114,9 @@ export class ReplicaSetNode implements WatchedServer {
     return this.#engine.core.identity.runId;
   }
 
-  /** The server's `replica-priority` setting. */
+  /** The server's `replica-priority` setting, or 0 while it can't apply its master's writes. */
   get priority(): number {
-    return this.#engine.core.config['replica-priority'];
+    return this.#replication.applyError === undefined ? this.#engine.core.config['replica-priority'] : 0;
   }
 
   /** The replication offset, in bytes. */

@@ -71,6 +71,10 @@ export class ReplicationNode implements NeighbourReplication<Core>, Owner, Maste
     return this.#source === undefined || this.#source.state === 'connected';
   }
 
+  get applyError(): string | undefined {
+    return this.#follower?.applyError;
+  }
+
   get offset(): number {
     return this.stream.offset;
   }
@@ -113,7 +117,8 @@ export class ReplicationNode implements NeighbourReplication<Core>, Owner, Maste
 
   replicaOf(address: ServerAddress): boolean {
     const present = this.#source?.address;
-    if (present !== undefined && present.host === address.host && present.port === address.port) return false;
+    const isSame = present?.host === address.host && present.port === address.port;
+    if (isSame && this.applyError === undefined) return false;
     const neighbour = this.neighbourAt(address);
     if (neighbour !== undefined && neighbour !== this.core) this.follow(neighbour, { address });
     else this.#obey(address, () => new RemoteMaster(this.#asFollower(), address));
@@ -125,6 +130,12 @@ export class ReplicationNode implements NeighbourReplication<Core>, Owner, Maste
     const before = this.link?.from;
     const lost = this.#source.end(loseLastMs);
     this.#source = undefined;
+    if (this.applyError !== undefined)
+      this.core.log.write(
+        'warning',
+        `This replica was promoted without some of its master's writes: ${this.applyError}`,
+      );
+    this.#follower?.clearErrors();
     this.core.config.replicaof = '';
     this.stream.branch();
     if (this.stream.end !== undefined) this.stream.write();
@@ -178,7 +189,7 @@ export class ReplicationNode implements NeighbourReplication<Core>, Owner, Maste
     const replicas = this.replicas.all;
     return {
       role: this.isReplica ? 'slave' : 'master',
-      ...(this.#source !== undefined && factsOfSource(core, this.#source, this.offset)),
+      ...(this.#source !== undefined && factsOfSource(this.#asFollower(), this.#source)),
       connected_slaves: replicas.length,
       ...(this.#needsReplicas && { min_slaves_good_slaves: this.replicas.countGood() }),
       ...factsOfReplicas(core, replicas),

@@ -11,6 +11,10 @@ const RUNS: Readonly<Record<string, Readonly<Record<string, readonly [file: stri
     compile: ['../fuzz/compile-main.ts', 'hostile sources: no crash, no hang, no way into JavaScript'],
     wire: ['../wire/fuzz-decoder.ts', 'damaged streams of requests'],
     rdb: ['../persistence/load/fuzz-load.ts', 'damaged files: loaded or refused, nothing else'],
+    foreign: [
+      '../replication/fuzz-foreign-writes.ts',
+      "a real server's AOF and stream: applied exactly, or refused",
+    ],
     errors: ['../lint/corpus/error-main.ts', 'errors in public scripts, held against their judgements'],
     mistakes: ['../lint/corpus/mistake-main.ts', 'mistakes put into public scripts: lint finds 9 of 10'],
   },

@@ -24,11 +24,16 @@ export async function loadFromServer(engine: Engine, url: ServerUrl): Promise<vo
     );
   await greet(url);
   const { user = '', password = '' } = url;
-  const replica = new Engine({ config: { masteruser: user, masterauth: password } });
+  const replica = new Engine({
+    config: { masteruser: user, masterauth: password, 'skip-unsupported-data': true },
+  });
+  const warnings = new Set<string>();
+  replica.on('log', ({ level, message }) => void (level === 'warning' && warnings.add(message)));
   try {
     replica.call('REPLICAOF', address.host, address.port);
     await untilComplete(replica, shown);
     replica.call('REPLICAOF', 'NO', 'ONE');
+    for (const warning of warnings) console.error(`Warning: ${warning}`);
     await loadInto(engine.core, contentsOf(replica), { skipModules: true });
   } finally {
     await replica.close();
@@ -47,6 +52,8 @@ async function untilComplete(replica: Engine, shown: string): Promise<void> {
   for (let quietMs = 0; quietMs < PATIENCE_MS; quietMs += EVERY_MS) {
     const info = String(replica.call('INFO', 'replication'));
     if (info.includes('master_link_status:up')) return;
+    const error = /^replica_error:(.*)/m.exec(info)?.[1];
+    if (error !== undefined) throw new Error(`cannot copy the data of ${shown}: ${error}`);
     const now = /master_sync_read_bytes:\d+/.exec(info)?.[0] ?? '';
     if (now !== received) quietMs = 0;
     received = now;

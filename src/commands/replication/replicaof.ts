@@ -30,6 +30,11 @@ export function replicationOf({ server }: Context): Replication {
 function obey(ctx: Context, argv: Argv<3>): Status {
   const replication = replicationOf(ctx);
   if (isWord(argv[1], 'NO') && isWord(argv[2], 'ONE')) {
+    const { applyError } = replication;
+    if (applyError !== undefined && !ctx.config['skip-unsupported-data'])
+      throw new ErrorReply(
+        `ERR This replica lacks some of its master's writes, because ${applyError}. To promote it anyway, run CONFIG SET skip-unsupported-data yes first`,
+      );
     replication.promote();
     return OK;
   }

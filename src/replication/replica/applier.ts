@@ -12,11 +12,16 @@ import { ANY_DATABASE } from '../../wire/command-stream.ts';
 const NO_ROOM =
   "the master's data does not fit into the Node.js heap (raise the limit with node --max-old-space-size)";
 
+/** Thrown when a write from the master can't be applied, so that only a full resync can make the replica equal again. */
+export class Divergence extends Error {}
+
 export class Applier {
   readonly #core: Core;
   #session: Session;
   /** The database that the master selected last. */
   #selected = ANY_DATABASE;
+  /** The first failure in the command or transaction that is being applied. */
+  #failure: string | undefined;
 
   constructor(core: Core) {
     this.#core = core;
@@ -48,15 +53,18 @@ export class Applier {
   }
 
   /**
-   * Applies one command or transaction. A command that fails here is logged, because the replica now differs from its
-   * master.
+   * Applies one command or transaction.
+   * @throws Divergence if a command is unknown or fails, unless `skip-unsupported-data` is set
    * @throws Error if there isn't enough memory, before anything is applied
    */
   apply(group: EffectGroup): void {
-    const { memory, executor } = this.#core;
+    const { memory, executor, keyspace } = this.#core;
+    this.#failure = undefined;
     const unit: QueuedCommand[] = [];
     let selected = this.#selected;
     for (const { db, argv } of group) {
+      if (db >= keyspace.databases.length)
+        throw new Divergence(`the master wrote to database ${db} (increase the databases setting)`);
       if (db !== selected && db !== ANY_DATABASE) unit.push(this.#request('SELECT', String(db)));
       if (db !== ANY_DATABASE) selected = db;
       const found = this.#core.commands.findWritten(argv[0] as string);
@@ -66,11 +74,18 @@ export class Applier {
       else if ((command.mask & FLAGS.denyoom) !== 0 && !memory.admits(argv)) throw new Error(NO_ROOM);
       else unit.push({ command, argv: argv as Argv });
     }
+    this.#throwIfDiverged();
     this.#selected = selected;
     this.#session.lastCommand = unit.at(-1)?.command.fullName ?? this.#session.lastCommand;
     this.#session.activeAtMs = this.#core.keyspace.idleClock * 1000;
     if (group.length > 1) this.#applyTransaction(unit);
     else executor.apply(this.#session, unit, this.#failed);
+    this.#throwIfDiverged();
+  }
+
+  #throwIfDiverged(): void {
+    if (this.#failure !== undefined && !this.#core.config['skip-unsupported-data'])
+      throw new Divergence(this.#failure);
   }
 
   /**
@@ -96,11 +111,12 @@ export class Applier {
     observer.monitors.show({ session: this.#session, inScript: false }, command, argv);
   }
 
-  readonly #failed = (error: ErrorReply): void =>
-    this.#warn(`a command from the master failed: ${error.text}`);
+  readonly #failed = (error: ErrorReply, argv: Argv): void =>
+    this.#warn(`the command '${argv[0]}' from the master failed: ${error.text}`);
 
   #warn(problem: string): void {
     const { config, log, persistence, stats } = this.#core;
+    this.#failure ??= problem;
     stats.unexpectedErrors++;
     log.write('warning', `== CRITICAL == This replica differs from its master: ${problem}`);
     if (config['propagation-error-behavior'] === 'ignore' || !config['replica-read-only']) return;

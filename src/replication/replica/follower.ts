@@ -9,10 +9,14 @@ import type { Core } from '../../core/core.ts';
 import type { StreamPlace } from '../../core/port/replication.ts';
 import type { StreamUnit } from '../stream/feed.ts';
 import type { Continuation, ReplicationStream } from '../stream/replication-stream.ts';
-import { Applier } from './applier.ts';
+import { Applier, Divergence } from './applier.ts';
 
 export class Follower {
   readonly core: Core;
+  /** Why the last write from the master couldn't be applied. The replica lacks that write until this is cleared. */
+  applyError: string | undefined;
+  /** Why the last snapshot from the master couldn't be loaded. */
+  syncError: string | undefined;
   readonly #stream: ReplicationStream;
   readonly #applier: Applier;
   /** Makes this engine's own replicas resync. */
@@ -57,18 +61,41 @@ export class Follower {
 
   /**
    * Applies one command or transaction from the master, and relays it to this engine's own replicas.
-   * @throws Error if there isn't enough memory
+   * @throws Divergence if it can't be applied, or Error if there isn't enough memory. The offset stays before it.
    */
   receive(unit: StreamUnit): void {
-    this.#applier.apply(unit.group);
+    try {
+      this.#applier.apply(unit.group);
+    } catch (error) {
+      this.applyError = (error as Error).message;
+      if (error instanceof Divergence) this.#leaveHistory();
+      throw error;
+    }
+    this.applyError = undefined;
     this.#stream.feed.relay(unit);
+  }
+
+  /** Rules out a partial resync, also after a restart or a promotion, because part of a transaction may have been applied. */
+  #leaveHistory(): void {
+    this.#stream.restart();
+    this.#disconnectReplicas();
+    this.core.log.write(
+      'warning',
+      'Replication has stopped. Run REPLICAOF again for a full resync. To skip such writes, set skip-unsupported-data to yes',
+    );
   }
 
   /** Takes on the master's replication ID and offset after a full sync. */
   adopt(point: Continuation): void {
+    this.clearErrors();
     this.#stream.adopt(point);
     this.core.persistence.get()?.dataReplaced();
     this.#disconnectReplicas();
+  }
+
+  clearErrors(): void {
+    this.applyError = undefined;
+    this.syncError = undefined;
   }
 
   /** Takes on the master's new replication ID after a partial resync. */

@@ -140,8 +140,8 @@ export class LocalLink implements ReplicaLink<Core>, MasterSource, LocalFollower
     try {
       for (const unit of this.#waiting) {
         if (unit.atMs > untilMs) break;
-        count++;
         this.replica.receive(unit);
+        count++;
       }
     } catch (error) {
       this.#isUnable = true;
@@ -150,7 +150,9 @@ export class LocalLink implements ReplicaLink<Core>, MasterSource, LocalFollower
       this.#isApplying = false;
       this.#waitingBytes -= sizeOf(this.#waiting.splice(0, count));
     }
-    if (this.#isUnable) this.cut();
+    if (!this.#isUnable) return;
+    this.#keep([]);
+    this.cut();
   }
 
   end(agoMs = 0): number {

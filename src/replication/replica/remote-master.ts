@@ -11,10 +11,11 @@ import type { ServerAddress } from '../../core/port/replication.ts';
 import { encodeRequest } from '../../wire/request.ts';
 import type { LinkState, MasterSource, TransferProgress } from '../state/master-source.ts';
 import { StreamReader } from '../stream/stream-reader.ts';
+import { Divergence } from './applier.ts';
 import type { Follower } from './follower.ts';
 import { type SyncAnswer, shakeHands } from './handshake.ts';
 import { openSocket } from './open-socket.ts';
-import { receiveSnapshot } from './snapshot-transfer.ts';
+import { isUnloadable, receiveSnapshot } from './snapshot-transfer.ts';
 import { SocketInput } from './socket-input.ts';
 
 /** The delay before reconnecting, and the interval between acknowledgements. */
@@ -36,6 +37,8 @@ export class RemoteMaster implements MasterSource {
   readonly #follower: Follower;
   #options: RemoteMasterOptions;
   #socket: Socket | undefined;
+  /** Parses the current connection's stream. Bytes that are still queued for any other reader are dropped. */
+  #reader: StreamReader | undefined;
   #timer: Timer | undefined;
   #isEnded = false;
   /**
@@ -87,6 +90,7 @@ export class RemoteMaster implements MasterSource {
     const { host, port } = this.address;
     log.write('notice', `Connecting to MASTER ${host}:${port}`);
     this.state = 'connecting';
+    this.#reader = undefined;
     const { socket, openEvent } = openSocket(config, this.address);
     this.#socket = socket;
     const input = new SocketInput(socket);
@@ -100,6 +104,7 @@ export class RemoteMaster implements MasterSource {
       this.#hear();
       this.#synchronize(socket, input).catch((error: Error) => {
         if (!this.#isEnded) log.write('warning', `MASTER <-> REPLICA sync: ${error.message}`);
+        if (isUnloadable(error)) this.#follower.syncError = error.message;
         this.#answer(false);
         socket.destroy();
       });
@@ -133,6 +138,7 @@ export class RemoteMaster implements MasterSource {
     this.#answer(true);
     this.acknowledge();
     const reader = new StreamReader();
+    this.#reader = reader;
     input.flowTo((piece) => this.#read(socket, reader, piece));
   }
 
@@ -143,7 +149,7 @@ export class RemoteMaster implements MasterSource {
   }
 
   #read(socket: Socket, reader: StreamReader, piece: Buffer): void {
-    if (this.#isEnded) return;
+    if (this.#isEnded || reader !== this.#reader) return;
     const { core } = this.#follower;
     this.#hear();
     if (core.executor.isRunning) {
@@ -159,6 +165,10 @@ export class RemoteMaster implements MasterSource {
         this.#follower.receive(unit);
     } catch (error) {
       core.log.write('warning', `Disconnected from the master: ${(error as Error).message}`);
+      this.#reader = undefined;
+      this.#lost(socket);
+      // Don't resync automatically: the master would have to send all its data again after every such write.
+      if (error instanceof Divergence) this.end();
       socket.destroy();
     }
   }

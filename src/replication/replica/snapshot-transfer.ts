@@ -1,7 +1,9 @@
 /** Receives the snapshot of a full sync. The replica's data is unchanged until the snapshot is complete. */
 import type { Core } from '../../core/core.ts';
-import { DatasetLoader } from '../../persistence/load/dataset-loader.ts';
+import { DatasetLoader, UnfitContent } from '../../persistence/load/dataset-loader.ts';
+import { describeLosses } from '../../persistence/load/dropped-data.ts';
 import { RdbParser } from '../../rdb/file/file-parser.ts';
+import { RdbDamage } from '../../rdb/rdb-damage.ts';
 import type { TransferProgress } from '../state/master-source.ts';
 import type { SocketInput } from './socket-input.ts';
 
@@ -23,7 +25,11 @@ export async function receiveSnapshot(
   };
   onBegin(progress);
   const loader = new DatasetLoader(core, { keepsExpired: true });
-  const parser = new RdbParser(loader, length === undefined ? {} : { size: Number(length) });
+  const parser = new RdbParser(loader, {
+    skipModules: core.config['skip-unsupported-data'],
+    skipOption: 'set skip-unsupported-data to yes',
+    ...(length !== undefined && { size: Number(length) }),
+  });
   while (!parser.isComplete) {
     const piece = await input.piece();
     const missing = (progress.totalBytes ?? Number.POSITIVE_INFINITY) - progress.readBytes;
@@ -38,5 +44,13 @@ export async function receiveSnapshot(
     const end = await input.take(MARK_LENGTH);
     if (end.latin1Slice() !== mark) throw new Error('the snapshot is not followed by its EOF marker');
   }
-  return () => void loader.finish();
+  return () => {
+    for (const loss of describeLosses(loader.finish()))
+      core.log.write('warning', `MASTER <-> REPLICA sync: ${loss}`);
+  };
+}
+
+/** Whether an error is about the snapshot's contents, rather than the connection. */
+export function isUnloadable(error: unknown): boolean {
+  return error instanceof RdbDamage || error instanceof UnfitContent;
 }

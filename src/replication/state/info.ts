@@ -25,9 +25,21 @@ export function addressOf({ config }: Pick<Core, 'config'>): ServerAddress {
   };
 }
 
+/** The state of a replica, apart from its link. */
+interface ReplicaState {
+  readonly core: Core;
+  readonly offset: number;
+  readonly applyError: string | undefined;
+  readonly syncError: string | undefined;
+}
+
 /** Returns the fields that a replica reports about its master. */
-export function factsOfSource(core: Core, source: MasterSource, offset: number): ReplicationFacts {
+export function factsOfSource(
+  { core, offset, applyError, syncError }: ReplicaState,
+  source: MasterSource,
+): ReplicationFacts {
   const { config, world } = core;
+  const error = syncError ?? applyError;
   const isUp = source.state === 'connected';
   const secondsSince = (atMs: number): number => Math.max(0, Math.floor((world.nowMs() - atMs) / 1000));
   return {
@@ -40,7 +52,9 @@ export function factsOfSource(core: Core, source: MasterSource, offset: number):
     slave_repl_offset: offset,
     ...factsOfTransfer(source, secondsSince),
     ...(!isUp && { master_link_down_since_seconds: secondsSince(source.downSinceMs) }),
-    slave_priority: config['replica-priority'],
+    ...(error !== undefined && { replica_error: error.replace(/[^ -~]/g, '?') }),
+    // Sentinel never promotes a replica whose priority is 0.
+    slave_priority: error === undefined ? config['replica-priority'] : 0,
     slave_read_only: config['replica-read-only'] ? 1 : 0,
     replica_announced: config['replica-announced'] ? 1 : 0,
   };

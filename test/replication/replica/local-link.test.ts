@@ -35,9 +35,10 @@ describe('a replica in the process', () => {
     expect(replica.call('SET', 'k', 'v')).toBe('OK');
   });
 
-  it('tells of commands that fail here alone, and ends where that is wanted', async () => {
+  it('counts the commands that it was told to skip, and shuts down if it is configured to panic', async () => {
     const { master, replica } = startPair();
     const readOnly = (value: string): unknown => replica.call('CONFIG', 'SET', 'replica-read-only', value);
+    replica.call('CONFIG', 'SET', 'skip-unsupported-data', 'yes');
     readOnly('no');
     replica.call('SET', 'k', 'text');
     readOnly('yes');
