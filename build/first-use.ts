@@ -92,7 +92,7 @@ export const PARTS: Parts = {
       ].map((name) => [`editor/server/feature/${name}.ts`, ['editor/server/server.ts']]),
     ),
     'project/check/config-file.ts': ['editor/server/server.ts', 'editor/server/project/project.ts'],
-    'project/check/fragment.ts': ['editor/server/project/project.ts'],
+    'project/check/lua-index.ts': ['editor/server/project/project.ts'],
     'editor/server/project/script.ts': ['editor/server/project/project.ts'],
     'project/embedded/program.ts': ['editor/server/project/project.ts'],
     'project/embedded/read-programs.ts': ['editor/server/server.ts', 'editor/server/project/project.ts'],

@@ -42,7 +42,7 @@ export class ProjectFiles {
 
   /** Reads a file together with everything that it includes. */
   async #open(file: string): Promise<OpenFile> {
-    const { isEncoded } = await readEncoded(file, 'the script');
+    const { isEncoded } = readEncoded(file, 'the script');
     const { text, included, missing } = await readWhole(file, async (each) => {
       if (each !== file && !(await this.#mayInclude(each)))
         throw new Error(`${each} is outside the directory`);

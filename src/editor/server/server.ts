@@ -69,9 +69,7 @@ export function startServer(connection: Connection): void {
     if (document === undefined) return;
     const { uri, version } = document;
     const lines = files.linesOf(path);
-    const linted = await lintOpenFile(path, project);
-    // If the document changed while it was being linted, drop the result: another check is already queued.
-    if (files.documentOf(path)?.version !== version) return;
+    const linted = lintOpenFile(path, project);
     const found = toDiagnostics(path, linted, project);
     const compiles = !linted.some(({ isFatal }) => isFatal);
     const diagnostics = isProgram(path) ? found : last.with(path, { lines, diagnostics: found }, compiles);
@@ -85,9 +83,16 @@ export function startServer(connection: Connection): void {
   function readAgain(changed: readonly string[]): void {
     project.refresh();
     const isConfiguration = changed.some((path) => path.endsWith(`/${FILE}`));
-    const wholes = new Set(changed.flatMap((path) => project.wholesWith(path)));
+    const wholes = new Set(changed.flatMap((path) => project.luaFilesAround(path).wholesWith(path)));
     for (const path of files.paths)
-      if (isConfiguration || project.wholesWith(path).some((whole) => wholes.has(whole))) checks.add(path);
+      if (
+        isConfiguration ||
+        project
+          .luaFilesAround(path)
+          .wholesWith(path)
+          .some((whole) => wholes.has(whole))
+      )
+        checks.add(path);
   }
 
   const session: Session = { phase: 'new', client: {} };

@@ -7,7 +7,7 @@ import type { Place } from '../../lint/finding/place.ts';
 import type { Diagnostic, ScriptContext } from '../../lint/lint.ts';
 import { UTF8_MARK } from '../../lint/rule/byte-order-mark.ts';
 import { NOT_CHECKED_BECAUSE } from '../../lint/rule/not-checked.ts';
-import { readWhole } from '../../script/include/expand.ts';
+import { readWholeSync } from '../../script/include/expand.ts';
 import { originOf, type WholeScript } from '../../script/include/whole-script.ts';
 import { Programs } from '../embedded/program.ts';
 import type { ProgramScript } from '../embedded/program-script.ts';
@@ -34,15 +34,17 @@ export interface CheckOptions {
   readonly linters: Pick<Linters, 'for'>;
   readonly language?: string | undefined;
   readonly textOf?: TextOf | undefined;
+  /** The text of standard input, if one of the files is `-`. */
+  readonly stdin?: ByteString | undefined;
   /** Whether a header (a Lua file of declarations only) elsewhere in the project declares a name. */
   readonly isAround?: (name: string) => boolean;
 }
 
-export async function checkFiles(
+export function checkFiles(
   files: readonly FoundFile[],
-  { linters, language, textOf = () => undefined, isAround }: CheckOptions,
-): Promise<Checked> {
-  const { scripts, others, sources, failures } = await readFiles(files, { language, textOf });
+  { linters, language, textOf = () => undefined, isAround, stdin }: CheckOptions,
+): Checked {
+  const { scripts, others, sources, failures } = readFiles(files, { language, textOf, stdin });
   const programs = new Programs('.', textOf);
   const given = new Set(files.map(({ path }) => resolve(shownFile(path))));
   const found = readWithLuaFiles(sources, programs, language).filter(({ pieces }) =>
@@ -134,11 +136,12 @@ interface ReadFiles {
  * Reads and classifies the files. A file that can't be read is recorded in `failures`, and the others are still
  * checked.
  */
-async function readFiles(
+function readFiles(
   files: readonly FoundFile[],
-  { language, textOf }: { readonly language: string | undefined; readonly textOf: TextOf },
-): Promise<ReadFiles> {
-  const read = (file: string): Promise<ByteString> => readOpen(file, textOf);
+  { language, textOf, stdin }: Pick<CheckOptions, 'language' | 'stdin'> & { readonly textOf: TextOf },
+): ReadFiles {
+  const read = (file: string): ByteString =>
+    file === '-' && stdin !== undefined ? stdin : readOpen(file, textOf);
   const scripts = new Map<string, WholeScript>();
   const others: string[] = [];
   const sources = new Map<string, string>();
@@ -148,12 +151,12 @@ async function readFiles(
       if (isProgram(path) || (language !== undefined && !path.endsWith('.lua'))) {
         sources.set(
           path === '-' ? '<stdin>' : path,
-          path === '-' ? toText(await read(path)) : (textOf(path) ?? readProgram(path)),
+          path === '-' ? toText(read(path)) : (textOf(path) ?? readProgram(path)),
         );
         continue;
       }
-      const isMarked = (file: string): boolean => file === path && textOf(file) === undefined;
-      const script = await readWhole(path, (file) => (isMarked(file) ? readMarked(file) : read(file)));
+      const isMarked = (file: string): boolean => file === path && file !== '-' && textOf(file) === undefined;
+      const script = readWholeSync(path, (file) => (isMarked(file) ? readMarked(file) : read(file)));
       if (!isNamed && !isOfRedis(script.text)) {
         if (DEFINITIONS.test(script.text)) continue;
         if (findOtherHost(script.text) === undefined) others.push(script.text);
@@ -183,9 +186,9 @@ function readProgram(path: string): string {
  * Reads a script, and prefixes a UTF-8 BOM if the file has a BOM or is UTF-16, so that `byte-order-mark` reports it.
  * Standard input is exempt, because the shell may have added the BOM.
  */
-async function readMarked(file: string): Promise<ByteString> {
-  const { text, isEncoded } = await readEncoded(file, 'the script');
-  return isEncoded && file !== '-' ? bytes(UTF8_MARK + text) : text;
+function readMarked(file: string): ByteString {
+  const { text, isEncoded } = readEncoded(file, 'the script');
+  return isEncoded ? bytes(UTF8_MARK + text) : text;
 }
 
 function shownFile(file: string): string {

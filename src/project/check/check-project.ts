@@ -3,6 +3,7 @@ import { resolve } from 'node:path';
 import { checkOptions, optionNames } from '../../base/option-name.ts';
 import type { LintOptions } from '../../lint/lint.ts';
 import { LANGUAGES } from '../embedded/host-language.ts';
+import { readText } from '../file/read-text.ts';
 import { findScripts } from '../find-scripts.ts';
 import { checkFiles } from './check-files.ts';
 import { Linters } from './config-file.ts';
@@ -94,6 +95,7 @@ export async function lintProject(
     (notice) => notices.push(notice),
   );
   const linters = new Linters(settings, '.');
-  const checked = await checkFiles([...inMemory, ...onDisk], { linters, language, textOf });
+  const stdin = onDisk.some(({ path }) => path === '-') ? await readText('-', 'the script') : undefined;
+  const checked = checkFiles([...inMemory, ...onDisk], { linters, language, textOf, stdin });
   return { ...checked, notices: [...notices, ...linters.warnings()] };
 }

@@ -18,26 +18,28 @@ export type TextOf = (file: string) => string | undefined;
  * @throws Error with a one-line message if the file can't be read
  */
 export async function readText(file: string, what: string): Promise<ByteString> {
-  return (await readEncoded(file, what)).text;
+  if (file !== '-') return readEncoded(file, what).text;
+  const content = await readStandardInput();
+  return readEncoded(file, what, () => content).text;
 }
 
 /** Reads a script, preferring the editor's text if the file is open. */
-export async function readOpen(file: string, textOf: TextOf): Promise<ByteString> {
-  const open = textOf(file);
-  return open === undefined ? readText(file, 'the script') : fromText(open);
+export function readOpen(file: string, textOf?: TextOf): ByteString {
+  const open = textOf?.(file);
+  return open === undefined ? readEncoded(file, 'the script').text : fromText(open);
 }
 
 /**
- * Like `readText`, but also returns whether the file needed decoding, because it has a byte-order mark or is UTF-16.
+ * Reads a file, and also returns whether it needed decoding, because it has a byte-order mark or is UTF-16. Scripts are
+ * small and numerous, and a round trip to Node's thread pool would take several times as long as this synchronous read.
  */
-export async function readEncoded(
+export function readEncoded(
   file: string,
   what: string,
-): Promise<{ readonly text: ByteString; readonly isEncoded: boolean }> {
+  read: (file: string) => Buffer = readFileSync,
+): { readonly text: ByteString; readonly isEncoded: boolean } {
   try {
-    // Read synchronously. Scripts are small and numerous, and a round trip to Node's thread pool takes several times as
-    // long as the read.
-    const content = file === '-' ? await readStandardInput() : readFileSync(file);
+    const content = read(file);
     const text = decodeText(content);
     if (!isUtf8(text))
       console.error(`Warning: ${what} ${file} is not valid UTF-8, so its bytes are used unchanged.`);

@@ -16,12 +16,43 @@ export async function readWhole(
   file: string,
   read: (file: string) => Promise<ByteString>,
 ): Promise<WholeScript> {
+  const steps = expand(file);
+  let step = steps.next();
+  while (step.done !== true)
+    step = await read(step.value).then(
+      (text) => steps.next(text),
+      (error: unknown) => steps.throw(error),
+    );
+  return step.value;
+}
+
+/** Like `readWhole`, for tools that can't wait, such as ESLint rules and Jest transformers. */
+export function readWholeSync(file: string, read: (file: string) => ByteString): WholeScript {
+  const steps = expand(file);
+  let step = steps.next();
+  while (step.done !== true) {
+    let text: ByteString;
+    try {
+      text = read(step.value);
+    } catch (error) {
+      step = steps.throw(error);
+      continue;
+    }
+    step = steps.next(text);
+  }
+  return step.value;
+}
+
+/** Yields each path to read, and is resumed with that file's text. */
+type Reading<Result> = Generator<string, Result, ByteString>;
+
+function* expand(file: string): Reading<WholeScript> {
   const lines: string[] = [];
   const origins: Origin[] = [];
   const included = new Set<string>();
   const missing: string[] = [];
   const known = new Set([withSlashes(normalize(file))]);
-  const add = async (path: string, text: string): Promise<void> => {
+  function* add(path: string, text: string): Reading<void> {
     for (const [i, line] of text.split('\n').entries()) {
       lines.push(line);
       origins.push({ file: path, line: i + 1 });
@@ -29,15 +60,15 @@ export async function readWhole(
       if (part === undefined || known.has(part)) continue;
       known.add(part);
       try {
-        const added = await read(part);
+        const added = yield part;
         included.add(part);
-        await add(part, added.replace(/\r?\n$/, ''));
+        yield* add(part, added.replace(/\r?\n$/, ''));
       } catch (error) {
         missing.push(`${(error as Error).message} (included from ${path}:${i + 1})`);
       }
     }
-  };
-  await add(file, await read(file));
+  }
+  yield* add(file, yield file);
   return { text: bytes(lines.join('\n')), origins, included, missing };
 }
 

@@ -41,7 +41,7 @@ function readTable(): Entry[] {
 async function lint({ name, root, paths }: Repository): Promise<Linted> {
   // Imports are resolved from the folder in which lint is called.
   process.chdir(root);
-  const { diagnostics, fileCount, failures } = await checkFiles(await findScripts(paths, 'all'), {
+  const { diagnostics, fileCount, failures } = checkFiles(await findScripts(paths, 'all'), {
     linters: new Linters({}, root),
   });
   if (failures.length > 0) throw new Error(failures.join('\n'));

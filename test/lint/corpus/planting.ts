@@ -161,7 +161,7 @@ async function isFound({ kind, change, host, linter, declared }: Check): Promise
     const file = new SourceFile(host.path, edited(host.source, edits));
     const moved = (at: number): number =>
       edits.reduce((sum, { start, end, text }) => (end <= at ? sum + text.length - (end - start) : sum), at);
-    const { diagnostics } = await checkFiles([{ path: file.path, isNamed: false }], {
+    const { diagnostics } = checkFiles([{ path: file.path, isNamed: false }], {
       linters: { for: () => linter },
       textOf: (path) => (path === file.path ? file.source : undefined),
       isAround: (name) => declared.has(name),

@@ -14,7 +14,7 @@ async function check(files: Files, options: LintOptions = {}): Promise<readonly 
       revise: (found) => context?.revise?.(found.map((each) => ({ ...each, message: 'x' }))) ?? found,
     });
   const paths = Object.keys(files).map((path) => ({ path, isNamed: false }));
-  const { diagnostics } = await checkFiles(paths, {
+  const { diagnostics } = checkFiles(paths, {
     linters: { for: () => wordless },
     textOf: (path) => files[path],
   });

@@ -3,31 +3,23 @@
 import { existsSync } from 'node:fs';
 import { type Diagnostic, DiagnosticSeverity, DiagnosticTag } from 'vscode-languageserver/node';
 import type { RuleName } from '../../../lint/finding/rule.ts';
-import { checkFiles } from '../../../project/check/check-files.ts';
+import { checkOneFile, endColumnOf } from '../../../project/check/check-one-file.ts';
 import type { FileDiagnostic } from '../../../project/check/file-diagnostic.ts';
-import { isProgram } from '../../../project/embedded/read-programs.ts';
 import type { FilePlace } from '../../../project/embedded/text.ts';
 import { includedBy } from '../../../script/include/expand.ts';
 import { rangeOf } from '../project/location.ts';
 import type { Project } from '../project/project.ts';
 
-/** If many scripts include a file, lint it as part of at most this many of them. */
-const MAX_WHOLES = 5;
 /** Rules that report unnecessary code, which editors grey out. */
 const UNNECESSARY = new Set<RuleName>(['unused-local', 'unreachable']);
 
 /** The linter's diagnostics for a file that the editor has open. */
-export async function lintOpenFile(path: string, project: Project): Promise<readonly FileDiagnostic[]> {
-  const files = isProgram(path) ? [path] : project.wholesWith(path).slice(0, MAX_WHOLES);
-  const { diagnostics } = await checkFiles(
-    files.map((file) => ({ path: file, isNamed: false })),
-    {
-      linters: project.lintersFor(path),
-      textOf: (file) => project.files.textOf(file),
-      isAround: (name) => project.isDeclaredAround(path, name),
-    },
-  );
-  return diagnostics.filter(({ file }) => file === path);
+export function lintOpenFile(path: string, project: Project): readonly FileDiagnostic[] {
+  return checkOneFile(path, {
+    linters: project.lintersFor(path),
+    textOf: (file) => project.files.textOf(file),
+    index: () => project.luaFilesAround(path),
+  }).diagnostics;
 }
 
 /** Converts the linter's diagnostics to LSP diagnostics, and adds an error for each missing `@include` file. */
@@ -38,7 +30,10 @@ export function toDiagnostics(
 ): readonly Diagnostic[] {
   const lines = project.files.linesOf(path);
   const at = (place: Pick<FilePlace, 'line' | 'column'>) =>
-    rangeOf({ start: { file: path, ...place }, end: { file: path, ...endOf(place, lines) } });
+    rangeOf({
+      start: { file: path, ...place },
+      end: { file: path, line: place.line, column: endColumnOf(place, lines) },
+    });
   return [
     ...missingParts(path, lines).map(({ line, part }) => ({
       range: { start: { line, character: 0 }, end: { line, character: lines[line]?.length ?? 0 } },
@@ -71,14 +66,4 @@ function missingParts(
     const part = text.includes('@include') ? includedBy(path, text) : undefined;
     return part === undefined || existsSync(part) ? [] : [{ line, part }];
   });
-}
-
-/** Returns the end of the name, string or operator that starts at a position. */
-function endOf(
-  { line, column }: Pick<FilePlace, 'line' | 'column'>,
-  lines: readonly string[],
-): Pick<FilePlace, 'line' | 'column'> {
-  const rest = lines[line - 1]?.slice(column - 1) ?? '';
-  const [word = ''] = /^(?:(['"]).*?\1|[\w.]+|[=~<>.]+|\S)/.exec(rest) ?? [];
-  return { line, column: column + word.length };
 }

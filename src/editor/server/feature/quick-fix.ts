@@ -20,7 +20,7 @@ export async function codeActions(
 ): Promise<readonly CodeAction[]> {
   const own = diagnostics.filter(({ source, code }) => source === 'tidelock' && typeof code === 'string');
   // The file is checked again, because the editor's diagnostics may be older than its text.
-  const current = own.length === 0 ? [] : await lintOpenFile(path, project);
+  const current = own.length === 0 ? [] : lintOpenFile(path, project);
   return own.flatMap((diagnostic) => {
     const { line, character } = diagnostic.range.start;
     const fix = current.find(

@@ -1,22 +1,18 @@
 /** The editor's workspace: finds the scripts at a position, and the lint configuration that applies to each file. */
-import { readFileSync, statSync } from 'node:fs';
-import { dirname, isAbsolute, join } from 'node:path';
+import { statSync } from 'node:fs';
+import { dirname, isAbsolute } from 'node:path';
 import { reasonOf } from '../../../base/system-error.ts';
 import { makeSandboxes, type Sandboxes } from '../../../lint/sandbox/globals.ts';
 import { Linters } from '../../../project/check/config-file.ts';
-import { declaredByHeader } from '../../../project/check/fragment.ts';
+import { LuaIndex } from '../../../project/check/lua-index.ts';
 import { Programs } from '../../../project/embedded/program.ts';
 import type { ProgramScript } from '../../../project/embedded/program-script.ts';
 import { isProgram, readPrograms } from '../../../project/embedded/read-programs.ts';
 import type { FilePlace } from '../../../project/embedded/text.ts';
-import { findFiles } from '../../../project/file/find-files.ts';
-import { readAsText, readOpen, type TextOf } from '../../../project/file/read-text.ts';
-import { includedFiles, readWhole } from '../../../script/include/expand.ts';
+import { readOpen, type TextOf } from '../../../project/file/read-text.ts';
+import { readWholeSync } from '../../../script/include/expand.ts';
 import type { OpenFiles } from './open-files.ts';
 import { type Script, scriptInProgram, scriptOfFiles } from './script.ts';
-
-/** The Lua files in a directory, each with its text and the files it includes. */
-type LuaFiles = ReadonlyMap<string, { readonly includes: readonly string[]; readonly text: string }>;
 
 export class Project {
   readonly files: OpenFiles;
@@ -30,7 +26,7 @@ export class Project {
   #warning: string | undefined;
   #folders: readonly string[] = [];
   readonly #linters = new Map<string, Linters>();
-  readonly #luaFiles = new Map<string, LuaFiles>();
+  readonly #luaFiles = new Map<string, LuaIndex>();
 
   constructor(files: OpenFiles, warn: (message: string) => void) {
     this.files = files;
@@ -80,32 +76,13 @@ export class Project {
     }
   }
 
-  /** Whether another Lua file in the workspace is a header (a file of declarations only) that declares this name. */
-  isDeclaredAround(path: string, name: string): boolean {
-    return [...this.#luaFilesAround(path)].some(
-      ([file, { text }]) => file !== path && text.includes(name) && declaredByHeader(text).includes(name),
-    );
-  }
-
-  /**
-   * Returns the top-level scripts that include this file, directly or indirectly, or the file itself if there are none.
-   */
-  wholesWith(path: string): readonly string[] {
-    const files = this.#luaFilesAround(path);
-    const found = new Set([path]);
-    // Iterating a Set also visits the entries that are added during the loop.
-    for (const part of found)
-      for (const [file, { includes }] of files) if (includes.includes(part)) found.add(file);
-    const included = new Set([...files.values()].flatMap(({ includes }) => includes));
-    const wholes = [...found].filter((file) => !included.has(file));
-    return wholes.length === 0 ? [path] : wholes;
-  }
-
   /** Returns the scripts that a file contains or is included in. */
   async scriptsWith(path: string): Promise<readonly Script[]> {
     if (isProgram(path)) return this.programScripts(path).map(scriptInProgram);
     const read = (file: string) => readOpen(file, this.#textOf);
-    return Promise.all(this.wholesWith(path).map(async (file) => scriptOfFiles(await readWhole(file, read))));
+    return this.luaFilesAround(path)
+      .wholesWith(path)
+      .map((file) => scriptOfFiles(readWholeSync(file, read)));
   }
 
   /** Returns the scripts embedded in the strings of a source file. */
@@ -127,32 +104,18 @@ export class Project {
     return this.#folders.find((folder) => path.startsWith(`${folder}/`)) ?? dirname(path);
   }
 
-  #luaFilesAround(path: string): LuaFiles {
+  /** Returns the Lua files of the workspace folder that contains a file, or else those in the file's directory. */
+  luaFilesAround(path: string): LuaIndex {
     const folder = this.#folderOf(path);
     let files = this.#luaFiles.get(folder);
     if (files === undefined) {
-      files = this.#readLuaFiles(folder);
+      // An untitled document has no directory.
+      const exists =
+        isAbsolute(folder) && statSync(folder, { throwIfNoEntry: false })?.isDirectory() === true;
+      const pattern = this.#folders.includes(folder) ? '**/*.lua' : '*.lua';
+      files = new LuaIndex(folder, exists ? [pattern] : [], this.#textOf);
       this.#luaFiles.set(folder, files);
     }
     return files;
-  }
-
-  #readLuaFiles(folder: string): LuaFiles {
-    // An untitled document has no directory.
-    if (!isAbsolute(folder) || statSync(folder, { throwIfNoEntry: false })?.isDirectory() !== true)
-      return new Map();
-    const isOfProject = this.#folders.includes(folder);
-    const names = findFiles([isOfProject ? '**/*.lua' : '*.lua'], { root: folder });
-    return new Map(
-      names.flatMap((name) => {
-        const path = join(folder, name).replaceAll('\\', '/');
-        try {
-          const text = this.#textOf(path) ?? readAsText(readFileSync(path));
-          return [[path, { includes: includedFiles(path, text), text }] as const];
-        } catch {
-          return []; // The file was just deleted, or we may not read it.
-        }
-      }),
-    );
   }
 }
