@@ -2,6 +2,7 @@ import { copyFileSync, readFileSync } from 'node:fs';
 import { defineConfig, type Options } from 'tsup';
 import { patchedFengari } from './build/fengari.ts';
 import { luaAsText } from './build/lua-text.ts';
+import { scriptRuntime } from './build/script-runtime.ts';
 import { familyContents } from './src/commands/table.ts';
 
 /** What users import, by the names that package.json exports: `tidelock/NAME`, and `tidelock` itself. */
@@ -32,6 +33,7 @@ export const code: Options = {
   external: ['vitest'],
   define: {
     __TIDELOCK_VERSION__: JSON.stringify(version),
+    __SCRIPT_RUNTIME__: JSON.stringify(scriptRuntime()),
     __COMMAND_FAMILIES__: JSON.stringify(JSON.stringify(familyContents())),
   },
   esbuildOptions: (options, { format }) => {

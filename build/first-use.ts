@@ -69,6 +69,7 @@ export const PARTS: Parts = {
   'cli-coverage-action': { 'cli/coverage/coverage.ts': ['cli/coverage/command.ts'] },
   'cli-coverage-report': { 'project/project.ts': ['cli/coverage/coverage.ts'] },
   'cli-coverage-unrun': { 'script/coverage/unrun-script.ts': ['cli/coverage/coverage.ts'] },
+  'cli-eval-function': { 'cli/eval/remote-function.ts': ['cli/eval/eval.ts'] },
   'cli-data': { 'cli/data/source.ts': ['cli/eval/eval.ts'] },
   'cli-definitions-action': { 'cli/definitions/definitions.ts': ['cli/definitions/command.ts'] },
   'cli-lock-action': { 'cli/lock/run.ts': ['cli/lock/command.ts'] },

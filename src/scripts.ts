@@ -3,6 +3,13 @@
 export type { Word } from './engine/plain-reply.ts';
 export type { ScriptClient, ScriptPipeline } from './typed-script/call.ts';
 export {
+  type ClientFunction,
+  type ClientLibrary,
+  defineLibrary,
+  type FunctionDefinition,
+  type LibraryDefinition,
+} from './typed-script/define-library.ts';
+export {
   type BufferReply,
   type ClientScript,
   defineScript,

@@ -105,6 +105,8 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   playground: ['base', 'wire', 'compat', 'core', 'commands', 'vm', 'script', 'engine', 'lint'],
   // Finds and checks the scripts of a project. Neither this nor `editor` may depend on the command line.
   project: ['base', 'vm', 'script', 'lint'],
+  // Generates the JavaScript and the types for scripts: for `tidelock bundle`, and for imports of `.lua` files.
+  'script-module': ['base', 'script', 'lint', 'typed-script', 'project'],
   editor: ['base', 'core', 'vm', 'script', 'lint', 'typed-script', 'project'],
   cli: [
     'upstash',
@@ -131,6 +133,7 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
     'race',
     'lint',
     'typed-script',
+    'script-module',
     'portable',
   ],
 };
@@ -219,6 +222,7 @@ const PACKAGES: Readonly<Record<string, readonly string[]>> = {
 
 /** Further packages that only one folder or file may import, because it replaces them or is built with them. */
 const REPLACED_PACKAGES: Readonly<Record<string, readonly string[]>> = {
+  'script-module': ['node:crypto', 'node:fs', 'node:path', 'get-tsconfig'],
   playground: [
     '@codemirror/autocomplete',
     '@codemirror/commands',

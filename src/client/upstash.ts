@@ -59,7 +59,8 @@ export async function evaluateOnUpstash(
   }
 }
 
-async function send(client: UpstashClient, body: readonly string[]): Promise<unknown> {
+/** Sends one command, and returns its reply without parsing it as JSON. */
+export async function send(client: UpstashClient, body: readonly string[]): Promise<unknown> {
   const { result, error } = await requesterOf(client)
     .request({ body })
     .catch((thrown: Error) => {

@@ -29,7 +29,7 @@ import type { WholeScript } from '../script/include/whole-script.ts';
 import { isJavaScriptFile, splitProgramWord } from '../script/program-word.ts';
 import { Programs } from './embedded/program.ts';
 import type { ProgramScript } from './embedded/program-script.ts';
-import { isProgram, readPrograms } from './embedded/read-programs.ts';
+import { isGenerated, isProgram, readPrograms } from './embedded/read-programs.ts';
 import { allTexts } from './embedded/script-text.ts';
 import { compact, matchSent, type Pattern, patternOf } from './embedded/sent-text.ts';
 import type { Unknown } from './embedded/text.ts';
@@ -168,7 +168,7 @@ export class Project {
   #otherPatterns(text: string): readonly Pattern[] {
     const longest = text.split(/[\n\r\\'"`]/).sort((a, b) => b.length - a.length)[0] ?? '';
     return [...this.#sources].flatMap(([path, source]) => {
-      if (!source.includes(longest.trim())) return [];
+      if (isGenerated(source) || !source.includes(longest.trim())) return [];
       const program = this.#programs.add(path, source);
       return allTexts(program, this.#programs).map(({ pieces }) => patternOf(pieces));
     });

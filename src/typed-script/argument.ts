@@ -13,6 +13,12 @@ interface Expected {
   readonly requiredArgs?: number;
 }
 
+/** @throws TypeError if a definition's `keys` is invalid */
+export function checkKeyCount({ name, keys }: Expected): void {
+  if (keys !== 'list' && !(Number.isInteger(keys) && keys >= 0))
+    throw new TypeError(`${name}: keys must be a non-negative integer or 'list', not ${String(keys)}`);
+}
+
 /** @throws TypeError that names the invalid key or argument */
 export function splitWords(
   { name, keys, requiredArgs = Number.POSITIVE_INFINITY }: Expected,

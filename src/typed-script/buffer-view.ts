@@ -57,7 +57,7 @@ function engineView(engine: object, call: NonNullable<Views['callBuffer']>): Scr
 }
 
 /** Converts status replies to Buffers, because an Engine returns them as strings even from `callBuffer`. */
-function asBuffers(reply: Plain<Buffer>): Plain<Buffer> {
+export function asBuffers(reply: Plain<Buffer>): Plain<Buffer> {
   if (typeof reply === 'string') return Buffer.from(reply);
   return Array.isArray(reply) ? reply.map(asBuffers) : reply;
 }

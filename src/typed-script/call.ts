@@ -26,13 +26,13 @@ export type ScriptPipeline =
     };
 
 /** Casts to `string[]`. The clients also accept Buffers, but each declares that differently in its types. */
-const asText = (words: Words['keys']): string[] => words as unknown as string[];
+export const asText = (words: Words['keys']): string[] => words as unknown as string[];
 
 /**
  * Converts Buffers to strings for Upstash, whose JSON requests cannot carry arbitrary bytes. Throws unless they are
  * valid UTF-8.
  */
-function asJsonText(words: Words['keys']): string[] {
+export function asJsonText(words: Words['keys']): string[] {
   const decoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
   try {
     return words.map((word) => (typeof word === 'string' ? word : decoder.decode(word)));
@@ -67,7 +67,7 @@ export async function sendTo(client: ScriptClient, script: Script, words: Words)
 }
 
 /** An Engine returns integers above 2^53 as bigints. Convert them to numbers, as the other clients do. */
-function withNumbers(reply: unknown): unknown {
+export function withNumbers(reply: unknown): unknown {
   if (typeof reply === 'bigint') return Number(reply);
   return Array.isArray(reply) ? reply.map(withNumbers) : reply;
 }
@@ -81,14 +81,14 @@ export function sendIn(pipeline: ScriptPipeline, source: string, words: Words): 
   else (pipeline as Pick<EvalClient, 'eval'>).eval(source, keys.length, ...keys, ...args);
 }
 
-function isNodeRedis(client: ScriptClient): client is NodeRedisClient {
+export function isNodeRedis(client: ScriptClient): client is NodeRedisClient {
   return has(client, 'evalSha');
 }
 
-function isEngine(client: ScriptClient): client is EmbeddedEngine {
+export function isEngine(client: ScriptClient): client is EmbeddedEngine {
   return has(client, 'ioredis');
 }
 
-function has(client: unknown, method: string): boolean {
+export function has(client: unknown, method: string): boolean {
   return typeof (client as Record<string, unknown> | undefined)?.[method] === 'function';
 }

@@ -4,7 +4,7 @@
  */
 import { createHash } from 'node:crypto';
 import type { Word } from '../engine/plain-reply.ts';
-import { splitWords } from './argument.ts';
+import { checkKeyCount, splitWords } from './argument.ts';
 import { bufferView } from './buffer-view.ts';
 import { type ScriptClient, type ScriptPipeline, sendIn, sendTo } from './call.ts';
 import { type FilePart, withPlaces } from './error-place.ts';
@@ -111,9 +111,8 @@ export interface ClientScript<Args extends readonly unknown[] = readonly Word[],
 export function defineScript<Args extends readonly unknown[] = readonly Word[], Reply = unknown>(
   definition: ScriptDefinition,
 ): ClientScript<Args, Reply> {
-  const { name, source, keys, files = [{ from: 1, file: name, line: 1 }] } = definition;
-  if (keys !== 'list' && !(Number.isInteger(keys) && keys >= 0))
-    throw new TypeError(`${name}: keys must be a non-negative integer or 'list', not ${String(keys)}`);
+  const { name, source, files = [{ from: 1, file: name, line: 1 }] } = definition;
+  checkKeyCount(definition);
   let sha1: string | undefined;
   const sent = {
     name,

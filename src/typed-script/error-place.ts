@@ -14,7 +14,7 @@ export interface FilePart {
   readonly line: number;
 }
 
-const PLACE = /\buser_script:(\d+)/g;
+const PLACE = /\buser_(?:script|function):(\d+)/g;
 
 /**
  * Rewrites the positions in an error. It modifies the error in place, because clients and their users recognise errors

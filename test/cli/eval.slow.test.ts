@@ -38,14 +38,14 @@ afterAll(() => {
 describe('tidelock eval', () => {
   it.concurrent.each<[title: string, args: string[], stdout: string, stdin?: string]>([
     [
-      'parts keys from arguments at the comma',
+      'separates keys from arguments at the comma',
       [echo, 'k1', 'k2', ',', 'a1', '-5', '--raw'],
       'k1\nk2\na1\n-5\n--raw\n',
     ],
-    ['takes words without a comma for keys', [echo, 'k1', 'k2'], 'k1\nk2\n\n'],
-    ['takes words after a first comma for arguments', [echo, ',', 'a b', 'é'], '\na b\né\n'],
+    ['treats all words as keys if there is no comma', [echo, 'k1', 'k2'], 'k1\nk2\n\n'],
+    ['treats the words after a leading comma as arguments', [echo, ',', 'a b', 'é'], '\na b\né\n'],
     ['reads standard input', ['-', 'n', ',', '41'], '41\n', "return redis.call('INCRBY', KEYS[1], ARGV[1])"],
-    ['passes over a first line for the shell', ['-'], '7\n', '#!lua\nreturn 7'],
+    ['accepts a #!lua line', ['-'], '7\n', '#!lua\nreturn 7'],
     [
       'runs on the data of --before',
       ['--before', 'SET stock 5', '-b', 'INCR stock', '-', 'stock'],
@@ -70,18 +70,32 @@ describe('tidelock eval', () => {
     expect(await tidelock.run(['eval', library, ...words])).toEqual({ code, stdout, stderr: '' });
   });
 
-  it.concurrent('writes no library to a server, and says where a comma belongs', async () => {
-    const there = await tidelock.run(['eval', '--url', `redis://${deserted}`, library]);
-    expect(there.stderr).toContain(
-      'is a function library, which tidelock only loads into its temporary server: remove --url',
+  it.concurrent("calls a function with --url, and leaves the server's own library of that name alone", async () => {
+    const engine = new Engine();
+    const url = `redis://127.0.0.1:${(await engine.listen({ port: 0 })).port}`;
+    engine.call(
+      'FUNCTION',
+      'LOAD',
+      "#!lua name=shop\nredis.register_function('hello', function() return 'deployed' end)",
     );
+    const before = engine.call('FUNCTION', 'LIST', 'WITHCODE');
+    const there = await tidelock.run(['eval', '--url', url, library, 'hello', ',', 'you']);
+    const misspelt = await tidelock.run(['eval', '--url', url, library, 'helo']);
+    const after = engine.call('FUNCTION', 'LIST', 'WITHCODE');
+    await engine.close();
+    expect(there).toEqual({ code: 0, stdout: 'hello you\n', stderr: '' });
+    expect(misspelt.stderr).toBe('the library has no function helo; it has hello, peek\n');
+    expect(after).toEqual(before);
+  });
+
+  it.concurrent('warns about a comma that is attached to a key', async () => {
     const { stderr } = await tidelock.run(['eval', echo, 'k,', 'a']);
     expect(stderr).toBe(
       'Warning: "k," is treated as a key. To separate keys from arguments, put a space before the comma: k ,\n',
     );
   });
 
-  it.concurrent('has --compat for its own engine alone', async () => {
+  it.concurrent('rejects --compat together with --url', async () => {
     const there = await tidelock.run(['eval', '--compat', 'redis-8.0', '--url', `redis://${deserted}`, echo]);
     expect(there).toMatchObject({
       code: 1,
@@ -91,17 +105,17 @@ describe('tidelock eval', () => {
     expect(unknown.stderr).toContain('Allowed choices are redis-7.0, redis-8.0, valkey-8.1, valkey-9.1');
   });
 
-  it.concurrent('hands over bytes as they are', async () => {
+  it.concurrent('passes binary data through unchanged', async () => {
     const packed = tidelock.start(['eval', '-'], "return {cmsgpack.pack({1, 200}), '\\255', {'\\0'}}");
     expect(await packed.bytes()).toEqual(Buffer.from('\x92\x01\xcc\xc8\n\xff\n\0\n', 'latin1'));
   });
 
-  it.concurrent('runs what Notepad and PowerShell have saved', async () => {
+  it.concurrent('runs files with a BOM or in UTF-16', async () => {
     const saved = Buffer.from("\ufeff#!lua flags=no-writes\r\nreturn {'é', [[a\r\nb]]}\r\n", 'utf16le');
     expect(await tidelock.run(['eval', '-'], saved)).toEqual({ code: 0, stdout: 'é\na\nb\n', stderr: '' });
   });
 
-  it.concurrent('repeats no password, wherever it was given by mistake', async () => {
+  it.concurrent('never prints a password, even a misplaced one', async () => {
     const misplaced = [
       ['eval', 'redis://:hunter22@127.0.0.1'],
       ['eval', '--url', 'redis://:hunter22@127.0.0.1:port', '-'],
@@ -116,12 +130,12 @@ describe('tidelock eval', () => {
     }
   });
 
-  it.concurrent('prints an error reply and ends with code 1', async () => {
+  it.concurrent('prints an error reply and exits with code 1', async () => {
     const { code, stdout, stderr } = await tidelock.run(['eval', sold]);
     expect([code, stdout, stderr]).toEqual([1, 'SOLD_OUT none left\n', '']);
   });
 
-  it.concurrent('tells where a script does not compile', async () => {
+  it.concurrent('reports the line of a syntax error', async () => {
     const { code, stdout } = await tidelock.run(['eval', broken]);
     expect(code).toBe(1);
     expect(stdout).toMatch(/^ERR Error compiling script .*user_script:1: .*\n$/);
@@ -129,22 +143,22 @@ describe('tidelock eval', () => {
 
   it.concurrent.each([
     [
-      'a file that is not there',
+      'a missing file',
       ['/none.lua'],
       'cannot read the script /none.lua: no such file or directory\n',
     ],
     ['a folder', [folder], `cannot read the script ${folder}: it is a directory\n`],
     [
-      'a server that is not there',
+      'an unreachable server',
       ['--url', `redis://${deserted}`, echo],
       `cannot connect to ${deserted}: connection refused (is the server running?)\n`,
     ],
     [
-      'a URL of something else',
+      'a URL with another scheme',
       ['--url', 'http://localhost', echo],
       'http://localhost is not a server URL: expected redis://[[user:]password@]host[:port][/db], rediss://… or unix:///path\n',
     ],
-  ])('says in one line what is wrong with %s', async (_title, args, stderr) => {
+  ])('prints a one-line error for %s', async (_title, args, stderr) => {
     expect(await tidelock.run(['eval', ...args])).toEqual({ code: 1, stdout: '', stderr });
   });
 

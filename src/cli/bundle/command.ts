@@ -1,5 +1,5 @@
 /** The `bundle` subcommand and its options. */
-import type { Command } from 'commander';
+import { type Command, Option } from 'commander';
 import { bundle } from './bundle.ts';
 
 export function addBundle(program: Command): void {
@@ -7,7 +7,7 @@ export function addBundle(program: Command): void {
     .command('bundle')
     .summary('Generate typed JavaScript or TypeScript functions from scripts')
     .description(
-      'Generate a module with a typed function for each Lua script. Without --out, or with a .lua file as --out, output a single script with its includes expanded. To include another file in a script, add the line: --- @include "name"',
+      'Generate a module with a typed function for each Lua script, and for each function of a library. Without --out, or with a .lua file as --out, output a single script with its includes expanded. To include another file in a script, add the line: --- @include "name"',
     )
     .argument(
       '[paths...]',
@@ -17,7 +17,19 @@ export function addBundle(program: Command): void {
       '-o, --out <file>',
       'the .ts, .mts, .js, .mjs, .cjs or .lua file to write (default: standard output)',
     )
-    .option('--check', 'write nothing, and exit with code 1 if the --out file is out of date')
+    .addOption(
+      new Option(
+        '--declarations',
+        'instead of a module, write the types of each script next to it, for projects that import .lua files',
+      ).conflicts(['out', 'standalone']),
+    )
+    .option('--check', 'write nothing, and exit with code 1 if the output is out of date')
+    .addOption(
+      new Option('-w, --watch', 'keep running, and update the output whenever a script changes').conflicts(
+        'check',
+      ),
+    )
+    .option('--standalone', 'write the runtime into the module, so that it does not import tidelock')
     .addHelpText(
       'after',
       `
@@ -27,6 +39,9 @@ Examples:
 
   # In CI, fail if the generated file is out of date
   npx tidelock bundle lua --out src/scripts.ts --check
+
+  # Update it whenever you save a script
+  npx tidelock bundle lua --out src/scripts.ts --watch
 
   # Print one script with its includes expanded
   npx tidelock bundle lua/take.lua`,

@@ -1,6 +1,5 @@
 /**
- * `tidelock eval`: runs a script with keys and arguments, on a temporary engine or on a server. A library function can
- * only be run on a temporary engine.
+ * `tidelock eval`: runs a script or a library's function with keys and arguments, on a temporary engine or on a server.
  */
 import { type ByteString, bytes, fromText, toBuffer } from '../../base/bytes.ts';
 import { ErrorReply, type Reply } from '../../base/reply.ts';
@@ -11,11 +10,12 @@ import { readScript } from '../../project/file/read-script.ts';
 import { mentionedLines } from '../../script/include/whole-script.ts';
 import { isLibrary } from '../../script/shebang.ts';
 import { asReceived, formatReply } from '../../wire/reply-text.ts';
-import { connect, type TlsOptions } from '../data/connection.ts';
+import { connect, type Remote, type TlsOptions } from '../data/connection.ts';
 import { type ServerUrl, serverOf } from '../data/server-url.ts';
 import { fillEngine } from '../data/source.ts';
 import { formatLogLine } from '../terminal/log-line.ts';
 import { splitWords } from '../terminal/script-words.ts';
+import { callingFunction, readVersionedLibrary } from './remote-function.ts';
 
 export interface EvalOptions extends TlsOptions {
   readonly url?: string;
@@ -40,14 +40,10 @@ export async function runScript(file: string, words: readonly string[], options:
     );
   const whole = await readScript(file);
   const script = whole.text;
-  if (url !== undefined && isLibrary(script))
-    throw new Error(
-      `${file} is a function library, which tidelock only loads into its temporary server: remove --url`,
-    );
   const reply =
     url === undefined
       ? await runHere(script, words, options)
-      : await runThere(url, options, evalOf(script, words));
+      : await runThere(url, options, { script, words });
   const raw = options.raw ?? !process.stdout.isTTY;
   process.stdout.write(toBuffer(formatReply(reply, { raw })));
   if (!(reply instanceof ErrorReply)) return;
@@ -100,11 +96,22 @@ async function runHere(source: ByteString, words: readonly string[], options: Ev
   return functions.map((each) => each[1] ?? null);
 }
 
-async function runThere(url: ServerUrl, options: TlsOptions, request: Request): Promise<Reply> {
+async function runThere(
+  url: ServerUrl,
+  options: TlsOptions,
+  { script, words }: { readonly script: ByteString; readonly words: readonly string[] },
+): Promise<Reply> {
+  const library = isLibrary(script) ? readVersionedLibrary(script) : undefined;
+  const run =
+    library === undefined
+      ? sending(evalOf(script, words))
+      : callingFunction(library, words[0], words.length === 0 ? [] : numbered(words.slice(1)));
   const remote = await connect(url, options);
   try {
-    return await remote.call(request);
+    return await run(remote);
   } finally {
     remote.close();
   }
 }
+
+const sending = (request: Request) => (remote: Remote) => remote.call(request);

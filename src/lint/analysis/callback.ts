@@ -1,17 +1,30 @@
 /** Finds the functions that a function library registers, and their flags. */
-import type { Block, Expression, FunctionBody, Variable } from '../syntax/tree.ts';
+import type { Block, Expression, FunctionBody, Statement, Variable } from '../syntax/tree.ts';
 import type { Callback } from '../value/frame.ts';
 
 /** The registered functions, keyed by the function's body or by the variable that holds it. */
 export type Callbacks = ReadonlyMap<FunctionBody | Variable, Callback>;
 
-/** Collects the `redis.register_function` calls at the top level of a library. */
-export function findCallbacks({ statements }: Block): Callbacks {
+/** A `redis.register_function` call, with its arguments. */
+export interface Registration {
+  readonly statement: Statement;
+  readonly name: Expression | undefined;
+  readonly callback: Expression | undefined;
+  readonly flags?: Expression | undefined;
+}
+
+/** Returns the `redis.register_function` calls at the top level of a library. */
+export function findRegistrations({ statements }: Block): readonly Registration[] {
+  return statements.flatMap((statement) =>
+    statement.kind === 'call' && statement.call.kind === 'call' && isRegister(statement.call.callee)
+      ? [{ statement, ...readArguments(statement.call.args) }]
+      : [],
+  );
+}
+
+export function findCallbacks(block: Block): Callbacks {
   const found = new Map<FunctionBody | Variable, Callback>();
-  for (const statement of statements) {
-    if (statement.kind !== 'call' || statement.call.kind !== 'call' || !isRegister(statement.call.callee))
-      continue;
-    const { callback, flags } = readArguments(statement.call.args);
+  for (const { callback, flags } of findRegistrations(block)) {
     const key =
       callback?.kind === 'function'
         ? callback.body
@@ -27,17 +40,12 @@ function isRegister(e: Expression): boolean {
   return e.kind === 'index' && e.key.kind === 'string' && e.key.value === 'register_function';
 }
 
-interface Registered {
-  readonly callback: Expression | undefined;
-  readonly flags?: Expression | undefined;
-}
-
 /** Reads the arguments of `register_function`: either a name and a function, or one table of named arguments. */
-function readArguments([first, second]: readonly Expression[]): Registered {
-  if (first?.kind !== 'table') return { callback: second };
+function readArguments([first, second]: readonly Expression[]): Omit<Registration, 'statement'> {
+  if (first?.kind !== 'table') return { name: first, callback: second };
   const named = (name: string): Expression | undefined =>
     first.items.find(({ key }) => key?.kind === 'string' && key.value.toLowerCase() === name)?.value;
-  return { callback: named('callback'), flags: named('flags') };
+  return { name: named('function_name'), callback: named('callback'), flags: named('flags') };
 }
 
 function hasNoWrites(flags: Expression | undefined): boolean {

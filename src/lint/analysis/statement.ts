@@ -350,6 +350,7 @@ export class StatementAnalyzer {
     if (callback !== undefined) this.#setWords(body);
     else if (this.#settings.portability !== undefined) this.#followParameters(body);
     const isOpen = expressions.absences.inFunction(() => this.block(body.block));
+    if (isOpen && callback !== undefined) this.#settings.onReply?.(undefined, NIL, expressions.values);
     expressions.frame = outer;
     expressions.environment = before;
     this.#loops = loops;

@@ -11,8 +11,10 @@ export function isProgram(file: string): boolean {
   return isJavaScriptFile(file) || languageOf(file) !== undefined;
 }
 
-/** Matches modules that `tidelock bundle` generated. They are skipped, because their scripts come from Lua files. */
-const WRITTEN = /^\s*\/\/ Written by tidelock bundle /;
+/** Whether `tidelock bundle` generated a file. Such files are skipped, because their scripts come from other files. */
+export function isGenerated(source: string): boolean {
+  return /^\s*\/\/ Written by tidelock bundle /.test(source);
+}
 
 /**
  * Finds the scripts in these source files, which are keyed by path. A file with no Lua of its own may still assemble a
@@ -33,7 +35,7 @@ export function readWithLuaFiles(
   programs: Programs,
   language?: string,
 ): readonly ProgramScript[] {
-  const own = [...files].filter(([, source]) => !WRITTEN.test(source));
+  const own = [...files].filter(([, source]) => !isGenerated(source));
   const read = own.map(([path, source]) =>
     programs.add(path, source, isProgram(path) ? undefined : language),
   );

@@ -3,6 +3,7 @@
  * trimmed, or with other files included, so the search compares trimmed lines.
  */
 import { LINE_BREAK } from '../../base/bytes.ts';
+import { withoutVersions } from '../../base/library-version.ts';
 
 /** Maps line numbers in the script to line numbers in the file. Both start at 1. */
 export type LineMap = ReadonlyMap<number, number>;
@@ -15,7 +16,7 @@ export interface Lines {
 }
 
 export function linesOf(text: string): Lines {
-  const all = text
+  const all = withoutVersions(text)
     .replace(/^\uFEFF/, '')
     .replace(/^#!.*/, '')
     .split(LINE_BREAK)

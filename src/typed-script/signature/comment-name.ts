@@ -1,7 +1,10 @@
 /** Extracts parameter names from comments: `-- KEYS[1]  the bucket (a hash …)` gives the name `bucket`. */
 
-/** A phrase with more words than this is a description, not a name. */
-const MAX_WORDS = 3;
+/** A longer phrase is a description, and only its beginning becomes the name. */
+const MAX_WORDS = 4;
+/** Words that begin the explanatory part of a description. */
+const CONNECTIVES =
+  /^(?:that|which|whose|to|for|if|when|of|in|on|at|by|with|from|as|or|and|after|before|used|must)$/i;
 const FILLERS = /^(?:the|an?|is|are)$/i;
 
 /**
@@ -17,10 +20,16 @@ export function nameInComments(
   // queue`.
   const begin = '(?:^[-\\s*[=]*(?:(?:@\\w+|\\w+:|Input)[ \\t]+)?|[,;][ \\t]*(?:and[ \\t]+)?)';
   const type = '(?:(?:\\([^()\\n]*\\)|\\{[^{}\\n]*\\})[ \\t:=-]*)?';
-  const element = `${begin}${list}\\[${position}\\][ \\t:=-]*${type}`;
+  const element = `${begin}${list === 'ARGV' ? '(?:ARGV|args)' : list}\\[${position}\\][ \\t:=-]*${type}`;
   const found = new RegExp(`${element}([^(,.;:\\r\\n]*)`, 'im').exec(comments);
   const [text = ''] = found?.[1]?.split(/ [-–—] /) ?? [];
   const words = text.match(/[\p{L}_][\p{L}\p{N}_]*/gu)?.filter((word) => !FILLERS.test(word)) ?? [];
-  const isName = words.length > 0 && words.length <= MAX_WORDS && !/\b(?:KEYS|ARGV)\b/.test(text);
-  return isName ? words.join('_') : undefined;
+  if (words.length === 0 || /\b(?:KEYS|ARGV)\b/.test(text)) return undefined;
+  return (words.length <= MAX_WORDS ? words : subjectOf(words)).join('_');
+}
+
+/** Shortens `number of tokens to take from the bucket` to `number of tokens`, and `time to wait for a job` to `time`. */
+function subjectOf(words: readonly string[]): readonly string[] {
+  const end = words.findIndex((word, i) => i > 0 && CONNECTIVES.test(word) && !(i === 1 && word === 'of'));
+  return words.slice(0, end < 0 ? MAX_WORDS : Math.min(end, MAX_WORDS));
 }

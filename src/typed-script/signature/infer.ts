@@ -40,7 +40,11 @@ export class WordUses {
   readonly #optionalFrom = { KEYS: Number.POSITIVE_INFINITY, ARGV: Number.POSITIVE_INFINITY };
   readonly #whole = new Set<List>();
 
-  constructor(block: Block) {
+  readonly #listOf: ListOf;
+
+  /** @param parameters the parameters of a library function, which take the place of KEYS and ARGV */
+  constructor(block: Block, parameters?: readonly Variable[]) {
+    this.#listOf = (e) => listOf(e, parameters);
     walk(block, (node) => this.#see(node));
   }
 
@@ -81,7 +85,7 @@ export class WordUses {
   }
 
   #expression(e: Expression): void {
-    if (e.kind === 'name' && listOf(e) !== undefined && !this.#known.has(e)) this.#whole.add(e.name as List);
+    if (e.kind === 'name' && !this.#known.has(e)) this.#useWhole(e);
     if (e.kind === 'index' && e.key.kind === 'number') this.#known.add(e.object);
     if (e.kind === 'unary' && e.operator === '#') this.#known.add(e.operand);
     const use = this.#use(e);
@@ -93,6 +97,11 @@ export class WordUses {
       this.#compare(e.left, e.right);
       this.#compare(e.right, e.left);
     }
+  }
+
+  #useWhole(e: Expression): void {
+    const list = this.#listOf(e);
+    if (list !== undefined) this.#whole.add(list);
   }
 
   #compare(e: Expression, other: Expression): void {
@@ -111,7 +120,7 @@ export class WordUses {
 
   #local({ variables, values }: Local): void {
     for (const [i, variable] of variables.entries()) this.#name(variable, values[i] && this.#use(values[i]));
-    const rest = unpacked(values.at(-1));
+    const rest = unpacked(values.at(-1), this.#listOf);
     if (rest === undefined) return;
     this.#known.add(rest.node);
     for (const [i, variable] of variables.slice(values.length - 1).entries())
@@ -177,7 +186,7 @@ export class WordUses {
 
   /** Handles length checks: `#ARGV > 2` makes the third and later arguments optional. */
   #testLength({ operator, left, right }: Operation, isEnd: boolean, isNegated: boolean): void {
-    const list = left.kind === 'unary' && left.operator === '#' ? listOf(left.operand) : undefined;
+    const list = left.kind === 'unary' && left.operator === '#' ? this.#listOf(left.operand) : undefined;
     if (list === undefined || right.kind !== 'number') return;
     const isEmpty = right.value === 0;
     const asksForMore = operator === '>' || operator === '>=' || operator === (isEmpty ? '~=' : '==');
@@ -193,7 +202,7 @@ export class WordUses {
       case 'name':
         return e.variable && this.#variables.get(e.variable);
       case 'index': {
-        const list = listOf(e.object);
+        const list = this.#listOf(e.object);
         return list && e.key.kind === 'number' ? { list, position: e.key.value } : undefined;
       }
       case 'call':
@@ -224,9 +233,13 @@ export class WordUses {
 
 const CONSTANTS: ReadonlySet<string> = new Set(['nil', 'false', 'true', 'number', 'string', 'table']);
 
-function listOf(e: Expression): List | undefined {
-  if (isGlobal(e, 'KEYS')) return 'KEYS';
-  return isGlobal(e, 'ARGV') ? 'ARGV' : undefined;
+type ListOf = (e: Expression) => List | undefined;
+
+const LISTS: readonly List[] = ['KEYS', 'ARGV'];
+
+function listOf(e: Expression, parameters: readonly Variable[] | undefined): List | undefined {
+  if (parameters === undefined) return LISTS.find((list) => isGlobal(e, list));
+  return e.kind === 'name' && e.variable !== undefined ? LISTS[parameters.indexOf(e.variable)] : undefined;
 }
 
 function isGlobal(e: Expression, name: string): boolean {
@@ -239,7 +252,7 @@ function isWord(e: Expression): boolean {
 }
 
 /** Recognises `unpack(ARGV)` and `unpack(ARGV, 2)`. */
-function unpacked(e: Expression | undefined) {
+function unpacked(e: Expression | undefined, listOf: ListOf) {
   if (e?.kind !== 'call' || !isGlobal(e.callee, 'unpack')) return undefined;
   const [node, from, to] = e.args;
   const list = node && listOf(node);

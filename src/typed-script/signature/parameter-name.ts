@@ -2,7 +2,7 @@
  * Names a script's keys and arguments. Most scripts name them with a local variable (`local limit =
  * tonumber(ARGV[1])`), and others in a comment (`-- KEYS[1] the bucket`).
  */
-import type { Spelling } from './camel-case.ts';
+import { toCamelCase } from './camel-case.ts';
 import { nameInComments } from './comment-name.ts';
 import type { List, WordUses } from './infer.ts';
 
@@ -17,7 +17,7 @@ export interface Parameter {
 
 export function parametersOf(
   uses: WordUses,
-  { comments, spell }: { readonly comments: string; readonly spell: Spelling },
+  comments: string,
   counts: { readonly keys: number; readonly args: number },
 ): { readonly keys: readonly Parameter[]; readonly args: readonly Parameter[] } {
   const taken = new Set<string>();
@@ -25,7 +25,10 @@ export function parametersOf(
     const found = Array.from({ length: count }, (_, i) => uses.at(list, i + 1));
     const lastRequired = found.findLastIndex(({ isOptional }) => !isOptional);
     return found.map(({ name, isNumber, isText, isOptional }, i) => ({
-      name: unique(spell(name ?? nameInComments(comments, list, i + 1) ?? plainName(list, i, count)), taken),
+      name: unique(
+        toCamelCase(name ?? nameInComments(comments, list, i + 1) ?? plainName(list, i, count)),
+        taken,
+      ),
       isNumber: isNumber && !isText,
       isOptional: isOptional && i > lastRequired,
     }));

@@ -7,6 +7,7 @@ import { ANY, FORM, formOf, TYPE, type Value } from '../../lint/value/value.ts';
 const NEVER = 'never';
 const UNKNOWN = 'unknown';
 const LIST = 'unknown[]';
+const TAG = /^[\w:. -]{1,40}$/;
 
 /** A value that a script returns, with its expression. */
 export interface Returned {
@@ -24,7 +25,17 @@ export interface ReplyFacts {
 }
 
 export function replyTypeOf(returned: readonly Returned[], facts: ReplyFacts): string {
-  return joined(returned.flatMap((each) => typesOf(each, facts)));
+  return joined(returned.flatMap((each) => tagOf(each.value) ?? typesOf(each, facts)));
+}
+
+/**
+ * Returns the literal type of a constant such as `'ok'`. Only a whole reply and the first element of a tuple get one,
+ * because that is where scripts put the tag that tells their outcomes apart.
+ */
+function tagOf({ types, constant }: Value): string | undefined {
+  return types === TYPE.string && typeof constant === 'string' && TAG.test(constant)
+    ? `'${constant}'`
+    : undefined;
 }
 
 /** Returns the members of the union type for one returned value. */
@@ -82,7 +93,8 @@ function tupleOf({ items }: TableConstructor, facts: ReplyFacts): string {
     const there = { ...value, types: value.types === ANY ? ANY : value.types & ~TYPE.nil };
     // An error inside an array doesn't reject the promise. It becomes an element of the array.
     const mayFail = (formOf(value) & FORM.error) !== 0;
-    const shown = mayFail ? UNKNOWN : joined(typesOf({ e, value: there }, facts));
+    const tag = types.length === 0 ? tagOf(there) : undefined;
+    const shown = tag ?? (mayFail ? UNKNOWN : joined(typesOf({ e, value: there }, facts)));
     types.push(mayEnd ? `${shown.includes(' | ') ? `(${shown})` : shown}?` : shown);
   }
   return `[${types.join(', ')}]`;
@@ -94,6 +106,7 @@ function joined(types: readonly string[]): string {
   if (members.has(UNKNOWN)) return UNKNOWN;
   if (members.has(LIST))
     for (const member of members) if (member !== LIST && member.endsWith(']')) members.delete(member);
+  if (members.has('string')) for (const member of members) if (member.startsWith("'")) members.delete(member);
   if (members.delete('null')) members.add('null');
   return members.size === 0 ? NEVER : [...members].join(' | ');
 }

@@ -4,13 +4,13 @@
  */
 import { type ByteString, bytes, toText } from '../../base/bytes.ts';
 import { StatementAnalyzer } from '../../lint/analysis/statement.ts';
-import { makeSandboxes } from '../../lint/sandbox/globals.ts';
+import type { Sandboxes } from '../../lint/sandbox/globals.ts';
 import { parseChunk } from '../../lint/syntax/parser.ts';
-import { Misread, readTokens } from '../../lint/syntax/token-list.ts';
-import type { Block, Chunk, Expression } from '../../lint/syntax/tree.ts';
+import { Misread, type Remark, readTokens, type Token } from '../../lint/syntax/token-list.ts';
+import type { Chunk, Expression, FunctionBody } from '../../lint/syntax/tree.ts';
 import type { Frame, Settings } from '../../lint/value/frame.ts';
 import { NIL, SOURCE, type Value, type WordUsage } from '../../lint/value/value.ts';
-import { type Spelling, toCamelCase } from './camel-case.ts';
+import { declaredReply } from './declared-reply.ts';
 import { type List, WordUses } from './infer.ts';
 import { numberVariables } from './number-variable.ts';
 import { type Parameter, parametersOf } from './parameter-name.ts';
@@ -29,63 +29,92 @@ export interface Signature {
 /** Keys or arguments beyond this number don't get individual parameters. */
 const MAX_NAMED = 100;
 
+/** A parsed script or library. */
+export interface Parsed {
+  readonly chunk: Chunk;
+  readonly tokens: readonly Token[];
+  readonly remarks: readonly Remark[];
+}
+
+/** The code whose signature is wanted: a whole script, or one function of a library. */
+interface Subject {
+  /** The library function, if it is one. */
+  readonly body?: FunctionBody;
+  readonly remarks: readonly Remark[];
+  /** The minimum number of keys. A script may take keys that it never uses, because they also select the cluster node. */
+  readonly leastKeys?: number;
+}
+
 /**
- * Returns a function that infers a script's signature. That function returns undefined for invalid Lua; use
- * `lintScript` to find out why. `leastKeys` is the minimum number of keys: a script may take keys that it never uses,
- * because they also select the cluster node.
+ * Infers the signature of a script. Returns undefined for invalid Lua; use `lintScript` to find out why.
+ * @throws Error if a `tidelock: returns` comment is invalid
  */
-export function signatureReader(
-  spell: Spelling = toCamelCase,
-): (source: ByteString, leastKeys?: number) => Signature | undefined {
-  const { script: globals } = makeSandboxes();
-  return (source, leastKeys = 0) => {
-    const script = read(source);
-    if (script === undefined) return undefined;
-    const { chunk, comments } = script;
-    const returned: Returned[] = [];
-    let values: ReadonlyMap<Expression, Value> = new Map();
-    const settings: Settings = {
-      report: () => {},
-      onReply: (e, value, known) => {
-        returned.push({ e, value });
-        values = known;
-      },
-      target: undefined,
-      declared: new Set(),
-      assigned: chunk.assignedGlobals,
-      isLibrary: false,
-      globals,
-      callbacks: new Map(),
-      hasOtherReplies: false,
-    };
-    const main: Frame = { globals, isReply: true, isReadonly: false, returns: undefined, writes: undefined };
-    const analyzer = new StatementAnalyzer(settings, main);
-    if (analyzer.block(chunk.block)) returned.push({ e: undefined, value: NIL });
-    const words = wordsOf(
-      chunk.block,
-      { comments, spell },
-      analyzer.usages as [WordUsage, WordUsage],
-      leastKeys,
-    );
-    const facts = { values, numbers: numberVariables(chunk.block), isGiven: givenIn(words) };
-    // `redis.setresp` changes the types of command replies, and how true and false are converted.
-    const reply = /\bsetresp\b/.test(source) ? 'unknown' : replyTypeOf(returned, facts);
-    return { ...words, reply };
+export function readSignature(
+  source: ByteString,
+  sandboxes: Sandboxes,
+  leastKeys = 0,
+): Signature | undefined {
+  const parsed = parseScript(source);
+  return parsed && inferSignature(parsed, { remarks: parsed.remarks, leastKeys }, sandboxes);
+}
+
+/** @throws Error if a `tidelock: returns` comment is invalid */
+export function inferSignature(parsed: Parsed, subject: Subject, sandboxes: Sandboxes): Signature {
+  const { chunk, tokens } = parsed;
+  const { body, remarks, leastKeys = 0 } = subject;
+  const comments = toText(bytes(remarks.map(({ text }) => text).join('\n')));
+  const { returned, values, usages } = analyse(chunk, body, sandboxes);
+  const uses = new WordUses(body?.block ?? chunk.block, body?.parameters);
+  const words = wordsOf(uses, { comments, leastKeys }, usages);
+  const facts = { values, numbers: numberVariables(chunk.block), isGiven: givenIn(words) };
+  // `redis.setresp` changes the types of command replies, and how true and false are converted.
+  const inferred = tokens.some(({ text }) => text === 'setresp') ? 'unknown' : replyTypeOf(returned, facts);
+  return { ...words, reply: declaredReply(comments) ?? inferred };
+}
+
+/** Runs the linter's value analysis, and collects the replies of the script, or of the library function `body`. */
+function analyse(chunk: Chunk, body: FunctionBody | undefined, sandboxes: Sandboxes) {
+  const isLibrary = body !== undefined;
+  const returned: Returned[] = [];
+  let values: ReadonlyMap<Expression, Value> = new Map();
+  const settings: Settings = {
+    report: () => {},
+    onReply: (e, value, known) => {
+      returned.push({ e, value });
+      values = known;
+    },
+    target: undefined,
+    declared: new Set(),
+    assigned: chunk.assignedGlobals,
+    isLibrary,
+    globals: isLibrary ? sandboxes.function : sandboxes.script,
+    callbacks: new Map(isLibrary ? [[body, { isReadonly: false }]] : []),
+    hasOtherReplies: false,
   };
+  const globals = isLibrary ? sandboxes.loading : sandboxes.script;
+  const main: Frame = {
+    globals,
+    isReply: !isLibrary,
+    isReadonly: false,
+    returns: undefined,
+    writes: undefined,
+  };
+  const analyzer = new StatementAnalyzer(settings, main);
+  if (analyzer.block(chunk.block) && !isLibrary) returned.push({ e: undefined, value: NIL });
+  // The first two usages are those of KEYS and ARGV.
+  return { returned, values, usages: analyzer.usages.slice(isLibrary ? 2 : 0) };
 }
 
 function wordsOf(
-  block: Block,
-  naming: { readonly comments: string; readonly spell: Spelling },
-  [keys, args]: readonly [WordUsage, WordUsage],
-  leastKeys: number,
+  uses: WordUses,
+  { comments, leastKeys }: { readonly comments: string; readonly leastKeys: number },
+  [keys, args]: readonly WordUsage[],
 ): Omit<Signature, 'reply'> {
-  const uses = new WordUses(block);
-  const count = (list: List, usage: WordUsage, least = 0): number =>
-    Math.max(least, uses.count(list), ...usage.positions.keys());
-  const hasMore = (list: List, usage: WordUsage): boolean =>
-    (usage.isOpen && uses.isWhole(list)) || count(list, usage) > MAX_NAMED;
-  const parameters = parametersOf(uses, naming, {
+  const count = (list: List, usage: WordUsage | undefined, least = 0): number =>
+    Math.max(least, uses.count(list), ...(usage?.positions.keys() ?? []));
+  const hasMore = (list: List, usage: WordUsage | undefined): boolean =>
+    (usage?.isOpen === true && uses.isWhole(list)) || count(list, usage) > MAX_NAMED;
+  const parameters = parametersOf(uses, comments, {
     keys: Math.min(count('KEYS', keys, leastKeys), MAX_NAMED),
     args: Math.min(count('ARGV', args), MAX_NAMED),
   });
@@ -107,12 +136,15 @@ function givenIn({ keys, args, hasMoreKeys }: Omit<Signature, 'reply'>): (value:
   };
 }
 
-function read(source: ByteString): { readonly chunk: Chunk; readonly comments: string } | undefined {
-  // Strip a `#!lua` line, which isn't valid Lua.
-  const { tokens, remarks, faultAt } = readTokens(source.replace(/^#[^\n]*/, ''));
+/** Returns undefined for invalid Lua. Offsets in the result are those of `source`. */
+export function parseScript(source: ByteString): Parsed | undefined {
+  // Blank out a `#!lua` line, which isn't valid Lua.
+  const { tokens, remarks, faultAt } = readTokens(
+    source.replace(/^#[^\n]*/, (line) => ' '.repeat(line.length)),
+  );
   if (faultAt !== undefined) return undefined;
   try {
-    return { chunk: parseChunk(tokens), comments: toText(bytes(remarks.map(({ text }) => text).join('\n'))) };
+    return { chunk: parseChunk(tokens), tokens, remarks };
   } catch (error) {
     if (error instanceof Misread) return undefined;
     throw error;

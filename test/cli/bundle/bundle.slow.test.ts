@@ -2,7 +2,9 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { mkdir } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
+import { pathToFileURL } from 'node:url';
 import { beforeAll, beforeEach, expect, it } from 'vitest';
+import { Engine } from '../../../src/index.ts';
 import { buildCommandLine, type CommandLine, type Ended } from '../../support/cli/command-line.ts';
 
 let tidelock: CommandLine;
@@ -36,7 +38,7 @@ return count - 1
   'lua/lib/now.lua': "local function now()\n  return redis.call('TIME')[1]\nend\n",
 };
 
-it('leaves scripts without a name out, and says so', async () => {
+it('skips an embedded script that has no name, and warns', async () => {
   const inline = "client.eval(`return redis.call('GET', KEYS[1])`, 1, 'a');\n";
   await write({ 'src/get.ts': `${inline}const TAKE = \`return redis.call('DECR', KEYS[1])\`;\n` });
   expect(await run('src/get.ts', '--out', 'get.ts')).toMatchObject({
@@ -46,7 +48,7 @@ it('leaves scripts without a name out, and says so', async () => {
   expect(written('get.ts')).toContain('export const take =');
 });
 
-it('takes scripts in strings, which are called as their constants', async () => {
+it('bundles scripts in strings, and names them after their constants', async () => {
   const take = "export const TAKE = `return redis.call('DECR', KEYS[1])`;\n";
   const drop = "export const dropAll = `return redis.call('DEL', KEYS[1])`;\n";
   await write({ 'src/limit.ts': take + drop, 'src/windows.ts': take.replace('return ', 'return\r\n') });
@@ -64,8 +66,8 @@ it('writes a typed function for each script', async () => {
   await write({ ...SCRIPTS, 'lua/drop.lua': '-- `$' + "{x}` */ and \\n\nreturn redis.call('DEL', KEYS[1])" });
   expect(await run('lua', '--out', 'scripts.ts')).toEqual({ code: 0, stdout: '', stderr: '' });
   expect(
-    written('scripts.ts').replace(/[0-9a-f]{40}/, 'DIGEST'),
-  ).toBe(`// Written by tidelock bundle DIGEST from the scripts named below. Edit those, not this file.
+    written('scripts.ts').replace(/[0-9a-f]{12}/, 'DIGEST'),
+  ).toBe(`// Written by tidelock bundle (DIGEST) from the scripts named below. Edit those, not this file.
 /* eslint-disable */
 import { defineScript } from 'tidelock/scripts';
 
@@ -103,7 +105,7 @@ return count - 1
 `);
 });
 
-it('says whether a module is up to date, also after it was formatted', async () => {
+it('--check accepts a reformatted module, and fails after an include changes', async () => {
   await write(SCRIPTS);
   await run('lua', '--out', 'src/scripts.mjs');
   const formatted = written('src/scripts.mjs').replaceAll("'tidelock/scripts'", '"tidelock/scripts"');
@@ -116,7 +118,7 @@ it('says whether a module is up to date, also after it was formatted', async () 
   expect(written('src/scripts.mjs')).toBe(formatted);
 });
 
-it('takes names and the text for editors from a long comment, too', async () => {
+it('reads parameter names and the doc comment from a block comment', async () => {
   const comment = `--[[
   Adds a job.
     Input:
@@ -139,7 +141,7 @@ it('takes names and the text for editors from a long comment, too', async () => 
   ]);
 });
 
-it('writes what Node takes for a .js file: the package says which', async () => {
+it('writes a .js file as ESM or CommonJS, according to package.json', async () => {
   await write({ 'lua/define-script.lua': 'return ARGV[1] or 1', 'package.json': '{"type": "module"}' });
   await run('lua', '--out', 'src/scripts.js');
   expect(written('src/scripts.js')).toContain('export const defineScript_ = defineScript({');
@@ -149,7 +151,7 @@ it('writes what Node takes for a .js file: the package says which', async () => 
   expect(written('src/scripts.js')).toContain('  requiredArgs: 0,');
 });
 
-it('takes the number in a name for that of the keys only if the script mentions the last one', async () => {
+it('treats the suffix -N as a key count only if the script mentions KEYS[N]', async () => {
   await write({
     'lua/sha-256.lua': 'return KEYS[1]',
     'lua/visit-2.lua': '-- KEYS[2] another one\nreturn KEYS[1]',
@@ -161,13 +163,13 @@ it('takes the number in a name for that of the keys only if the script mentions 
   ]);
 });
 
-it('knows a file by each of its names', async () => {
+it('bundles a file once if several arguments refer to it', async () => {
   await write(SCRIPTS);
   await run('./lua/lib/now.lua', './lua/take-token-1.lua', 'lua', '--out', 'scripts.ts');
   expect(written('scripts.ts').match(/^export const \w+/gm)).toEqual(['export const takeToken']);
 });
 
-it('prints one script as the server gets it', async () => {
+it('prints a single script with its includes expanded', async () => {
   await write(SCRIPTS);
   const { stdout } = await run('lua/take-token-1.lua');
   expect(stdout.split('\n').slice(1, 4)).toEqual([
@@ -177,7 +179,7 @@ it('prints one script as the server gets it', async () => {
   ]);
 });
 
-it('writes the same for the line ends of Windows, and no control characters', async () => {
+it('writes the same module for CRLF files, and escapes control characters', async () => {
   const source = '-- A bell: \x07.\nreturn "\x07"\n';
   await write({ 'lua/a.lua': source });
   await run('lua', '--out', 'scripts.ts');
@@ -188,28 +190,88 @@ it('writes the same for the line ends of Windows, and no control characters', as
   expect(written('scripts.ts')).toBe(first);
 });
 
-it('leaves out libraries, and says so', async () => {
-  await write({
-    ...SCRIPTS,
-    'lua/lib.lua': "#!lua name=mine\nredis.register_function('f', function() return 1 end)",
+const LIBRARY = "#!lua name=mine\nredis.register_function('get_one', function() return 1 end)";
+
+it('skips a library whose function name is taken, and warns', async () => {
+  await write({ 'lua/get-one.lua': 'return 1', 'lua/lib.lua': LIBRARY });
+  expect(await run('lua', '--out', 'scripts.cjs')).toMatchObject({
+    code: 0,
+    stderr: expect.stringMatching(
+      /^Warning: skipped the function library lua\/lib.lua: .* would both be called getOne/,
+    ),
   });
-  const { code, stderr } = await run('lua', '--out', 'scripts.cjs');
-  expect([code, stderr]).toEqual([
-    0,
-    'Warning: lua/lib.lua was skipped, because it is a function library for FUNCTION LOAD.\n',
-  ]);
-  expect(written('scripts.cjs')).toContain('exports.takeToken = defineScript({');
+  expect(written('scripts.cjs')).not.toContain('defineLibrary');
+});
+
+it('accepts a module of release 0.2, which has no libraries, unless its Lua was changed', async () => {
+  const module = `// Written by tidelock bundle ${'0'.repeat(40)} from the scripts named below. Edit those, not this file.
+export const one = defineScript<[], string>({ name: 'lua/one.lua', keys: 0, source: \`return 'a'\` });`;
+  await write({ 'lua/one.lua': "return 'a'", 'lua/lib.lua': LIBRARY, 'out.ts': module });
+  expect((await run('lua', '--out', 'out.ts', '--check')).code).toBe(0);
+  await write({ 'out.ts': module.replace("'a'", "'b'") });
+  expect((await run('lua', '--out', 'out.ts', '--check')).code).toBe(1);
+});
+
+it.each(['out.mjs', 'out.cjs'])(
+  'writes a standalone %s that runs where tidelock is not installed',
+  async (out) => {
+    await write({ ...SCRIPTS, 'lua/lib.lua': LIBRARY });
+    await run('lua', '--out', out, '--standalone');
+    const module = await import(pathToFileURL(join(folder, out)).href);
+    const engine = new Engine();
+    expect([await module.takeToken(engine, 'bucket', 3), await module.getOne(engine)]).toEqual([2, 1]);
+    expect((await run('lua', '--out', out, '--standalone', '--check')).code).toBe(0);
+    expect((await run('lua', '--out', out, '--check')).code).toBe(1);
+  },
+);
+
+it.each([
+  ['lua/take-token-1.lua.d.ts', '{ "compilerOptions": { "moduleResolution": "bundler" } }'],
+  ['lua/take-token-1.d.lua.ts', '{ "compilerOptions": { "module": "nodenext" } }'],
+])('writes and checks the declaration file %s', async (file, tsconfig) => {
+  await write({ ...SCRIPTS, 'tsconfig.json': tsconfig, 'package.json': '{ "type": "module" }' });
+  expect(await run('--declarations', '--check')).toMatchObject({
+    code: 1,
+    stderr: `${file} is not up to date: run tidelock bundle --declarations\n`,
+  });
+  await run('--declarations');
+  expect(written(file)).toContain(
+    'export declare const takeToken: ClientScript<[bucket: string, count: number], number>;',
+  );
+  expect((await run('--declarations', '--check')).code).toBe(0);
+});
+
+it('updates the module in watch mode after an edited include, a syntax error and a new script', async () => {
+  await write({ ...SCRIPTS, 'out.ts': '' });
+  const watching = tidelock.start(['bundle', 'lua', '--out', 'out.ts', '--watch'], '', {}, folder);
+  let messages = '';
+  watching.process.stderr?.on('data', (chunk) => (messages += chunk));
+  const wait = { timeout: 60_000 };
+  try {
+    await expect.poll(() => written('out.ts'), wait).toContain('takeToken');
+    await write({ 'lua/lib/now.lua': 'local function now() return = end' });
+    await expect
+      .poll(() => messages, wait)
+      .toContain("lua/lib/now.lua:1: unexpected symbol near '='\nDid not update out.ts");
+    await write({ 'lua/lib/now.lua': 'local function now() return 42 end' });
+    await expect.poll(() => written('out.ts'), wait).toContain('return 42');
+    await write({ 'lua/ping.lua': 'return 1' });
+    await expect.poll(() => written('out.ts'), wait).toContain('export const ping');
+  } finally {
+    watching.process.kill();
+    await watching.ended();
+  }
 });
 
 it.each<[title: string, files: Record<string, string | Buffer>, words: readonly string[], message: string]>([
   [
-    'a mistake in a part',
+    'a syntax error in an included file',
     { ...SCRIPTS, 'lua/lib/now.lua': 'local function now()\n  return = 1\nend' },
     ['--out', 'x.ts'],
     "lua/lib/now.lua:2: unexpected symbol near '='",
   ],
   [
-    'a part that is missing',
+    'a missing include',
     { 'lua/a.lua': '--- @include "b"\nreturn 1' },
     ['--out', 'x.ts'],
     'cannot read the script lua/b.lua: no such file or directory (included from lua/a.lua:1)',
@@ -221,14 +283,14 @@ it.each<[title: string, files: Record<string, string | Buffer>, words: readonly 
     'lua/a-b.lua and lua/a_b.lua would both be called aB: rename one, or write two modules',
   ],
   [
-    'another kind of file',
+    'an unsupported extension',
     SCRIPTS,
     ['--out', 'x.json'],
     'cannot write x.json: the extension must be .ts, .mts, .js, .mjs, .cjs or .lua',
   ],
   [
-    'a folder with only a library',
-    { 'lua/lib.lua': "#!lua name=mine\nredis.register_function('f', function() return 1 end)" },
+    'a directory whose only library is invalid',
+    { 'lua/lib.lua': '#!lua name=mine\nlocal x = 1' },
     ['--out', 'x.ts'],
     'found no scripts to bundle',
   ],
@@ -239,19 +301,19 @@ it.each<[title: string, files: Record<string, string | Buffer>, words: readonly 
     'x.ts:1: this script has no name: assign it to a constant',
   ],
   [
-    'what cannot be written',
+    'an output path that cannot be written',
     { 'lua/a.lua': 'return 1' },
     ['--out', 'lua/a.lua/x.ts'],
     'cannot write lua/a.lua/x.ts: a file with that name already exists',
   ],
   [
-    'several scripts as one',
+    'to print several scripts as one',
     { 'lua/a.lua': 'return 1', 'lua/b.lua': 'return 2' },
     [],
     'found 2 scripts, but can only output one as Lua: pass a single script, or generate a module with --out scripts.ts',
   ],
   [
-    'an old code page',
+    'a file that is not UTF-8',
     { 'lua/a.lua': Buffer.from("return '\xe9'", 'latin1') },
     ['--out', 'x.ts'],
     'lua/a.lua is not valid UTF-8: convert the file to UTF-8',
@@ -265,7 +327,7 @@ it.each<[title: string, files: Record<string, string | Buffer>, words: readonly 
 
 it.each([
   [
-    'a value of the environment',
+    'a script that depends on an environment variable',
     `const STAGE = env.STAGE ?? 'dev';\nconst A = "return redis.call('GET', '" + STAGE + "')";`,
     'a.ts:2: the script depends on STAGE',
   ],

@@ -1,18 +1,21 @@
 /** Runs scripts, and compares what they reply with the types that were found. */
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { fromText } from '../../../src/base/bytes.ts';
+import { type ByteString, fromText } from '../../../src/base/bytes.ts';
 import { Engine } from '../../../src/index.ts';
-import { signatureReader } from '../../../src/typed-script/signature/signature.ts';
+import { makeSandboxes } from '../../../src/lint/sandbox/globals.ts';
+import { readSignature } from '../../../src/typed-script/signature/signature.ts';
 import { randomScript } from './random-script.ts';
 
-const read = signatureReader();
+const sandboxes = makeSandboxes();
+const read = (source: ByteString, leastKeys = 0) => readSignature(source, sandboxes, leastKeys);
 
 /** Whether a value has a type, of those that are written here. */
 function fits(value: unknown, type: string): boolean {
   const members = splitOutside(type, ' | ');
   if (members.length > 1) return members.some((each) => fits(value, each));
   if (type === 'unknown') return true;
+  if (type.startsWith("'")) return value === type.slice(1, -1);
   if (type === 'null') return value === null;
   if (type.endsWith('[]') && type !== '[]')
     return Array.isArray(value) && value.every((each) => fits(each, type.slice(0, -2)));
@@ -101,7 +104,7 @@ it.each<[type: string, source: string, ...calls: (readonly string[])[]]>([
   ['string | null', "return redis.call('XADD', KEYS[1], ARGV[1], '*', 'f', 1)", ['NOMKSTREAM']],
   ['string[]', "redis.call('ZADD', KEYS[1], 1, 'm') return redis.call('ZPOPMIN', KEYS[1])", []],
   ['string[]', "redis.call('ZADD', KEYS[1], 1, 'm') return redis.call('ZRANGEBYSCORE', KEYS[1], 0, 5)", []],
-])('says %s for %s', (type, source, ...calls) => {
+])('infers %s for %s', (type, source, ...calls) => {
   const { reply } = read(fromText(source)) ?? {};
   expect(reply).toBe(type);
   for (const args of calls) {
@@ -118,7 +121,7 @@ const DATA: readonly (readonly [string, ...string[]])[] = [
   ['ZADD', 'zset', '1', 'a', '2', 'b'],
 ];
 
-it('says of any script what it replies', () => {
+it('infers a type that fits the real reply of a random script', () => {
   const engine = new Engine();
   fc.assert(
     fc.property(randomScript, fc.constantFrom('x', '5', ''), fc.boolean(), (source, text, isLong) => {

@@ -1,9 +1,11 @@
 import { expect, it } from 'vitest';
-import { fromText } from '../../../src/base/bytes.ts';
+import { type ByteString, fromText } from '../../../src/base/bytes.ts';
+import { makeSandboxes } from '../../../src/lint/sandbox/globals.ts';
 import type { Parameter } from '../../../src/typed-script/signature/parameter-name.ts';
-import { signatureReader } from '../../../src/typed-script/signature/signature.ts';
+import { readSignature } from '../../../src/typed-script/signature/signature.ts';
 
-const read = signatureReader();
+const sandboxes = makeSandboxes();
+const read = (source: ByteString, leastKeys = 0) => readSignature(source, sandboxes, leastKeys);
 
 function shown(parameters: readonly Parameter[], hasMore: boolean): string {
   const names = parameters.map(
@@ -34,33 +36,45 @@ it.each<[title: string, source: string, keys: string, args: string, reply: strin
     'string[]',
   ],
   ['no names', "redis.call('SET', KEYS[1], ARGV[1] .. ARGV[2])", 'key', 'arg1 arg2', 'null'],
-  ['words that JavaScript has', 'local new, my_key = KEYS[1], KEYS[2] return 1', 'new_ myKey', '', 'number'],
+  [
+    'names that are reserved in JavaScript',
+    'local new, my_key = KEYS[1], KEYS[2] return 1',
+    'new_ myKey',
+    '',
+    'number',
+  ],
   ['numbers', 'local n = ARGV[1] return tonumber(n) + tonumber(ARGV[2])', '', 'n# arg2#', 'number'],
   ['defaults', "local a, b = ARGV[1] or 'x', tonumber(ARGV[2]) or 5 return a", '', 'a? b?#', 'string'],
-  ['a default before what is needed', "local a, b = ARGV[1] or 'x', ARGV[2] return b", '', 'a b', 'string'],
   [
-    'what is only looked at if it is there',
+    'a default before a required argument',
+    "local a, b = ARGV[1] or 'x', ARGV[2] return b",
+    '',
+    'a b',
+    'string',
+  ],
+  [
+    'an argument that is only used if present',
     "local ttl = ARGV[1] if ttl then redis.call('EXPIRE', KEYS[1], ttl) end",
     'key',
     'ttl?',
     'null',
   ],
   [
-    'a check of a number',
+    'a validated number',
     "local n = tonumber(ARGV[1]) if not n then return redis.error_reply('ERR n') end return n",
     '',
     'n#',
     'number',
   ],
   [
-    'a number that may be another text',
+    'a number that may also be a non-numeric string',
     "local a, b = ARGV[1], ARGV[2] if a ~= '' then a = tonumber(a) end return {tonumber(b) or b, tonumber(ARGV[3], 16)}",
     '',
     'a b arg3',
     '[number | string, number?]',
   ],
   [
-    'a number that is not empty',
+    'a number that is checked for an empty string',
     "local n = ARGV[1] if n == nil or n == '' then return redis.error_reply('ERR n') end return tonumber(n)",
     '',
     'n#',
@@ -74,7 +88,7 @@ it.each<[title: string, source: string, keys: string, args: string, reply: strin
     'number',
   ],
   [
-    'another command without an argument',
+    'a different command if the argument is missing',
     "local ttl = ARGV[1] if ttl == nil then return redis.call('DEL', 'k') end return 1",
     '',
     'ttl?',
@@ -87,15 +101,9 @@ it.each<[title: string, source: string, keys: string, args: string, reply: strin
     'ttl?#',
     'null',
   ],
+  ['a decoded argument as required', 'local a = cjson.decode(ARGV[1]) or {} return 1', '', 'a', 'number'],
   [
-    'a text that must be there to be decoded',
-    'local a = cjson.decode(ARGV[1]) or {} return 1',
-    '',
-    'a',
-    'number',
-  ],
-  [
-    'a question for the number of arguments',
+    'a check of #ARGV',
     'if #ARGV < 1 then return redis.error_reply("ERR") end if #ARGV > 1 then return ARGV[2] end return ARGV[1]',
     '',
     'arg1 arg2?',
@@ -110,7 +118,7 @@ it.each<[title: string, source: string, keys: string, args: string, reply: strin
   ],
   ['unpacked arguments', 'local a, b = unpack(ARGV) if b then return 1 end return 2', '', 'a b?', 'number'],
   [
-    'a first argument that may belong to the others',
+    'an optional first argument before a variadic list',
     'local limit = tonumber(ARGV[1]) for i = limit and 2 or 1, #ARGV do redis.call("DEL", ARGV[i]) end',
     '',
     'limit? ...',
@@ -132,14 +140,14 @@ it.each<[title: string, source: string, keys: string, args: string, reply: strin
   ],
   ['a comment without a name', '-- needs KEYS[1]\nlocal x = 1 return KEYS[1]', 'key', '', 'string'],
   [
-    'a sentence',
+    'names in a sentence',
     '-- KEYS[1] is the lock, ARGV[1] its größe - in m\nreturn {KEYS[1], ARGV[1]}',
     'lock',
     'itsGröße',
     '[string, string]',
   ],
   [
-    'an element that nobody can have',
+    'an absurdly large index',
     'return ARGV[2000000000]',
     '',
     `${Array.from({ length: 100 }, (_, i) => `arg${i + 1}`).join(' ')} ...`,
@@ -162,9 +170,9 @@ it.each<[title: string, source: string, keys: string, args: string, reply: strin
     '',
     'string',
   ],
-  ['what may be missing', "return redis.call('GET', KEYS[1])", 'key', '', 'string | null'],
+  ['a nullable reply', "return redis.call('GET', KEYS[1])", 'key', '', 'string | null'],
   ['true and false', 'return ARGV[1] == "a"', '', 'arg', 'number | null'],
-  ['what nobody knows', "return redis.call('EVAL', ARGV[1], 0)", '', 'arg', 'unknown'],
+  ['an unknown reply', "return redis.call('EVAL', ARGV[1], 0)", '', 'arg', 'unknown'],
   [
     'a script with flags',
     "#!lua flags=no-writes\nlocal user = KEYS[1] return redis.call('EXISTS', user)",
@@ -176,11 +184,11 @@ it.each<[title: string, source: string, keys: string, args: string, reply: strin
   expect(signatureOf(source)).toEqual(expected);
 });
 
-it('has keys that the script does not use, if it is known that there are some', () => {
+it('adds unused keys up to the given minimum', () => {
   const source = fromText('-- KEYS[2] the queue\nreturn ARGV[1]');
   expect(read(source, 2)?.keys.map(({ name }) => name)).toEqual(['key1', 'queue']);
 });
 
-it('knows no signature of what is not Lua', () => {
+it('returns no signature for invalid Lua', () => {
   expect(signatureOf('return return')).toBeUndefined();
 });

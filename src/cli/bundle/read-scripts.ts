@@ -1,0 +1,106 @@
+/** Reads the scripts that `tidelock bundle` is given: Lua files with their includes, and scripts in source files. */
+import { normalize, relative } from 'node:path';
+import { reasonOf } from '../../base/system-error.ts';
+import type { ProgramScript } from '../../project/embedded/program-script.ts';
+import { readText } from '../../project/file/read-text.ts';
+import { findScripts } from '../../project/find-scripts.ts';
+import { checkWhole, findInProgram, scriptsIn } from '../../project/project.ts';
+import { readWhole } from '../../script/include/expand.ts';
+import type { WholeScript } from '../../script/include/whole-script.ts';
+import { isJavaScriptFile, splitProgramWord } from '../../script/program-word.ts';
+
+/** Scripts by their path, or by `path:NAME` if they are in a source file. */
+export type Scripts = ReadonlyMap<string, WholeScript>;
+
+/** Whether an argument names a script embedded in a source file, such as `src/limit.ts:TAKE`. */
+const isNamed = (word: string): boolean => splitProgramWord(word)?.name !== undefined;
+
+/** Expands directories and globs, and leaves out the output file. */
+export async function listInputs(
+  paths: readonly string[],
+  out: string | undefined,
+): Promise<readonly string[]> {
+  const others = paths.filter((path) => !isNamed(path));
+  const found =
+    paths.length > 0 && others.length === 0 ? [] : await findScripts(others.length === 0 ? ['.'] : others);
+  // `./lua/a.lua` and `lua/a.lua` are one file.
+  const files = new Set(found.map(({ path }) => normalize(path).replaceAll('\\', '/')));
+  return [...files, ...paths.filter(isNamed)].filter(
+    (path) => out === undefined || relative(path, out) !== '',
+  );
+}
+
+/**
+ * Reads all scripts, omitting files that other scripts include.
+ * @param onFile called with every file that a script depends on, even if it is missing
+ * @throws Error if an included file is missing
+ */
+export async function readScripts(
+  files: readonly string[],
+  onFile: (path: string) => void,
+): Promise<Scripts> {
+  const scripts = new Map<string, WholeScript>();
+  const addEmbedded = (word: string, script: ProgramScript): void => {
+    for (const { file } of script.pieces) onFile(file.path);
+    scripts.set(word, script);
+  };
+  for (const file of files) {
+    const { file: program = file, name } = splitProgramWord(file) ?? {};
+    onFile(program);
+    if (name !== undefined) addEmbedded(file, exactly(await findInProgram(program, name)));
+    if (isJavaScriptFile(file))
+      for (const script of await namedIn(file)) addEmbedded(`${file}:${script.name}`, script);
+    if (name !== undefined || isJavaScriptFile(file)) continue;
+    const script = await readWhole(file, (each) => {
+      onFile(each);
+      return readText(each, 'the script');
+    });
+    if (script.missing.length > 0) throw new Error(script.missing.join('\n'));
+    scripts.set(file, script);
+  }
+  for (const { included } of [...scripts.values()]) for (const part of included) scripts.delete(part);
+  return scripts;
+}
+
+/**
+ * Returns the script's exact text. Generated code goes to production, so no part of it may be guessed.
+ * @throws Error with the file and line of a part that is only known at run time
+ */
+function exactly(script: ProgramScript): ProgramScript {
+  try {
+    return checkWhole(isJavaScriptFile(script.file) ? script.exact() : checkLiteral(script));
+  } catch (error) {
+    throw new Error(`${reasonOf(error)}. Pass such values in ARGV, or move the script to a .lua file.`);
+  }
+}
+
+/** Outside JavaScript and TypeScript, a script's text is only known exactly if it is a single string literal. */
+function checkLiteral(script: ProgramScript): ProgramScript {
+  if (script.pieces.length === 1) return script;
+  throw new Error(`${placeOf(script)}: the exact text of this script is only known at run time`);
+}
+
+const placeOf = ({ file, origins }: ProgramScript): string =>
+  `${file}:${(origins.find((origin) => origin.file === file) ?? origins[0])?.line}`;
+
+/**
+ * Returns the named scripts in a source file. A script without a name can't become a function of the module.
+ * @throws Error if two different scripts have the same name
+ */
+async function namedIn(file: string): Promise<readonly ProgramScript[]> {
+  const scripts = await scriptsIn(file);
+  const named = scripts.filter(({ name }) => name !== '').map(exactly);
+  for (const script of scripts.filter(({ name }) => name === '')) {
+    const advice = `${placeOf(script)}: this script has no name: assign it to a constant`;
+    if (named.length === 0) throw new Error(advice);
+    console.error(`Warning: ${advice}`);
+  }
+  for (const script of named) {
+    const first = named.find(({ name }) => name === script.name);
+    if (first !== undefined && first.text !== script.text)
+      throw new Error(
+        `${placeOf(first)} and ${placeOf(script)}: two scripts are called ${script.name}. Rename one of them.`,
+      );
+  }
+  return named;
+}

@@ -1,0 +1,75 @@
+/** Chooses the names under which a generated module exports its functions. Every name that a release gave is kept. */
+import { type Spelling, toCamelCase, toLegacyCamelCase } from '../typed-script/signature/camel-case.ts';
+import type { Signature } from '../typed-script/signature/signature.ts';
+import type { Compiled, CompiledLibrary } from './compile.ts';
+
+/** A function that a module exports. */
+export interface Export {
+  readonly name: string;
+  /** The name that tidelock 0.1 gave the function, if it differs. It is exported as a deprecated alias. */
+  readonly alias?: string | undefined;
+  /** For a function of a library: its name on the server. */
+  readonly versionedName?: string;
+  /** Lua source that starts with the comment that describes the function. */
+  readonly comment: string;
+  readonly signature: Signature;
+}
+
+/** A script or a library, with the functions that a module exports for it. */
+export type Named = Compiled & { readonly exports: readonly Export[] };
+
+function functionName(stem: string, spell: Spelling): string {
+  const name = spell(stem);
+  return name === 'defineScript' ? 'defineScript_' : name;
+}
+
+/**
+ * Names the functions of a module. Scripts come first, so that adding a library never renames one.
+ * @param onClash called for a library that is left out, because one of its names is taken; by default, this throws
+ * @throws Error if two scripts would get the same name
+ */
+export function nameFunctions(
+  all: readonly Compiled[],
+  onClash: (library: CompiledLibrary, error: Error) => void = (_, error) => {
+    throw error;
+  },
+): readonly Named[] {
+  const owners = new Map<string, string>();
+  const claim = (name: string, file: string): void => {
+    const other = owners.get(name);
+    if (other !== undefined)
+      throw new Error(`${other} and ${file} would both be called ${name}: rename one, or write two modules`);
+    owners.set(name, file);
+  };
+  const scripts = all.filter((each) => each.kind === 'script');
+  const preferred = scripts.map(({ stem }) => functionName(stem, toCamelCase));
+  // 0.1 told `DROP_LOCK` from `drop-lock.lua`, so its spelling resolves such a clash.
+  const nameOf = (stem: string): string => {
+    const name = functionName(stem, toCamelCase);
+    return preferred.indexOf(name) === preferred.lastIndexOf(name)
+      ? name
+      : functionName(stem, toLegacyCamelCase);
+  };
+  for (const { file, stem } of scripts) claim(nameOf(stem), file);
+  const named: Named[] = scripts.map((script) => {
+    const { stem, file, text, signature } = script;
+    const legacy = functionName(stem, toLegacyCamelCase);
+    const alias = owners.has(legacy) ? undefined : legacy;
+    if (alias !== undefined) owners.set(alias, file);
+    return { ...script, exports: [{ name: nameOf(stem), alias, comment: text, signature }] };
+  });
+  for (const library of all.filter((each) => each.kind === 'library')) {
+    const exports = library.functions.map((each) => ({
+      ...each,
+      name: functionName(each.name, toCamelCase),
+    }));
+    try {
+      for (const [i, { name }] of exports.entries())
+        claim(name, `${library.file}:${library.functions[i]?.name}`);
+      named.push({ ...library, exports });
+    } catch (error) {
+      onClash(library, error as Error);
+    }
+  }
+  return named;
+}

@@ -1,0 +1,72 @@
+/** Turns an imported `.lua` file into a JavaScript module. The bundler plugins and the Jest transformer share this. */
+import { relative } from 'node:path';
+import { checkOptions, optionNames } from '../base/option-name.ts';
+import { reasonOf } from '../base/system-error.ts';
+import { readOpen } from '../project/file/read-text.ts';
+import { readWholeSync } from '../script/include/expand.ts';
+import type { WholeScript } from '../script/include/whole-script.ts';
+import { ScriptCompiler } from './compile.ts';
+import { DeclarationFiles } from './declaration-file.ts';
+import { type Named, nameFunctions } from './function-names.ts';
+import { moduleText } from './module-text.ts';
+
+/** Options for importing `.lua` files. */
+export interface LuaImportOptions {
+  /**
+   * Whether to write a declaration file next to each imported script, such as `buy.lua.d.ts`.
+   *
+   * @defaultValue `true` if the script has a tsconfig.json or jsconfig.json above it
+   */
+  readonly declarations?: boolean;
+}
+
+const OPTIONS = optionNames<LuaImportOptions>({ declarations: true });
+
+/** Reads a script with its includes. `onFile` is told every path, also of a missing file, so that it can be watched. */
+export function readImported(path: string, onFile: (path: string) => void = () => {}): WholeScript {
+  return readWholeSync(path, (file) => {
+    if (file !== path) onFile(file);
+    return readOpen(file);
+  });
+}
+
+export class LuaImporter {
+  readonly #root: string;
+  readonly #options: LuaImportOptions;
+  readonly #compiler: ScriptCompiler;
+  readonly #declarations = new DeclarationFiles();
+
+  /**
+   * @param root the directory that paths in error messages are relative to
+   * @throws TypeError if an option is unknown
+   */
+  constructor(root: string, options: LuaImportOptions = {}) {
+    checkOptions(options, OPTIONS, { what: 'the Lua plugin' });
+    this.#root = root;
+    this.#options = options;
+    this.#compiler = new ScriptCompiler(root);
+  }
+
+  /**
+   * Returns the module for a script, and updates the script's declaration file.
+   * @throws Error with the file and line, if the script is invalid
+   */
+  load(path: string, script: WholeScript, kind: 'module' | 'commonjs'): string {
+    const named = nameFunctions([this.#compiler.compile(path, script)]);
+    for (const each of named) this.#declare(path, each);
+    return moduleText(named, { kind });
+  }
+
+  #declare(path: string, named: Named): void {
+    if (/[\\/]node_modules[\\/]/.test(path)) return;
+    try {
+      if (this.#options.declarations ?? this.#declarations.isWanted(path))
+        this.#declarations.update(path, named);
+    } catch (error) {
+      // The build itself doesn't need the file, and its directory may be read-only.
+      process.emitWarning(
+        `tidelock could not update the types of ${relative(this.#root, path)}: ${reasonOf(error)}`,
+      );
+    }
+  }
+}

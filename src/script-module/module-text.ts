@@ -1,0 +1,194 @@
+/** Generates the source of a module that exports a function for each script, and for each function of a library. */
+import { createHash } from 'node:crypto';
+import type { Signature } from '../typed-script/signature/signature.ts';
+import type { Export, Named } from './function-names.ts';
+import { standalonePrelude } from './standalone.ts';
+
+/**
+ * The format of the generated module. `types` is TypeScript. `module` and `commonjs` are JavaScript, with types in
+ * JSDoc comments.
+ */
+export type ModuleKind = 'types' | 'module' | 'commonjs';
+
+export interface ModuleFormat {
+  readonly kind: ModuleKind;
+  /** Whether the module contains the runtime, instead of importing `tidelock/scripts`. */
+  readonly isStandalone?: boolean;
+}
+
+/** The first line of a generated file. A formatter may change everything below it. */
+function header(digested: unknown, from: string): string {
+  const digest = createHash('sha1').update(JSON.stringify(digested)).digest('hex').slice(0, 12);
+  return `// Written by tidelock bundle (${digest}) from ${from}, not this file.\n/* eslint-disable */\n`;
+}
+
+/** Returns the digest in a generated file's first line. Modules from releases before 0.3 have none. */
+export function digestIn(text: string): string | undefined {
+  return /^\s*\/\/ Written by tidelock bundle \(([0-9a-f]+)\)/.exec(text)?.[1];
+}
+
+export function moduleText(all: readonly Named[], format: ModuleFormat): string {
+  // The digest covers only the input, so that upgrading tidelock doesn't make a module out of date.
+  const input = [format.kind, format.isStandalone === true, all.map(({ file, text }) => [file, text])];
+  const definitions = all.map((each, i) =>
+    each.kind === 'script' ? scriptText(each, format) : libraryText(each, `$library${i + 1}`, format),
+  );
+  const prelude = format.isStandalone ? standalonePrelude(format.kind) : importOf(all, format.kind);
+  return `${header(input, 'the scripts named below. Edit those')}${prelude}\n\n${definitions.join('\n')}`;
+}
+
+/** Generates the declaration file that tells TypeScript what importing a `.lua` file gives. */
+export function declarationText({ kind, exports }: Named): string {
+  const type = kind === 'script' ? 'ClientScript' : 'ClientFunction';
+  const declarations = exports.map(
+    ({ name, comment, signature }) =>
+      `${docComment(commentOf(comment))}export declare const ${name}: ${type}<${typesOf(signature, 'Word')}>;\n`,
+  );
+  const body = `import type { ${type}${exports.some(usesWord) ? ', Word' : ''} } from 'tidelock/scripts';\n\n${declarations.join('\n')}`;
+  return header(body, 'the script of the same name. Edit that') + body;
+}
+
+const usesWord = ({ signature }: Export): boolean =>
+  signature.hasMoreArgs || signature.args.some(({ isNumber }) => !isNumber);
+
+function importOf(all: readonly Named[], kind: ModuleKind): string {
+  const names = [
+    ...(all.some((each) => each.kind === 'library')
+      ? [`defineLibrary${kind === 'commonjs' ? ':' : ' as'} $defineLibrary`]
+      : []),
+    ...(all.some((each) => each.kind === 'script') ? ['defineScript'] : []),
+    ...(kind === 'types' && all.some(({ exports }) => exports.some(usesWord)) ? ['type Word'] : []),
+  ].join(', ');
+  return kind === 'commonjs'
+    ? `const { ${names} } = require('tidelock/scripts');`
+    : `import { ${names} } from 'tidelock/scripts';`;
+}
+
+function scriptText(script: Named, format: ModuleFormat): string {
+  const each = script.exports[0] as Export;
+  const fields = [
+    `name: ${quoted(script.file)},`,
+    ...parameterFields(each.signature),
+    ...sourceFields(script),
+  ];
+  return (
+    exportText(each, { call: 'defineScript', type: 'ClientScript', fields }, format) +
+    aliasText(each, format.kind)
+  );
+}
+
+function libraryText(library: Named, constant: string, format: ModuleFormat): string {
+  const fields = objectOf([`name: ${quoted(library.file)},`, ...sourceFields(library)]);
+  const functions = library.exports.map((each) => {
+    const fields = [`name: ${quoted(each.versionedName ?? '')},`, ...parameterFields(each.signature)];
+    return exportText(each, { call: `${constant}.defineFunction`, type: 'ClientFunction', fields }, format);
+  });
+  return [`const ${constant} = $defineLibrary(${fields});\n`, ...functions].join('\n');
+}
+
+/** The call that creates an exported function, and the name of its result's type. */
+interface Definition {
+  readonly call: string;
+  readonly type: string;
+  readonly fields: readonly string[];
+}
+
+function exportText(
+  { name, comment, signature }: Export,
+  { call, type, fields }: Definition,
+  { kind, isStandalone }: ModuleFormat,
+): string {
+  const from = kind === 'types' || isStandalone ? '' : "import('tidelock/scripts').";
+  const types = `<${typesOf(signature, `${from}Word`)}>`;
+  const about = docComment([
+    ...commentOf(comment),
+    ...(kind === 'types' ? [] : [`@type {${from}${type}${types}}`]),
+  ]);
+  if (kind === 'commonjs') return `${about}exports.${name} = ${call}(${objectOf(fields)});\n`;
+  // The inlined runtime has no types of its own.
+  const [annotation, typeArguments] =
+    kind !== 'types' ? ['', ''] : isStandalone ? [`: ${type}${types}`, ''] : ['', types];
+  return `${about}export const ${name}${annotation} = ${call}${typeArguments}(${objectOf(fields)});\n`;
+}
+
+function aliasText({ name, alias }: Export, kind: ModuleKind): string {
+  if (alias === undefined) return '';
+  const assignment =
+    kind === 'commonjs' ? `exports.${alias} = exports.${name}` : `export const ${alias} = ${name}`;
+  return `/** @deprecated Use \`${name}\`. */\n${assignment};\n`;
+}
+
+function parameterFields({ keys, args, hasMoreKeys }: Signature): readonly string[] {
+  const required = args.filter(({ isOptional }) => !isOptional).length;
+  return [
+    `keys: ${hasMoreKeys ? "'list'" : keys.length},`,
+    ...(required < args.length ? [`requiredArgs: ${required},`] : []),
+  ];
+}
+
+function sourceFields(script: Named): readonly string[] {
+  const parts = partsOf(script);
+  const isOneFile = parts.length === 1 && script.origins[0]?.file === script.file;
+  return [
+    ...(isOneFile ? [] : ['files: [', ...parts.map((part) => `  ${part},`), '],']),
+    `source: \`${inTemplate(script.text)}\`,`,
+  ];
+}
+
+const objectOf = (fields: readonly string[]): string =>
+  `{\n${fields.map((field) => `  ${field}\n`).join('')}}`;
+
+function docComment(lines: readonly string[]): string {
+  return lines.length === 0 ? '' : `/**\n${lines.map((line) => ` * ${line}`.trimEnd()).join('\n')}\n */\n`;
+}
+
+/** Control characters must be escaped, or many tools would treat the module as a binary file. */
+const CONTROLS = /[\x00-\x08\x0b-\x1f\x7f]/g;
+
+function inTemplate(text: string): string {
+  const escaped = text.replace(/\\|`|\$\{/g, '\\$&');
+  return escaped.replace(CONTROLS, (char) => `\\x${char.charCodeAt(0).toString(16).padStart(2, '0')}`);
+}
+
+/**
+ * Extracts the script's leading comment, up to its first `@include`, without annotations and `tidelock:` directives.
+ */
+function commentOf(text: string): readonly string[] {
+  const body = text.replace(/^#![^\n]*\n/, '');
+  const long = /^\s*--\[(=*)\[(.*?)\]\1\]/s.exec(body)?.[2];
+  const [short = ''] = /^(?:[ \t]*--(?!\[=*\[)[^\n]*(?:\n|$))*/.exec(body) ?? [];
+  const lines = (long ?? short.replace(/^[ \t]*--+ ?/gm, '')).split(/\r\n?|\n/);
+  const end = lines.findIndex((line) => line.startsWith('@include'));
+  const kept = lines.slice(0, end < 0 ? undefined : end).filter((line) => !/^\s*(?:@|tidelock:)/.test(line));
+  const indent = Math.min(...kept.filter((line) => line.trim() !== '').map((line) => line.search(/\S/)));
+  const shown = kept.map((line) => line.slice(Number.isFinite(indent) ? indent : 0).trimEnd());
+  const comment = shown.join('\n').trim().replaceAll('*/', '* /').replace(CONTROLS, '');
+  return comment === '' ? [] : comment.split('\n');
+}
+
+/** @param word the name of the type `Word` in the generated file */
+function typesOf({ keys, args, hasMoreKeys, hasMoreArgs, reply }: Signature, word: string): string {
+  const words = [
+    ...(hasMoreKeys ? ['keys: readonly string[]'] : keys.map(({ name }) => `${name}: string`)),
+    ...args.map(
+      ({ name, isNumber, isOptional }) => `${name}${isOptional ? '?' : ''}: ${isNumber ? 'number' : word}`,
+    ),
+    ...(hasMoreArgs ? [`...more: readonly ${word}[]`] : []),
+  ];
+  return `[${words.join(', ')}], ${reply}`;
+}
+
+/**
+ * Returns source-map entries: the lines of the script at which a different file, or a different part of one, begins.
+ */
+function partsOf({ origins }: Named): readonly string[] {
+  return origins.flatMap(({ file, line }, i) => {
+    const before = origins[i - 1];
+    if (before?.file === file && before.line === line - 1) return [];
+    return [`{ from: ${i + 1}, file: ${quoted(file)}, line: ${line} }`];
+  });
+}
+
+function quoted(text: string): string {
+  return `'${text.replace(/['\\]/g, '\\$&')}'`;
+}
