@@ -165,7 +165,9 @@ export const PARTS: Parts = {
   storage: {
     'keyspace/key-walk.ts': ['keyspace/database.ts'],
     'engine/option/open-option.ts': [ENGINE],
-    'persistence/disk/folder.ts': [ENVIRONMENT],
+    'persistence/lock/folder.ts': [ENVIRONMENT],
+    'persistence/lock/fenced-disk.ts': [SNAPSHOTS],
+    'persistence/load/dropped-data.ts': [SNAPSHOTS],
     'persistence/load/dataset-loader.ts': [SNAPSHOTS, RDB_INPUT],
     'persistence/load/load.ts': [ENVIRONMENT, SNAPSHOTS],
     'persistence/load/loading-log.ts': [SNAPSHOTS],

@@ -16,8 +16,8 @@ import { Config } from '../core/parameter/config.ts';
 import type { LogLine } from '../core/parameter/log.ts';
 import { DEFAULT_SAVE } from '../core/parameter/save-point.ts';
 import { defaultsOf } from '../core/parameter/version-default.ts';
-import type { FolderLock } from '../persistence/disk/folder-lock.ts';
 import type { LoadOptions } from '../persistence/load/load.ts';
+import type { FolderLock } from '../persistence/lock/folder-lock.ts';
 import { joinPayloads } from '../persistence/value/payload.ts';
 import { ScriptCounter } from '../script/coverage/script-counter.ts';
 import type { ScriptCoverage } from '../script/coverage/script-coverage.ts';
@@ -211,7 +211,8 @@ export class Engine {
       setParameters(core, { save, dbfilename, dir: folder.path });
       const snapshots = new Snapshots(core, {
         folder: folder.path,
-        disk: realDisk,
+        disk: folder.lock.disk,
+        lock: folder.lock,
         log: (message, level = 'notice') => {
           core.log.write(level, message);
           onLog?.(message);

@@ -3,8 +3,8 @@
  * browser-environment.ts.
  */
 export { realDisk } from '../persistence/disk/disk.ts';
-export { openFolder } from '../persistence/disk/folder.ts';
 export { loadInto } from '../persistence/load/load.ts';
+export { openFolder } from '../persistence/lock/folder.ts';
 export { Snapshots } from '../persistence/snapshots.ts';
 export { ReplicationNode } from '../replication/replication-node.ts';
 export { socketless } from '../server/ioredis-connector.ts';

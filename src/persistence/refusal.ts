@@ -17,6 +17,9 @@ const MISCONF = new ErrorReply(
 export const REWRITING = new ErrorReply(
   "ERR Another child process is active (AOF?): can't BGSAVE right now. Use BGSAVE SCHEDULE in order to schedule a BGSAVE whenever possible.",
 );
+export const EVICTED = new ErrorReply(
+  'MISCONF This server no longer owns its data directory, so it rejects writes: another process has taken the directory over, or the lock file was deleted. Restart this server, or stop it.',
+);
 export const NOT_SAVED = new ErrorReply('ERR The snapshot could not be saved, so the AOF stays on');
 
 export function misconfOf({ compat }: Core): ErrorReply {

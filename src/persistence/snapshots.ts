@@ -5,7 +5,7 @@
  * It is long because snapshots, the AOF and shutdown exclude each other, which needs one place that knows all three.
  */
 
-import { existsSync } from 'node:fs';
+import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { bytes, toText } from '../base/bytes.ts';
 import { ErrorReply } from '../base/reply.ts';
@@ -20,11 +20,14 @@ import { describeLosses } from './load/dropped-data.ts';
 import { deliverReport, type LoadOptions, loadOwn } from './load/load.ts';
 import { LoadingLog } from './load/loading-log.ts';
 import { readRdbBytesNow, readRdbFileNow } from './load/rdb-input.ts';
+import { describeEviction } from './lock/fenced-disk.ts';
+import type { FolderLock } from './lock/folder-lock.ts';
 import { AppendLog } from './log/append-log.ts';
 import { NO_LOG } from './log/log-info.ts';
 import { findOutdated } from './log/outdated-log.ts';
 import {
   CLOSED,
+  EVICTED,
   FAILED,
   IN_MEMORY,
   IN_PROGRESS,
@@ -45,6 +48,8 @@ const RETRY_SECONDS = 5;
 export interface SnapshotOptions {
   readonly folder?: string;
   readonly disk: Disk;
+  /** The directory's lock, whose disk `disk` must be. */
+  readonly lock?: FolderLock;
   /** Receives the messages that redis-server would log. */
   readonly log?: (message: string, level?: LogLevel) => void;
 }
@@ -57,6 +62,8 @@ export class Snapshots implements Persistence {
   /** Set once `close` has begun the final save. */
   #isEnding = false;
   #isClosed = false;
+  /** Set once `close` has reported that the last changes can never be saved in the directory. */
+  #hasReportedEviction = false;
   readonly #log: (message: string, level?: LogLevel) => void;
   /** The AOF, which may be on or off. Undefined for an in-memory engine. */
   readonly #appendLog: AppendLog | undefined;
@@ -73,9 +80,14 @@ export class Snapshots implements Persistence {
       isOwn: (path) => path === this.path,
       ended: () => this.#judgeObstruction(),
     });
-    if (options.folder === undefined) return;
+    const { folder, lock } = options;
+    if (folder === undefined) return;
+    lock?.whenLost(() =>
+      this.#log(`Writes are rejected from now on, because ${describeEviction(folder)}`, 'warning'),
+    );
     this.#appendLog = new AppendLog(core, {
-      folder: options.folder,
+      folder,
+      isEvicted: () => this.#isEvicted,
       disk: options.disk,
       log: this.#log,
       isSaving: () => this.#writer.running !== undefined,
@@ -108,6 +120,7 @@ export class Snapshots implements Persistence {
     core.executor.checkRequestsFor('loading', true);
     try {
       await onLoading();
+      await this.#options.lock?.finishTakeover(async () => log?.replaceOpenFiles());
       const told = new LoadingLog(core.world, this.#log);
       const reading = {
         ...options,
@@ -259,6 +272,7 @@ export class Snapshots implements Persistence {
     const isLogged = this.#flushLog();
     if (path === undefined) return wanted !== 'save';
     if (wanted === 'nosave') return true;
+    if (this.#isEvicted && !this.#lacksChanges) return true;
     if (!isLogged) return false;
     if (wanted === undefined && !this.#isSavedAtEnd) return true;
     if (wanted === undefined && !this.#hasChanged && existsSync(path)) return true;
@@ -272,7 +286,7 @@ export class Snapshots implements Persistence {
   }
 
   tick(): number | undefined {
-    if (this.path === undefined || this.#isClosed) return undefined;
+    if (this.path === undefined || this.#isClosed || this.#isEvicted) return undefined;
     this.#appendLog?.tick();
     if (this.#isWalked) return undefined;
     const nowMs = this.#core.world.nowMs();
@@ -287,6 +301,7 @@ export class Snapshots implements Persistence {
     const isWrite = (command.mask & FLAGS.write) !== 0;
     if (!isWrite && command.name !== 'ping') return undefined;
     if (this.#isEnding) return isWrite ? CLOSED : undefined;
+    if (this.#isEvicted) return EVICTED;
     const isStopped = this.#writer.hasFailed && this.#core.config['stop-writes-on-bgsave-error'];
     return isStopped && this.#points().length > 0 ? misconfOf(this.#core) : this.#appendLog?.refusal;
   }
@@ -314,6 +329,7 @@ export class Snapshots implements Persistence {
     this.#isEnding = this.path !== undefined;
     this.#judgeObstruction();
     const log = this.#appendLog;
+    if (this.#isEvicted) return this.#closeEvicted();
     try {
       await log?.abortRewrite();
       if (!this.#isClosed) await this.#saveLast();
@@ -332,6 +348,22 @@ export class Snapshots implements Persistence {
     this.#isClosed = true;
   }
 
+  /** Closes without touching the directory. @throws Error the first time, if that loses acknowledged writes */
+  async #closeEvicted(): Promise<void> {
+    const { folder = '' } = this.#options;
+    const isLoss =
+      !this.#isClosed && !this.#hasReportedEviction && this.#lacksChanges && !this.#isFolderGone();
+    this.#hasReportedEviction = true;
+    if (isLoss)
+      throw new Error(
+        `the last changes are not saved, because ${describeEviction(folder)}. They are still in memory: call save(path) to write the data elsewhere, and close() again to discard it`,
+      );
+    this.#writer.abort();
+    await this.#appendLog?.abortRewrite();
+    this.#appendLog?.abandon();
+    this.#isClosed = true;
+  }
+
   /** Marks the final save as unnecessary, because SHUTDOWN has done it or was told to skip it. */
   settle(): void {
     this.#isClosed = true;
@@ -342,6 +374,7 @@ export class Snapshots implements Persistence {
     const { path } = this;
     const { keyspace, executor } = this.#core;
     if (this.#isClosed || keyspace.isLoading || path === undefined) return undefined;
+    if (this.#isEvicted && !this.#lacksChanges) return undefined;
     const log = this.#appendLog?.isWhole === true ? this.#appendLog : undefined;
     const isKept = log === undefined ? !this.#hasChanged || !this.#isSavedAtEnd : log.writeRest();
     if (isKept) return undefined;
@@ -365,6 +398,15 @@ export class Snapshots implements Persistence {
   /** Whether a background snapshot or AOF rewrite is running. Only one can run at a time. */
   get #isWalked(): boolean {
     return this.#writer.running !== undefined || this.#appendLog?.isRewriting === true;
+  }
+
+  get #isEvicted(): boolean {
+    return this.#options.lock?.isLost() === true;
+  }
+
+  /** Whether the directory lacks acknowledged writes that a shutdown would have saved. */
+  get #lacksChanges(): boolean {
+    return this.#appendLog?.isWhole !== true && this.#hasChanged && this.#isSavedAtEnd;
   }
 
   /** Whether there are changes since the last snapshot. */
@@ -394,11 +436,12 @@ export class Snapshots implements Persistence {
   }
 
   /**
-   * Whether the snapshot failed because the data directory was deleted. That only logs a warning, because tests often
-   * delete the directory before they close the engine.
+   * Whether the data directory was deleted or emptied. Unsaved changes then only cause a warning, because tests often
+   * clean up before they close the engine.
    */
   #isFolderGone(): boolean {
-    const isGone = (this.#writer.failure as NodeJS.ErrnoException).code === 'ENOENT';
+    const { folder = '' } = this.#options;
+    const isGone = !existsSync(folder) || (this.#isEvicted && readdirSync(folder).length === 0);
     if (isGone)
       this.#log(`${this.#options.folder} no longer exists, so the unsaved changes were discarded`, 'warning');
     return isGone;
@@ -436,7 +479,8 @@ export class Snapshots implements Persistence {
 
   #judgeObstruction(): void {
     const isObstructed = this.#isEnding || this.#writer.hasFailed || this.#appendLog?.refusal !== undefined;
-    this.#core.executor.checkRequestsFor('persistence', isObstructed);
+    // An owner can be evicted at any time, so all of its requests are checked.
+    this.#core.executor.checkRequestsFor('persistence', isObstructed || this.#options.lock !== undefined);
   }
 
   #points(): readonly SavePoint[] {

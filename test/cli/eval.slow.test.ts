@@ -142,11 +142,7 @@ describe('tidelock eval', () => {
   });
 
   it.concurrent.each([
-    [
-      'a missing file',
-      ['/none.lua'],
-      'cannot read the script /none.lua: no such file or directory\n',
-    ],
+    ['a missing file', ['/none.lua'], 'cannot read the script /none.lua: no such file or directory\n'],
     ['a folder', [folder], `cannot read the script ${folder}: it is a directory\n`],
     [
       'an unreachable server',

@@ -5,8 +5,8 @@
 import { statSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { RealWorld } from '../../base/world.ts';
-import { lockFolder } from '../../persistence/disk/folder-lock.ts';
 import { describeLosses } from '../../persistence/load/dropped-data.ts';
+import { lockFolder } from '../../persistence/lock/folder-lock.ts';
 import { type CheckedFile, checkLog, repairFile, repairLog } from '../../persistence/log/check-log.ts';
 import { AofFileError } from '../../persistence/log/file/aof-file-error.ts';
 import { isLogFile } from '../../persistence/log/load-log.ts';
@@ -27,29 +27,49 @@ export async function checkPath(
   const isFolder = statSync(path).isDirectory();
   if (!isFolder && !isLogFile(path)) return undefined;
   const folder = isFolder ? LogFolder.in(path) : undefined;
-  const paths = folder === undefined ? [path] : await folder.paths();
-  const files = await checkLog(paths);
-  const broken = files.find(({ state }) => state !== 'whole');
-  const lines = files.map(lineOf);
+  const check = async (): Promise<Checked> => {
+    const paths = folder === undefined ? [path] : await folder.paths();
+    const files = await checkLog(paths);
+    return { paths, lines: files.map(lineOf), broken: files.find(({ state }) => state !== 'whole') };
+  };
+  const { paths, lines, broken } = await check();
   if (broken !== undefined && !fixes)
     return { lines: [...lines, adviceOn(broken, paths, path)], isWhole: false };
-  const outcome =
-    broken === undefined
-      ? 'No damage found.'
-      : `Truncated the AOF at that byte, so it can be loaded again. The original is kept in ${(await repair(broken, folder)).join(' and ')}`;
+  const repaired = broken === undefined ? undefined : await repair(check, { path, folder });
   const replayed = await checkCommands(folder === undefined ? await filesUpTo(path) : await folder.paths());
-  if (replayed.isWhole) return { lines: [...lines, ...replayed.lines, outcome], isWhole: true };
-  return { lines: [...lines, ...(broken === undefined ? [] : [outcome]), ...replayed.lines], isWhole: false };
+  const conclusion = repaired ?? (replayed.isWhole ? ['No damage found.'] : []);
+  return replayed.isWhole
+    ? { lines: [...lines, ...replayed.lines, ...conclusion], isWhole: true }
+    : { lines: [...lines, ...conclusion, ...replayed.lines], isWhole: false };
 }
 
-/** Returns the paths of the backups. */
-async function repair(broken: CheckedFile, folder: LogFolder | undefined): Promise<readonly string[]> {
-  const name = new RealWorld().randomName(4);
-  const lock = await lockFolder(folder?.dataFolder ?? dirname(broken.path));
+interface Checked {
+  readonly paths: readonly string[];
+  readonly lines: readonly string[];
+  readonly broken: CheckedFile | undefined;
+}
+
+/** Checks again under the directory's lock, because its owner may have written more. Returns the lines to print. */
+async function repair(
+  check: () => Promise<Checked>,
+  { path, folder }: { readonly path: string; readonly folder: LogFolder | undefined },
+): Promise<readonly string[] | undefined> {
+  const home = folder ?? LogFolder.in(dirname(path));
+  const { disk, finishTakeover, release } = await lockFolder(home.dataFolder);
   try {
-    return folder === undefined ? [await repairFile(broken)] : await repairLog(folder, broken, name);
+    await finishTakeover(() => home.replaceIncrements(disk));
+    const { broken } = await check();
+    if (broken === undefined) return undefined;
+    const name = new RealWorld().randomName(4);
+    const kept =
+      folder === undefined
+        ? [await repairFile(broken, disk)]
+        : await repairLog(folder, broken, { disk, name });
+    return [
+      `Truncated the AOF at that byte, so it can be loaded again. The original is kept in ${kept.join(' and ')}`,
+    ];
   } finally {
-    await lock.release();
+    await release();
   }
 }
 

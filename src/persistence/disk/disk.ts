@@ -9,13 +9,18 @@ import {
   fdatasyncSync,
   fsyncSync,
   ftruncateSync,
+  lstatSync,
   mkdirSync,
   openSync,
+  readdirSync,
   renameSync,
+  rmdirSync,
   rmSync,
+  statSync,
   writeSync,
 } from 'node:fs';
 import * as files from 'node:fs/promises';
+import { sep } from 'node:path';
 import type { Operation } from './operation.ts';
 
 /** A file that is open for writing. */
@@ -149,6 +154,23 @@ function growNow(path: string, size: number): GrowingFile {
   return file;
 }
 
+/** Doesn't create parent directories, because one of them may be a fence that was removed (see lock/folder-lock.ts). */
+function createFolderNow(path: string): void {
+  try {
+    mkdirSync(path);
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code !== 'EEXIST' || !statSync(path).isDirectory()) throw error;
+  }
+}
+
+/** Removes each entry by its full path, and not relative to an open directory, so that a fence applies to each. */
+function removeFolderNow(path: string): void {
+  if (lstatSync(path, { throwIfNoEntry: false })?.isDirectory() === true) {
+    for (const name of readdirSync(path)) removeFolderNow(`${path}${sep}${name}`);
+    rmdirSync(path);
+  } else rmSync(path, { force: true });
+}
+
 /** Wraps an operation that is fast enough to run synchronously in both modes. */
 function quick<Result>(act: () => Result): Operation<Result> {
   return { now: act, later: async () => act() };
@@ -157,8 +179,8 @@ function quick<Result>(act: () => Result): Operation<Result> {
 /** The disk of this machine. */
 export const realDisk: Disk = {
   grow: (path, size) => quick(() => growNow(path, size)),
-  createFolder: (path) => quick(() => void mkdirSync(path, { recursive: true })),
-  removeFolder: (path) => quick(() => rmSync(path, { recursive: true, force: true })),
+  createFolder: (path) => quick(() => createFolderNow(path)),
+  removeFolder: (path) => quick(() => removeFolderNow(path)),
   create: (path) => ({
     now: () => new RealFile(openSync(path, 'w')),
     later: async () => new RealFile(await files.open(path, 'w')),

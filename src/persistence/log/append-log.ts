@@ -38,6 +38,8 @@ export interface AppendLogOptions {
   readonly isSaving: () => boolean;
   /** Called when the AOF starts or stops rejecting writes because of a disk error. */
   readonly onRefusal: () => void;
+  /** Whether another process has taken over the directory, which makes retries pointless. */
+  readonly isEvicted: () => boolean;
 }
 
 /** An AOF rewrite in progress. */
@@ -77,6 +79,7 @@ export class AppendLog {
     this.#growth = new LogGrowth(core);
     this.#writer = new LogWriter(core, {
       isDiskBusy: () => this.isRewriting || options.isSaving(),
+      isEvicted: options.isEvicted,
       failed: (error, isLost) => this.#failed(error, isLost),
       recovered: () => {
         options.log('AOF write error looks solved. The AOF logs are written again.', 'warning');
@@ -106,6 +109,11 @@ export class AppendLog {
   /** The error with which writes are rejected, if the AOF can't be written. */
   get refusal(): ErrorReply | undefined {
     return this.#writer.refusal;
+  }
+
+  /** Cuts a former owner off from the files that it may still have open. Call it before `load`. */
+  replaceOpenFiles(): Promise<void> {
+    return this.#folder.replaceIncrements(this.#options.disk);
   }
 
   /**
@@ -148,7 +156,7 @@ export class AppendLog {
 
   /** Continues the loaded AOF, or creates one from the current data. @throws Error if the disk fails */
   async start(report: LogReport | undefined): Promise<void> {
-    await this.#folder.removeLeftovers(this.#manifest);
+    await this.#folder.removeLeftovers(this.#manifest, this.#options.disk);
     this.#listen();
     if (this.#manifest !== undefined) return this.#continue(this.#manifest, report?.cut);
     // Register the writing of the first base file as a rewrite, so that no other rewrite starts meanwhile.
@@ -209,7 +217,7 @@ export class AppendLog {
 
   /** Starts a rewrite if one is due. */
   tick(): void {
-    if (!this.isOn || this.isRewriting || this.#options.isSaving()) return;
+    if (!this.isOn || this.isRewriting || this.#options.isSaving() || this.#options.isEvicted()) return;
     const isWanted = this.#isScheduled || this.#manifest === undefined || this.#isLost;
     if (isWanted || this.#growth.isTooLarge(this.#size)) this.#begin();
   }
@@ -424,7 +432,7 @@ export class AppendLog {
     if (this.#manifest !== undefined) await this.#forget(this.#manifest);
     if (this.#isSingle) await disk.remove(this.#folder.singlePath).later();
     this.#isSingle = false;
-    await this.#folder.removeLeftovers(this.#manifest).catch(() => {}); // A failed cleanup is retried at the next startup.
+    await this.#folder.removeLeftovers(this.#manifest, this.#options.disk).catch(() => {}); // A failed cleanup is retried at the next startup.
   }
 
   /** Deletes obsolete files. Any that can't be deleted now are deleted at the next start. */

@@ -1,6 +1,7 @@
 /** Checks whether an AOF's files are intact without replaying them, and repairs them by truncating at the damage. */
-import { copyFile, open, rename, stat } from 'node:fs/promises';
-import { realDisk } from '../disk/disk.ts';
+import { copyFile, stat } from 'node:fs/promises';
+import { resolve } from 'node:path';
+import type { Disk } from '../disk/disk.ts';
 import { runLater } from '../disk/operation.ts';
 import { saveFile } from '../disk/save-file.ts';
 import { type LogFileEnd, readLogFile } from './file/log-file.ts';
@@ -41,14 +42,13 @@ function aside(path: string): string {
 }
 
 /** Backs up a file and truncates it to its intact part. Returns the path of the backup. */
-export async function repairFile({ path, wholeBytes }: CheckedFile): Promise<string> {
+export async function repairFile({ path, wholeBytes }: CheckedFile, disk: Disk): Promise<string> {
   await copyFile(path, aside(path));
-  const file = await open(path, 'r+');
+  const file = await disk.grow(resolve(path), wholeBytes).later();
   try {
-    await file.truncate(wholeBytes);
-    await file.sync();
+    await file.sync().later();
   } finally {
-    await file.close();
+    file.close();
   }
   return aside(path);
 }
@@ -61,22 +61,20 @@ export async function repairFile({ path, wholeBytes }: CheckedFile): Promise<str
 export async function repairLog(
   folder: LogFolder,
   broken: CheckedFile,
-  name: string,
+  { disk, name }: { readonly disk: Disk; readonly name: string },
 ): Promise<readonly string[]> {
   const manifest = await folder.read();
-  const kept = [await repairFile(broken)];
+  const kept = [await repairFile(broken, disk)];
   if (manifest === undefined) return kept;
   const last = manifest.increments.findIndex((part) => folder.file(part.name) === broken.path);
   const later = manifest.increments.slice(last + 1);
   const lasting = manifest.increments.slice(0, last + 1);
   const pieces = [Buffer.from(formatManifest({ ...manifest, increments: lasting }), 'latin1')];
-  await runLater(
-    saveFile({ next: () => pieces.shift() }, { disk: realDisk, path: folder.manifestPath, name }),
-  );
+  await runLater(saveFile({ next: () => pieces.shift() }, { disk, path: folder.manifestPath, name }));
   for (const part of later) {
     const path = folder.file(part.name);
     if ((await stat(path)).size > 0) kept.push(aside(path));
-    await rename(path, aside(path));
+    await disk.rename(path, aside(path)).later();
   }
   return kept;
 }

@@ -1,9 +1,10 @@
 /** Locates an AOF's files: a directory laid out as in Redis 7.0, or the single file of earlier versions. */
 import { existsSync, readdirSync, statSync } from 'node:fs';
-import { readFile, rm } from 'node:fs/promises';
+import { readFile } from 'node:fs/promises';
 import { basename, dirname, join, resolve } from 'node:path';
 import { bytes, fromText, toText } from '../../base/bytes.ts';
-import { TEMPORARY } from '../disk/save-file.ts';
+import type { Disk } from '../disk/disk.ts';
+import { replaceWithCopy, TEMPORARY } from '../disk/save-file.ts';
 import { AofFileError } from './file/aof-file-error.ts';
 import type { LogFiles } from './load-log.ts';
 import { isUnfinished, type LogPart, type Manifest, parseManifest, partsOf } from './manifest.ts';
@@ -140,7 +141,7 @@ export class LogFolder {
   }
 
   /** Removes what an interrupted rewrite leaves behind: temporary files, and parts that the manifest doesn't list. */
-  async removeLeftovers(manifest: Manifest | undefined): Promise<void> {
+  async removeLeftovers(manifest: Manifest | undefined, disk: Disk): Promise<void> {
     if (!isFolder(this.path)) return;
     const parts = manifest === undefined ? [] : [...partsOf(manifest), ...manifest.history];
     // Compare the files by their suffix only, because some file systems change the case or the Unicode form of names.
@@ -150,7 +151,14 @@ export class LogFolder {
       if (suffix !== undefined) return name === this.#name + suffix && !listed.has(suffix);
       return TEMPORARY.test(name) || name === `temp-${this.#name}${MANIFEST}`;
     };
-    for (const name of readdirSync(this.path).filter(isLeftover)) await rm(this.file(name), { force: true });
+    for (const name of readdirSync(this.path).filter(isLeftover)) await disk.remove(this.file(name)).later();
+  }
+
+  /** Replaces each incremental file with a copy, so that a former owner who still has it open can't change the AOF. */
+  async replaceIncrements(disk: Disk): Promise<void> {
+    if (!isFolder(this.path)) return;
+    for (const name of readdirSync(this.path))
+      if (name.endsWith('.incr.aof')) await replaceWithCopy(this.file(name), disk);
   }
 }
 

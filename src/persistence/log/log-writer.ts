@@ -24,6 +24,8 @@ const REASONS: Readonly<Record<string, string>> = {
 export interface LogEvents {
   /** Whether a snapshot or a rewrite is keeping the disk busy. */
   isDiskBusy(): boolean;
+  /** Whether another process has taken over the directory. */
+  isEvicted(): boolean;
   /**
    * Called when a write or an fsync fails. `isLost` means that the file's state on disk is unknown, so only a rewrite
    * can recover.
@@ -177,7 +179,7 @@ export class LogWriter {
       seconds: config['aof-timestamp-enabled'] ? Math.floor(world.nowMs() / 1000) : undefined,
       syncedBytes: this.#syncedBytes,
     });
-    if (batch.length > LARGE_BATCH_BYTES) this.commit();
+    if (batch.length > LARGE_BATCH_BYTES) this.#commitEarly();
     else if (wasEmpty && !batch.isEmpty && this.refusal === undefined) this.#announce();
   };
 
@@ -207,6 +209,17 @@ export class LogWriter {
     this.#core.replication.used?.logSynced();
     return undefined;
   };
+
+  /** Writes the batch while its command is still running. A failure is kept for that command's reply. */
+  #commitEarly(): void {
+    const refusal = this.commit();
+    if (refusal === undefined) return;
+    const { logSync } = this.#core;
+    logSync.beforeReplies = () => {
+      logSync.beforeReplies = undefined;
+      return refusal;
+    };
+  }
 
   /**
    * Whether to skip the fsync for now, because `no-appendfsync-on-rewrite` is set and a snapshot or rewrite is running.
@@ -256,7 +269,8 @@ export class LogWriter {
     if (this.#hasRemains) this.#cutRemains();
     this.refusal = new ErrorReply(`MISCONF Errors writing to the AOF file: ${reasonOf(error)}`);
     this.#events.failed(error, isLost);
-    if (!isLost) this.#retryTimer = this.#core.world.setTimer(() => this.recover(), RETRY_MS);
+    if (!isLost && !this.#events.isEvicted())
+      this.#retryTimer = this.#core.world.setTimer(() => this.recover(), RETRY_MS);
     return this.refusal;
   }
 

@@ -126,6 +126,14 @@ describe('a log on a failing disk', () => {
     await until('the sync', hasIt);
   });
 
+  it('does not confirm a large write that failed before its command had finished', async () => {
+    const disk = new SimulatedDisk();
+    const { engine } = await engineOn(disk, 'everysec');
+    disk.roomForGrowth = 30;
+    expect(() => engine.call('SET', 'large', 'x'.repeat(5 * 2 ** 20))).toThrow('No space left on device');
+    expect(engine.call('EXISTS', 'other')).toBe(0);
+  });
+
   it('refuses writes while there is no room, and goes on when there is', async () => {
     const disk = new SimulatedDisk();
     const { engine, log } = await engineOn(disk, 'everysec');

@@ -1,9 +1,9 @@
 /** Opens an engine's data directory: creates it, locks it, and removes temporary files left by a crash. */
 import { constants, existsSync } from 'node:fs';
-import { access, mkdir, readdir, rm, stat } from 'node:fs/promises';
+import { access, mkdir, readdir, stat } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
+import { TEMPORARY } from '../disk/save-file.ts';
 import { type FolderLock, lockFolder } from './folder-lock.ts';
-import { TEMPORARY } from './save-file.ts';
 
 export interface OwnedFolder {
   readonly path: string;
@@ -22,7 +22,7 @@ export async function openFolder(dir: string): Promise<OwnedFolder> {
   }
   const lock = await lockFolder(path);
   for (const file of await readdir(path))
-    if (TEMPORARY.test(file)) await rm(join(path, file), { force: true });
+    if (TEMPORARY.test(file)) await lock.disk.remove(join(path, file)).later();
   return { path, lock };
 }
 

@@ -1,0 +1,101 @@
+/**
+ * The socket by which an owner shows that it is alive. The kernel closes it when the owner dies, so a process on the
+ * same machine can take over at once. It is in the temporary directory, because `fs.cp` and many backup tools refuse
+ * sockets.
+ */
+import { createHash } from 'node:crypto';
+import { renameSync, rmSync } from 'node:fs';
+import { realpath, rm } from 'node:fs/promises';
+import { connect, createServer, type Server } from 'node:net';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+
+/** The longest socket path that every system accepts. Node 20 and 22 silently truncate a longer one. */
+const MAX_SOCKET_PATH_BYTES = 100;
+const IS_WINDOWS = process.platform === 'win32';
+
+export interface LivenessSocket {
+  /** The directory that contains the socket. */
+  readonly folder: string;
+  /** Removes the socket's file synchronously, and resolves when the socket is closed. */
+  close(): Promise<void>;
+}
+
+/** Resolves to undefined if listening fails, for example without a writable temporary directory. */
+export async function listenAs(id: string): Promise<LivenessSocket | undefined> {
+  const folder = fitsSocket(`${socketPath(tmpdir(), id)}~`) ? tmpdir() : '/tmp';
+  const server = await listen(socketPath(folder, id));
+  if (server === undefined) return undefined;
+  return {
+    folder,
+    close: () => {
+      removeSocket(folder, id);
+      return new Promise((resolve) => server.close(() => resolve()));
+    },
+  };
+}
+
+export function probeOwner(folder: string, id: string): Promise<'alive' | 'dead' | 'unreachable'> {
+  return probe(socketPath(folder, id));
+}
+
+export function removeSocket(folder: string, id: string): void {
+  try {
+    if (!IS_WINDOWS) rmSync(socketPath(folder, id), { force: true });
+  } catch {
+    // The socket may belong to another user. A leftover one is harmless.
+  }
+}
+
+/**
+ * Whether tidelock 0.1 is running in a directory. It listened on a socket there, or in the temporary directory if the
+ * path was too long. Removes the socket of one that has crashed.
+ */
+export async function hasLegacyOwner(folder: string): Promise<boolean> {
+  const path = await realpath(folder);
+  const inside = join(path, '.tidelock.sock');
+  const elsewhere = socketPath(tmpdir(), createHash('sha1').update(path).digest('hex').slice(0, 16));
+  for (const socket of IS_WINDOWS ? [`${elsewhere}.sock`] : [inside, elsewhere])
+    if (fitsSocket(socket) && (await probe(socket)) === 'alive') return true;
+  await rm(inside, { force: true });
+  return false;
+}
+
+function socketPath(folder: string, id: string): string {
+  return IS_WINDOWS ? `\\\\.\\pipe\\tidelock-${id}` : join(folder, `tidelock-${id}.sock`);
+}
+
+function fitsSocket(path: string): boolean {
+  return Buffer.byteLength(path) <= MAX_SOCKET_PATH_BYTES;
+}
+
+async function listen(path: string): Promise<Server | undefined> {
+  const server = createServer((socket) => socket.destroy()).unref();
+  // Bind to a temporary name and then rename the socket, because Node unlinks the bound path when its thread stops. The
+  // renamed socket stays behind, and proves to others that its owner is dead.
+  const bound = IS_WINDOWS ? path : `${path}~`;
+  try {
+    await new Promise<void>((resolve, reject) =>
+      server.on('error', reject).listen({ path: bound, exclusive: true }, resolve),
+    );
+    if (bound !== path) renameSync(bound, path);
+    return server;
+  } catch {
+    server.close();
+    return undefined;
+  }
+}
+
+function probe(path: string): Promise<'alive' | 'dead' | 'unreachable'> {
+  return new Promise((resolve) => {
+    const socket = connect(path, () => {
+      socket.destroy();
+      resolve('alive');
+    });
+    // On Windows, a named pipe disappears when its owner exits, so ENOENT means that the owner is dead.
+    const deadCode = IS_WINDOWS ? 'ENOENT' : 'ECONNREFUSED';
+    socket.on('error', ({ code }: NodeJS.ErrnoException) =>
+      resolve(code === deadCode ? 'dead' : 'unreachable'),
+    );
+  });
+}
