@@ -13,13 +13,21 @@ export const ENTRIES = {
   race: 'src/race.ts',
   lint: 'src/lint.ts',
   scripts: 'src/scripts.ts',
+  bundler: 'src/bundler.ts',
   redis: 'src/redis.ts',
   register: 'src/register.ts',
   // The target of `require('tidelock/vitest')`.
   'vitest-plugin': 'src/vitest-plugin.ts',
 };
 /** What `require` returns of these is their default export itself: the class, as ioredis has it, or Jest's function. */
-export const CALLED = { ioredis: 'src/ioredis.ts', jest: 'src/jest.ts' };
+export const CALLED = {
+  ioredis: 'src/ioredis.ts',
+  jest: 'src/jest.ts',
+  eslint: 'src/eslint.ts',
+  'webpack-loader': 'src/webpack-loader.ts',
+  // Not exported: `withTidelock` gives Jest its path.
+  'jest-transformer': 'src/jest-transformer.ts',
+};
 /** Only ES modules, and not for bundles. */
 export const PROGRAMS = { vitest: 'src/vitest.ts', cli: 'src/cli/main.ts' };
 

@@ -67,9 +67,21 @@ export const PARTS: Parts = {
     SUBCOMMANDS.map((name) => [`cli-${name}`, { [`cli/${name}/command.ts`]: ['cli/program.ts'] }]),
   ),
   'cli-coverage-action': { 'cli/coverage/coverage.ts': ['cli/coverage/command.ts'] },
-  'cli-coverage-report': { 'project/project.ts': ['cli/coverage/coverage.ts'] },
-  'cli-coverage-unrun': { 'script/coverage/unrun-script.ts': ['cli/coverage/coverage.ts'] },
+  'cli-coverage-report': {
+    'project/project.ts': ['cli/coverage/coverage.ts'],
+    'script-module/written-module.ts': ['cli/coverage/coverage.ts'],
+  },
+  'cli-coverage-unrun': { 'script/coverage/unrun-script.ts': ['coverage/project-coverage.ts'] },
   'cli-eval-function': { 'cli/eval/remote-function.ts': ['cli/eval/eval.ts'] },
+  // Every test file loads `tidelock/jest` or `tidelock/vitest`, but only the configuration needs these.
+  'jest-config': { 'script-module/jest-config.ts': ['jest.ts'], 'coverage/jest-coverage.ts': ['jest.ts'] },
+  'lua-import': {
+    'script-module/lua-import.ts': ['script-module/bundler-plugin.ts', 'script-module/jest-config.ts'],
+  },
+  'runner-coverage': {
+    'coverage/runner-coverage.ts': ['coverage/jest-coverage.ts', 'coverage/vitest-coverage.ts'],
+  },
+  'script-lint': { 'lint/lint.ts': ['script-module/compile.ts'] },
   'cli-data': { 'cli/data/source.ts': ['cli/eval/eval.ts'] },
   'cli-definitions-action': { 'cli/definitions/definitions.ts': ['cli/definitions/command.ts'] },
   'cli-lock-action': { 'cli/lock/run.ts': ['cli/lock/command.ts'] },

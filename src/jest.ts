@@ -8,9 +8,13 @@
  * module.exports = { setupFilesAfterEnv: ['tidelock/jest'] };
  * ```
  */
+
+import { addLuaCoverage } from './coverage/jest-coverage.ts';
 import { installed } from './intercept/base/installed-client.ts';
+import { addLuaImports } from './script-module/jest-config.ts';
+import { checkImportOptions, type LuaTestOptions } from './script-module/lua-options.ts';
 import { isRedirected, redirectClients } from './testing/redirect.ts';
-import { addToJestConfig } from './testing/runner-config.ts';
+import { addToJestConfig, resolveOwnFile } from './testing/runner-config.ts';
 import { servers } from './testing/servers.ts';
 import { engineOfTests, type Hooks, serveTests } from './testing/setup.ts';
 
@@ -29,9 +33,20 @@ import { engineOfTests, type Hooks, serveTests } from './testing/setup.ts';
 export const engine = engineOfTests(servers);
 export { servers };
 
+/** Options of {@link withTidelock}. */
+export interface JestOptions extends LuaTestOptions {
+  /**
+   * Whether Redis clients connect to embedded servers instead of real ones.
+   *
+   * @defaultValue `true`
+   */
+  readonly redirect?: boolean;
+}
+
 /**
  * Returns a Jest configuration in which every Redis client connects to embedded servers, as with `tidelock/register`.
- * Unlike a setup file, this also covers `projects` and `globalSetup`.
+ * Unlike a setup file, this also covers `projects` and `globalSetup`. It also lets you import `.lua` files as typed
+ * functions, and adds your scripts to `--coverage`.
  *
  * @throws TypeError if `projects` lists a path. Call this function in that project's own configuration instead.
  * @example
@@ -42,11 +57,20 @@ export { servers };
  * module.exports = withTidelock({ testEnvironment: 'node' });
  * ```
  */
-export function withTidelock<Config extends object>(config: Config = {} as Config): Config {
-  const extended = addToJestConfig(config);
+export function withTidelock<Config extends object>(
+  config: Config = {} as Config,
+  { redirect = true, luaCoverage = true, ...importOptions }: JestOptions = {},
+): Config {
+  checkImportOptions(importOptions);
+  const extended = addLuaImports(
+    redirect ? addToJestConfig(config) : config,
+    resolveOwnFile('jest-transformer.cjs'),
+    importOptions,
+  );
+  if (luaCoverage) addLuaCoverage(process.env, config);
   // Jest runs `globalSetup` and `globalTeardown` in the process that loads its configuration.
-  if (!isRedirected()) redirectClients(process.env);
-  return extended;
+  if (redirect && !isRedirected()) redirectClients(process.env);
+  return extended as Config;
 }
 
 interface JestGlobals extends Hooks {

@@ -2,11 +2,14 @@
  * The Vitest plugin. `tidelock/vitest` exports it, and resolves to this file when a configuration is loaded as
  * CommonJS.
  */
+import { addLuaCoverage, type Vitest, warnIfTooOld } from './coverage/vitest-coverage.ts';
+import { lua } from './script-module/bundler-plugin.ts';
+import type { LuaTestOptions } from './script-module/lua-options.ts';
 import { isRedirected, redirectClients } from './testing/redirect.ts';
 import { addFirst, resolveOwnFile } from './testing/runner-config.ts';
 
 /** Options of the {@link tidelock} plugin. */
-export interface PluginOptions {
+export interface PluginOptions extends LuaTestOptions {
   /**
    * Whether Redis clients connect to embedded servers instead of real ones.
    *
@@ -28,7 +31,8 @@ interface TestConfig {
 
 /**
  * Returns the Vitest plugin that connects every Redis client to embedded servers, as `tidelock/register` does. Unlike
- * a setup file, it also covers all `projects` and `globalSetup`. It does nothing in `vite dev` and `vite build`.
+ * a setup file, it also covers all `projects` and `globalSetup`. It also lets you import `.lua` files as typed functions,
+ * and adds your scripts to `--coverage`. In `vite dev` and `vite build`, it only handles those imports.
  *
  * @example
  * ```ts
@@ -39,8 +43,27 @@ interface TestConfig {
  * export default defineConfig({ plugins: [tidelock()] });
  * ```
  */
-export function tidelock({ redirect = true }: PluginOptions = {}): VitePlugin[] {
-  return redirect ? [redirectPlugin()] : [];
+export function tidelock({
+  redirect = true,
+  luaCoverage = true,
+  ...importOptions
+}: PluginOptions = {}): VitePlugin[] {
+  return [
+    ...(redirect ? [redirectPlugin()] : []),
+    lua(importOptions),
+    ...(luaCoverage ? [coveragePlugin()] : []),
+  ];
+}
+
+function coveragePlugin(): VitePlugin & Record<string, unknown> {
+  return {
+    name: 'tidelock:coverage',
+    config: (config: {
+      readonly root?: string;
+      readonly test?: { readonly coverage?: Vitest['config']['coverage'] };
+    }) => warnIfTooOld(config.root ?? '.', config.test?.coverage?.enabled),
+    configureVitest: ({ vitest }: { readonly vitest: Vitest }) => addLuaCoverage(vitest, process.env),
+  };
 }
 
 function redirectPlugin(): VitePlugin & Record<string, unknown> {

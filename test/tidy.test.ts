@@ -35,9 +35,9 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   testing: ['intercept', 'upstash', 'base', 'core', 'server', 'engine', 'cluster'],
   'ioredis.ts': ['intercept', 'testing'],
   'redis.ts': ['intercept', 'testing'],
-  'jest.ts': ['intercept', 'testing'],
+  'jest.ts': ['intercept', 'testing', 'script-module', 'coverage'],
   'vitest.ts': ['testing', 'vitest-plugin.ts'],
-  'vitest-plugin.ts': ['testing'],
+  'vitest-plugin.ts': ['testing', 'script-module', 'coverage'],
   'register.ts': ['intercept', 'testing'],
   platform: [],
   base: ['platform'],
@@ -107,6 +107,11 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   project: ['base', 'vm', 'script', 'lint'],
   // Generates the JavaScript and the types for scripts: for `tidelock bundle`, and for imports of `.lua` files.
   'script-module': ['base', 'script', 'lint', 'typed-script', 'project'],
+  'bundler.ts': ['script-module'],
+  'webpack-loader.ts': ['script-module'],
+  'jest-transformer.ts': ['script', 'script-module'],
+  'eslint.ts': ['project'],
+  coverage: ['script', 'engine', 'lint', 'project', 'script-module'],
   editor: ['base', 'core', 'vm', 'script', 'lint', 'typed-script', 'project'],
   cli: [
     'upstash',
@@ -134,6 +139,7 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
     'lint',
     'typed-script',
     'script-module',
+    'coverage',
     'portable',
   ],
 };
@@ -222,7 +228,10 @@ const PACKAGES: Readonly<Record<string, readonly string[]>> = {
 
 /** Further packages that only one folder or file may import, because it replaces them or is built with them. */
 const REPLACED_PACKAGES: Readonly<Record<string, readonly string[]>> = {
-  'script-module': ['node:crypto', 'node:fs', 'node:path', 'get-tsconfig'],
+  'script-module': ['node:crypto', 'node:fs', 'node:module', 'node:path', 'get-tsconfig'],
+  'webpack-loader.ts': ['node:path'],
+  'jest-transformer.ts': ['node:crypto', 'node:fs', 'node:path'],
+  coverage: ['node:fs', 'node:module', 'node:os', 'node:path'],
   playground: [
     '@codemirror/autocomplete',
     '@codemirror/commands',

@@ -1,6 +1,5 @@
 /** Turns an imported `.lua` file into a JavaScript module. The bundler plugins and the Jest transformer share this. */
 import { relative } from 'node:path';
-import { checkOptions, optionNames } from '../base/option-name.ts';
 import { reasonOf } from '../base/system-error.ts';
 import { readOpen } from '../project/file/read-text.ts';
 import { readWholeSync } from '../script/include/expand.ts';
@@ -8,19 +7,8 @@ import type { WholeScript } from '../script/include/whole-script.ts';
 import { ScriptCompiler } from './compile.ts';
 import { DeclarationFiles } from './declaration-file.ts';
 import { type Named, nameFunctions } from './function-names.ts';
+import { checkImportOptions, type LuaImportOptions } from './lua-options.ts';
 import { moduleText } from './module-text.ts';
-
-/** Options for importing `.lua` files. */
-export interface LuaImportOptions {
-  /**
-   * Whether to write a declaration file next to each imported script, such as `buy.lua.d.ts`.
-   *
-   * @defaultValue `true` if the script has a tsconfig.json or jsconfig.json above it
-   */
-  readonly declarations?: boolean;
-}
-
-const OPTIONS = optionNames<LuaImportOptions>({ declarations: true });
 
 /** Reads a script with its includes. `onFile` is told every path, also of a missing file, so that it can be watched. */
 export function readImported(path: string, onFile: (path: string) => void = () => {}): WholeScript {
@@ -41,7 +29,7 @@ export class LuaImporter {
    * @throws TypeError if an option is unknown
    */
   constructor(root: string, options: LuaImportOptions = {}) {
-    checkOptions(options, OPTIONS, { what: 'the Lua plugin' });
+    checkImportOptions(options);
     this.#root = root;
     this.#options = options;
     this.#compiler = new ScriptCompiler(root);

@@ -7,10 +7,10 @@ import { dirname, join, resolve } from 'node:path';
 import { toText } from '../base/bytes.ts';
 import { withoutVersions } from '../base/library-version.ts';
 import { Programs } from '../project/embedded/program.ts';
-import { readPrograms } from '../project/embedded/read-programs.ts';
+import { isGenerated, readPrograms } from '../project/embedded/read-programs.ts';
 import { readSpan, SourceFile } from '../project/embedded/text.ts';
 import { readTokens, type Token } from '../project/embedded/token.ts';
-import { readOpen } from '../project/file/read-text.ts';
+import { readOpen, readSource } from '../project/file/read-text.ts';
 import { readWholeSync } from '../script/include/expand.ts';
 import { splitProgramWord } from '../script/program-word.ts';
 import { digestIn } from './module-text.ts';
@@ -48,8 +48,18 @@ export function isSameModule(found: string, generated: string): boolean {
   return JSON.stringify(fieldsIn(found)) === JSON.stringify(fieldsIn(generated));
 }
 
-/** Returns a warning if a generated module contains a script whose file has changed, moved or been deleted since. */
-export function describeIfStale(path: string, module: string, root: string): string | undefined {
+/**
+ * Returns a warning for each generated module with a script whose file has changed, moved or been deleted since.
+ * @param paths source files, relative to `root`
+ */
+export function findStaleModules(paths: readonly string[], root: string): readonly string[] {
+  return paths.flatMap((path) => {
+    const source = readSource(resolve(root, path));
+    return (isGenerated(source) && describeIfStale(path, source, root)) || [];
+  });
+}
+
+function describeIfStale(path: string, module: string, root: string): string | undefined {
   const fields = fieldsIn(module);
   const stale = fields.flatMap(([field, source], i) => {
     const name = fields.findLast(([other], j) => j < i && other === 'name')?.[1];

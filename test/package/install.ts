@@ -25,7 +25,14 @@ const TYPES = ['typescript', '@types/node'];
 const CLIENTS = ['ioredis', 'redis', 'fast-check', 'redlock'];
 const TOOLS = ['esbuild', 'vitest'];
 /** Of this suite alone; vite comes with vitest. */
-const OTHERS = ['jest@30', 'rollup@4', '@rollup/plugin-commonjs@29', '@rollup/plugin-node-resolve@16'];
+const OTHERS = [
+  'jest@30',
+  'rollup@4',
+  '@rollup/plugin-commonjs@29',
+  '@rollup/plugin-node-resolve@16',
+  'webpack@5',
+  'eslint@9',
+];
 
 export default async function install(project: TestProject): Promise<() => Promise<void>> {
   if (!existsSync(join(ROOT, 'dist/index.d.cts'))) throw new Error('there is no dist: npm run build');
@@ -36,7 +43,12 @@ export default async function install(project: TestProject): Promise<() => Promi
   const tarball = join(folder, filename);
   await Promise.all([
     installIn(join(folder, 'bare'), [tarball, ...TYPES.map(asHere)]),
-    installIn(join(folder, 'app'), [tarball, ...OTHERS, ...[...TYPES, ...CLIENTS, ...TOOLS].map(asHere)]),
+    installIn(join(folder, 'app'), [
+      tarball,
+      ...OTHERS,
+      asHere('vitest').replace('vitest', '@vitest/coverage-v8'),
+      ...[...TYPES, ...CLIENTS, ...TOOLS].map(asHere),
+    ]),
   ]);
   project.provide('folder', folder);
   return () => rm(folder, { recursive: true, force: true });

@@ -1,7 +1,8 @@
 /** `tidelock/register` and `tidelock/jest` in Jest 29 and 30, in the situations that real projects create. */
-import { cpSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { beforeAll, describe, expect, inject, it } from 'vitest';
+import { JEST_FILES, UNCOVERED, uncoveredLines, writeLuaProject } from './lua-project.ts';
 import { run } from './run.ts';
 
 const FOLDER = inject('folder');
@@ -145,6 +146,20 @@ describe.each([29, 30])('Jest %i', (version) => {
     );
     const config = { transform: {}, testMatch: ['**/setup.spec.js'], setupFilesAfterEnv: ['tidelock/jest'] };
     expect(await jest([], '--config', JSON.stringify(config))).toMatch(/Tests: +2 passed, 2 total/);
+  });
+
+  it('imports Lua files, and reports their coverage', async () => {
+    const project = join(folder, 'lua-project');
+    writeLuaProject(project, JEST_FILES, 'cjs');
+    await run(
+      project,
+      process.execPath,
+      join(folder, 'node_modules/jest/bin/jest.js'),
+      '--coverage',
+      '--coverageThreshold={}',
+    );
+    expect(uncoveredLines(project)).toEqual(UNCOVERED);
+    rmSync(project, { recursive: true });
   });
 
   it('passes with ES modules', async () => {

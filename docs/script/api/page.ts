@@ -91,10 +91,19 @@ export const API_PAGES: readonly ApiPage[] = [
     file: 'scripts.md',
     title: 'Typed scripts API',
     introduction:
-      'The `tidelock/scripts` entry point turns a Lua script into a function that works with any Redis client. For an introduction, read the\n' +
+      'The `tidelock/scripts` entry point turns a Lua script into a function that works with any Redis client, and `tidelock/bundler`\nexports the plugins that import `.lua` files. For an introduction, read the ' +
       '[guide to typed scripts](../typed-scripts.md).',
-    modules: ['scripts'],
-    main: ['defineScript', 'ScriptDefinition', 'ClientScript'],
+    modules: ['scripts', 'bundler'],
+    main: [
+      'defineScript',
+      'ScriptDefinition',
+      'ClientScript',
+      'defineLibrary',
+      'ClientLibrary',
+      'ClientFunction',
+      'lua',
+      'luaForEsbuild',
+    ],
   },
   {
     file: 'testing.md',

@@ -60,6 +60,10 @@ export function addCoverage(program: Command): void {
     )
     .option('--root <directory>', 'project directory to search for scripts', '.')
     .option('-o, --reports-dir <directory>', 'directory for the lcov and json reports', 'coverage/lua')
+    .option(
+      '--merge <file>',
+      'the coverage-final.json that your command writes for JavaScript; the json report then contains both languages',
+    )
     .option('--lines <percent>', 'fail if line coverage is below this', percent)
     .option('--functions <percent>', 'fail if function coverage is below this', percent)
     .option('--branches <percent>', 'fail if branch coverage is below this', percent)

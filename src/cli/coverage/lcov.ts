@@ -1,7 +1,8 @@
 /** Writes coverage as `lcov.info`, which editors and coverage services read. */
+
+import { type FileCoverage, shareOf } from '../../coverage/file-coverage.ts';
 import type { BranchHits } from '../../script/coverage/branch.ts';
 import type { FunctionHits } from '../../script/coverage/script-coverage.ts';
-import { type FileCoverage, shareOf } from './file-coverage.ts';
 
 export function lcovOf(files: readonly FileCoverage[]): string {
   return files.map(recordOf).join('');

@@ -95,6 +95,15 @@ export function readAsText(content: Buffer): string {
   return first > 0 && first < 0x80 && second > 0 ? content.utf8Slice() : toText(decodeText(content));
 }
 
+/** Reads a file that is only searched for something. A file that can't be read is treated as empty. */
+export function readSource(path: string): string {
+  try {
+    return readAsText(readFileSync(path));
+  } catch {
+    return '';
+  }
+}
+
 /**
  * Detects UTF-16 without a byte-order mark. It starts with an ASCII character and a NUL, in either order, which other
  * text never does.

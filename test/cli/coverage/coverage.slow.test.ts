@@ -29,7 +29,7 @@ All files      |      50 |       50 |     100 |
 ---------------|---------|----------|---------|-------------------
 `;
 
-it('runs a command, and reports what its engines ran', async () => {
+it('reports the coverage of the scripts that a command runs', async () => {
   const cover = ['coverage', '--root', folder, '-o', join(folder, 'out')];
   const script = [process.execPath, tidelock.path, 'eval', join(folder, 'lua/run.lua')];
   const ended = await tidelock.run([...cover, '--lines', '60', '--', ...script]);
@@ -45,7 +45,7 @@ Coverage for lines (50%) does not meet the threshold (60%) in all files.\n`,
   );
 });
 
-it('fails a check of percentages when there is no file to measure', async () => {
+it('fails a threshold if there is no file to measure', async () => {
   const script = [process.execPath, tidelock.path, 'eval', join(folder, 'lua/run.lua')];
   const options = ['--root', folder, '-r', 'text', '--include', 'luaa', '--lines', '60'];
   expect(await tidelock.run(['coverage', ...options, ...script])).toEqual({
@@ -74,7 +74,7 @@ it.each([
   });
 });
 
-it('ends with the code of the command, and says when no script ran', async () => {
+it("exits with the command's code, and warns if no script ran", async () => {
   const cover = (...command: readonly string[]) => tidelock.run(['coverage', ...command], '', {}, folder);
   expect(await cover(process.execPath, '-e', 'process.exit(7)')).toEqual({
     code: 7,
@@ -89,4 +89,26 @@ it('ends with the code of the command, and says when no script ran', async () =>
     code: 1,
     stderr: expect.stringContaining('do not put quotes around the whole command'),
   });
+});
+
+it('names a generated module that is out of date, and merges a JavaScript report', async () => {
+  const root = mkdtempSync(join(tmpdir(), 'tidelock-stale-'));
+  const cover = () =>
+    tidelock.run(
+      ['coverage', '--merge', 'js.json', process.execPath, tidelock.path, 'eval', 'add.lua'],
+      '',
+      {},
+      root,
+    );
+  writeFileSync(join(root, 'add.lua'), 'return 1');
+  writeFileSync(join(root, 'js.json'), '{ "/a.js": { "statementMap": {} } }');
+  await tidelock.run(['bundle', '--out', 'src/scripts.ts'], '', {}, root);
+  expect((await cover()).stderr).toBe('');
+  writeFileSync(join(root, 'add.lua'), 'return 2');
+  expect((await cover()).stderr).toMatch(
+    /^src\/scripts.ts is out of date, so your tests did not run the current add.lua/,
+  );
+  const merged = JSON.parse(readFileSync(join(root, 'coverage/lua/coverage-final.json'), 'utf8'));
+  rmSync(root, { recursive: true });
+  expect(Object.keys(merged)).toEqual(['/a.js', expect.stringMatching(/add\.lua$/)]);
 });

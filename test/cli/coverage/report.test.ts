@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
-import { inProgram } from '../../../src/cli/coverage/coverage.ts';
-import { FileCoverage } from '../../../src/cli/coverage/file-coverage.ts';
-import { istanbulOf } from '../../../src/cli/coverage/istanbul.ts';
 import { lcovOf } from '../../../src/cli/coverage/lcov.ts';
 import { tableOf } from '../../../src/cli/coverage/table.ts';
+import { FileCoverage } from '../../../src/coverage/file-coverage.ts';
+import { withLua } from '../../../src/coverage/istanbul.ts';
+import { inProgram } from '../../../src/coverage/project-coverage.ts';
 import { Project } from '../../../src/project/project.ts';
 
 function example(): readonly FileCoverage[] {
@@ -27,7 +27,7 @@ function example(): readonly FileCoverage[] {
   return [half, whole];
 }
 
-it('the table has what did not run, or else the lines of branches that did not', () => {
+it('the table lists uncovered lines, or the lines of uncovered branches if every line ran', () => {
   expect(tableOf(example(), { isColoured: false })).toBe(`\
 ---------------|---------|----------|---------|-------------------
 File           | % Lines | % Branch | % Funcs | Uncovered Line #s
@@ -57,7 +57,7 @@ it('lcov has a record for each file', () => {
   ]);
 });
 
-it('lcov has a branch that was reached in each line that ran', () => {
+it('lcov marks a branch as reached if its line ran', () => {
   const file = new FileCoverage('lua/a.lua');
   const lines = [1, 2, 3].map((line) => ({ line, hits: 1 }));
   file.add({
@@ -76,7 +76,7 @@ it('lcov has a branch that was reached in each line that ran', () => {
   ]);
 });
 
-it("Istanbul's JSON has a place for each thing, by which runs are merged", () => {
+it("Istanbul's JSON gives items on one line distinct locations, so that merging keeps them apart", () => {
   const file = new FileCoverage('a.lua');
   const functions = ['f', 'g'].map((name) => ({ name, line: 4, hits: 1 }));
   file.add({
@@ -87,15 +87,16 @@ it("Istanbul's JSON has a place for each thing, by which runs are merged", () =>
       { line: 4, hits: [0, 1] },
     ],
   });
-  const { fnMap, branchMap } = JSON.parse(istanbulOf([file], ''))['/a.lua'];
+  const { fnMap = {}, branchMap = {} } = withLua({}, [file], { root: '/', scripts: [] })['/a.lua'] ?? {};
   for (const map of [fnMap, branchMap]) {
-    const places = Object.values<{ readonly loc: object }>(map).map(({ loc }) => JSON.stringify(loc));
+    const places = Object.values(map).map((item) => JSON.stringify(Reflect.get(item, 'loc')));
     expect(new Set(places).size).toBe(2);
   }
 });
 
-it("Istanbul's JSON has the counts by number", () => {
-  const { s, f, b, path } = JSON.parse(istanbulOf(example(), '/home'))['/home/lua/half.lua'];
+it("Istanbul's JSON contains the hit counts", () => {
+  const { s, f, b, path } =
+    withLua({}, example(), { root: '/home', scripts: [] })['/home/lua/half.lua'] ?? {};
   expect({ s, f, b, path }).toEqual({
     s: { 0: 2, 1: 2, 2: 0, 3: 0, 4: 2, 5: 0 },
     f: { 0: 0, 1: 1 },
@@ -104,7 +105,7 @@ it("Istanbul's JSON has the counts by number", () => {
   });
 });
 
-it('a line that the program fills in is not waited for', () => {
+it('a line that the application interpolates does not count as uncovered', () => {
   const source = `run(\`redis.call('PING')\n  \${more}\n  \${isSlow ? 'wait()' : ''}\nreturn 1\`);`;
   const { scripts } = new Project(new Map([['a.ts', source]]), '.');
   expect(scripts.map((script) => [...(inProgram(script).lines.get('a.ts')?.values() ?? [])])).toEqual([

@@ -1,8 +1,8 @@
 /** The coverage of one of the user's files, summed over all scripts that contain its text. */
 
-import type { BranchHits } from '../../script/coverage/branch.ts';
-import type { FunctionHits, ScriptCoverage } from '../../script/coverage/script-coverage.ts';
-import type { LineMap } from '../../script/include/source-text.ts';
+import type { BranchHits } from '../script/coverage/branch.ts';
+import type { FunctionHits, ScriptCoverage } from '../script/coverage/script-coverage.ts';
+import type { LineMap } from '../script/include/source-text.ts';
 
 export class FileCoverage {
   /** The file's path relative to the project directory, with forward slashes. */

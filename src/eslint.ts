@@ -1,0 +1,18 @@
+/**
+ * `tidelock/eslint`: an ESLint plugin that reports the diagnostics of `tidelock lint`, for `.lua` files and for scripts
+ * in JavaScript and TypeScript strings. It reads its rules and targets from `tidelock.lint.json`.
+ *
+ * @example
+ * ```ts
+ * // eslint.config.js
+ * import tidelock from 'tidelock/eslint';
+ *
+ * export default [...tidelock.configs.recommended];
+ * ```
+ */
+import { createPlugin, type EslintPlugin } from './project/eslint/plugin.ts';
+
+/** The plugin, for ESLint's flat configuration. */
+const plugin: EslintPlugin = createPlugin();
+
+export default plugin;

@@ -1,0 +1,161 @@
+/** `.lua` files in the real Vitest, Jest, bundlers, TypeScript and ESLint. */
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, it } from 'vitest';
+import { JEST_FILES, UNCOVERED, uncoveredLines, writeLuaProject } from './lua-project.ts';
+import { APP, run, runTool, tool } from './run.ts';
+
+const MODULE = { 'package.json': '{ "type": "module" }' };
+const node = (folder: string, ...args: readonly string[]) => run(folder, process.execPath, ...args);
+const failure = (error: Error): string => error.message;
+
+describe('Vitest', () => {
+  const folder = join(APP, 'lua-vitest');
+  writeLuaProject(folder, {
+    ...MODULE,
+    'vitest.config.js': `import { tidelock } from 'tidelock/vitest';
+      const asText = { name: 'text', transform: (code, id) => id.endsWith('other.lua') ? 'export default ' + JSON.stringify(code) : null };
+      export default { plugins: [tidelock(), asText], test: { coverage: { include: ['src/**/*.js'], reporter: ['lcov'], thresholds: { lines: 90 } } } };`,
+    'sell.test.js': `import { Redis } from 'ioredis';
+      import { expect, test } from 'vitest';
+      import text from './nginx/other.lua';
+      import raw from './src/unused.lua?raw';
+      import { sell } from './src/store.js';
+      test('sells', async () => expect(await sell(new Redis())).toEqual([5, ['ok', 3]]));
+      test('leaves other ways to import Lua alone', () => expect([text, raw]).toEqual(['ngx.say(1)\\n', "return redis.call('PING')\\n"]));`,
+  });
+
+  it('reports Lua in its own coverage, and applies its thresholds', async () => {
+    const output = await node(folder, tool('vitest/vitest.mjs'), 'run', '--coverage').catch(failure);
+    expect(output).toMatch(/Tests +2 passed.*does not meet global threshold/s);
+    expect(uncoveredLines(folder)).toEqual(UNCOVERED);
+    expect(readFileSync(join(folder, 'coverage/lcov-report/src/buy.lua.html'), 'utf8')).toMatch(
+      /cstat-no.*soldout/,
+    );
+  });
+
+  it('knows which tests depend on an included file', async () => {
+    expect(await node(folder, tool('vitest/vitest.mjs'), 'related', '--run', 'src/lib/stock.lua')).toMatch(
+      /Tests +2 passed/,
+    );
+  });
+});
+
+describe('Jest', () => {
+  const folder = join(APP, 'lua-jest');
+  writeLuaProject(folder, JEST_FILES, 'cjs');
+
+  it.each(['babel', 'v8'])(
+    'reports Lua in its own %s coverage, and applies its thresholds',
+    async (provider) => {
+      const output = await node(
+        folder,
+        tool('jest/bin/jest.js'),
+        '--coverage',
+        `--coverageProvider=${provider}`,
+      ).catch(failure);
+      expect(output).toMatch(/Tests: +1 passed/);
+      expect(output).toMatch(/buy\.lua.* threshold/);
+      expect(uncoveredLines(folder)).toEqual(UNCOVERED);
+    },
+  );
+
+  it('knows which tests depend on an included file', async () => {
+    expect(
+      await node(folder, tool('jest/bin/jest.js'), '--listTests', '--findRelatedTests', 'src/lib/stock.lua'),
+    ).toContain('sell.test.js');
+  });
+});
+
+describe('a bundle', () => {
+  const folder = join(APP, 'lua-bundlers');
+  const BUILDS = {
+    esbuild: `await (await import('esbuild')).build({ entryPoints: ['main.js'], bundle: true, format: 'esm', packages: 'external', outfile: 'esbuild.js', plugins: [luaForEsbuild()] })`,
+    rollup: `await (await (await import('rollup')).rollup({ input: 'main.js', external, plugins: [lua()] })).write({ file: 'rollup.js' })`,
+    vite: `await (await import('vite')).build({ logLevel: 'error', plugins: [lua()], build: { ssr: 'main.js', outDir: 'vite', rollupOptions: { external } } })`,
+    webpack: `const { default: webpack } = await import('webpack');
+      webpack({ mode: 'none', target: 'node', entry: './main.js', externals: external, externalsType: 'commonjs', output: { path: process.cwd(), filename: 'webpack.cjs' },
+        module: { rules: [{ test: /\\.lua$/, loader: 'tidelock/webpack-loader' }] } }, (_, stats) => console.log(stats.toString('errors-only')))`,
+  };
+  writeLuaProject(folder, {
+    ...MODULE,
+    'main.js':
+      "import { Engine } from 'tidelock'; import { sell } from './src/store.js'; sell(new Engine()).then((reply) => console.log(JSON.stringify(reply)));",
+  });
+
+  it.each([
+    ['esbuild', 'esbuild.js'],
+    ['rollup', 'rollup.js'],
+    ['vite', 'vite/main.js'],
+    ['webpack', 'webpack.cjs'],
+  ] as const)('from %s runs the imported scripts', async (bundler, output) => {
+    const head =
+      "import { lua, luaForEsbuild } from 'tidelock/bundler'; const external = ['tidelock', 'tidelock/scripts'];";
+    expect((await runTool(folder, '--input-type=module', '-e', head + BUILDS[bundler])).trim()).toBe('');
+    expect(await node(folder, output)).toBe('[5,["ok",3]]\n');
+  });
+});
+
+it('TypeScript checks imported scripts and standalone modules', async () => {
+  const folder = join(APP, 'lua-types');
+  const use = `import { Redis } from 'ioredis';
+    import { createClient } from 'redis';
+    const reply = await buy(new Redis(), 'stock', 2);
+    export const left: number = reply[0] === 'ok' ? reply[1] : await refill(createClient(), 'stock', 1);
+    await refill.library.load(new Redis());
+    // @ts-expect-error: the count is a number
+    await buy(new Redis(), 'stock', 'two');
+    // @ts-expect-error: the client is missing
+    await refill('stock', 'stock', 1);`;
+  const compilerOptions = {
+    module: 'nodenext',
+    allowArbitraryExtensions: true,
+    allowJs: true,
+    strict: true,
+    noEmit: true,
+    skipLibCheck: true,
+    types: ['node'],
+  };
+  writeLuaProject(folder, {
+    ...MODULE,
+    'tsconfig.json': JSON.stringify({ compilerOptions, include: ['*.ts'] }),
+    'imported.ts': `import { buy } from './src/buy.lua'; import { refill } from './src/shop.lua'; ${use}`,
+    'from-ts.ts': `import { buy, refill } from './typed.js'; ${use}`,
+    'from-js.ts': `import { buy, refill } from './plain.mjs'; ${use}`,
+  });
+  const bundle = (...words: readonly string[]) =>
+    node(folder, tool('tidelock/dist/cli.js'), 'bundle', 'src', ...words);
+  await Promise.all([
+    bundle('--declarations'),
+    bundle('--standalone', '-o', 'typed.ts'),
+    bundle('--standalone', '-o', 'plain.mjs'),
+  ]);
+  expect(await runTool(folder, tool('typescript/bin/tsc'))).toBe('');
+});
+
+it('ESLint reports mistakes in Lua files and in strings, with suggestions, beside its own rules', async () => {
+  const folder = join(APP, 'lua-eslint');
+  const mistake = "return redis.call('GETT', KEYS[1])";
+  writeLuaProject(folder, {
+    ...MODULE,
+    'eslint.config.js':
+      "import tidelock from 'tidelock/eslint'; export default [{ rules: { 'no-debugger': 'error', 'eol-last': 'error' } }, ...tidelock.configs.recommended];",
+    'src/wrong.lua': mistake,
+    'src/wrong.js': `export const GET = "${mistake}";\ndebugger;\n`,
+  });
+  await node(folder, tool('eslint/bin/eslint.js'), 'src', '-f', 'json', '-o', 'report.json').catch(failure);
+  const results: readonly { messages: readonly object[] }[] = JSON.parse(
+    readFileSync(join(folder, 'report.json'), 'utf8'),
+  );
+  const unknown = {
+    ruleId: 'tidelock/errors',
+    severity: 2,
+    line: 1,
+    message: expect.stringContaining('(unknown-command)'),
+  };
+  expect(results.flatMap(({ messages }) => messages)).toMatchObject([
+    { ...unknown, column: 39, suggestions: [{ fix: { range: [39, 43], text: 'GET' } }] },
+    { ruleId: 'no-debugger' },
+    { ...unknown, column: 19, suggestions: [{ fix: { range: [19, 23], text: 'GET' } }] },
+  ]);
+});
