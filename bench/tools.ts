@@ -166,7 +166,43 @@ function coverageRows(): Row[] {
   return rowsOf('coverage of a vitest run', ours, alone, { against: 'the run alone', reach: 1.5 });
 }
 
+/** Fifty scripts and ten short test files: imported through the plugin, against a module that was generated beforehand. */
+function pluginRows(): Row[] {
+  const [generated, imported] = [newProject(), newProject()];
+  const names = Array.from({ length: 50 }, (_, i) => `take${i}`);
+  const test = `import { Redis } from 'ioredis'; import { test } from 'vitest'; import * as scripts from './scripts.mjs';
+    test.each(Object.keys(scripts))('%s', async (name) => { await scripts[name](new Redis(), 'bucket', 100, 10, 1000, 1); });`;
+  for (const project of [generated, imported]) {
+    writeFileSync(join(project, 'tsconfig.json'), '{}');
+    for (const name of names) writeFileSync(join(project, `${name}.lua`), `-- ${name}\n${TOKEN_BUCKET}`);
+    for (let i = 0; i < 10; i++) writeFileSync(join(project, `${i}.test.mjs`), test);
+  }
+  run(generated, [TIDELOCK, 'bundle', '--out', 'scripts.mjs'], /^/);
+  writeFileSync(
+    join(generated, 'vitest.config.mjs'),
+    "export default { test: { setupFiles: ['tidelock/register'] } };",
+  );
+  writeFileSync(
+    join(imported, 'scripts.mjs'),
+    names.map((name) => `export * from './${name}.lua';`).join('\n'),
+  );
+  writeFileSync(
+    join(imported, 'vitest.config.mjs'),
+    "import { tidelock } from 'tidelock/vitest'; export default { plugins: [tidelock()] };",
+  );
+  const [alone, ours]: [number[], number[]] = [[], []];
+  for (let i = 0; i <= RUNS; i++) {
+    alone.push(run(generated, VITEST, /Tests +500 passed/).seconds);
+    ours.push(run(imported, VITEST, /Tests +500 passed/).seconds);
+  }
+  return rowsOf('vitest with 50 imported scripts', ours, alone, {
+    against: 'a generated module',
+    reach: 1.2,
+  });
+}
+
 try {
+  printTable('The Vitest plugin', pluginRows());
   const lua: Source[] = [];
   for (const root of roots) lua.push(...(await luaSources(root)));
   const typeScript = roots.flatMap(typeScriptSources);

@@ -3,7 +3,7 @@
  * CommonJS.
  */
 import { addLuaCoverage, type Vitest, warnIfTooOld } from './coverage/vitest-coverage.ts';
-import { lua } from './script-module/bundler-plugin.ts';
+import { includesAsImports, lua } from './script-module/bundler-plugin.ts';
 import type { LuaTestOptions } from './script-module/lua-options.ts';
 import { isRedirected, redirectClients } from './testing/redirect.ts';
 import { addFirst, resolveOwnFile } from './testing/runner-config.ts';
@@ -51,6 +51,7 @@ export function tidelock({
   return [
     ...(redirect ? [redirectPlugin()] : []),
     lua(importOptions),
+    includesAsImports(),
     ...(luaCoverage ? [coveragePlugin()] : []),
   ];
 }

@@ -65,7 +65,7 @@ export class RunnerCoverage {
   addTo(map: CoverageMap, settings: RunnerSettings): void {
     const { root, warn } = settings;
     const nameOf = (path: string): string => relative(root, path).replaceAll('\\', '/');
-    map.filter((path) => !(path.endsWith('.d.lua.ts') && isGenerated(readSource(path))));
+    map.filter((path) => !(/\.(?:d\.lua|lua\.d)\.ts$/.test(path) && isGenerated(readSource(path))));
     const listed = map.files().map(nameOf);
     const allowed = new Set([...listed, ...findLuaFiles(settings)]);
     const sources = new Map([...allowed].map((name) => [name, readSource(resolve(root, name))]));

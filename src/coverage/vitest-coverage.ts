@@ -29,9 +29,9 @@ export function addLuaCoverage(
   const coverage = ((globalThis as { [SHARED]?: RunnerCoverage })[SHARED] ??= new RunnerCoverage(
     environment,
   ));
-  // Vitest's patterns match anywhere in a path.
+  // Vitest's patterns match anywhere in a path. Its pattern for virtual modules has a NUL, and would match everything here.
   const exclude = (config.coverage.exclude ?? []).flatMap((each) =>
-    each.startsWith('!') ? [] : [each, `**/${each}`],
+    /^!|\0/.test(each) ? [] : [each, `**/${each}`],
   );
   config.reporters.push({
     [SHARED]: true,

@@ -3,7 +3,7 @@
  * adding unplugin to the dependencies of everybody who installs tidelock.
  */
 import { existsSync, readFileSync } from 'node:fs';
-import { dirname } from 'node:path';
+import { dirname, posix } from 'node:path';
 import { LuaImporter, readImported } from './lua-import.ts';
 import { checkImportOptions, type LuaImportOptions } from './lua-options.ts';
 
@@ -16,6 +16,21 @@ export interface RollupPlugin {
 export interface EsbuildPlugin {
   readonly name: string;
   setup(build: unknown): void;
+}
+
+type DefineCacheKey = (generate: (module: { readonly id: string }) => false | undefined) => void;
+
+interface VitestContext {
+  readonly vitest: { readonly config: { readonly changed?: unknown; readonly related?: unknown } };
+  /** This is its name since Vitest 5. */
+  readonly defineCacheKeyGenerator?: DefineCacheKey;
+  readonly experimental_defineCacheKeyGenerator?: DefineCacheKey;
+}
+
+/** Returns the Lua file that a module ID refers to, without a query, or undefined for any other module. */
+function scriptPathOf(id: string): string | undefined {
+  const path = id.replace(/\?.*/s, '');
+  return path.endsWith('.lua') && !path.startsWith('\0') && existsSync(path) ? path : undefined;
 }
 
 const moduleOf = (code: string) => ({ code, map: { mappings: '' }, moduleType: 'js' });
@@ -38,33 +53,53 @@ export function lua(options: LuaImportOptions = {}): RollupPlugin {
   checkImportOptions(options);
   let root = process.cwd();
   let importer: LuaImporter | undefined;
-  let isServing = false;
-  /** The files that each script includes. They may not compile by themselves. */
+  /** The files that each script includes. Vitest may ask for them too, but they may not compile by themselves. */
   const includes = new Map<string, ReadonlySet<string>>();
   const plugin = {
     name: 'tidelock:lua',
     enforce: 'post',
-    configResolved(config: { readonly root: string; readonly command: string }): void {
+    configResolved(config: { readonly root: string }): void {
       root = config.root;
-      isServing = config.command === 'serve';
+    },
+    // Vitest's cache on disk only notices changes of the imported file itself, so it would miss an edited include.
+    configureVitest(context: VitestContext): void {
+      const define = context.defineCacheKeyGenerator ?? context.experimental_defineCacheKeyGenerator;
+      define?.(({ id }) => (scriptPathOf(id) === undefined ? undefined : false));
     },
     transform(this: { addWatchFile(path: string): void }, code: string, id: string) {
-      if (!id.endsWith('.lua') || id.startsWith('\0') || !existsSync(id)) return null;
-      // Another plugin has already turned the file into JavaScript, usually a string.
-      if (withoutMark(code) !== withoutMark(readFileSync(id, 'utf8'))) return null;
-      if ([...includes.values()].some((paths) => paths.has(id)))
+      const path = scriptPathOf(id);
+      // If the text differs, `?raw` or another plugin has already turned the file into JavaScript.
+      if (path === undefined || withoutMark(code) !== withoutMark(readFileSync(path, 'utf8'))) return null;
+      if ([...includes.values()].some((paths) => paths.has(path)))
         return moduleOf(
-          `throw new Error(${JSON.stringify(`${id} is included by another script, so it cannot be imported`)});`,
+          `throw new Error(${JSON.stringify(`${path} is included by another script, so it cannot be imported`)});`,
         );
-      const script = readImported(id, (path) => this.addWatchFile(path));
-      const module = (importer ??= new LuaImporter(root, options)).load(id, script, 'module');
-      if (!isServing) return moduleOf(module);
-      // `vitest --changed` and `vitest related` only follow imports. These are never run.
-      includes.set(id, script.included);
-      return moduleOf(
-        module + [...script.included].map((path) => `() => import(${JSON.stringify(path)});\n`).join(''),
-      );
+      const script = readImported(path, (file) => this.addWatchFile(file));
+      includes.set(path, script.included);
+      return moduleOf((importer ??= new LuaImporter(root, options)).load(path, script, 'module'));
     },
+  };
+  return plugin;
+}
+
+/**
+ * `vitest --changed` and `vitest related` only follow imports, so this plugin adds one that never runs for each included
+ * file. It must come after Vite's import analysis: Vite keeps a module's code when only one of its imports has changed.
+ */
+export function includesAsImports(): RollupPlugin {
+  let isWanted = false;
+  const handler = (code: string, id: string) => {
+    const path = isWanted ? scriptPathOf(id) : undefined;
+    const included = path === undefined ? [] : [...readImported(path).included];
+    const imports = included.map((file) => `\n() => import(${JSON.stringify(posix.join('/@fs', file))});`);
+    return imports.length === 0 ? null : moduleOf(code + imports.join(''));
+  };
+  const plugin = {
+    name: 'tidelock:lua-includes',
+    configureVitest({ vitest: { config } }: VitestContext): void {
+      isWanted = Boolean(config.changed || config.related);
+    },
+    transform: { order: 'post', handler },
   };
   return plugin;
 }

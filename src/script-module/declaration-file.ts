@@ -64,6 +64,6 @@ export class DeclarationFiles {
   #optionsFor(script: string) {
     const find = (name: string) => getTsconfig(dirname(script), name, this.#configurations);
     const found = find('tsconfig.json') ?? find('jsconfig.json');
-    return found && (found.config.compilerOptions ?? {});
+    return found === null ? undefined : (found.config.compilerOptions ?? {});
   }
 }

@@ -19,7 +19,7 @@ export interface ModuleFormat {
 /** The first line of a generated file. A formatter may change everything below it. */
 function header(digested: unknown, from: string): string {
   const digest = createHash('sha1').update(JSON.stringify(digested)).digest('hex').slice(0, 12);
-  return `// Written by tidelock bundle (${digest}) from ${from}, not this file.\n/* eslint-disable */\n`;
+  return `// Written by tidelock bundle (${digest}) from ${from}, not this file.\n`;
 }
 
 /** Returns the digest in a generated file's first line. Modules from releases before 0.3 have none. */
@@ -34,7 +34,7 @@ export function moduleText(all: readonly Named[], format: ModuleFormat): string 
     each.kind === 'script' ? scriptText(each, format) : libraryText(each, `$library${i + 1}`, format),
   );
   const prelude = format.isStandalone ? standalonePrelude(format.kind) : importOf(all, format.kind);
-  return `${header(input, 'the scripts named below. Edit those')}${prelude}\n\n${definitions.join('\n')}`;
+  return `${header(input, 'the scripts named below. Edit those')}/* eslint-disable */\n${prelude}\n\n${definitions.join('\n')}`;
 }
 
 /** Generates the declaration file that tells TypeScript what importing a `.lua` file gives. */

@@ -1,5 +1,6 @@
 /** `.lua` files in the real Vitest, Jest, bundlers, TypeScript and ESLint. */
-import { readFileSync } from 'node:fs';
+import { spawn } from 'node:child_process';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { JEST_FILES, UNCOVERED, uncoveredLines, writeLuaProject } from './lua-project.ts';
@@ -8,6 +9,31 @@ import { APP, run, runTool, tool } from './run.ts';
 const MODULE = { 'package.json': '{ "type": "module" }' };
 const node = (folder: string, ...args: readonly string[]) => run(folder, process.execPath, ...args);
 const failure = (error: Error): string => error.message;
+
+const EMPTY_STOCK = { 'src/lib/stock.lua': 'local function stock() return 0 end' };
+
+/** Starts a runner in watch mode, waits until it has passed, and then breaks the included file. */
+async function expectRerun(folder: string, args: readonly string[], passed: RegExp): Promise<void> {
+  const child = spawn(process.execPath, args, {
+    cwd: folder,
+    env: { ...process.env, NODE_OPTIONS: '', NO_COLOR: '1' },
+  });
+  let output = '';
+  for (const stream of [child.stdout, child.stderr]) stream.on('data', (chunk) => (output += chunk));
+  try {
+    await expect.poll(() => output, { timeout: 120_000 }).toMatch(passed);
+    // The file is written again every ten seconds, because the runner's watcher may not be ready yet.
+    let polls = 0;
+    const edit = (): string => {
+      if (polls++ % 200 === 0)
+        writeFileSync(join(folder, 'src/lib/stock.lua'), EMPTY_STOCK['src/lib/stock.lua']);
+      return output;
+    };
+    await expect.poll(edit, { timeout: 120_000, interval: 50 }).toContain('soldout');
+  } finally {
+    child.kill();
+  }
+}
 
 describe('Vitest', () => {
   const folder = join(APP, 'lua-vitest');
@@ -34,9 +60,28 @@ describe('Vitest', () => {
     );
   });
 
-  it('knows which tests depend on an included file', async () => {
-    expect(await node(folder, tool('vitest/vitest.mjs'), 'related', '--run', 'src/lib/stock.lua')).toMatch(
-      /Tests +2 passed/,
+  it('knows which tests depend on an included file, and never runs a cached copy of it', async () => {
+    const related = () =>
+      node(
+        folder,
+        tool('vitest/vitest.mjs'),
+        'related',
+        '--run',
+        '--experimental.fsModuleCache',
+        'src/lib/stock.lua',
+      );
+    expect(await related()).toMatch(/Tests +2 passed/);
+    writeLuaProject(folder, EMPTY_STOCK);
+    expect(await related().catch(failure)).toMatch(/Tests +1 failed/);
+  });
+
+  it('reruns a test with the new Lua after an included file changes in watch mode', async () => {
+    writeLuaProject(folder, {});
+    // With --changed or `related`, included files are also imports, which Vite invalidates differently.
+    await expectRerun(
+      folder,
+      [tool('vitest/vitest.mjs'), 'related', '--watch', 'src/store.js'],
+      /Tests +2 passed.*Waiting/s,
     );
   });
 });
@@ -64,6 +109,14 @@ describe('Jest', () => {
     expect(
       await node(folder, tool('jest/bin/jest.js'), '--listTests', '--findRelatedTests', 'src/lib/stock.lua'),
     ).toContain('sell.test.js');
+  });
+
+  it('reruns a test with the new Lua after an included file changes in watch mode, although Jest keeps it in memory', async () => {
+    await expectRerun(
+      folder,
+      [tool('jest/bin/jest.js'), '--watchAll', '--runInBand', '--no-watchman'],
+      /Tests: +1 passed.*Ran all/s,
+    );
   });
 });
 
