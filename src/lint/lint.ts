@@ -237,7 +237,7 @@ class Linter {
     const { vm } = this.#setup.sandboxes;
     const compiles = checkSyntax(
       body,
-      { vm, places, misreadAt: misreadAt === undefined ? undefined : misreadAt + offset },
+      { vm, places, offset, misreadAt: misreadAt === undefined ? undefined : misreadAt + offset },
       report,
     );
     if (compiles && chunk !== undefined) {

@@ -63,6 +63,7 @@ const ADVICE: Readonly<Record<Rule, Advice>> = {
     fix: 'give the pattern the same hash tag as the key (Redis 8 or later), or sort in Lua',
   },
   'sort-pattern-in-slot': { problem: 'Redis 7 rejects patterns in SORT on a cluster' },
+  'lua-version': { problem: 'Lua 5.4 runs this differently than Lua 5.1' },
   command: { problem: 'some servers do not allow this command in scripts' },
   member: { problem: 'some servers do not provide this function' },
   flag: { problem: 'some servers do not support every flag in the #!lua line' },

@@ -4,7 +4,8 @@
  */
 
 import { createHash } from 'node:crypto';
-import type { ByteString } from '../../base/bytes.ts';
+import { type ByteString, fromText } from '../../base/bytes.ts';
+import { type ScriptLinter, scriptLinter } from '../../lint/lint.ts';
 import { codeOnly } from '../../lint/syntax/code-only.ts';
 import { suggestFix } from '../../portable/explanation.ts';
 import { type Judgement, judge, worstOf } from '../../portable/judge.ts';
@@ -65,7 +66,28 @@ interface Judged extends Omit<Finding, 'place' | 'rule' | 'cure'> {
 export type JudgedScripts = ReadonlyMap<RecordedScript, readonly Judged[]>;
 
 export function judgeScripts(scripts: readonly RecordedScript[], targets: readonly Target[]): JudgedScripts {
-  return new Map(scripts.map((script) => [script, judgeScript(script, targets)]));
+  const newer = targets.find(({ runsLua54 }) => runsLua54);
+  const lint = newer && scriptLinter({ target: newer.name });
+  return new Map(
+    scripts.map((script) => [
+      script,
+      [...judgeScript(script, targets), ...(lint ? judgeLua54(script, lint, targets) : [])],
+    ]),
+  );
+}
+
+/** The scripts ran on Lua 5.1, so what Lua 5.4 would do differently is taken from the linter. */
+function judgeLua54(
+  { source }: RecordedScript,
+  lint: ScriptLinter,
+  targets: readonly Target[],
+): readonly Judged[] {
+  return lint(fromText(source)).flatMap(({ line, inLua54 }) => {
+    if (inLua54 === undefined) return [];
+    const judgeFor = ({ runsLua54 }: Target): Judgement =>
+      runsLua54 ? { ...inLua54, rule: 'lua-version' } : { verdict: 'ok' };
+    return [judgedOf({ line, touched: [], declared: [] }, judgeFor, targets)];
+  });
 }
 
 /** @param placesOf returns a script's source locations; its lines may come from several files */

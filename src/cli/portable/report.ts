@@ -129,7 +129,10 @@ function datedOf(source: Source | undefined): string {
 function tableOf({ targets, results }: Report): string {
   const rows = results.map(({ place, verdicts }) => [
     place.script ?? place.name,
-    ...targets.map(({ name }) => WORDS[verdicts.get(name) ?? 'ok']),
+    ...targets.map(({ name, unchecked }) => {
+      const verdict = verdicts.get(name) ?? 'ok';
+      return verdict === 'ok' && unchecked !== undefined ? 'ok*' : WORDS[verdict];
+    }),
     settingFor(place.name, verdicts),
   ]);
   return aligned([['script', ...targets.map(({ name }) => name), ''], ...rows]);
@@ -169,7 +172,10 @@ function remarksOf({ targets, findings, results, notRun }: Report): readonly str
       .filter(([, { verdict }]) => verdict === 'unknown')
       .map(([name, { note, source }]) => `${name}: unknown, ${[note, datedOf(source)].join(' ').trim()}`),
   );
-  const remarks = targets.flatMap(({ remark }) => remark ?? []);
+  const remarks = targets.flatMap(({ text, unchecked, remark }) => [
+    ...(unchecked === undefined ? [] : [`* ${text} was only partly checked: ${unchecked}`]),
+    ...(remark === undefined ? [] : [remark]),
+  ]);
   const others = notRun.length > MOST_NAMES ? [`and ${notRun.length - MOST_NAMES} others`] : [];
   const names = [...notRun.slice(0, MOST_NAMES).map(({ name }) => name), ...others].join(', ');
   const missing = notRun.length === 0 ? [] : [`Not checked, because they did not run: ${names}`];
@@ -196,7 +202,9 @@ function jsonOf(report: Report): string {
     name: place.script ?? place.name,
     verdicts: Object.fromEntries(verdicts),
   }));
-  return `${JSON.stringify({ findings, scripts, notRun: report.notRun.map(({ name }) => name) }, undefined, 2)}\n`;
+  const notRun = report.notRun.map(({ name }) => name);
+  const unchecked = Object.fromEntries(report.targets.map(({ name, unchecked }) => [name, unchecked]));
+  return `${JSON.stringify({ findings, scripts, notRun, unchecked }, undefined, 2)}\n`;
 }
 
 function githubOf(report: Report): string {

@@ -5,8 +5,9 @@
 import type { Command } from '../../core/command/command.ts';
 import type { Target } from '../../portable/target/row.ts';
 import type { Report } from '../finding/rule.ts';
+import { differenceInCall, differencesInSource } from '../portable/lua-54.ts';
 import { type Script, Services } from '../portable/services.ts';
-import { checkKeylessCall, ValuesInKeys } from '../rule/differs-on-target.ts';
+import { checkKeylessCall, reportLuaDifference, ValuesInKeys } from '../rule/differs-on-target.ts';
 import { checkRefusedCommand, checkRefusedHeader, checkRefusedMember } from '../rule/refused-by-target.ts';
 import { RefusedKeys } from '../rule/refused-key.ts';
 import type { Variable } from '../syntax/tree.ts';
@@ -36,7 +37,10 @@ export class Portability implements ServiceCheck {
     this.#values.checkCommand(command, request, keys);
   }
 
-  call(name: string, at: number, [value]: readonly Value[]): void {
+  call(name: string, at: number, values: readonly Value[]): void {
+    const [value] = values;
+    const difference = differenceInCall(name, at, values);
+    if (difference !== undefined) reportLuaDifference(difference, this.#services);
     if (name === 'tonumber' && value !== undefined) this.#values.checkNumber(value, at);
     checkRefusedMember(name, at, this.#services);
   }
@@ -45,6 +49,8 @@ export class Portability implements ServiceCheck {
   end({ isLibrary, keys }: { readonly isLibrary: boolean; readonly keys: WordUsage | undefined }): void {
     this.#keys.end();
     this.#values.end();
+    for (const difference of differencesInSource(this.#services.script))
+      reportLuaDifference(difference, this.#services);
     checkRefusedHeader(isLibrary, this.#services);
     if (!isLibrary) checkKeylessCall(keys, this.#services);
   }

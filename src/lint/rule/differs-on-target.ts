@@ -6,6 +6,7 @@ import type { Command } from '../../core/command/command.ts';
 import { suggestFix } from '../../portable/explanation.ts';
 import { warning } from '../finding/rule.ts';
 import { describeAnswers, type Objection } from '../portable/answer.ts';
+import type { Difference } from '../portable/lua-54.ts';
 import type { Services } from '../portable/services.ts';
 import { HOLE } from '../syntax/hole.ts';
 import { SOURCE, type Value, type WordUsage } from '../value/value.ts';
@@ -24,6 +25,20 @@ const TAKES_FIELDS = /^h(?!ello)/;
 /** Reports a command or function that no target is known to reject, but that doesn't work the same on all of them. */
 export function reportDifference(subject: string, objection: Objection, services: Services): void {
   report(`${subject} may behave differently on your target`, objection, services);
+}
+
+/** Reports code that Lua 5.4 runs differently, on the targets that use that version. */
+export function reportLuaDifference({ at, fact }: Difference, services: Services): void {
+  const names = services
+    .ask(at, (target) => (target.runsLua54 ? fact : undefined))
+    .map(({ target }) => target.text);
+  if (names.length > 0)
+    services.report(
+      'differs-on-target',
+      at,
+      `${names.join(' and ')} runs Lua 5.4 instead of 5.1: ${fact.note}`,
+      { inLua54: fact },
+    );
 }
 
 /** Reports a script that uses no keys, on targets that require at least one. */

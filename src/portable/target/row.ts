@@ -56,6 +56,8 @@ export type Rule =
   | 'sort-pattern'
   /** A BY or GET pattern of SORT has the same hash tag as the sorted key. */
   | 'sort-pattern-in-slot'
+  /** The script relies on something that changed between Lua 5.1 and 5.4. */
+  | 'lua-version'
   | 'command'
   | 'member'
   | 'flag';
@@ -118,6 +120,10 @@ export interface Target {
   readonly flagForKeys?: string;
   /** The SHA1s of scripts that may use keys outside KEYS even without `flagForKeys`. */
   readonly scriptsForKeys?: readonly string[];
+  /** Whether the target runs scripts on Lua 5.4 without emulating 5.1. */
+  readonly runsLua54?: true;
+  /** What an `ok` for this target leaves unchecked. Reports mark the verdict, and print this. */
+  readonly unchecked?: string;
   /** A note for reports that applies to all scripts on this target. */
   readonly remark?: string;
 }

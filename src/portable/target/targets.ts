@@ -186,8 +186,11 @@ export const TARGETS: readonly Target[] = [
       '39383dcf36d2e71364a666b2a806bc8219cd332d',
       '6990147f5d1999b936dac3b6f7e5d2071908bcf3',
     ],
+    runsLua54: true,
+    unchecked:
+      'it runs Lua 5.4, but your scripts ran on Lua 5.1. Only the differences that the source shows were checked, not those that depend on values: fractions in replies and indexes, integer overflow, % by zero, and strings of unknown origin in math.max.',
     remark:
-      "Dragonfly runs Lua 5.4: 10/2 .. '' is 5.0, and returned numbers are not truncated to integers. With --default_lua_flags=allow-undeclared-keys it accepts any key, but blocks all other commands while a script runs.",
+      'With --default_lua_flags=allow-undeclared-keys, Dragonfly accepts any key, but blocks all other commands while a script runs.',
   },
   {
     name: 'keydb',
@@ -211,6 +214,7 @@ export const TARGETS: readonly Target[] = [
       ['spublish', fails(undefined, { note: 'scripts may not call it' })],
     ],
     members: [['set_repl breakpoint debug', fails()]],
+    unchecked: 'it emulates Lua 5.1 on Lua 5.4, and no differences between them were checked.',
     remark:
       'Garnet only runs scripts if started with --lua, and they are not atomic. Use --lua-transaction-mode to lock the keys in KEYS.',
   },

@@ -24,6 +24,11 @@ const TEMPLATE = /<%|\{%|\{\{\s*[\w.]+\s*\}\}/;
  */
 const FORMAT =
   /(?:\b(?:if|not|and|or|while|until|then|do|else)\s+|\w\.)\{\w+\}|\.p?call\([^()]*,\s*\{\w+\}|^[ \t]*\{\w+\}[ \t]*$/m;
+/**
+ * Named placeholders, which are never valid Lua: Carmine's `_:name` without a call, and Python's `{0[name]}`, `{0.name}`
+ * and `{name!r}`.
+ */
+const NAMED = /\b_:[a-z][\w-]*(?![\w-]|\s*[({'"])|\{\d+(?:\[\w+\]|\.[a-z_]\w*)+\}|\{\w+![rsa]\}/i;
 /** The first token of a placeholder such as `%s` or `@key`. */
 const PLACEHOLDER = /^[%@$?{]/;
 /**
@@ -54,6 +59,10 @@ export function notChecked({ line, column }: Place, message: string): Diagnostic
 export function declaredByHeader(text: string): readonly string[] {
   const { block } = parseDraft(readDraftTokens(text));
   return doesWork(block, block) ? [] : block.statements.flatMap(declaredBy);
+}
+
+function declaredAtTop(text: string): readonly string[] {
+  return parseDraft(readDraftTokens(text)).block.statements.flatMap(declaredBy);
 }
 
 function doesWork({ statements }: Block, top: Block): boolean {
@@ -158,8 +167,16 @@ export class Fragments {
       usage === 'joined' ||
       new Set(read.map(({ name }) => name)).size >= MANY_NAMES ||
       this.#declaredBy(text).length > 0;
-    return missing.filter((each) =>
-      unexplained.includes(each) ? isOpen && !each.isKnownMistake : isProvided(each),
+    const isFragment = isOpen || missing.some(isProvided);
+    // A fragment may be joined with any other script, not just with a header.
+    const isJoined = ({ name = '' }: Diagnostic): boolean =>
+      isFragment &&
+      this.#texts.some(
+        (other) => other !== text && other.includes(name) && declaredAtTop(other).includes(name),
+      );
+    return missing.filter(
+      (each) =>
+        isProvided(each) || isJoined(each) || (unexplained.includes(each) && isOpen && !each.isKnownMistake),
     );
   }
 
@@ -194,6 +211,7 @@ function findPlaceholder(text: string, found: readonly Diagnostic[], usage: Usag
   const first = fault ?? found.find(({ rule }) => rule === 'unknown-global');
   if (first === undefined) return undefined;
   const code = codeOnly(text);
-  const isBroken = fault !== undefined && (TEMPLATE.test(code) || PLACEHOLDER.test(fault.name ?? ''));
+  const isBroken =
+    fault !== undefined && (TEMPLATE.test(code) || NAMED.test(code) || PLACEHOLDER.test(fault.name ?? ''));
   return isBroken || FORMAT.test(code) ? first : undefined;
 }

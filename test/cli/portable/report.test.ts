@@ -55,7 +55,7 @@ const LIMIT: Ran = {
   keys: ['user:1'],
 };
 
-it('a finding has the key, the words of each target, and names that would be right', () => {
+it("a finding shows the key, each target's error, and key names that would work", () => {
   const release = { source: "return redis.call('DEL', KEYS[1])", keys: ['lock'] };
   expect(report('text', 'cluster dragonfly', { 'lua/limit.lua': LIMIT, 'lua/release.lua': release })).toBe(`\
 lua/limit.lua:2:19  GET user:1:refill: the key is not in KEYS, and does not share a hash slot with a key that is
@@ -65,14 +65,15 @@ lua/limit.lua:2:19  GET user:1:refill: the key is not in KEYS, and does not shar
 
 script           cluster     dragonfly
 lua/limit.lua    some nodes  fails
-lua/release.lua  ok          ok
+lua/release.lua  ok          ok*
 
+* Dragonfly was only partly checked: ${targetNamed('dragonfly')?.unchecked}
 ${targetNamed('dragonfly')?.remark}
 Not checked, because they did not run: lua/old.lua
 `);
 });
 
-it('lines that get the same answer stand together', () => {
+it('lines with the same verdicts share one explanation', () => {
   const source = "local key = KEYS[1] .. ':x'\nredis.call('SET', key, 1)\nreturn redis.call('GET', key)";
   expect(report('text', 'cluster', { 'a.lua': { source, keys: ['a'] } })).toContain(`\
 a.lua:2:12  SET a:x: the key is not in KEYS, and does not share a hash slot with a key that is
@@ -80,7 +81,7 @@ a.lua:3:19  GET a:x: the key is not in KEYS, and does not share a hash slot with
   cluster  some nodes  `);
 });
 
-it('what is only known from a thread has its date, and what is unknown stands below the table', () => {
+it('a fact from a discussion shows its date, and unknown verdicts are explained below the table', () => {
   const time = { source: "return redis.call('TIME')", keys: ['a'] };
   const text = report('text', 'elasticache-serverless', { 'a.lua': { source: 'return 1' }, 'b.lua': time });
   expect(text).toContain(`a.lua:1  the script is called without keys
@@ -91,7 +92,7 @@ it('what is only known from a thread has its date, and what is unknown stands be
   );
 });
 
-it('a package is one line, with the setting that helps', () => {
+it('a package gets one row, with the setting that fixes it', () => {
   const queue = { ...LIMIT, kind: 'package' as const };
   expect(report('text', 'cluster', { 'bullmq 6.7.0': queue })).toBe(`\
 script        cluster
@@ -112,12 +113,12 @@ it.each([
   ["return redis.pcall('OBJECT', 'ENCODING', KEYS[1] .. 'x')", 'ok'],
   ["if not pcall(redis.set_repl, 3) then return 1 end\nredis.call('GET', KEYS[1] .. 'x')", 'ok'],
   ["if redis.sha1hex then redis.call('GET', KEYS[1] .. 'x') end", 'fails'],
-])('a refused command that the script handles is no failure: %s', (source, verdict) => {
+])('a refused command that the script handles is not a failure: %s', (source, verdict) => {
   const { scripts } = JSON.parse(report('json', 'dragonfly kvrocks', { 'a.lua': { source, keys: ['a'] } }));
   expect(scripts[0].verdicts.dragonfly).toBe(verdict);
 });
 
-it('JSON has the verdict of each target, and GitHub one annotation for a line', () => {
+it("JSON lists each target's verdict, and the GitHub format has one annotation per line", () => {
   const { findings, notRun } = JSON.parse(report('json', 'cluster dragonfly', { 'lua/limit.lua': LIMIT }));
   expect(findings).toMatchObject([
     {
@@ -137,7 +138,7 @@ it('JSON has the verdict of each target, and GitHub one annotation for a line', 
   );
 });
 
-it('SARIF has what GitHub shows, with a rule for each kind of use', () => {
+it('SARIF contains the same findings, with a rule for each kind', () => {
   const { results, tool } = JSON.parse(report('sarif', 'dragonfly', { 'lua/limit.lua': LIMIT })).runs[0];
   expect(tool.driver.name).toBe('tidelock portable');
   expect(tool.driver.rules).toContainEqual(expect.objectContaining({ id: results[0].ruleId }));
@@ -157,7 +158,22 @@ it.each([
   ['redis.set_repl(1)', 1],
   ["local get = 'GET' return redis.call(get, KEYS[1] .. 'x')", 13],
   ["redis.call('GET', KEYS[1] .. 'x') return redis.call('get', KEYS[1] .. 'y')", undefined],
-])('a finding has a column where the line shows it: %s', (source, column) => {
+])('a finding has a column if the command can be located in its line: %s', (source, column) => {
   const { findings } = JSON.parse(report('json', 'dragonfly', { 'a.lua': { source, keys: ['a'] } }));
   expect(findings[0].column).toBe(column);
+});
+
+it('reports code that fails in Lua 5.4 for Dragonfly only', () => {
+  const source = "local since = redis.call('HGET', KEYS[1], 'since') or '0'\nreturn math.max(1, since)";
+  const { findings, unchecked } = JSON.parse(
+    report('json', 'cluster dragonfly', { 'a.lua': { source, keys: ['a'] } }),
+  );
+  expect(findings).toMatchObject([
+    {
+      line: 2,
+      rule: 'lua-version',
+      verdicts: { cluster: { verdict: 'ok' }, dragonfly: { verdict: 'fails' } },
+    },
+  ]);
+  expect(Object.keys(unchecked)).toEqual(['dragonfly']);
 });

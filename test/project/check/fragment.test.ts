@@ -33,12 +33,12 @@ it.each<[string, Files, readonly string[]]>([
     ['b.lua:1 unknown-global'],
   ],
   [
-    'so it is if that script returns nothing',
+    'a forgotten local is an error although the other script has no return',
     { 'a.lua': `${HEADER}\nredis.call('EXPIRE', KEYS[1], ttl)`, 'b.lua': TOUCH },
     ['b.lua:1 unknown-global'],
   ],
   [
-    'so it is if the name is local to a function of a header',
+    'a forgotten local is an error if a header only declares it inside a function',
     { 'a.lua': `local function f() ${HEADER} return ttl end`, 'b.lua': TOUCH },
     ['b.lua:1 unknown-global'],
   ],
@@ -63,7 +63,7 @@ it.each<[string, Files, readonly string[]]>([
     ['a.lua:1 not-checked'],
   ],
   [
-    'three known mistakes do not',
+    'three well-known missing globals, such as print, do not make a fragment',
     { 'a.lua': "print(redis.call('PING'))\nos.time()\nio.read()" },
     [1, 2, 3].map((line) => `a.lua:${line} unknown-global`),
   ],
@@ -78,7 +78,7 @@ it.each<[string, Files, readonly string[]]>([
     ['b.lua:1 not-checked'],
   ],
   [
-    'a module is a header',
+    'a file that returns a table of functions is a header',
     {
       'a.lua': 'local tools = {}\nfunction tools.one() return 1 end\nif not KEYS then return tools end',
       'b.lua': 'return tools.one(KEYS[1])',
@@ -91,23 +91,47 @@ it.each<[string, Files, readonly string[]]>([
     [],
   ],
   [
-    'one statement need not use every argument',
+    'a script without a return need not use every argument',
     { 'a.go': "set := `redis.call('SET', KEYS[1], ARGV[1], 'PX', ARGV[3])`" },
     [],
   ],
+  [
+    "Carmine's placeholders are not checked",
+    { 'a.lua': "return redis.call('GET', _:my-counter)" },
+    ['a.lua:1 not-checked'],
+  ],
+  [
+    "Python's indexed placeholders are not checked",
+    { 'a.lua': "if {0[filter]} then return redis.call('PING') end" },
+    ['a.lua:1 not-checked'],
+  ],
+  [
+    'a method call on _ does not hide a syntax error',
+    { 'a.lua': 'local _ = KEYS[1] return _:upper() +' },
+    ['a.lua:1 syntax'],
+  ],
+  [
+    'a fragment may use the names of a joined script that is not a header',
+    {
+      'a.lua': HEADER,
+      'b.lua': "local function print() end\nprint(redis.call('PING'))",
+      'c.lua': `print(ttl)\n${TOUCH}`,
+    },
+    ['c.lua:1 not-checked'],
+  ],
   ['a template is not checked', { 'a.lua': "return redis.call('GET', %s)" }, ['a.lua:1 not-checked']],
   [
-    'a comment that looks like one changes nothing',
+    'a placeholder in a comment does not make a template',
     { 'a.lua': "-- <% 5\nreturn redis.call('GET' KEYS[1])" },
     ['a.lua:2 syntax'],
   ],
   [
-    'a comment silences the notice',
+    'an ignore comment silences not-checked',
     { 'a.lua': HEADER, 'b.lua': `${TOUCH} -- tidelock: ignore not-checked` },
     [],
   ],
   [
-    'names that unknown lines may declare are reported',
+    'names that interpolated lines may declare are reported as not checked',
     { 'a.ts': `redis.eval(\`\n\${header()}\n${TOUCH}\`, 1, key)` },
     ['a.ts:3 not-checked'],
   ],
@@ -117,7 +141,7 @@ it.each<[string, Files, readonly string[]]>([
     ['a.lua:1 not-checked'],
   ],
   [
-    'require in a string or a comment means nothing',
+    'require in a string or a comment does not indicate another host',
     { 'a.lua': `--[==[ require('x') ]==]\nreturn redis.call('GETT', "we require 'ttl'")` },
     ['a.lua:2 unknown-command'],
   ],
@@ -144,7 +168,7 @@ it.each<[string, Files, readonly string[]]>([
     ['a.py:2 unknown-command'],
   ],
   [
-    'a string that a test searches for is no script',
+    'a string that a test searches for is not treated as a script',
     { 'a.ts': `expect(text).toContain("n = redis.call('GET', KEYS[1])");` },
     [],
   ],
