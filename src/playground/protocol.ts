@@ -34,6 +34,9 @@ export interface Project {
   /** The script, keys and arguments to open first. */
   readonly input?: Partial<Input>;
   readonly dataset?: Dataset;
+  /** For a call that was recorded in a test: the script's file, and a sentence that says where it was called. */
+  readonly name?: string;
+  readonly caller?: string;
 }
 
 /** A Redis command that the script called. */

@@ -1,6 +1,6 @@
 /** Runs a command, such as `npm test`, and captures its last failed script call, or its last call if none failed. */
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { dirname, join, relative } from 'node:path';
 import { toText } from '../../base/bytes.ts';
 import { ErrorReply } from '../../base/reply.ts';
 import { Engine } from '../../engine/engine.ts';
@@ -10,13 +10,16 @@ import type { Project } from '../../playground/protocol.ts';
 import type { ScriptDebugger } from '../../script/debugger/script-debugger.ts';
 import type { WaitingCall } from '../debug/program/call-queue.ts';
 import type { CallTalk, CallUser } from '../debug/program/call-sessions.ts';
+import type { CallSource } from '../debug/program/call-source.ts';
 import { runDebugged } from '../debug/program/debug-program.ts';
 import { Breakpoints } from '../debug/target/breakpoints.ts';
+import { describeCaller } from '../debug/terminal/view.ts';
 import { datasetOf } from './dataset.ts';
 import { typedWords } from './quoted-word.ts';
 
 interface SeenCall {
   readonly call: HandedCall;
+  readonly source: CallSource;
   readonly data: Uint8Array;
   readonly hasFailed: boolean;
 }
@@ -26,14 +29,14 @@ class Watcher implements CallUser {
   readonly breakpoints = new Breakpoints();
   seen: SeenCall | undefined;
 
-  open(call: WaitingCall): CallTalk {
+  open(call: WaitingCall, source: CallSource): CallTalk {
     return {
       print: () => {},
       stopped: async (script) => {
         runToEnd(script);
         const hasFailed = script.reply instanceof ErrorReply;
         if (hasFailed || this.seen?.hasFailed !== true)
-          this.seen = { call, data: readFileSync(call.data), hasFailed };
+          this.seen = { call, source, data: readFileSync(call.data), hasFailed };
         return 'go on';
       },
     };
@@ -62,7 +65,12 @@ export async function callOfProgram(words: readonly string[], root = '.'): Promi
       ? 'Opening the last script call that failed.'
       : 'No script call failed, so opening the last one.',
   );
-  const project = await projectOf(seen);
+  const name = seen.source.isForeign ? undefined : relative(root, seen.source.label).replaceAll('\\', '/');
+  const project = {
+    ...(await projectOf(seen)),
+    ...(name && { name }),
+    caller: describeCaller(seen.call.caller, root),
+  };
   const file = join(root, KEPT);
   mkdirSync(dirname(file), { recursive: true });
   writeFileSync(file, JSON.stringify(project));

@@ -6,6 +6,7 @@
  * exactly what the user saw, including any changes made while debugging.
  */
 import { type ByteString, EMPTY } from '../../base/bytes.ts';
+import { type ScriptCaller, takeCaller } from '../../base/debug/script-caller.ts';
 import type { Reply } from '../../base/reply.ts';
 import type { CompatServer } from '../../compat/compat.ts';
 import type { Effect } from '../../core/command/effect.ts';
@@ -30,6 +31,7 @@ export interface HandedCall {
   readonly random: CalledScript['random']['state'];
   /** The PID of the engine's process, which waits for the result. */
   readonly process: number;
+  readonly caller?: ScriptCaller;
   readonly nowMs: number;
   readonly db: number;
   /** The caller's ACL user and its rules, if that user is restricted. */
@@ -61,8 +63,10 @@ const OWN_SETTINGS: Partial<Config> = { appendonly: false, dir: '', requirepass:
 export function handsCallsTo(path: string, core: Core): NonNullable<RunnerOptions['takeOver']> {
   const folder = new CallFolder(path);
   return (call) => {
+    // Taken even for a call that the debugger doesn't want, so that no later call gets its note.
+    const caller = takeCaller(call.words.argv.slice(call.words.firstKey));
     if (!folder.wants(call.name)) return undefined;
-    const handed = describe(core, call);
+    const handed = { ...describe(core, call), caller };
     const outcome = folder.exchange<CallOutcome>(handed, writeAtOnce(core));
     if (outcome === undefined) return undefined;
     return { reply: applyEffects(core, outcome.effects) ?? decode(outcome.reply) };

@@ -4,6 +4,7 @@
  */
 import type { EventEmitter } from 'node:events';
 import type * as ioredis from 'ioredis';
+import { noteScriptCalls } from '../../base/debug/script-caller.ts';
 import { ioredisConnector } from '../../group/ioredis-connector.ts';
 import { type Address, toAddress } from '../base/address.ts';
 import { clientClassOf } from '../base/installed-client.ts';
@@ -41,6 +42,8 @@ export interface EmbeddedIoredis {
   readonly Cluster: typeof ioredis.Cluster;
 }
 
+const wordsOf = ({ name, args }: IoredisCommand): readonly unknown[] => [name, ...args];
+
 /** The ioredis constructor ignores any arguments after the third. */
 const MAX_ARGUMENTS = 3;
 
@@ -50,6 +53,7 @@ const MAX_ARGUMENTS = 3;
  * `Cluster`, `default` and the properties in `own`.
  */
 export function embedIoredis(real: typeof ioredis, router: AddressRouter, own: object = {}): EmbeddedIoredis {
+  noteScriptCalls(clientClassOf(real).prototype, 'sendCommand', wordsOf);
   const Cluster = embedCluster(real.Cluster, router);
   const properties: Record<string | symbol, unknown> = { ...own, Cluster };
   const Redis = new Proxy(clientClassOf(real), {
@@ -70,6 +74,7 @@ function redirectClients(exported: { default: object }, router: AddressRouter): 
     options: Options;
     parseOptions(...args: unknown[]): void;
   };
+  noteScriptCalls(prototype, 'sendCommand', wordsOf);
   const { parseOptions } = prototype;
   prototype.parseOptions = function (...args) {
     parseOptions.apply(this, args);

@@ -2,8 +2,10 @@
  * Hooks for node-redis 4 to 6. node-redis always opens a socket, so a client gets a `ROUTE` entry in its socket
  * options, which tells socket-hook.ts where to connect instead. The URL, host and port are left unchanged.
  */
+
 import type { EventEmitter } from 'node:events';
 import type * as redis from 'redis';
+import { isDebugged, noteScriptCalls } from '../../base/debug/script-caller.ts';
 import { nextTurn } from '../../base/event-loop.ts';
 import { type Address, type ConnectOptions, normalizeAddress, toAddress } from '../base/address.ts';
 import { findPrototype, type LoadedModule, notingConnect, type RedisLibrary } from '../base/library.ts';
@@ -23,6 +25,7 @@ export const NODE_REDIS: RedisLibrary = {
       file,
     ),
   modules: [
+    ...(isDebugged() ? [{ file: 'dist/lib/client/commands-queue.js', redirect: noteCallers }] : []),
     { file: 'dist/lib/client/socket.js', hold: holdCommands },
     { file: 'dist/lib/cluster/index.js', redirect: wrappingCreate(embedClusterOptions) },
     { file: 'dist/lib/sentinel/index.js', redirect: wrappingCreate(embedSentinelOptions) },
@@ -34,6 +37,14 @@ export const NODE_REDIS: RedisLibrary = {
     },
   ],
 };
+
+function noteCallers(exported: { default: object }): void {
+  noteScriptCalls(
+    findPrototype(exported, 'default') ?? {},
+    'addCommand',
+    (words: readonly unknown[]) => words,
+  );
+}
 
 /** Returns a patch that passes the options of a class's static `create` method through `embed`. */
 function wrappingCreate<Options>(embed: (options: Options, router: AddressRouter) => Options) {

@@ -99,7 +99,7 @@ export class Playground {
 
   /** Opens the project that `tidelock play` serves: Lua files, a dataset, or a script call recorded in a test. */
   async #openProject(): Promise<void> {
-    const { files, dataset, input } = (await (await fetch('project')).json()) as Project;
+    const { files, dataset, input, name, caller = '' } = (await (await fetch('project')).json()) as Project;
     if (dataset !== undefined) this.#client.load(dataset);
     const { saved } = await openLink(location.hash, this.#form.servers);
     this.#wanted = saved?.step;
@@ -109,7 +109,8 @@ export class Playground {
     };
     if (files.length === 0) {
       opened({ ...input, ...saved });
-      return this.#menu.record(this.#form.input);
+      this.#notice(caller);
+      return this.#menu.record(this.#form.input, name);
     }
     const user = { input: () => this.#form.input, opened, notice: (text: string) => this.#notice(text) };
     this.#files = new FileBar(user, files);

@@ -12,6 +12,8 @@ interface Draft {
   readonly option: HTMLOptionElement;
   /** The example that the draft started from, if any. */
   readonly origin: Example | undefined;
+  /** The script's file, if it has one. */
+  readonly name: string | undefined;
   input: Input;
 }
 
@@ -54,16 +56,16 @@ export class ScriptMenu {
     this.record(input);
   }
 
-  /** Saves the visitor's input in the current draft. The first edit creates the draft. */
-  record(input: Input): void {
+  /** Saves the visitor's input in the current draft. The first edit creates the draft, which gets the `name`. */
+  record(input: Input, name?: string): void {
     if (this.#draft !== undefined) this.#draft.input = input;
-    else if (!isSameSource(input, this.#origin ?? EMPTY)) this.#draft = this.#addDraft(input);
+    else if (!isSameSource(input, this.#origin ?? EMPTY)) this.#draft = this.#addDraft(input, name);
     this.#show(input.script);
   }
 
-  #addDraft(input: Input): Draft {
+  #addDraft(input: Input, name: string | undefined): Draft {
     const option = element('option', { value: `draft-${this.#drafts.length + 1}` });
-    const draft = { option, origin: this.#origin, input };
+    const draft = { option, origin: this.#origin, name, input };
     this.#drafts.push(draft);
     this.#group.append(option);
     this.#select.prepend(this.#group);
@@ -74,7 +76,7 @@ export class ScriptMenu {
     const lesson = this.#origin !== undefined && isBasedOn(script, this.#origin) ? this.#origin : undefined;
     if (this.#draft !== undefined) {
       const number = this.#drafts.indexOf(this.#draft) + 1;
-      const name = number === 1 ? 'Your script' : `Your script ${number}`;
+      const name = this.#draft.name ?? (number === 1 ? 'Your script' : `Your script ${number}`);
       this.#draft.option.textContent = lesson === undefined ? name : `${name} (${lesson.title})`;
     }
     this.#select.value = this.#draft?.option.value ?? this.#origin?.id ?? '';

@@ -32,9 +32,13 @@ beforeAll(() => {
 });
 afterAll(() => rmSync(folder, { recursive: true }));
 
-it('the last failing call of a program is found, with its data, and can be run again', async () => {
+it('captures the last failed call with its data, file and caller, so that the playground can replay it', async () => {
   const found = await callOfProgram([process.execPath, ...FROM_SOURCE, 'program.mts'], folder);
   expect(found).toMatchObject({ files: [], input: { script: TAKE, keys: 'bucket', args: '"bob b"' } });
+  expect(found).toMatchObject({
+    name: 'lua/take.lua',
+    caller: expect.stringMatching(/^Called from program.mts:\d+\.$/),
+  });
   expect(keptCall(folder)).toEqual(found);
   const workbench = new Workbench();
   if (found.dataset !== undefined) workbench.load(found.dataset);

@@ -2,8 +2,12 @@
  * Prints the debugger's output: source lines, variables, Redis commands and replies. Colours are only used in a
  * terminal.
  */
+
 import { existsSync, readFileSync } from 'node:fs';
+import { relative } from 'node:path';
 import { type ByteString, bytes, fromText } from '../../../base/bytes.ts';
+import type { ScriptCaller } from '../../../base/debug/script-caller.ts';
+import { unversioned } from '../../../base/library-version.ts';
 import { quoteWord } from '../../../base/quoted-words.ts';
 import { ErrorReply, type Reply } from '../../../base/reply.ts';
 import type { HandedCall } from '../../../engine/script/handed-call.ts';
@@ -70,7 +74,7 @@ export class View {
 
   /** Prints the keys and arguments that the debugged command called the script with. */
   called(call: CalledWith): void {
-    this.print(this.#cut(calledText(call)), 'reason');
+    for (const line of calledText(call).split('\n')) this.print(this.#cut(line), 'reason');
   }
 
   /** Prints the script's output from redis.debug or redis.log. */
@@ -201,11 +205,21 @@ interface ListedLine {
   readonly inScript: number;
 }
 
-type CalledWith = Pick<HandedCall, 'kind' | 'name' | 'keys' | 'args'>;
+type CalledWith = Pick<HandedCall, 'kind' | 'name' | 'keys' | 'args' | 'caller'>;
 
-/** Describes a script call with its keys and arguments. */
-export function calledText({ kind, name, keys, args }: CalledWith): string {
+/** Describes a script call with its keys and arguments. A second line names its caller, if that is known. */
+export function calledText({ kind, name, keys, args, caller }: CalledWith): string {
   const list = (words: readonly ByteString[]): string => words.map(quoteWord).join(' ') || 'none';
-  const what = kind === 'function' ? `the function ${name}` : 'this script';
-  return `Your program called ${what}. Keys: ${list(keys)}; arguments: ${list(args)}`;
+  const what = kind === 'function' ? `the function ${unversioned(name) ?? name}` : 'this script';
+  const from = describeCaller(caller);
+  return `Your program called ${what}. Keys: ${list(keys)}; arguments: ${list(args)}${from && `\n${from}`}`;
+}
+
+/** Returns a sentence such as `Called from src/shop.ts:12 in the test "sells".`, or an empty string. */
+export function describeCaller({ place, test }: ScriptCaller = {}, root = '.'): string {
+  const parts = [
+    place && `from ${relative(root, place).replaceAll('\\', '/')}`,
+    test && `in the test "${test}"`,
+  ].filter(Boolean);
+  return parts.length === 0 ? '' : `Called ${parts.join(' ')}.`;
 }

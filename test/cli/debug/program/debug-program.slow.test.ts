@@ -95,10 +95,13 @@ function debug(words: readonly string[], typed: readonly string[]): Running {
   return tidelock.start(['debug', ...words], typed.join('\n'), {}, folder);
 }
 
-it('stops where a test calls a script, in the file that has it', async () => {
+it('stops when a test calls a script, and shows its source file and its caller', async () => {
   const typed = ['next', 'back', 'next', 'redis GET ann', 'continue', 'continue', 'continue', 'continue'];
   const { code, stdout } = await debug(VITEST, typed).ended();
   expect(stdout).toContain('Your program called this script. Keys: "ann"; arguments: "2"\n');
+  expect(stdout.match(/Called from .*/g)).toEqual(
+    [6, 7].map((line) => `Called from limit.test.ts:${line} in the test "counts down".`),
+  );
   expect(stdout).toContain('src/limit.ts:4, step 2\n');
   expect(stdout).toContain('-> 4   if count > tonumber(ARGV[1]) then\n');
   expect(stdout.match(/The script returned: \(integer\) \d/g)).toEqual([
@@ -109,14 +112,14 @@ it('stops where a test calls a script, in the file that has it', async () => {
   expect(code).toBe(0);
 });
 
-it('gives the program what the user has changed', async () => {
+it('returns the changes made while debugging to the program', async () => {
   const { code, stdout } = await debug(VITEST, ['next', 'eval count = 5', 'continue', 'detach']).ended();
   expect(stdout).toContain('The script returned: (error) LIMIT reached');
   expect(stdout).toMatch(/^not ok 1 - limit.test.ts/m);
   expect(code).toBe(1);
 });
 
-it('lets the clock of the program stand still meanwhile', async () => {
+it('freezes the program clock while a script is paused', async () => {
   write('none.mjs', 'export default {};');
   const running = follow(spawn(process.execPath, [tidelock.path, 'debug', ...VITEST], { cwd: folder }), null);
   await running.printed(/step 1\n/);
@@ -134,7 +137,7 @@ it('lets the program start further processes after detach', async () => {
   expect(code, stderr).toBe(0);
 });
 
-it('lets it stand still in the client of another process, too', async () => {
+it('also freezes the clock of a client in another process', async () => {
   write(
     'server.mjs',
     `import { Engine } from '${dirname(tidelock.path)}/index.js';
@@ -166,7 +169,7 @@ redis.disconnect();
   expect((await running.ended()).stdout).toContain("taken: [ 'a', 'x' ]");
 });
 
-it('hands over bytes and the database, and makes the same writes', async () => {
+it('preserves binary arguments and the selected database, and applies the same writes', async () => {
   const { code, stdout } = await debug([process.execPath, '--test', 'take.mjs'], ['c', 'c']).ended();
   expect(stdout).toContain('Keys: "set"; arguments: "\\x93\\xff\\x00"\n');
   expect(stdout).toContain('lua/take.lua:2, step 1\n');
@@ -183,7 +186,7 @@ it('stops only at breakpoints when there are some, also in scripts that come lat
   expect(code).toBe(0);
 });
 
-it('takes breakpoints for another script of the same file, and says which cannot work', async () => {
+it('accepts breakpoints in another script of the same file, and rejects impossible ones', async () => {
   write(
     'two.mjs',
     `import { Engine } from '${dirname(tidelock.path)}/index.js';
@@ -206,7 +209,7 @@ return n + step\`);
   expect(stderr).toBe('No script that ran has code at two.mjs:3, so the debugger never stopped there.\n');
 });
 
-it('stops in the scripts that are wanted, and says when none was', async () => {
+it('stops only in the scripts that --script names, and warns if none was called', async () => {
   const chosen = await debug(['--script', 'limit', ...VITEST], ['detach']).ended();
   expect(chosen.stdout).toContain('src/limit.ts:3, step 1\n');
   const none = await debug(['--script', 'limti', ...VITEST], []).ended();
@@ -216,7 +219,7 @@ it('stops in the scripts that are wanted, and says when none was', async () => {
   });
 });
 
-it('stops in a script of BullMQ that is wanted by its name', async () => {
+it('stops in a BullMQ script that --script names', async () => {
   write(
     'queue.mjs',
     `import { Queue } from 'bullmq';
@@ -237,13 +240,13 @@ await engine.close();
   expect(stdout).toContain('The script returned: "1"');
 });
 
-it('ends the program at quit', async () => {
+it('stops the program on quit', async () => {
   const { code, stdout } = await debug(VITEST, ['quit']).ended();
   expect(stdout).not.toMatch(/ok 1/);
   expect(code).toBe(143);
 });
 
-it('stops for an editor, which has named the program', async () => {
+it('debugs a program that an editor launches', async () => {
   const running = follow(spawn(process.execPath, [tidelock.path, 'debug', '--dap'], { cwd: tmpdir() }), null);
   let seq = 0;
   const ask = (command: string, given: object = {}): unknown =>

@@ -1,0 +1,102 @@
+/**
+ * Finds the test and the line that called a script, for `tidelock debug` and `tidelock play`. A client's command reaches
+ * the engine later and from another stack, so the client hooks note each script call, and the engine looks it up by its
+ * keys and arguments. The result is only shown to the user, and is left out when it is ambiguous.
+ */
+import { fromBuffer, fromText } from '../bytes.ts';
+
+export interface ScriptCaller {
+  /** The innermost line outside packages, as `path:line`. */
+  readonly place?: string | undefined;
+  /** The title of the running Vitest or Jest test. */
+  readonly test?: string | undefined;
+}
+
+interface Note extends ScriptCaller {
+  /** The keys and arguments. */
+  readonly words: string;
+}
+
+/** Notes of calls that never reach an engine in this process are dropped beyond this number. */
+const MAX_NOTES = 1000;
+const MAX_FRAMES = 50;
+/** Shared by all copies of this package in a realm. */
+const NOTES = Symbol.for('tidelock.script-callers');
+const FRAME = /^\s*at (?:async )?(?:.*? \()?(?:file:\/\/)?((?:[A-Za-z]:)?[\\/].*?)(?:\?[^:]*)?:(\d+):\d+\)?$/;
+
+interface Realm {
+  [NOTES]?: Note[];
+  readonly __vitest_worker__?: {
+    readonly current?: { readonly type: string; readonly name: string; readonly concurrent?: boolean };
+  };
+  readonly expect?: {
+    getState?(): {
+      readonly currentTestName?: string;
+      readonly currentConcurrentTestName?: () => string | undefined;
+    };
+  };
+}
+
+const realm = globalThis as Realm;
+
+/** Whether this process runs under `tidelock debug` or `tidelock play`. */
+export const isDebugged = (): boolean => Boolean(process.env.TIDELOCK_DEBUG);
+
+/** Under the debugger, makes a client's method note each script call. `wordsOf` gets the method's first argument. */
+export function noteScriptCalls<Command>(
+  prototype: object,
+  method: string,
+  wordsOf: (command: Command) => readonly unknown[],
+): void {
+  const send: unknown = Reflect.get(prototype, method);
+  if (!isDebugged() || typeof send !== 'function') return;
+  Reflect.set(prototype, method, function (this: object, command: Command, ...rest: readonly unknown[]) {
+    const [name, , , ...words] = wordsOf(command);
+    if (/^(?:eval|fcall)/i.test(String(name))) {
+      const bytes = words.map((word) => (Buffer.isBuffer(word) ? fromBuffer(word) : fromText(String(word))));
+      realm[NOTES] = [...(realm[NOTES] ?? []), { ...currentCaller(), words: JSON.stringify(bytes) }].slice(
+        -MAX_NOTES,
+      );
+    }
+    return send.call(this, command, ...rest);
+  });
+}
+
+/** Returns the caller of the script that is about to run with these keys and arguments. */
+export function takeCaller(words: readonly string[]): ScriptCaller {
+  const wanted = JSON.stringify(words);
+  const notes = realm[NOTES] ?? [];
+  realm[NOTES] = notes.filter((note) => note.words !== wanted);
+  const matching = notes.filter((note) => note.words === wanted);
+  // Without a note, the call may be a direct one, such as `engine.eval`.
+  if (matching.length === 0) return currentCaller();
+  const only = (field: keyof ScriptCaller): string | undefined => {
+    const [first, another] = new Set(matching.flatMap((note) => note[field] ?? []));
+    return another === undefined ? first : undefined;
+  };
+  return { place: only('place'), test: only('test') };
+}
+
+function currentCaller(): ScriptCaller {
+  const { stackTraceLimit } = Error;
+  Error.stackTraceLimit = MAX_FRAMES;
+  const { stack = '' } = new Error();
+  Error.stackTraceLimit = stackTraceLimit;
+  const frames = stack.split('\n').flatMap((text) => {
+    const [, path, line] = FRAME.exec(text) ?? [];
+    return path === undefined ? [] : [`${path}:${line}`];
+  });
+  // The first frame is this function, so it shows where tidelock is, even if it is linked instead of installed.
+  const own = /^.*[\\/](?:dist|src)[\\/]/.exec(frames[0] ?? '')?.[0] ?? '\0';
+  const place = frames.find((frame) => !frame.startsWith(own) && !/[\\/]node_modules[\\/]/.test(frame));
+  return { place, test: currentTest() };
+}
+
+function currentTest(): string | undefined {
+  if (realm.__vitest_worker__ === undefined) {
+    const state = realm.expect?.getState?.();
+    return state?.currentConcurrentTestName?.() ?? state?.currentTestName;
+  }
+  const { current } = realm.__vitest_worker__;
+  return current?.type === 'test' && current.concurrent !== true ? current.name : undefined;
+}
