@@ -1,4 +1,5 @@
 /** The options of a cluster, and their validation. */
+import { heapRoomBytes, LIGHT_BYTES } from '../base/memory/heap.ts';
 import { checkOptions, optionNames } from '../base/option-name.ts';
 import {
   checkRange,
@@ -64,6 +65,20 @@ export function readClusterOptions(
   checkOptions(announce, ['host', 'port'], { what: "Cluster.start's announce" });
   checkRange('masters', masters, [0, MAX_NODES]);
   checkRange('replicas', replicas, [0, MAX_NODES]);
+  checkClusterSize(masters, replicas);
   checkRange('nodeTimeoutMs', nodeTimeoutMs, [1, Number.MAX_SAFE_INTEGER]);
   return { ...readGroupOptions(options), masters, replicas, announce, nodeTimeoutMs };
+}
+
+/** Every node keeps a record of every other node, which takes about this much heap (measured with 300 nodes). */
+const BYTES_PER_PAIR = 800;
+
+/** @throws RangeError if such a cluster would fill the heap, which aborts the process */
+export function checkClusterSize(masters: number, replicas: number): void {
+  const nodes = masters * (1 + replicas);
+  const bytes = nodes ** 2 * BYTES_PER_PAIR;
+  if (bytes > LIGHT_BYTES && heapRoomBytes(bytes) < bytes)
+    throw new RangeError(
+      `a cluster of ${nodes} nodes (${masters} masters with ${replicas} replicas each) does not fit into the Node.js heap: use fewer nodes`,
+    );
 }

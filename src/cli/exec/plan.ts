@@ -1,6 +1,7 @@
 /** Turns the options of `tidelock exec` into the servers to start. Port 0 means a free port. */
 import type { CompatServer } from '../../compat/compat.ts';
 import { optionsOfTests } from '../../engine/option/environment.ts';
+import { checkClusterSize } from '../../group/cluster-option.ts';
 import type { GroupOptions } from '../../group/option.ts';
 
 export interface ExecOptions {
@@ -74,7 +75,9 @@ function planServers({ port, servers, databases }: ExecOptions, hasGroup: boolea
 
 function planCluster({ cluster, clusterPort, masters, replicas = 0 }: ExecOptions): ClusterPlan | undefined {
   if ((cluster ?? clusterPort ?? masters) === undefined) return undefined;
-  return { port: clusterPort ?? 0, masters: masters ?? 3, replicas };
+  const plan = { port: clusterPort ?? 0, masters: masters ?? 3, replicas };
+  checkClusterSize(plan.masters, replicas);
+  return plan;
 }
 
 function planSentinel(options: ExecOptions): SentinelPlan | undefined {
