@@ -236,6 +236,7 @@ export const PARTS: Parts = {
   sizes: {
     'server/message-size.ts': ['server/connection.ts'],
     'keyspace/usage/key-sizes.ts': ['keyspace/database.ts'],
+    'core/memory/reply-room.ts': ['commands/string/read.ts'],
     'core/observe/slow-request.ts': ['core/observe/observer.ts'],
   },
   rights: {

@@ -9,6 +9,7 @@ import { GUARD, type QueuedCommand, type Session } from '../core/client/session.
 import type { Command, CommandSpec } from '../core/command/command.ts';
 import { keyRange } from '../core/command/key-spec.ts';
 import { Block, type Outcome, UnfinishedCommand } from '../core/command/outcome.ts';
+import { ReplyRoom } from '../core/memory/reply-room.ts';
 import type { Context } from '../core/run/context.ts';
 import { command } from '../core/run/handler.ts';
 
@@ -156,6 +157,7 @@ function holdsExpiredWatch(session: Session): boolean {
  * because it runs for a long time.
  */
 function runQueue(ctx: Context, queue: readonly QueuedCommand[], replies: Reply[]): Outcome {
+  const room = new ReplyRoom();
   while (replies.length < queue.length) {
     // A SCRIPT DEBUG session closes the connection when it ends, so the replies to commands queued after a debugged
     // script are not sent.
@@ -167,7 +169,7 @@ function runQueue(ctx: Context, queue: readonly QueuedCommand[], replies: Reply[
         return runQueue(ctx, queue, replies);
       });
     const reply = outcome instanceof Block ? outcome.deniedReply : outcome;
-    replies.push(isSent ? reply : NO_REPLY);
+    replies.push(isSent ? room.admit(reply) : NO_REPLY);
   }
   ctx.inTransaction = false;
   ctx.effect();

@@ -1,10 +1,12 @@
 /** String commands that read: GET, STRLEN, DIGEST, MGET, GETRANGE, SUBSTR. */
 import { EMPTY } from '../../base/bytes.ts';
+import { REPLY_TOO_LARGE } from '../../base/error-reply.ts';
 import type { Reply } from '../../base/reply.ts';
 import { integerArg } from '../../core/command/argument.ts';
 import { type Argv, arg, type CommandSpec } from '../../core/command/command.ts';
 import { keyAt, keyRange } from '../../core/command/key-spec.ts';
 import { prefetchKeys } from '../../core/command/prefetch.ts';
+import { ReplyRoom } from '../../core/memory/reply-room.ts';
 import type { Context } from '../../core/run/context.ts';
 import { command } from '../../core/run/handler.ts';
 import { isString, readString, sliceOf, stringLength, textOf } from '../../keyspace/value/string.ts';
@@ -90,9 +92,14 @@ export const mget = command(
   (ctx, argv) => {
     const values = new Array<Reply>(argv.length - 1);
     const ahead = prefetchKeys(ctx.db, argv);
+    let room: ReplyRoom | undefined;
     for (let i = 1; i < argv.length; i++) {
       const value = ctx.db.read(arg(argv, i));
-      values[i - 1] = value !== undefined && isString(value) ? textOf(value) : null;
+      const text = value !== undefined && isString(value) ? textOf(value) : null;
+      // A value that was modified in place is copied for the reply.
+      if (typeof value === 'object' && (room ??= new ReplyRoom()).admit(text) !== text)
+        return REPLY_TOO_LARGE;
+      values[i - 1] = text;
       ahead.next();
     }
     return values;
