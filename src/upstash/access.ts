@@ -4,7 +4,8 @@
  */
 import type { IncomingMessage } from 'node:http';
 import type { Core } from '../core/core.ts';
-import { RestError, splitTarget } from './request.ts';
+import { RestError } from './limit.ts';
+import { splitTarget } from './request.ts';
 
 const LOOPBACK = /^(localhost|127(\.\d{1,3}){3}|::1|\[::1\])$/i;
 

@@ -1,9 +1,9 @@
 /** Answers a `fetch` request in Upstash's REST protocol without a socket. Any token is accepted. */
 import type { Core } from '../core/core.ts';
-import { checkMethod, MAX_BODY_BYTES, parseRequest, type RestCall, tooLarge } from './request.ts';
+import { MAX_BODY_BYTES, tooLarge } from './limit.ts';
+import { checkMethod, parseRequest, type RestCall } from './request.ts';
 import { type RestResponse, responseHeaders, STREAM_HEADERS } from './response.ts';
-import { failureResponse, openEventStream, restSession } from './rest-session.ts';
-import { runCall } from './run-call.ts';
+import { failureResponse, openEventStream, RestSession } from './rest-session.ts';
 
 /**
  * Answers a request from the engine. Like `fetch`, it reports errors in the response. The promise rejects only if the
@@ -15,7 +15,7 @@ export async function fetchFromEngine(core: Core, request: Request): Promise<Res
     const call = await readCall(request);
     request.signal.throwIfAborted();
     if (call.kind === 'stream') return streamResponse(core, call, request.signal);
-    return respond(await runCall(call, restSession(core)));
+    return respond(await new RestSession(core).run(call));
   } catch (error) {
     request.signal.throwIfAborted();
     return respond(failureResponse(core, error));
@@ -32,7 +32,10 @@ export async function readCall(request: Request): Promise<RestCall> {
 }
 
 export function toResponse(answer: RestResponse, syncToken: number): Response {
-  return new Response(answer.body, { status: answer.status, headers: responseHeaders(answer, syncToken) });
+  const body = Buffer.concat(
+    answer.body.map((fragment) => (typeof fragment === 'string' ? Buffer.from(fragment) : fragment)),
+  );
+  return new Response(body, { status: answer.status, headers: responseHeaders(answer, syncToken) });
 }
 
 function streamResponse(
@@ -47,7 +50,7 @@ function streamResponse(
       controller.error(signal.reason);
     };
     close = openEventStream(core, argv, {
-      write: (event) => controller.enqueue(Buffer.from(event)),
+      write: (event) => controller.enqueue(event),
       unreadBytes: () => -(controller.desiredSize ?? 0),
       end: () => controller.close(),
     });

@@ -4,12 +4,12 @@ import type { Socket } from 'node:net';
 import type { Core } from '../core/core.ts';
 import { TcpListener } from '../server/listener.ts';
 import { DEFAULT_HOST, type ListenOptions, retainFilesSoon, type Server } from '../server/server.ts';
+import { GrowingBuffer } from '../wire/growing-buffer.ts';
 import { accessCheck, isLoopback } from './access.ts';
-import type { Send } from './dialect.ts';
-import { checkMethod, MAX_BODY_BYTES, parseRequest, tooLarge } from './request.ts';
+import { MAX_BODY_BYTES, tooLarge } from './limit.ts';
+import { checkMethod, parseRequest } from './request.ts';
 import { type RestResponse, responseHeaders, STREAM_HEADERS } from './response.ts';
-import { type EventSink, failureResponse, openEventStream, restSession } from './rest-session.ts';
-import { runCall } from './run-call.ts';
+import { type EventSink, failureResponse, openEventStream, RestSession } from './rest-session.ts';
 
 /**
  * The keep-alive timeout is longer than that of clients, so that the server doesn't close a connection that a client is
@@ -79,7 +79,7 @@ interface Site {
   /**
    * Sessions kept for reuse. A request leaves no state in its session, and creating one costs more than most commands.
    */
-  readonly idleSessions: Send[];
+  readonly idleSessions: RestSession[];
 }
 
 /**
@@ -92,7 +92,9 @@ async function serve(
   response: ServerResponse,
 ): Promise<void> {
   const send = (answer: RestResponse): void => {
-    response.writeHead(answer.status, responseHeaders(answer, core.stats.commandsProcessed)).end(answer.body);
+    response.writeHead(answer.status, responseHeaders(answer, core.stats.commandsProcessed));
+    for (const fragment of answer.body.slice(0, -1)) response.write(fragment);
+    response.end(answer.body.at(-1));
   };
   try {
     const { method = '', url: target = '', headers } = request;
@@ -101,8 +103,8 @@ async function serve(
     const call = parseRequest({ target, headers, body: await readBody(request) });
     if (call.kind === 'stream') response.on('close', openEventStream(core, call.argv, eventSink(response)));
     else {
-      const session = idleSessions.pop() ?? restSession(core);
-      send(await runCall(call, session));
+      const session = idleSessions.pop() ?? new RestSession(core);
+      send(await session.run(call));
       idleSessions.push(session);
     }
   } catch (error) {
@@ -114,14 +116,18 @@ async function serve(
 function readBody(request: IncomingMessage): Promise<Buffer> {
   if (Number(request.headers['content-length']) > MAX_BODY_BYTES) throw tooLarge();
   return new Promise((resolve, reject) => {
-    const chunks: Buffer[] = [];
+    // Don't keep the chunks: a client may send millions of tiny ones, and each is an object on the heap.
+    const body = new GrowingBuffer();
     let length = 0;
     request.on('data', (chunk: Buffer) => {
       length += chunk.length;
-      if (length <= MAX_BODY_BYTES) chunks.push(chunk);
-      else if (chunks.splice(0).length > 0) reject(tooLarge());
+      if (length <= MAX_BODY_BYTES) body.append(chunk, 0, chunk.length, MAX_BODY_BYTES);
+      else if (body.length > 0) {
+        body.clear();
+        reject(tooLarge());
+      }
     });
-    request.on('end', () => resolve(chunks.length === 1 ? (chunks[0] as Buffer) : Buffer.concat(chunks)));
+    request.on('end', () => resolve(body.bytes.subarray(0, body.length)));
   });
 }
 

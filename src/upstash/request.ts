@@ -4,20 +4,8 @@
  */
 import { type ByteString, bytes, fromBuffer, fromText } from '../base/bytes.ts';
 import { ErrorReply } from '../base/reply.ts';
-
-export const MAX_BODY_BYTES = 10 * 2 ** 20;
-
-/** A request that is rejected as a whole. */
-export class RestError extends Error {
-  readonly status: number;
-
-  constructor(status: number, message: string) {
-    super(message);
-    this.status = status;
-  }
-}
-
-export const tooLarge = (): RestError => new RestError(413, 'ERR max request size exceeded');
+import { JsonArray } from './json-array.ts';
+import { RestError } from './limit.ts';
 
 export interface RestRequest {
   /** The path and the query, still percent-encoded. */
@@ -35,14 +23,13 @@ export type RestCall =
   | { readonly kind: 'stream'; readonly argv: readonly ByteString[] }
   | {
       readonly kind: 'command' | 'pipeline' | 'multi-exec';
-      readonly commands: readonly RestCommand[];
+      /** A long pipeline is parsed while it is iterated. */
+      readonly commands: Iterable<RestCommand>;
       readonly format: ReplyFormat;
     };
 
 const METHODS: ReadonlySet<string> = new Set(['GET', 'HEAD', 'POST', 'PUT']);
 const STREAMS = /^(p?subscribe|monitor)$/i;
-/** A JSON string or number. */
-const JSON_SCALAR = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*/g;
 
 /** @throws RestError */
 export function checkMethod(method: string): void {
@@ -53,18 +40,12 @@ export function checkMethod(method: string): void {
 export function parseRequest({ target, headers, body }: RestRequest): RestCall {
   const format = parseFormat(headers);
   const [path, query] = splitTarget(target);
-  if (path === '/pipeline' || path === '/multi-exec') {
-    const commands = parseJson(body);
-    if (commands.length === 0 || !commands.every(isCommandArray))
-      throw new RestError(400, 'ERR expected a JSON array of commands, such as [["GET", "key"]]');
+  if (path === '/pipeline') return { kind: 'pipeline', commands: commandsIn(new JsonArray(body)), format };
+  if (path === '/multi-exec') {
+    const array = new JsonArray(body);
+    array.checkRoomForAll();
     // Upstash always answers a transaction in JSON.
-    return path === '/pipeline'
-      ? { kind: 'pipeline', commands: commands.map(toCommand), format }
-      : {
-          kind: 'multi-exec',
-          commands: commands.map(toCommand),
-          format: format === 'resp2' ? 'json' : format,
-        };
+    return { kind: 'multi-exec', commands: commandsIn(array), format: format === 'resp2' ? 'json' : format };
   }
   const command = path === '' ? commandInBody(body) : commandInPath(path, query, body);
   const isStream = !(command instanceof ErrorReply) && STREAMS.test(command[0] ?? '');
@@ -88,8 +69,21 @@ function parseFormat(headers: RestRequest['headers']): ReplyFormat {
   return 'base64';
 }
 
+/** Validates the whole body first, so that no command of an invalid one runs. */
+function commandsIn(array: JsonArray): Iterable<RestCommand> {
+  for (const section of array.sections())
+    if (section.length === 0 || !section.every(isCommandArray))
+      throw new RestError(400, 'ERR expected a JSON array of commands, such as [["GET", "key"]]');
+  return {
+    *[Symbol.iterator]() {
+      for (const section of array.sections())
+        for (const words of section) yield toCommand(words as readonly unknown[]);
+    },
+  };
+}
+
 function commandInBody(body: Buffer): RestCommand {
-  const words = parseJson(body);
+  const [words = []] = new JsonArray(body, Number.POSITIVE_INFINITY).sections();
   if (words.length === 0) throw new RestError(400, 'ERR empty command');
   return toCommand(words);
 }
@@ -112,26 +106,6 @@ function percentDecode(segment: string): ByteString {
   return bytes(
     segment.replace(/%([0-9a-f]{2})/gi, (_, hex) => String.fromCharCode(Number.parseInt(hex, 16))),
   );
-}
-
-function parseJson(body: Buffer): readonly unknown[] {
-  const text = body.utf8Slice().replace(/^\uFEFF/, '');
-  let value: unknown;
-  try {
-    value = JSON.parse(text);
-  } catch {
-    // Don't pass on the message from JSON.parse, because it quotes the body, which may contain secrets.
-    throw new RestError(400, 'ERR failed to parse command: the body is not valid JSON');
-  }
-  if (!Array.isArray(value)) throw new RestError(400, 'ERR expected a JSON array, such as ["GET", "key"]');
-  if (!value.some((item) => isRounded(item) || (Array.isArray(item) && item.some(isRounded)))) return value;
-  // The body contains an integer too large for a double, so JSON.parse has rounded it. Clients in other languages can
-  // send such 64-bit integers. To keep every digit, quote all numbers and parse the body again.
-  return JSON.parse(text.replace(JSON_SCALAR, (token) => (token.startsWith('"') ? token : `"${token}"`)));
-}
-
-function isRounded(value: unknown): boolean {
-  return typeof value === 'number' && Math.abs(value) > Number.MAX_SAFE_INTEGER;
 }
 
 function isCommandArray(value: unknown): value is readonly unknown[] {

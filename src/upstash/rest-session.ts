@@ -5,44 +5,87 @@ import { type Peer, Session, SILENT_PEER } from '../core/client/session.ts';
 import type { Core } from '../core/core.ts';
 import { reportInternalError } from '../core/run/internal-error.ts';
 import type { Database } from '../keyspace/database.ts';
-import type { Send } from './dialect.ts';
-import { RestError } from './request.ts';
-import { errorResponse, type RestResponse, streamEvent } from './response.ts';
+import { type Send, translate } from './dialect.ts';
+import { RestError } from './limit.ts';
+import { leastBytes } from './reply-body.ts';
+import type { ReplyFormat, RestCall, RestCommand } from './request.ts';
+import { BatchResponse, errorResponse, type RestResponse, streamEvent } from './response.ts';
+import { runCall } from './run-call.ts';
 
 /** The receiving end of an event stream. */
 export interface EventSink {
-  write(event: string): void;
+  write(event: Buffer): void;
   /** Bytes that the client has not read yet. */
   unreadBytes(): number;
   end(): void;
 }
 
-/** Opens a session with the rights of the default user. The caller has checked the token. */
-export function restSession(core: Core): Send {
-  let answer = (_reply: Reply): void => {};
-  const peer = { ...SILENT_PEER, answer: (reply: Reply) => answer(reply) };
-  const session = new Session(
-    0,
-    peer,
-    core.keyspace.databases[0] as Database,
-    core.identity.startedAtMs,
-    true,
-  );
-  session.isUpstash = true;
-  return async (commands) => {
-    session.user = core.users.default;
-    session.refreshGuard();
+/** A session with the rights of the default user. The caller has checked the token. */
+export class RestSession {
+  readonly #core: Core;
+  readonly #session: Session;
+  #answer = (_reply: Reply): void => {};
+
+  constructor(core: Core) {
+    this.#core = core;
+    const peer = { ...SILENT_PEER, answer: (reply: Reply) => this.#answer(reply) };
+    const db = core.keyspace.databases[0] as Database;
+    this.#session = new Session(0, peer, db, core.identity.startedAtMs, true);
+    this.#session.isUpstash = true;
+  }
+
+  /** @throws RestError */
+  async run(call: Exclude<RestCall, { kind: 'stream' }>): Promise<RestResponse> {
+    this.#session.user = this.#core.users.default;
+    this.#session.refreshGuard();
+    return call.kind === 'pipeline'
+      ? this.#runPipeline(call.commands, call.format)
+      : runCall(call, this.#send);
+  }
+
+  /** Encodes each reply before the next command runs, so that neither commands nor replies pile up on the heap. */
+  async #runPipeline(commands: Iterable<RestCommand>, format: ReplyFormat): Promise<RestResponse> {
+    const response = new BatchResponse(format);
+    for (const command of commands) {
+      const each = translate(command);
+      if (each instanceof ErrorReply) {
+        response.add(each);
+        continue;
+      }
+      const prompt = execute(this.#core, this.#session, each.argv);
+      const reply = prompt === undefined ? await this.#wait() : prompt;
+      const result = reply instanceof ErrorReply || !each.finish ? reply : each.finish(reply, this.#send);
+      response.add(result instanceof Promise ? await result : result);
+    }
+    this.#persist();
+    return response.finish();
+  }
+
+  readonly #send: Send = async (commands) => {
     const replies: Reply[] = [];
     for (const argv of commands) {
-      const reply = execute(core, session, argv);
-      // There is no reply yet while a long script runs, or while clients are paused.
-      replies.push(reply === undefined ? await new Promise<Reply>((resolve) => (answer = resolve)) : reply);
+      const reply = execute(this.#core, this.#session, argv);
+      replies.push(reply === undefined ? await this.#wait() : reply);
     }
-    // Flush the AOF before replying, so that a write is acknowledged only after it has been persisted.
-    const refusal = core.logSync.beforeReplies?.();
-    if (refusal !== undefined) throw new RestError(500, toText(refusal.text));
+    this.#persist();
     return replies;
   };
+
+  /** Waits for a reply that isn't there yet, because a long script is running or clients are paused. */
+  async #wait(): Promise<Reply> {
+    const answer = new Promise<Reply>((resolve) => (this.#answer = resolve));
+    // Persist the earlier writes now, because a failure in a later turn wouldn't be reported to this request.
+    const refusal = this.#core.logSync.beforeReplies?.();
+    const reply = await answer;
+    if (refusal !== undefined) throw new RestError(500, toText(refusal.text));
+    return reply;
+  }
+
+  /** Flushes the AOF, so that a write is acknowledged only after it has been persisted. */
+  #persist(): void {
+    const refusal = this.#core.logSync.beforeReplies?.();
+    if (refusal !== undefined) throw new RestError(500, toText(refusal.text));
+  }
 }
 
 /**
@@ -61,7 +104,8 @@ export function openEventStream(core: Core, argv: readonly ByteString[], sink: E
   };
   const push = (reply: Reply): void => {
     const { hardBytes } = core.limits.output.pubsub;
-    if (reply instanceof ErrorReply || (hardBytes > 0 && sink.unreadBytes() > hardBytes)) end();
+    if (reply instanceof ErrorReply || (hardBytes > 0 && sink.unreadBytes() + leastBytes(reply) > hardBytes))
+      end();
     else sink.write(streamEvent(reply));
   };
   const peer: Peer = { ...SILENT_PEER, push, answer: push, close: end };

@@ -3,7 +3,7 @@ import { bytes } from '../base/bytes.ts';
 import { ErrorReply, type Reply } from '../base/reply.ts';
 import { type Send, type Translation, translate } from './dialect.ts';
 import type { RestCall } from './request.ts';
-import { batchResponse, commandResponse, type RestResponse } from './response.ts';
+import { BatchResponse, commandResponse, type RestResponse } from './response.ts';
 
 const MULTI = [bytes('MULTI')];
 const EXEC = [bytes('EXEC')];
@@ -13,7 +13,7 @@ export async function runCall(
   send: Send,
 ): Promise<RestResponse> {
   const { kind, commands, format } = call;
-  const translated = commands.map(translate);
+  const translated = Array.from(commands, translate);
   const runnable = translated.filter((each): each is Translation => !(each instanceof ErrorReply));
   const requests = runnable.map(({ argv }) => argv);
   const results = await (kind === 'multi-exec'
@@ -26,7 +26,10 @@ export async function runCall(
     const reply = isError(each) ? each : (results[next++] ?? null);
     replies.push(isError(each) || isError(reply) || !each.finish ? reply : await each.finish(reply, send));
   }
-  return kind === 'command' ? commandResponse(replies[0] ?? null, format) : batchResponse(replies, format);
+  if (kind === 'command') return commandResponse(replies[0] ?? null, format);
+  const response = new BatchResponse(format);
+  for (const reply of replies) response.add(reply);
+  return response.finish();
 }
 
 /**
