@@ -31,6 +31,7 @@ const RUNS: Readonly<Record<string, Readonly<Record<string, readonly [file: stri
   },
   lab: {
     ours: ['lab-main.ts', 'our locks, inside what they declare'],
+    model: ['../model/main.ts', 'an exhaustive search of the lock protocol, within bounds'],
     services: ['service-main.ts', 'our locks with default options: grace periods, jobs, leaders, transfers'],
     mutants: ['mutant-main.ts', 'each safeguard of our locks taken away, and missed'],
     defects: ['defect-main.ts', 'known defects of published libraries, found by search'],

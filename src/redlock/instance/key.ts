@@ -77,8 +77,8 @@ export class SlotRecords {
     return this.#of(slotOf(key));
   }
 
-  *all(): Iterable<string> {
-    for (let slot = 0; slot < SLOT_COUNT; slot++) yield this.#of(slot);
+  *all(slots: Iterable<number> = this.#tags.keys()): Iterable<string> {
+    for (const slot of slots) yield this.#of(slot);
   }
 
   /**

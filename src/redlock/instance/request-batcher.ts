@@ -47,6 +47,8 @@ const CROSS_SLOT = /CROSSSLOT|(same|several|different) (hash )?slots?/i;
 
 export interface BatcherOptions {
   readonly scripts: Scripts;
+  /** See `Safeguards.slots`. */
+  readonly slots?: readonly number[] | undefined;
   readonly heads: HeadsBySign;
   readonly policy: RestartPolicy;
   /** Called after the client has reconnected. */
@@ -151,7 +153,7 @@ export class RequestBatcher {
     this.#options = options;
     this.#index = options.index ?? 0;
     const { scripts, policy, world } = options;
-    const allRecords = () => this.#slotRecords?.all();
+    const allRecords = () => this.#slotRecords?.all(options.slots);
     const tools = { script: scripts.check, policy, world, signal: this.#signal, allRecords };
     this.#restartCheck = new RestartCheck(instance, tools);
     this.#releaseRetries = new ReleaseRetries(world, (request) => this.send(request, () => {}));

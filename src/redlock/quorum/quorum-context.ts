@@ -37,6 +37,8 @@ export interface Safeguards {
   readonly reasserts: boolean;
   /** The Lua scripts, which tests can replace with broken versions. */
   readonly scripts: Scripts;
+  /** The hash slots that are checked after data loss in a cluster; by default, all. The model checker has two. */
+  readonly slots?: readonly number[];
 }
 
 export interface QuorumContext {
@@ -83,6 +85,7 @@ export function buildContext(
     const { prefix, world } = settings;
     return new RequestBatcher(instance, {
       scripts: safeguards.scripts,
+      slots: safeguards.slots,
       policy,
       onReconnect,
       heads: instance.isCluster === true ? clusterHeads : heads,

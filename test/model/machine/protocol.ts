@@ -1,0 +1,69 @@
+/** The inputs and outputs of a client process. A process is a deterministic function of its inputs and their times. */
+import type { ScriptName } from '../../../src/redlock/instance/script.ts';
+import type { ScriptCall } from './server.ts';
+
+/** A call of the lock API. `name` is a resource, or several separated by spaces. */
+export type Operation =
+  | {
+      readonly kind: 'acquire' | 'using';
+      readonly name: string;
+      readonly ttlMs: number;
+      readonly waitMs: number;
+      readonly shared?: true;
+    }
+  | { readonly kind: 'extend' | 'release' | 'cancel' }
+  | { readonly kind: 'transfer'; readonly ttlMs: number }
+  | { readonly kind: 'adopt'; readonly ticket: string; readonly ttlMs: number }
+  | { readonly kind: 'runOnce'; readonly name: string; readonly periodMs: number }
+  | { readonly kind: 'forceRelease'; readonly name: string; readonly token: number };
+
+export type Input =
+  | { readonly kind: 'call'; readonly operation: Operation }
+  | {
+      readonly kind: 'reply';
+      readonly request: number;
+      readonly value: string | number;
+      readonly isError: boolean;
+    }
+  | { readonly kind: 'message'; readonly server: number; readonly channel: string; readonly text: string }
+  | { readonly kind: 'disconnect' | 'reconnect'; readonly server: number }
+  /** `wake` marks a step that the process's own timers have caused. */
+  | { readonly kind: 'wake' | 'pause' }
+  /** `hides` names the clocks that don't show the time for which the process was paused. */
+  | { readonly kind: 'resume'; readonly hides: readonly ('wall' | 'monotonic')[] };
+
+/** A request to a server. `number` is unique within its process. */
+export type Request = { readonly number: number; readonly server: number } & (
+  | { readonly kind: 'script'; readonly script: ScriptName; readonly call: ScriptCall }
+  | { readonly kind: 'subscribe' | 'unsubscribe'; readonly channel: string }
+  | { readonly kind: 'info' | 'synced-run' }
+);
+
+/** A lock as its holder sees it. */
+export interface Hold {
+  readonly names: readonly string[];
+  readonly value: string;
+  readonly token: number;
+  readonly isShared: boolean;
+  readonly ttlMs: number;
+  /** The true time until which `lock.isHeld` stays true, unless the holder learns of a loss. */
+  readonly untilMs: number;
+}
+
+/** An event that the application sees. */
+export type Report =
+  | { readonly kind: 'granted' | 'adopted' | 'ran' | 'lost' | 'extended'; readonly hold: Hold }
+  | { readonly kind: 'transferred'; readonly ticket: string; readonly ttlMs: number }
+  | { readonly kind: 'revoked'; readonly token: number }
+  /** The call has ended without a result: `skipped` if the lock was taken or the job wasn't due. */
+  | { readonly kind: 'skipped' | 'done' }
+  /** `crashed` is an error that the API doesn't document. */
+  | { readonly kind: 'failed' | 'crashed'; readonly error: string };
+
+export interface Output {
+  readonly requests: readonly Request[];
+  readonly reports: readonly Report[];
+  readonly hold: Hold | undefined;
+  /** The calls that haven't ended. */
+  readonly pending: readonly Operation['kind'][];
+}

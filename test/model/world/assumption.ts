@@ -1,0 +1,33 @@
+/**
+ * The assumptions of docs/lock-safety.md. Each restricts the environment, never the locks: when a step breaks an
+ * assumption that is switched on, the search drops that run. Nothing else excuses a violation.
+ */
+export const ASSUMPTIONS = [
+  'timely-writes',
+  'clock-rate',
+  'one-working-clock',
+  'holders-return',
+  'load-time',
+  'old-master-stops',
+  'holders-stay',
+  'witnessed-loss',
+  'clock-after-loss',
+  'token-rate',
+  'records-survive',
+  'identifiable',
+  'no-eviction',
+  'aof-intact',
+] as const;
+
+export type Assumption = (typeof ASSUMPTIONS)[number];
+
+/** The default grace period, and the longest TTL that it covers by itself. */
+export const GRACE_MS = 10_000;
+/** `holders-return`: half of the grace period, less an allowance for drift. */
+export const RETURN_WITHIN_MS = 4_900;
+/** `old-master-stops`: 15 s, less an allowance for drift. */
+export const OLD_MASTER_MS = 14_900;
+/** `load-time`: a modelled server has this many other keys, and may take a second to load each. */
+export const LOADED_KEYS = 20;
+/** `token-rate` */
+export const LOCKS_PER_SECOND = 50_000;

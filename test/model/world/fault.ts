@@ -1,0 +1,134 @@
+/** The faults of servers: crashes, restarts, failovers, and changes to clocks and data. */
+import { createHash } from 'node:crypto';
+import type { Dataset } from '../machine/server.ts';
+import { GRACE_MS, LOADED_KEYS, OLD_MASTER_MS } from './assumption.ts';
+import { hostKeyOf, hostOf } from './host.ts';
+import type { Run } from './run.ts';
+import type { ServerProcess } from './state.ts';
+
+/** The data with which a server comes back: everything, that of its last snapshot, or nothing. */
+export type Memory = 'all' | 'older' | 'none';
+
+/** How long the servers have been running when a run starts. */
+export const UPTIME_MS = 86_400_000;
+const MEMORIES = { all: 'kept', older: 'stale', none: 'empty' } as const;
+
+export function crash(run: Run, index: number): void {
+  const server = run.server(index);
+  if (server.downAtMs !== undefined) return;
+  server.downAtMs = run.state.nowMs;
+  run.observer?.onFault(run, index, 'crash');
+  for (const client of run.state.clients.keys()) {
+    const link = run.link(client, index);
+    Object.assign(link, { strays: [], awayAtMs: undefined });
+    if (link.to === 'master') run.disconnect(client, index);
+  }
+}
+
+/** @param isSlow whether the new process started at the time of the crash, and has been loading since */
+export function restart(run: Run, index: number, memory: Memory, isSlow = false): void {
+  const { state, setting } = run;
+  const server = run.server(index);
+  crash(run, index);
+  const startedAtMs = isSlow ? (server.downAtMs ?? 0) : state.nowMs;
+  if (state.nowMs - startedAtMs > 1_000 * LOADED_KEYS) run.breaks('load-time');
+  if (server.oldStopsAtMs !== undefined) run.breaks('old-master-stops');
+  if (setting.isSynced && memory === 'older') run.breaks('aof-intact');
+  const data = setting.runner.copy(dataOf(run, index, memory), setting.isSynced ? 'aof' : 'snapshot');
+  replace(run, index, { ...server.master, data, run: ++state.ids, startedAtMs, term: 0, wasReplica: false });
+  run.observer?.onFault(run, index, 'back', MEMORIES[memory]);
+}
+
+/** @param oldMs how long the old master goes on serving its connections */
+export function failover(run: Run, index: number, memory: Memory, oldMs: number): void {
+  const { state, setting } = run;
+  const server = run.server(index);
+  const old = server.master;
+  if (oldMs === 0) crash(run, index);
+  if (oldMs > OLD_MASTER_MS) run.breaks('old-master-stops');
+  for (const row of state.links) if (row[index]?.to === 'master') row[index].to = 'old';
+  const machine = 1 - old.machine;
+  replace(
+    run,
+    index,
+    {
+      data: setting.runner.copy(dataOf(run, index, memory), 'snapshot'),
+      machine,
+      run: ++state.ids,
+      startedAtMs: -UPTIME_MS,
+      term: state.ids,
+      wasReplica: true,
+      clockMs: setting.clocksMs[machine === 0 ? index : setting.servers] ?? 0,
+    },
+    oldMs,
+  );
+  server.old = old;
+  server.oldStopsAtMs = oldMs === 0 ? undefined : state.nowMs + oldMs;
+  run.observer?.onFault(run, index, 'failover', MEMORIES[memory]);
+}
+
+/** Promotes the old master again, before it has received anything from the new one. */
+export function failback(run: Run, index: number): void {
+  const server = run.server(index);
+  const old = server.old as ServerProcess;
+  crash(run, index);
+  replace(run, index, { ...old, term: ++run.state.ids });
+  server.old = undefined;
+  run.observer?.onFault(run, index, 'failover', 'stale');
+}
+
+/** Runs a Lua script that stands for something other than the modelled clients. */
+export function tamper(run: Run, index: number, source: string): void {
+  const { setting, state } = run;
+  const { master } = run.server(index);
+  const script = { name: 'fault', source, sha1: createHash('sha1').update(source).digest('hex') };
+  const host = () => hostOf(setting, master, state.nowMs, []);
+  const { data } = setting.runner.run(
+    script,
+    master.data,
+    NO_ARGUMENTS,
+    hostKeyOf(setting, master, state.nowMs, []),
+    host,
+  );
+  run.server(index).master = { ...master, data };
+}
+
+const NO_ARGUMENTS = { id: -1, keys: [], args: [] };
+
+function dataOf(run: Run, index: number, memory: Memory): Dataset {
+  const { master, saved } = run.server(index);
+  return memory === 'all' ? master.data : memory === 'older' ? saved : run.setting.runner.empty;
+}
+
+/** Makes another process the master. @param afterMs the time until its clients have to use it */
+function replace(run: Run, index: number, next: ServerProcess, afterMs = 0): void {
+  const { state, setting } = run;
+  const server = run.server(index);
+  const keysOf = (data: Dataset) =>
+    setting.runner.copy(data, 'snapshot').entries.filter(({ key }) => !key.includes(':memory'));
+  const [before, after] = [keysOf(server.master.data), keysOf(next.data)];
+  if (afterMs > 0 || JSON.stringify(before) !== JSON.stringify(after)) noteLoss(run);
+  const hasRecord = (key: string) => after.some((entry) => entry.key === key);
+  // A lock that the old master grants can be the first of its slot.
+  const mayLackRecord = (afterMs > 0 && setting.isCluster) || after.length === 0;
+  if (mayLackRecord || before.some(({ key }) => key.startsWith('lock:record') && !hasRecord(key)))
+    for (const [client, row] of state.links.entries())
+      if (row[index]?.hasAnswered !== true) server.strangers |= 1 << client;
+  Object.assign(server, { master: next, downAtMs: undefined, saved: next.data });
+  for (const client of state.clients.keys()) run.link(client, index).awayAtMs = state.nowMs + afterMs;
+}
+
+function noteLoss(run: Run): void {
+  const { ledger, clients } = run.state;
+  const isPending = (kind: string) =>
+    clients.some(({ state }) => state.output.pending.some((each) => each === kind));
+  const hasLongSchedule = ledger.jobAtMs !== undefined && run.setting.periodMs > GRACE_MS / 2;
+  if (
+    hasLongSchedule ||
+    ledger.ticket?.isAdopted === true ||
+    isPending('adopt') ||
+    ledger.targeted.length > 0
+  )
+    run.breaks('records-survive');
+  run.state.ledger = { ...ledger, hasLoss: true };
+}

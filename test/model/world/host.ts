@@ -1,0 +1,81 @@
+/** The clock of a server process, and what it says about itself. The INFO fields are those of redis-server 7.0. */
+import { EPOCH_MS } from '../machine/process.ts';
+import type { Entry, Host } from '../machine/server.ts';
+import { LOADED_KEYS } from './assumption.ts';
+import { type Deployment, rateOf } from './setting.ts';
+import type { ServerProcess } from './state.ts';
+
+export function clockOf(deployment: Deployment, { clockMs }: ServerProcess, nowMs: number): number {
+  return EPOCH_MS + clockMs + Math.floor(nowMs * rateOf(deployment, 'servers'));
+}
+
+/** Returns the true time at which a server's clock has passed `shownMs`. */
+export function timeAfter(deployment: Deployment, { clockMs }: ServerProcess, shownMs: number): number {
+  return Math.ceil((shownMs + 1 - EPOCH_MS - clockMs) / rateOf(deployment, 'servers'));
+}
+
+/** Returns the keys that haven't expired. */
+export function entriesOf(deployment: Deployment, process: ServerProcess, nowMs: number): readonly Entry[] {
+  const shownMs = clockOf(deployment, process, nowMs);
+  return process.data.entries.filter(({ expiresAtMs }) => expiresAtMs < 0 || expiresAtMs >= shownMs);
+}
+
+export function isLockKey({ key }: Entry): boolean {
+  return key.startsWith('lock:{');
+}
+
+export function runIdOf({ run }: ServerProcess): string {
+  return `a${run}`;
+}
+
+export function infoOf(deployment: Deployment, process: ServerProcess, nowMs: number): string {
+  const { startedAtMs, term, wasReplica } = process;
+  // Redis subtracts two times that are each rounded down to seconds.
+  const seconds = (atMs: number) => Math.floor(clockOf(deployment, process, atMs) / 1_000);
+  const fields = {
+    redis_version: '7.0.15',
+    run_id: runIdOf(process),
+    uptime_in_seconds: seconds(nowMs) - seconds(startedAtMs),
+    used_memory: 1_000_000,
+    maxmemory: 0,
+    maxmemory_policy: 'noeviction',
+    rdb_last_load_keys_loaded: LOADED_KEYS,
+    aof_enabled: deployment.isSynced ? 1 : 0,
+    total_net_repl_input_bytes: wasReplica ? 900 : 0,
+    master_replid2: term === 0 ? '0'.repeat(40) : `b${term}`,
+    second_repl_offset: term === 0 ? -1 : 901,
+    repl_backlog_first_byte_offset: term === 0 ? 0 : 1,
+  };
+  return `# Server\r\n${Object.entries(fields)
+    .map(([name, value]) => `${name}:${value}\r\n`)
+    .join('')}`;
+}
+
+export function hostOf(
+  deployment: Deployment,
+  process: ServerProcess,
+  nowMs: number,
+  channels: readonly string[],
+): Host {
+  const { identity, isCluster, isSynced } = deployment;
+  return {
+    nowMs: clockOf(deployment, process, nowMs),
+    info: (identity === 'all' || identity === 'info') && infoOf(deployment, process, nowMs),
+    allowsObject: identity !== 'info' && identity !== 'none',
+    node: isCluster && `node${process.machine}`,
+    isSynced,
+    channels,
+  };
+}
+
+/** Returns a string that determines the result of `hostOf`. */
+export function hostKeyOf(
+  deployment: Deployment,
+  process: ServerProcess,
+  nowMs: number,
+  channels: readonly string[],
+): string {
+  const { identity, isCluster, isSynced, fast } = deployment;
+  const { machine, run, startedAtMs, term, wasReplica, clockMs } = process;
+  return `${nowMs} ${identity} ${isCluster} ${isSynced} ${fast} ${machine} ${run} ${startedAtMs} ${term} ${wasReplica} ${clockMs} ${channels}`;
+}

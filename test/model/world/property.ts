@@ -1,0 +1,144 @@
+/** The safety properties. They are checked after every step, and only use what the applications are told. */
+import type { Hold, Report } from '../machine/protocol.ts';
+import { entriesOf, isLockKey } from './host.ts';
+import type { Run } from './run.ts';
+import type { Ledger } from './state.ts';
+
+export type Property =
+  | 'one holder'
+  | 'increasing tokens'
+  | 'one adopter'
+  | 'one run per period'
+  | 'holders keep their locks'
+  | 'a forced release is final'
+  | 'no unexpected error'
+  | 'no livelock'
+  // The liveness properties (liveness.ts).
+  | 'a free lock is granted'
+  | 'a released lock is handed over'
+  | 'a due job runs'
+  | 'an unused ticket can be adopted';
+
+export interface Violation {
+  readonly property: Property;
+  /** A sentence, in which clients and servers have the lab's IDs. */
+  readonly text: string;
+  /** The clients that are involved. */
+  readonly clients?: readonly number[];
+}
+
+/** The allowance for clock drift in a job's schedule. */
+const DRIFT = 0.99;
+
+/** Checks that no two clients rely on conflicting locks now. */
+export function checkHolders(run: Run): void {
+  const { clients } = run.state;
+  for (let one = 0; one < clients.length; one++) {
+    const hold = holdOf(run, one);
+    if (hold !== undefined) checkAlone(run, one, hold);
+  }
+}
+
+/** Returns the lock that a client relies on now. A paused client does, because it can resume at any time. */
+export function holdOf({ state }: Run, client: number): Hold | undefined {
+  const { status, isWriting, state: process } = state.clients[client] as (typeof state.clients)[number];
+  const { hold } = process.output;
+  if (hold === undefined || status === 'killed' || state.ledger.targeted.includes(hold.token))
+    return undefined;
+  return isWriting || hold.untilMs > state.nowMs ? hold : undefined;
+}
+
+function checkAlone(run: Run, client: number, hold: Hold): void {
+  for (let other = 0; other < run.state.clients.length; other++) {
+    const rival = other === client ? undefined : holdOf(run, other);
+    if (rival === undefined || (rival.isShared && hold.isShared)) continue;
+    if (!rival.names.some((name) => hold.names.includes(name))) continue;
+    const text = `c${client + 1} and c${other + 1} both hold the lock.`;
+    run.violates({ property: 'one holder', text, clients: [client, other] });
+  }
+}
+
+export function checkReport(run: Run, client: number, report: Report): void {
+  if (report.kind === 'granted' || report.kind === 'adopted' || report.kind === 'ran')
+    checkAlone(run, client, report.hold);
+  const [property, text] = faultIn(run, report) ?? [];
+  if (property !== undefined) run.violates({ property, text: `c${client + 1} ${text}.`, clients: [client] });
+  run.state.ledger = { ...run.state.ledger, ...changesBy(run, client, report) };
+}
+
+function faultIn({ state, setting }: Run, report: Report): readonly [Property, string] | undefined {
+  const { ticket, runs, targeted } = state.ledger;
+  if (report.kind === 'crashed') return ['no unexpected error', `gets the error "${report.error}"`];
+  if (!('hold' in report) || report.kind === 'extended') return undefined;
+  if (report.kind === 'lost')
+    return targeted.includes(report.hold.token)
+      ? undefined
+      : ['holders keep their locks', 'loses its lock before its deadline'];
+  if (report.kind === 'adopted' && ticket?.isAdopted === true)
+    return ['one adopter', 'adopts a ticket that has been adopted before'];
+  // A run may be half a period early. On one server, that doesn't add up over several runs.
+  const periodsAfter = (index: number) => (setting.servers === 1 ? runs.length - index : 1) - 0.5;
+  const isEarly = (atMs: number, index: number) =>
+    state.nowMs - atMs < periodsAfter(index) * setting.periodMs * DRIFT;
+  if (report.kind === 'ran' && runs.some(isEarly))
+    return ['one run per period', 'runs the job again too early'];
+  return isIncreasing(state.ledger, report.hold)
+    ? undefined
+    : ['increasing tokens', 'gets a fencing token that is not larger than an earlier one'];
+}
+
+function changesBy(run: Run, client: number, report: Report): Partial<Ledger> {
+  const { ledger, nowMs } = run.state;
+  const { calledAtMs } = run.client(client);
+  switch (report.kind) {
+    case 'granted':
+      return { tokens: tokensAfter(ledger, report.hold) };
+    case 'adopted':
+      return {
+        tokens: tokensAfter(ledger, report.hold),
+        ticket: ledger.ticket && { ...ledger.ticket, isAdopted: true },
+      };
+    case 'ran':
+      return { tokens: tokensAfter(ledger, report.hold), runs: [...ledger.runs, calledAtMs], jobAtMs: nowMs };
+    case 'transferred':
+      return {
+        ticket: { text: report.ticket, untilMs: calledAtMs + report.ttlMs * DRIFT, isAdopted: false },
+      };
+    case 'failed':
+      return { jobAtMs: ledger.jobAtMs === undefined ? undefined : nowMs };
+    case 'revoked':
+      return { revoked: [...ledger.revoked, report.token] };
+    default:
+      return {};
+  }
+}
+
+/** Checks that no quorum stores a lock that was released by force, unless its holder is releasing it too. */
+export function checkRevoked(run: Run): void {
+  const { state, setting } = run;
+  for (const token of state.ledger.revoked) {
+    const storing = state.servers.filter(({ master }) =>
+      entriesOf(setting, master, state.nowMs).some(
+        (entry) => isLockKey(entry) && entry.words[0]?.endsWith(`|${token}`),
+      ),
+    );
+    if (2 * storing.length > state.servers.length)
+      run.violates({
+        property: 'a forced release is final',
+        text: 'The lock is back after forceRelease returned true.',
+      });
+  }
+}
+
+/** A reader's token must exceed those of earlier writers, and a writer's those of all earlier holders. */
+function isIncreasing({ tokens }: Ledger, { names, token, isShared }: Hold): boolean {
+  return names.every((name) => token > (tokens[name]?.[isShared ? 'writer' : 'any'] ?? 0));
+}
+
+function tokensAfter({ tokens }: Ledger, { names, token, isShared }: Hold): Ledger['tokens'] {
+  const after = names.map((name) => {
+    const { any = 0, writer = 0 } = tokens[name] ?? {};
+    return [name, { any: Math.max(any, token), writer: isShared ? writer : token }];
+  });
+  return { ...tokens, ...Object.fromEntries(after) };
+}

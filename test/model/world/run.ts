@@ -1,0 +1,280 @@
+/**
+ * Advances a state: delivers messages, lets time pass, and breaks connections. Unless a connection is stalled, messages
+ * take no time, and each connection delivers them in order.
+ */
+import type { ClientState } from '../machine/client.ts';
+import type { Input, Request } from '../machine/protocol.ts';
+import { type Assumption, GRACE_MS, RETURN_WITHIN_MS } from './assumption.ts';
+import { hostKeyOf, hostOf, infoOf, runIdOf } from './host.ts';
+import { checkHolders, checkReport, checkRevoked, type Violation } from './property.ts';
+import type { Setting } from './setting.ts';
+import { type Client, copyState, type Link, type Reply, type Server, type State } from './state.ts';
+
+/** The next thing that can happen on a connection. */
+export interface Step {
+  readonly kind: 'reconnect' | 'request' | 'reply';
+  readonly client: number;
+  readonly server: number;
+}
+
+/** Receives the events of a run, to describe a counterexample. */
+export interface Observer {
+  onClient(run: Run, client: number, input: Input): void;
+  onServer(run: Run, client: number, server: number, request: Request, reply: string | number): void;
+  onLink(run: Run, client: number, server: number, event: 'stalled' | 'flows' | 'reset'): void;
+  onFault(
+    run: Run,
+    server: number,
+    event: 'crash' | 'back' | 'failover',
+    memory?: 'kept' | 'stale' | 'empty',
+  ): void;
+  onTime(run: Run, untilMs: number): void;
+}
+
+/** A run that takes more steps than this without time passing is a livelock. */
+const MAX_STEPS_AT_ONCE = 2_000;
+
+export class Run {
+  readonly setting: Setting;
+  readonly state: State;
+  readonly observer: Observer | undefined;
+  violation: Violation | undefined;
+  /** Whether the run has broken an assumption that is switched on. */
+  isExcluded = false;
+  #steps = 0;
+
+  /** @param state is copied */
+  constructor(setting: Setting, state: State, observer?: Observer) {
+    this.setting = setting;
+    this.state = copyState(state);
+    this.observer = observer;
+  }
+
+  get isOver(): boolean {
+    return this.isExcluded || this.violation !== undefined;
+  }
+
+  breaks(assumption: Assumption): void {
+    if (this.violation === undefined && !this.setting.switchedOff.includes(assumption))
+      this.isExcluded = true;
+  }
+
+  violates(violation: Violation): void {
+    if (!this.isOver) this.violation = violation;
+  }
+
+  client(client: number): Client {
+    return this.state.clients[client] as Client;
+  }
+
+  server(server: number): Server {
+    return this.state.servers[server] as Server;
+  }
+
+  link(client: number, server: number): Link {
+    return this.state.links[client]?.[server] as Link;
+  }
+
+  /** Gives a client an input. */
+  input(client: number, input: Input): void {
+    this.#enter(client, this.setting.tree.after(this.client(client).state, this.state.nowMs, input));
+  }
+
+  nextStep(): Step | undefined {
+    const { clients, servers } = this.state;
+    if (this.isOver) return undefined;
+    for (let client = 0; client < clients.length; client++) {
+      const isRunning = this.client(client).status === 'running';
+      for (let server = 0; server < servers.length; server++) {
+        const { to, stalled, requests } = this.link(client, server);
+        if (stalled === 'requests') continue;
+        if (to !== 'nothing' && requests.length > 0) return { kind: 'request', client, server };
+        const mayConnect = to === 'nothing' && isRunning && stalled === undefined;
+        if (mayConnect && this.server(server).downAtMs === undefined)
+          return { kind: 'reconnect', client, server };
+      }
+      for (let server = 0; isRunning && server < servers.length; server++) {
+        const { stalled, replies } = this.link(client, server);
+        if (stalled !== 'replies' && replies.length > 0) return { kind: 'reply', client, server };
+      }
+    }
+    return undefined;
+  }
+
+  step({ kind, client, server }: Step): void {
+    const link = this.link(client, server);
+    if (++this.#steps > MAX_STEPS_AT_ONCE)
+      this.violates({ property: 'no livelock', text: `c${client + 1} sends requests in an endless loop.` });
+    else if (kind === 'reconnect') {
+      link.to = 'master';
+      this.input(client, { kind: 'reconnect', server });
+    } else if (kind === 'request') {
+      const [request, ...later] = link.requests;
+      link.requests = later;
+      link.replies = [...link.replies, this.serve(client, request as Request)];
+    } else {
+      const [reply, ...later] = link.replies;
+      link.replies = later;
+      link.hasAnswered = true;
+      this.input(client, (reply as Reply).input);
+    }
+  }
+
+  /** Delivers messages until none can be delivered. */
+  settle(): void {
+    for (let step = this.nextStep(); step !== undefined; step = this.nextStep()) this.step(step);
+    this.#noteContacts();
+    checkRevoked(this);
+  }
+
+  /** Lets time pass, with all its timers and their messages, until `untilMs` or until `isDone` returns true. */
+  pass(untilMs: number, isDone = () => false): void {
+    const { state, setting } = this;
+    for (this.settle(); !this.isOver && !isDone(); this.settle()) {
+      let atMs = Math.min(untilMs, ...state.servers.map(({ oldStopsAtMs }) => oldStopsAtMs ?? untilMs));
+      let first: readonly [client: number, awake: ClientState] | undefined;
+      for (const [client, { status, state: asleep }] of state.clients.entries()) {
+        const awake = status === 'killed' ? undefined : setting.tree.wake(asleep, atMs);
+        if (awake !== undefined && (first === undefined || awake.atMs < atMs))
+          [first, atMs] = [[client, awake], awake.atMs];
+      }
+      this.#advance(atMs);
+      if (first === undefined && this.#stopOldMasters() === 0) return;
+      if (first !== undefined) this.#enter(...first);
+      // Others must run their timers of the same millisecond before they can take a message.
+      for (const [client, { status, state: asleep }] of state.clients.entries()) {
+        const awake = status === 'killed' ? undefined : setting.tree.wake(asleep, atMs);
+        if (awake !== undefined) this.#enter(client, awake);
+      }
+    }
+  }
+
+  stall(client: number, server: number, direction: Link['stalled']): void {
+    this.link(client, server).stalled = direction;
+    this.observer?.onLink(this, client, server, direction === undefined ? 'flows' : 'stalled');
+  }
+
+  /** Closes a connection. Replies on their way are lost. */
+  disconnect(client: number, server: number): void {
+    const link = this.link(client, server);
+    if (link.to === 'nothing') return;
+    const unanswered = [...link.replies.flatMap(({ request }) => request ?? []), ...link.requests];
+    const { onLoss } = this.setting;
+    const isAlive = this.client(client).status !== 'killed';
+    link.to = 'nothing';
+    link.requests = isAlive && onLoss === 'resend' ? unanswered : [];
+    link.replies =
+      isAlive && onLoss === 'reject' ? unanswered.map((request) => replyTo(request, 'ECONNRESET', true)) : [];
+    if (onLoss === 'drop' && unanswered.length > 0)
+      this.state.ledger = { ...this.state.ledger, hasLoss: true };
+    if (isAlive) this.input(client, { kind: 'disconnect', server });
+  }
+
+  /** Executes a request on the process that the client is connected to. */
+  serve(client: number, request: Request): Reply {
+    const { setting, state } = this;
+    const [link, server] = [this.link(client, request.server), this.server(request.server)];
+    const role = link.to === 'old' ? 'old' : 'master';
+    const process = server[role] ?? server.master;
+    const allowsInfo = setting.identity !== 'witness' && setting.identity !== 'none';
+    if (request.kind === 'info')
+      return allowsInfo
+        ? replyTo(request, infoOf(setting, process, state.nowMs))
+        : replyTo(request, 'NOPERM', true);
+    if (request.kind === 'synced-run')
+      return replyTo(request, setting.isSynced && allowsInfo ? runIdOf(process) : '');
+    if (request.kind !== 'script') {
+      const others = link.channels.filter((channel) => 'channel' in request && channel !== request.channel);
+      link.channels = request.kind === 'subscribe' ? [...others, request.channel] : others;
+      return replyTo(request, 'OK');
+    }
+    this.#checkCaller(client, request.server);
+    const peers = state.links.flatMap((row) => row[request.server] ?? []).filter(({ to }) => to === role);
+    const channels = peers.flatMap((peer) => peer.channels);
+    const { data, reply, isError, published } = setting.runner.run(
+      setting.scripts[request.script],
+      process.data,
+      request.call,
+      hostKeyOf(setting, process, state.nowMs, channels),
+      () => hostOf(setting, process, state.nowMs, channels),
+    );
+    server[role] = { ...process, data };
+    for (const [channel, text] of published)
+      for (const peer of peers.filter((each) => each.channels.includes(channel))) {
+        const input: Input = { kind: 'message', server: request.server, channel, text };
+        peer.replies = [...peer.replies, { input, key: `${channel} ${text}`, request: undefined }];
+      }
+    if (isError)
+      this.violates({ property: 'no unexpected error', text: `${request.script}.lua fails: ${reply}` });
+    this.observer?.onServer(this, client, request.server, request, reply);
+    return replyTo(request, reply, isError);
+  }
+
+  #checkCaller(client: number, server: number): void {
+    if (this.link(client, server).to !== 'old') {
+      if ((this.server(server).strangers >> client) & 1) this.breaks('witnessed-loss');
+      return;
+    }
+    const hasMoved = ({ state, status }: Client, other: number) =>
+      status !== 'killed' && state.output.hold !== undefined && this.link(other, server).to !== 'old';
+    if (this.state.clients.some(hasMoved)) this.breaks('holders-stay');
+  }
+
+  #enter(client: number, next: ClientState): void {
+    this.client(client).state = next;
+    for (const request of next.output.requests) {
+      const link = this.link(client, request.server);
+      link.requests = [...link.requests, request];
+    }
+    this.observer?.onClient(this, client, next.input);
+    for (const report of next.output.reports) checkReport(this, client, report);
+    checkHolders(this);
+  }
+
+  /** Notes the clients that have reached a server's current master. */
+  #noteContacts(): void {
+    for (const [client, row] of this.state.links.entries())
+      for (const [index, link] of row.entries()) {
+        if (link.to !== 'master' || link.stalled !== undefined || this.client(client).status !== 'running')
+          continue;
+        const server = this.server(index);
+        link.awayAtMs = undefined;
+        if (((server.strangers >> client) & 1) === 0) server.strangers = 0;
+      }
+  }
+
+  #advance(toMs: number): void {
+    const { state } = this;
+    for (const [client, row] of state.links.entries()) {
+      const { hold } = this.client(client).state.output;
+      if (hold === undefined || hold.ttlMs <= GRACE_MS || this.client(client).status === 'killed') continue;
+      const isLate = ({ awayAtMs }: Link) =>
+        awayAtMs !== undefined && Math.min(toMs, hold.untilMs) > awayAtMs + RETURN_WITHIN_MS;
+      if (row.some(isLate)) this.breaks('holders-return');
+    }
+    this.observer?.onTime(this, toMs);
+    if (toMs > state.nowMs) this.#steps = 0;
+    state.nowMs = toMs;
+  }
+
+  /** Returns the number of replaced masters whose time is up. */
+  #stopOldMasters(): number {
+    const due = [...this.state.servers.entries()].filter(
+      ([, { oldStopsAtMs }]) => oldStopsAtMs === this.state.nowMs,
+    );
+    for (const [index, server] of due) {
+      server.oldStopsAtMs = undefined;
+      for (const client of this.state.clients.keys())
+        if (this.link(client, index).to === 'old') this.disconnect(client, index);
+    }
+    return due.length;
+  }
+}
+
+function replyTo(request: Request, value: string | number, isError = false): Reply {
+  return {
+    input: { kind: 'reply', request: request.number, value, isError },
+    key: `${request.number} ${value}`,
+    request,
+  };
+}

@@ -1,0 +1,48 @@
+/** The fixed circumstances of a search: the deployment, the clocks, and the code under test. */
+import type { Scripts } from '../../../src/redlock/instance/script.ts';
+import type { Clients } from '../machine/client.ts';
+import type { ProcessSetup } from '../machine/process.ts';
+import type { ScriptRunner } from '../machine/server.ts';
+import type { Assumption } from './assumption.ts';
+
+export interface Deployment {
+  readonly servers: number;
+  readonly clients: number;
+  readonly isCluster: boolean;
+  /** The clocks that run 0.5% fast. The others run 0.5% slow. */
+  readonly fast: 'servers' | 'clients';
+  /** The offset of the clock of each server, and then of a replica. */
+  readonly clocksMs: readonly number[];
+  /** What a client does with unanswered requests when its connection is lost. */
+  readonly onLoss: 'resend' | 'reject' | 'drop';
+  /**
+   * The ways to identify a server: INFO and OBJECT in scripts; OBJECT in scripts and INFO outside, as on Redis Cloud;
+   * only OBJECT; only INFO, as on Dragonfly; or none.
+   */
+  readonly identity: 'all' | 'outside' | 'witness' | 'info' | 'none';
+  /** Whether the servers have `appendfsync always`. */
+  readonly isSynced: boolean;
+  readonly options: ProcessSetup['options'];
+  /** The period of the job. */
+  readonly periodMs: number;
+}
+
+/** The locks under test, if they differ from the shipped ones. */
+export interface Subject {
+  readonly scripts?: Scripts;
+  readonly safeguards?: ProcessSetup['safeguards'];
+}
+
+export interface Setting extends Deployment {
+  readonly scripts: Scripts;
+  readonly switchedOff: readonly Assumption[];
+  /** The caches of the steps that clients and scripts have made. Searches can share them. */
+  readonly tree: Clients;
+  readonly runner: ScriptRunner;
+}
+
+const RATE_BOUND = 0.005;
+
+export function rateOf({ fast }: Deployment, side: Deployment['fast']): number {
+  return fast === side ? 1 + RATE_BOUND : 1 - RATE_BOUND;
+}

@@ -1,0 +1,155 @@
+/** A state of the model: servers, clients, the connections between them, and what the properties must remember. */
+import type { ClientState } from '../machine/client.ts';
+import type { Input, Request } from '../machine/protocol.ts';
+import type { Dataset } from '../machine/server.ts';
+
+/** One process of a Redis server. */
+export interface ServerProcess {
+  readonly data: Dataset;
+  /** 0 for the primary's machine, and 1 for the replica's. */
+  readonly machine: number;
+  /** The run ID. */
+  readonly run: number;
+  readonly startedAtMs: number;
+  /** The previous replication ID, which a promotion sets; otherwise 0. */
+  readonly term: number;
+  readonly wasReplica: boolean;
+  /** The offset of its clock. */
+  readonly clockMs: number;
+}
+
+/** The processes behind one address. */
+export interface Server {
+  master: ServerProcess;
+  /** When the master crashed; undefined while it is up. */
+  downAtMs: number | undefined;
+  /** The data of the last snapshot, which is also all that a lagging replica has. */
+  saved: Dataset;
+  /** The master that the last failover replaced. */
+  old: ServerProcess | undefined;
+  /** When that master closes its connections; undefined once it has. */
+  oldStopsAtMs: number | undefined;
+  /** The clients that haven't used the server, as a bit set, while none of the others has seen that it lost its record. */
+  strangers: number;
+}
+
+export interface Reply {
+  readonly input: Input;
+  readonly key: string;
+  /** The request that it answers, unless it is a published message. */
+  readonly request: Request | undefined;
+}
+
+/** The connection of one client to one server. */
+export interface Link {
+  to: 'master' | 'old' | 'nothing';
+  /** The direction in which nothing arrives. A client whose requests are stalled can't reconnect either. */
+  stalled: 'requests' | 'replies' | undefined;
+  requests: readonly Request[];
+  replies: readonly Reply[];
+  /** Requests that were on their way when the connection was reset, and may still arrive. */
+  strays: readonly Request[];
+  channels: readonly string[];
+  hasAnswered: boolean;
+  /** When the server came back after a restart or failover, if the client hasn't reached it since. */
+  awayAtMs: number | undefined;
+}
+
+export interface Client {
+  state: ClientState;
+  status: 'running' | 'paused' | 'killed';
+  /** Whether it was paused between checking its lock and writing. */
+  isWriting: boolean;
+  calledAtMs: number;
+}
+
+/** The history that the properties depend on. */
+export interface Ledger {
+  /** By name, the largest token of any holder and of any writer. */
+  readonly tokens: Readonly<Record<string, { readonly any: number; readonly writer: number }>>;
+  /** The tokens that `forceRelease` was called for, and those for which it has returned true. */
+  readonly targeted: readonly number[];
+  readonly revoked: readonly number[];
+  readonly ticket:
+    | { readonly text: string; readonly untilMs: number; readonly isAdopted: boolean }
+    | undefined;
+  /** The times of the calls that ran the job. */
+  readonly runs: readonly number[];
+  /** The last time at which a call of `runOnce` may have used up a period. */
+  readonly jobAtMs: number | undefined;
+  /** Whether data or a client's requests have been lost. */
+  readonly hasLoss: boolean;
+}
+
+/** How many more moves of each kind a run may make. */
+export interface Budget {
+  calls: number;
+  faults: number;
+  /** Connections that stall at a particular message. */
+  delays: number;
+  waits: number;
+  saves: number;
+}
+
+export interface State {
+  nowMs: number;
+  readonly servers: readonly Server[];
+  readonly clients: readonly Client[];
+  /** By client, then by server. */
+  readonly links: readonly (readonly Link[])[];
+  ledger: Ledger;
+  readonly left: Budget;
+  /** The last run ID or replication ID that was drawn. */
+  ids: number;
+}
+
+export function copyState({ nowMs, servers, clients, links, ledger, left, ids }: State): State {
+  return {
+    nowMs,
+    servers: servers.map((server) => ({ ...server })),
+    clients: clients.map((client) => ({ ...client })),
+    links: links.map((row) => row.map((link) => ({ ...link }))),
+    ledger,
+    left: { ...left },
+    ids,
+  };
+}
+
+/** Returns a string that is equal for two states only if they have the same futures, whatever their budgets. */
+export function keyOf({ nowMs, servers, clients, links, ledger, ids }: State): string {
+  const parts: unknown[] = [nowMs, ids, JSON.stringify(ledger)];
+  for (const { master, downAtMs, saved, old, oldStopsAtMs, strangers } of servers)
+    parts.push(processKey(master), downAtMs, saved.id, old && processKey(old), oldStopsAtMs, strangers);
+  for (const { state, status, isWriting, calledAtMs } of clients)
+    parts.push(status === 'killed' ? status : [state.id, status, isWriting, calledAtMs]);
+  for (const { to, stalled, requests, replies, strays, channels, hasAnswered, awayAtMs } of links.flat())
+    parts.push(
+      to,
+      stalled,
+      requests.map(requestKey),
+      replies.map(({ key }) => key),
+      strays.map(requestKey),
+      channels,
+      hasAnswered,
+      awayAtMs,
+    );
+  return parts.join(';');
+}
+
+export function processKey({
+  data,
+  machine,
+  run,
+  startedAtMs,
+  term,
+  wasReplica,
+  clockMs,
+}: ServerProcess): string {
+  return `${data.id} ${machine} ${run} ${startedAtMs} ${term} ${wasReplica} ${clockMs}`;
+}
+
+function requestKey(request: Request): string {
+  return request.kind === 'script'
+    ? `${request.number} ${request.script} ${request.call.id}`
+    : JSON.stringify(request);
+}
