@@ -13,7 +13,7 @@ import type { Recovery } from './quorum/recovery.ts';
 import { RoundRunner } from './quorum/round-runner.ts';
 import { isContended, LockUnavailable, type UnavailableReason, type Verdict } from './round/error.ts';
 import { adviceOf, graceLeftMs } from './unavailable-message.ts';
-import type { LocalQueue, Turn } from './wait/local-queue.ts';
+import { type LocalQueue, NO_TURN, type Turn } from './wait/local-queue.ts';
 import { retryDelayMs } from './wait/retry.ts';
 import { sleep, wakerOf } from './wait/sleep.ts';
 import { Waiter, type WaiterServices } from './wait/waiter.ts';
@@ -65,9 +65,6 @@ export interface Acquired {
   /** Whether this is a mutex on one resource that nobody else held or waited for. */
   readonly wasFree: boolean;
 }
-
-/** A placeholder Turn for calls with `waitMs: 0`, which skip the LocalQueue of callers in this process. */
-const NO_TURN: Turn = { yieldsToOthers: () => false, leave: () => {} };
 
 export class Acquisition {
   attempts = 0;
@@ -213,7 +210,7 @@ export class Acquisition {
       this.#waiter.place?.round(terms) ??
       new RoundRunner(context, {
         ...terms,
-        asked: context.firstAsked.of(ask.claim.resources[0]?.lock ?? ''),
+        asked: ask.asked ?? context.firstAsked.of(ask.claim.resources[0]?.lock ?? ''),
       });
     const describe = () => ({ outcome: runner.round.phase, attempt: this.attempts + 1, token: runner.token });
     await context.reporter.span({ operation: 'round', resources, describe }, () => runner.run());

@@ -3,6 +3,7 @@ import { slotOf } from '../client/hash-slot.ts';
 import { keysOf, type ResourceKeys } from './instance/key.ts';
 import { wantRequest } from './instance/request.ts';
 import { FairKind } from './kind/fair.ts';
+import { GatherKind } from './kind/gather.ts';
 import { ExclusiveKind, type LockKind, SharedKind } from './kind/lock-kind.ts';
 import { PermitKind, slotsOf } from './kind/semaphore.ts';
 import { type LockOptions, resourcesOf, type Terms, termsOf } from './quorum/option.ts';
@@ -60,6 +61,7 @@ export function kindOf(context: QuorumContext, request: LockRequest, nextName: (
   const want = (ms: number) => {
     for (const batcher of batchers) batcher.send(wantRequest(keys, ms), () => {});
   };
+  if (keys.length > 1 && waitMs > 0 && !terms.isFair) return new GatherKind(context, given, want);
   // With `waitForDisk`, don't use the queue, because a lock that a release hands over isn't known to be on disk.
   const queued = isPlainMutex(request) && !settings.waitForDisk ? keys[0] : undefined;
   const exclusive = new ExclusiveKind(given, waitMs === 0 ? undefined : want, queued);

@@ -35,6 +35,7 @@ const REDLOCK: Names<RedlockOptions> = {
   spareAfterMs: true,
   restart: true,
   waitForDisk: true,
+  quarantineNewServers: true,
   maxTtlMs: true,
   tombstoneMs: true,
   counterIdleMs: true,

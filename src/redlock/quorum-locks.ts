@@ -1,10 +1,21 @@
 /**
  * Manages a lock from the `acquire` call to its release. To audit the algorithm, read the code in this order:
  *
- * 1. `#acquire` here, and acquisition.ts, run voting rounds until one is won, and wait between them.
- * 2. round/round.ts decides whether a round's votes grant the lock. lua/acquire-v2.lua casts each server's vote.
- * 3. hold/held-lock.ts handles the deadline, extensions and the release.
- * 4. lua/check.lua detects that a server may have lost locks, and decides how long that server must refuse new ones.
+ * 1. `#hold` here is the only place that creates a lock, always from a RoundRunner that has won. `#reenter` only adds a
+ *    handle to such a lock.
+ * 2. quorum/round-runner.ts decides whether a round is won, and when its lease starts. It counts equal grants itself,
+ *    and leaves everything else to the reducer in round/round.ts. round/validity.ts computes the deadline.
+ * 3. Rounds are started by `#acquire` here, and by acquisition.ts, which repeats them. kind/ builds their requests, and
+ *    the servers vote with lua/part/grant.lua (with a fast path in acquire-v2.lua), adopt.lua or share-v2.lua.
+ * 4. A release can also grant a lock, to a waiter (lua/part/hand-over.lua). `takeLock` in wait/queue-place.ts turns those
+ *    messages into a round.
+ * 5. hold/held-lock.ts watches the deadline and extends it. It copies the lock to further servers (lua/join.lua), and
+ *    hold/reassertion.ts reclaims it on a server that has lost it (lua/extend-v2.lua).
+ * 6. lua/check.lua detects that a server may have lost locks, and decides how long that server must refuse new ones.
+ *    instance/request-batcher.ts discards replies from a server that instance/restart-check.ts hasn't checked.
+ * 7. quorum/recovery.ts lets a new or restarted server vote (lua/admit.lua), and chooses where its tokens continue.
+ *
+ * test/model checks all of this together, by exhaustive search.
  */
 import type { Instance } from '../client/instance.ts';
 import { type Acquired, Acquisition, type AcquisitionTerms, type SharedServices } from './acquisition.ts';
@@ -69,8 +80,11 @@ export class QuorumLocks {
     options: RedlockOptions = {},
     without: Partial<Safeguards> = {},
   ) {
-    const context = buildContext(instances, options, without, () => {
-      for (const held of [...this.#held]) held.reassert();
+    const context = buildContext(instances, options, without, {
+      onReconnect: () => {
+        for (const held of [...this.#held]) held.reassert();
+      },
+      onGrace: (record, leftMs) => this.#services.recovery.rejoinAfter(record, leftMs),
     });
     const client = context.settings.world.randomName(VALUE_BYTES);
     this.context = context;
@@ -342,6 +356,7 @@ export class QuorumLocks {
     const { sharedTimer, endOfTick, endOfTurn, batchers, cancellations, renewals, settings } = this.context;
     cancellations.close();
     sharedTimer.cancelAll();
+    this.#services.recovery.close();
     if (this.#running.size > 0) {
       for (const held of [...this.#held]) held.interrupt('is about to be released: close() was called');
       await sleep(settings.world, timeoutMs, undefined, wakerOf(Promise.all(this.#running)));

@@ -52,14 +52,15 @@ export function keepAlive(held: HeldLock, world: World): () => void {
 export async function runWhileHeld<T>(lock: Lock, world: World, callback: LockCallback<T>): Promise<T> {
   const { held, signal } = lock;
   let timer: Timer | undefined;
-  let [isGivenUp, isOver] = [false, false];
+  let isGivenUp = false;
+  let forgetEnd = () => {};
   const loss = new Promise<never>((_, reject) => {
     const giveUp = () => {
       isGivenUp = true;
       reject(held.loss);
     };
-    held.onEnd(() => {
-      if (!isOver && !held.isTransferred) timer = world.setTimer(giveUp, LOSS_GRACE_MS, { keepsAlive: true });
+    forgetEnd = held.onEnd(() => {
+      if (!held.isTransferred) timer = world.setTimer(giveUp, LOSS_GRACE_MS, { keepsAlive: true });
     });
   });
   const running = runCallback(lock, callback);
@@ -72,7 +73,7 @@ export async function runWhileHeld<T>(lock: Lock, world: World, callback: LockCa
     if (!held.isTransferred) lock.ensureValid();
     return result;
   } finally {
-    isOver = true;
+    forgetEnd();
     timer?.cancel();
   }
 }

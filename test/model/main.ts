@@ -31,8 +31,8 @@ if (switchedOff.length < values.off.length) throw new Error(`--off takes one of 
 
 let total = 0;
 for (const scenario of scenarios) {
-  const startMs = performance.now();
-  let shownAtMs = startMs;
+  const before = process.cpuUsage();
+  let shownAtMs = performance.now();
   const onProgress = (states: number, depth: number) => {
     if (performance.now() - shownAtMs < PROGRESS_EVERY_MS) return;
     shownAtMs = performance.now();
@@ -45,10 +45,10 @@ for (const scenario of scenarios) {
   };
   const { states, depth, counterexample } = await search(scenario, options);
   const { calls, faults, delays, waits } = scenario.bounds;
-  const seconds = ((performance.now() - startMs) / 1_000).toFixed(1);
+  const seconds = (process.cpuUsage(before).user / 1e6).toFixed(1);
   total += states;
   console.log(
-    `${counterexample ? 'FAIL' : 'ok  '} ${scenario.name}: ${states} states, depth ${depth}, ${seconds} s (${calls} calls, ${faults} faults, ${delays} delays, ${waits} waits)`,
+    `${counterexample ? 'FAIL' : 'ok  '} ${scenario.name}: ${states} states, depth ${depth}, ${seconds} s of CPU (${calls} calls, ${faults} faults, ${delays} delays, ${waits} waits)`,
   );
   if (counterexample === undefined) continue;
   process.exitCode = 1;

@@ -399,6 +399,7 @@ describe('bad input', () => {
         evaluate: () => (answer instanceof Error ? Promise.reject(answer) : answer),
       });
     const lock = await client().acquire('a');
+    await settled();
     expect(lock.verdicts[0]?.kind).toBe('down');
   });
 

@@ -13,18 +13,18 @@ const NO_TIMER: Timer = { cancel: () => {} };
  */
 class LentWorld implements World {
   readonly #timers = new Set<Timer>();
-  readonly #name: string;
+  readonly #nextName: () => string;
   #world: World;
-  #names = 0;
   /**
    * Whether the engine's simulated process is stopped. A stopped engine can still read the clocks, but it sets no
    * timers and consumes none of the run's random numbers.
    */
   isStopped = false;
 
-  constructor(world: World, name: string) {
+  /** @param nextName returns the names that a stopped engine uses instead of random ones */
+  constructor(world: World, nextName: () => string) {
     this.#world = world;
-    this.#name = name;
+    this.#nextName = nextName;
   }
 
   lend(world: World): void {
@@ -56,7 +56,7 @@ class LentWorld implements World {
   }
 
   randomName(bytes: number): string {
-    return this.isStopped ? `${this.#name}-${++this.#names}` : this.#world.randomName(bytes);
+    return this.isStopped ? this.#nextName() : this.#world.randomName(bytes);
   }
 
   setTimer(callback: () => void, delayMs: number, options?: TimerOptions): Timer {
@@ -102,7 +102,8 @@ interface Lent {
 export class EnginePool {
   readonly #free: Lent[] = [];
   readonly #lent = new Map<Engine, Lent>();
-  #created = 0;
+  /** Counts from 0 in each run, because these names appear in histories. */
+  #names = 0;
 
   /**
    * Returns an empty engine that uses `world`.
@@ -188,6 +189,7 @@ export class EnginePool {
     lent.world.lend(NOWHERE);
     core.cron.isAsleep = true;
     this.#free.push(lent);
+    if (this.#lent.size === 0) this.#names = 0;
   }
 
   #lend(world: World, before: Engine | undefined): Lent {
@@ -209,7 +211,7 @@ export class EnginePool {
    * run's random numbers, and the run would differ from one that reuses an engine.
    */
   #create(): Lent {
-    const world = new LentWorld(NOWHERE, `engine-${++this.#created}`);
+    const world = new LentWorld(NOWHERE, () => `name-${++this.#names}`);
     return { world, engine: new Engine({ world, databases: 1 }) };
   }
 }

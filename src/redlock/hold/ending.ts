@@ -35,9 +35,28 @@ export class Ending {
 /**
  * Creates the AbortController behind `lock.signal`, when that signal is first used. If the lock is no longer held, the
  * signal is aborted immediately.
+ *
+ * After a pause, the holder's code can run before the timer that aborts the signal. So reading the signal's state calls
+ * `checkDeadline` first.
  */
-export function newSignal(ending: Ending | undefined): AbortController {
+export function newSignal(ending: Ending | undefined, checkDeadline: () => void): AbortController {
   const controller = new AbortController();
+  const { signal } = controller;
+  const checked = (name: 'aborted' | 'reason') => ({
+    configurable: true,
+    get: () => {
+      checkDeadline();
+      return Reflect.get(Object.getPrototypeOf(signal), name, signal);
+    },
+  });
+  const throwIfAborted = () => {
+    if (signal.aborted) throw signal.reason;
+  };
+  Object.defineProperties(signal, {
+    aborted: checked('aborted'),
+    reason: checked('reason'),
+    throwIfAborted: { configurable: true, writable: true, value: throwIfAborted },
+  });
   if (ending !== undefined) controller.abort(ending.loss);
   return controller;
 }

@@ -103,7 +103,7 @@ export class HeldLock implements Timed {
   isTransferred = false;
   #runner: RoundRunner;
   #reassertion: Reassertion | undefined;
-  #onEnd: (() => void)[] | undefined;
+  #onEnd: Set<() => void> | undefined;
   /** Whether every instance has been asked to store the lock, so that any of them may have it now. */
   #hasAskedAll = false;
   #lease: Lease;
@@ -137,7 +137,7 @@ export class HeldLock implements Timed {
     this.#checkDeadline();
     if (this.#signal === undefined) {
       if (this.#ending === undefined && this.#timer === undefined) this.#watch();
-      this.#signal = newSignal(this.#ending);
+      this.#signal = newSignal(this.#ending, () => this.#checkDeadline());
     }
     return this.#signal.signal;
   }
@@ -192,16 +192,17 @@ export class HeldLock implements Timed {
     return this.#ending?.loss;
   }
 
-  /** Calls back when the lock is no longer held. */
-  onEnd(callback: () => void): void {
-    this.#onEnd ??= [];
-    this.#onEnd.push(callback);
+  /** Calls back when the lock is no longer held. Returns a function that removes the callback. */
+  onEnd(callback: () => void): () => void {
+    this.#onEnd ??= new Set();
+    this.#onEnd.add(callback);
+    return () => this.#onEnd?.delete(callback);
   }
 
   /** Asks the holder to stop, by aborting its signal. The lock is still held, and can be extended. */
   interrupt(detail: string): void {
     const at = momentOf(this.#context.settings.world);
-    this.#signal ??= newSignal(this.#ending);
+    this.#signal ??= newSignal(this.#ending, () => this.#checkDeadline());
     this.#signal.abort(new Ending(this.resources, { reason: 'released', verdicts: [], at, detail }).loss);
   }
 

@@ -29,6 +29,8 @@ export interface CallHead {
    * If set, the reply is only accepted once the script's writes are on disk. The value is how long to wait for that.
    */
   readonly onDiskWithinMs?: number | undefined;
+  /** Whether each request needs a call of its own, because a proxy must choose the shard by that request's key. */
+  readonly isUnbatched?: boolean;
 }
 
 export type CallHeads = Readonly<Record<Exclude<ScriptName, 'check'>, CallHead>>;

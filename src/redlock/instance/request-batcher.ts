@@ -8,6 +8,7 @@ import type { World } from '../../base/world.ts';
 import { slotOf } from '../../client/hash-slot.ts';
 import type { Instance, Unsubscribe } from '../../client/instance.ts';
 import { answersOf } from './answer.ts';
+import { Backlog, type Share } from './backlog.ts';
 import { type Call, evaluate, evaluateOnDisk, toError } from './call.ts';
 import { type CallHeads, type HeadsBySign, Joiner, wordsOf } from './call-words.ts';
 import { EndOfTick } from './end-of-tick.ts';
@@ -19,22 +20,6 @@ import type { Scripts } from './script.ts';
 
 /** The maximum number of requests in one script call. Each takes about 10 µs of the server's time. */
 const MAX_REQUESTS_IN_CALL = 128;
-/**
- * The maximum number of unanswered requests to one instance. The limit is high enough to allow for a burst. Each
- * request takes about 3 KiB of memory.
- */
-const MAX_UNANSWERED = 8_192;
-/**
- * The limit on unanswered requests for an instance that hasn't replied for SILENT_AFTER_MS. It keeps the client's queue
- * below 1 MiB.
- */
-const MAX_UNANSWERED_WHEN_SILENT = 256;
-const SILENT_AFTER_MS = 250;
-/**
- * The time of the last reply is only recorded while at least this many requests are unanswered. This avoids reading the
- * clock in the usual case.
- */
-const NOTED_FROM = 128;
 /**
  * How many times a call is retried after a restart check. One retry isn't always enough, because the server may restart
  * again in between.
@@ -53,6 +38,8 @@ export interface BatcherOptions {
   readonly policy: RestartPolicy;
   /** Called after the client has reconnected. */
   readonly onReconnect?: () => void;
+  /** Called when a record is found to be in its grace period. */
+  readonly onGrace?: (record: string, leftMs: number) => void;
   readonly prefix: string;
   readonly world: World;
   /** The instance's index in its quorum, which is passed to listeners. Default 0. */
@@ -79,6 +66,14 @@ export type Listener = (answer: unknown, instance: number) => void;
 interface Queued {
   readonly request: Request;
   readonly listener: Listener;
+}
+
+/** A script call that hasn't been answered. */
+interface Flight {
+  readonly batch: readonly Queued[];
+  readonly share: Share;
+  /** How many times it has been repeated after a restart check. */
+  checks: number;
 }
 
 export class RequestBatcher {
@@ -120,41 +115,28 @@ export class RequestBatcher {
   #waiting: Queued[] = [];
   /** Whether the last batch had several requests, in which case more are expected. */
   #isLoaded = false;
-  #unanswered = 0;
+  readonly #backlog: Backlog;
   /** Whether the instance replies asynchronously, as remote servers do. */
   #answersLater = false;
-  /**
-   * The request that was sent immediately because nothing else was in flight, which is the usual case. There is at most
-   * one such request at a time, so its reply handlers can be reused instead of allocating closures.
-   */
-  #alone: Queued | undefined;
-  readonly #hearAlone = (reply: unknown) => {
-    const alone = this.#alone as Queued;
-    if (reply === 1 && this.#isDirect && !this.isSuspected) {
-      this.#unanswered--;
-      alone.listener(proposalOf(alone), this.#index);
-    } else this.#receive([alone], this.#record, reply, 0);
-  };
-  readonly #failAlone = (error: unknown) => this.#hearAlone(toError(error));
   /** Stored in a field, because the instance only holds this listener weakly. */
   readonly #onReconnect = () => {
     if (this.#signal.aborted) return;
     this.#isDirect = false;
+    this.#backlog.forget();
     this.#restartCheck.onReconnect(this.#slotRecords === undefined ? [this.#record] : undefined);
     this.#releaseRetries.flush();
     this.#options.onReconnect?.();
   };
-  /** The time at which the last reply arrived, or at which the number of unanswered requests reached `NOTED_FROM`. */
-  #heardAtMs = 0;
   #suspectedAtMs = 0;
 
   constructor(instance: Instance, options: BatcherOptions) {
     this.instance = instance;
     this.#options = options;
     this.#index = options.index ?? 0;
-    const { scripts, policy, world } = options;
+    const { scripts, policy, world, onGrace = () => {} } = options;
+    this.#backlog = new Backlog(world);
     const allRecords = () => this.#slotRecords?.all(options.slots);
-    const tools = { script: scripts.check, policy, world, signal: this.#signal, allRecords };
+    const tools = { script: scripts.check, policy, world, signal: this.#signal, allRecords, onGrace };
     this.#restartCheck = new RestartCheck(instance, tools);
     this.#releaseRetries = new ReleaseRetries(world, (request) => this.send(request, () => {}));
     this.#heads = options.heads(this.#restartCheck.sign);
@@ -174,16 +156,15 @@ export class RequestBatcher {
    * The listener is called exactly once, and never synchronously.
    */
   send(request: Request, listener: Listener): void {
-    const isBusy = this.#unanswered > 0 || this.#waiting.length > 0 || this.#isLoaded;
+    const isBusy = this.#backlog.bytes > 0 || this.#waiting.length > 0 || this.#isLoaded;
     if (isBusy || !this.#answersLater || !this.#isDirect) {
       if (this.#waiting.length === 0)
         (isBusy && this.#answersLater ? this.#endOfTurn : this.#endOfTick).add(this.#flush);
       this.#waiting.push({ request, listener });
       return;
     }
-    const alone = { request, listener };
-    this.#unanswered = 1;
-    this.#alone = alone;
+    const batch = [{ request, listener }];
+    const share = this.#backlog.add(batch) as Share;
     const { keys, args } = this.#wordsOf(request, this.#record);
     let reply: unknown;
     try {
@@ -191,7 +172,13 @@ export class RequestBatcher {
     } catch (error) {
       reply = Promise.reject(error);
     }
-    Promise.resolve(reply).then(this.#hearAlone, this.#failAlone);
+    const hear = (answer: unknown) => {
+      if (answer === 1 && this.#isDirect && !this.isSuspected) {
+        this.#backlog.remove(share, true);
+        listener(request.usual ?? 1, this.#index);
+      } else this.#receive({ batch, share, checks: 0 }, this.#record, answer);
+    };
+    Promise.resolve(reply).then(hear, (error: unknown) => hear(toError(error)));
   }
 
   /** Like `send`, but returns a promise. */
@@ -246,28 +233,22 @@ export class RequestBatcher {
   }
 
   #sendGroups(batch: readonly Queued[]): void {
-    for (const group of groupsOf(batch, this.#slotRecords !== undefined))
-      for (let from = 0; from < group.length; from += MAX_REQUESTS_IN_CALL)
-        this.#call(group.slice(from, from + MAX_REQUESTS_IN_CALL));
+    for (const group of groupsOf(batch, this.#slotRecords !== undefined)) {
+      const size =
+        this.#heads[(group[0] as Queued).request.script].isUnbatched === true ? 1 : MAX_REQUESTS_IN_CALL;
+      for (let from = 0; from < group.length; from += size) this.#call(group.slice(from, from + size));
+    }
   }
 
   #call(batch: readonly Queued[]): void {
-    const before = this.#unanswered;
-    const unanswered = before + batch.length;
-    if (unanswered > MAX_UNANSWERED_WHEN_SILENT && this.#isFull(unanswered)) {
-      this.#deliver(batch, new Error(`stalled: ${before} requests are waiting for a reply`));
-      return;
-    }
-    this.#unanswered = unanswered;
-    if (before < NOTED_FROM && unanswered >= NOTED_FROM) this.#noteHeard();
-    this.#evaluate(batch, 0);
+    const share = this.#backlog.add(batch);
+    if (share !== undefined) this.#evaluate({ batch, share, checks: 0 });
+    else this.#deliver(batch, new Error('stalled: too many requests are waiting for a reply'));
   }
 
-  /**
-   * Sends a batch as one script call.
-   * @param checks how many times this call has already been retried after a restart check
-   */
-  #evaluate(batch: readonly Queued[], checks: number): void {
+  /** Sends a batch as one script call. */
+  #evaluate(flight: Flight): void {
+    const { batch } = flight;
     const { request } = batch[0] as Queued;
     const restartCheck = this.#restartCheck;
     this.#heads = this.#options.heads(restartCheck.sign);
@@ -278,7 +259,7 @@ export class RequestBatcher {
       void restartCheck.check(record, true);
     const { keys, args } = this.#wordsOf(batch.length === 1 ? request : this.#joiner.join(batch), record);
     const call: Call = { script: this.#options.scripts[request.script], keys, args, signal: this.#signal };
-    const receive = (reply: unknown) => this.#receive(batch, record, reply, checks);
+    const receive = (reply: unknown) => this.#receive(flight, record, reply);
     if (head.onDiskWithinMs === undefined) this.#answersLater = evaluate(this.instance, call, receive);
     else evaluateOnDisk(this.instance, call, head.onDiskWithinMs, receive);
   }
@@ -298,14 +279,14 @@ export class RequestBatcher {
    * Delivers a reply to the batch's listeners, unless the call must be retried: split by slot after a CROSSSLOT error,
    * or after running the restart check.
    */
-  #receive(batch: readonly Queued[], record: string, reply: unknown, checks: number): void {
-    const head = this.#heads[(batch[0] as Queued).request.script];
+  #receive(flight: Flight, record: string, reply: unknown): void {
+    const head = this.#heads[(flight.batch[0] as Queued).request.script];
     if (isError(reply)) {
-      if (record === this.#record && CROSS_SLOT.test(reply.message)) this.#resendBySlot(batch);
-      else this.#settle(batch, reply);
+      if (record === this.#record && CROSS_SLOT.test(reply.message)) this.#resendBySlot(flight);
+      else this.#settle(flight, reply);
     } else if (head.needsCheck === true && (isUnchecked(reply) || this.#restartCheck.isStale(record))) {
-      if (checks < MAX_CHECKS) void this.#resendChecked(batch, record, checks);
-      else this.#settle(batch, new Error("the server's identity changes with every request"));
+      if (flight.checks++ < MAX_CHECKS) void this.#resendChecked(flight, record);
+      else this.#settle(flight, new Error("the server's identity changes with every request"));
     } else {
       if (head.needsCheck === true)
         this.#isDirect =
@@ -313,30 +294,29 @@ export class RequestBatcher {
       // Only a reply to a script that votes on a lock clears `isSuspected`, because an instance that can't grant locks
       // still answers releases.
       if (head.isVote === true) this.isSuspected = false;
-      this.#settle(batch, reply);
+      this.#settle(flight, reply);
     }
   }
 
-  async #resendChecked(batch: readonly Queued[], record: string, checks: number): Promise<void> {
+  async #resendChecked(flight: Flight, record: string): Promise<void> {
     const error = await this.#restartCheck.check(record);
-    if (error === undefined) this.#evaluate(batch, checks + 1);
-    else this.#receive(batch, record, error, checks);
+    if (error === undefined) this.#evaluate(flight);
+    else this.#receive(flight, record, error);
   }
 
   /**
    * Resends a batch after a CROSSSLOT error, which reveals that the single address leads to a sharded server. From now
    * on, requests are grouped by hash slot, and each slot has its own key for the restart record.
    */
-  #resendBySlot(batch: readonly Queued[]): void {
+  #resendBySlot({ batch, share }: Flight): void {
     this.#slotRecords ??= new SlotRecords(this.#options.prefix);
     this.#isDirect = false;
-    this.#unanswered -= batch.length;
+    this.#backlog.remove(share, true);
     this.#sendGroups(batch);
   }
 
-  #settle(batch: readonly Queued[], reply: unknown): void {
-    this.#unanswered -= batch.length;
-    if (this.#unanswered >= NOTED_FROM) this.#noteHeard();
+  #settle({ batch, share }: Flight, reply: unknown): void {
+    this.#backlog.remove(share, !isError(reply));
     this.#deliver(batch, reply);
   }
 
@@ -360,16 +340,6 @@ export class RequestBatcher {
         this.send(request.fallback(), listener);
       else listener(answer, this.#index);
     }
-  }
-
-  #noteHeard(): void {
-    this.#heardAtMs = this.#options.world.monotonicMs();
-  }
-
-  /** Whether this many unanswered requests mean that the instance has stalled. */
-  #isFull(unanswered: number): boolean {
-    if (unanswered > MAX_UNANSWERED) return true;
-    return this.#options.world.monotonicMs() - this.#heardAtMs > SILENT_AFTER_MS;
   }
 }
 

@@ -22,7 +22,7 @@ export interface Request {
    * encode them only once.
    */
   alone?: CallWords | undefined;
-  /** For a release: how long to keep retrying it if it fails, in milliseconds. */
+  /** For a release or an undo: how long to keep retrying it if it fails, in milliseconds. */
   readonly retryForMs?: number;
   /** The request to send instead if the script answers `again`. */
   readonly fallback?: () => Request;
@@ -169,6 +169,23 @@ export function waitRequest(claim: Claim, ttlMs: number, hint: number, place: Pl
 }
 
 /**
+ * Like `acquireRequest`, but if the lock isn't granted, the caller reserves its resources one after another. Pass a TTL
+ * of 0 to remove the caller from the queues.
+ */
+export function gatherRequest(
+  claim: Claim,
+  ttlMs: number,
+  hint: number,
+  { ticket, reservation }: { readonly ticket: number; readonly reservation: string },
+): Request {
+  return {
+    script: 'gather',
+    keys: [...allKeys(claim), ...claim.resources.map(({ queue }) => queue)],
+    args: [...sizeAndValue(claim), String(ttlMs), String(hint + 1), String(ticket), reservation],
+  };
+}
+
+/**
  * Builds the request that takes over (adopts) a lock that another holder has transferred. A TTL of 0 undoes the
  * takeover.
  */
@@ -179,7 +196,7 @@ export function adoptRequest(
 ): Request {
   return {
     script: 'adopt',
-    keys: allKeys(claim),
+    keys: [...allKeys(claim), ...claim.resources.map(({ tombstone }) => tombstone + nameIn(sender.value))],
     args: [...sizeAndValue(claim), String(ttlMs), sender.value, String(sender.token), String(tombstoneMs)],
   };
 }
@@ -189,9 +206,9 @@ export function peekRequest({ lock, counter }: ResourceKeys): Request {
   return { script: 'peek', keys: [lock, counter], args: [] };
 }
 
-/** Asks whether a periodic job is due, or records that it runs now. */
-export function scheduleRequest(key: string, periodMs: number, action: 'read' | 'advance'): Request {
-  return { script: 'schedule', keys: [key], args: [String(periodMs), action] };
+/** Asks whether a periodic job is due, or stores the due time that the instance has proposed for the next run. */
+export function scheduleRequest(key: string, periodMs: number, nextDue = 'read'): Request {
+  return { script: 'schedule', keys: [key], args: [String(periodMs), nextDue] };
 }
 
 /**
@@ -213,12 +230,13 @@ const AUDIENCE_WORDS: Readonly<Record<Audience, string>> = {
 /**
  * Releases a lock on one instance.
  * @param ttlMs the lock's TTL. A failed release is retried for this long
+ * @param revokedMs for a forced release, how long the holder may still rely on the lock. It can't reclaim it meanwhile
  */
-export function releaseRequest(claim: Claim, audience: Audience, ttlMs: number): Request {
+export function releaseRequest(claim: Claim, audience: Audience, ttlMs: number, revokedMs = 0): Request {
   return {
     script: 'release',
     keys: allKeys(claim, true),
-    args: [String(claim.resources.length), claim.value, AUDIENCE_WORDS[audience]],
+    args: [String(claim.resources.length), claim.value, AUDIENCE_WORDS[audience], String(revokedMs)],
     usual: claim.resources.length,
     alone: undefined,
     retryForMs: ttlMs,
@@ -240,8 +258,7 @@ export function unlockRequest(claim: Claim, audience: Audience, ttlMs: number): 
 }
 
 function allKeys({ resources, value }: Claim, hasQueue = false): readonly string[] {
-  const labelAt = value.indexOf('@');
-  const name = labelAt < 0 ? value : value.slice(0, labelAt);
+  const name = nameIn(value);
   const keys: string[] = [];
   for (let i = 0; i < resources.length; i++) {
     const { lock, counter, tombstone, queue } = resources[i] as ResourceKeys;
@@ -249,6 +266,12 @@ function allKeys({ resources, value }: Claim, hasQueue = false): readonly string
     if (hasQueue) keys.push(queue);
   }
   return keys;
+}
+
+/** Returns a lock value without its label. */
+function nameIn(value: string): string {
+  const labelAt = value.indexOf('@');
+  return labelAt < 0 ? value : value.slice(0, labelAt);
 }
 
 function sizeAndValue({ resources, value }: Claim): readonly [string, string] {

@@ -9,6 +9,7 @@ import type { Instance, Script } from '../../client/instance.ts';
 import { textOf } from '../../client/reply-word.ts';
 import { evaluate } from './call.ts';
 import { witnessKey } from './key.ts';
+import { Suspicions } from './suspicions.ts';
 import { warnOfEviction, warnOfUnknownServer } from './warning.ts';
 
 /** How the lock scripts detect that the server has restarted or changed since the last check (see part/record.lua). */
@@ -26,6 +27,8 @@ export interface RestartPolicy {
   readonly overlapMs: number;
   /** Whether this is the quorum's only instance. */
   readonly isAlone: boolean;
+  /** Whether a server without a record gets a grace period from its start. */
+  readonly distrustsNew: boolean;
 }
 
 export interface RestartCheckTools {
@@ -35,6 +38,8 @@ export interface RestartCheckTools {
   readonly signal: AbortSignal;
   /** Returns the records of all hash slots, or undefined if the instance has a single record. */
   readonly allRecords: () => Iterable<string> | undefined;
+  /** Called when a check finds a record in its grace period. */
+  readonly onGrace: (record: string, leftMs: number) => void;
 }
 
 /** The result of the last check of one record. */
@@ -44,13 +49,18 @@ interface Seen {
   readonly since: string;
   /** The number of times that the client had reconnected when the check was made. */
   readonly reconnects: number;
+  /** False while the first check is still looking up facts. */
+  readonly isComplete: boolean;
 }
 
 /** The reply of check.lua. */
-interface CheckResult extends Omit<Seen, 'reconnects'> {
+interface CheckResult extends Pick<Seen, 'id' | 'since'> {
   readonly needsFacts: boolean;
   readonly signs: string;
   readonly hasBegun: boolean;
+  readonly graceLeftMs: number;
+  /** See suspicions.ts. */
+  readonly term: string;
   /** The server's `maxmemory-policy` if it can evict keys, otherwise empty. */
   readonly policy: string;
 }
@@ -97,6 +107,8 @@ export class RestartCheck {
   readonly #running = new Map<string, Running>();
   /** Records whose first check has been sent. */
   readonly #used = new Set<string>();
+  readonly #suspicions: Suspicions;
+  #usedAtMs: number | undefined;
   #reconnects = 0;
   #reconnectedAtMs = Number.NEGATIVE_INFINITY;
   #knowsPolicy = false;
@@ -105,23 +117,25 @@ export class RestartCheck {
   constructor(instance: Instance, tools: RestartCheckTools) {
     this.#instance = instance;
     this.#tools = tools;
+    this.#suspicions = new Suspicions(tools.world);
     this.sign = INITIAL_SIGNS[tools.policy.mode];
   }
 
   /**
-   * Starts the first check of a restart record. Lock requests don't wait for this check, because its only purpose is to
-   * tell the client which server process it is talking to.
+   * Starts the first check of a restart record. Lock requests are sent right behind it, and their replies usually arrive
+   * after its result.
    */
   use(record: string): void {
     if (this.#used.has(record) || this.sign === 'nothing') return;
     this.#used.add(record);
+    this.#usedAtMs ??= this.#tools.world.monotonicMs();
     void this.check(record);
   }
 
-  /** Whether the client has reconnected since it checked this record, so that answers may come from another process. */
+  /** Whether the client hasn't checked this record on its current connection, so that it can't trust a reply yet. */
   isStale(record: string): boolean {
-    if (this.#reconnects === 0) return false;
-    return (this.#seen.get(record)?.reconnects ?? this.#reconnects) < this.#reconnects;
+    const seen = this.#seen.get(record);
+    return this.sign !== 'nothing' && (seen?.isComplete !== true || seen.reconnects < this.#reconnects);
   }
 
   /**
@@ -130,6 +144,7 @@ export class RestartCheck {
    */
   onReconnect(records: readonly string[] = [...this.#used].slice(-MAX_PROBED_RECORDS)): void {
     this.#reconnects++;
+    this.#suspicions.onReconnect();
     this.#reconnectedAtMs = this.#tools.world.monotonicMs();
     if (this.sign !== 'nothing') for (const record of records) void this.check(record);
   }
@@ -152,23 +167,29 @@ export class RestartCheck {
 
   async #run(record: string, rereads: boolean): Promise<Error | undefined> {
     const reconnects = this.#reconnects;
+    const note = (result: CheckResult) => this.#note(record, result, reconnects);
     const canAsk = this.#instance.info !== undefined || this.#instance.syncedRun !== undefined;
     let result = await this.#send(
       record,
       rereads ? await this.#lookUpFacts() : canAsk ? undefined : NO_FACTS,
+      note,
     );
-    for (let lookUps = 1; !isError(result) && result.needsFacts && lookUps <= MAX_LOOK_UPS; lookUps++) {
-      // A lock may be granted during the look-up, so record the server's identity now.
-      if (!this.#seen.has(record)) this.#seen.set(record, { ...result, reconnects });
-      result = await this.#send(record, lookUps < MAX_LOOK_UPS ? await this.#lookUpFacts() : NO_FACTS);
-    }
+    for (let lookUps = 1; !isError(result) && result.needsFacts && lookUps <= MAX_LOOK_UPS; lookUps++)
+      result = await this.#send(record, lookUps < MAX_LOOK_UPS ? await this.#lookUpFacts() : NO_FACTS, note);
     if (isError(result)) return result;
-    const { id, since, signs, hasBegun, policy } = result;
-    this.#seen.set(record, { id, since, reconnects });
+    const { id, signs, hasBegun, graceLeftMs, policy } = result;
     this.#knowsPolicy = true;
     if (policy !== '') warnOfEviction(this.#instance.name, policy);
     if (hasBegun) void this.#sweep();
+    if (graceLeftMs > 0) this.#tools.onGrace(record, graceLeftMs);
     return this.#chooseSign(signs, id !== '');
+  }
+
+  /** Records a result as soon as it arrives, before the replies that follow it on the connection are handled. */
+  #note(record: string, { id, since, needsFacts, term, graceLeftMs }: CheckResult, reconnects: number): void {
+    if (needsFacts && this.#seen.has(record)) return;
+    this.#seen.set(record, { id, since, reconnects, isComplete: !needsFacts });
+    if (!needsFacts && this.#tools.allRecords() !== undefined) this.#suspicions.note(term, graceLeftMs > 0);
   }
 
   #isJustBack(): boolean {
@@ -196,27 +217,41 @@ export class RestartCheck {
     return [info ?? '', syncedRun ?? ''];
   }
 
-  #send(record: string, facts: Facts | undefined, isSweep = false): Promise<CheckResult | Error> {
-    const { script, policy, signal } = this.#tools;
+  /** @param note receives the result synchronously. A sweep has none, because the client doesn't use those records */
+  #send(
+    record: string,
+    facts: Facts | undefined,
+    note?: (result: CheckResult) => void,
+  ): Promise<CheckResult | Error> {
+    const { script, policy, signal, world } = this.#tools;
     const seen = this.#seen.get(record);
     const flags = [
-      policy.isAlone && 'alone',
-      policy.mode === 'disk' && 'disk',
-      !this.#knowsPolicy && 'first',
-      isSweep && seen === undefined && 'sweep',
-      this.#isJustBack() && 'reconnected',
-      facts !== undefined && 'facts',
+      policy.isAlone && 'is_alone',
+      policy.mode === 'disk' && 'trusts_disk',
+      policy.distrustsNew && 'distrusts_new',
+      !this.#knowsPolicy && 'is_first',
+      note === undefined && seen === undefined && 'is_sweep',
+      this.#isJustBack() && 'has_reconnected',
+      facts !== undefined && 'has_facts',
     ];
     const args = [
       String(policy.graceMs),
       String(policy.overlapMs),
       flags.filter(Boolean).join(' '),
-      seen?.id || (this.isStale(record) ? '?' : ''),
+      seen?.id || (seen !== undefined && seen.reconnects < this.#reconnects ? '?' : ''),
       ...(facts ?? NO_FACTS),
       seen?.since ?? '',
+      this.#suspicions.format(),
+      String(Math.ceil(world.monotonicMs() - (this.#usedAtMs ?? world.monotonicMs()))),
     ];
     const call = { script, keys: [record, witnessKey(record)], args, signal };
-    return new Promise((resolve) => evaluate(this.#instance, call, (reply) => resolve(parseResult(reply))));
+    return new Promise((resolve) =>
+      evaluate(this.#instance, call, (reply) => {
+        const result = parseResult(reply);
+        if (!isError(result)) note?.(result);
+        resolve(result);
+      }),
+    );
   }
 
   /**
@@ -235,7 +270,7 @@ export class RestartCheck {
         next.done !== true && !this.#tools.signal.aborted;
         next = records.next()
       )
-        if (isError(await this.#send(next.value, NO_FACTS, true))) return;
+        if (isError(await this.#send(next.value, NO_FACTS))) return;
     };
     await Promise.all(Array.from({ length: SWEEP_CONCURRENCY }, work));
   }
@@ -244,9 +279,18 @@ export class RestartCheck {
 function parseResult(reply: unknown): CheckResult | Error {
   if (isError(reply)) return reply;
   const words = (textOf(reply) ?? '').split(' ').map((word) => (word === '-' ? '' : word));
-  const [kind, signs = '', id = '', since = '', hasBegun, policy = ''] = words;
+  const [kind, signs = '', id = '', since = '', hasBegun, leftMs = 0, term = '', policy = ''] = words;
   if (kind !== 'checked' && kind !== 'needs-facts') return new Error(`unexpected answer: ${words.join(' ')}`);
-  return { needsFacts: kind === 'needs-facts', signs, id, since, hasBegun: hasBegun === '1', policy };
+  return {
+    needsFacts: kind === 'needs-facts',
+    signs,
+    id,
+    since,
+    hasBegun: hasBegun === '1',
+    graceLeftMs: Number(leftMs),
+    term,
+    policy,
+  };
 }
 
 /** Whether a lock script has refused to run because check.lua must first check the instance's restart record. */

@@ -6,6 +6,7 @@ import admit from '../lua/admit.lua';
 import adopt from '../lua/adopt.lua';
 import check from '../lua/check.lua';
 import extend from '../lua/extend-v2.lua';
+import gather from '../lua/gather.lua';
 import inspect from '../lua/inspect.lua';
 import join from '../lua/join.lua';
 import look from '../lua/look.lua';
@@ -25,6 +26,7 @@ const SOURCES = {
   adopt,
   check,
   extend,
+  gather,
   inspect,
   join,
   look,

@@ -19,8 +19,8 @@ export function warnOfUnknownServer(instance: string, hasId: boolean): void {
   warnOnce(
     'TIDELOCK_UNKNOWN_SERVER',
     `Scripts on Redis at ${instance} can't identify the server, so tidelock can only notice a restart ${when}. ` +
-      'After data loss, two clients may hold the same lock. Allow INFO or OBJECT in scripts, or, if this service ' +
-      "never loses a write, set restart: 'disk'.",
+      'After data loss, two clients may hold the same lock. If an ACL forbids INFO and OBJECT, allow one of them. ' +
+      "Some servers, such as Kvrocks, have no run ID at all. If yours never loses a write, set restart: 'disk'.",
   );
 }
 

@@ -4,7 +4,7 @@ import { keysOf, type ResourceKeys } from '../instance/key.ts';
 import { peekRequest, releaseRequest } from '../instance/request.ts';
 import { permitKeysOf } from '../kind/semaphore.ts';
 import { askQuorum } from '../quorum/ask-all.ts';
-import { MAX_PERMITS, resourcesOf, whole } from '../quorum/option.ts';
+import { LONGEST_MS, MAX_PERMITS, resourcesOf, whole } from '../quorum/option.ts';
 import type { QuorumLocks } from '../quorum-locks.ts';
 import { releasedIn } from '../round/release-vote.ts';
 import { MAX_TOKEN } from '../round/vote.ts';
@@ -69,10 +69,12 @@ export async function forceRelease(
       `${name} is held by readers, and forceRelease can't remove readers: wait for them to finish or expire`,
     );
   locks.findHeld(holder.value)?.lose();
+  const { remainingMs, value } = holder;
+  const revokedMs = Math.ceil(Math.min(remainingMs, LONGEST_MS)) + context.quarantineMs;
   const counts = await askQuorum(context, {
     resource: name,
     action: 'release',
-    request: releaseRequest({ resources: [keys], value: holder.value }, 'if-held', 0),
+    request: releaseRequest({ resources: [keys], value }, 'if-held', 0, revokedMs),
     read: releasedIn,
   });
   return counts.includes(1);

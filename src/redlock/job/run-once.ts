@@ -26,9 +26,7 @@ export async function runOnce<T>(
 ): Promise<Outcome<T>> {
   whole('periodMs', periodMs, SHORTEST_TTL_MS, LONGEST_MS);
   const outcome = await locks.tryUsing(name, options, async (lock): Promise<Outcome<T>> => {
-    const read = await askSchedule(locks.context, name, periodMs, 'read');
-    if (read.includes('early')) return { ran: false };
-    await askSchedule(locks.context, name, periodMs, 'advance');
+    if (!(await claimPeriod(locks.context, name, periodMs))) return { ran: false };
     lock.ensureValid();
     lock.signal.throwIfAborted();
     return { ran: true, value: await callback(lock) };
@@ -36,21 +34,39 @@ export async function runOnce<T>(
   return outcome.ran ? outcome.value : outcome;
 }
 
-/** @throws LockUnavailable if no quorum answers */
-function askSchedule(
-  context: QuorumContext,
-  name: string,
-  periodMs: number,
-  action: 'read' | 'advance',
-): Promise<readonly string[]> {
+/** Advances the schedule if the job is due, and returns whether it was. @throws LockUnavailable if no quorum answers */
+async function claimPeriod(context: QuorumContext, name: string, periodMs: number): Promise<boolean> {
   const { lock: key } = keysOf(`${context.settings.prefix}due:`, name);
-  return askQuorum(context, {
+  const readings = await askQuorum(context, {
     resource: name,
-    action: `${action} the schedule of`,
-    request: scheduleRequest(key, periodMs, action),
-    read: (answer) => ['due', 'early'].find((word) => Array.isArray(answer) && textOf(answer[0]) === word),
+    action: 'read the schedule of',
+    request: scheduleRequest(key, periodMs),
+    read: (answer, instance) => {
+      const [word, nextDue] = wordsOf(answer);
+      return word === 'due' || word === 'early' ? { instance, nextDue } : undefined;
+    },
     // An instance that has lost its data always replies `due`, so one `due` proves nothing. Only an `early` reply lets
     // us stop waiting for the other instances.
-    isEnough: (answers) => action === 'read' && answers.includes('early'),
+    isEnough: (answers) => answers.some(isEarly),
   });
+  if (readings.some(isEarly)) return false;
+  await askQuorum(context, {
+    resource: name,
+    action: 'advance the schedule of',
+    // Each instance gets the time that it proposed, by its own clock. One that hasn't answered keeps its old schedule.
+    request: (instance) => {
+      const nextDue = readings.find((reading) => reading.instance === instance)?.nextDue;
+      return nextDue === undefined ? undefined : scheduleRequest(key, periodMs, nextDue);
+    },
+    read: (answer) => wordsOf(answer)[0] === 'stored' || undefined,
+  });
+  return true;
+}
+
+function isEarly({ nextDue }: { readonly nextDue: string | undefined }): boolean {
+  return nextDue === undefined;
+}
+
+function wordsOf(answer: unknown): readonly (string | undefined)[] {
+  return Array.isArray(answer) ? answer.map(textOf) : [];
 }

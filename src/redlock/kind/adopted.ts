@@ -54,7 +54,9 @@ export class AdoptedKind implements LockKind {
     return {
       claim,
       request: adoptRequest(claim, { ttlMs: this.#ttlMs, tombstoneMs }, this.#ticket),
-      undo: adoptRequest(claim, { ttlMs: 0, tombstoneMs }, this.#ticket),
+      undo: { ...adoptRequest(claim, { ttlMs: 0, tombstoneMs }, this.#ticket), retryForMs: this.#ttlMs },
+      // An instance that isn't asked would keep the sender's value until the ticket expires.
+      asked: this.#context.everyone,
     };
   }
 

@@ -24,7 +24,8 @@ if high_before and not until_ms and #KEYS == 2 + 3 * requests then
   local seen = redis.call('MGET', unpack(KEYS, 3))
   for i = 1, requests do
     local lock, arg = 3 * i, 4 * i + 1
-    if not seen[lock - 2] and not seen[lock] then
+    -- MGET returns nil for the sorted set of a shared lock, and on Kvrocks, SET NX overwrites one.
+    if not seen[lock - 2] and not seen[lock] and redis.call('EXISTS', KEYS[lock]) == 0 then
       local counter, shown = tonumber(seen[lock - 1]), ARGV[arg + 2]
       local token, last = tonumber(shown), counter or high
       if last < floor then
@@ -34,23 +35,21 @@ if high_before and not until_ms and #KEYS == 2 + 3 * requests then
         token = last + 1
         shown = string.format('%.0f', token)
       end
-      if redis.call('SET', KEYS[lock], ARGV[arg] .. '|' .. shown, 'NX', 'PX', ARGV[arg + 1]) then
+      local is_counted = true
+      if counter and token <= high then
+        redis.call('SET', KEYS[lock + 1], shown, 'KEEPTTL')
+      elseif counter then
+        redis.call('SET', KEYS[lock + 1], shown, 'PX', idle_ms)
+        high = token % 64 == 0 and token + 63 or token
+      else
+        -- This fails if the key of the counter contains something else.
+        is_counted = redis.call('SET', KEYS[lock + 1], shown, 'NX', 'PX', idle_ms)
+        high = is_counted and token or high
+      end
+      if is_counted then
+        redis.call('SET', KEYS[lock], ARGV[arg] .. '|' .. shown, 'PX', ARGV[arg + 1])
         answers[i] = shown
-        if counter and token <= high then
-          redis.call('SET', KEYS[lock + 1], shown, 'KEEPTTL')
-        elseif counter then
-          redis.call('SET', KEYS[lock + 1], shown, 'PX', idle_ms)
-          high = token % 64 == 0 and token + 63 or token
-        elseif redis.call('SET', KEYS[lock + 1], shown, 'NX', 'PX', idle_ms) then
-          high = token
-        else
-          -- The key of the counter contains something else.
-          redis.call('DEL', KEYS[lock])
-          answers[i] = nil
-        end
-        if answers[i] == ARGV[arg + 2] then
-          proposed = proposed + 1
-        end
+        proposed = shown == ARGV[arg + 2] and proposed + 1 or proposed
       end
     end
   end

@@ -1,7 +1,9 @@
 -- Internal. Gives transferred locks to their new holders, with a new token. The old value is gone afterwards, so only one
--- client can adopt a lock.
+-- client can adopt a lock. Its tombstone expires when the ticket would have. That keeps late requests of the sender from
+-- bringing the old value back, and lets an undo restore the ticket's TTL.
 -- KEYS[1..2], ARGV[1..3]   as in part/record.lua
--- KEYS[3..]   three for each resource, as in acquire-v2.lua
+-- KEYS[3..]   for each request: three keys for each resource, as in acquire-v2.lua; then the tombstone of the old value for
+--             each resource
 -- ARGV[4..]   six for each request: number of resources, new value, TTL in ms (0: undo an adoption that got no quorum), old
 --             value, old token, and how long an undo keeps its tombstone in ms (0 writes none)
 -- Returns     a line for each request: as acquire-v2.lua, or `lost` if the old value doesn't hold all resources
@@ -12,41 +14,57 @@ end
 --- @include "part/refusal"
 --- @include "part/grant"
 
-local function undo(first, last, value, sender, tombstone_ms)
-  for i = first, last, 3 do
-    if token_of(redis.call('MGET', KEYS[i])[1], value) then
-      redis.call('SET', KEYS[i], sender, 'KEEPTTL')
-    end
-    -- The tombstone refuses a copy of the request that is still on its way.
-    if tombstone_ms ~= '0' then
-      redis.call('SET', KEYS[i + 2], '', 'PX', tombstone_ms)
-    end
+-- The adopter's key may have expired before its undo arrives. The ticket is then still valid if nobody has had the lock
+-- since, which the counter shows.
+local function undo(key, spent, value, sender, tombstone_ms)
+  local found = redis.call('MGET', KEYS[key], KEYS[key + 1], spent)
+  local token, left_ms = token_of(found[3], value), redis.call('PTTL', spent)
+  local is_adopted = token_of(found[1], value)
+  local is_unused = token and token == tonumber(found[2]) and redis.call('EXISTS', KEYS[key]) == 0
+  if token and left_ms > 0 and (is_adopted or is_unused) then
+    redis.call('SET', KEYS[key], sender, 'PX', left_ms)
+    redis.call('DEL', spent)
+  elseif is_adopted then
+    redis.call('DEL', KEYS[key])
   end
-  return 'released 0'
+  -- The tombstone refuses a copy of the request that is still on its way.
+  if tombstone_ms ~= '0' then
+    redis.call('SET', KEYS[key + 2], '', 'PX', tombstone_ms)
+  end
 end
 
-local function adopt(first, last, value, ttl_ms, old_value, old_token, tombstone_ms)
+local function adopt(first, count, value, ttl_ms, old_value, old_token, tombstone_ms)
+  local last = first + 3 * count - 1
   if ttl_ms == '0' then
-    return undo(first, last, value, old_value .. '|' .. old_token, tombstone_ms)
+    for i = 1, count do
+      undo(first + 3 * (i - 1), KEYS[last + i], value, old_value .. '|' .. old_token, tombstone_ms)
+    end
+    return 'released 0'
   end
-  local refused = refusal()
+  local refused, ticket_ms = refusal(), {}
   if refused then
     return refused
   end
-  for i = first, last, 3 do
-    local holder = redis.call('MGET', KEYS[i])[1]
-    if not token_of(holder, old_value) and not token_of(holder, value) then
+  for i = 1, count do
+    local lock = KEYS[first + 3 * (i - 1)]
+    local holder = redis.call('MGET', lock)[1]
+    if token_of(holder, old_value) then
+      ticket_ms[i] = math.max(1, redis.call('PTTL', lock))
+    elseif not token_of(holder, value) then
       return 'lost'
     end
   end
-  return grant(first, last, value, ttl_ms, old_token + 1, old_value)
+  local answer = grant(first, last, value, ttl_ms, old_token + 1, old_value)
+  for i, ms in pairs(tonumber(answer) and ticket_ms or {}) do
+    redis.call('SET', KEYS[last + i], value .. '|' .. answer, 'PX', ms)
+  end
+  return answer
 end
 
 local answers, key = {}, 3
 for arg = 4, #ARGV, 6 do
-  local last = key + 3 * ARGV[arg] - 1
-  answers[#answers + 1] = adopt(key, last, unpack(ARGV, arg + 1, arg + 5))
-  key = last + 1
+  answers[#answers + 1] = adopt(key, tonumber(ARGV[arg]), unpack(ARGV, arg + 1, arg + 5))
+  key = key + 4 * ARGV[arg]
 end
 save_high()
 return table.concat(answers, '\n')

@@ -1,160 +1,265 @@
 -- Internal. Decides whether this server may have lost locks, and starts a grace period if so (as in NFSv4): until it
 -- ends, the server grants nothing new, and holders can reclaim their locks. Clients run this script when they first use a
 -- record, after a reconnect, and whenever another script answers `unchecked` (part/record.lua).
--- KEYS[1]   the record, a hash:
---             high, floor   bounds for fencing tokens (part/counter.lua); there is no `high` before the first lock
---             id            the server process that this data was last checked on
---             since         when the current grace period began, or would have begun; `until` is its end, `why` its cause
---             grace         the longest grace period that a client has asked for, ms
---             node          the cluster node that had this record
---             run, synced   kept up to date for clients of version 0.1
--- KEYS[2]   the witness (part/witness.lua)
--- ARGV[1]   the client's grace period, ms
--- ARGV[2]   how long a replaced master may go on accepting writes, ms
--- ARGV[3]   flags: `alone` (the quorum has no other server), `disk` (stored data is never out of date), `first` (report
---           the eviction policy), `sweep` (don't create a record), `reconnected` (the client has just done so),
---           `facts` (ARGV[5] and ARGV[6] have been looked up)
--- ARGV[4]   the id that this client saw last; `?` if it saw none and has reconnected since; otherwise empty
--- ARGV[5]   the reply to the client's own INFO, for services that refuse INFO in scripts; may be empty
--- ARGV[6]   the server's run id if it has `appendfsync always`; otherwise empty
--- ARGV[7]   `since` as this client saw it last
--- Returns   checked, the signs of a restart that scripts can see (witness, id, both or none), the id, `since`, whether a
---           grace period has just begun (0 or 1), and the policy if the server evicts keys; `-` is an empty word.
---           The first word is `needs-facts` instead if the request must be sent again with that flag.
+--
+-- It reads facts, classifies them as one event, and applies that event's row of a table. docs/lock-internals.md shows the
+-- same table, with the invariants that it maintains.
+-- KEYS[1..2]   the record, a hash (see `stored`), and the witness (part/witness.lua)
+-- ARGV[1..9]   what the client knows (see `client`)
+-- Returns      these words, with `-` for an empty one: `checked`; the signs of a restart that scripts can see (witness, id,
+--              both or none); the server's id; `since`; whether a grace period has just begun (0 or 1); the time left in the
+--              grace period; the server's term; and its policy if it evicts keys.
+--              The first word is `needs-facts` instead if the request must be sent again with that flag.
 --- @include "part/clock"
 --- @include "part/server-id"
+--- @include "part/token-clock"
 --- @include "part/witness"
 
+-- 1. Facts
+
 local record, witness = KEYS[1], KEYS[2]
-local grace_ms, overlap_ms, known_id = tonumber(ARGV[1]), tonumber(ARGV[2]), ARGV[4]
-local flags = {}
+
+local client = {
+  grace_ms = tonumber(ARGV[1]),
+  -- How long a replaced master may go on accepting writes.
+  overlap_ms = tonumber(ARGV[2]),
+  -- The server's id and the record's `since` when the client last checked this record. The id is `?` if it saw none and
+  -- has reconnected since.
+  last_id = ARGV[4],
+  last_since_ms = tonumber(ARGV[7]),
+  -- The reply to the client's own INFO, for services that refuse INFO in scripts.
+  info = ARGV[5],
+  -- The server's run id if it has `appendfsync always`.
+  synced_id = ARGV[6],
+  -- On a cluster, words of the form `term=ms`: the client has known for that long that this node may have lost slots
+  -- without a trace. `ms` is -1 for a node that it trusts. The term `*` stands for all other nodes.
+  suspicions = ' ' .. ARGV[8],
+  -- How long the client has been using this instance.
+  age_ms = tonumber(ARGV[9]),
+}
+-- is_alone         the quorum has no other server
+-- trusts_disk      stored data is never out of date
+-- distrusts_new    a server without a record may have lost it
+-- is_first         report the eviction policy
+-- is_sweep         the client doesn't use this record, so only a grace period is worth writing
+-- has_reconnected  the client has just reconnected
+-- has_facts        `info` and `synced_id` have been looked up
 for flag in string.gmatch(ARGV[3], '%S+') do
-  flags[flag] = true
+  client[flag] = true
 end
 
-local kept = redis.call('HMGET', record, 'high', 'until', 'since', 'grace', 'id', 'run', 'node', 'synced')
-local high, until_ms, since_ms = tonumber(kept[1]), tonumber(kept[2]), tonumber(kept[3])
-local longest_ms = math.max(grace_ms, tonumber(kept[4]) or 0)
-local encoding = redis.pcall('OBJECT', 'ENCODING', witness)
-if flags.sweep and (not high or encoding == 'raw') then
-  return 'checked - - - 0 -'
+-- high, floor   bounds for fencing tokens (part/counter.lua); there is no `high` before the first lock
+-- since         when the current grace period began, or would have begun; `until` is its end, and `why` its cause
+-- grace         the longest grace period that a client has asked for, ms
+-- id, term      the process that this data was last checked on, and its time as a master; `node` is its cluster node
+-- run, synced   the run id for clients of version 0.1, and the process whose every write was in the AOF
+local FIELDS = { 'high', 'floor', 'since', 'until', 'why', 'grace', 'id', 'term', 'node', 'run', 'synced' }
+local stored = {}
+for i, value in ipairs(redis.call('HMGET', record, unpack(FIELDS))) do
+  stored[FIELDS[i]] = value or ''
 end
+local high, since_ms, until_ms = tonumber(stored.high), tonumber(stored.since), tonumber(stored['until']) or 0
+local grace_ms = math.max(client.grace_ms, tonumber(stored.grace) or 0)
+local previous_id = stored.id ~= '' and stored.id or stored.run
 
 local now, own_id = now_ms(), server_id()
 local function fact(section, name)
-  return info_field(own_id and info(section) or ARGV[5], name)
+  return info_field(own_id and info(section) or client.info, name)
 end
 local id = own_id or fact('server', 'run_id') or ''
-local previous_id = kept[5] or kept[6] or ''
+-- Every promotion sets a new second replication id. Zeros say nothing, because Redis also clears that id.
+local second_id = string.match(fact('replication', 'master_replid2') or '', '^0*(.*)')
+local term = id .. '/' .. second_id
+local uptime_ms = 1000 * math.max(0, (own_id and tonumber(fact('server', 'uptime_in_seconds')) or 0) - 1)
+local second_offset = fact('replication', 'second_repl_offset')
+local encoding = redis.pcall('OBJECT', 'ENCODING', witness)
+local has_witness = encoding == 'raw'
+local needs_witness = not client.trusts_disk and type(encoding) ~= 'table' and not has_witness
+local is_synced = client.synced_id == own_id
+
+local may_be_synced = stored.synced ~= '' or (needs_witness and fact('persistence', 'aof_enabled') == '1')
+local has_old_facts = own_id and client.synced_id ~= '' and not is_synced
+if has_old_facts or (not client.has_facts and (may_be_synced or not own_id)) then
+  return 'needs-facts - ' .. (own_id or '-') .. ' ' .. (since_ms and stored.since or '-')
+end
 
 -- A master that restarts from a snapshot also has a second replication id, but its backlog begins exactly there, and it
 -- has never received a replication stream. A server that doesn't say counts as promoted.
-local function was_replica()
-  local second = fact('replication', 'second_repl_offset')
+local function was_promoted()
   return (tonumber(fact('stats', 'total_net_repl_input_bytes')) or 0) > 0
-    or not second
-    or (second ~= '-1' and second ~= fact('replication', 'repl_backlog_first_byte_offset'))
+    or not second_offset
+    or (second_offset ~= '-1' and second_offset ~= fact('replication', 'repl_backlog_first_byte_offset'))
 end
 
 -- Whether the data was last checked on another process, or has been loaded or copied since.
 local function is_replaced()
-  if type(encoding) == 'string' and encoding ~= 'raw' then
+  if type(encoding) == 'string' and not has_witness then
     return true
   elseif id == '' then
-    return encoding ~= 'raw' and known_id == '?'
+    return not has_witness and client.last_id == '?'
   end
-  return previous_id ~= '' and id ~= previous_id and id ~= kept[6] and (own_id ~= nil or encoding ~= 'raw')
+  return previous_id ~= '' and id ~= previous_id and id ~= stored.run and (own_id ~= nil or not has_witness)
 end
 
+-- Whether the client last saw this record on another process, and in another state.
+local function has_seen_other()
+  return client.last_id ~= '' and client.last_id ~= id and client.last_since_ms ~= since_ms
+end
+
+-- Whether this process has kept its data, but another has been the master in between.
+local function has_failed_back()
+  local is_same_process = string.sub(stored.term, 1, #id + 1) == id .. '/'
+  return (is_same_process and second_id ~= '' and term ~= stored.term)
+    or (has_seen_other() and (since_ms or 0) > 0 and (client.last_since_ms or 0) > since_ms)
+end
+
+-- Whether this process has loaded every write of its predecessor (part/witness.lua).
 local function has_whole_aof()
-  return ARGV[6] == own_id and redis.pcall('GET', witness) == previous_id and not was_replica()
+  return is_synced and redis.pcall('GET', witness) == previous_id and not was_promoted()
 end
 
-local is_new, is_moved = not high and not since_ms, high and not flags.disk and is_replaced()
-local needs_witness = not flags.disk and type(encoding) ~= 'table' and encoding ~= 'raw'
-local may_be_synced = (kept[8] or '') ~= '' or (needs_witness and fact('persistence', 'aof_enabled') == '1')
-local has_old_facts = own_id and ARGV[6] ~= '' and ARGV[6] ~= own_id
-if has_old_facts or (not flags.facts and (may_be_synced or not own_id)) then
-  return 'needs-facts - ' .. (own_id or '-') .. ' ' .. (kept[3] or '-')
-end
-
-local node = kept[7] or ''
-if is_new or is_moved then
-  local reply = redis.pcall('CLUSTER', 'MYID')
-  node = type(reply) == 'string' and reply or ''
-end
-
--- Locks may be missing if the data has been replaced, or if the client last saw a different process and a different record.
--- Holders then get one grace period, counted from the last moment at which the previous server can have granted a lock: the
--- start of this process, or after a promotion the moment when the old master must have stopped.
-local is_suspect, why = known_id ~= '' and known_id ~= id and ARGV[7] ~= kept[3], 'emptied'
-if is_moved and has_whole_aof() then
-  since_ms = 0
-elseif is_new or is_moved then
-  local is_promoted = was_replica()
-  local uptime_s = is_moved and own_id and tonumber(fact('server', 'uptime_in_seconds')) or 0
-  since_ms = is_promoted and now + overlap_ms or now - 1000 * math.max(0, uptime_s - 1)
-  if flags.reconnected then
-    -- Loading its data, or a load balancer, may have kept all holders from the new process until now.
-    since_ms = math.max(since_ms, now - math.floor(longest_ms / 2))
+-- How long the client has known that this node may have lost slots without a trace; nil if it has no reason to think so.
+local function suspected_ms()
+  local _, last = string.find(client.suspicions, ' ' .. term .. '=', 1, true)
+  local ms = last and tonumber(string.match(client.suspicions, '^%S+', last + 1))
+  if ms then
+    return ms >= 0 and ms or nil
   end
-  if is_moved then
-    is_suspect = true
-    why = not fact('replication', 'second_repl_offset') and 'unsure'
-      or is_promoted and 'promoted'
-      or node ~= '' and node ~= kept[7] and 'moved'
-      or 'restarted'
-  end
+  local is_stranger = id ~= '' and string.find(client.suspicions, ' *=', 1, true)
+  return is_stranger and (was_promoted() or uptime_ms < client.age_ms) and 0 or nil
 end
 
-local changes, has_begun = {}, false
-local function set(field, value, before)
+local node = redis.pcall('CLUSTER', 'MYID')
+node = type(node) == 'string' and node or ''
+
+-- 2. Classification
+
+local function classify()
+  if high and not client.trusts_disk then
+    if not is_replaced() then
+      if has_failed_back() then
+        return 'promoted'
+      end
+    elseif has_whole_aof() then
+      return 'reloaded'
+    elseif was_promoted() then
+      return 'promoted'
+    else
+      return node ~= '' and node ~= stored.node and 'moved' or 'restarted'
+    end
+  end
+  if has_seen_other() or suspected_ms() then
+    return 'emptied'
+  elseif high or since_ms then
+    return 'unchanged'
+  end
+  return client.distrusts_new and 'young' or 'new'
+end
+
+-- 3. The table. `since` returns the last moment at which a previous server can have granted a lock.
+
+local function since_kept()
+  return since_ms or 0
+end
+
+local function since_promotion()
+  return now + client.overlap_ms
+end
+
+-- Holders need half a grace period after they can reach the server again. Redis doesn't say when it finished loading, so
+-- this allows it a second for each key and each megabyte, which is over a hundred times what it needs.
+local MAX_LOAD_MS = 900000
+local function since_start()
+  local keys = tonumber(fact('persistence', 'rdb_last_load_keys_loaded'))
+  local bytes = (tonumber(fact('memory', 'used_memory')) or 0) + (tonumber(fact('persistence', 'aof_current_size')) or 0)
+  local load_ms = keys and math.min(1000 * keys + math.floor(bytes / 1000), MAX_LOAD_MS) or MAX_LOAD_MS
+  local ready_ms = client.has_reconnected and now or math.min(now, now - uptime_ms + load_ms)
+  return math.max(now - uptime_ms, ready_ms - math.floor(grace_ms / 2))
+end
+
+-- If another client has already created the record again, the loss was before that.
+local function since_noticed()
+  local noticed_ms = now - (not has_seen_other() and suspected_ms() or 0)
+  return since_ms or (was_promoted() and noticed_ms + client.overlap_ms or noticed_ms)
+end
+
+local EVENTS = {
+  new =       { since = since_noticed,   may_lack_locks = false, has_other_data = false },
+  unchanged = { since = since_kept,      may_lack_locks = false, has_other_data = false },
+  reloaded =  { since = since_kept,      may_lack_locks = false, has_other_data = true },
+  restarted = { since = since_start,     may_lack_locks = true,  has_other_data = true },
+  moved =     { since = since_start,     may_lack_locks = true,  has_other_data = true },
+  promoted =  { since = since_promotion, may_lack_locks = true,  has_other_data = true },
+  emptied =   { since = since_noticed,   may_lack_locks = true,  has_other_data = false },
+  young =     { since = since_start,     may_lack_locks = true,  has_other_data = false },
+}
+
+local name = classify()
+local event = EVENTS[name]
+local begins_ms, was_waiting = event.since(), until_ms > now
+-- A client with a longer grace period also lengthens the one that is running.
+local is_lengthened = (event.may_lack_locks or was_waiting) and begins_ms + grace_ms > math.max(now, until_ms)
+local is_missing = not high and not since_ms
+if client.is_sweep and not is_lengthened and not event.has_other_data then
+  return 'checked - - - 0 0 - -'
+end
+
+local changes = {}
+local function set(field, value)
   value = type(value) == 'number' and string.format('%.0f', value) or value
-  if value ~= before then
+  if value ~= stored[field] then
     changes[#changes + 1] = field
     changes[#changes + 1] = value
   end
 end
 
-local ends_ms, is_waiting = (since_ms or 0) + longest_ms, (until_ms or 0) > now
-if (is_suspect or is_waiting) and ends_ms > math.max(now, until_ms or 0) then
-  has_begun = not is_waiting
-  set('until', ends_ms)
-  set('high', high or 0, kept[1])
-  if has_begun or is_moved then
-    set('why', why)
-  end
-elseif is_moved and since_ms > 0 and not until_ms then
-  -- The grace period has passed, but the counters may be old: tokens continue from the clock.
-  set('high', math.max(high, now))
-  set('floor', math.max(high, now))
-elseif not high and flags.alone then
-  set('high', now)
+if is_lengthened then
+  until_ms = begins_ms + grace_ms
+  set('until', until_ms)
 end
-
+if is_lengthened and event.may_lack_locks then
+  set('why', (name == 'young' or name == 'emptied') and 'emptied' or second_offset and name or 'unsure')
+end
+if event.may_lack_locks and (is_lengthened or event.has_other_data) then
+  -- The counters may be old, so tokens continue from the clock.
+  set('high', math.max(high or 0, token_at(now)))
+  set('floor', math.max(high or 0, token_at(now)))
+elseif not high and client.is_alone then
+  set('high', token_at(now))
+end
 -- If another client asked for a longer grace period, it applies to this restart and is then forgotten. A client that
 -- still needs it asks again with its next lock.
-set('grace', is_moved and grace_ms or longest_ms, kept[4])
-set('since', since_ms or 0, kept[3])
-set('node', node, kept[7] or '')
-if not flags.disk and (id ~= '' or is_moved) then
-  set('id', id, kept[5])
-  set('run', own_id and fact('server', 'run_id') or kept[6] or '', kept[6])
+set('grace', event.has_other_data and client.grace_ms or grace_ms)
+set('since', begins_ms)
+set('node', node)
+if not client.trusts_disk and (id ~= '' or event.has_other_data) then
+  set('id', id)
+  set('term', term)
+  set('run', own_id and fact('server', 'run_id') or stored.run)
 end
 if changes[1] then
   redis.call('HSET', record, unpack(changes))
 end
-if needs_witness or (encoding == 'raw' and flags.facts and own_id and not flags.disk) then
-  encoding = write_witness(record, witness, ARGV[6] == own_id and own_id)
+if needs_witness or (has_witness and client.has_facts and own_id and not client.trusts_disk) then
+  has_witness = write_witness(record, witness, is_synced and own_id)
+end
+-- A sweep creates a record in every unused slot. Those expire after their grace period, unless a client uses them.
+for _, key in ipairs(KEYS) do
+  if not client.is_sweep then
+    redis.call('PERSIST', key)
+  elseif is_missing or redis.call('PTTL', key) > 0 then
+    redis.call('PEXPIRE', key, string.format('%.0f', math.max(0, until_ms - now) + grace_ms))
+  end
 end
 
-local policy = flags.first and fact('memory', 'maxmemory') ~= '0' and fact('memory', 'maxmemory_policy')
-local signs = encoding == 'raw' and (own_id and 'both' or 'witness') or own_id and 'id' or 'none'
+local policy = client.is_first and fact('memory', 'maxmemory') ~= '0' and fact('memory', 'maxmemory_policy')
 return table.concat({
   'checked',
-  signs,
+  has_witness and (own_id and 'both' or 'witness') or own_id and 'id' or 'none',
   id == '' and '-' or id,
-  string.format('%.0f', since_ms or 0),
-  has_begun and 1 or 0,
+  string.format('%.0f', begins_ms),
+  is_lengthened and not was_waiting and 1 or 0,
+  string.format('%.0f', math.max(0, until_ms - now)),
+  term,
   policy ~= 'noeviction' and policy or '-',
 }, ' ')

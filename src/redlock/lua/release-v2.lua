@@ -1,13 +1,14 @@
 -- Internal. Releases locks, and grants each to the first waiter in its queue (wait.lua). Without one, the release is
 -- published on the channel with the lock's name. If a lock is not found, the request for it may still be on its way: a
--- tombstone then refuses a late request with the same value.
+-- tombstone then refuses a late request with the same value. A tombstone also keeps the value from reclaiming the lock.
 -- KEYS[1..2], ARGV[1..3]   as in part/record.lua
 -- KEYS[3..]   four for each resource, requests one after another: the lock, its counter, the tombstone of the value, the
 --             queue
 -- ARGV[4]     how long a tombstone is kept, ms; 0 writes none
 -- ARGV[5]     PUBLISH, or SPUBLISH on a cluster. There PUBLISH is used too, for clients without sharded subscriptions
--- ARGV[6..]   three for each request: number of resources, value, and who is told: 0 nobody (a grant that got no quorum),
---             1 the queue, 2 also the channel, 3 the channel even if the lock wasn't held here
+-- ARGV[6..]   four for each request: number of resources; value; who is told: 0 nobody (a grant that got no quorum), 1 the
+--             queue, 2 also the channel, 3 the channel even if the lock wasn't held here; and, if the lock is taken from
+--             its holder by force, how long that holder may still rely on it, ms (otherwise 0)
 -- Returns     a line for each request: released, how many resources the value still held, and how many subscribers of
 --             their channels were told, if any; or broken message
 local publish = ARGV[5]
@@ -30,10 +31,11 @@ local function leave(lock, value)
   return true, not first[1] or (first[1] == '!' and not first[2])
 end
 
-local function release(first, last, value, audience)
+local function release(first, last, value, audience, revoked_ms)
   local count, heard = 0, 0
   for i = first, last, 4 do
     local holder = redis.pcall('GET', KEYS[i])
+    local keep_ms = revoked_ms > 0 and math.max(revoked_ms, redis.call('PTTL', KEYS[i]) + 1) or 0
     local was_held, is_free
     if type(holder) ~= 'table' then
       local token = token_of(holder, value)
@@ -44,10 +46,13 @@ local function release(first, last, value, audience)
     else
       return 'broken ' .. holder.err
     end
-    if was_held then
-      count = count + 1
-    elseif tombstone_ms > 0 then
-      redis.call('SET', KEYS[i + 2], '', 'PX', tombstone_ms)
+    count = was_held and count + 1 or count
+    -- After a restart, a confirmation of the lock may be repeated after its release.
+    if not was_held or not is_checked or until_ms then
+      keep_ms = math.max(keep_ms, tombstone_ms)
+    end
+    if keep_ms > 0 and keep_ms > redis.call('PTTL', KEYS[i + 2]) then
+      redis.call('SET', KEYS[i + 2], '', 'PX', keep_ms)
     end
     if (is_free and audience >= 2) or (not was_held and audience == 3) then
       heard = heard + tell(KEYS[i], value)
@@ -57,10 +62,10 @@ local function release(first, last, value, audience)
 end
 
 local answers, key = {}, 3
-for i = 1, (#ARGV - 5) / 3 do
-  local arg = 3 * i + 3
+for i = 1, (#ARGV - 5) / 4 do
+  local arg = 4 * i + 2
   local last = key + 4 * ARGV[arg] - 1
-  answers[i] = release(key, last, ARGV[arg + 1], tonumber(ARGV[arg + 2]))
+  answers[i] = release(key, last, ARGV[arg + 1], tonumber(ARGV[arg + 2]), tonumber(ARGV[arg + 3]))
   key = last + 1
 end
 save_high()

@@ -1,29 +1,32 @@
 -- Internal. Keeps the time at which a periodic job is next due, by this server's clock. Callers hold the job's lock.
--- This is the generic cell rate algorithm with a tolerance of a quarter period on both sides: a run may start that early,
--- and may be that late without shifting the schedule. So runs are at least half a period apart, and one per period on average.
--- KEYS[1..]   one for each request: the schedule
--- ARGV[1..]   two for each request: the period in ms, and `read` or `advance`
--- Returns     a line for each request: due or early, as it was before the request
+-- This is the generic cell rate algorithm (GCRA): calls may be a quarter of a period early or late, so runs are at least
+-- half a period apart, and one per period on average.
+--
+-- A read computes the next due time, and a second call stores it. That call carries an absolute time, so it does no harm
+-- if it arrives late or twice.
+-- KEYS[1]     the schedule
+-- ARGV[1]     the period, ms
+-- ARGV[2]     `read`, or the next due time from the answer to a read
+-- Returns     to a read: `due next_due_ms` or `early`. Otherwise `stored`
 --- @include "part/clock"
 
-local function schedule(key, period_ms, action)
-  local now, tolerance_ms = now_ms(), period_ms / 4
-  local due_ms = tonumber(redis.call('GET', key)) or 0
-  local is_due = now >= due_ms - tolerance_ms
-  if action == 'advance' then
-    if now >= due_ms + period_ms - tolerance_ms then
-      -- The first run, or the first after a missed period, starts a new schedule.
-      due_ms = now + period_ms
-    else
-      due_ms = math.max(is_due and due_ms + period_ms or due_ms, now + period_ms - tolerance_ms)
-    end
-    redis.call('SET', key, string.format('%.0f', due_ms), 'PX', string.format('%.0f', due_ms + period_ms - now))
-  end
-  return is_due and 'due' or 'early'
+local key, period_ms, next_ms = KEYS[1], tonumber(ARGV[1]), tonumber(ARGV[2])
+local now, tolerance_ms = now_ms(), period_ms / 4
+local due_ms = tonumber(redis.call('GET', key)) or 0
+
+local function store(ms)
+  redis.call('SET', key, string.format('%.0f', ms), 'PX', string.format('%.0f', math.max(1, ms + period_ms - now)))
 end
 
-local answers = {}
-for i = 1, #KEYS do
-  answers[i] = schedule(KEYS[i], tonumber(ARGV[2 * i - 1]), ARGV[2 * i])
+if next_ms then
+  if next_ms > due_ms then
+    store(next_ms)
+  end
+  return 'stored'
+elseif now >= due_ms - tolerance_ms then
+  return string.format('due %.0f', math.max(due_ms, now - tolerance_ms) + period_ms)
+elseif due_ms > now + period_ms + 2 * tolerance_ms then
+  -- No run with this period can have set that time, so the period has been shortened.
+  store(now + period_ms - tolerance_ms)
 end
-return table.concat(answers, '\n')
+return 'early'

@@ -1,6 +1,5 @@
 -- Internal. Requests exclusive locks on one resource each. A request that is refused stays in the lock's queue, so that
--- the release can grant it (release-v2.lua). The queue is a sorted set of `client ttl_ms queued_at_ms value` by ticket.
--- Clients choose their tickets, so that all servers of a quorum agree on the order.
+-- the release can grant it (release-v2.lua).
 -- KEYS[1..2], ARGV[1..3]   as in part/record.lua
 -- KEYS[3..]   four for each request: the lock, its counter, the tombstone of the value, the queue
 -- ARGV[4..]   six for each request: value, TTL in ms (0: only leave the queue), smallest allowed token, ticket, client, and
@@ -13,17 +12,7 @@ if not is_checked then
 end
 --- @include "part/refusal"
 --- @include "part/grant"
-
--- Waiters repeat their requests every second.
-local QUEUE_TTL_MS = 3000
-
-local function leave(queue, ticket, client)
-  for _, entry in ipairs(redis.call('ZRANGEBYSCORE', queue, ticket, ticket)) do
-    if string.sub(entry, 1, #client + 1) == client .. ' ' then
-      redis.call('ZREM', queue, entry)
-    end
-  end
-end
+--- @include "part/queue"
 
 local refused = refusal()
 
@@ -37,8 +26,7 @@ local function wait(key, value, ttl_ms, least, ticket, client, previous)
   if not string.find(answer, '^held') then
     return answer
   end
-  redis.call('ZADD', queue, ticket, string.format('%s %s %.0f %s', client, ttl_ms, now_ms(), value))
-  redis.call('PEXPIRE', queue, QUEUE_TTL_MS)
+  enqueue(queue, ticket, client, ttl_ms, value)
   local holder = redis.pcall('GET', KEYS[key])
   return type(holder) == 'string' and not string.find(holder, '@', 1, true) and answer .. ' unqueued' or answer
 end

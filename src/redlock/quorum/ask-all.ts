@@ -11,7 +11,8 @@ import { verdictOf } from './round-runner.ts';
 
 /** A request for all instances, with the rule for when to stop waiting. */
 export interface Question<Answer> {
-  readonly request: Request;
+  /** The request, or a function that returns each instance's own, and undefined for an instance to leave out. */
+  readonly request: Request | ((instance: number) => Request | undefined);
   /** The TTL of the lock concerned, from which the timeout is derived. */
   readonly ttlMs: number;
   /** Parses an answer. Returns undefined if it is invalid. */
@@ -42,13 +43,17 @@ export function askAll<Answer>(
       else timer = settings.world.setTimer(finish, Math.min(patienceOf(settings, 0), ttlMs), KEEPS_ALIVE);
     };
     let timer = settings.world.setTimer(onTimeout, instanceTimeoutOf(settings, ttlMs), KEEPS_ALIVE);
-    for (const batcher of batchers)
-      batcher.send(request, (reply, instance) => {
+    const requests = batchers.map((_, index) => (typeof request === 'function' ? request(index) : request));
+    const asked = requests.filter((each) => each !== undefined).length;
+    for (const [index, each] of requests.entries()) {
+      if (each === undefined) continue;
+      batchers[index]?.send(each, (reply, instance) => {
         const answer = read(reply, instance);
         if (answer !== undefined) answers.push(answer);
         const hasQuorum = isLate && answers.length >= quorum.votes;
-        if (++heard === batchers.length || hasQuorum || isEnough(answers)) finish();
+        if (++heard === asked || hasQuorum || isEnough(answers)) finish();
       });
+    }
   });
 }
 

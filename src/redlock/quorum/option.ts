@@ -152,6 +152,14 @@ export interface RedlockOptions
    */
   readonly restart?: RestartSign;
   /**
+   * Gives a server that has no lock data a grace period from its start. Such a server is either new or has restarted
+   * without its data, and a process that has never used it can't tell which. Turn this on in production if your Redis
+   * has no persistence. It is off by default, because a fresh server then grants no lock in its first 10 seconds, which
+   * slows down tests.
+   * @defaultValue `false`
+   */
+  readonly quarantineNewServers?: boolean;
+  /**
    * Counts a grant or an extension only once it is on the server's disk, so a server that restarts from its AOF has
    * lost no lock and needs no grace period. It uses `WAITAOF`, which requires Redis 7.2 and `appendonly yes`, and
    * doesn't work on clusters.
@@ -205,6 +213,7 @@ export interface Settings {
   readonly instanceTimeoutMs: number | undefined;
   readonly spareAfterMs: number;
   readonly restart: RestartSign;
+  readonly quarantineNewServers: boolean;
   readonly waitForDisk: boolean;
   readonly maxTtlMs: number;
   /**
@@ -295,6 +304,7 @@ export function settingsOf(options: RedlockOptions): Settings {
       timeoutMs === undefined ? undefined : real('instanceTimeoutMs', timeoutMs, 1, maxTtlMs),
     spareAfterMs: real('spareAfterMs', options.spareAfterMs ?? 20, 0, maxTtlMs),
     restart,
+    quarantineNewServers: flag('quarantineNewServers', options.quarantineNewServers ?? false),
     waitForDisk: flag('waitForDisk', options.waitForDisk ?? false),
     maxTtlMs,
     protectedTtlMs: options.maxTtlMs ?? DEFAULT_TTL_MS,

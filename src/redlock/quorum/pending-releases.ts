@@ -13,10 +13,11 @@ import type { QuorumContext } from './quorum-context.ts';
 export class PendingReleases {
   /** Whether the request to acquire the lock was sent twice, in which case the duplicate may arrive after a release. */
   expectsCopies = false;
+  /** The request that undoes an unused grant, if that isn't a plain release. */
+  undo: Request | undefined;
   readonly #context: QuorumContext;
   readonly #claim: Claim;
   readonly #ttlMs: number;
-  readonly #undo: Request | undefined;
   /** For each instance, the time at which its unanswered release request was sent, or undefined if there is none. */
   readonly #underWay: (number | undefined)[] = [];
   /**
@@ -25,9 +26,8 @@ export class PendingReleases {
    */
   readonly #retries: (Timed | undefined)[] = [];
 
-  /** @param undo the request that undoes an unused grant, if that isn't a plain release */
   constructor(context: QuorumContext, claim: Claim, ttlMs: number, undo?: Request) {
-    this.#undo = undo;
+    this.undo = undo;
     this.#context = context;
     this.#claim = claim;
     this.#ttlMs = ttlMs;
@@ -62,7 +62,7 @@ export class PendingReleases {
    * needs to be notified.
    */
   releaseUnused(instance: number): void {
-    this.send(instance, this.#undo ?? releaseRequest(this.#claim, 'nobody', this.#ttlMs));
+    this.send(instance, this.undo ?? releaseRequest(this.#claim, 'nobody', this.#ttlMs));
   }
 
   /** Releases a grant that came too late to be used. */

@@ -4,7 +4,7 @@ import type { Instance } from '../../client/instance.ts';
 import { Hints } from '../fence/token-hint.ts';
 import { Joiner } from '../instance/call-words.ts';
 import { EndOfTick } from '../instance/end-of-tick.ts';
-import { RequestBatcher } from '../instance/request-batcher.ts';
+import { type BatcherOptions, RequestBatcher } from '../instance/request-batcher.ts';
 import { loadScripts, type Scripts } from '../instance/script.ts';
 import { SharedTimer } from '../instance/shared-timer.ts';
 import { type Quorum, quorumOf } from '../round/quorum.ts';
@@ -68,7 +68,7 @@ export function buildContext(
   instances: readonly Instance[],
   options: RedlockOptions,
   without: Partial<Safeguards>,
-  onReconnect: () => void,
+  listeners: Required<Pick<BatcherOptions, 'onReconnect' | 'onGrace'>>,
 ): QuorumContext {
   const settings = settingsOf(options);
   const quorum = quorumOf(instances.length, options.tolerate, options.quorum);
@@ -87,7 +87,7 @@ export function buildContext(
       scripts: safeguards.scripts,
       slots: safeguards.slots,
       policy,
-      onReconnect,
+      ...listeners,
       heads: instance.isCluster === true ? clusterHeads : heads,
       prefix,
       world,

@@ -17,12 +17,14 @@
  *   for a grace period. Then it takes the largest token counter of n − q + 1 other instances (for n instances and a
  *   quorum of q), because every earlier quorum included at least one of them. The counters are read after the wait,
  *   because until then a lock may still be confirmed on the other instances.
- * - All instances have restarted together, and none can vote. Once all grace periods have ended, the instances continue
- *   from the largest of their counters and the clock. This is a fallback that the safety proof doesn't cover.
+ * - An instance has waited, but too few others can vote, because they are down or have restarted too. If a quorum has
+ *   finished waiting, they continue from the largest of their counters and the token clock. Tokens then only increase
+ *   if the clock isn't behind (see fence/token-clock.ts).
  */
 import { isError } from '../../base/error.ts';
 import type { Timer } from '../../base/world.ts';
 import { numberOf, textOf } from '../../client/reply-word.ts';
+import { tokenAt } from '../fence/token-clock.ts';
 import type { Request } from '../instance/request.ts';
 import type { RequestBatcher } from '../instance/request-batcher.ts';
 import type { Verdict } from '../round/error.ts';
@@ -39,7 +41,7 @@ const NONCE_BYTES = 9;
 export type RecordState =
   | { readonly kind: 'voting'; readonly high: number; readonly begunWith: readonly string[] }
   | { readonly kind: 'amnesiac'; readonly nowMs: number; readonly mark: string }
-  | { readonly kind: 'quarantined'; readonly high: number }
+  | { readonly kind: 'quarantined'; readonly leftMs: number; readonly high: number }
   | { readonly kind: 'unrecovered'; readonly untilMs: number; readonly high: number }
   /** The instance didn't reply, or replied with `error`. */
   | { readonly kind: 'silent'; readonly error?: string };
@@ -75,7 +77,10 @@ export function planRecovery(states: readonly RecordState[], view: RecoveryView)
     }
     if (state.kind !== 'unrecovered' || view.endedMs(instance) !== state.untilMs) return [];
     const reach = recoveredHigh(states, view);
-    return reach === undefined ? [] : [{ instance, step: 'recover', reach, untilMs: state.untilMs }];
+    const { untilMs } = state;
+    return reach === undefined
+      ? []
+      : [{ instance, step: 'recover', reach: Math.max(reach, tokenAt(untilMs)), untilMs }];
   });
 }
 
@@ -87,13 +92,13 @@ function isAmnesiac(state: RecordState): state is Amnesiac {
 
 /**
  * Plans the initialisation of a new quorum. All instances start their fencing counter at the same value, so that their
- * first tokens agree. That value is the latest time on any of their clocks. A larger value would be unsafe: if the
+ * first tokens agree. That value comes from the latest of their clocks. A larger value would be unsafe: if the
  * quorum soon lost all its data, its counters would restart from the clock, below tokens that it had already granted.
  */
 function bootstrap(states: readonly Amnesiac[], earlier: readonly RecordState[]): readonly RecoveryStep[] {
   if (!isSteady(states, earlier)) return [];
   const marks = states.map(({ mark }) => mark);
-  const reach = Math.max(...states.map(({ nowMs }) => nowMs));
+  const reach = tokenAt(Math.max(...states.map(({ nowMs }) => nowMs)));
   return marks.map((_, instance) => ({ instance, step: 'bootstrap', reach, marks }));
 }
 
@@ -128,12 +133,10 @@ function quarantine(instance: number, ms: number): RecoveryStep {
 }
 
 function recoveredHigh(states: readonly RecordState[], view: RecoveryView): number | undefined {
-  const voting = states.flatMap((one) => (one.kind === 'voting' ? [one.high] : []));
-  if (voting.length >= readersOf(view.quorum)) return Math.max(...voting);
-  const known = states.flatMap((one) =>
-    one.kind === 'voting' || one.kind === 'unrecovered' ? [one.high] : [],
-  );
-  return known.length === states.length ? Math.max(...known) : undefined;
+  const count = (kind: RecordState['kind']) => states.filter((state) => state.kind === kind).length;
+  const isEnough =
+    count('voting') >= readersOf(view.quorum) || count('voting') + count('unrecovered') >= view.quorum.votes;
+  return isEnough ? Math.max(...states.map((state) => ('high' in state ? state.high : 0))) : undefined;
 }
 
 /**
@@ -146,7 +149,12 @@ interface KnownRecord {
   running: Promise<boolean> | undefined;
   /** The instances are not read again before this time. */
   notBeforeMs: number;
+  /** Fires when a grace period ends. */
+  timer: Timer | undefined;
 }
+
+/** What an instance said before the records are read. */
+type RecoveryVote = Verdict | RecordState;
 
 export class Recovery {
   readonly #context: QuorumContext;
@@ -161,10 +169,10 @@ export class Recovery {
    * retrying. Never rejects.
    * @param key the key of a lock, which on a cluster selects the record of its slot
    */
-  recover(votes: readonly Verdict[], key: string): Promise<boolean> {
-    const { settings, batchers } = this.#context;
+  recover(votes: readonly RecoveryVote[], key: string): Promise<boolean> {
+    const { settings } = this.#context;
     if (settings.restart === 'nothing' || !votes.some(needsHelp)) return NOTHING_DONE;
-    const known = this.#knownOf(batchers.map((batcher) => batcher.recordBeside(key)).join(' '));
+    const known = this.#knownOf(key);
     if (known.running !== undefined) return known.running;
     if (settings.world.monotonicMs() < known.notBeforeMs) return NOTHING_DONE;
     known.running = this.#recoverNow(known, votes, key).finally(() => {
@@ -180,8 +188,7 @@ export class Recovery {
    */
   missing(key: string): readonly string[] {
     const { batchers, settings } = this.#context;
-    const record = batchers.map((batcher) => batcher.recordBeside(key)).join(' ');
-    const seen = this.#records.get(record)?.seen ?? [];
+    const { seen } = this.#knownOf(key);
     const silence = `no answer within ${patienceOf(settings, 0)} ms`;
     const isNew =
       seen.some(isAmnesiac) && seen.every((state) => isAmnesiac(state) || state.kind === 'silent');
@@ -193,16 +200,48 @@ export class Recovery {
     return isNew ? silent : [];
   }
 
-  #knownOf(record: string): KnownRecord {
+  /**
+   * Recovers an instance when its grace period ends, even if nobody asks for a lock then. Otherwise it would have to
+   * rejoin later, perhaps while another instance is down. A single instance needs no others, and rejoins on demand.
+   */
+  rejoinAfter(key: string, leftMs: number): void {
+    const { settings, batchers, cancellations } = this.#context;
+    if (batchers.length === 1 || cancellations.isClosed) return;
+    const known = this.#knownOf(key);
+    const rejoin = async () => {
+      known.timer = undefined;
+      const states = await this.#inspect(known, key);
+      this.#awaitGrace(key, states);
+      await this.recover(states, key);
+    };
+    known.timer ??= settings.world.setTimer(
+      () => void rejoin(),
+      leftMs + CHECK_EVERY_MS * settings.world.random(),
+    );
+  }
+
+  close(): void {
+    for (const { timer } of this.#records.values()) timer?.cancel();
+  }
+
+  #awaitGrace(key: string, states: readonly RecordState[]): void {
+    const leftMs = states.flatMap((state) =>
+      state.kind === 'quarantined' && state.leftMs > 0 ? [state.leftMs] : [],
+    );
+    if (leftMs.length > 0) this.rejoinAfter(key, Math.min(...leftMs));
+  }
+
+  #knownOf(key: string): KnownRecord {
+    const record = this.#context.batchers.map((batcher) => batcher.recordBeside(key)).join(' ');
     let known = this.#records.get(record);
     if (known === undefined) {
-      known = { seen: [], running: undefined, notBeforeMs: 0 };
+      known = { seen: [], running: undefined, notBeforeMs: 0, timer: undefined };
       this.#records.set(record, known);
     }
     return known;
   }
 
-  async #recoverNow(known: KnownRecord, votes: readonly Verdict[], key: string): Promise<boolean> {
+  async #recoverNow(known: KnownRecord, votes: readonly RecoveryVote[], key: string): Promise<boolean> {
     const { quorum, quarantineMs, settings } = this.#context;
     let earlier = known.seen;
     let states = await this.#inspect(known, key);
@@ -220,6 +259,7 @@ export class Recovery {
       },
     });
     await Promise.all(steps.map((step) => this.#ask(step.instance, key, 'admit', wordsOf(step))));
+    if (steps.some(({ step }) => step === 'quarantine')) this.rejoinAfter(key, quarantineMs);
     // Another client may have initialised the instance meanwhile, in which case a retry is worthwhile too.
     const hasBegun = states.some(
       ({ kind }, instance) => kind === 'voting' && earlier[instance]?.kind === 'amnesiac',
@@ -284,7 +324,7 @@ export class Recovery {
   }
 }
 
-function needsHelp({ kind }: Verdict): boolean {
+function needsHelp({ kind }: RecoveryVote): boolean {
   return kind === 'amnesiac' || kind === 'unrecovered';
 }
 
@@ -316,7 +356,7 @@ function readState(answer: unknown): RecordState {
         ? { kind: 'amnesiac', nowMs: first, mark: textOf(answer[2]) ?? '' }
         : { kind: 'silent' };
     case 'quarantined':
-      return { kind: 'quarantined', high: second };
+      return { kind: 'quarantined', leftMs: first, high: second };
     case 'unrecovered':
       return Number.isFinite(first + second)
         ? { kind: 'unrecovered', untilMs: first, high: second }

@@ -9,7 +9,7 @@ import { instanceTimeoutOf, type Settings } from './option.ts';
 export const OVERLAP_MS = 15_000;
 
 export function policyOf(
-  { restart, waitForDisk, clockRateBound }: Settings,
+  { restart, waitForDisk, clockRateBound, quarantineNewServers }: Settings,
   given: { readonly protectedTtlMs: number; readonly overlapMs: number; readonly isAlone: boolean },
 ): RestartPolicy {
   const { protectedTtlMs, overlapMs, isAlone } = given;
@@ -19,6 +19,7 @@ export function policyOf(
     graceMs: Math.ceil(protectedTtlMs + driftMs(protectedTtlMs, clockRateBound)),
     overlapMs,
     isAlone,
+    distrustsNew: quarantineNewServers,
   };
 }
 
@@ -38,6 +39,7 @@ export function headsOf(settings: Settings, policy: RestartPolicy, publish: stri
       acquire: vote,
       share: vote,
       wait: vote,
+      gather: vote,
       adopt: vote,
       extend: { ...vote, isVote: false },
       peek: { keys: 'witness', args, needsCheck: true },
@@ -47,7 +49,7 @@ export function headsOf(settings: Settings, policy: RestartPolicy, publish: stri
       raise: followUp,
       inspect: recovery,
       admit: recovery,
-      schedule: { args: [], onDiskWithinMs },
+      schedule: { args: [], onDiskWithinMs, isUnbatched: true },
       want: { args: [] },
       look: { args: [] },
       queue: { args: [publish] },

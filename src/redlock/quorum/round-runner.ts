@@ -319,6 +319,8 @@ export class RoundRunner implements Timed {
   over(): void {
     this.#missing = 0;
     this.#isOver = true;
+    // The lock has been used, so undoing its adoption would make the ticket valid again.
+    if (this.#terms.undo !== undefined) this.pendingReleases.undo = undefined;
     if (this.#round !== undefined) this.#dispatch({ kind: 'over' });
   }
 

@@ -4,7 +4,8 @@
  * The queue only decides the order; the instances ensure mutual exclusion.
  *
  * A caller that wants several resources gets its turn for all of them at once, because holding one while waiting for
- * another could deadlock. Callers that want fewer resources may therefore overtake it, as other processes may.
+ * another could deadlock. Callers that want fewer resources may therefore overtake it, as other processes may. After a
+ * few times, it leaves this queue and competes in Redis, where it can reserve its resources (see kind/gather.ts).
  *
  * Local callers always react faster than other processes. To avoid starving those, the lock is passed on locally only
  * as many times as there were waiters when this process got it. Then the process yields once.
@@ -24,7 +25,13 @@ export interface Turn {
 interface Place {
   readonly resources: readonly string[];
   readonly call: (turn: Turn) => void;
+  overtaken: number;
 }
+
+const MAX_OVERTAKEN = 3;
+
+/** The turn of a caller that isn't in the queue. */
+export const NO_TURN: Turn = { yieldsToOthers: () => false, leave: () => {} };
 
 export class LocalQueue {
   readonly #taken = new Set<string>();
@@ -38,7 +45,9 @@ export class LocalQueue {
 
   /** Takes a turn immediately if all resources are free. Otherwise returns undefined. */
   enterNow(resources: readonly string[]): Turn | undefined {
-    return this.#taken.size === 0 || this.#isFree(resources) ? this.#take(resources, undefined) : undefined;
+    if (this.#taken.size > 0 && !this.#isFree(resources)) return undefined;
+    if (this.#waiting.size > 0) for (const resource of resources) this.#overtakeFirst(resource);
+    return this.#take(resources, undefined);
   }
 
   /** Waits for a turn at all resources. Resolves to undefined if `stop` resolves first. */
@@ -46,7 +55,7 @@ export class LocalQueue {
     const now = this.enterNow(resources);
     if (now !== undefined) return Promise.resolve(now);
     return new Promise((resolve) => {
-      const place: Place = { resources, call: resolve };
+      const place: Place = { resources, call: resolve, overtaken: 0 };
       for (const resource of resources) {
         const places = this.#waiting.get(resource);
         if (places === undefined) this.#waiting.set(resource, new Set([place]));
@@ -84,10 +93,19 @@ export class LocalQueue {
     if (this.#taken.has(resource)) return;
     for (const place of this.#waiting.get(resource) ?? []) {
       if (!this.#isFree(place.resources)) continue;
+      this.#overtakeFirst(resource, place);
       this.#forget(place);
       place.call(this.#take(place.resources, handovers));
       return;
     }
+  }
+
+  /** Counts a turn that goes to someone other than the first caller that waits for a resource. */
+  #overtakeFirst(resource: string, taker?: Place): void {
+    const [first] = this.#waiting.get(resource) ?? [];
+    if (first === undefined || first === taker || ++first.overtaken < MAX_OVERTAKEN) return;
+    this.#forget(first);
+    first.call(NO_TURN);
   }
 
   #isFree(resources: readonly string[]): boolean {

@@ -22,9 +22,9 @@ export const PROBES: Readonly<Record<Goal, (run: Run) => void>> = {
   lock: (run) => {
     const client = heal(run);
     if (client === undefined) return;
-    const waitMs = Math.max(freeAtMs(run), graceOverAtMs(run)) - run.state.nowMs + SLACK_MS;
-    // The first request may discover a loss, and start a grace period.
-    const withinMs = run.state.ids > run.setting.servers ? waitMs + GRACE_MS + OLD_MASTER_MS : waitMs;
+    run.pass(Math.max(freeAtMs(run), graceOverAtMs(run)));
+    // An instance that has lost everything is only quarantined once a client asks for a lock.
+    const withinMs = run.state.ids > run.setting.servers ? GRACE_MS + SLACK_MS : SLACK_MS;
     expect(
       run,
       client,

@@ -15,7 +15,7 @@ const heads: CallHeads = {
   share: { keys: 'witness', args: [], needsCheck: true },
   release: { args: ['0'] },
 };
-const policy = { mode: 'nothing', graceMs: 100, overlapMs: 0, isAlone: true } as const;
+const policy = { mode: 'nothing', graceMs: 100, overlapMs: 0, isAlone: true, distrustsNew: false } as const;
 const options = { scripts, heads: () => heads, policy, prefix: 'lock:', world: new ManualWorld() };
 
 interface Call {
@@ -180,30 +180,53 @@ describe('a batcher', () => {
     for (const answer of answers) expect(answer).not.toEqual(['granted', expect.any(Number)]);
   });
 
-  it.each([
-    ['that does not answer', 251, 256],
-    ['that has a burst to answer', 0, 8_192],
-  ])('keeps a bounded backlog for an instance %s', async (_, silentMs, limit) => {
-    const world = new ManualWorld();
-    const settles: ((answer: unknown) => void)[] = [];
-    const evaluate = () => new Promise((resolve) => void settles.push(resolve));
-    const batcher = new RequestBatcher({ name: 'one', evaluate }, { ...options, world });
-    const answers: unknown[] = [];
-    const send = async (times: number) => {
-      for (let i = 0; i < times; i++)
-        batcher.send({ script: 'extend', keys: ['a'], args: [] }, (one) => answers.push(one));
-      await new Promise(setImmediate);
-    };
-    await send(1);
-    await send(127);
-    world.advance(silentMs);
-    await send(limit - 128);
-    expect(answers).toEqual([]);
-    await send(1);
-    expect(answers).toEqual([new Error(`stalled: ${limit} requests are waiting for a reply`)]);
-    settles[0]?.('ok');
-    await send(1);
-    expect(answers.slice(1)).toEqual([['ok']]);
+  describe('whose instance does not answer', () => {
+    const STALLED = new Error('stalled: too many requests are waiting for a reply');
+
+    /** A batcher whose backlog is full, and whose first probe is lost too. */
+    async function stalled(keys: readonly string[] = ['a']) {
+      const world = new ManualWorld();
+      const settles: ((answer: unknown) => void)[] = [];
+      const reconnects: (() => void)[] = [];
+      const evaluate = () => new Promise((resolve) => void settles.push(resolve));
+      const instance = {
+        name: 'one',
+        evaluate,
+        onReconnect: (listener: () => void) => void reconnects.push(listener),
+      };
+      const batcher = new RequestBatcher(instance, { ...options, world });
+      const answers: unknown[] = [];
+      const send = async (times = 1) => {
+        for (let i = 0; i < times; i++)
+          batcher.send({ script: 'extend', keys, args: [] }, (one) => answers.push(one));
+        await new Promise(setImmediate);
+        await new Promise(setImmediate);
+        return answers.splice(0);
+      };
+      let accepted = 0;
+      while ((await send(100)).length === 0) accepted += 100;
+      return { world, settles, reconnects, send, accepted };
+    }
+
+    it('bounds its backlog by memory', async () => {
+      expect((await stalled()).accepted).toBe(10_600);
+      expect((await stalled(new Array(768).fill('a'))).accepted).toBe(500);
+    });
+
+    it('accepts requests again after a reconnect', async () => {
+      const { send, reconnects } = await stalled();
+      expect(await send()).toEqual([STALLED]);
+      for (const listener of reconnects) listener();
+      expect(await send(1_000)).toEqual([]);
+    });
+
+    it('accepts requests again when a probe is answered, although the earlier ones never are', async () => {
+      const { send, world, settles } = await stalled();
+      world.advance(5_000);
+      expect([await send(), await send()]).toEqual([[], [STALLED]]);
+      settles.at(-1)?.('ok');
+      expect([await send(0), await send(1_000)]).toEqual([[['ok']], []]);
+    });
   });
 
   it('ends its instance’s signal when it is closed', async () => {

@@ -32,7 +32,21 @@ describe.each([1, 3])('on %i servers', (count) => {
     const runs = await runsAt(
       [0, 25_000, 40_000].flatMap((ms) => [0, 1, 2, 3, 4].map((tick) => ms + tick * 60_000)),
     );
-    expect(runs).toEqual([0, 60_000, 120_000, 180_000, 240_000]);
+    expect(runs).toEqual([0, 40_000, 100_000, 160_000, 220_000, 280_000]);
+  });
+
+  it('a call that is early runs after a first call that was late', async () => {
+    expect(await runsAt([12_000, 48_000, 132_000])).toEqual([12_000, 48_000, 132_000]);
+  });
+
+  it('a shorter period takes effect within one new period', async () => {
+    const { truth, pod } = serviceFixture(count);
+    const locks = pod();
+    await locks.runOnce('report', { periodMs: 86_400_000 }, () => {});
+    const outcomes = [];
+    for (let tick = 0; tick < 3; tick++, truth.advance(60_000))
+      outcomes.push((await locks.runOnce('report', MINUTE, () => {})).ran);
+    expect(outcomes).toEqual([false, true, true]);
   });
 
   it('a job that overruns does not overlap itself, and the next tick after it runs', async () => {

@@ -13,7 +13,7 @@ const voting = (high: number, begunWith: readonly string[] = []): RecordState =>
 });
 const amnesiac = (nowMs = 1_000, mark = 'm'): RecordState => ({ kind: 'amnesiac', nowMs, mark });
 const ended = (untilMs: number, high = 0): RecordState => ({ kind: 'unrecovered', untilMs, high });
-const WAITING: RecordState = { kind: 'quarantined', high: 3 };
+const WAITING: RecordState = { kind: 'quarantined', leftMs: 1, high: 3 };
 const SILENT: RecordState = { kind: 'silent' };
 
 /** Draws the plan: what each instance is, and what it is told. */
@@ -49,25 +49,22 @@ describe('the plan by which instances come to vote again', () => {
       ['1 quarantine 500', '2 quarantine 500'],
     ],
     [
-      'its wait is over: it takes the highest counter of enough others',
-      [voting(5), ended(9), voting(6)],
-      ['1 recover 6 9'],
+      'after its grace period, an instance takes the highest counter of enough others',
+      [voting(50), ended(9), voting(60)],
+      ['1 recover 60 9'],
     ],
-    ['too few others vote: it goes on waiting', [voting(5), ended(9), SILENT], []],
-    ['too few others vote, one waits: it goes on waiting', [voting(5), ended(9), WAITING], []],
+    ['the token clock applies if it is higher', [voting(5), ended(9), voting(6)], ['1 recover 9 9']],
+    ['a quorum is enough if another instance is down', [voting(50), ended(9), SILENT], ['1 recover 50 9']],
+    ['a quorum is enough if another is quarantined', [voting(50), ended(9), WAITING], ['1 recover 50 9']],
+    ['less than a quorum keeps waiting', [WAITING, ended(9), SILENT], []],
     [
-      'all but one restarted, all waits over: the highest of all',
-      [voting(5), ended(9, 8), ended(7)],
-      ['1 recover 8 9', '2 recover 8 7'],
+      'instances that restarted together take the highest counter of all',
+      [voting(50), ended(9, 80), ended(7)],
+      ['1 recover 80 9', '2 recover 80 7'],
     ],
-    [
-      'all restarted and all waits over: the highest of all',
-      [ended(9, 4), ended(9, 8)],
-      ['0 recover 8 9', '1 recover 8 9'],
-    ],
-    ['a single instance: its own', [ended(9, 4)], ['0 recover 4 9']],
-    ['five, three others vote', [voting(1), voting(2), voting(9), ended(4), SILENT], ['3 recover 9 4']],
-    ['five, two others vote', [voting(1), voting(2), SILENT, ended(4), SILENT], []],
+    ['a single instance keeps its own counter', [ended(9, 40)], ['0 recover 40 9']],
+    ['of five, three others vote', [voting(1), voting(2), voting(9), ended(4), SILENT], ['3 recover 9 4']],
+    ['of five, only one other votes', [voting(1), SILENT, SILENT, ended(4), SILENT], []],
   ])('%s', (_, states, steps) => {
     expect(plan(states)).toEqual(steps);
   });

@@ -20,10 +20,16 @@ async function openRunner(asked: readonly number[]) {
     name: `instance-${index}`,
     evaluate: ({ name }: { name: string }) =>
       new Promise((resolve) => {
-        if (name !== 'check' && !settles.has(index)) settles.set(index, resolve);
+        if (name === 'check') resolve('checked both id 0 0 0 id/ -');
+        else if (!settles.has(index)) settles.set(index, resolve);
       }),
   }));
-  const context = buildContext(instances, { world: new ManualWorld(), clockRateBound: 0 }, {}, () => {});
+  const context = buildContext(
+    instances,
+    { world: new ManualWorld(), clockRateBound: 0 },
+    {},
+    { onReconnect: () => {}, onGrace: () => {} },
+  );
   const claim = { resources: [keysOf('lock:', 'a')], value: 'me' };
   const runner = new RoundRunner(context, {
     claim,

@@ -60,7 +60,7 @@ async function currentWords(
   if (name === 'release')
     return [
       [...own, lock.replace('lock:', 'lock:wait:')],
-      [...head, ...args.slice(0, -1), 2],
+      [...head, ...args.slice(0, -1), 2, 0],
     ];
   const mode = (await raw.call('TYPE', lock)) === 'zset' ? 'shared' : 'exclusive';
   return [own, [...head, ...args, 0, mode, 'extend']];

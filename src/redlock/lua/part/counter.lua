@@ -1,7 +1,7 @@
 -- Fencing counters never decrease, and `high` is never below any of them. A counter that has expired counts as `high`.
 -- After data loss a counter may be older than the last grant, so it counts as at least `floor`, the value of `high` when
 -- the grace period ended. A busy counter raises `high` in steps of 64, so that few grants have to write the record. Only
--- every 64th token starts a step: tokens must grow more slowly than the clock, from which they continue after data loss.
+-- every 64th token starts a step: tokens must grow more slowly than `token_at`, from which they continue after data loss.
 local function raise_high(token, is_fresh)
   if token > high then
     high = not is_fresh and token % 64 == 0 and token + 63 or token

@@ -8,24 +8,11 @@ local function broken(key)
   return type(found) == 'table' and 'broken ' .. found.err
 end
 
--- Takes a lock whose key is not a string, if all its readers have expired. Returns true, or else the refusal.
-local function take_over(lock, owner, ttl_ms, token)
-  local left_ms = readers_left_ms(lock)
-  if not left_ms then
-    return broken(lock)
-  elseif left_ms > 0 then
-    return string.format('held %.0f %.0f readers', left_ms, token)
-  end
-  redis.call('SET', lock, owner, 'PX', ttl_ms)
-  return true
-end
-
 -- Grants an exclusive lock on all resources or none, and returns the answer (acquire-v2.lua). KEYS[first..last] has three
 -- keys for each resource: the lock, its counter, and the tombstone of the value. A lock that `replaced` holds, or that is
--- reserved for this value, counts as free. MGET returns nil for a key that is not a string: for a lock,
--- SET NX then fails, and for a counter, `broken` checks the type.
+-- reserved for this value, counts as free. MGET returns nil for a key that is not a string, so those are checked again.
 local function grant(first, last, value, ttl_ms, least, replaced)
-  local token, held_ms, mine, is_fresh, is_replaced = least - 1, nil, nil, false, {}
+  local token, held_ms, readers_ms, mine, is_fresh = least - 1, nil, 0, nil, false
   for i = first, last, 3 do
     local found = redis.call('MGET', KEYS[i], KEYS[i + 1], KEYS[i + 2])
     local holder, counter = found[1], tonumber(found[2])
@@ -42,30 +29,28 @@ local function grant(first, last, value, ttl_ms, least, replaced)
     local own_token = token_of(holder, value)
     if own_token and own_token > 0 then
       mine = own_token
-    elseif own_token or (replaced and token_of(holder, replaced)) then
-      is_replaced[i] = true
-    elseif holder then
+    elseif holder and not own_token and not (replaced and token_of(holder, replaced)) then
       local left_ms = redis.call('PTTL', KEYS[i])
       held_ms = (left_ms < 0 or held_ms == -1) and -1 or math.max(held_ms or 0, left_ms)
+    elseif not holder and redis.call('EXISTS', KEYS[i]) == 1 then
+      local left_ms = readers_left_ms(KEYS[i])
+      if not left_ms then
+        return broken(KEYS[i])
+      end
+      readers_ms = math.max(readers_ms, left_ms)
     end
   end
   if held_ms then
     return string.format('held %.0f %.0f', held_ms, token)
+  elseif readers_ms > 0 then
+    return string.format('held %.0f %.0f readers', readers_ms, token)
   elseif mine then
     -- A request that arrives twice gets the same answer, and the TTL is not renewed.
     return string.format('%.0f', mine)
   end
   local shown = string.format('%.0f', token + 1)
   for i = first, last, 3 do
-    local owner = value .. '|' .. shown
-    local taken = redis.call('SET', KEYS[i], owner, is_replaced[i] and 'XX' or 'NX', 'PX', ttl_ms)
-      or take_over(KEYS[i], owner, ttl_ms, token)
-    if type(taken) == 'string' then
-      for before = first, i - 3, 3 do
-        redis.call('DEL', KEYS[before])
-      end
-      return taken
-    end
+    redis.call('SET', KEYS[i], value .. '|' .. shown, 'PX', ttl_ms)
     redis.call('SET', KEYS[i + 1], shown, 'PX', idle_ms)
   end
   raise_high(token + 1, is_fresh)

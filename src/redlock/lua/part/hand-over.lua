@@ -20,7 +20,12 @@ local function subscribers(one, other)
   end
 end
 
--- Returns whether the lock has a new holder.
+local function reserve(lock, queue, entry, value)
+  redis.call('ZREM', queue, entry)
+  redis.call('SET', lock, value .. '|0', 'PX', RESERVED_MS)
+end
+
+-- Returns whether a waiter has been told that the lock is its own.
 local function hand_over(lock, counter, queue, last_token)
   for _ = 1, MAX_SKIPPED do
     local entry = redis.call('ZRANGE', queue, 0, 0)[1]
@@ -30,7 +35,11 @@ local function hand_over(lock, counter, queue, last_token)
     local client, ttl_ms, queued_ms, value = string.match(entry, '^(%S+) (%d+) (%d+) (%S+)$')
     local channel, waited_ms = lock .. ':to:' .. client, math.max(0, now_ms() - queued_ms)
     local listening, unqueued = subscribers(channel, lock)
-    if listening ~= 0 and waited_ms < STALE_MS then
+    if string.sub(client, 1, 1) == '*' and waited_ms < STALE_MS then
+      -- A caller that gathers several resources (gather.lua) is woken by the published release.
+      reserve(lock, queue, entry, value)
+      return false
+    elseif listening ~= 0 and waited_ms < STALE_MS then
       -- Readers, callers that want several resources and clients of version 0.1 listen on the lock's own channel and are
       -- not in the queue. While there are any, they go first at every second release.
       if listening and unqueued > 0 and last_token % 2 == 1 then
@@ -40,8 +49,7 @@ local function hand_over(lock, counter, queue, last_token)
         tell(channel, 'try')
         return false
       elseif tonumber(ttl_ms) > MAX_TTL_MS or ARGV[1] == 'record' then
-        redis.call('ZREM', queue, entry)
-        redis.call('SET', lock, value .. '|0', 'PX', RESERVED_MS)
+        reserve(lock, queue, entry, value)
         tell(channel, 'try')
         return true
       end

@@ -22,6 +22,7 @@ elseif ARGV[1] == 'id' then
 elseif ARGV[1] == 'nothing' then
   is_checked, until_ms = true, nil
   -- Tokens start at the clock, so that they exceed those before a loss of data.
+--- @include "token-clock"
   local time = not high and redis.call('TIME')
-  high = high or time[1] * 1000 + math.floor(time[2] / 1000)
+  high = high or token_at(time[1] * 1000 + math.floor(time[2] / 1000))
 end

@@ -1,7 +1,9 @@
+local sections = {}
+
 -- A section of INFO; empty if scripts may not call INFO.
 local function info(section)
-  local text = redis.pcall('INFO', section)
-  return type(text) == 'string' and text or ''
+  sections[section] = sections[section] or redis.pcall('INFO', section)
+  return type(sections[section]) == 'string' and sections[section] or ''
 end
 
 local function info_field(text, name)

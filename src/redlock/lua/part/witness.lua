@@ -5,7 +5,7 @@
 -- If every write is on disk before it is answered, the AOF (and only the AOF) sets the witness to the run id. A process
 -- that finds its predecessor's id there has loaded every lock. An AOF rewrite drops this, so clients repeat it.
 
--- Returns the encoding, or false on a server where the method doesn't work.
+-- Returns false on a server where the method doesn't work.
 local function write_witness(record, witness, synced_id)
   if not pcall(redis.set_repl, redis.REPL_ALL) then
     return false
@@ -22,7 +22,7 @@ local function write_witness(record, witness, synced_id)
   redis.call('SETRANGE', witness, 0, 1)
   redis.set_repl(redis.REPL_ALL)
   if is_compact and redis.call('OBJECT', 'ENCODING', witness) == 'raw' then
-    return 'raw'
+    return true
   end
   redis.call('DEL', witness)
   return false

@@ -1,0 +1,60 @@
+/**
+ * A mutex on several resources. It first waits for all of them to be free at once, which may never happen if each is
+ * busy. So after a while it gathers them: it reserves one after another as they are released (see gather.lua).
+ *
+ * A holder of a later resource may itself be waiting for a reserved one. To resolve that deadlock, the caller gives up
+ * its reservations from time to time, and keeps the next ones twice as long.
+ */
+import { type Claim, gatherRequest, releaseRequest } from '../instance/request.ts';
+import type { QuorumContext } from '../quorum/quorum-context.ts';
+import { type Ask, ExclusiveKind, type LockKindTerms } from './lock-kind.ts';
+
+const GATHER_AFTER_MS = 1_000;
+
+export class GatherKind extends ExclusiveKind {
+  readonly #context: QuorumContext;
+  readonly #terms: LockKindTerms;
+  readonly #ticket: number;
+  #reservation: Claim | undefined;
+  #keepsForMs = GATHER_AFTER_MS;
+  #keepsUntilMs: number;
+
+  constructor(context: QuorumContext, terms: LockKindTerms, want: (ms: number) => void) {
+    super(terms, want);
+    const { world } = context.settings;
+    this.#context = context;
+    this.#terms = terms;
+    this.#ticket = world.nowMicros();
+    this.#keepsUntilMs = world.monotonicMs() + GATHER_AFTER_MS;
+  }
+
+  override ask(value: string): Ask {
+    const { keys, ttlMs, hint } = this.#terms;
+    const nowMs = this.#context.settings.world.monotonicMs();
+    if (nowMs >= this.#keepsUntilMs) {
+      this.#giveUpReservations();
+      this.#reservation = { resources: keys, value: `r${value}` };
+      this.#keepsForMs *= 2;
+      this.#keepsUntilMs = nowMs + this.#keepsForMs;
+    }
+    if (this.#reservation === undefined) return super.ask(value);
+    const claim: Claim = { resources: keys, value };
+    const place = { ticket: this.#ticket, reservation: this.#reservation.value };
+    return { claim, request: gatherRequest(claim, ttlMs, hint(), place) };
+  }
+
+  override over(isAcquired: boolean): void {
+    super.over(isAcquired);
+    // On a single server, the grant has replaced the reservations.
+    if (!isAcquired || this.#context.batchers.length > 1) this.#giveUpReservations();
+  }
+
+  #giveUpReservations(): void {
+    const claim = this.#reservation;
+    if (claim === undefined) return;
+    const leave = gatherRequest(claim, 0, 0, { ticket: this.#ticket, reservation: claim.value });
+    const release = releaseRequest(claim, 'if-held', this.#terms.ttlMs);
+    for (const batcher of this.#context.batchers)
+      for (const request of [leave, release]) batcher.send(request, () => {});
+  }
+}
