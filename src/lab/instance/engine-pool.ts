@@ -102,8 +102,11 @@ interface Lent {
 export class EnginePool {
   readonly #free: Lent[] = [];
   readonly #lent = new Map<Engine, Lent>();
-  /** Counts from 0 in each run, because these names appear in histories. */
-  #names = 0;
+  /**
+   * Counts the replicas and promotions of a run, which get their replication IDs from it. Those appear in histories, so
+   * they must not depend on earlier runs.
+   */
+  #changes = 0;
 
   /**
    * Returns an empty engine that uses `world`.
@@ -129,6 +132,7 @@ export class EnginePool {
    */
   follow(master: Engine, world: World): Engine {
     const copy = this.#lend(world, master);
+    this.#changes++;
     copy.world.stop();
     // Mark the master's World as stopped for a moment, so that generating a replication ID doesn't consume the run's
     // random numbers.
@@ -152,6 +156,7 @@ export class EnginePool {
       throw new RangeError(
         'The run wrote more data than a simulated replica can buffer. Use fewer clients or rounds.',
       );
+    this.#changes++;
     replication.link.lag(0);
     replication.promote({ loseLastMs });
     this.#lentOf(engine).world.isStopped = false;
@@ -189,7 +194,7 @@ export class EnginePool {
     lent.world.lend(NOWHERE);
     core.cron.isAsleep = true;
     this.#free.push(lent);
-    if (this.#lent.size === 0) this.#names = 0;
+    if (this.#lent.size === 0) this.#changes = 0;
   }
 
   #lend(world: World, before: Engine | undefined): Lent {
@@ -211,7 +216,7 @@ export class EnginePool {
    * run's random numbers, and the run would differ from one that reuses an engine.
    */
   #create(): Lent {
-    const world = new LentWorld(NOWHERE, () => `name-${++this.#names}`);
+    const world = new LentWorld(NOWHERE, () => `history-${this.#changes}`);
     return { world, engine: new Engine({ world, databases: 1 }) };
   }
 }

@@ -51,7 +51,8 @@ export const SERVICE_MUTANTS: readonly ServiceMutant[] = [
     seenAt: 1,
     edits: [
       ["redis.pcall('OBJECT', 'ENCODING', KEYS[2]) == 'raw'", 'true'],
-      ["type(encoding) == 'string' and encoding ~= 'raw'", 'false'],
+      ["type(encoding) == 'string' and not has_witness", 'false'],
+      ['if has_failed_back() then', 'if false then'],
     ],
     breaks: 'one holder',
     space: { ...CALM, length: 2.5 },
@@ -71,14 +72,14 @@ export const SERVICE_MUTANTS: readonly ServiceMutant[] = [
   {
     name: 'the client’s memory of the server',
     seenAt: 15,
-    edits: [["known_id ~= '' and known_id ~= id", 'false']],
+    edits: [["client.last_id ~= '' and client.last_id ~= id", 'false']],
     breaks: 'one holder',
     space: { ...CALM, losses: ['empty'] },
   },
   {
     name: 'suspicion of an unknown server after a reconnect',
     seenAt: 1,
-    edits: [["known_id == '?'", 'false']],
+    edits: [["client.last_id == '?'", 'false']],
     breaks: 'one holder',
     space: { ...CALM, identities: ['none'], length: 2.5 },
     pinned: lossDuringPause('snapshot', 400),
@@ -86,7 +87,7 @@ export const SERVICE_MUTANTS: readonly ServiceMutant[] = [
   {
     name: 'the longest declared grace period',
     seenAt: 3,
-    edits: [['math.max(grace_ms, tonumber(kept[4]) or 0)', 'grace_ms']],
+    edits: [['math.max(client.grace_ms, tonumber(stored.grace) or 0)', 'client.grace_ms']],
     breaks: 'one holder',
     space: { ...CALM, longShares: [0.5], declares: [true], length: 4 },
     pinned: lossDuringPause('snapshot', 2_000),
@@ -94,7 +95,7 @@ export const SERVICE_MUTANTS: readonly ServiceMutant[] = [
   {
     name: 'the time to reclaim after a slow start',
     seenAt: 7,
-    edits: [['if flags.reconnected then', 'if false then']],
+    edits: [['ready_ms - math.floor(grace_ms / 2)', '0']],
     breaks: 'holders survive data loss',
     space: { ...CALM, ttlMs: [10_000], longShares: [1], length: 2 },
     pinned: { losses: [{ kind: 'slow-start', instance: 'i1', atMs: 5_000, ageMs: 4_000, forMs: 13_000 }] },
@@ -160,8 +161,8 @@ export const SERVICE_MUTANTS: readonly ServiceMutant[] = [
     // Any holder then counts as the sender.
     edits: [
       [
-        'if not token_of(holder, old_value) and',
-        "old_value = string.match(holder or '', '^[^|]*') if not holder and",
+        'if token_of(holder, old_value) then',
+        "old_value = string.match(holder or '', '^[^|]*') if holder then",
       ],
     ],
     breaks: 'one adopter',
