@@ -10,7 +10,7 @@ export type Size = 'small' | 'large';
 /** Calls, faults, delays and waits. */
 type Bounds = readonly [calls: number, faults: number, delays: number, waits: number];
 
-interface Outline extends Partial<Deployment>, Record<Size, Bounds> {
+export interface Outline extends Partial<Deployment>, Record<Size, Bounds> {
   readonly setup: readonly string[];
   readonly moves: readonly MoveKind[];
   readonly goal?: Goal;
@@ -25,10 +25,10 @@ const THREE = { servers: 3, clocksMs: [0, 2_000, -3_000] };
 const turn = (client: string) => [`${client} tries to acquire`, `${client} releases`];
 const save = (server: string) => `${server} saves a snapshot, or its replica catches up`;
 /** Both clients have used the lock, and the snapshot is up to date. */
-const WARM = [...turn('c1'), ...turn('c2'), save('i1')];
+export const WARM = [...turn('c1'), ...turn('c2'), save('i1')];
 const WARM_THREE = [...WARM, save('i2'), save('i3')];
 /** The second client is a new process. */
-const HALF_WARM = [...turn('c1'), save('i1')];
+export const HALF_WARM = [...turn('c1'), save('i1')];
 const TICKET = ['c1 tries to acquire for a minute', 'c1 transfers'];
 
 const RESTARTS: readonly MoveKind[] = ['restart', 'restart older', 'restart empty'];
@@ -122,8 +122,34 @@ const OUTLINES = {
     setup: WARM,
     moves: ['try', 'read', 'read long', 'extend', 'release', 'restart older', 'wait', 'wait for a deadline'],
     goal: 'lock',
-    small: [2, 1, 0, 1],
+    small: [2, 1, 0, 0],
     large: [4, 1, 0, 1],
+  },
+  'one server, waiting readers': {
+    clients: 3,
+    setup: [...WARM, 'c1 tries to read for a minute'],
+    moves: ['try', 'read', 'acquire', 'extend', 'release', 'restart older', 'wait long'],
+    goal: 'lock',
+    small: [1, 1, 0, 1],
+    large: [3, 1, 0, 2],
+  },
+  'one server, gathering two names': {
+    clients: 3,
+    setup: [...WARM, 'c1 tries to acquire the other name', 'c2 acquires both names', '2500 ms pass'],
+    moves: [
+      'try',
+      'try other',
+      'release',
+      'hand over',
+      'cancel',
+      'kill',
+      'restart older',
+      'wait',
+      'wait for a deadline',
+    ],
+    goal: 'lock',
+    small: [2, 0, 0, 1],
+    large: [3, 1, 1, 1],
   },
   'one server, two names': {
     clients: 3,
@@ -139,7 +165,7 @@ const OUTLINES = {
       'wait for a deadline',
     ],
     goal: 'lock',
-    small: [2, 0, 0, 2],
+    small: [2, 0, 0, 1],
     large: [3, 1, 0, 2],
   },
   'one server, tickets': {
@@ -200,6 +226,13 @@ const OUTLINES = {
     small: [1, 2, 0, 1],
     large: [3, 2, 0, 1],
   },
+  'replica, failback': {
+    clients: 3,
+    setup: [...WARM, 'i1 fails over', '40000 ms pass'],
+    moves: ['try', 'try long', 'failback', 'pause', 'kill', 'wait for a deadline'],
+    small: [2, 2, 0, 0],
+    large: [3, 2, 1, 1],
+  },
   'replica, two masters': {
     clients: 3,
     setup: WARM,
@@ -243,7 +276,7 @@ const OUTLINES = {
     ...THREE,
     setup: [...WARM_THREE, 'c1 tries to acquire for a minute'],
     moves: ['try', 'force', 'restart older', 'restart empty', 'crash', 'wait', 'wait long'],
-    small: [1, 2, 0, 1],
+    small: [1, 2, 0, 0],
     large: [1, 3, 0, 1],
   },
   'three servers, hand-over': {
@@ -282,6 +315,7 @@ const VARIANTS: readonly (readonly [ScenarioName, string, Partial<Deployment>])[
   ['one server, restarts', 'INFO only outside scripts', { identity: 'outside' }],
   ['one server, restarts', 'no INFO', { identity: 'witness' }],
   ['one server, restarts', 'no OBJECT', { identity: 'info' }],
+  ['replica, failback', 'INFO only outside scripts', { identity: 'outside' }],
   ['replica, failover and failback', 'replica clock ahead', { clocksMs: [0, 3_600_000] }],
 ];
 

@@ -33,6 +33,10 @@ const RUNS: Readonly<Record<string, Readonly<Record<string, readonly [file: stri
     ours: ['lab-main.ts', 'our locks, inside what they declare'],
     model: ['../model/main.ts', 'an exhaustive search of the lock protocol, within bounds'],
     services: ['service-main.ts', 'our locks with default options: grace periods, jobs, leaders, transfers'],
+    'script-mutants': [
+      '../model/mutant-main.ts',
+      'mechanical mutants of the lock scripts, against the model checker',
+    ],
     mutants: ['mutant-main.ts', 'each safeguard of our locks taken away, and missed'],
     defects: ['defect-main.ts', 'known defects of published libraries, found by search'],
     determinism: ['determinism-main.ts', 'the same seed gives the same history'],
@@ -44,7 +48,7 @@ const runs = RUNS[kind] ?? {};
 const found = runs[name];
 if (found === undefined) {
   for (const [each, [, what]] of Object.entries(runs))
-    console.error(`npm run ${kind} -- ${each.padEnd(12)} ${what}`);
+    console.error(`npm run ${kind} -- ${each.padEnd(15)} ${what}`);
   process.exit(2);
 }
 const url = new URL(found[0], import.meta.url);

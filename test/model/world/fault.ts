@@ -116,7 +116,9 @@ function replace(run: Run, index: number, next: ServerProcess, afterMs = 0): voi
     for (const [client, row] of state.links.entries())
       if (row[index]?.hasAnswered !== true) server.strangers |= 1 << client;
   Object.assign(server, { master: next, downAtMs: undefined, saved: next.data });
-  for (const client of state.clients.keys()) run.link(client, index).awayAtMs = state.nowMs + afterMs;
+  for (const client of state.clients.keys())
+    if (run.hasStarted(client)) run.link(client, index).awayAtMs = state.nowMs + afterMs;
+    else run.link(client, index).to = 'master';
 }
 
 function noteLoss(run: Run): void {

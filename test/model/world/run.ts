@@ -75,6 +75,11 @@ export class Run {
     return this.state.links[client]?.[server] as Link;
   }
 
+  /** A client's process starts with its first call, so until then it notices no fault. */
+  hasStarted(client: number): boolean {
+    return this.client(client).state.parent !== undefined;
+  }
+
   /** Gives a client an input. */
   input(client: number, input: Input): void {
     this.#enter(client, this.setting.tree.after(this.client(client).state, this.state.nowMs, input));
@@ -158,6 +163,10 @@ export class Run {
   disconnect(client: number, server: number): void {
     const link = this.link(client, server);
     if (link.to === 'nothing') return;
+    if (!this.hasStarted(client)) {
+      link.to = 'nothing';
+      return;
+    }
     const unanswered = [...link.replies.flatMap(({ request }) => request ?? []), ...link.requests];
     const { onLoss } = this.setting;
     const isAlive = this.client(client).status !== 'killed';

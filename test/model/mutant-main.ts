@@ -1,0 +1,90 @@
+/**
+ * Mutation testing of the lock scripts, without example tests:
+ *   npm run lab -- script-mutants [--count 120] [--seed 1] [--only NUMBER,NUMBER…] [--large]
+ * Each mutant of a random sample is searched by the model checker, and then run in the lab, on plans from fast-check.
+ * test/model/mutants.md explains the survivors.
+ */
+import { parseArgs } from 'node:util';
+import fc from 'fast-check';
+import { ManualWorld } from '../../src/base/world.ts';
+import { type TidelockOptions, tidelockAdapter } from '../../src/lab/adapter/tidelock.ts';
+import { checkHistory } from '../../src/lab/check/judge.ts';
+import { EnginePool } from '../../src/lab/instance/engine-pool.ts';
+import { run } from '../../src/lab/run/run.ts';
+import { planner } from '../../src/lab/search/plan-arbitrary.ts';
+import { loadScripts, type ScriptName, type Scripts } from '../../src/redlock/instance/script.ts';
+import { allMutants } from './mutant.ts';
+import { scenariosOf } from './scenario.ts';
+import { newCaches, search } from './search.ts';
+
+const { values } = parseArgs({
+  options: {
+    count: { type: 'string', default: '120' },
+    seed: { type: 'string', default: '1' },
+    only: { type: 'string' },
+    large: { type: 'boolean', default: false },
+  },
+});
+
+const KINDS: readonly TidelockOptions[] = [
+  {},
+  { kind: { fair: true } },
+  { kind: { permits: 2 } },
+  { sharing: true },
+];
+const LAB_SEEDS = 24;
+/** The cache of client states is dropped when it grows beyond this. */
+const MAX_CLIENT_STATES = 2_000_000;
+
+const scenarios = [...scenariosOf(values.large ? 'large' : 'small')];
+const planOf = planner(fc, { rounds: 20 });
+const pool = new EnginePool();
+let caches = newCaches();
+
+async function inModel(scripts: Scripts): Promise<string | undefined> {
+  for (const [index, scenario] of scenarios.entries()) {
+    if (caches.tree.size > MAX_CLIENT_STATES) caches = newCaches();
+    const { counterexample } = await search(scenario, { scripts, caches });
+    if (counterexample === undefined) continue;
+    // A scenario that has caught one mutant is likely to catch the next.
+    scenarios.unshift(...scenarios.splice(index, 1));
+    return `the model checker (${scenario.name}: ${counterexample.property})`;
+  }
+  return undefined;
+}
+
+async function inLab(scripts: Scripts): Promise<string | undefined> {
+  for (let seed = 1; seed <= LAB_SEEDS; seed++) {
+    const adapter = tidelockAdapter({ ...KINDS[seed % KINDS.length], without: { scripts } });
+    const { violations } = checkHistory(await run({ seed, plan: planOf(seed), adapter, pool }));
+    const bug = violations.find(({ verdict }) => verdict === 'inside');
+    if (bug !== undefined) return `the lab (seed ${seed}: ${bug.promise})`;
+  }
+  return undefined;
+}
+
+const original = loadScripts();
+const baseline = (await inModel(original)) ?? (await inLab(original));
+if (baseline !== undefined) throw new Error(`the unchanged scripts fail in ${baseline}`);
+
+const all = allMutants();
+const world = new ManualWorld({ seed: Number(values.seed) });
+const sample = all
+  .map((mutant) => ({ mutant, rank: world.random() }))
+  .sort((a, b) => a.rank - b.rank)
+  .slice(0, Number(values.count));
+const chosen = [...sample.entries()].filter(
+  ([index]) => values.only?.split(',').includes(String(index + 1)) ?? true,
+);
+let caught = 0;
+for (const [index, { mutant }] of chosen) {
+  const scripts = mutant.scripts();
+  const by = (await inModel(scripts)) ?? (await inLab(scripts));
+  if (by !== undefined) caught++;
+  console.log(
+    `${index + 1}. ${by === undefined ? 'SURVIVES' : `caught by ${by}`}\n   ${mutant.script}: ${mutant.line}\n   → ${mutant.mutated || '(dropped)'}`,
+  );
+  for (const name of Object.keys(scripts) as ScriptName[])
+    if (scripts[name].sha1 !== original[name].sha1) caches.runner.forget(scripts[name]);
+}
+console.log(`${caught} of ${chosen.length} mutants caught, from a population of ${all.length}`);
