@@ -1,7 +1,9 @@
 /** One Redis with default options: what happens to locks when it loses data. */
 import { describe, expect, it } from 'vitest';
 import type { Instance } from '../../src/client/instance.ts';
-import { type Lock, LockLost, LockUnavailable, type Redlock } from '../../src/redlock.ts';
+import { Engine } from '../../src/engine/engine.ts';
+import { tokenAt } from '../../src/redlock/fence/token-clock.ts';
+import { type Lock, LockLost, LockUnavailable, Redlock } from '../../src/redlock.ts';
 import { type Node, pass, serviceFixture, settled, timed } from '../support/redlock/quorum.ts';
 
 const HOUR_MS = 3_600_000;
@@ -204,4 +206,35 @@ it.each([['FLUSHALL'], ['FLUSHDB'], ['SCRIPT', 'FLUSH']])('%s costs no wait', as
   await settled();
   node.engine.call(...(command as [string]));
   expect((await locks.tryAcquire('job'))?.isHeld).toBe(true);
+});
+
+it('one of three servers rejoins when its grace period ends, although nobody asks for a lock', async () => {
+  const { truth, node, pod } = serviceFixture(3);
+  const locks = await used(pod());
+  node.restartWith(node.engine.fork());
+  node.reconnect();
+  await pass(truth, GRACE_MS - 500, 500);
+  expect(node.engine.call('HEXISTS', 'lock:record', 'until')).toBe(1);
+  await pass(truth, 1_500, 500);
+  expect(node.engine.call('HEXISTS', 'lock:record', 'until')).toBe(0);
+  await locks.close();
+});
+
+it('with quarantineNewServers, a server without data grants nothing in its first grace period', async () => {
+  const { truth, pod } = serviceFixture();
+  const { value, tookMs } = await timed(truth, pod({ quarantineNewServers: true }).acquire('job'), 100);
+  expect([(value as Lock).isHeld, tookMs >= GRACE_MS]).toEqual([true, true]);
+  truth.advance(2_000);
+  expect(await pod({ quarantineNewServers: true, prefix: 'other:' }).tryUsing('job', () => 1)).toEqual({
+    ran: true,
+    value: 1,
+  });
+});
+
+it('fencing tokens stay exact in tostring and cjson until 2054', async () => {
+  const engine = new Engine({ clock: 'manual', startMs: Date.UTC(2054, 0) });
+  const { token } = await new Redlock([engine]).acquire('job');
+  const script = 'return { tostring(tonumber(ARGV[1])), cjson.encode(tonumber(ARGV[1])) }';
+  expect(engine.eval(script, [], [token])).toEqual([String(token), String(token)]);
+  expect(token).toBe(tokenAt(Date.UTC(2054, 0)) + 1);
 });

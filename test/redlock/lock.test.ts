@@ -228,3 +228,19 @@ describe('a release', () => {
     await releasing;
   });
 });
+
+describe('after a pause, before any timer has run', () => {
+  it.each<[string, (signal: AbortSignal) => unknown]>([
+    ['aborted is true', ({ aborted }) => expect(aborted).toBe(true)],
+    ['reason is the loss', ({ reason }) => expect(reason).toBeInstanceOf(LockLost)],
+    ['throwIfAborted throws', (signal) => expect(() => signal.throwIfAborted()).toThrow(LockLost)],
+    ['a derived signal is aborted', (signal) => expect(AbortSignal.any([signal]).aborted).toBe(true)],
+  ])('%s', async (_, check) => {
+    const { truth, client } = quorumFixture(1);
+    const world = new DriftingWorld(truth);
+    const { signal } = await client({ world }).acquire('a', { ttlMs: 1_000 });
+    expect([signal.aborted, signal instanceof AbortSignal]).toEqual([false, true]);
+    world.step(1_000);
+    check(signal);
+  });
+});

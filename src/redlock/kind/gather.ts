@@ -14,7 +14,7 @@ const GATHER_AFTER_MS = 1_000;
 export class GatherKind extends ExclusiveKind {
   readonly #context: QuorumContext;
   readonly #terms: LockKindTerms;
-  readonly #ticket: number;
+  #ticket: number;
   #reservation: Claim | undefined;
   #keepsForMs = GATHER_AFTER_MS;
   #keepsUntilMs: number;
@@ -33,6 +33,8 @@ export class GatherKind extends ExclusiveKind {
     const nowMs = this.#context.settings.world.monotonicMs();
     if (nowMs >= this.#keepsUntilMs) {
       this.#giveUpReservations();
+      // Go to the back of the queues, so that those who waited for a reservation get their turn.
+      if (this.#reservation !== undefined) this.#ticket = this.#context.settings.world.nowMicros();
       this.#reservation = { resources: keys, value: `r${value}` };
       this.#keepsForMs *= 2;
       this.#keepsUntilMs = nowMs + this.#keepsForMs;

@@ -166,15 +166,19 @@ local function since_promotion()
   return now + client.overlap_ms
 end
 
+local function since_start()
+  return now - uptime_ms
+end
+
 -- Holders need half a grace period after they can reach the server again. Redis doesn't say when it finished loading, so
 -- this allows it a second for each key and each megabyte, which is over a hundred times what it needs.
 local MAX_LOAD_MS = 900000
-local function since_start()
+local function since_load()
   local keys = tonumber(fact('persistence', 'rdb_last_load_keys_loaded'))
   local bytes = (tonumber(fact('memory', 'used_memory')) or 0) + (tonumber(fact('persistence', 'aof_current_size')) or 0)
   local load_ms = keys and math.min(1000 * keys + math.floor(bytes / 1000), MAX_LOAD_MS) or MAX_LOAD_MS
-  local ready_ms = client.has_reconnected and now or math.min(now, now - uptime_ms + load_ms)
-  return math.max(now - uptime_ms, ready_ms - math.floor(grace_ms / 2))
+  local ready_ms = client.has_reconnected and now or math.min(now, since_start() + load_ms)
+  return math.max(since_start(), ready_ms - math.floor(grace_ms / 2))
 end
 
 -- If another client has already created the record again, the loss was before that.
@@ -187,8 +191,8 @@ local EVENTS = {
   new =       { since = since_noticed,   may_lack_locks = false, has_other_data = false },
   unchanged = { since = since_kept,      may_lack_locks = false, has_other_data = false },
   reloaded =  { since = since_kept,      may_lack_locks = false, has_other_data = true },
-  restarted = { since = since_start,     may_lack_locks = true,  has_other_data = true },
-  moved =     { since = since_start,     may_lack_locks = true,  has_other_data = true },
+  restarted = { since = since_load,      may_lack_locks = true,  has_other_data = true },
+  moved =     { since = since_load,      may_lack_locks = true,  has_other_data = true },
   promoted =  { since = since_promotion, may_lack_locks = true,  has_other_data = true },
   emptied =   { since = since_noticed,   may_lack_locks = true,  has_other_data = false },
   young =     { since = since_start,     may_lack_locks = true,  has_other_data = false },

@@ -1,4 +1,6 @@
 /** A lock that is entered again inside its own scope. */
+import { setFlagsFromString } from 'node:v8';
+import { runInNewContext } from 'node:vm';
 import { describe, expect, it } from 'vitest';
 import type { Lock } from '../../../src/redlock/lock.ts';
 import { LockUnavailable } from '../../../src/redlock/round/error.ts';
@@ -81,6 +83,18 @@ describe('a reentrant lock', () => {
     await locks.using('p', { ...AGAIN, permits: 2 }, async (outer) => {
       expect((await locks.acquire('p', { ...AGAIN, permits: 2 })).value).toBe(outer.value);
       expect((await locks.acquire('p', AGAIN)).value).not.toBe(outer.value);
+    });
+  });
+
+  it('does not keep finished nested calls in memory', async () => {
+    const locks = quorumFixture(1).client();
+    await locks.using('a', AGAIN, async () => {
+      const nested: WeakRef<object>[] = [];
+      for (let i = 0; i < 100; i++) await locks.using('a', AGAIN, (lock) => nested.push(new WeakRef(lock)));
+      await new Promise(setImmediate);
+      setFlagsFromString('--expose-gc');
+      runInNewContext('gc')();
+      expect(nested.filter((lock) => lock.deref() !== undefined).length).toBeLessThan(10);
     });
   });
 });

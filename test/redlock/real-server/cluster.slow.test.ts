@@ -1,7 +1,7 @@
 /** Locks on a real cluster of six nodes: its slots, its sharded channels, and a master that dies. */
 import { Cluster } from 'ioredis';
 import { createCluster } from 'redis';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { slotOf } from '../../../src/client/hash-slot.ts';
 import { Redlock, type RedlockOptions, redisFence, StaleToken } from '../../../src/redlock.ts';
 import { clusterAvailable, type RedisCluster, startCluster } from '../../support/redis/redis-cluster.ts';
@@ -16,10 +16,10 @@ describe.skipIf(!clusterAvailable)('a cluster of six (needs redis-server and red
   beforeAll(async () => {
     cluster = await startCluster();
   });
-  afterAll(async () => {
-    for (const end of ends) await end();
-    await cluster.stop();
+  afterEach(async () => {
+    for (const end of ends.splice(0)) await end();
   });
+  afterAll(() => cluster.stop());
 
   function ioredis(options: RedlockOptions = {}): Redlock {
     const client = new Cluster([...cluster.nodes], {

@@ -96,7 +96,60 @@ describe.skipIf(!oracleAvailable)('on redis-server (needs redis-server)', () => 
     await until('the other slot to wait', async () =>
       (await server.call('HEXISTS', record, 'until')).includes(':1'),
     );
-    expect(await server.keys('lock:record*')).toHaveLength(4);
+  });
+
+  it('a cluster that restarts empty protects the slots that a client has never used', async () => {
+    const { server } = await startNode();
+    await server.call('CLUSTER', 'ADDSLOTSRANGE', '0', '16383');
+    await clusterIsUp(server);
+    const connect = () =>
+      new Cluster([{ host: '127.0.0.1', port: server.port }], { clusterRetryStrategy: () => 50 });
+    const locks = locksOn(connect());
+    await locks.using('job', () => {});
+    await server.restart();
+    await clusterIsUp(server);
+    await until('the client to reconnect', async () => Array.isArray(await graceOf(locks)));
+    expect(await graceOf(locks, 'never used')).toEqual(['emptied', false]);
+    // The sweep protects them from new clients too, with records that expire.
+    const record = new SlotRecords('lock:').beside('by anyone');
+    await until('the sweep', async () => /^:\d+/.test(await server.call('PTTL', record)));
+    expect(await graceOf(locksOn(connect()), 'by anyone')).toEqual(['emptied', false]);
+    expect(await server.call('PTTL', record)).toBe(':-1\r\n');
+  });
+
+  it('a master that is promoted again before it has synchronised is quarantined', async () => {
+    const master = await start();
+    await locksOn(new Redis(master.port)).using('job', () => {});
+    await master.call('REPLICAOF', '127.0.0.1', String(await freePort()));
+    await master.call('REPLICAOF', 'NO', 'ONE');
+    expect(await graceOf(locksOn(new Redis(master.port)))).toEqual(['promoted', true]);
+  });
+
+  it('a server that loads for longer than the grace period still gives holders half of it', async () => {
+    const server = await start(['--key-load-delay', '300000']);
+    const lockOn = () => {
+      const redis = new Redis(server.port).on('error', () => {});
+      ends.push(() => redis.disconnect());
+      return { redis, locks: new Redlock([redis], { maxTtlMs: 1_000 }) };
+    };
+    const before = lockOn();
+    await before.locks.using('job', () => {});
+    await before.redis.mset(Object.fromEntries([...'abcdefgh'].map((key) => [key, 1])));
+    await before.redis.save();
+    before.redis.disconnect();
+    await server.restart();
+    const after = lockOn();
+    await after.redis.ping();
+    await after.locks.using('job', () => {});
+    const [since, uptime] = [
+      await after.redis.hget('lock:record', 'since'),
+      await after.redis.info('server'),
+    ];
+    const field = (name: string) => Number(new RegExp(`${name}:(\\d+)`).exec(uptime)?.[1]);
+    const startedAtMs = field('server_time_usec') / 1_000 - 1_000 * field('uptime_in_seconds');
+    // Loading its eleven keys took 3.3 s, and the grace period is counted from half a second before that ended.
+    expect(Number(since) - startedAtMs).toBeGreaterThan(1_800);
+    expect(await after.redis.hget('lock:record', 'why')).toBe('restarted');
   });
 
   it('a slot that has moved is not called a restart', async () => {

@@ -8,6 +8,7 @@ import { Engine } from '../../../src/engine/engine.ts';
 import { type Lock, type LockClient, Redlock, type RedlockOptions } from '../../../src/redlock.ts';
 import { oracleAvailable } from '../../support/redis/oracle.ts';
 import { startServers } from '../../support/redis/redis-process.ts';
+import { Redlock as Fourth } from './1608f947.mjs';
 import { Redlock as Third } from './a482097b.mjs';
 import { Redlock as First } from './d50ea5b.mjs';
 import { Redlock as Second } from './fecbb361.mjs';
@@ -19,6 +20,7 @@ const RELEASES: readonly (readonly [string, Version])[] = [
   ['d50ea5b', First],
   ['fecbb361', Second],
   ['a482097b', Third],
+  ['1608f947', Fourth],
 ];
 
 interface Place {
@@ -119,5 +121,23 @@ describe.each(RELEASES)('locks as released in %s', (_, Old) => {
       const prefix = 'new:';
       await exclude(start(Redlock, { prefix }), start(Old, { prefix }), 0);
     });
+  });
+});
+
+describe('the tickets and schedules of 1608f947', () => {
+  it.each([
+    ['the release', Fourth, Redlock],
+    ['this version', Redlock, Fourth],
+  ])('are honoured by the other version if %s wrote them', async (_, Writer, Reader) => {
+    const engine = new Engine();
+    const [writer, reader] = [new Writer([engine]), new Reader([engine])];
+    const ticket = await (await writer.acquire('export')).transfer(60_000);
+    expect(await reader.adopt(ticket, () => 'adopted')).toBe('adopted');
+    await expect(writer.adopt(ticket)).rejects.toThrow('adopted before');
+    const runs = [writer, reader, writer].map(
+      (locks) => () => locks.runOnce('report', { periodMs: 3_600_000 }, () => 1),
+    );
+    for (const [index, run] of runs.entries()) expect((await run()).ran).toBe(index === 0);
+    await Promise.all([writer.close(), reader.close()]);
   });
 });
