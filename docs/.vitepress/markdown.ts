@@ -3,6 +3,7 @@ import { posix } from 'node:path';
 import type { MarkdownOptions, MarkdownRenderer } from 'vitepress';
 import { slugify } from '../script/markdown.ts';
 import { isExternal, isPicture, pageOf, resolveLink } from './link.ts';
+import { renderRaceReport } from './race-report.ts';
 import { sampleOf } from './sample.ts';
 
 export const markdown: MarkdownOptions = {
@@ -20,6 +21,7 @@ export const markdown: MarkdownOptions = {
     escapeVueSyntax(md);
     labelTableCells(md);
     addRunButtons(md);
+    drawRaceReports(md);
   },
 };
 
@@ -77,4 +79,10 @@ function addRunButtons(md: MarkdownRenderer): void {
     const data = md.utils.escapeHtml(JSON.stringify(sample));
     return `${block}<p class="run-sample"><button type="button" data-sample="${data}">Run it here</button></p>`;
   };
+}
+
+function drawRaceReports(md: MarkdownRenderer): void {
+  const { fence } = md.renderer.rules;
+  md.renderer.rules.fence = (...args) =>
+    renderRaceReport(args[0][args[1]]?.content ?? '', md.utils.escapeHtml) ?? fence?.(...args) ?? '';
 }

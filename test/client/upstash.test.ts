@@ -39,8 +39,9 @@ it('locks correctly if every request is repeated because its response was lost',
   const lock = await one.acquire('report');
   expect(await other.tryAcquire('report')).toBeUndefined();
   await lock.extend();
+  expect(lock.signal.aborted).toBe(false);
   await lock.release();
-  expect(lock.signal.reason?.name).not.toBe('LockLostError');
+  expect(lock.signal.reason).toMatchObject({ name: 'LockLost', reason: 'released' });
   const next = await other.tryAcquire('report');
   expect(next?.token).toBeGreaterThan(lock.token);
   await next?.release();

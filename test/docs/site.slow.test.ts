@@ -164,6 +164,22 @@ describe.skipIf(chromiumPath === undefined)('in a browser', () => {
     await page.frameLocator('iframe').getByText(output).first().waitFor();
   });
 
+  it.each([
+    ['index.html', 390],
+    ['docs/races.html', 390],
+    ['docs/races.html', 1366],
+  ])('shows both callers and their lines in the race reports of %s at %i pixels', async (path, width) => {
+    const usual = page.viewportSize();
+    await page.setViewportSize({ width, height: 800 });
+    await open(path);
+    const edges = await page.evaluate<number[]>(
+      "[...document.querySelectorAll('.race-report .caller-1 small')].map((line) => line.getBoundingClientRect().right)",
+    );
+    if (usual !== null) await page.setViewportSize(usual);
+    expect(edges.length).toBeGreaterThan(1);
+    expect(Math.max(...edges)).toBeLessThan(width);
+  });
+
   it('steps through the run of the lab with the arrow keys', async () => {
     await open('docs/lab.html');
     await page.getByRole('link', { name: 'step through it' }).click();
