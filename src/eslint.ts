@@ -12,7 +12,7 @@
  */
 import { createPlugin, type EslintPlugin } from './project/eslint/plugin.ts';
 
-/** The plugin, for ESLint's flat configuration. */
+/** The plugin, for ESLint's flat configuration. @hidden */
 const plugin: EslintPlugin = createPlugin();
 
 export default plugin;

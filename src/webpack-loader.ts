@@ -17,7 +17,7 @@ interface LoaderContext {
   addDependency(path: string): void;
 }
 
-/** The loader. Its options are those of the other bundler plugins. */
+/** The loader. Its options are those of the other bundler plugins. @hidden */
 export default function luaLoader(this: LoaderContext): string {
   const script = readImported(this.resourcePath, (path) => this.addDependency(normalize(path)));
   return new LuaImporter(this.rootContext, this.getOptions()).load(this.resourcePath, script, 'module');

@@ -82,18 +82,18 @@ export const API_PAGES: readonly ApiPage[] = [
     file: 'lint.md',
     title: 'Linter API',
     introduction:
-      'The `tidelock/lint` entry point runs the Lua linter from your own code. For the command line and the configuration file, read the\n' +
+      'The `tidelock/lint` entry point runs the Lua linter from your own code, and the default export of `tidelock/eslint` is the\n[ESLint plugin](../lint.md#eslint). For the command line and the configuration file, read the\n' +
       '[guide to the linter](../lint.md).',
-    modules: ['lint'],
+    modules: ['lint', 'eslint'],
     main: ['lintScript', 'LintOptions', 'Finding', 'lintProject', 'LintProjectOptions', 'LintProjectResult'],
   },
   {
     file: 'scripts.md',
     title: 'Typed scripts API',
     introduction:
-      'The `tidelock/scripts` entry point turns a Lua script into a function that works with any Redis client, and `tidelock/bundler`\nexports the plugins that import `.lua` files. For an introduction, read the ' +
+      'The `tidelock/scripts` entry point turns a Lua script into a function that works with any Redis client, and `tidelock/bundler`\nexports the plugins that import `.lua` files. `tidelock/webpack-loader` takes the same options. For an introduction, read the ' +
       '[guide to typed scripts](../typed-scripts.md).',
-    modules: ['scripts', 'bundler'],
+    modules: ['scripts', 'bundler', 'webpack-loader'],
     main: [
       'defineScript',
       'ScriptDefinition',

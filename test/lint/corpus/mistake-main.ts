@@ -1,6 +1,6 @@
 /**
  * Puts mistakes into the scripts of public repositories, and prints how many lint finds; test/lint/planted-mistakes.md has the method:
- *   npm run fuzz -- mistakes FOLDER [--seed 1] [--only KIND] [--misses KIND]
+ *   npm run fuzz -- mistakes FOLDER [--seed 1] [--only KIND] [--misses KIND] [--partial]
  */
 import { relative } from 'node:path';
 import { parseArgs } from 'node:util';
@@ -22,6 +22,7 @@ const {
   allowPositionals: true,
   options: {
     seed: { type: 'string', default: '1' },
+    partial: { type: 'boolean', default: false },
     only: { type: 'string', multiple: true },
     misses: { type: 'string', multiple: true },
   },
@@ -29,12 +30,12 @@ const {
 const named = [...(values.only ?? []), ...(values.misses ?? [])];
 const kinds = KINDS.filter(({ name }) => named.length === 0 || named.includes(name));
 if (folder === undefined || named.some((name) => !kinds.some((kind) => kind.name === name))) {
-  console.error('npm run fuzz -- mistakes FOLDER [--seed 1] [--only KIND] [--misses KIND]');
+  console.error('npm run fuzz -- mistakes FOLDER [--seed 1] [--only KIND] [--misses KIND] [--partial]');
   console.error(`KIND is one of ${KINDS.map(({ name }) => name).join(', ')}`);
   process.exit(2);
 }
 
-const [planter, repositories] = [new Planter(MAX_OF_A_KIND), repositoriesIn(folder)];
+const [planter, repositories] = [new Planter(MAX_OF_A_KIND), repositoriesIn(folder, values.partial)];
 const trials: Trial[] = [];
 for (const { name, paths } of repositories) {
   const files = await findScripts(paths, 'all');

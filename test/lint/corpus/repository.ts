@@ -17,9 +17,10 @@ export interface Repository {
 
 /**
  * The repositories of the list, each in `folder/OWNER+NAME`.
- * @throws Error if one is missing, since figures of a part could not be compared
+ * @param isPartial whether to leave out those that are missing
+ * @throws Error if one is missing otherwise, since figures of a part could not be compared
  */
-export function repositoriesIn(folder: string): Repository[] {
+export function repositoriesIn(folder: string, isPartial = false): Repository[] {
   const lines = readFileSync(new URL('repositories.txt', import.meta.url), 'utf8')
     .trim()
     .split(/\r?\n/);
@@ -29,6 +30,7 @@ export function repositoriesIn(folder: string): Repository[] {
     return { name, commit, root, paths: [root] };
   });
   const missing = repositories.filter(({ root }) => !existsSync(root));
+  if (isPartial) return repositories.filter((each) => !missing.includes(each));
   if (missing[0] !== undefined)
     throw new Error(
       `${missing.length} of ${repositories.length} repositories are missing, such as ${missing[0].root}: ` +
