@@ -25,7 +25,7 @@ jobs:
       # Reaps the child processes that tests kill.
       options: --init
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v6
       # .ci/run derives its random seed from the git tree.
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - run: .ci/run
@@ -40,8 +40,8 @@ jobs:
         os: [ubuntu-latest, macos-latest, windows-latest]
         node: [20, 22, 24]
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/setup-node@v4
+      - uses: actions/checkout@v6
+      - uses: actions/setup-node@v6
         with:
           node-version: ${{ matrix.node }}
           cache: npm

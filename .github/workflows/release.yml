@@ -18,14 +18,17 @@ jobs:
     timeout-minutes: 15
     permissions:
       contents: read
-      # Signs the provenance statement.
+      # Lets npm identify this workflow as the package's trusted publisher, and sign the provenance statement.
       id-token: write
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/setup-node@v4
+      - uses: actions/checkout@v6
+      - uses: actions/setup-node@v6
         with:
+          # Trusted publishing needs npm 11.5.1 or later, which Node 24 includes.
           node-version: 24
           registry-url: https://registry.npmjs.org
+          # A release must not be built from a cache that another workflow could have written.
+          package-manager-cache: false
       - name: Check package.json
         run: |
           version=$(jq -r .version package.json)
@@ -39,5 +42,3 @@ jobs:
           fi
       - run: npm ci
       - run: npm publish --provenance --access public
-        env:
-          NODE_AUTH_TOKEN: ${{ secrets.NPM_TOKEN }}
