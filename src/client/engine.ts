@@ -19,8 +19,8 @@ import { type AofConnection, waitingForDisk } from './wait-aof.ts';
  * in tests.
  */
 export interface EmbeddedEngine {
-  /** @internal */
-  readonly core: object;
+  /** @deprecated This is internal to tidelock. Pass an `Engine` instead of building such an object. */
+  readonly core?: object;
   call?(...words: string[]): unknown;
   evalsha(sha1: string, keys: readonly Word[], args: readonly Word[]): Plain<string>;
   eval(source: string, keys: readonly Word[], args: readonly Word[]): Plain<string>;

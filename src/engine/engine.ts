@@ -2,7 +2,9 @@
  * Defines `Engine`, the embedded Redis, which wires together the core, the commands, scripts and the server.
  * It is long because it contains the documentation of the public API.
  */
+
 import { type ByteString, fromText, isAscii } from '../base/bytes.ts';
+import type { FormerCore } from '../base/former-member.ts';
 import { checkOptions } from '../base/option-name.ts';
 import { retainPackageFiles } from '../base/package-files.ts';
 import type { Reply } from '../base/reply.ts';
@@ -103,6 +105,7 @@ type EngineListener =
  * engine.eval("return redis.call('GET', KEYS[1])", ['greeting']); // 'hello'
  * ```
  */
+// biome-ignore lint/suspicious/noUnsafeDeclarationMerging: the class implements the interface's only member
 export class Engine {
   /** The engine's clock. With `clock: 'manual'`, you can move it forward. */
   readonly clock: Clock;
@@ -600,6 +603,8 @@ export class Engine {
     return core.logSync.beforeReplies === undefined ? reply : (core.logSync.beforeReplies() ?? reply);
   }
 }
+
+export interface Engine extends FormerCore {}
 
 const DIGEST_LENGTH = 40;
 const KNOWN_DIGESTS = 1024;

@@ -1,5 +1,7 @@
 /** Defines `ClusterNode`, one node of a `Cluster`, which tests can kill, restart and inspect. */
+
 import { bytes } from '../base/bytes.ts';
+import type { FormerLocal } from '../base/former-member.ts';
 import { LocalNode } from '../cluster/local-node.ts';
 import type { Bus } from '../cluster/node/bus.ts';
 import type { ClusterState } from '../cluster/state/cluster-state.ts';
@@ -60,6 +62,7 @@ interface Running {
  * node.engine.call('DBSIZE');
  * ```
  */
+// biome-ignore lint/suspicious/noUnsafeDeclarationMerging: the class implements the interface's only member
 export class ClusterNode {
   /** The IP address or host name. */
   readonly host: string;
@@ -168,6 +171,8 @@ export class ClusterNode {
     engine.core.onShutDown = () => void this.kill();
   }
 }
+
+export interface ClusterNode extends FormerLocal {}
 
 /** Builds the address that a node announces. */
 export function nodeAddress(host: string, port: number): NodeAddress {

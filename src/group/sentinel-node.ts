@@ -2,7 +2,9 @@
  * Defines `SentinelNode`, one sentinel of a `ReplicaSet`: a server that tells clients which server it believes to be
  * the master.
  */
+
 import { bytes } from '../base/bytes.ts';
+import type { FormerMonitor } from '../base/former-member.ts';
 import type { World } from '../base/world.ts';
 import type { CommandTable } from '../core/command/command-table.ts';
 import { Core } from '../core/core.ts';
@@ -16,6 +18,7 @@ import { sentinelTable } from '../sentinel/subcommand/table.ts';
 const ID_BYTES = 20;
 
 /** One sentinel of a {@link ReplicaSet}. You can kill and restart it. */
+// biome-ignore lint/suspicious/noUnsafeDeclarationMerging: the class implements the interface's only member
 export class SentinelNode {
   /** The IP address or host name. */
   readonly host: string;
@@ -90,3 +93,5 @@ export class SentinelNode {
     return core;
   }
 }
+
+export interface SentinelNode extends FormerMonitor {}
