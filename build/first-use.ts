@@ -229,7 +229,7 @@ export const PARTS: Parts = {
       'wire/decoder.ts',
     ],
   },
-  digests: { 'commands/string/digest/xxh3.ts': ['commands/string/condition.ts'] },
+  digests: { 'structs/xxh3/xxh3.ts': ['commands/string/condition.ts'] },
   globs: {
     'structs/glob.ts': ['core/client/pubsub.ts', 'core/command/scan.ts', 'core/acl/selector.ts'],
   },

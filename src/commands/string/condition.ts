@@ -2,7 +2,7 @@
 import { type ByteString, bytes } from '../../base/bytes.ts';
 import { ErrorReply } from '../../base/reply.ts';
 import { type StringValue, textOf, viewOf } from '../../keyspace/value/string.ts';
-import { xxh3 } from './digest/xxh3.ts';
+import { xxh3 } from '../../structs/xxh3/xxh3.ts';
 
 export type Condition = 'IFEQ' | 'IFNE' | 'IFDEQ' | 'IFDNE';
 

@@ -4,7 +4,7 @@
  */
 import { createHash } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
-import { xxh3 } from '../../../src/commands/string/digest/xxh3.ts';
+import { xxh3 } from '../../../src/structs/xxh3/xxh3.ts';
 
 const content = (length: number): Buffer =>
   Buffer.from(Array.from({ length }, (_, i) => (i * i + 7 * i + 3) & 255));
