@@ -173,7 +173,11 @@ export const PARTS: Parts = {
   },
   'remote-call': { 'server/remote-call.ts': [ENVIRONMENT] },
   // INFO needs these modules, and every ioredis client sends INFO when it connects.
-  snapshots: { [SNAPSHOTS]: [ENVIRONMENT], 'persistence/disk/disk.ts': [ENVIRONMENT] },
+  snapshots: {
+    'core/parameter/save-point.ts': [ENGINE],
+    [SNAPSHOTS]: [ENVIRONMENT],
+    'persistence/disk/disk.ts': [ENVIRONMENT],
+  },
   storage: {
     'keyspace/key-walk.ts': ['keyspace/database.ts'],
     'engine/option/open-option.ts': [ENGINE],
@@ -206,12 +210,20 @@ export const PARTS: Parts = {
       'persistence/snapshot/large-rdb-value.ts',
     ],
   },
-  hashes: { 'keyspace/value/hash.ts': ['core/key/field-expiry.ts'] },
+  json: {
+    'persistence/value/json-value.ts': ['persistence/value/from-rdb.ts', 'persistence/value/value-writer.ts'],
+  },
+  'timed-keys': { 'keyspace/value/timed-keys.ts': ['core/key/field-expiry.ts', 'core/key/active-expiry.ts'] },
+  hashes: {
+    'keyspace/value/hash.ts': ['core/key/field-expiry.ts'],
+    'core/key/expired-fields.ts': ['core/key/field-expiry.ts'],
+  },
   numbers: {
     'base/number/binary-float.ts': ['base/number/number.ts', 'core/command/argument.ts'],
     'base/number/long-double.ts': ['core/command/argument.ts', 'commands/string/counter.ts'],
     'base/number/shortest-double.ts': ['script/to-lua.ts', 'script/redis-library.ts', 'wire/encoder.ts'],
   },
+  'g-format': { 'base/number/g-format.ts': ['base/number/number.ts'] },
   'expire-condition': {
     'core/key/expire-condition.ts': ['commands/key/expire.ts', 'commands/hash/expire.ts'],
   },
@@ -229,7 +241,10 @@ export const PARTS: Parts = {
       'wire/decoder.ts',
     ],
   },
-  digests: { 'structs/xxh3/xxh3.ts': ['commands/string/condition.ts'] },
+  digests: {
+    'structs/xxh3/xxh3.ts': ['commands/string/condition.ts'],
+    'structs/xxh3/xxh128.ts': ['commands/stream/idempotency.ts'],
+  },
   globs: {
     'structs/glob.ts': ['core/client/pubsub.ts', 'core/command/scan.ts', 'core/acl/selector.ts'],
   },
@@ -248,6 +263,7 @@ export const PARTS: Parts = {
     'compat/words.ts': ['core/run/request-check.ts', 'core/busy/busy-script.ts', 'persistence/refusal.ts'],
   },
   events: { 'core/parameter/keyspace-event.ts': ['core/key/keyspace.ts'] },
+  'unknown-commands': { 'compat/unsupported.ts': ['core/run/executor.ts'] },
   'internal-errors': { 'core/run/internal-error.ts': ['core/run/executor.ts', 'server/connection.ts'] },
   waits: {
     'core/run/blocking.ts': ['core/run/executor.ts'],

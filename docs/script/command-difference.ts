@@ -4,11 +4,11 @@ export const INTRODUCTION = `tidelock supports every command of Redis 7.0, and t
 by default. To get only the commands of one server version, set [\`compat\`](compatibility.md). To see a command's syntax, run
 \`COMMAND DOCS\` with its name.
 
-Commands from Redis modules aren't supported, except for vector sets. That excludes RedisJSON (\`JSON.*\`), RediSearch (\`FT.*\`),
+Commands from Redis modules aren't supported, except for [JSON](json.md) and vector sets. That excludes RediSearch (\`FT.*\`),
 RedisTimeSeries (\`TS.*\`) and RedisBloom (\`BF.*\`).
 
 tidelock's tests compare each reply byte for byte with redis-server 7.0.15, in both RESP2 and RESP3. Newer commands are compared with
-Redis 8.0, Valkey 8.1 and Valkey 9.1.`;
+Redis 8.0 and 8.8, and Valkey 8.1 and 9.1. The JSON commands were [checked differently](json.md#how-this-was-checked).`;
 
 export const GENERAL_DIFFERENCES = `Two more differences aren't specific to one command:
 

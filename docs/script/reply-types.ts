@@ -12,7 +12,7 @@ const FILE = fileURLToPath(new URL('../../src/engine/reply-type.ts', import.meta
 /** The file as it should be. */
 export function renderReplyTypes(): string {
   const lines = [...commandTable.values()].flatMap(({ name, reply }) =>
-    reply === undefined || reply === 'other?' ? [] : [`  ${name.toUpperCase()}: ${typeOf(reply)};`],
+    reply === undefined || reply === 'other?' ? [] : [`  ${keyOf(name)}: ${typeOf(reply)};`],
   );
   return `/**
  * The types of replies that \`engine.call\` returns, for commands in upper or lower case. Other commands
@@ -33,6 +33,11 @@ export type CommandName = keyof Replies | Lowercase<keyof Replies>;
 export type CallReply<Name extends CommandName> =
   Uppercase<Name> extends keyof Replies ? Replies[Uppercase<Name>] : never;
 `;
+}
+
+/** The property name for a command. A name such as JSON.GET needs quotes. */
+function keyOf(name: string): string {
+  return name.includes('.') ? `'${name.toUpperCase()}'` : name.toUpperCase();
 }
 
 /** All replies of a command together. */

@@ -5,6 +5,7 @@ import * as pending from './stream/group/pending.ts';
 import * as autoClaim from './stream/group/xautoclaim.ts';
 import * as claim from './stream/group/xclaim.ts';
 import * as group from './stream/group/xgroup.ts';
+import * as nack from './stream/group/xnack.ts';
 import * as read from './stream/group/xreadgroup.ts';
 import * as info from './stream/xinfo.ts';
 
@@ -16,4 +17,5 @@ export const streamGroupCommands: readonly Command[] = commandsIn(
   group,
   pending,
   read,
+  nack,
 );

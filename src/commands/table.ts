@@ -13,6 +13,7 @@ import { geoCommands } from './geo.ts';
 import { hashCommands } from './hash.ts';
 import { hashExpiryCommands } from './hash-expiry.ts';
 import { hyperloglogCommands } from './hyperloglog.ts';
+import { jsonCommands } from './json.ts';
 import { keyCommands } from './key.ts';
 import { keyTransferCommands } from './key-transfer.ts';
 import { listCommands } from './list.ts';
@@ -29,6 +30,7 @@ import { sortCommands } from './sort.ts';
 import { streamCommands } from './stream.ts';
 import { streamGroupCommands } from './stream-group.ts';
 import { stringCommands } from './string.ts';
+import { stringIncrexCommands } from './string-increx.ts';
 import { transactionCommands } from './transaction.ts';
 import { vectorCommands } from './vector.ts';
 import { zsetCommands } from './zset.ts';
@@ -37,6 +39,7 @@ import { zsetCombinationCommands } from './zset-combination.ts';
 /** The loader of each command family. To register a new family, add a line here. */
 const FAMILIES = [
   () => stringCommands,
+  () => stringIncrexCommands,
   () => bitmapCommands,
   () => hyperloglogCommands,
   () => keyCommands,
@@ -52,6 +55,7 @@ const FAMILIES = [
   () => streamCommands,
   () => streamGroupCommands,
   () => vectorCommands,
+  () => jsonCommands,
   () => pubsubCommands,
   () => transactionCommands,
   () => scriptingCommands,

@@ -4,6 +4,7 @@ import * as add from '../vector/add.ts';
 import * as attribute from '../vector/attribute.ts';
 import * as element from '../vector/element.ts';
 import * as info from '../vector/info.ts';
+import * as range from '../vector/range.ts';
 import * as similar from '../vector/similar.ts';
 
-export const vectorCommands: readonly Command[] = commandsIn(add, element, attribute, info, similar);
+export const vectorCommands: readonly Command[] = commandsIn(add, element, attribute, info, similar, range);

@@ -38,8 +38,20 @@ export const ADDITIONS = {
   cancelsSaves: [NEVER, '8.1'],
   /** SHUTDOWN accepts SAFE and FAILOVER. */
   endsSafely: [NEVER, '9.0'],
-  /** HGETEX and HSETEX also accept their options after the fields. */
+  /** HGETEX, HSETEX and the HEXPIRE family also accept their options after the fields. */
   readsFieldOptionsAnywhere: ['8.4', NEVER],
+  /** XADD and XTRIM accept KEEPREF, DELREF and ACKED. */
+  trimsByReferences: ['8.2', NEVER],
+  /** XREADGROUP accepts CLAIM. */
+  claimsWhileReading: ['8.4', NEVER],
+  /** XADD accepts IDMP and IDMPAUTO. */
+  addsIdempotently: ['8.6', NEVER],
+  /** ZUNION, ZINTER and their STORE forms accept AGGREGATE COUNT. */
+  aggregatesCounts: ['8.8', NEVER],
+  /** JSON.SET accepts FPHA. */
+  narrowsJsonFloats: ['8.8', NEVER],
+  /** Scripts can call cjson.decode_array_with_array_mt. */
+  marksJsonArrays: ['8.4', NEVER],
 } as const satisfies Readonly<Record<string, Since>>;
 
 /** One flag for each command option in ADDITIONS, which is true if the engine supports that option. */

@@ -37,7 +37,7 @@ export interface Compat {
  * const engine = new Engine({ compat: 'valkey-9.1' });
  * ```
  */
-export type CompatServer = 'redis-7.0' | 'redis-8.0' | 'valkey-8.1' | 'valkey-9.1';
+export type CompatServer = 'redis-7.0' | 'redis-8.0' | 'redis-8.8' | 'valkey-8.1' | 'valkey-9.1';
 
 /** Everything that depends on which server the engine imitates. */
 export interface Behaviour extends Compat, Differences, Additions, ServerVersion {
@@ -52,6 +52,7 @@ const KEPT_EVAL_SCRIPTS = 500;
 const VERSIONS: Readonly<Record<CompatServer, string>> = {
   'redis-7.0': '7.0.15',
   'redis-8.0': '8.0.2',
+  'redis-8.8': '8.8.0',
   'valkey-8.1': '8.1.1',
   'valkey-9.1': '9.1.2',
 };

@@ -31,6 +31,7 @@ export const DIFFERENCES = {
    * doesn't.
    */
   checksCountInScripts: ['8.0', NEVER],
+
   /**
    * In a cluster, a script gets a specific error if a command's keys span several slots, or are in an unassigned slot.
    */
@@ -56,7 +57,15 @@ export const DIFFERENCES = {
   /** SCAN rejects an unknown TYPE. */
   refusesUnknownTypes: [NEVER, '8.0'],
   /** SORT and score ranges reject whitespace and hexadecimal numbers. */
-  readsPlainScores: ['8.0', '9.0'],
+  readsPlainScores: ['8.0..<8.8', '9.0'],
+  /** MSETEX has its own error for too few key-value pairs. */
+  namesMissingPairs: ['8.4', NEVER],
+  /** LPOS rejects the rank -2^63. */
+  limitsRank: ['8.8', NEVER],
+  /** The HEXPIRE family has new error messages, since it accepts its arguments in any order. */
+  rewordsFieldErrors: ['8.4', NEVER],
+  /** The error for an unknown command without arguments ends after the name. */
+  omitsMissingArguments: ['8.8', NEVER],
   /** In a cluster, SORT accepts BY and GET patterns that map to the same slot as the sorted key. */
   sortsWithinSlot: ['8.0', '8.0'],
   /** In a cluster, COPY to another database fails with "out of range" instead of "not allowed". */
@@ -67,7 +76,9 @@ export const DIFFERENCES = {
    */
   limitsDatabasesInCluster: [NEVER, '9.0'],
   /** SORT treats a number that overflows a double as infinity, and an empty string as 0. */
-  sortsBeyondRange: ['8.0', NEVER],
+  sortsBeyondRange: ['8.0..<8.8', NEVER],
+  /** SORT parses a number as ZADD does: it rejects an empty string, leading whitespace and overflow. */
+  sortsStrictly: ['8.8', NEVER],
   /** Blocking commands reject a timeout whose deadline would overflow a 64-bit timestamp. */
   limitsTimeouts: ['7.2', '7.2'],
   /** GETEX validates the expire time before it looks up the key. */
@@ -76,6 +87,8 @@ export const DIFFERENCES = {
   checksBitRangeFirst: ['8.0', '8.0'],
   /** HEXPIRE and the other field expiration commands use Valkey's validation order, messages and keyspace events. */
   treatsFieldsAsValkey: [NEVER, '9.0'],
+  /** A command only deletes the expired hash fields that it names. Until then, HLEN and HDEL still count them. */
+  expiresFieldsOnAccess: ['8.8', NEVER],
   /** COPY rejects vector sets. */
   refusesVectorSetCopy: ['8.0', NEVER],
   /** When a geo search starts from a missing member, the error names that member. */
@@ -118,19 +131,25 @@ export const DIFFERENCES = {
   namesUnbalancedRead: ['7.2', '7.2'],
   /** XREAD's "unbalanced" error also lists `+`. */
   listsPlusForRead: ['8.0', NEVER],
+  /** XGROUP CREATE and SETID limit ENTRIESREAD to the number of entries ever added. */
+  limitsEntriesRead: ['8.4', NEVER],
+  /** XINFO STREAM reports the idempotency IDs of XADD IDMP. */
+  tellsProducers: ['8.6', NEVER],
+  /** XINFO STREAM FULL reports how many entries were released with XNACK. */
+  tellsReleasedEntries: ['8.8', NEVER],
 
   // The following differences affect the content and timing of pub/sub messages, keyspace notifications and replies to
   // blocked commands.
 
   /** A push caused by the client's own request (PUBLISH, DEBUG PROTOCOL) is sent after the reply. */
   pushesAfterReply: ['7.2', '7.2'],
-  /**
-   * An expire time in the past raises the `expired` event instead of `del`, and SET with such a time stores nothing.
-   */
+  /** An expire time in the past raises the `expired` event instead of `del`. */
   expiresAtOnce: [NEVER, '8.0'],
+  /** SET with an expire time in the past stores nothing. */
+  storesNothingExpired: ['8.8', '8.0'],
   /** Client tracking covers the keys that a script actually reads, not the keys that it declares. */
   tracksReadsOfScripts: ['7.2', '7.2'],
-  /** A tracking client that flushes the database receives the invalidation before the reply. */
+  /** A tracking client that flushes the database receives the invalidation before the reply, unless it does so in a transaction or script. */
   tellsOfFlushFirst: ['8.0', NEVER],
   /** A blocked command is executed again from the start when one of its keys becomes ready. */
   repeatsWaiting: ['7.2', '7.2'],
@@ -141,6 +160,15 @@ export const DIFFERENCES = {
 
   /** XREADGROUP propagates the group's entries-read counter even without NOACK. */
   sharesEntriesRead: ['7.4', '8.0'],
+  /**
+   * XREADGROUP propagates a new consumer after its deliveries, also if there were none. Its XCLAIM effects carry the
+   * group's last ID from before the read. Reading a consumer's history doesn't count as a change.
+   */
+  sharesIdleConsumers: ['8.8', NEVER],
+  /** HINCRBYFLOAT is always propagated as HSETEX KEEPTTL, and HGETDEL as an HDEL of all the fields that it names. */
+  sharesFieldWritesAsGiven: ['8.8', NEVER],
+  /** In the replication stream, a transaction's first SELECT comes after MULTI. */
+  selectsInTransaction: ['8.8', NEVER],
   /** The lazyfree options are on by default, so keys that the server deletes itself are propagated as UNLINK. */
   freesLazily: [NEVER, '8.0'],
 
@@ -158,6 +186,8 @@ export const DIFFERENCES = {
   keepsCommandRules: ['7.2', '7.2'],
   /** Users can be restricted to specific databases. */
   limitsDatabases: [NEVER, '9.0'],
+  /** A line of the ACL file that starts with `#` is a comment. */
+  allowsAclComments: ['8.8', NEVER],
   /** ACL LOG entries include an ID and the timestamps of the first and last denial. */
   numbersDenials: ['7.2', '7.2'],
 
@@ -166,11 +196,17 @@ export const DIFFERENCES = {
   /** Short lists report the listpack encoding. */
   packsLists: ['7.2', '7.2'],
   /** Whether a string is encoded as `embstr` also depends on the length of its key. */
-  embedsWithKey: [NEVER, '8.0'],
+  embedsWithKey: ['8.2', '8.0'],
   /** Strings of up to about a hundred bytes can be encoded as `embstr`. */
   embedsLongStrings: [NEVER, '9.0'],
   /** Integer values aren't shared between keys, which OBJECT REFCOUNT reveals. */
-  sharesNoIntegers: [NEVER, '8.0'],
+  sharesNoIntegers: ['8.2', '8.0'],
+  /** A key that gets an expire time in the past counts in `expired_keys`. */
+  countsPastAsExpired: ['8.8', NEVER],
+  /** INFO's keyspace section counts the hashes that have fields with a TTL. */
+  countsExpiringHashes: ['8.8', NEVER],
+  /** ACL CAT lists the category `array`. */
+  listsArrayCategory: ['8.8', NEVER],
   /** RENAME and MOVE reset the key's LRU/LFU data, as if it were new. */
   renewsMovedKeys: ['8.0', '8.0'],
   /** LATENCY LATEST also reports the number of events and their total duration. */
@@ -195,6 +231,8 @@ export const DIFFERENCES = {
   tellsWatchedKeys: ['7.4', '8.0'],
   /** CLIENT LIST shows which I/O thread serves a client. */
   tellsThreadOfClient: ['8.0', NEVER],
+  /** CLIENT LIST shows a client's traffic and its number of commands. */
+  tellsClientTraffic: ['8.8', NEVER],
   /** CLIENT LIST shows the capabilities that a client declared with CLIENT CAPA. */
   tellsCapabilities: [NEVER, '8.0'],
   /** DEBUG DIGEST hashes scores in their shortest form. */

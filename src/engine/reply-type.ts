@@ -7,6 +7,14 @@
 
 /** The type of the reply for each command name, in upper case. */
 export interface Replies {
+  'JSON.CLEAR': number;
+  'JSON.DEL': number;
+  'JSON.FORGET': number;
+  'JSON.GET': string | null;
+  'JSON.MERGE': 'OK' | null;
+  'JSON.MGET': (string | null)[];
+  'JSON.MSET': 'OK';
+  'JSON.SET': 'OK' | null;
   APPEND: number;
   BITCOUNT: number;
   BITOP: number;
@@ -57,6 +65,7 @@ export interface Replies {
   INCR: number;
   INCRBY: number;
   INCRBYFLOAT: string;
+  INCREX: [number, number];
   KEYS: string[];
   LINDEX: string | null;
   LINSERT: number;
@@ -123,16 +132,20 @@ export interface Replies {
   TIME: [string, string];
   TOUCH: number;
   TTL: number;
-  TYPE: 'none' | 'string' | 'list' | 'set' | 'zset' | 'hash' | 'stream' | 'vectorset';
+  TYPE: 'none' | 'string' | 'list' | 'set' | 'zset' | 'hash' | 'stream' | 'vectorset' | 'ReJSON-RL';
   UNLINK: number;
   VGETATTR: string | null;
   VRANDMEMBER: string | string[] | null;
+  VRANGE: string[];
   XACK: number;
   XACKDEL: number[];
   XADD: string | null;
+  XCFGSET: 'OK';
   XDEL: number;
   XDELEX: number[];
+  XIDMPRECORD: 'OK';
   XLEN: number;
+  XNACK: number;
   XSETID: 'OK';
   XTRIM: number;
   ZADD: number | null;

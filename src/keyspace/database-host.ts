@@ -28,6 +28,10 @@ export interface DatabaseHost<Database> extends UseClock {
   keyTimed(db: Database, key: ByteString, atMs: number): void;
   /** Called when a key is created, so that clients blocked on it can be served. */
   keyReady(db: Database, key: ByteString): void;
+  /** The enabled keyspace notifications. If it is 0, `keyOverwritten` isn't called. */
+  readonly eventMask: number;
+  /** Called when a key's whole value is replaced, as by SET. */
+  keyOverwritten(db: Database, key: ByteString, changesType: boolean): void;
   /** Called when a stream is deleted or overwritten, so that clients blocked on its consumer groups can be notified. */
   streamLost(db: Database, key: ByteString): void;
   /** Whether any client is blocked on a key, in any database. */

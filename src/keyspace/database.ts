@@ -17,7 +17,7 @@ import { type KeyVisitor, KeyWalk, type WalkedKey } from './key-walk.ts';
 import { type DataSize, KeySizes } from './usage/key-sizes.ts';
 import { KeyUse } from './usage/key-use.ts';
 import type { Memory } from './usage/memory.ts';
-import { cloneValue, elementsOf, isStream, sizeOf, type Value } from './value/value.ts';
+import { cloneValue, elementsOf, isStream, sizeOf, typeOf, type Value } from './value/value.ts';
 
 /** How many times RANDOMKEY retries when it picks an expired key that it isn't allowed to delete. */
 const HIDDEN_ATTEMPTS = 100;
@@ -122,6 +122,12 @@ export class Database {
     return slot < 0 ? undefined : this.#values[slot];
   }
 
+  /** Like `peek`, but doesn't delete the key if it has expired. */
+  glance(key: ByteString): Value | undefined {
+    const slot = this.#slotOf(key);
+    return slot < 0 || this.#isPast(slot) ? undefined : this.#values[slot];
+  }
+
   has(key: ByteString): boolean {
     return this.#liveSlot(key) >= 0;
   }
@@ -157,14 +163,16 @@ export class Database {
     }
   }
 
-  /** Stores a value and clears the key's TTL, as SET does. */
-  replace(key: ByteString, value: Value): void {
+  /** Stores an unrelated value in place of the old one, as SET does. It clears the key's TTL unless `keepsTtl`. */
+  replace(key: ByteString, value: Value, keepsTtl = false): void {
     const slot = this.#slotToWrite(key);
     if (slot < 0) this.#insert(key, value);
     else {
+      if (this.#host.eventMask !== 0)
+        this.#host.keyOverwritten(this, key, typeOf(this.#values[slot] as Value) !== typeOf(value));
       this.#overwrite(slot, value);
       this.#use.touch(slot, this.#host);
-      if (this.#expiry.size > 0) this.#expiry.remove(slot);
+      if (this.#expiry.size > 0 && !keepsTtl) this.#expiry.remove(slot);
     }
   }
 

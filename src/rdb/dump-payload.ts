@@ -5,7 +5,7 @@
 import { type ByteString, bytes, toBuffer } from '../base/bytes.ts';
 import { Crc64 } from './crc64.ts';
 import { TYPE } from './rdb-format.ts';
-import { type RdbDialect, REDIS_7_0, wordOf } from './rdb-version.ts';
+import { type RdbDialect, REDIS_7_0, REDIS_8_8, wordOf } from './rdb-version.ts';
 
 const VERSION_LENGTH = 2;
 /** The size of the version and the checksum together, in bytes. */
@@ -26,10 +26,15 @@ export function sealPayload(content: Uint8Array, dialect = REDIS_7_0): ByteStrin
   const { length } = content;
   const sealed = Buffer.allocUnsafe(length + FOOTER_LENGTH);
   sealed.set(content);
-  sealed.writeUInt16LE(NEWER_TYPES.has(content[0]) ? dialect.versionWithExpiry : dialect.version, length);
+  sealed.writeUInt16LE(versionFor(content[0], dialect), length);
   const end = length + VERSION_LENGTH;
   sealed.set(new Crc64().update(sealed.subarray(0, end)).digest(), end);
   return bytes(sealed.latin1Slice());
+}
+
+function versionFor(type: number | undefined, dialect: RdbDialect): number {
+  if (type === TYPE.stream5) return Math.max(dialect.version, REDIS_8_8.version);
+  return NEWER_TYPES.has(type) ? dialect.versionWithExpiry : dialect.version;
 }
 
 export interface OpenPayload {

@@ -15,7 +15,7 @@ export interface RdbDialect {
   readonly expiringHash: typeof TYPE.hashExpiring | typeof TYPE.hashExpiringOfCandidate;
   /** Whether a listpack-encoded hash with field TTLs is written with its own type byte. */
   readonly packsExpiringHash: boolean;
-  readonly stream: typeof TYPE.stream2 | typeof TYPE.stream3;
+  readonly stream: typeof TYPE.stream2 | typeof TYPE.stream3 | typeof TYPE.stream5;
   /** Whether a long list element is written as a plain quicklist node, without a listpack around it. */
   readonly hasPlainNodes: boolean;
   /** Whether scores in a listpack use the shortest representation instead of 17 significant digits. */
@@ -59,6 +59,15 @@ export const REDIS_8: RdbDialect = {
   version: 12,
   packsExpiringHash: true,
   takes: { REDIS: 12, VALKEY: 0 },
+};
+
+/** Redis 8.8. */
+export const REDIS_8_8: RdbDialect = {
+  ...REDIS_8,
+  version: 14,
+  versionWithExpiry: 14,
+  stream: TYPE.stream5,
+  takes: { REDIS: 14, VALKEY: 0 },
 };
 
 /** Valkey 9.0 and 9.1. */

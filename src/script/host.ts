@@ -17,6 +17,7 @@ export interface ScriptCompat extends ServerVersion {
   readonly shortensDoubles: boolean;
   readonly omitsScriptName: boolean;
   readonly hasClockInScripts: boolean;
+  readonly marksJsonArrays: boolean;
   readonly correctsScriptErrors: boolean;
   readonly namesUnknownErrors: boolean;
   readonly endsLibraryAtNul: boolean;

@@ -65,7 +65,7 @@ const OF_VALKEY: Library = { _COPYRIGHT: bytes('Copyright (C) 2012, Redis Ltd.')
 /** Makes a VM with all libraries that scripts have in redis-server. */
 export function makeSandbox({ compat, clockMs, redis, random, showsErrorHandler }: SandboxOptions): Sandbox {
   const vm = new LuaVm();
-  const options = defaultOptions();
+  const options = defaultOptions(compat.marksJsonArrays);
   const table = growingTable(vm, inWordsOf(compat, redis));
   vm.register('table', tableLibrary(vm.host));
   vm.host.stringMetatable.set('__index', vm.register('string', stringLibrary(vm.host)));

@@ -59,8 +59,9 @@ function taggedToLua(reply: Exclude<TaggedReply, Status>, resp: 2 | 3): LuaValue
       return resp === 2 ? reply.digits : fieldTable('big_number', reply.digits);
     case 'sequence':
       return replyTable(reply.replies, resp);
-    case 'null-array':
     case 'attributed':
+      return toLua(reply.reply, resp);
+    case 'null-array':
       return toLua(null, resp);
   }
   // LuaValue includes undefined, so the return type alone wouldn't catch a missing case.

@@ -70,6 +70,7 @@ export class Connection implements Peer {
   readonly #transport: Transport;
   readonly #decoder: RequestDecoder<Command>;
   readonly #writer: ReplyWriter;
+  readonly #traffic = { received: 0, sent: 0, reads: 0 };
   #running = false;
   #flushScheduled = false;
   #flushAtEnd = false;
@@ -96,6 +97,8 @@ export class Connection implements Peer {
     if (this.#closing || this.#closed) return;
     this.#core.stats.inputBytes += end - start;
     this.#core.stats.reads++;
+    this.#traffic.received += end - start;
+    this.#traffic.reads++;
     this.#decoder.feed(chunk, start, end);
     this.#run();
     this.#decoder.retain();
@@ -208,6 +211,7 @@ export class Connection implements Peer {
     }
     this.#flush();
     this.#core.stats.outputBytes += bytes.length;
+    this.#traffic.sent += bytes.length;
     this.#transport.write(bytes, sent);
     this.#closeIfTooMuch();
   }
@@ -245,6 +249,7 @@ export class Connection implements Peer {
       requestBytes,
       outputBytes: pendingBytes,
       hasReplies,
+      traffic: this.#traffic,
     };
   }
 
@@ -360,6 +365,7 @@ export class Connection implements Peer {
     if (length > 0) {
       if (this.#closeIfTooMuch()) return;
       this.#core.stats.outputBytes += length;
+      this.#traffic.sent += length;
       this.#core.stats.writes++;
       if (this.#transport.adopt === undefined) this.#transport.write(this.#writer.view());
       else this.#transport.adopt(this.#writer.copy());

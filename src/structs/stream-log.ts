@@ -32,6 +32,11 @@ export interface TrimOptions {
    * limit).
    */
   readonly limit?: number;
+  /**
+   * Called for each entry that the trim would remove, which is kept if this returns false. The trim then works entry by
+   * entry, even if it is approximate.
+   */
+  readonly mayRemove?: ((id: StreamId) => boolean) | undefined;
 }
 
 /** Redis's upper limit for the size of a chunk (STREAM_LISTPACK_MAX_SIZE). */
@@ -180,24 +185,22 @@ export class StreamLog {
 
   /** Removes entries from the front until `maxLength` are left, or a few more if only whole chunks may be removed. */
   trimToLength(maxLength: number, options: TrimOptions = {}): number {
-    return this.#trim(
-      options,
-      () => this.#size <= maxLength,
-      (chunk) => this.#size - chunk.live >= maxLength,
-      (chunk) => this.#removeFirst(this.#size - maxLength, chunk.length),
-    );
+    return this.#trim(options, {
+      isDone: () => this.#size <= maxLength,
+      isWhollyPast: (chunk) => this.#size - chunk.live >= maxLength,
+      endIn: (chunk) => chunk.length,
+    });
   }
 
   /**
    * Removes the entries before `minId` (only whole chunks if the trim is approximate), and returns how many it removed.
    */
   trimBefore(minId: StreamId, options: TrimOptions = {}): number {
-    return this.#trim(
-      options,
-      () => false,
-      (chunk) => compareStreamIds(chunk.idAt(chunk.length - 1), minId) < 0,
-      (chunk) => this.#removeFirst(chunk.live, chunk.lowerBound(minId)),
-    );
+    return this.#trim(options, {
+      isDone: () => false,
+      isWhollyPast: (chunk) => compareStreamIds(chunk.idAt(chunk.length - 1), minId) < 0,
+      endIn: (chunk) => chunk.lowerBound(minId),
+    });
   }
 
   clear(): void {
@@ -256,30 +259,43 @@ export class StreamLog {
     return copy;
   }
 
-  #trim(
-    options: TrimOptions,
-    isDone: () => boolean,
-    isWhollyPast: (chunk: StreamChunk) => boolean,
-    trimWithin: (chunk: StreamChunk) => number,
-  ): number {
-    const limit = options.limit ?? 0;
-    let removed = 0;
-    for (let chunk = this.#chunks.get(0); chunk !== undefined && !isDone(); chunk = this.#chunks.get(0)) {
-      if (limit > 0 && removed + chunk.live > limit) break;
-      if (!isWhollyPast(chunk)) return options.approximate === true ? removed : removed + trimWithin(chunk);
-      this.#chunks.popFront();
-      this.#size -= chunk.live;
-      removed += chunk.live;
+  #trim({ approximate = false, limit = 0, mayRemove }: TrimOptions, goal: TrimGoal): number {
+    const before = this.#size;
+    for (let index = 0; index < this.#chunks.length && !goal.isDone(); ) {
+      const chunk = this.#chunks.get(index) as StreamChunk;
+      if (limit > 0 && before - this.#size + chunk.live > limit) break;
+      const isWhollyPast = goal.isWhollyPast(chunk);
+      if (isWhollyPast && mayRemove === undefined) {
+        this.#chunks.popFront();
+        this.#size -= chunk.live;
+        continue;
+      }
+      if (approximate && mayRemove === undefined) break;
+      const isEmptied = this.#trimWithin(index, goal, mayRemove);
+      if (!isWhollyPast) break;
+      if (isEmptied) this.#chunks.removeAt(index);
+      else index++;
     }
-    return removed;
+    return before - this.#size;
   }
 
-  /** Deletes up to `count` entries of the first chunk, before index `end`. */
-  #removeFirst(count: number, end: number): number {
-    const chunk = this.#writable(0);
-    let removed = 0;
-    for (let at = 0; at < end && removed < count; at++) if (chunk.remove(at)) removed++;
-    this.#size -= removed;
-    return removed;
+  /** Removes entries from the start of one chunk. Returns whether the chunk has no entries left. */
+  #trimWithin(index: number, goal: TrimGoal, mayRemove: TrimOptions['mayRemove']): boolean {
+    const chunk = this.#writable(index);
+    const end = goal.endIn(chunk);
+    for (let at = 0; at < end && !goal.isDone(); at++) {
+      const isKept =
+        mayRemove !== undefined && (chunk.fieldsAt(at) === undefined || !mayRemove(chunk.idAt(at)));
+      if (!isKept && chunk.remove(at)) this.#size--;
+    }
+    return chunk.live === 0;
   }
+}
+
+/** The point at which a trim stops: a length or an ID. */
+interface TrimGoal {
+  readonly isDone: () => boolean;
+  readonly isWhollyPast: (chunk: StreamChunk) => boolean;
+  /** Returns the index of the first entry in the chunk that must stay. */
+  readonly endIn: (chunk: StreamChunk) => number;
 }

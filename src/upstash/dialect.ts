@@ -28,7 +28,7 @@ const NOT_OVER_REST: ReadonlySet<string> = new Set(
 );
 
 const OUT_OF_SCOPE =
-  /^(?:(json|search|vector)\.|ar(?:count|del|delrange|get|getrange|grep|info|insert|lastitems|len|mget|mset|next|op|ring|scan|seek|set)$)/;
+  /^(?:(search|vector)\.|ar(?:count|del|delrange|get|getrange|grep|info|insert|lastitems|len|mget|mset|next|op|ring|scan|seek|set)$)/;
 
 /** The latest expiry of a hash field that Redis accepts, in the year 4199. */
 const MAX_FIELD_EXPIRY_SECONDS = Math.floor(2 ** 46 / 1000);

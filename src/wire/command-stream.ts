@@ -24,9 +24,12 @@ export class CommandStream {
   readonly writer: RequestWriter;
   readonly #destination: Destination;
   #database = ANY_DATABASE;
+  /** Whether a transaction's first SELECT is sent before MULTI. */
+  selectsEarly: boolean;
 
   constructor(destination: Destination, reservedBytes = 0) {
     this.#destination = destination;
+    this.selectsEarly = destination === 'replicas';
     this.writer = new RequestWriter(reservedBytes);
   }
 
@@ -49,7 +52,7 @@ export class CommandStream {
     if (count > 1) {
       // Like Redis 7.0, send SELECT before MULTI, since consumers of the stream may not expect it inside the
       // transaction.
-      if (this.#destination === 'replicas') this.#select(unit.find(isOwn)?.db);
+      if (this.selectsEarly) this.#select(unit.find(isOwn)?.db);
       writer.command(MULTI);
     }
     for (const command of unit) {

@@ -112,8 +112,9 @@ describe.each(SERVERS)('an engine with compat is like %s (needs it)', (server, c
     const theirs = await RawConnection.connect(port);
     // The row of a container holds those of its subcommands, of which newer ones may be missing.
     const rowsOf = [...engine.core.commands.values()].flatMap((each) => each.subcommands ?? [each]);
-    for (const { fullName } of rowsOf) {
-      if (CHANGED_BY_PATCHES.has(fullName)) continue;
+    for (const { fullName, group } of rowsOf) {
+      // JSON is a module, which these builds of the server lack.
+      if (CHANGED_BY_PATCHES.has(fullName) || group === 'json') continue;
       const argv = ['COMMAND', 'INFO', fullName];
       // Modules write their names in capitals.
       const expected = canonical(await theirs.call(...argv), 'deep').toLowerCase();

@@ -33,6 +33,8 @@ class Witness implements DatabaseHost<Database> {
   keyMissed(): void {
     this.hits.missed++;
   }
+  readonly eventMask = 0;
+  keyOverwritten(): void {}
   streamLost(): void {}
   allLost(): void {}
 }

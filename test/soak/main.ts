@@ -11,6 +11,7 @@ const RUNS: Readonly<Record<string, Readonly<Record<string, readonly [file: stri
     compile: ['../fuzz/compile-main.ts', 'hostile sources: no crash, no hang, no way into JavaScript'],
     wire: ['../wire/fuzz-decoder.ts', 'damaged streams of requests'],
     rest: ['../upstash/fuzz-request.ts', "damaged requests in Upstash's REST protocol"],
+    json: ['../json/fuzz-json.ts', 'damaged JSON documents and paths: parsed or refused, nothing else'],
     rdb: ['../persistence/load/fuzz-load.ts', 'damaged files: loaded or refused, nothing else'],
     foreign: [
       '../replication/fuzz-foreign-writes.ts',

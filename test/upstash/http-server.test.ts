@@ -88,12 +88,9 @@ describe('commands', () => {
     expect(await send(`/${path}`)).toMatch(/^400 .* is not allowed in REST/),
   );
 
-  it.each(['JSON.GET', 'SEARCH.QUERY', 'VECTOR.ADD', 'ARGET'])(
-    'says that %s is not supported',
-    async (name) => {
-      expect(await send(`/${name}/k`)).toMatch(/^400 .*tidelock does not support Upstash's \w+ commands/);
-    },
-  );
+  it.each(['SEARCH.QUERY', 'VECTOR.ADD', 'ARGET'])('says that %s is not supported', async (name) => {
+    expect(await send(`/${name}/k`)).toMatch(/^400 .*tidelock does not support Upstash's \w+ commands/);
+  });
 
   it('encodes all strings as base64, except a whole OK and errors', async () => {
     const body = '[["SET","a","OK"],["MGET","a","b"],["TYPE","a"],["STRLEN","a"],["NOPE"]]';

@@ -38,6 +38,14 @@ export function addLongDouble(a: LongDouble, b: LongDouble): BinaryFloat | undef
   return rounded && { negative, ...rounded };
 }
 
+/** Returns a negative number, zero or a positive number if `a` is less than, equal to or greater than `b`. */
+export function compareLongDoubles(a: LongDouble, b: LongDouble): number {
+  if (typeof a === 'string' || typeof b === 'string')
+    return a === b ? 0 : a === 'inf' || b === '-inf' ? 1 : -1;
+  const exponent = Math.min(a.exponent, b.exponent);
+  return Math.sign(Number(signed(a, exponent) - signed(b, exponent)));
+}
+
 function signed(value: BinaryFloat, exponent: number): bigint {
   const aligned = value.mantissa << BigInt(value.exponent - exponent);
   return value.negative ? -aligned : aligned;

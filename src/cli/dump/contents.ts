@@ -11,7 +11,7 @@ export interface KeyLine {
   readonly db: number;
   readonly key: string;
   readonly type: string;
-  /** The number of elements, members, fields or entries. It is 1 for a string. */
+  /** The number of elements, members, fields or entries. It is 1 for a string or a JSON document. */
   readonly length: number;
   /** The size of the value's contents, excluding a server's memory overhead. */
   readonly bytes: number;
@@ -90,6 +90,8 @@ function sizeOf(value: RdbValue): Pick<KeyLine, 'type' | 'length' | 'bytes'> {
       const bytes = entries.reduce((sum, fields) => sum + 16 + bytesOf(fields), 0);
       return { type: 'stream', length: entries.length, bytes };
     }
+    case 'json':
+      return { type: 'ReJSON-RL', length: 1, bytes: value.content.length };
     case 'vectorset': {
       const { elements } = value;
       const bytes = elements.reduce((sum, each) => sum + each.vector.length, 0);

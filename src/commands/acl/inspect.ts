@@ -39,7 +39,10 @@ export const cat = command(
   },
   ({ server }, argv) => {
     if (argv.length > 3) throw tooManyArguments('acl', argv[1]);
-    if (argv.length === 2) return CATEGORIES.map(bytes);
+    if (argv.length === 2)
+      return CATEGORIES.flatMap((name) =>
+        name === 'string' && server.compat.listsArrayCategory ? [name, 'array'] : name,
+      ).map(bytes);
     const category = arg(argv, 2).toLowerCase();
     const found = server.commands.categories.of.get(category);
     if (found === undefined) throw new ErrorReply(`ERR Unknown category '${arg(argv, 2).slice(0, 128)}'`);

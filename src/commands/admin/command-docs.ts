@@ -7,19 +7,21 @@ import { type Argument, readSyntax } from '../../core/command/syntax.ts';
 
 /** Redis 8.0 has no documentation for the commands of its vector set module, and only returns these fields. */
 const DOCS_OF_MODULE = ['group', 'module', 'module', 'vectorset'].map(bytes);
+const DOCUMENTS_MODULE: Origin = { since: '8.8.0' };
 
 /** Builds a command's entry in COMMAND DOCS. */
 export function commandDocs(command: Command, release: Release | undefined): Reply {
-  if ((command.mask & FLAGS.module) !== 0) return new MapReply(DOCS_OF_MODULE);
+  const isModule = (command.mask & FLAGS.module) !== 0;
+  if (isModule && release !== undefined && !isIn(release, DOCUMENTS_MODULE))
+    return new MapReply(DOCS_OF_MODULE);
   const fields: Reply[] = [
     bytes('summary'),
     bytes(command.summary),
     bytes('since'),
     bytes(shownSince(command, release) ?? ''),
-    bytes('group'),
-    bytes(command.group),
+    ...(isModule ? DOCS_OF_MODULE : [bytes('group'), bytes(command.group)]),
   ];
-  if (command.complexity !== '') fields.push(bytes('complexity'), bytes(command.complexity));
+  if (command.complexity !== '' && !isModule) fields.push(bytes('complexity'), bytes(command.complexity));
   const { deprecated, isInternal } = command;
   if (deprecated !== undefined || isInternal)
     fields.push(bytes('doc_flags'), new SetReply([status(isInternal ? 'syscmd' : 'deprecated')]));

@@ -31,7 +31,7 @@ const CANNOT_WAIT = new ErrorReply(
 );
 
 /** Parameters that contain credentials, which MONITOR and the slow log redact. */
-const SECRET = /^(requirepass|masterauth|masteruser)$/i;
+const SECRET = /^(requirepass|masterauth|masteruser|tls-(client-)?key-file-pass)$/i;
 
 type Assignments = ReadonlyMap<Parameter, Value>;
 
@@ -205,6 +205,8 @@ const resetstat = command(
   },
   ({ server }) => {
     server.stats.reset();
+    server.fieldExpiry.resetStats();
+    server.observer.logs.slow.resetStats();
     return OK;
   },
 );

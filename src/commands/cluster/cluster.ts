@@ -142,7 +142,7 @@ const PARTS: readonly Part[] = [
       ...look,
       ...PER_SLOT,
       flags: 'loading stale',
-      since: '',
+      since: '8.2.0',
       valkeySince: '8.0.0',
       tips: ['nondeterministic_output', 'request_policy:all_shards'],
     },

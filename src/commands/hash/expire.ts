@@ -1,8 +1,10 @@
 /** Commands for the TTL of individual hash fields (Redis 7.4): the HEXPIRE and HTTL families, and HPERSIST. */
-import type { ByteString } from '../../base/bytes.ts';
-import { SYNTAX } from '../../base/error-reply.ts';
+import { type ByteString, toUpper } from '../../base/bytes.ts';
+import { oneLine, SYNTAX } from '../../base/error-reply.ts';
+import { parseInt64 } from '../../base/number/number.ts';
 import { ErrorReply, type Reply } from '../../base/reply.ts';
-import type { Argv, Command, CommandSpec } from '../../core/command/command.ts';
+import { isWord } from '../../core/command/argument.ts';
+import { type Argv, arg, type Command, type CommandSpec } from '../../core/command/command.ts';
 import { EX, EXAT, PX, PXAT, type TimeForm } from '../../core/command/expire-time.ts';
 import { keyAt } from '../../core/command/key-spec.ts';
 import { mayExpireAt, readConditions } from '../../core/key/expire-condition.ts';
@@ -13,6 +15,7 @@ import { fieldInstantArg, fieldsArg, findFields, lookUpAndRead } from './field-l
 import { readHash } from './read.ts';
 import { writeHash } from './write.ts';
 
+const CONDITION = /^(nx|xx|gt|lt)$/i;
 const NO_COUNT = new ErrorReply('ERR Parameter `numFields` should be greater than 0');
 
 /** The status codes that these commands return, one for each field in the request. */
@@ -68,12 +71,44 @@ function readExpire(ctx: Context, argv: Argv<-6>, form: TimeForm, name: string):
     return { atMs: fieldInstantArg(ctx, argv[2], form, name), conditions, fields };
   }
   const atMs = fieldInstantArg(ctx, argv[2], form, name);
-  const end = /^(nx|xx|gt|lt)$/i.test(argv[3]) ? 4 : 3;
+  const flexible = ctx.compat.readsFieldOptionsAnywhere ? readInAnyOrder(argv) : undefined;
+  if (flexible !== undefined && !(flexible instanceof ErrorReply)) return { atMs, ...flexible };
+  if (flexible !== undefined && ctx.compat.rewordsFieldErrors) throw flexible;
+  const end = CONDITION.test(argv[3]) ? 4 : 3;
   return {
     atMs,
     conditions: readConditions(argv, end),
     fields: fieldsArg(ctx, argv, end, { noCount: NO_COUNT }),
   };
+}
+
+/**
+ * Parses the condition and the fields in either order, as Redis 8.4 does. An error is returned rather than thrown,
+ * because the default engine accepts the new order but keeps the older messages.
+ */
+function readInAnyOrder(argv: Argv<-6>): Omit<ExpireRequest, 'atMs'> | ErrorReply {
+  const conditions = new Set<ByteString>();
+  let fields: readonly ByteString[] | undefined;
+  for (let at = 3; at < argv.length; at++) {
+    const word = arg(argv, at);
+    if (CONDITION.test(word)) {
+      conditions.add(toUpper(word));
+      continue;
+    }
+    if (!isWord(word, 'FIELDS')) return new ErrorReply(oneLine(`ERR unknown argument: ${word}`));
+    if (fields !== undefined) return new ErrorReply('ERR FIELDS keyword specified multiple times');
+    if (at + 2 >= argv.length)
+      return new ErrorReply('ERR FIELDS requires at least numfields and one field argument');
+    const count = parseInt64(arg(argv, ++at));
+    if (typeof count !== 'number' || count < 1 || count >= 2 ** 31) return NO_COUNT;
+    fields = argv.slice(at + 1, at + 1 + count);
+    if (fields.length < count) return new ErrorReply('ERR wrong number of arguments');
+    at += count;
+  }
+  if (fields === undefined) return new ErrorReply('ERR missing FIELDS argument');
+  if (conditions.size > 1) return new ErrorReply('ERR Multiple condition flags specified');
+  const inOrder = [argv[0], argv[1], argv[2], ...conditions] as const;
+  return { conditions: readConditions(inOrder, inOrder.length), fields };
 }
 
 function expire(ctx: Context, argv: Argv<-6>, form: TimeForm, name: string): Reply {
@@ -121,11 +156,11 @@ export function tellExpiries(
   if (set.length > 0) {
     ctx.server.fieldExpiry.watch(ctx.db, key, hash);
     ctx.effect('HPEXPIREAT', key, String(atMs), 'FIELDS', String(set.length), ...set);
-    ctx.wrote('h', 'hexpire', key, set.length);
+    ctx.wroteFields('hexpire', key, set);
   }
   if (deleted.length === 0) return;
   ctx.effect('HDEL', key, ...deleted);
-  ctx.wrote('h', ctx.compat.treatsFieldsAsValkey ? 'hexpired' : 'hdel', key, deleted.length);
+  ctx.wroteFields(ctx.compat.treatsFieldsAsValkey ? 'hexpired' : 'hdel', key, deleted);
   if (hash.size === 0) ctx.removeEmptied(key);
 }
 
@@ -149,7 +184,8 @@ export const hpersist = command(
       if (!hash.has(field)) return NO_FIELD;
       return hash.clearExpiry(field) ? DONE : NO_EXPIRY;
     });
-    if (replies.includes(DONE)) ctx.wrote('h', 'hpersist', argv[1]);
+    const persisted = fields.filter((_, i) => replies[i] === DONE);
+    if (persisted.length > 0) ctx.wroteFields('hpersist', argv[1], persisted);
     return replies;
   },
 );

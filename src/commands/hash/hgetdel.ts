@@ -21,7 +21,7 @@ export const hgetdel = command(
   (ctx, argv) => {
     const { hash, request: fields } = lookUpAndRead(
       ctx,
-      () => writeHash(ctx, argv[1]),
+      () => writeHash(ctx, argv[1], argv),
       () => fieldsArg(ctx, argv, 2),
     );
     if (hash === undefined) return fields.map(() => null);
@@ -32,8 +32,8 @@ export const hgetdel = command(
     });
     const deleted = fields.filter((_, i) => values[i] !== null);
     if (deleted.length === 0) return values;
-    ctx.effect('HDEL', argv[1], ...deleted);
-    ctx.wrote('h', 'hdel', argv[1], deleted.length);
+    ctx.effect('HDEL', argv[1], ...(ctx.compat.sharesFieldWritesAsGiven ? fields : deleted));
+    ctx.wroteFields('hdel', argv[1], deleted);
     if (hash.size === 0) ctx.removeEmptied(argv[1]);
     return values;
   },

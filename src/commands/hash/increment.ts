@@ -34,14 +34,14 @@ export const hincrby = command(
   (ctx, argv) => {
     const [, key, field] = argv;
     const increment = int64Arg(argv[3]);
-    const hash = openHash(ctx, key);
+    const hash = openHash(ctx, key, field);
     const current = hash.get(field);
     const value = current === undefined ? 0 : parseInt64(current);
     if (value === undefined) throw VALUE_NOT_INTEGER;
     const sum = addInt64(value, increment);
     if (sum === undefined) throw OVERFLOW;
     hash.set(field, bytes(String(sum)), ctx.keyspace);
-    ctx.wrote('h', 'hincrby', key);
+    ctx.wroteFields('hincrby', key, [field]);
     return sum;
   },
 );
@@ -65,15 +65,16 @@ export const hincrbyfloat = command(
     const increment = parseLongDouble(argv[3]);
     if (increment === undefined) throw NOT_FLOAT;
     if (typeof increment === 'string') throw NOT_FINITE;
-    const hash = openHash(ctx, key);
+    const hash = openHash(ctx, key, field);
     const value = parseLongDouble(hash.get(field) ?? ZERO);
     if (value === undefined) throw VALUE_NOT_FLOAT;
     const sum = addLongDouble(value, increment);
     if (sum === undefined) throw RESULT_NOT_FINITE;
     const text = formatLongDouble(sum);
     hash.set(field, text, ctx.keyspace);
-    ctx.wrote('h', 'hincrbyfloat', key);
-    if (hash.expiryOf(field) === undefined) ctx.effect('HSET', key, field, text);
+    ctx.wroteFields('hincrbyfloat', key, [field]);
+    if (hash.expiryOf(field) === undefined && !ctx.compat.sharesFieldWritesAsGiven)
+      ctx.effect('HSET', key, field, text);
     else ctx.effect('HSETEX', key, 'KEEPTTL', 'FIELDS', '1', field, text);
     return text;
   },

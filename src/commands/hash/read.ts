@@ -4,7 +4,7 @@ import { EMPTY_ARRAY, MapReply, type Reply } from '../../base/reply.ts';
 import { arg } from '../../core/command/command.ts';
 import { keyAt } from '../../core/command/key-spec.ts';
 import { cursorArg, scanOptions, scanReply } from '../../core/command/scan.ts';
-import { withoutExpired } from '../../core/key/field-expiry.ts';
+import { type NamedFields, NO_FIELDS, withoutExpired } from '../../core/key/expired-fields.ts';
 import type { Context } from '../../core/run/context.ts';
 import { command } from '../../core/run/handler.ts';
 import { HashValue } from '../../keyspace/value/hash.ts';
@@ -26,7 +26,7 @@ export const hget = command(
     syntax: 'key field',
     reply: 'string?',
   },
-  (ctx, argv) => readHash(ctx, argv[1])?.get(argv[2]) ?? null,
+  (ctx, argv) => readHash(ctx, argv[1], argv[2])?.get(argv[2]) ?? null,
 );
 
 export const hmget = command(
@@ -44,7 +44,7 @@ export const hmget = command(
     reply: 'string?[n]',
   },
   (ctx, argv) => {
-    const hash = readHash(ctx, argv[1]);
+    const hash = readHash(ctx, argv[1], argv);
     const values = new Array<Reply>(argv.length - 2);
     for (let i = 2; i < argv.length; i++) values[i - 2] = hash?.get(arg(argv, i)) ?? null;
     return values;
@@ -122,7 +122,7 @@ export const hlen = command(
     syntax: 'key',
     reply: 'integer',
   },
-  (ctx, argv) => readHash(ctx, argv[1])?.size ?? 0,
+  (ctx, argv) => readHash(ctx, argv[1], NO_FIELDS)?.size ?? 0,
 );
 
 export const hexists = command(
@@ -139,7 +139,7 @@ export const hexists = command(
     syntax: 'key field',
     reply: 'integer',
   },
-  (ctx, argv) => (readHash(ctx, argv[1])?.has(argv[2]) ? 1 : 0),
+  (ctx, argv) => (readHash(ctx, argv[1], argv[2])?.has(argv[2]) ? 1 : 0),
 );
 
 export const hstrlen = command(
@@ -156,7 +156,7 @@ export const hstrlen = command(
     syntax: 'key field',
     reply: 'integer',
   },
-  (ctx, argv) => readHash(ctx, argv[1])?.get(argv[2])?.length ?? 0,
+  (ctx, argv) => readHash(ctx, argv[1], argv[2])?.get(argv[2])?.length ?? 0,
 );
 
 export const hscan = command(
@@ -189,6 +189,6 @@ export const hscan = command(
 );
 
 /** Looks up a hash for reading. @throws ErrorReply WRONGTYPE if the key holds another type */
-export function readHash(ctx: Context, key: ByteString): HashValue | undefined {
-  return withoutExpired(ctx, key, expectClass(ctx.db.read(key), HashValue));
+export function readHash(ctx: Context, key: ByteString, named?: NamedFields): HashValue | undefined {
+  return withoutExpired(ctx, key, expectClass(ctx.db.read(key), HashValue), named);
 }

@@ -4,6 +4,7 @@ import type { Reply } from '../../base/reply.ts';
 import type { CommandSpec } from '../../core/command/command.ts';
 import { TIME_SYNTAX } from '../../core/command/expire-time.ts';
 import { keyAt } from '../../core/command/key-spec.ts';
+import { NO_FIELDS, purgeFields } from '../../core/key/expired-fields.ts';
 import type { Context } from '../../core/run/context.ts';
 import { command } from '../../core/run/handler.ts';
 import type { HashValue } from '../../keyspace/value/hash.ts';
@@ -35,7 +36,7 @@ export const hgetex = command(
   (ctx, argv) => {
     const { hash, request } = lookUpAndRead(
       ctx,
-      () => writeHash(ctx, argv[1]),
+      () => writeHash(ctx, argv[1], argv),
       () => readOptions(ctx, argv, GETEX),
     );
     const { words: fields, atMs, other } = request;
@@ -70,7 +71,7 @@ function persist(ctx: Context, key: ByteString, hash: HashValue, fields: readonl
   const persisted = fields.filter((field) => hash.clearExpiry(field));
   if (persisted.length === 0) return;
   ctx.effect('HPERSIST', key, 'FIELDS', String(persisted.length), ...persisted);
-  ctx.wrote('h', 'hpersist', key, persisted.length);
+  ctx.wroteFields('hpersist', key, persisted);
 }
 
 const SETEX: Grammar = { name: 'hsetex', other: 'KEEPTTL', width: 2 };
@@ -89,11 +90,16 @@ export const hsetex = command(
     const { words, atMs, other, condition, keyCondition } = readOptions(ctx, argv, SETEX);
     const key = argv[1];
     const fields = words.filter((_, i) => i % 2 === 0);
-    const found = writeHash(ctx, key);
+    const found = writeHash(ctx, key, NO_FIELDS);
+    if (found !== undefined && (condition ?? other) !== undefined)
+      purgeFields(ctx.server, { db: ctx.db, key, hash: found, named: fields, keepsKey: true });
     if (keyCondition !== undefined && (found !== undefined) !== (keyCondition === 'XX')) return 0;
     if (condition !== undefined) {
       const wanted = condition === 'FXX';
-      if (!fields.every((field) => (found?.has(field) ?? false) === wanted)) return 0;
+      if (!fields.every((field) => (found?.has(field) ?? false) === wanted)) {
+        if (found?.size === 0) ctx.removeEmptied(key);
+        return 0;
+      }
     }
     const hash = found ?? openHash(ctx, key);
     hash.setPairs(words, 0, ctx.keyspace);
@@ -102,7 +108,7 @@ export const hsetex = command(
     // expressed that way, so it still uses HSETEX.
     if (other === undefined) ctx.effect('HSET', key, ...words);
     else ctx.effect('HSETEX', key, other, 'FIELDS', String(fields.length), ...words);
-    ctx.wrote('h', 'hset', key, fields.length);
+    ctx.wroteFields('hset', key, fields);
     if (atMs !== undefined) {
       if (atMs <= ctx.nowMs() && ctx.compat.treatsFieldsAsValkey) ctx.notify('h', 'hexpire', key);
       expireAll(ctx, key, { hash, fields, atMs });

@@ -4,7 +4,7 @@ import { wrongArity } from '../../base/error-reply.ts';
 import { OK } from '../../base/reply.ts';
 import { type Argv, arg } from '../../core/command/command.ts';
 import { keyAt } from '../../core/command/key-spec.ts';
-import { withoutExpired } from '../../core/key/field-expiry.ts';
+import { type NamedFields, NO_FIELDS, withoutExpired } from '../../core/key/expired-fields.ts';
 import type { Context } from '../../core/run/context.ts';
 import { command } from '../../core/run/handler.ts';
 import { HashValue } from '../../keyspace/value/hash.ts';
@@ -53,13 +53,20 @@ export const hmset = command(
 function setFields(ctx: Context, argv: Argv<-4>, name: string): number {
   if (argv.length % 2 === 1) throw wrongArity(name);
   const key = argv[1];
-  const hash = openHash(ctx, key);
+  const hash = openHash(ctx, key, NO_FIELDS);
   const created =
     argv.length === 4
       ? Number(hash.set(argv[2], argv[3], ctx.keyspace))
       : hash.setPairs(argv as readonly ByteString[], 2, ctx.keyspace);
   if (hash.expires) for (let i = 2; i < argv.length; i += 2) hash.clearExpiry(arg(argv, i));
-  ctx.wrote('h', 'hset', key, (argv.length - 2) >>> 1);
+  // Listing the fields would slow down every HSET, so it is only done if events are on.
+  if (ctx.keyspace.eventMask === 0) ctx.wrote('h', 'hset', key, (argv.length - 2) >>> 1);
+  else
+    ctx.wroteFields(
+      'hset',
+      key,
+      argv.filter((_, i) => i > 0 && i % 2 === 0),
+    );
   return created;
 }
 
@@ -79,10 +86,10 @@ export const hsetnx = command(
   },
   (ctx, argv) => {
     const key = argv[1];
-    const hash = openHash(ctx, key);
+    const hash = openHash(ctx, key, argv[2]);
     if (hash.has(argv[2])) return 0;
     hash.set(argv[2], argv[3], ctx.keyspace);
-    ctx.wrote('h', 'hset', key);
+    ctx.wroteFields('hset', key, [argv[2]]);
     return 1;
   },
 );
@@ -104,28 +111,34 @@ export const hdel = command(
   },
   (ctx, argv) => {
     const key = argv[1];
-    const hash = writeHash(ctx, key);
+    const hash = writeHash(ctx, key, NO_FIELDS);
     if (hash === undefined) return 0;
+    const fields: ByteString[] | undefined = ctx.keyspace.eventMask === 0 ? undefined : [];
     let deleted = 0;
-    for (let i = 2; i < argv.length && hash.size > 0; i++) if (hash.delete(arg(argv, i))) deleted++;
+    for (let i = 2; i < argv.length && hash.size > 0; i++) {
+      if (!hash.delete(arg(argv, i))) continue;
+      deleted++;
+      fields?.push(arg(argv, i));
+    }
     if (deleted === 0) return 0;
-    ctx.wrote('h', 'hdel', key, deleted);
+    if (fields === undefined) ctx.wrote('h', 'hdel', key, deleted);
+    else ctx.wroteFields('hdel', key, fields);
     if (hash.size === 0) ctx.removeEmptied(key);
     return deleted;
   },
 );
 
 /** Looks up a hash for writing. @throws ErrorReply WRONGTYPE if the key holds another type */
-export function writeHash(ctx: Context, key: ByteString): HashValue | undefined {
-  return withoutExpired(ctx, key, expectClass(ctx.db.write(key), HashValue));
+export function writeHash(ctx: Context, key: ByteString, named?: NamedFields): HashValue | undefined {
+  return withoutExpired(ctx, key, expectClass(ctx.db.write(key), HashValue), named);
 }
 
 /**
  * Looks up a hash for writing, creating it if it doesn't exist.
  * @throws ErrorReply WRONGTYPE if the key holds another type
  */
-export function openHash(ctx: Context, key: ByteString): HashValue {
-  const found = writeHash(ctx, key);
+export function openHash(ctx: Context, key: ByteString, named?: NamedFields): HashValue {
+  const found = writeHash(ctx, key, named);
   if (found !== undefined) return found;
   const made = new HashValue();
   ctx.db.put(key, made);

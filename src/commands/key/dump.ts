@@ -4,6 +4,7 @@ import { BAD_DUMP_PAYLOAD, SYNTAX } from '../../base/error-reply.ts';
 import { ErrorReply, OK, type Reply } from '../../base/reply.ts';
 import { integerArg, isWord } from '../../core/command/argument.ts';
 import { type Argv, arg, type CommandSpec } from '../../core/command/command.ts';
+import { deletionCommand } from '../../core/command/effect.ts';
 import { keyAt } from '../../core/command/key-spec.ts';
 import type { Serializer } from '../../core/port/serializer.ts';
 import type { Context } from '../../core/run/context.ts';
@@ -82,13 +83,18 @@ function restoreKey(ctx: Context, argv: Argv<-4>): Reply {
   const ttl = integerArg(argv[2]);
   if (ttl < 0) throw BAD_TTL;
   const value = readPayload(ctx, arg(argv, 3));
+  const old = ctx.db.peek(key);
   const isDeleted = options.replaces && ctx.db.delete(key);
   const atMs = ttl === 0 || options.isAbsolute ? ttl : ttl + ctx.nowMs();
   if (atMs !== 0 && atMs <= ctx.nowMs() && ctx.keyspace.expiredKeys === 'removed') {
     if (isDeleted) {
-      ctx.effect('DEL', key);
+      ctx.effect(
+        deletionCommand(ctx.compat.storesNothingExpired && ctx.config['lazyfree-lazy-server-del']),
+        key,
+      );
       ctx.wrote('g', 'del', key);
     }
+    if (ctx.compat.countsPastAsExpired) ctx.server.stats.expiredKeys++;
     return OK;
   }
   ctx.db.put(key, value);
@@ -98,6 +104,7 @@ function restoreKey(ctx: Context, argv: Argv<-4>): Reply {
   if (atMs !== 0 && !options.isAbsolute)
     ctx.effect(...argv.slice(0, 2), bytes(String(atMs)), ...argv.slice(3), 'ABSTTL');
   ctx.wrote('g', 'restore', key);
+  ctx.overwrote(key, { old, value });
   return OK;
 }
 

@@ -106,6 +106,7 @@ const TYPE_STATUS: Readonly<Record<TypeName, Status>> = {
   zset: new Status(bytes('zset')),
   hash: new Status(bytes('hash')),
   stream: new Status(bytes('stream')),
+  'ReJSON-RL': new Status(bytes('ReJSON-RL')),
   vectorset: new Status(bytes('vectorset')),
 };
 
@@ -121,7 +122,7 @@ export const type = command(
     acl: 'keyspace read fast',
     keys: [keyAt(1, 'RO')],
     syntax: 'key',
-    reply: 'status(none|string|list|set|zset|hash|stream|vectorset)',
+    reply: 'status(none|string|list|set|zset|hash|stream|vectorset|ReJSON-RL)',
   },
   (ctx, argv) => {
     const value = ctx.db.look(argv[1]);

@@ -49,7 +49,7 @@ export const scan = command(
     const found: ByteString[] = [];
     const next = ctx.db.scan(cursor, count, (key, value) => {
       if (accepts !== undefined && !accepts(key)) return;
-      if (wanted === undefined || typeOf(value) === wanted) found.push(key);
+      if (wanted === undefined || typeOf(value).toLowerCase() === wanted) found.push(key);
     });
     return scanReply(next, found);
   },

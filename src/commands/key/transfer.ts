@@ -65,6 +65,7 @@ function renameTo(ctx: Context, key: ByteString, newKey: ByteString, value: Valu
   const { db } = ctx;
   const atMs = db.expiryOf(key);
   const mark = ctx.compat.renewsMovedKeys ? undefined : db.useOf(key);
+  const old = db.peek(newKey);
   db.delete(newKey);
   place(db, newKey, value, atMs);
   if (mark !== undefined) db.setUse(newKey, mark);
@@ -73,6 +74,7 @@ function renameTo(ctx: Context, key: ByteString, newKey: ByteString, value: Valu
   ctx.touched(newKey);
   ctx.wrote('g', 'rename_from', key);
   ctx.notify('g', 'rename_to', newKey);
+  ctx.overwrote(newKey, { old, value });
 }
 
 function place(db: Database, key: ByteString, value: Value, atMs: number | undefined): void {
@@ -139,7 +141,8 @@ export const copy = command(
     if (value === undefined) return 0;
     const atMs = ctx.db.expiryOf(key);
     if (typeof value === 'object' && !ctx.server.memory.admitsCopy(elementsOf(value))) throw OUT_OF_MEMORY;
-    const isThere = target.write(newKey) !== undefined;
+    const old = target.write(newKey);
+    const isThere = old !== undefined;
     if (isThere && !replaces) return 0;
     if (typeOf(value) === 'vectorset' && ctx.compat.refusesVectorSetCopy) throw NOT_COPIED;
     if (isThere) target.delete(newKey);
@@ -148,6 +151,7 @@ export const copy = command(
     ctx.touched(newKey, target);
     ctx.dirty++;
     ctx.notify('g', 'copy_to', newKey, target);
+    ctx.overwrote(newKey, { old, value }, target);
     return 1;
   },
 );

@@ -78,6 +78,9 @@ const ZERO_RANK = new ErrorReply(
 );
 /** The most negative RANK. Redis's attempt to negate it overflows, so it behaves like -1. */
 const LEAST_RANK = -(2n ** 63n);
+const RANK_OUT_OF_RANGE = new ErrorReply(
+  `ERR value is out of range, value must between ${LEAST_RANK + 1n} and ${-LEAST_RANK - 1n}`,
+);
 const NEGATIVE_COUNT = new ErrorReply("ERR COUNT can't be negative");
 const NEGATIVE_MAXLEN = new ErrorReply("ERR MAXLEN can't be negative");
 
@@ -96,7 +99,7 @@ export const lpos = command(
     reply: 'integer? | integer[] with COUNT',
   },
   (ctx, argv) => {
-    const options = positionOptions(argv);
+    const options = positionOptions(argv, ctx.compat.limitsRank);
     const list = readList(ctx, argv[1]);
     const found = list === undefined ? [] : positionsOf(list, argv[2], options);
     return options.count === undefined ? (found[0] ?? null) : (found as Reply);
@@ -112,7 +115,7 @@ interface PositionOptions {
   readonly maxlen: number;
 }
 
-function positionOptions(argv: Argv): PositionOptions {
+function positionOptions(argv: Argv, limitsRank: boolean): PositionOptions {
   let rank = 1;
   let count: number | undefined;
   let maxlen = 0;
@@ -121,6 +124,7 @@ function positionOptions(argv: Argv): PositionOptions {
     const value = arg(argv, i + 1);
     if (isWord(argv[i], 'RANK')) {
       const exact = int64Arg(value);
+      if (exact === LEAST_RANK && limitsRank) throw RANK_OUT_OF_RANGE;
       rank = exact === LEAST_RANK ? -1 : Number(exact);
       if (rank === 0) throw ZERO_RANK;
     } else if (isWord(argv[i], 'COUNT')) count = boundedArg(value, 0, Infinity, NEGATIVE_COUNT);

@@ -52,6 +52,7 @@ const REDIS_7_4: Since = ['7.4', '8.0'];
 const ADDED: readonly (readonly [after: string, since: Since, names: string])[] = [
   ['replication.backlog', ['8.0', NEVER], 'replica.fullsync.buffer'],
   ['replication.backlog', [NEVER, '9.0'], 'replicas.repl.buffer'],
+  ['clients.normal', ['8.8', NEVER], 'clients.normal.shared clients.normal.unshared'],
   ['cluster.links', [NEVER, '9.0'], 'cluster.slot_import cluster.slot_export'],
   ['functions.caches', ['8.0', NEVER], 'script.VMs'],
   [LAST_DATABASE, REDIS_7_4, 'overhead.db.hashtable.lut overhead.db.hashtable.rehashing'],

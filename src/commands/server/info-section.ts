@@ -1,6 +1,8 @@
 /** The Server, Clients and Keyspace sections of INFO. */
 import type { Context } from '../../core/run/context.ts';
 import type { Server } from '../../core/run/server.ts';
+import type { Database } from '../../keyspace/database.ts';
+import type { HashValue } from '../../keyspace/value/hash.ts';
 import { process } from '../../platform/node.ts';
 import type { Fields } from './newer-info.ts';
 
@@ -86,7 +88,15 @@ export function keyspace({ server }: Context): Fields {
       0,
       Math.floor(db.expiries.averageMs(TTL_SAMPLES) - server.keyspace.nowMs()),
     );
-    fields[`db${db.index}`] = `keys=${db.size},expires=${db.volatileSize},avg_ttl=${averageTtlMs}`;
+    const hashes = server.compat.countsExpiringHashes ? `,subexpiry=${countExpiringHashes(server, db)}` : '';
+    fields[`db${db.index}`] = `keys=${db.size},expires=${db.volatileSize},avg_ttl=${averageTtlMs}${hashes}`;
   }
   return fields;
+}
+
+function countExpiringHashes({ fieldExpiry }: Server, db: Database): number {
+  return fieldExpiry.candidatesIn(db).filter((key) => {
+    const value = db.glance(key);
+    return typeof value === 'object' && value.type === 'hash' && (value as HashValue).expires;
+  }).length;
 }

@@ -57,7 +57,9 @@ function wantedSections(server: Server, words: readonly ByteString[]): readonly 
   const sections = server.compat.server === 'redis-7.0' ? SECTIONS : newerSections(server, SECTIONS);
   return Object.entries(sections)
     .filter(([name, section]) => everything || wanted.has(name) || (defaults && section.inDefault))
-    .map(([, section]) => section);
+    .map(([name, section]) =>
+      section.ifNamed && wanted.has(name) ? { ...section, fields: section.ifNamed } : section,
+    );
 }
 
 function render(ctx: Context, sections: readonly Section[]): ByteString {

@@ -93,7 +93,7 @@ function flush(ctx: Context, argv: Argv, databases: readonly Database[]): Reply 
     ctx.dirty += db.size;
     db.clear();
   }
-  ctx.server.tracking.allChanged();
+  ctx.server.tracking.allChanged(ctx.inScript || ctx.inTransaction);
   // Propagate the command even if there were no keys to delete.
   ctx.effect(...argv);
   return OK;

@@ -2,6 +2,7 @@
 import { isSince, NEVER, releaseOf, type Since } from '../../compat/release.ts';
 import type { Context } from '../../core/run/context.ts';
 import type { Server } from '../../core/run/server.ts';
+import { keySizes } from './key-sizes.ts';
 
 type Value = string | number;
 
@@ -14,12 +15,15 @@ export interface Section {
   readonly inDefault: boolean;
   /** Returns the section's fields as a list of groups. Merging the groups into one object would be ten times slower. */
   readonly fields: (ctx: Context) => readonly Fields[];
+  /** Replaces `fields` if the client asks for the section by name. For fields that are expensive to compute. */
+  readonly ifNamed?: Section['fields'];
 }
 
 const REDIS_7_2: Since = ['7.2', '7.2'];
 const REDIS_7_4: Since = ['7.4', '8.0'];
 const REDIS_7_4_ALONE: Since = ['7.4', NEVER];
 const REDIS_8: Since = ['8.0', NEVER];
+const REDIS_8_8: Since = ['8.8', NEVER];
 const VALKEY_8: Since = [NEVER, '8.0'];
 const VALKEY_9: Since = [NEVER, '9.0'];
 
@@ -32,14 +36,23 @@ type Addition = readonly [section: string, before: string, since: Since, names: 
 const ADDITIONS: readonly Addition[] = [
   ['server', '', REDIS_7_2, 'listener0'],
   ['clients', 'clients_in_timeout_table', REDIS_7_4, 'pubsub_clients watching_clients'],
+  ['clients', '', REDIS_8_8, 'active_clients'],
   ['clients', '', REDIS_7_4, 'total_watched_keys'],
   ['clients', '', REDIS_7_2, 'total_blocking_keys total_blocking_keys_on_nokey'],
   ['clients', '', VALKEY_8, 'paused_reason paused_actions paused_timeout_milliseconds'],
+  ['memory', 'used_memory_peak_perc', REDIS_8_8, 'used_memory_peak_time'],
+  [
+    'memory',
+    'mem_cluster_links',
+    REDIS_8_8,
+    'mem_clients_normal_shared mem_clients_normal_unshared mem_cluster_slot_migration_output_buffer mem_cluster_slot_migration_input_buffer mem_cluster_slot_migration_input_buffer_peak',
+  ],
   ['memory', 'total_system_memory', REDIS_7_4, 'allocator_muzzy'],
   ['memory', 'mem_clients_slaves', REDIS_8, 'mem_replica_full_sync_buffer'],
   ['memory', 'mem_clients_slaves', VALKEY_9, 'mem_replicas_repl_buffer'],
   ['memory', 'mem_aof_buffer', VALKEY_9, 'mem_cluster_slot_import mem_cluster_slot_export'],
   ['memory', 'active_defrag_running', REDIS_7_4, 'mem_overhead_db_hashtable_rehashing'],
+  ['persistence', 'rdb_last_cow_size', REDIS_8_8, 'rdb_saves_consecutive_failures'],
   ['persistence', '', VALKEY_9, 'slot_migration_fork_in_progress'],
   [
     'stats',
@@ -48,6 +61,14 @@ const ADDITIONS: readonly Addition[] = [
     'total_net_cluster_slot_import_bytes total_net_cluster_slot_export_bytes',
   ],
   ['stats', 'expired_keys', REDIS_7_4_ALONE, 'expired_subkeys'],
+  ['stats', 'expired_keys', REDIS_8_8, 'expired_subkeys_active'],
+  ['stats', 'expired_stale_perc', REDIS_8_8, 'expired_keys_active'],
+  [
+    'stats',
+    'reply_buffer_shrinks',
+    REDIS_8_8,
+    'io_threaded_total_prefetch_batches io_threaded_total_prefetch_entries',
+  ],
   ['stats', 'expired_stale_perc', VALKEY_9, 'expired_fields'],
   ['stats', 'expired_time_cap_reached_count', VALKEY_9, 'expired_keys_with_volatile_items_stale_perc'],
   [
@@ -71,10 +92,17 @@ const ADDITIONS: readonly Addition[] = [
   [
     'stats',
     '',
+    REDIS_8_8,
+    'eventloop_cycles_with_clients_processing total_client_processing_events avg_pipeline_length_sum avg_pipeline_length_cnt avg_pipeline_length slowlog_commands_count slowlog_commands_time_ms_max slowlog_commands_time_ms_sum',
+  ],
+  [
+    'stats',
+    '',
     REDIS_7_2,
     'acl_access_denied_auth acl_access_denied_cmd acl_access_denied_key acl_access_denied_channel',
   ],
-  ['stats', '', VALKEY_9, 'acl_access_denied_tls_cert acl_access_denied_db'],
+  ['stats', '', ['8.8', '9.0'], 'acl_access_denied_tls_cert'],
+  ['stats', '', VALKEY_9, 'acl_access_denied_db'],
   ['replication', 'slave_priority', REDIS_8, 'replica_full_sync_buffer_size replica_full_sync_buffer_peak'],
   ['replication', 'slave_priority', VALKEY_8, 'replicas_repl_buffer_size replicas_repl_buffer_peak'],
   ['replication', 'master_failover_state', VALKEY_8, 'replicas_waiting_psync'],
@@ -96,6 +124,16 @@ const VALUES: Readonly<Record<string, (server: Server) => Value>> = {
   paused_timeout_milliseconds: ({ world, clients: { pause } }) =>
     pause === undefined ? 0 : Math.max(0, Math.round(pause.untilMs - world.nowMs())),
   expired_subkeys: ({ fieldExpiry }) => fieldExpiry.expiredFields,
+  expired_subkeys_active: ({ fieldExpiry }) => fieldExpiry.activelyExpiredFields,
+  expired_keys_active: ({ stats }) => stats.activelyExpiredKeys,
+  active_clients: ({ keyspace, clients: { sessions } }) =>
+    count(sessions.values(), ({ activeAtMs }) => activeAtMs >= keyspace.idleClock * 1000),
+  used_memory_peak_time: ({ memory }) => Math.floor(memory.peakAtMs / 1000),
+  total_client_processing_events: ({ stats }) => stats.reads,
+  avg_pipeline_length: () => '0.00',
+  slowlog_commands_count: ({ observer }) => observer.logs.slow.totals.count,
+  slowlog_commands_time_ms_max: ({ observer }) => (observer.logs.slow.totals.max / 1000).toFixed(2),
+  slowlog_commands_time_ms_sum: ({ observer }) => (observer.logs.slow.totals.sum / 1000).toFixed(2),
   expired_fields: ({ fieldExpiry }) => fieldExpiry.expiredFields,
   expired_keys_with_volatile_items_stale_perc: () => '0.00',
   module: ({ compat }) =>
@@ -181,6 +219,7 @@ const SECTIONS: readonly (readonly [name: string, after: string, since: Since, s
       }) => [{ io_thread_0: `clients=${sessions.size},reads=${stats.reads},writes=${stats.writes}` }],
     },
   ],
+  ['hotkeys', 'cpu', REDIS_8_8, { title: 'Hotkeys', inDefault: true, fields: () => [] }],
   ['clusterinfo', 'cluster', VALKEY_9, { title: 'Cluster Info', inDefault: false, fields: () => [] }],
   [
     'scriptingengines',
@@ -199,5 +238,10 @@ const SECTIONS: readonly (readonly [name: string, after: string, since: Since, s
       ],
     },
   ],
-  ['keysizes', 'keyspace', REDIS_8, { title: 'Keysizes', inDefault: true, fields: () => [] }],
+  [
+    'keysizes',
+    'keyspace',
+    REDIS_8,
+    { title: 'Keysizes', inDefault: true, fields: () => [], ifNamed: (ctx) => [keySizes(ctx)] },
+  ],
 ];

@@ -62,7 +62,9 @@ const DECIMAL = /^[+-]?(\d+\.?\d*|\.\d+)(e[+-]?\d+)?$/i;
  * Parses a number like C's strtod: leading whitespace is ignored, and an empty string is 0. Newer server versions
  * reject leading whitespace and hexadecimal numbers. Returns NaN for invalid input.
  */
-function numberOf(text: ByteString, { readsPlainScores, sortsBeyondRange }: Differences): number {
+function numberOf(text: ByteString, compat: Differences): number {
+  const { readsPlainScores, sortsBeyondRange, sortsStrictly } = compat;
+  if (sortsStrictly) return parseDouble(text) ?? Number.NaN;
   if (readsPlainScores) {
     if (text === '') return sortsBeyondRange ? 0 : Number.NaN;
     if (/^[+-]?0x/i.test(text)) return Number.NaN;

@@ -1,6 +1,6 @@
 /** The BY and GET patterns of SORT: `weight_*`, `object_*->name`, and `#` for the element itself. */
 import type { ByteString } from '../../base/bytes.ts';
-import { withoutExpired } from '../../core/key/field-expiry.ts';
+import { withoutExpired } from '../../core/key/expired-fields.ts';
 import type { Context } from '../../core/run/context.ts';
 import { HashValue } from '../../keyspace/value/hash.ts';
 import { isString, textOf } from '../../keyspace/value/string.ts';
@@ -22,7 +22,8 @@ export function lookupBy(ctx: Context, pattern: ByteString): Lookup {
     const key = (before + element + after) as ByteString;
     const value = ctx.db.read(key);
     if (value === undefined) return undefined;
-    if (hasField) return value instanceof HashValue ? withoutExpired(ctx, key, value)?.get(field) : undefined;
+    if (hasField)
+      return value instanceof HashValue ? withoutExpired(ctx, key, value, field)?.get(field) : undefined;
     return isString(value) ? textOf(value) : undefined;
   };
 }

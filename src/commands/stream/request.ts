@@ -13,6 +13,11 @@ const GROUP_IN_XREAD = new ErrorReply(
 const NOACK_IN_XREAD = new ErrorReply(
   'ERR The NOACK option is only supported by XREADGROUP. You called XREAD instead.',
 );
+const CLAIM_IN_XREAD = new ErrorReply(
+  'ERR The CLAIM option is only supported by XREADGROUP. You called XREAD instead.',
+);
+const INVALID_MIN_IDLE = new ErrorReply('ERR min-idle-time is not an integer or out of range');
+const NEGATIVE_MIN_IDLE = new ErrorReply('ERR min-idle-time must be a positive integer');
 /** Redis 7.0 uses this message for XREADGROUP too. */
 const UNBALANCED = new ErrorReply(
   "ERR Unbalanced XREAD list of streams: for each stream key an ID or '$' must be specified.",
@@ -32,6 +37,8 @@ export class ReadRequest {
   group: ByteString = EMPTY;
   consumer: ByteString = EMPTY;
   noAck = false;
+  /** The CLAIM option: pending entries that have been idle this long are delivered before new ones. */
+  minIdleMs: number | undefined = undefined;
 }
 
 /**
@@ -49,7 +56,12 @@ export function readRequest(ctx: Context, name: 'xread' | 'xreadgroup', argv: Ar
     if (isWord(argv[at], 'GROUP') && isGroup) hasGroup = true;
     if (isWord(argv[at], 'BLOCK') && ctx.inScript && !compat.callsBlockingInScripts)
       throw notInScript(argv[0]);
-    at = readOption(request, argv, { at, isGroup });
+    if (compat.claimsWhileReading && isWord(argv[at], 'CLAIM') && at + 1 < argv.length) {
+      if (!isGroup) throw CLAIM_IN_XREAD;
+      request.minIdleMs = integerArg(arg(argv, at + 1), INVALID_MIN_IDLE);
+      if (request.minIdleMs < 0) throw NEGATIVE_MIN_IDLE;
+      at += 2;
+    } else at = readOption(request, argv, { at, isGroup });
   }
   const streams = argv.length - at - 1;
   if (streams % 2 !== 0) throw compat.namesUnbalancedRead ? unbalanced(name, compat) : UNBALANCED;

@@ -11,11 +11,15 @@ import { formatStreamId, parseOpenStreamId } from '../../keyspace/value/stream/i
 import { Stream, writeStream } from '../../keyspace/value/stream/stream.ts';
 import { compareStreamIds, nextStreamId, type StreamId, type Uint64 } from '../../structs/stream-id.ts';
 import { idArg } from './id.ts';
-import { exactTrim, TrimOptions } from './xtrim.ts';
+import { findOriginal, identify, parseSender, recordMessage, type Sender } from './idempotency.ts';
+import { POLICY_SYNTAX, TrimOptions } from './xtrim.ts';
 
 const WRONG_ARITY = wrongArity('xadd');
 const ID_TOO_SMALL = new ErrorReply(
   'ERR The ID specified in XADD is equal or smaller than the target stream top item',
+);
+const ID_WITH_SENDER = new ErrorReply(
+  'ERR syntax error, IDMP/IDMPAUTO can be used only with auto-generated IDs',
 );
 const ID_ZERO = new ErrorReply('ERR The ID specified in XADD must be greater than 0-0');
 const EXHAUSTED = new ErrorReply(
@@ -34,6 +38,7 @@ interface Request {
   readonly mayCreate: boolean;
   /** The trimming options. Undefined if `*` directly follows the key. */
   readonly options: TrimOptions | undefined;
+  readonly sender: Sender | undefined;
 }
 
 export const xadd = command(
@@ -53,45 +58,68 @@ export const xadd = command(
         notes: 'UPDATE instead of INSERT because of the optional trimming feature',
       },
     ],
-    syntax:
-      'key [NOMKSTREAM +6.2.0] [trim(strategy(MAXLEN|MINID +6.2.0) [operator(equal==|approximately=~)] threshold [LIMIT count +6.2.0])] id_or_auto(auto_id=*|id) field_value(field value) ...',
+    syntax: `key [NOMKSTREAM +6.2.0] [${POLICY_SYNTAX} +8.2.0] [idempotency!one(IDMPAUTO producer-id|IDMP idmp(producer-id idempotent-id)) +8.6.0] [trim(strategy(MAXLEN|MINID +6.2.0) [operator(equal==|approximately=~)] threshold [LIMIT count +6.2.0])] id_or_auto(auto_id=*|id) field_value(field value) ...`,
     reply: 'string | string? with NOMKSTREAM',
     history: ['7.0.0 An ID can specify only the time, as `<ms>-*`.'],
   },
   (ctx, argv) => {
-    const request = parse(argv);
+    const request = parse(ctx, argv);
     const key = argv[1];
     let stream = writeStream(ctx, key);
     if (stream === undefined && !request.mayCreate) return null;
+    const message = request.sender && identify(request.sender, argv.slice(request.idPosition + 1));
+    const original = message && stream && findOriginal(ctx, stream, { message, id: request.id });
+    if (original !== undefined) return repeat(ctx, argv, request, original);
     const lastId = stream?.lastId;
     const id = chooseId(ctx, lastId, request.id);
     if (stream === undefined) {
       stream = Stream.under(ctx.config);
       ctx.db.put(key, stream);
     }
+    if (message !== undefined) recordMessage(stream, message, id);
     return append(ctx, argv, { request, stream, id });
   },
 );
 
-function parse(argv: Argv): Request {
+function parse(ctx: Context, argv: Argv): Request {
   let options: TrimOptions | undefined;
+  let sender: Sender | undefined;
   let mayCreate = true;
   let at = 2;
   while (at < argv.length) {
     const word = arg(argv, at);
     if (word === '*') break;
-    options ??= new TrimOptions();
+    options ??= new TrimOptions(ctx);
     const end = options.read(argv, at);
-    if (end === at && !isWord(word, 'NOMKSTREAM')) break;
-    if (end === at) mayCreate = false;
-    at = end === at ? at + 1 : end;
+    if (end > at) at = end;
+    else if (isWord(word, 'NOMKSTREAM')) {
+      mayCreate = false;
+      at++;
+    } else {
+      const named = ctx.compat.addsIdempotently ? parseSender(argv, at, sender) : undefined;
+      if (named === undefined) break;
+      sender = named;
+      at += named.words.length;
+    }
   }
   const id = at < argv.length ? wantedId(arg(argv, at)) : undefined;
+  if (id !== undefined && sender !== undefined && !ctx.keyspace.isReplaying) throw ID_WITH_SENDER;
   options?.check(false);
   const fieldCount = argv.length - at - 1;
   if (fieldCount < 2 || fieldCount % 2 !== 0) throw WRONG_ARITY;
   if (id !== undefined && id.seq === 0 && id.ms === 0) throw ID_ZERO;
-  return { id, idPosition: at, mayCreate, options };
+  return { id, idPosition: at, mayCreate, options, sender };
+}
+
+/**
+ * Answers a duplicate message with the ID of its original entry. It is propagated so that replicas count it too, and
+ * with that ID, so that no replica can add it as a new entry.
+ */
+function repeat(ctx: Context, argv: Argv<-5>, { sender, idPosition }: Request, original: StreamId): Reply {
+  const text = formatStreamId(original);
+  ctx.dirty++;
+  ctx.effect(argv[0], argv[1], ...(sender?.words ?? []), text, ...argv.slice(idPosition + 1));
+  return text;
 }
 
 function wantedId(word: ByteString): WantedId {
@@ -135,17 +163,17 @@ interface Entry {
 function append(ctx: Context, argv: Argv<-5>, { request, stream, id }: Entry): Reply {
   const key = argv[1];
   const { server } = ctx;
-  const { options, idPosition } = request;
+  const { options, idPosition, sender } = request;
   stream.append(id, argv.slice(idPosition + 1));
   const text = formatStreamId(id);
   ctx.wrote('t', 'xadd', key);
   const trim = options?.trim;
-  if (trim !== undefined && (options?.apply(stream, server.config) ?? 0) > 0) ctx.notify('t', 'xtrim', key);
+  if (trim !== undefined && (options?.apply(stream) ?? 0) > 0) ctx.notify('t', 'xtrim', key);
   server.waiting.markReady(ctx.db, key);
   if (!server.effects.hasListeners) return text;
-  if (trim?.approximate === true) {
+  if (options?.trim?.approximate === true) {
     const mayCreate = request.mayCreate ? [] : ['NOMKSTREAM'];
-    const words = exactTrim(argv, trim, stream);
+    const words = [...(sender?.words ?? []), ...options.exactWords(argv, stream)];
     ctx.effect(argv[0], key, ...mayCreate, ...words, text, ...argv.slice(idPosition + 1));
   } else if (request.id?.seq === undefined) {
     ctx.effect(...argv.slice(0, idPosition), text, ...argv.slice(idPosition + 1));

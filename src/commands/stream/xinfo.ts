@@ -1,5 +1,6 @@
 /** XINFO: details of a stream, its groups and their consumers. */
 
+import { EMPTY } from '../../base/bytes.ts';
 import { NO_SUCH_KEY, oneLine, tooManyArguments } from '../../base/error-reply.ts';
 import { ErrorReply, MapReply, type Reply } from '../../base/reply.ts';
 import type { Differences } from '../../compat/difference.ts';
@@ -50,7 +51,8 @@ const ofStream = command(
   (ctx, argv) => {
     const stream = find(ctx, argv);
     const count = fullCount(argv);
-    return count === undefined ? inShort(stream) : inFull(stream, count, ctx.compat);
+    stream.producers.expireAll(ctx.nowMs());
+    return count === undefined ? inShort(stream, ctx.compat) : inFull(stream, count, ctx.compat);
   },
 );
 
@@ -134,7 +136,7 @@ function map(...pairs: readonly (readonly [name: string, value: Reply])[]): MapR
   return MapReply.of(pairs);
 }
 
-function stateOf(stream: Stream): readonly (readonly [string, Reply])[] {
+function stateOf(stream: Stream, { tellsProducers }: Differences): readonly (readonly [string, Reply])[] {
   return [
     ['length', stream.size],
     ['radix-tree-keys', stream.log.chunkCount],
@@ -143,6 +145,18 @@ function stateOf(stream: Stream): readonly (readonly [string, Reply])[] {
     ['max-deleted-entry-id', formatStreamId(stream.maxDeletedId)],
     ['entries-added', signed(stream.entriesAdded)],
     ['recorded-first-entry-id', formatStreamId(stream.firstId())],
+    ...(tellsProducers ? producersOf(stream) : []),
+  ];
+}
+
+function producersOf({ producers }: Stream): readonly (readonly [string, Reply])[] {
+  return [
+    ['idmp-duration', producers.durationSeconds],
+    ['idmp-maxsize', producers.maxSize],
+    ['pids-tracked', producers.size],
+    ['iids-tracked', producers.idCount],
+    ['iids-added', producers.addedCount],
+    ['iids-duplicates', producers.duplicateCount],
   ];
 }
 
@@ -151,9 +165,9 @@ function signed(value: Uint64): Uint64 {
   return typeof value === 'number' ? value : BigInt.asIntN(64, value);
 }
 
-function inShort(stream: Stream): Reply {
+function inShort(stream: Stream, compat: Differences): Reply {
   return map(
-    ...stateOf(stream),
+    ...stateOf(stream, compat),
     ['groups', stream.groupCount],
     ['first-entry', entriesReply(stream.log, { ...ALL, count: 1 })[0] ?? null],
     ['last-entry', entriesReverseReply(stream.log, { ...ALL, count: 1 })[0] ?? null],
@@ -162,7 +176,7 @@ function inShort(stream: Stream): Reply {
 
 function inFull(stream: Stream, count: number, compat: Differences): Reply {
   return map(
-    ...stateOf(stream),
+    ...stateOf(stream, compat),
     ['entries', entriesReply(stream.log, { ...ALL, count })],
     ['groups', [...stream.groups].map((group) => fullGroupReply({ stream, group, compat }, count))],
   );
@@ -204,7 +218,8 @@ function fullGroupReply({ stream, group, compat }: Described, count: number): Re
     ['entries-read', group.entriesRead ?? null],
     ['lag', stream.lagOf(group, compat) ?? null],
     ['pel-count', group.pending.size],
-    ['pending', firstOf(group.pending, count).map((nack) => nackReply(nack, [nack.consumer.name]))],
+    ...(compat.tellsReleasedEntries ? ([['nacked-count', group.released.size]] as const) : []),
+    ['pending', firstOf(group.pending, count).map((nack) => nackReply(nack, [nack.consumer?.name ?? EMPTY]))],
     ['consumers', [...group.consumers].map((consumer) => fullConsumerReply(consumer, count, compat))],
   );
 }

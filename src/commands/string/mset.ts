@@ -54,6 +54,7 @@ export const msetnx = command(
 );
 
 const BAD_COUNT = new ErrorReply('ERR invalid numkeys value or out of range');
+const MISSING_PAIRS = new ErrorReply('ERR wrong number of key-value pairs');
 const MAX_COUNT = 2 ** 31 - 1;
 
 export const msetex = command(
@@ -75,7 +76,7 @@ export const msetex = command(
     const count = integerArg(argv[1], BAD_COUNT);
     if (count < 1 || count > MAX_COUNT) throw BAD_COUNT;
     const end = 2 + 2 * count;
-    if (end > argv.length) throw SYNTAX;
+    if (end > argv.length) throw ctx.compat.namesMissingPairs ? MISSING_PAIRS : SYNTAX;
     const options = readOptions(argv, end, MSETEX_OPTIONS);
     const atMs = expireAt(ctx, argv, options, 'msetex');
     const keys = argv.slice(2, end).filter((_, i) => i % 2 === 0);
@@ -86,8 +87,7 @@ export const msetex = command(
     const keepsExpiry = (options & OPTION.KEEPTTL) !== 0;
     for (const [i, key] of keys.entries()) {
       const value = arg(argv, 3 + 2 * i);
-      if (keepsExpiry) ctx.db.put(key, value);
-      else ctx.db.replace(key, value);
+      ctx.db.replace(key, value, keepsExpiry);
       if (atMs !== undefined) ctx.db.setExpiry(key, atMs);
       ctx.wrote('$', 'set', key);
       if (atMs !== undefined) ctx.notify('g', 'expire', key);

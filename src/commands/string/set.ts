@@ -34,8 +34,11 @@ export const set = command(
       {
         ...keyAt(1, 'RW ACCESS UPDATE VARIABLE_FLAGS'),
         notes: 'RW and ACCESS due to the optional `GET` argument',
-        flagsOf: (argv) =>
-          argv.some((word, i) => i > 2 && isWord(word, 'GET')) ? 'RW ACCESS UPDATE' : 'OW UPDATE',
+        flagsOf: (argv) => {
+          const options = argv.slice(3);
+          if (options.some((word) => isWord(word, 'GET'))) return 'RW ACCESS UPDATE';
+          return options.some((word) => /^ifd?(eq|ne)$/i.test(word)) ? 'RW UPDATE' : 'OW UPDATE';
+        },
       },
     ],
     syntax:
@@ -65,8 +68,7 @@ function setWithOptions(ctx: Context, argv: Argv<-3>): Reply {
   if ((options & COMPARING) !== 0 && !compares(ctx, argv, options)) return old;
   if (atMs !== undefined) storeUntil(ctx, key, argv[2], atMs);
   else {
-    if ((options & OPTION.KEEPTTL) !== 0) ctx.db.put(key, argv[2]);
-    else ctx.db.replace(key, argv[2]);
+    ctx.db.replace(key, argv[2], (options & OPTION.KEEPTTL) !== 0);
     ctx.wrote('$', 'set', key);
     if ((options & COMPARING) !== 0) ctx.effect('SET', key, argv[2], ...keepsExpiry(options));
     else if (givesOld && ctx.server.effects.hasListeners) ctx.effect(...withoutGet(argv));
@@ -105,8 +107,10 @@ function oldText(ctx: Context, key: ByteString): ByteString | null {
  * result.
  */
 function storeUntil(ctx: Context, key: ByteString, value: ByteString, atMs: number): void {
-  if (ctx.compat.expiresAtOnce && atMs <= ctx.nowMs() && ctx.keyspace.expiredKeys === 'removed') {
-    if (ctx.db.write(key) !== undefined) removePast(ctx, key);
+  if (ctx.compat.storesNothingExpired && atMs <= ctx.nowMs() && ctx.keyspace.expiredKeys === 'removed') {
+    if (ctx.db.write(key) !== undefined)
+      removePast(ctx, key, ctx.compat.expiresAtOnce ? undefined : 'lazyfree-lazy-server-del');
+    else if (ctx.compat.countsPastAsExpired) ctx.server.stats.expiredKeys++;
     return;
   }
   ctx.db.replace(key, value);

@@ -59,6 +59,7 @@ function askedOf(
   for (let i = from + 1; i < end; i++) inputs.push({ value: inputAt(ctx, arg(argv, i)), weight: 1 });
   const asked: Asked = { inputs, aggregate: 'sum', withScores: false, limit: 0 };
   for (let i = end; i < argv.length; ) i = readOption(argv, i, grammar, asked);
+  if (asked.aggregate === 'count' && !ctx.compat.aggregatesCounts) throw SYNTAX;
   return asked;
 }
 
@@ -98,6 +99,7 @@ function aggregateArg(word: ByteString): Aggregate {
   if (isWord(word, 'SUM')) return 'sum';
   if (isWord(word, 'MIN')) return 'min';
   if (isWord(word, 'MAX')) return 'max';
+  if (isWord(word, 'COUNT')) return 'count';
   throw SYNTAX;
 }
 
@@ -130,7 +132,7 @@ const DIFFERENCE: Way = {
   operation: difference,
 };
 
-const WEIGHTED_SYNTAX = ' [WEIGHTS weight!double ...] [AGGREGATE aggregate(SUM|MIN|MAX)]';
+const WEIGHTED_SYNTAX = ' [WEIGHTS weight!double ...] [AGGREGATE aggregate(SUM|MIN|MAX|COUNT +8.8.0)]';
 
 function showing(name: string, way: Way): Command {
   const grammar: Grammar = { weights: way.weighted, withScores: true, limit: false };

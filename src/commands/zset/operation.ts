@@ -5,7 +5,8 @@ import type { ZSetValue } from '../../keyspace/value/zset.ts';
 import { Dict } from '../../structs/dict.ts';
 import type { Result } from './result.ts';
 
-export type Aggregate = 'sum' | 'min' | 'max';
+/** How the weighted scores of a member are combined. `count` sums the weights alone. */
+export type Aggregate = 'sum' | 'min' | 'max' | 'count';
 
 /** One input. `value` is undefined if the key does not exist. */
 export interface Input {
@@ -41,7 +42,7 @@ function weighted(score: number, weight: number): number {
 
 /** Combines two scores as Redis does. Unlike with Math.min and Math.max, -0 equals 0 and NaN never replaces a score. */
 function aggregated(total: number, score: number, aggregate: Aggregate): number {
-  if (aggregate === 'sum') {
+  if (aggregate === 'sum' || aggregate === 'count') {
     const sum = total + score;
     return Number.isNaN(sum) ? 0 : sum;
   }
@@ -64,11 +65,11 @@ export function eachCommon(
   let over = false;
   eachEntry(smallest, (score, member) => {
     if (over) return;
-    let total = weighted(score, smallest.weight);
+    let total = weighted(aggregate === 'count' ? 1 : score, smallest.weight);
     for (const other of others) {
       const its = scoreIn(other, member);
       if (its === undefined) return;
-      total = aggregated(total, its * other.weight, aggregate);
+      total = aggregated(total, (aggregate === 'count' ? 1 : its) * other.weight, aggregate);
     }
     over = !visit(total, member);
   });
@@ -89,7 +90,7 @@ export function union(inputs: readonly Input[], aggregate: Aggregate): Result {
   const totals = new Dict<number>();
   for (const input of smallestFirst(inputs))
     eachEntry(input, (score, member) => {
-      const value = weighted(score, input.weight);
+      const value = weighted(aggregate === 'count' ? 1 : score, input.weight);
       const slot = totals.enter(member, value);
       if (slot >= 0) totals.setAt(slot, aggregated(totals.valueAt(slot), value, aggregate));
     });

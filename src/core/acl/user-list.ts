@@ -32,6 +32,7 @@ export function parseUsers(
   for (const [index, line] of text.split('\n').entries()) {
     const words = line.replace(/^[ \t\r]+|[ \t\r]+$/g, '').split(' ');
     if (words.length === 1 && words[0] === '') continue;
+    if (users.default.terms.compat.allowsAclComments && words[0]?.startsWith('#')) continue;
     const place = `${file}:${index + 1}`;
     const [keyword, name, ...rest] = words;
     if (keyword !== 'user' || name === undefined)

@@ -20,6 +20,7 @@ export interface UserTerms {
     | 'release'
     | 'sanitizesPayloads'
     | 'ignoresPayloadFlag'
+    | 'allowsAclComments'
     | 'joinsOpenSelectors'
     | 'keepsCommandRules'
     | 'limitsDatabases'

@@ -24,7 +24,10 @@ export function parseClientType(text: ByteString): ClientType {
 /** The engine state needed to describe a client. */
 export interface LineTerms extends SizeTerms {
   readonly compat: SizeTerms['compat'] &
-    Pick<Differences, 'tellsCapabilities' | 'tellsWatchedKeys' | 'tellsThreadOfClient'>;
+    Pick<
+      Differences,
+      'tellsCapabilities' | 'tellsWatchedKeys' | 'tellsThreadOfClient' | 'tellsClientTraffic'
+    >;
 }
 
 /**
@@ -41,14 +44,15 @@ export function clientLine(terms: LineTerms, session: Session): ByteString {
   const capabilities = compat.tellsCapabilities ? ` capa=${session.followsRedirects ? 'r' : ''}` : '';
   const watched = compat.tellsWatchedKeys ? ` watch=${watchedKeys(session)}` : '';
   const thread = compat.tellsThreadOfClient ? ' io-thread=0' : '';
+  const sharing = compat.tellsClientTraffic ? ` omem-shared=0 omem-unshared=${peer.outputBytes}` : '';
   return bytes(
     `id=${session.id} addr=${peer.addr} laddr=${peer.laddr} fd=${peer.fd} name=${session.name}` +
       ` age=${age} idle=${idle} flags=${flagLetters(session, peer)}${capabilities} db=${session.db.index}` +
       `${subscriptions(session)} multi=${transaction?.queue.length ?? -1}${watched} qbuf=${peer.inputBytes} qbuf-free=${freeRequestBytes(terms, session, peer)}` +
       ` argv-mem=${peer.requestBytes ?? 0} multi-mem=${transaction?.bytes ?? 0} rbs=${REPLY_ROOM_BYTES} rbp=0 obl=0` +
-      `${peer.outputBytes > 0 ? ` oll=1 omem=${peer.outputBytes}` : ' oll=0 omem=0'} tot-mem=${bytesOfClient(terms, session, peer)} events=r cmd=${session.lastCommand}` +
+      `${peer.outputBytes > 0 ? ` oll=1 omem=${peer.outputBytes}` : ' oll=0 omem=0'}${sharing} tot-mem=${bytesOfClient(terms, session, peer)} events=r cmd=${session.lastCommand}` +
       ` user=${session.userName} redir=${session.tracking?.redirectTo ?? -1} resp=${session.resp}` +
-      ` lib-name=${session.libraryName} lib-ver=${session.libraryVersion}${thread}\n`,
+      ` lib-name=${session.libraryName} lib-ver=${session.libraryVersion}${thread}${compat.tellsClientTraffic ? traffic(session, peer) : ''}\n`,
   );
 }
 
@@ -59,6 +63,12 @@ export function clientLine(terms: LineTerms, session: Session): ByteString {
 function subscriptions({ channels, patterns, shardChannels }: Session): string {
   if (channels.size + patterns.size + shardChannels.size === 0) return ' sub=0 psub=0 ssub=0';
   return ` sub=${channels.size} psub=${patterns.size} ssub=${shardChannels.size}`;
+}
+
+/** Pipeline lengths aren't measured, and are reported as 0. */
+function traffic({ commandCount }: Session, peer: PeerFacts): string {
+  const { received = 0, sent = 0, reads = 0 } = peer.traffic ?? {};
+  return ` tot-net-in=${received} tot-net-out=${sent} tot-cmds=${commandCount} read-events=${reads} avg-pipeline-len-sum=0 avg-pipeline-len-cnt=0`;
 }
 
 function watchedKeys({ watched }: Session): number {

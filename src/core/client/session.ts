@@ -53,6 +53,8 @@ export interface PeerFacts {
   readonly outputBytes: number;
   /** Whether replies to earlier requests are still waiting to be sent. */
   readonly hasReplies?: boolean;
+  /** The bytes received and sent, and the number of reads, since the client connected. */
+  readonly traffic?: { readonly received: number; readonly sent: number; readonly reads: number };
 }
 
 /** A peer that discards all output, for the sessions of scripts and synchronous callers. */
@@ -107,12 +109,16 @@ export interface Waiter {
   readonly block: Block;
   readonly db: Database;
   timer: Timer | undefined;
+  /** The timer for `Block.retryInMs`. */
+  retryTimer?: Timer;
 }
 
 export class Session {
   readonly id: number;
   readonly peer: Peer;
   readonly createdMs: number;
+  /** The number of commands that this client has run, including those that its scripts called. */
+  commandCount = 0;
   db: Database;
   resp: 2 | 3 = 2;
   name: ByteString = EMPTY;

@@ -137,10 +137,10 @@ export class TrackingTable {
     this.#invalidate(key);
   }
 
-  /** Invalidates all keys, after a database was flushed. */
-  allChanged(): void {
+  /** Invalidates all keys, after a database was flushed. `isNested` is true inside a transaction or script. */
+  allChanged(isNested = false): void {
     this.#readers.clear();
-    const isFirst = this.#engine.compat.tellsOfFlushFirst;
+    const isFirst = this.#engine.compat.tellsOfFlushFirst && !isNested;
     for (const session of this.#clients) this.#send(session, null, isFirst);
   }
 

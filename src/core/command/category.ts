@@ -25,6 +25,9 @@ export const CATEGORIES: readonly string[] = [
   'scripting',
 ];
 
+/** Categories that ACL rules may name, although ACL CAT of Redis 7.0 doesn't list them. tidelock has no array commands. */
+const NEWER_CATEGORIES = ['array', 'json'];
+
 /** All commands and subcommands, as a flat list and grouped by ACL category. */
 export interface ByCategory {
   readonly all: readonly Command[];
@@ -33,7 +36,9 @@ export interface ByCategory {
 
 export function byCategory(commands: Iterable<Command>): ByCategory {
   const all = [...commands].flatMap((command) => [command, ...(command.subcommands ?? [])]);
-  const of = new Map<string, Command[]>(CATEGORIES.map((category) => [category, []]));
+  const of = new Map<string, Command[]>(
+    [...CATEGORIES, ...NEWER_CATEGORIES].map((category) => [category, []]),
+  );
   for (const command of all) for (const category of command.acl.split(' ')) of.get(category)?.push(command);
   return { all, of };
 }

@@ -67,6 +67,7 @@ export type Group =
   | 'geo'
   | 'hash'
   | 'hyperloglog'
+  | 'json'
   | 'list'
   | 'pubsub'
   | 'scripting'

@@ -25,6 +25,8 @@ export class Block {
    * differs from the original: for example, XREAD replaces `$` with an ID.
    */
   repeated: readonly ByteString[] | undefined = undefined;
+  /** For a command that time alone can unblock: returns how long to wait before trying its keys again. */
+  retryInMs: (() => number) | undefined = undefined;
 
   constructor(
     keys: readonly ByteString[],

@@ -7,6 +7,7 @@ import type { CommandSpec } from './command.ts';
 import { type KeySpec, keyAt, keyRange } from './key-spec.ts';
 
 const REDIS_7_2: Since = ['7.2', '7.2'];
+const REDIS_8_8: Since = ['8.8', NEVER];
 const VALKEY_8: Since = [NEVER, '8.0'];
 const VALKEY_9: Since = [NEVER, '9.0'];
 
@@ -86,14 +87,39 @@ const CHANGES: readonly RowChange[] = [
     commands: 'hgetex',
     keys: (before) => before.map((spec) => ({ ...spec, notes: 'RW and UPDATE because it changes the TTL' })),
   },
-  // In Redis 8.0 these commands come from a module that declares very little metadata.
+  // In Redis these commands come from a module that declares very little metadata.
   {
     since: ['8.0', NEVER],
-    commands: 'vadd vcard vdim vemb vgetattr vinfo vismember vlinks vrandmember vrem vsetattr vsim',
+    commands: 'vadd vcard vdim vemb vgetattr vinfo vismember vlinks vrandmember vrange vrem vsetattr vsim',
     flags: '+module',
     acl: '-read -write -fast -slow',
     tips: [],
     keys: () => [keyAt(1, 'RW ACCESS UPDATE')],
+  },
+  { since: REDIS_8_8, commands: 'vcard vdim vinfo', arity: 2 },
+  { since: REDIS_8_8, commands: 'vgetattr vismember vrem', arity: 3 },
+  { since: REDIS_8_8, commands: 'vsetattr', arity: 4 },
+  { since: REDIS_8_8, commands: 'vrandmember', arity: -2 },
+  { since: REDIS_8_8, commands: 'vemb vlinks', arity: -3 },
+  { since: REDIS_8_8, commands: 'vrange vsim', arity: -4 },
+  { since: REDIS_8_8, commands: 'vadd', arity: -5 },
+  { since: REDIS_8_8, commands: 'vismember', origin: '8.2.0' },
+  { since: REDIS_8_8, commands: 'subscribe psubscribe ssubscribe', flags: '+denyoom' },
+  {
+    since: REDIS_8_8,
+    commands:
+      'cluster|count-failure-reports cluster|info cluster|keyslot cluster|links cluster|myid cluster|myshardid cluster|nodes cluster|replicas cluster|slaves',
+    flags: '+loading',
+  },
+  {
+    since: REDIS_8_8,
+    commands: 'delex',
+    keys: () => [
+      {
+        ...keyAt(1, 'RW DELETE VARIABLE_FLAGS'),
+        flagsOf: ({ length }) => (length > 2 ? 'RW DELETE' : 'RM DELETE'),
+      },
+    ],
   },
   { since: VALKEY_9, commands: 'hsetex', keys: () => [keyAt(1, 'RW INSERT')] },
   { since: VALKEY_9, commands: 'httl hpttl', tips: [] },
@@ -126,21 +152,21 @@ const CHANGES: readonly RowChange[] = [
   },
   // Debian's Redis 8.0.2 reports these key specs as incomplete, although upstream 8.0.6 doesn't.
   {
-    since: ['8.0', NEVER],
+    since: ['8.0..<8.2', NEVER],
     commands: 'xread',
     keys: incomplete(
       'Incomplete because a stream key named STREAMS (or options before it) can shift the STREAMS keyword; fall back to xreadGetKeys',
     ),
   },
   {
-    since: ['8.0', NEVER],
+    since: ['8.0..<8.2', NEVER],
     commands: 'xreadgroup',
     keys: incomplete(
       'Incomplete because a consumer/group named STREAMS (or options before GROUP) can shift the STREAMS keyword; fall back to xreadGetKeys',
     ),
   },
   {
-    since: ['8.0', NEVER],
+    since: ['8.0..<8.2', NEVER],
     commands: 'georadius georadiusbymember',
     keys: (before) =>
       before.map((spec) => {

@@ -22,7 +22,7 @@ export interface ExpiringEngine {
   readonly keyspace: Keyspace;
   readonly fieldExpiry: FieldExpiry;
   readonly executor: { background(work: () => void): void };
-  readonly stats: { expiryMs: number };
+  readonly stats: { expiryMs: number; activelyExpiredKeys: number };
   readonly observer: { readonly latency: { add(event: string, ms: number, nowMs: number): void } };
 }
 
@@ -103,7 +103,8 @@ export class ActiveExpiry {
   #removeSome(): void {
     const { world, keyspace, fieldExpiry, stats, observer } = this.#engine;
     const startMs = world.monotonicMs();
-    for (const db of keyspace.databases) if (db.volatileSize > 0) db.expireDue(AT_ONCE);
+    for (const db of keyspace.databases)
+      if (db.volatileSize > 0) stats.activelyExpiredKeys += db.expireDue(AT_ONCE);
     fieldExpiry.expireDue(AT_ONCE);
     const ms = world.monotonicMs() - startMs;
     stats.expiryMs += ms;

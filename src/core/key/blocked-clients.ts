@@ -40,6 +40,7 @@ export class BlockedClients {
 
   remove(waiter: Waiter): void {
     waiter.timer?.cancel();
+    waiter.retryTimer?.cancel();
     this.#all.delete(waiter);
     const byKey = this.#waiters.get(waiter.db);
     if (byKey === undefined) return;

@@ -8,13 +8,20 @@ import type { World } from '../../base/world.ts';
 import { Database } from '../../keyspace/database.ts';
 import type { DatabaseHost, ExpiredKeys } from '../../keyspace/database-host.ts';
 import type { UseRule } from '../../keyspace/usage/key-use.ts';
-import { UseCount } from '../../keyspace/usage/lfu.ts';
+import { Untouched, UseCount } from '../../keyspace/usage/lfu.ts';
 import { KeyTable } from '../../structs/key-table.ts';
 import { StringPool } from '../../structs/string-pool.ts';
 import type { Session } from '../client/session.ts';
 import { deletionCommand, type EffectStream } from '../command/effect.ts';
 import type { Config } from '../parameter/config.ts';
-import { EVENT_CLASS, type EventClass, eventMessages } from '../parameter/keyspace-event.ts';
+import {
+  EVENT_CLASS,
+  type EventClass,
+  eventMessages,
+  FIELD_CHANNELS,
+  type FieldEvent,
+  fieldMessages,
+} from '../parameter/keyspace-event.ts';
 
 /** The parts of the engine that react to key changes. */
 export interface Concerned {
@@ -49,13 +56,15 @@ export class Keyspace implements DatabaseHost<Database> {
   /** Interns the field names of small hashes, since many hashes have the same fields. */
   readonly fieldNames = new StringPool();
   readonly hits: { found: number; missed: number };
-  /** The enabled keyspace notifications, as EVENT_CLASS bits. 0 if neither K nor E is configured. */
+  /** The enabled keyspace notifications, as EVENT_CLASS bits. 0 if no channel, such as K or E, is configured. */
   eventMask = 0;
   idleClock = 0;
   /** Tracks how frequently keys are accessed. Undefined unless `maxmemory-policy` is an LFU policy. */
   useCount: UseCount | undefined;
+  /** The eviction policy's rule for updating a key's access data. Undefined for LRU. */
+  policyRule: UseRule | undefined;
   /**
-   * The rule for updating a key's LRU/LFU data when the key is accessed. It is normally the same as `useCount`, but is
+   * The rule for updating a key's LRU/LFU data when the key is accessed. It is normally `policyRule`, but is
    * replaced while a command from a CLIENT NO-TOUCH client runs.
    */
   useRule: UseRule | undefined;
@@ -70,6 +79,8 @@ export class Keyspace implements DatabaseHost<Database> {
   readonly #tracking: Concerned['tracking'];
   readonly #limits: Concerned['limits'];
   #unitNowMs = 0;
+  /** True under an LRM (least recently modified) policy, where only writes renew a key. */
+  #timesWrites = false;
 
   constructor(concerned: Concerned) {
     this.#concerned = concerned;
@@ -106,13 +117,17 @@ export class Keyspace implements DatabaseHost<Database> {
     this.idleClock = Math.floor(this.#concerned.world.nowMs() / 1000);
   }
 
-  /** Turns LFU access counting on or off. Switching resets the access data of all keys. */
-  countUses(isOn: boolean): void {
-    if (isOn === (this.useCount !== undefined)) return;
+  /** Tracks key accesses as an eviction policy needs. Switching to or from LFU resets the access data of all keys. */
+  followPolicy(policy: string): void {
     const { world, config } = this.#concerned;
-    this.useCount = isOn ? new UseCount(this, { world, config }) : undefined;
+    const counts = policy.endsWith('-lfu');
+    const restarts = counts !== (this.useCount !== undefined);
+    if (restarts) this.useCount = counts ? new UseCount(this, { world, config }) : undefined;
+    this.#timesWrites = policy.endsWith('-lrm');
     this.useRule = this.useCount;
-    for (const db of this.databases) db.restartUse();
+    if (this.#timesWrites) this.useRule = new Untouched(this);
+    this.policyRule = this.useRule;
+    if (restarts) for (const db of this.databases) db.restartUse();
   }
 
   /**
@@ -127,6 +142,11 @@ export class Keyspace implements DatabaseHost<Database> {
     return this.config['replica-read-only'] ? 'hidden' : 'replaceable';
   }
 
+  /** Whether the running command comes from the AOF or from a master, and so has already been accepted once. */
+  get isReplaying(): boolean {
+    return this.isLoading || this.isApplying;
+  }
+
   get isAwaited(): boolean {
     return this.#waiting.size > 0;
   }
@@ -135,9 +155,15 @@ export class Keyspace implements DatabaseHost<Database> {
   keyModified(db: Database, key: ByteString, isByClient = true): void {
     const { eviction } = this.#limits;
     if (eviction !== undefined) eviction.keyModified(db, key);
+    if (this.#timesWrites) this.keyUpdated(db, key);
     this.#watches.touch(db, key);
     if (this.#tracking.isActive)
       this.#tracking.keyChanged(key, isByClient ? this.#concerned.executor.client : undefined);
+  }
+
+  /** Renews a key under an LRM policy. Call this for a change that doesn't go through `keyModified`. */
+  keyUpdated(db: Database, key: ByteString): void {
+    if (this.#timesWrites) db.setUse(key, this.idleClock);
   }
 
   keyMissed(db: Database, key: ByteString): void {
@@ -170,6 +196,11 @@ export class Keyspace implements DatabaseHost<Database> {
     if (cluster !== undefined) cluster.keyAdded(key);
   }
 
+  keyOverwritten(db: Database, key: ByteString, changesType: boolean): void {
+    this.notify('o', 'overwritten', key, db);
+    if (changesType) this.notify('c', 'type_changed', key, db);
+  }
+
   streamLost(db: Database, key: ByteString): void {
     const { waiting } = this.#concerned;
     if (waiting.size > 0) waiting.markReady(db, key);
@@ -185,6 +216,14 @@ export class Keyspace implements DatabaseHost<Database> {
   notify(eventClass: EventClass, event: string, key: ByteString, db: Database): void {
     if (this.eventMask === 0 || (this.eventMask & EVENT_CLASS[eventClass]) === 0) return;
     for (const [channel, message] of eventMessages(this.eventMask, db.index, event, key))
+      this.#concerned.pubsub.publish(channel, message);
+  }
+
+  /** Publishes which fields a hash event concerns, if that is enabled. Call this right after the event itself. */
+  notifyFields(db: Database, event: FieldEvent): void {
+    const mask = this.eventMask;
+    if (mask === 0 || (mask & EVENT_CLASS.h) === 0 || (mask & FIELD_CHANNELS) === 0) return;
+    for (const [channel, message] of fieldMessages(mask, db.index, event))
       this.#concerned.pubsub.publish(channel, message);
   }
 }

@@ -35,7 +35,7 @@ export class MemoryLimits {
   /** Applies the current configuration. Call this at startup and whenever one of these settings changes. */
   follow(): void {
     const { config, keyspace, executor } = this.#engine;
-    keyspace.countUses(config['maxmemory-policy'].endsWith('-lfu'));
+    keyspace.followPolicy(config['maxmemory-policy']);
     const isLimited = config.maxmemory > 0;
     if (!isLimited) this.eviction?.end();
     this.eviction = isLimited ? (this.eviction ?? new Eviction(this.#engine)) : undefined;

@@ -68,7 +68,10 @@ export function memoryUsage(users: MemoryUsers): MemoryUsage {
     tableBytes += db.size * KEY_BYTES + db.volatileSize * EXPIRY_BYTES;
   }
   const totalBytes = ENGINE_BYTES + dataBytes + clientBytes + scriptBytes + functionBytes;
-  users.memory.peakBytes = Math.max(users.memory.peakBytes, totalBytes);
+  if (totalBytes > users.memory.peakBytes) {
+    users.memory.peakBytes = totalBytes;
+    users.memory.peakAtMs = users.keyspace.nowMs();
+  }
   return {
     peakBytes: users.memory.peakBytes,
     totalBytes,

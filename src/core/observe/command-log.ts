@@ -29,9 +29,7 @@ export interface LogEntry extends LoggedRequest {
   readonly id: number;
 }
 
-/** Logged requests are truncated to this many arguments, and each argument to MOST_BYTES, to keep the log small. */
-const MOST_WORDS = 32;
-const MOST_BYTES = 128;
+const NO_TOTALS = { count: 0, sum: 0, max: 0 };
 
 export class CommandLog {
   readonly #config: Config;
@@ -41,6 +39,8 @@ export class CommandLog {
   /** Sorted from oldest to newest. */
   #entries: LogEntry[] = [];
   #nextId = 0;
+  /** The number, sum and maximum of all amounts logged since CONFIG RESETSTAT. */
+  totals = NO_TOTALS;
 
   constructor(config: Config, name: LogName, keepsLast: boolean) {
     this.#config = config;
@@ -60,7 +60,9 @@ export class CommandLog {
   }
 
   add(request: LoggedRequest): void {
-    this.#entries.push({ ...request, argv: shortened(request.argv), id: this.#nextId++ });
+    this.#entries.push({ ...request, argv: shortened(request.argv, this.#config), id: this.#nextId++ });
+    const { count, sum, max } = this.totals;
+    this.totals = { count: count + 1, sum: sum + request.amount, max: Math.max(max, request.amount) };
     const excess = this.#entries.length - this.#config[PARAMETERS[this.#name][1]];
     if (excess === 1) this.#entries.shift();
     else if (excess > 1) this.#entries.splice(0, excess);
@@ -71,20 +73,26 @@ export class CommandLog {
     return count === 0 ? [] : this.#entries.slice(-count).reverse();
   }
 
+  resetStats(): void {
+    this.totals = NO_TOTALS;
+  }
+
   clear(): void {
     this.#entries = [];
   }
 }
 
-function shortened(argv: readonly ByteString[]): readonly ByteString[] {
-  if (argv.length <= MOST_WORDS) return argv.map(shortenedWord);
-  const shown = argv.slice(0, MOST_WORDS - 1).map(shortenedWord);
-  return [...shown, bytes(`... (${argv.length - shown.length} more arguments)`)];
+/** Truncates a request to the configured number of arguments and bytes, to keep the log small. */
+function shortened(argv: readonly ByteString[], config: Config): readonly ByteString[] {
+  const maxWords = config['slowlog-entry-max-argc'];
+  const kept = argv.length <= maxWords ? argv : argv.slice(0, maxWords - 1);
+  const shown = kept.map((word) => shortenedWord(word, config['slowlog-entry-max-string-len']));
+  return kept === argv ? shown : [...shown, bytes(`... (${argv.length - shown.length} more arguments)`)];
 }
 
 /** Truncates an argument. The prefix is copied, because a V8 string slice would keep the whole string in memory. */
-function shortenedWord(word: ByteString): ByteString {
-  if (word.length <= MOST_BYTES) return word;
-  const beginning = Buffer.from(word.slice(0, MOST_BYTES), 'latin1').latin1Slice();
-  return bytes(`${beginning}... (${word.length - MOST_BYTES} more bytes)`);
+function shortenedWord(word: ByteString, maxBytes: number): ByteString {
+  if (word.length <= maxBytes) return word;
+  const beginning = Buffer.from(word.slice(0, maxBytes), 'latin1').latin1Slice();
+  return bytes(`${beginning}... (${word.length - maxBytes} more bytes)`);
 }

@@ -20,6 +20,8 @@ export class Stats {
   connectionsReceived = 0;
   rejectedConnections = 0;
   expiredKeys = 0;
+  /** The part of `expiredKeys` that the cron has deleted. */
+  activelyExpiredKeys = 0;
   evictedKeys = 0;
   evictedClients = 0;
   /** Changes since the last save (rdb_changes_since_last_save in INFO). */
@@ -156,6 +158,7 @@ export class Stats {
     this.connectionsReceived = 0;
     this.rejectedConnections = 0;
     this.expiredKeys = 0;
+    this.activelyExpiredKeys = 0;
     this.evictedKeys = 0;
     this.evictedClients = 0;
     this.inputBytes = 0;

@@ -18,6 +18,9 @@ export class Config {
   'set-max-listpack-value' = 64;
   'zset-max-listpack-entries' = 128;
   'zset-max-listpack-value' = 64;
+  /** How many seconds, and how many IDs for each producer, a new stream remembers for `XADD IDMP`. */
+  'stream-idmp-duration' = 100;
+  'stream-idmp-maxsize' = 100;
   'stream-node-max-bytes' = 4096;
   'stream-node-max-entries' = 100;
   'hll-sparse-max-bytes' = 3000;
@@ -136,6 +139,9 @@ export class Config {
    */
   'slowlog-log-slower-than' = 10_000;
   'slowlog-max-len' = 128;
+  /** The slow log truncates a request to this many arguments, and each argument to this many bytes. */
+  'slowlog-entry-max-argc' = 32;
+  'slowlog-entry-max-string-len' = 128;
   /** The request size, in bytes, above which COMMANDLOG records a request. A negative value disables this log. */
   'commandlog-request-larger-than' = 1024 * 1024;
   'commandlog-large-request-max-len' = 128;

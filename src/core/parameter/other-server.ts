@@ -68,6 +68,7 @@ const SETTINGS: Readonly<Record<string, FixedParameter>> = {
   'hide-user-data-from-log': [BOOLEAN, 'no', 'ignorable'],
   'import-mode': [BOOLEAN, 'no'],
   'key-memory-histograms': [BOOLEAN, 'no', 'ignorable'],
+  'lazyexpire-nested-arbitrary-keys': [BOOLEAN, 'yes', 'ignorable'],
   'list-max-ziplist-entries': [COUNT, '512', 'ignorable'],
   'list-max-ziplist-value': [memory(), '64', 'ignorable'],
   'locale-collate': [TEXT, '', 'ignorable'],
@@ -102,6 +103,7 @@ const SETTINGS: Readonly<Record<string, FixedParameter>> = {
   'tls-auth-clients-user': [oneOf('CN', 'URI', 'off'), 'off'],
   'tls-expected-peer-name': [TEXT, ''],
   unixsocketgroup: [TEXT, '', 'immutable'],
+  'vset-force-single-threaded-execution': [BOOLEAN, 'no', 'ignorable'],
 };
 
 const PARAMETERS: ReadonlyMap<string, Parameter> = new Map([

@@ -5,10 +5,12 @@
  */
 import type { Behaviour } from '../../compat/compat.ts';
 import { isSince, NEVER, type Release, releaseOf, type Since } from '../../compat/release.ts';
+import { LETTERS_OF_7_0, LETTERS_OF_8_8 } from './keyspace-event.ts';
 import { LOG_LEVELS } from './log.ts';
 import { findSetting } from './other-server.ts';
 import { findParameter, type Parameter, parameterNames } from './parameter.ts';
-import { integer, oneOf, type Rule, shutdownWords } from './parameter-type.ts';
+import { INT_MAX, integer, oneOf, type Rule, shutdownWords } from './parameter-type.ts';
+import { POLICIES } from './supported.ts';
 
 const ADDED: readonly (readonly [since: Since, names: string])[] = [
   [
@@ -16,6 +18,10 @@ const ADDED: readonly (readonly [since: Since, names: string])[] = [
     'aof-rewrite-cpulist bgsave-cpulist bio-cpulist cluster-announce-human-nodename hide-user-data-from-log locale-collate max-new-connections-per-cycle max-new-tls-connections-per-cycle server-cpulist set-max-listpack-entries set-max-listpack-value',
   ],
   [['8.0', NEVER], 'cluster-compatibility-sample-ratio replica-full-sync-buffer-limit'],
+  [
+    ['8.8', NEVER],
+    'aof-load-corrupt-tail-max-size array-slice-size array-sparse-kmax array-sparse-kmin cluster-slot-migration-handoff-max-lag-bytes cluster-slot-migration-write-pause-timeout cluster-slot-stats-enabled key-memory-histograms lookahead slowlog-entry-max-argc slowlog-entry-max-string-len stream-idmp-duration stream-idmp-maxsize tls-auth-clients-user vset-force-single-threaded-execution',
+  ],
   [
     [NEVER, '8.0'],
     'active-defrag-cycle-us availability-zone cluster-announce-client-ipv4 cluster-announce-client-ipv6 cluster-blacklist-ttl cluster-manual-failover-timeout cluster-slot-stats-enabled commandlog-execution-slower-than commandlog-large-reply-max-len commandlog-large-request-max-len commandlog-reply-larger-than commandlog-request-larger-than commandlog-slow-execution-max-len dual-channel-replication-enabled extended-redis-compatibility import-mode log-format log-timestamp-format prefetch-batch-max-size primaryauth primaryuser rdb-version-check rdma-bind rdma-completion-vector rdma-port rdma-rx-size unixsocketgroup',
@@ -26,6 +32,9 @@ const ADDED: readonly (readonly [since: Since, names: string])[] = [
   ],
 ];
 
+/** Parameters that CONFIG GET only returns when asked for by exact name. */
+const HIDDEN: typeof ADDED = [[['8.8', NEVER], 'lazyexpire-nested-arbitrary-keys']];
+
 const REMOVED: readonly (readonly [since: Since, names: string])[] = [
   [['8.0', '8.0'], 'aof-disable-auto-gc io-threads-do-reads'],
   [[NEVER, '8.0'], 'dynamic-hz'],
@@ -34,9 +43,20 @@ const REMOVED: readonly (readonly [since: Since, names: string])[] = [
 
 /** Parameters whose valid values changed in newer versions. */
 const RULES: readonly (readonly [since: Since, name: string, rule: Rule, change?: Parameter['change']])[] = [
+  [['7.0..<8.2', '7.2'], 'notify-keyspace-events', { kind: 'events', letters: LETTERS_OF_7_0 }],
+  [['8.8', NEVER], 'notify-keyspace-events', { kind: 'events', letters: LETTERS_OF_8_8 }],
+  [['7.0..<8.6', '7.2'], 'maxmemory-policy', oneOf(...POLICIES)],
+  [
+    ['8.6', NEVER],
+    'maxmemory-policy',
+    oneOf(...POLICIES.slice(0, 4), 'volatile-lrm', ...POLICIES.slice(4, 7), 'allkeys-lrm', 'noeviction'),
+  ],
+  [['8.6', NEVER], 'tls-auth-clients-user', oneOf('CN', 'off')],
+  [['8.4', NEVER], 'cluster-slot-stats-enabled', oneOf('no', 'yes', 'cpu', 'net', 'mem')],
   [['7.4', '8.0'], 'loglevel', oneOf(...LOG_LEVELS, 'nothing')],
   [[NEVER, '9.0'], 'log-format', oneOf('legacy', 'logfmt', 'json')],
   [['7.4', '8.0'], 'maxmemory-samples', integer(1, '64')],
+  [['8.8', NEVER], 'repl-diskless-load', oneOf('disabled', 'on-empty-db', 'swapdb', 'flushdb')],
   [[NEVER, '8.0'], 'repl-diskless-load', oneOf('disabled', 'on-empty-db', 'swapdb', 'flush-before-load')],
   [[NEVER, '9.0'], 'io-threads', integer(1, '256'), 'always'],
   [[NEVER, '9.0'], 'shutdown-on-sigint', shutdownWords('safe', 'failover')],
@@ -49,8 +69,17 @@ const VALKEY_VALUES: Readonly<Record<string, string>> = {
   'syslog-ident': 'valkey',
 };
 
+/** Newer parameters that the default engine has too. CONFIG GET only returns them there if they are named exactly. */
+const ALSO_BY_DEFAULT: Readonly<Record<string, Rule>> = {
+  'slowlog-entry-max-argc': integer(2, INT_MAX),
+  'slowlog-entry-max-string-len': integer(1),
+  'stream-idmp-duration': integer(1, '86400'),
+  'stream-idmp-maxsize': integer(1, '10000'),
+};
+
 /** The parameters added after Redis 7.0 that have an effect in tidelock. */
 const FOLLOWED: Readonly<Record<string, Rule>> = {
+  ...ALSO_BY_DEFAULT,
   'commandlog-large-reply-max-len': integer(),
   'commandlog-large-request-max-len': integer(),
   'commandlog-reply-larger-than': integer(-1),
@@ -69,11 +98,13 @@ export function findParameterOf(
   { compat }: { readonly compat: Behaviour },
   name: string,
 ): Parameter | undefined {
-  if (compat.server === 'redis-7.0') return findParameter(name);
   const word = name.toLowerCase();
-  const release = releaseOf(compat);
+  const { release } = compat;
+  if (release === undefined)
+    return Object.hasOwn(ALSO_BY_DEFAULT, word) ? findAdded(word) : findParameter(name);
   if (isNamed(REMOVED, release, word)) return undefined;
-  const found = findParameter(name) ?? (isNamed(ADDED, release, word) ? findAdded(word) : undefined);
+  const found =
+    findParameter(name) ?? (isNamed([...ADDED, ...HIDDEN], release, word) ? findAdded(word) : undefined);
   if (found === undefined) return undefined;
   const [, , rule = found.rule, change = found.change] =
     RULES.find(([since, of]) => of === word && isSince(release, since)) ?? [];

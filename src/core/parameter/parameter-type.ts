@@ -1,6 +1,5 @@
 /** Rules for parsing and validating each type of configuration value, with the same error messages as Redis. */
 
-import { parseEventClasses } from './keyspace-event.ts';
 import { parseMemory } from './memory-size.ts';
 import { NO_OUTPUT_LIMITS, parseOutputLimits } from './output-limit.ts';
 import { parseSavePoints } from './save-point.ts';
@@ -9,7 +8,13 @@ export type Value = string | number | boolean;
 
 export type Rule =
   | { readonly kind: 'integer' | 'memory' | 'octal'; readonly min: number; readonly max: string }
-  | { readonly kind: 'enum' | 'shutdown'; readonly words: readonly string[] }
+  /** `newer` lists what the default engine accepts in addition to Redis 7.0, but doesn't mention in its errors. */
+  | {
+      readonly kind: 'enum' | 'shutdown';
+      readonly words: readonly string[];
+      readonly newer?: readonly string[];
+    }
+  | { readonly kind: 'events'; readonly letters: string; readonly newer?: string }
   | { readonly kind: 'file name'; readonly of: string }
   | {
       readonly kind:
@@ -17,7 +22,6 @@ export type Rule =
         | 'text'
         | 'addresses'
         | 'host name'
-        | 'events'
         | 'save'
         | 'memory or percent'
         | 'percentiles'
@@ -75,7 +79,9 @@ export function parseValue(rule: Rule, text: string): Parsed {
     case 'memory or percent':
       return parseShare(text);
     case 'enum':
-      return parseWord(rule.words, text);
+      return rule.newer?.includes(text.toLowerCase())
+        ? { value: text.toLowerCase() }
+        : parseWord(rule.words, text);
     case 'save':
       return parseSavePoints(text) === undefined ? { problem: 'Invalid save parameters' } : { value: text };
     case 'shutdown':
@@ -87,9 +93,9 @@ export function parseValue(rule: Rule, text: string): Parsed {
       return 'problem' in limits ? limits : { value: text };
     }
     case 'events':
-      return parseEventClasses(text) === undefined
-        ? { problem: "Invalid event class character. Use 'Ag$lshzxeKEtmdn'." }
-        : { value: text };
+      return [...text].every((letter) => (rule.newer ?? rule.letters).includes(letter))
+        ? { value: text }
+        : { problem: `Invalid event class character. Use '${rule.letters}'.` };
   }
 }
 

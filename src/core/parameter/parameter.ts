@@ -5,7 +5,7 @@
 
 import type { Config } from './config.ts';
 import { FIXED, type FixedParameter } from './fixed.ts';
-import { EVENT_CLASS, formatEventClasses, parseEventClasses } from './keyspace-event.ts';
+import { CHANNELS, formatEventClasses, parseEventClasses } from './keyspace-event.ts';
 import { type Parsed, parseValue, type Rule, type Value } from './parameter-type.ts';
 import { STORED } from './stored.ts';
 import { SUPPORTED, type SupportedParameter } from './supported.ts';
@@ -92,7 +92,7 @@ export function formatParameter(config: Config, { name, rule, fixedValue, initia
   if (fixedValue !== undefined) return fixedValue;
   const value = (config as unknown as Readonly<Record<string, Value>>)[name] ?? initial ?? '';
   return rule.kind === 'events'
-    ? formatEventClasses(parseEventClasses(String(value)) ?? 0)
+    ? formatEventClasses(parseEventClasses(String(value)) ?? 0, rule.letters)
     : formatValue(value);
 }
 
@@ -182,7 +182,7 @@ export function applyParameter(
   if (name === 'requirepass') engine.users.requirePassword(config.requirepass);
   if (name !== 'notify-keyspace-events') return;
   const mask = parseEventClasses(config['notify-keyspace-events']) ?? 0;
-  engine.keyspace.eventMask = (mask & (EVENT_CLASS.K | EVENT_CLASS.E)) === 0 ? 0 : mask;
+  engine.keyspace.eventMask = (mask & CHANNELS) === 0 ? 0 : mask;
 }
 
 /** As in Redis, a few parameters clamp out-of-range values instead of rejecting them. */

@@ -3,6 +3,7 @@
  * Redis.
  */
 import type { Config } from './config.ts';
+import { LETTERS_OF_7_0, LETTERS_OF_8_8 } from './keyspace-event.ts';
 import { BOOLEAN, fileName, INT_MAX, integer, memory, oneOf, type Rule, TEXT } from './parameter-type.ts';
 
 export interface SupportedParameter {
@@ -20,8 +21,9 @@ export interface SupportedParameter {
 }
 
 const ALLOWANCE = oneOf('no', 'yes', 'local');
-const EVENTS: Rule = { kind: 'events' };
-const POLICIES = [
+const EVENTS: Rule = { kind: 'events', letters: LETTERS_OF_7_0, newer: LETTERS_OF_8_8 };
+/** The eviction policies of Redis 7.0. */
+export const POLICIES = [
   'volatile-lru',
   'volatile-lfu',
   'volatile-random',
@@ -34,7 +36,11 @@ const POLICIES = [
 const MIB = 1024 * 1024;
 
 /** Parameters that don't exist in Redis 7.0. */
-type Newer = `set-max-listpack-${string}` | `commandlog-${string}`;
+type Newer =
+  | `set-max-listpack-${string}`
+  | `commandlog-${string}`
+  | `slowlog-entry-${string}`
+  | `stream-idmp-${string}`;
 
 export const SUPPORTED: Readonly<Record<Exclude<keyof Config, Newer>, SupportedParameter>> = {
   'hash-max-listpack-entries': { rule: integer() },
@@ -88,7 +94,7 @@ export const SUPPORTED: Readonly<Record<Exclude<keyof Config, Newer>, SupportedP
   'latency-tracking': { rule: BOOLEAN },
   'latency-tracking-info-percentiles': { rule: { kind: 'percentiles' } },
   maxmemory: { rule: memory() },
-  'maxmemory-policy': { rule: oneOf(...POLICIES) },
+  'maxmemory-policy': { rule: { kind: 'enum', words: POLICIES, newer: ['volatile-lrm', 'allkeys-lrm'] } },
   'maxmemory-samples': { rule: integer(1, INT_MAX) },
   'maxmemory-eviction-tenacity': { rule: integer(0, '100') },
   'maxmemory-clients': { rule: { kind: 'memory or percent' } },

@@ -8,6 +8,7 @@ import type { ByteString } from '../../base/bytes.ts';
 import type { World } from '../../base/world.ts';
 import type { Behaviour } from '../../compat/compat.ts';
 import type { Database } from '../../keyspace/database.ts';
+import { typeOf, type Value } from '../../keyspace/value/value.ts';
 import type { Session } from '../client/session.ts';
 import type { Keyspace } from '../key/keyspace.ts';
 import type { Config } from '../parameter/config.ts';
@@ -74,6 +75,20 @@ export class Context {
     this.keyspace.keyModified(this.db, key);
     this.dirty += changes;
     this.notify(eventClass, event, key);
+  }
+
+  /** Like `wrote`, for a change to some fields of a hash. It also publishes the names of the fields. */
+  wroteFields(event: string, key: ByteString, fields: readonly ByteString[]): void {
+    this.wrote('h', event, key, fields.length);
+    if (this.keyspace.eventMask !== 0) this.keyspace.notifyFields(this.db, { event, key, fields });
+  }
+
+  /**
+   * Publishes the events for a key that was deleted to make room for another value. Unlike SET, commands such as RENAME
+   * publish them after their own event.
+   */
+  overwrote(key: ByteString, { old, value }: { old: Value | undefined; value: Value }, db = this.db): void {
+    if (old !== undefined) this.keyspace.keyOverwritten(db, key, typeOf(old) !== typeOf(value));
   }
 
   /** Publishes a keyspace notification, without marking the key as modified. */

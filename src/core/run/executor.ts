@@ -6,9 +6,10 @@
  * It is long because every step depends on private state about the running unit, which no other file may change.
  */
 import type { ByteString } from '../../base/bytes.ts';
-import { OUT_OF_MEMORY, unknownCommand, unknownSubcommand, wrongArity } from '../../base/error-reply.ts';
+import { OUT_OF_MEMORY, unknownSubcommand, wrongArity } from '../../base/error-reply.ts';
 import { processRoom } from '../../base/memory/free-memory.ts';
 import { ErrorReply, type Reply, Sequence } from '../../base/reply.ts';
+import { unknownCommandIn } from '../../compat/unsupported.ts';
 import type { Database } from '../../keyspace/database.ts';
 import { Untouched } from '../../keyspace/usage/lfu.ts';
 import { BusyScriptRunner, type UnfinishedRequest } from '../busy/busy-script.ts';
@@ -18,7 +19,7 @@ import { Block, type Outcome, UnfinishedCommand } from '../command/outcome.ts';
 import { resolveSubcommand } from '../command/request.ts';
 import type { Eviction } from '../memory/eviction.ts';
 import type { Call } from '../observe/observer.ts';
-import { serveWaiter } from './blocking.ts';
+import { retryLater, serveWaiter } from './blocking.ts';
 import { Context } from './context.ts';
 import type { Handler } from './handler.ts';
 import { InternalError, recoverCommand, reportInternalError } from './internal-error.ts';
@@ -84,8 +85,7 @@ export class Executor implements CommandRunner {
   execute(session: Session, found: Command | undefined, argv: readonly ByteString[]): Reply | undefined {
     const engine = this.#engine;
     if (engine.cron.isAsleep) engine.cron.wake();
-    if (found === undefined)
-      return this.#refuse(session, { argv }, unknownCommand(argv[0] as ByteString, argv.slice(1)));
+    if (found === undefined) return this.#refuse(session, { argv }, unknownCommandIn(engine.compat, argv));
     const command = found.subcommandNamed === undefined ? found : resolveSubcommand(found, argv);
     if (command === undefined)
       return this.#refuse(session, { argv }, unknownSubcommand(found.name, argv[1] as ByteString));
@@ -199,6 +199,7 @@ export class Executor implements CommandRunner {
       outcome = this.#replyTo(thrown, { command, argv });
     }
     stats.count(command);
+    ctx.client.commandCount++;
     if (typeof outcome === 'object') {
       if ((command.mask & MAY_BE_LATE) !== 0 && outcome instanceof UnfinishedCommand)
         return this.#finishLater(outcome, { command, argv });
@@ -336,7 +337,7 @@ export class Executor implements CommandRunner {
         ? this.#runIfFits(session, command, argv)
         : this.#unitAndMessages(session, command, argv);
     } finally {
-      keyspace.useRule = keyspace.useCount;
+      keyspace.useRule = keyspace.policyRule;
     }
   }
 
@@ -442,7 +443,7 @@ export class Executor implements CommandRunner {
 
   /** Serves the sessions blocked on a key in order of arrival, until the key is empty. */
   #serveKey(db: Database, key: ByteString): void {
-    const wasThere = db.has(key);
+    const wasThere = this.#engine.compat.repeatsWaiting ? db.glance(key) !== undefined : db.has(key);
     for (const waiter of this.#engine.waiting.waitingFor(db, key)) {
       if (wasThere && !db.has(key)) return;
       this.#serve(waiter, key);
@@ -469,7 +470,7 @@ export class Executor implements CommandRunner {
     if (reply !== undefined) {
       if (sinceMs !== undefined) observer.took(ctx, waiter, sinceMs);
       this.endWait(session, reply);
-    }
+    } else retryLater(this.#engine, waiter);
     if (this.#engine.effects.pendingCount !== 0) this.#engine.effects.flush();
   }
 
@@ -482,6 +483,7 @@ export class Executor implements CommandRunner {
     waiting.add(waiter);
     stats.totalBlocked++;
     if (block.timeoutMs > 0) waiter.timer = world.setTimer(() => this.#timeOut(waiter), block.timeoutMs);
+    if (block.retryInMs !== undefined) retryLater(this.#engine, waiter);
     return undefined;
   }
 

@@ -4,10 +4,15 @@ import { deletionCommand } from '../command/effect.ts';
 import type { Context } from './context.ts';
 
 /** Deletes the key immediately. Valkey publishes an `expired` event for this, and Redis a `del` event. */
-export function removePast(ctx: Context, key: ByteString): void {
+export function removePast(
+  ctx: Context,
+  key: ByteString,
+  lazySetting: 'lazyfree-lazy-expire' | 'lazyfree-lazy-server-del' = 'lazyfree-lazy-expire',
+): void {
   const { compat, config } = ctx;
   ctx.db.delete(key);
+  if (compat.countsPastAsExpired) ctx.server.stats.expiredKeys++;
   if (compat.expiresAtOnce) ctx.wrote('x', 'expired', key);
   else ctx.wrote('g', 'del', key);
-  ctx.effect(deletionCommand(config['lazyfree-lazy-expire']), key);
+  ctx.effect(deletionCommand(config[lazySetting]), key);
 }

@@ -70,8 +70,8 @@ export class UseCount implements UseRule {
 }
 
 /**
- * The rule for CLIENT NO-TOUCH, which leaves the LRU/LFU data of existing keys unchanged. New keys are initialised by
- * the rule that was active before.
+ * The rule for CLIENT NO-TOUCH and the LRM policies, which leaves the access data of existing keys unchanged. New keys
+ * are initialised by the rule that was active before.
  */
 export class Untouched implements UseRule {
   readonly #clock: UseClock;

@@ -22,6 +22,8 @@ export interface ProcessMemory extends NodeJS.MemoryUsage {
 export class Memory {
   /** The highest memory usage measured for this engine (see core/memory/used-memory.ts). */
   peakBytes = 0;
+  /** The Unix time in ms at which `peakBytes` was measured. */
+  peakAtMs = 0;
   /** The cached process statistics (see core/memory/used-memory.ts). */
   ofProcess: ProcessMemory | undefined;
   #room: Pick<Room, 'take'> = processRoom;

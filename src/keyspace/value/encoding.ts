@@ -8,7 +8,7 @@ import { stringEncoding } from './string.ts';
 import { StringBuffer } from './string-buffer.ts';
 import type { Value } from './value.ts';
 
-/** The key that holds a value. In Valkey, the encoding of a string depends on its key. */
+/** The key that holds a value. In newer servers, the encoding of a string depends on its key. */
 export interface KeyOfValue {
   readonly key: ByteString;
   readonly expires: boolean;
@@ -20,7 +20,7 @@ export function encodingOf(
   place: KeyOfValue,
 ): string {
   if (typeof value === 'string' && compat.embedsWithKey && parseInt64(value) === undefined)
-    return value.length <= roomBeside(place, compat.embedsLongStrings) ? 'embstr' : 'raw';
+    return value.length <= roomBeside(place, compat) ? 'embstr' : 'raw';
   if (typeof value !== 'object' || value instanceof StringBuffer) return stringEncoding(value);
   if (
     value instanceof ListValue &&
@@ -33,13 +33,13 @@ export function encodingOf(
   return name === 'listpackex' && compat.treatsFieldsAsValkey ? 'hashtable' : name;
 }
 
-/** Bytes available for an `embstr` value and its key: `short` in Valkey 8, and `long` from Valkey 9. */
+/** Bytes available for an `embstr` value and its key: `short` in Redis 8.2 and Valkey 8, and `long` from Valkey 9. */
 const ROOM = { short: 41, long: 113 } as const;
 /** In Valkey 9, keys of at least this length have a larger header. */
 const LONG_KEY = 32;
 
-function roomBeside({ key, expires }: KeyOfValue, isLong: boolean): number {
-  const room = (isLong ? ROOM.long : ROOM.short) - key.length - (expires ? 8 : 0);
+function roomBeside({ key, expires }: KeyOfValue, { product, embedsLongStrings: isLong }: Behaviour): number {
+  const room = (isLong ? ROOM.long : ROOM.short) - key.length - (expires && product === 'valkey' ? 8 : 0);
   return isLong && key.length >= LONG_KEY ? room - 2 : room;
 }
 

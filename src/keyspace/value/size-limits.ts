@@ -8,6 +8,8 @@ export interface SizeLimits {
   readonly 'set-max-listpack-value': number;
   readonly 'zset-max-listpack-entries': number;
   readonly 'zset-max-listpack-value': number;
+  readonly 'stream-idmp-duration': number;
+  readonly 'stream-idmp-maxsize': number;
   readonly 'stream-node-max-bytes': number;
   readonly 'stream-node-max-entries': number;
 }

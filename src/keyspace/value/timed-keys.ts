@@ -27,6 +27,11 @@ export class TimedKeys {
     return this.size === 0 ? undefined : this.#table.keyAt(this.#times.peekSlot());
   }
 
+  /** The keys, in no particular order. */
+  get keys(): readonly ByteString[] {
+    return Array.from({ length: this.size }, (_, slot) => this.#table.keyAt(slot));
+  }
+
   /** Returns a key's time, or undefined if the key isn't present. */
   get(key: ByteString): number | undefined {
     const slot = this.#table.find(key);

@@ -9,7 +9,7 @@ import type { StringPool } from '../../structs/string-pool.ts';
 import type { SizeLimits } from './size-limits.ts';
 
 /** The types that Redis implements in its bundled modules, by the names that TYPE returns. */
-export type ModuleTypeName = 'vectorset';
+export type ModuleTypeName = 'vectorset' | 'ReJSON-RL';
 
 /** Every data type. If you add one, the compiler lists the code that must handle it (see ../typed-value.ts). */
 export type TypeName = 'string' | 'list' | 'set' | 'zset' | 'hash' | 'stream' | ModuleTypeName;
@@ -53,7 +53,7 @@ export interface KeySource {
 }
 
 /** The rough size of one collection element, also used to express a string's length in elements. */
-const BYTES_PER_ELEMENT = 48;
+export const BYTES_PER_ELEMENT = 48;
 
 export type Value = ByteString | number | Held;
 

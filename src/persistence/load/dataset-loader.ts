@@ -263,6 +263,8 @@ function silentHost({ keyspace: { useRule } }: Core, nowMs: number): DatabaseHos
     keyExpired: nothing,
     keyTimed: nothing,
     keyReady: nothing,
+    eventMask: 0,
+    keyOverwritten: nothing,
     streamLost: nothing,
     allLost: nothing,
     keyMissed: nothing,

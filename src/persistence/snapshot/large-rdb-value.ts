@@ -19,7 +19,7 @@ import type { RdbWriter } from '../../rdb/rdb-writer.ts';
 import type { GradualWalk } from '../../structs/hash-table/walk.ts';
 import type { VectorSet } from '../../vector/vector-set.ts';
 import { ValueWriter } from '../value/value-writer.ts';
-import { type TypedStream, writeChunk, writeStreamRest } from '../value/write-stream.ts';
+import { type TypedStream, typedStream, writeChunk, writeStreamRest } from '../value/write-stream.ts';
 import { VectorSetWriter } from '../value/write-vectors.ts';
 
 /** A collection with at least this many elements counts as large. */
@@ -121,10 +121,12 @@ function contentOf(
     case 'zset':
       return tableContent(value, writer, begin);
     case 'stream':
-      return streamContent({ stream: value, type: dialect.stream }, writer, begin);
+      return streamContent(typedStream(value, dialect), writer, begin);
     case 'vectorset':
       begin(TYPE.module);
       return vectorContent(value as VectorSet, writer);
+    case 'ReJSON-RL':
+      return undefined;
     default:
       return value satisfies never;
   }

@@ -14,6 +14,7 @@ import type { Value } from '../../keyspace/value/value.ts';
 import { ZSetValue } from '../../keyspace/value/zset.ts';
 import type { RdbHash, RdbSet, RdbValue, RdbZSet } from '../../rdb/value/rdb-value.ts';
 import type { StringPool } from '../../structs/string-pool.ts';
+import { jsonFromRdb } from './json-value.ts';
 import type { MadeValue } from './made-value.ts';
 import { streamOf } from './stream-from-rdb.ts';
 import { vectorSetOf } from './vectors-from-rdb.ts';
@@ -44,6 +45,8 @@ export function valueFrom(rdb: Exclude<RdbValue, ByteString>, home: ValueHome): 
       return hashOf(rdb, home);
     case 'stream':
       return streamOf(rdb, home.config);
+    case 'json':
+      return jsonFromRdb(rdb);
     case 'vectorset':
       return vectorSetOf(rdb, home.stats.moduleValues++);
   }

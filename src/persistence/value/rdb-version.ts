@@ -6,6 +6,7 @@ import {
   REDIS_7_0,
   REDIS_7_0_AND_NEWER,
   REDIS_8,
+  REDIS_8_8,
   VALKEY_8,
   VALKEY_9,
 } from '../../rdb/rdb-version.ts';
@@ -13,6 +14,7 @@ import {
 const DIALECTS: Readonly<Record<CompatServer, RdbDialect>> = {
   'redis-7.0': REDIS_7_0,
   'redis-8.0': REDIS_8,
+  'redis-8.8': REDIS_8_8,
   'valkey-8.1': VALKEY_8,
   'valkey-9.1': VALKEY_9,
 };

@@ -2,7 +2,7 @@
 import type { Config } from '../../core/parameter/config.ts';
 import { ConsumerGroup } from '../../keyspace/value/stream/group.ts';
 import { Stream } from '../../keyspace/value/stream/stream.ts';
-import type { RdbGroup, RdbStream } from '../../rdb/value/rdb-value.ts';
+import type { RdbGroup, RdbProducers, RdbStream } from '../../rdb/value/rdb-value.ts';
 import { StreamChunk } from '../../structs/stream-chunk.ts';
 import { compareStreamIds, MIN_STREAM_ID, type StreamId } from '../../structs/stream-id.ts';
 import type { MadeValue } from './made-value.ts';
@@ -23,7 +23,13 @@ export function streamOf(rdb: RdbStream, config: Config): MadeValue {
     if (made === undefined) return { problem: 'a group has a consumer twice' };
     stream.addGroup(made);
   }
+  if (rdb.producers !== undefined) restoreProducers(stream, rdb.producers);
   return { value: stream };
+}
+
+function restoreProducers({ producers }: Stream, { messages, ...settings }: RdbProducers): void {
+  Object.assign(producers, settings);
+  for (const [producer, name, entry] of messages) producers.remember(producer, name, entry);
 }
 
 function isAscending(chunks: readonly StreamChunk[]): boolean {
@@ -37,7 +43,7 @@ function isAscending(chunks: readonly StreamChunk[]): boolean {
 }
 
 function groupOf(
-  { name, lastId, entriesRead, consumers }: RdbGroup,
+  { name, lastId, entriesRead, consumers, released }: RdbGroup,
   stream: Stream,
 ): ConsumerGroup | undefined {
   const read = entriesRead === undefined ? stream.positionOf(lastId) : entriesRead;
@@ -49,5 +55,6 @@ function groupOf(
     for (const { id, deliveredAtMs, deliveryCount } of pending)
       group.enlist(id, consumer, deliveredAtMs, deliveryCount);
   }
+  for (const { id, deliveryCount } of released) group.release(id).deliveryCount = deliveryCount;
   return group;
 }

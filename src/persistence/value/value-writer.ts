@@ -6,6 +6,7 @@ import type { ByteString } from '../../base/bytes.ts';
 import { formatG } from '../../base/number/number.ts';
 import { formatShortest } from '../../base/number/shortest-double.ts';
 import type { Config } from '../../core/parameter/config.ts';
+import type { JsonDocument } from '../../json/value/document.ts';
 import { typed } from '../../keyspace/typed-value.ts';
 import type { UseFacts } from '../../keyspace/usage/use-facts.ts';
 import type { HashValue } from '../../keyspace/value/hash.ts';
@@ -19,8 +20,9 @@ import { OPCODE, TYPE } from '../../rdb/rdb-format.ts';
 import type { RdbDialect } from '../../rdb/rdb-version.ts';
 import type { RdbWriter } from '../../rdb/rdb-writer.ts';
 import type { VectorSet } from '../../vector/vector-set.ts';
+import { writeJson } from './json-value.ts';
 import { writeList } from './write-list.ts';
-import { writeStream } from './write-stream.ts';
+import { typedStream, writeStream } from './write-stream.ts';
 import { VectorSetWriter } from './write-vectors.ts';
 
 /** Integer scores below this magnitude are stored as integers in a listpack (`double2ll` in redis-server). */
@@ -98,10 +100,13 @@ export class ValueWriter {
         this.#zset(value);
         break;
       case 'stream':
-        writeStream(writer, this.#listpack, { stream: value, type: this.#dialect.stream });
+        writeStream(writer, this.#listpack, typedStream(value, this.#dialect));
         break;
       case 'vectorset':
         this.#vectorSet(value as VectorSet);
+        break;
+      case 'ReJSON-RL':
+        writeJson(writer, value as JsonDocument);
         break;
       default:
         value satisfies never;
@@ -242,8 +247,9 @@ function typeOf(stored: Value, dialect: RdbDialect): number {
     case 'hash':
       return typeOfHash(value, dialect);
     case 'stream':
-      return dialect.stream;
+      return typedStream(value, dialect).type;
     case 'vectorset':
+    case 'ReJSON-RL':
       return TYPE.module;
   }
 }

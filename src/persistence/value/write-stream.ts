@@ -27,6 +27,19 @@ export interface TypedStream {
   readonly type: RdbDialect['stream'];
 }
 
+/**
+ * Chooses a stream's RDB type. Released entries and idempotency state only fit into the type of Redis 8.8, so a stream
+ * that has them uses that type in every dialect. An older server then refuses the data instead of losing part of it.
+ */
+export function typedStream(stream: Stream, dialect: RdbDialect): TypedStream {
+  const { producers, groups } = stream;
+  const needsNewest =
+    producers.size > 0 ||
+    !producers.hasDefaultLimits ||
+    [...groups].some(({ released }) => released.size > 0);
+  return { stream, type: needsNewest ? TYPE.stream5 : dialect.stream };
+}
+
 export function writeStream(to: RdbWriter, listpack: ListpackWriter, typed: TypedStream): void {
   const { log } = typed.stream;
   to.length(log.chunkCount);
@@ -89,6 +102,23 @@ export function writeStreamRest(to: RdbWriter, { stream, type }: TypedStream): v
   to.uint64(stream.entriesAdded);
   to.length(stream.groupCount);
   for (const group of stream.groups) writeGroup(to, group, type);
+  if (type === TYPE.stream5) writeProducers(to, stream);
+}
+
+function writeProducers(to: RdbWriter, { producers }: Stream): void {
+  to.length(producers.durationSeconds);
+  to.length(producers.maxSize);
+  to.length(producers.size);
+  for (const [producer, ids] of producers.sorted()) {
+    to.string(producer);
+    to.length(ids.size);
+    for (const [name, entry] of ids) {
+      to.string(name);
+      writeWideId(to, entry);
+    }
+  }
+  to.uint64(producers.addedCount);
+  to.uint64(producers.duplicateCount);
 }
 
 function writeGroup(to: RdbWriter, group: ConsumerGroup, type: TypedStream['type']): void {
@@ -105,10 +135,13 @@ function writeGroup(to: RdbWriter, group: ConsumerGroup, type: TypedStream['type
   for (const consumer of group.consumers) {
     to.string(consumer.name);
     to.int64(consumer.seenAtMs);
-    if (type === TYPE.stream3) to.int64(consumer.activeAtMs ?? NEVER);
+    if (type >= TYPE.stream3) to.int64(consumer.activeAtMs ?? NEVER);
     to.length(consumer.pending.size);
     for (const nack of consumer.pending) writeId(to, nack);
   }
+  if (type !== TYPE.stream5) return;
+  to.length(group.released.size);
+  for (const nack of group.released) writeId(to, nack);
 }
 
 function writeId(to: RdbWriter, { ms, seq }: StreamId): void {

@@ -11,11 +11,16 @@ const VERSION_BITS = 10n;
 
 /** Reads the id of a module and returns its name. */
 export function readModuleName(reader: RdbReader): string {
+  return readModuleId(reader).name;
+}
+
+/** Reads the id of a module, and returns its name and the version of its data format. */
+export function readModuleId(reader: RdbReader): { readonly name: string; readonly version: number } {
   const id = BigInt(reader.uint64());
   let name = '';
   for (let at = 0; at < NAME_LENGTH; at++)
     name = CHARACTERS[Number((id >> (VERSION_BITS + BigInt(6 * at))) & 63n)] + name;
-  return name;
+  return { name, version: Number(BigInt.asUintN(Number(VERSION_BITS), id)) };
 }
 
 /** Skips the items of a value, and returns how many there were. @throws RdbDamage */

@@ -12,7 +12,8 @@ export type RdbValue =
   | RdbZSet
   | RdbHash
   | RdbStream
-  | RdbVectorSet;
+  | RdbVectorSet
+  | RdbJson;
 
 export interface RdbList {
   readonly kind: 'list';
@@ -97,6 +98,18 @@ export interface RdbGroup {
   /** The number of entries that the group has read, or 2^64 - 1 if unknown. Undefined in files from Redis 5 and 6. */
   readonly entriesRead: Uint64 | undefined;
   readonly consumers: readonly RdbConsumer[];
+  /** The pending entries without a consumer, in the order of their release by XNACK. */
+  readonly released: readonly RdbPending[];
+}
+
+/** A stream's state for `XADD IDMP`. */
+export interface RdbProducers {
+  readonly durationSeconds: number;
+  readonly maxSize: number;
+  /** The remembered messages. Those of each producer are ordered from oldest to newest. */
+  readonly messages: readonly (readonly [producer: ByteString, name: ByteString, entry: RdbStreamId])[];
+  readonly addedCount: Uint64;
+  readonly duplicateCount: Uint64;
 }
 
 export interface RdbStream {
@@ -106,6 +119,8 @@ export interface RdbStream {
   /** The stream's counters, which files from Redis 5 and 6 don't have. */
   readonly counters: { readonly maxDeletedId: RdbStreamId; readonly entriesAdded: Uint64 } | undefined;
   readonly groups: readonly RdbGroup[];
+  /** Undefined in the formats before Redis 8.6. */
+  readonly producers: RdbProducers | undefined;
 }
 
 export interface RdbVectorElement {
@@ -130,4 +145,11 @@ export interface RdbVectorSet {
   readonly projection: { readonly inputs: number; readonly matrix: Buffer } | undefined;
   /** The elements, newest first. */
   readonly elements: readonly RdbVectorElement[];
+}
+
+export interface RdbJson {
+  readonly kind: 'json';
+  /** Redis 8.8 and later write CBOR, and earlier versions JSON text. */
+  readonly encoding: 'text' | 'cbor';
+  readonly content: ByteString;
 }

@@ -1,5 +1,5 @@
 /** Reads streams, in the five formats that Redis has used since 5.0. */
-import { type ByteString, EMPTY } from '../../base/bytes.ts';
+import type { ByteString } from '../../base/bytes.ts';
 import { ListpackReader } from '../packed/listpack.ts';
 import { TYPE } from '../rdb-format.ts';
 import type { RdbReader } from '../rdb-reader.ts';
@@ -7,6 +7,7 @@ import type {
   RdbConsumer,
   RdbGroup,
   RdbPending,
+  RdbProducers,
   RdbStream,
   RdbStreamId,
   RdbStreamNode,
@@ -23,7 +24,7 @@ const ID_BYTES = 16;
 interface Layout {
   readonly counts: boolean;
   readonly activeTime: boolean;
-  /** Whether the format stores producer IDs for idempotent XADD (Redis 8.6). The reader skips them. */
+  /** Whether the format stores producer IDs for idempotent XADD (Redis 8.6). */
   readonly producers: boolean;
   /** Whether the format stores pending entries that a consumer has released (Redis 8.8). */
   readonly released: boolean;
@@ -39,11 +40,7 @@ function layoutOf(type: number): Layout {
 }
 
 /** @throws RdbDamage */
-export function readStream(
-  reader: RdbReader,
-  type: number,
-  { dropped }: { readonly dropped?: Set<string> },
-): RdbStream {
+export function readStream(reader: RdbReader, type: number): RdbStream {
   const layout = layoutOf(type);
   const nodes: RdbStreamNode[] = [];
   for (let left = reader.count(2); left > 0; left--) nodes.push(readNode(reader));
@@ -54,9 +51,9 @@ export function readStream(
     ? { maxDeletedId: readId(reader), entriesAdded: reader.uint64() }
     : undefined;
   const groups: RdbGroup[] = [];
-  for (let left = reader.count(5); left > 0; left--) groups.push(readGroup(reader, layout, dropped));
-  if (layout.producers && skipProducers(reader) > 0) dropped?.add('the idempotency IDs of XADD IDMP');
-  return { kind: 'stream', nodes, lastId, counters, groups };
+  for (let left = reader.count(5); left > 0; left--) groups.push(readGroup(reader, layout));
+  const producers = layout.producers ? readProducers(reader) : undefined;
+  return { kind: 'stream', nodes, lastId, counters, groups, producers };
 }
 
 function readId(reader: RdbReader): RdbStreamId {
@@ -104,7 +101,7 @@ function plus(base: Uint64, step: Uint64): Uint64 {
   return exact <= Number.MAX_SAFE_INTEGER ? Number(exact) : exact;
 }
 
-function readGroup(reader: RdbReader, layout: Layout, dropped: Set<string> | undefined): RdbGroup {
+function readGroup(reader: RdbReader, layout: Layout): RdbGroup {
   const name = reader.string();
   const lastId = readId(reader);
   const entriesRead = layout.counts ? reader.uint64() : undefined;
@@ -115,14 +112,9 @@ function readGroup(reader: RdbReader, layout: Layout, dropped: Set<string> | und
   }
   const consumers: RdbConsumer[] = [];
   for (let left = reader.count(10); left > 0; left--) consumers.push(readConsumer(reader, layout, pending));
-  if (layout.released) for (let left = reader.count(ID_BYTES); left > 0; left--) readRawId(reader);
-  if (pending.size > 0 && !layout.released) throw reader.damage('a pending entry has no consumer');
-  // Released entries have no consumer, but our engine requires one, so assign them to a consumer with an empty name.
-  if (pending.size > 0) {
-    consumers.push({ name: EMPTY, seenAtMs: 0, activeAtMs: undefined, pending: [...pending.values()] });
-    dropped?.add('the released state of entries after XNACK');
-  }
-  return { name, lastId, entriesRead, consumers };
+  const released = layout.released ? takePending(reader, pending) : [];
+  if (pending.size > 0) throw reader.damage('a pending entry has no consumer');
+  return { name, lastId, entriesRead, consumers, released };
 }
 
 /** Reads a consumer. Its pending entries are removed from `ofGroup`, because each entry has only one consumer. */
@@ -130,6 +122,12 @@ function readConsumer(reader: RdbReader, layout: Layout, ofGroup: Map<string, Rd
   const name = reader.string();
   const seenAtMs = reader.int64();
   const activeAtMs = layout.activeTime ? reader.int64() : seenAtMs;
+  const pending = takePending(reader, ofGroup);
+  return { name, seenAtMs, activeAtMs: activeAtMs < 0 ? undefined : activeAtMs, pending };
+}
+
+/** Reads a list of IDs, and moves their pending entries from `ofGroup` to the result. */
+function takePending(reader: RdbReader, ofGroup: Map<string, RdbPending>): readonly RdbPending[] {
   const pending: RdbPending[] = [];
   for (let left = reader.count(ID_BYTES); left > 0; left--) {
     const key = keyOf(readRawId(reader));
@@ -138,26 +136,22 @@ function readConsumer(reader: RdbReader, layout: Layout, ofGroup: Map<string, Rd
     ofGroup.delete(key);
     pending.push(entry);
   }
-  return { name, seenAtMs, activeAtMs: activeAtMs < 0 ? undefined : activeAtMs, pending };
+  return pending;
 }
 
 function keyOf({ ms, seq }: RdbStreamId): string {
   return `${ms}-${seq}`;
 }
 
-/** Returns the number of producers. */
-function skipProducers(reader: RdbReader): number {
-  reader.uint64();
-  reader.uint64();
-  const count = reader.count(2);
-  for (let left = count; left > 0; left--) {
-    reader.binary();
-    for (let entries = reader.count(3); entries > 0; entries--) {
-      reader.binary();
-      readId(reader);
-    }
+function readProducers(reader: RdbReader): RdbProducers {
+  const durationSeconds = reader.length();
+  const maxSize = reader.length();
+  if (durationSeconds === 0 || maxSize === 0) throw reader.damage('a stream has an idempotency limit of 0');
+  const messages: RdbProducers['messages'][number][] = [];
+  for (let left = reader.count(2); left > 0; left--) {
+    const producer = reader.string();
+    for (let ids = reader.count(3); ids > 0; ids--)
+      messages.push([producer, reader.string(), readId(reader)]);
   }
-  reader.uint64();
-  reader.uint64();
-  return count;
+  return { durationSeconds, maxSize, messages, addedCount: reader.uint64(), duplicateCount: reader.uint64() };
 }

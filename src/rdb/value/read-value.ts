@@ -8,9 +8,10 @@ import { readZipmap } from '../packed/zipmap.ts';
 import { LAST_TYPE_OF_VALKEY, NODE, TYPE } from '../rdb-format.ts';
 import type { RdbReader } from '../rdb-reader.ts';
 import { skipArray } from './array.ts';
-import { readModuleName, skipModuleItems } from './module.ts';
-import type { RdbHash, RdbList, RdbValue, RdbVectorSet, RdbZSet } from './rdb-value.ts';
+import { readModuleId, skipModuleItems } from './module.ts';
+import type { RdbHash, RdbList, RdbValue, RdbZSet } from './rdb-value.ts';
 import { type HashTemplates, readExpiringHash, readExpiringListpack, readTemplateHash } from './read-hash.ts';
+import { JSON_ENCODINGS, JSON_MODULE_NAME, readJson } from './read-json.ts';
 import { readStream } from './read-stream.ts';
 import { readVectorSet } from './read-vectors.ts';
 import { VECTOR_MODULE_NAME } from './vector-format.ts';
@@ -183,8 +184,10 @@ function readArray(reader: RdbReader): SkippedValue {
   return new SkippedValue();
 }
 
-function readModule(reader: RdbReader): RdbVectorSet | SkippedValue {
-  const module = readModuleName(reader);
+function readModule(reader: RdbReader): RdbValue | SkippedValue {
+  const { name: module, version } = readModuleId(reader);
+  const jsonEncoding = module === JSON_MODULE_NAME ? JSON_ENCODINGS.get(version) : undefined;
+  if (jsonEncoding !== undefined) return readJson(reader, jsonEncoding);
   if (module === VECTOR_MODULE_NAME) return readVectorSet(reader);
   skipModuleItems(reader);
   return new SkippedValue(module);

@@ -35,7 +35,8 @@ export class Feed {
   #send: ((bytes: Buffer) => void) | undefined;
   #isScheduled = false;
 
-  constructor(history: History, world: World) {
+  constructor(history: History, world: World, selectsInTransaction = false) {
+    this.#commands.selectsEarly = !selectsInTransaction;
     this.#history = history;
     this.#world = world;
   }

@@ -25,7 +25,7 @@ export class ReplicationStream {
       () => core.identity.historyId,
       () => core.world.randomName(20),
     );
-    this.feed = new Feed(this.history, core.world);
+    this.feed = new Feed(this.history, core.world, core.compat.selectsInTransaction);
   }
 
   get offset(): number {

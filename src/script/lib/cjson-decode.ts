@@ -2,7 +2,7 @@
 import { bytes } from '../../base/bytes.ts';
 import { type LuaHost, LuaTable, type LuaValue, raise } from '../../vm/index.ts';
 import { NOT_PLAIN, type PlainDecoder, SIMPLE_ESCAPES, TURNS, VALUE_FUEL } from './cjson-fast.ts';
-import { type CjsonOptions, JSON_NULL } from './cjson-option.ts';
+import { ARRAY_MARK, type CjsonOptions, JSON_NULL } from './cjson-option.ts';
 
 type TokenType =
   | 'T_OBJ_BEGIN'
@@ -49,9 +49,16 @@ const PLAIN_STRING = /[^"\\\0]*/y;
 export function decodeJson(host: LuaHost, text: string, options: CjsonOptions, fast: PlainDecoder): LuaValue {
   if (text.length >= 2 && (text[0] === '\0' || text[1] === '\0'))
     raise('JSON parser does not support UTF-16 or UTF-32');
-  const plain = fast.decode(text, options.decodeMaxDepth);
+  const plain = options.marksArrays ? NOT_PLAIN : fast.decode(text, options.decodeMaxDepth);
   if (plain !== NOT_PLAIN) return plain;
   return new Decoder(host, text, options).document();
+}
+
+function arrayMetatable(): LuaTable {
+  const metatable = new LuaTable();
+  metatable.set(ARRAY_MARK, true);
+  metatable.readonly = true;
+  return metatable;
 }
 
 class Decoder {
@@ -150,6 +157,7 @@ class Decoder {
   #array(): LuaTable {
     this.#descend();
     const table = new LuaTable();
+    if (this.#options.marksArrays) table.metatable = arrayMetatable();
     this.#next();
     let done = this.#is('T_ARR_END');
     for (let i = 1; !done; i++) {

@@ -12,7 +12,7 @@ import {
   typeName,
   Userdata,
 } from '../../vm/index.ts';
-import type { CjsonOptions } from './cjson-option.ts';
+import { ARRAY_MARK, type CjsonOptions } from './cjson-option.ts';
 
 /**
  * The cost of encoding a table and each item in it, in fuel (the VM's unit of work). Items are charged in batches of
@@ -117,8 +117,10 @@ export class JsonEncoder {
   #table(table: LuaTable, depth: number): void {
     if (depth > this.#options.encodeMaxDepth) raise(`Cannot serialise, excessive nesting (${depth})`);
     this.#host.charge(TABLE_FUEL);
-    const length = arrayLength(table, this.#options);
-    if (length <= 0) this.#fields(table, depth);
+    const isMarked = table.metatable !== undefined && isMarkedArray(table.metatable, this.#options);
+    const length = isMarked ? table.length() : arrayLength(table, this.#options);
+    if (isMarked && length === 0) this.#plain('[]');
+    else if (length <= 0) this.#fields(table, depth);
     // This loop is inline because every extra JS frame per level reduces how deeply arrays can be nested.
     for (let i = 1; i <= length; i++) {
       this.#byte(i === 1 ? ARRAY.begin : COMMA);
@@ -268,4 +270,9 @@ function writeByte(out: Buffer, at: number, code: number): number {
   out[at] = BACKSLASH;
   out[at + 1] = letter;
   return letter === 0x75 ? at + 2 + out.latin1Write(code.toString(16).padStart(4, '0'), at + 2) : at + 2;
+}
+
+function isMarkedArray(metatable: LuaTable, { marksArrays }: CjsonOptions): boolean {
+  const mark = marksArrays === undefined ? undefined : metatable.get(ARRAY_MARK);
+  return mark !== undefined && mark !== false;
 }

@@ -26,6 +26,11 @@ export interface CjsonOptions {
    */
   encodeInvalid: 'off' | 'on' | 'null';
   decodeInvalid: boolean;
+  /**
+   * Whether decoded arrays get a metatable, so that an empty one is encoded as `[]` again. Undefined if the emulated
+   * server doesn't have this option.
+   */
+  marksArrays: boolean | undefined;
   /** Incremented whenever an option is set, so that changes are cheap to detect. */
   changes: number;
 }
@@ -33,10 +38,13 @@ export interface CjsonOptions {
 /** cjson.null, which represents JSON's null. */
 export const JSON_NULL = new Userdata();
 
+/** The metatable field that makes the encoder treat a table as an array. */
+export const ARRAY_MARK = bytes('__is_cjson_array');
+
 const INT_MAX = 2147483647;
 const MAX_PRECISION = 14;
 
-export function defaultOptions(): CjsonOptions {
+export function defaultOptions(canMarkArrays = true): CjsonOptions {
   return {
     sparseConvert: false,
     sparseRatio: 2,
@@ -47,6 +55,7 @@ export function defaultOptions(): CjsonOptions {
     keepBuffer: true,
     encodeInvalid: 'off',
     decodeInvalid: true,
+    marksArrays: canMarkArrays ? false : undefined,
     changes: 0,
   };
 }
@@ -67,6 +76,9 @@ export function optionSetters(options: CjsonOptions): Library {
 
 function settersOf(options: CjsonOptions): Readonly<Record<string, (...args: LuaValue[]) => LuaResult>> {
   return {
+    ...(options.marksArrays !== undefined && {
+      decode_array_with_array_mt: booleanSetter(options, 'marksArrays'),
+    }),
     encode_sparse_array: (...args) => {
       limitArguments(args, 3);
       options.sparseConvert = booleanOption(args, 1, options.sparseConvert);
@@ -101,12 +113,11 @@ function integerSetter(
 
 function booleanSetter(
   options: CjsonOptions,
-  name: 'keepBuffer' | 'decodeInvalid',
+  name: 'keepBuffer' | 'decodeInvalid' | 'marksArrays',
 ): (...args: LuaValue[]) => boolean {
   return (...args) => {
     limitArguments(args, 1);
-    options[name] = booleanOption(args, 1, options[name]);
-    return options[name];
+    return (options[name] = booleanOption(args, 1, options[name] ?? false));
   };
 }
 

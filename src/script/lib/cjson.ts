@@ -41,7 +41,7 @@ export function cjsonLibrary(
       return decodeJson(host, text, options, decoder);
     }),
     ...optionSetters(options),
-    new: () => install(cjsonLibrary(host, install)),
+    new: () => install(cjsonLibrary(host, install, defaultOptions(options.marksArrays !== undefined))),
     null: JSON_NULL,
     _NAME: bytes('cjson'),
     _VERSION: bytes('2.1.0'),

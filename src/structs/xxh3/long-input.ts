@@ -25,6 +25,7 @@ const BLOCK_BYTES = STRIPE_BYTES * STRIPES;
 const SCRAMBLE_AT = 128;
 const LAST_AT = 121;
 const JOIN_AT = 11;
+const JOIN_HIGH_AT = 117;
 const HALF = 2 ** 32;
 const SCRAMBLE_PRIME = Number(PRIME32_1);
 
@@ -40,6 +41,17 @@ interface Sums {
 }
 
 export function hashLong(content: Uint8Array): bigint {
+  return joined(accumulated(content), JOIN_AT, BigInt(content.length) * PRIME64_1);
+}
+
+/** Returns the low and high 64 bits of the 128-bit variant. */
+export function hashLong128(content: Uint8Array): readonly [low: bigint, high: bigint] {
+  const sums = accumulated(content);
+  const length = BigInt(content.length);
+  return [joined(sums, JOIN_AT, length * PRIME64_1), joined(sums, JOIN_HIGH_AT, ~(length * PRIME64_2))];
+}
+
+function accumulated(content: Uint8Array): Sums {
   const { length } = content;
   const view = new DataView(content.buffer, content.byteOffset, length);
   const sums: Sums = {
@@ -54,7 +66,7 @@ export function hashLong(content: Uint8Array): bigint {
   for (let secretAt = 0; at + STRIPE_BYTES < length; at += STRIPE_BYTES, secretAt += 8)
     accumulate(sums, view, { at, secretAt });
   accumulate(sums, view, { at: length - STRIPE_BYTES, secretAt: LAST_AT });
-  return joined(sums, length);
+  return sums;
 }
 
 /**
@@ -98,11 +110,11 @@ function scramble({ low, high }: Sums): void {
   }
 }
 
-function joined({ low, high }: Sums, length: number): bigint {
+function joined({ low, high }: Sums, secretAt: number, start: bigint): bigint {
   const mixed = (i: number): bigint =>
     (BigInt(low[i] as number) | (BigInt(high[i] as number) << 32n)) ^
-    SECRET.getBigUint64(JOIN_AT + i * 8, true);
-  let result = BigInt(length) * PRIME64_1;
+    SECRET.getBigUint64(secretAt + i * 8, true);
+  let result = start;
   for (let i = 0; i < 8; i += 2) result += foldedProduct(mixed(i), mixed(i + 1));
   return avalanche(result);
 }

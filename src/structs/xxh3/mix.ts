@@ -9,6 +9,7 @@ export const PRIME64_3 = 0x165667b19e3779f9n;
 export const PRIME64_4 = 0x85ebca77c2b2ae63n;
 export const PRIME64_5 = 0x27d4eb2f165667c5n;
 const PRIME_MX1 = 0x165667919e3779f9n;
+export const PRIME_MX2 = 0x9fb21c651e98df25n;
 
 /** The default secret from the XXH3 specification. Despite the name, it is public. */
 const SECRET_BYTES = Buffer.from(
@@ -40,4 +41,16 @@ export function avalanche(hash: bigint): bigint {
   let value = uint64(hash);
   value = uint64((value ^ (value >> 37n)) * PRIME_MX1);
   return value ^ (value >> 32n);
+}
+
+/** Reads a little-endian 64-bit word. */
+export const word = (view: DataView, at: number): bigint => view.getBigUint64(at, true);
+
+export const rotated = (value: bigint, bits: bigint): bigint =>
+  uint64((value << bits) | (value >> (64n - bits)));
+
+export function bytesReversed(value: bigint): bigint {
+  const bytes = new DataView(new ArrayBuffer(8));
+  bytes.setBigUint64(0, value, true);
+  return bytes.getBigUint64(0);
 }

@@ -4,9 +4,20 @@
  * long-input.ts.
  */
 import { hashLong } from './long-input.ts';
-import { avalanche, foldedProduct, PRIME64_1, PRIME64_2, PRIME64_3, SECRET, uint64 } from './mix.ts';
+import {
+  avalanche,
+  bytesReversed,
+  foldedProduct,
+  PRIME_MX2,
+  PRIME64_1,
+  PRIME64_2,
+  PRIME64_3,
+  rotated,
+  SECRET,
+  uint64,
+  word,
+} from './mix.ts';
 
-const PRIME_MX2 = 0x9fb21c651e98df25n;
 /**
  * Inputs up to PAIRED_BYTES are hashed in 16-byte chunks from both ends. Inputs up to MEDIUM_BYTES are hashed from
  * front to back.
@@ -24,9 +35,6 @@ export function xxh3(content: Uint8Array): bigint {
   if (length > 3) return hash4To8(view);
   return hash0To3(view);
 }
-
-const word = (view: DataView, at: number): bigint => view.getBigUint64(at, true);
-const rotated = (value: bigint, bits: bigint): bigint => uint64((value << bits) | (value >> (64n - bits)));
 
 function hash0To3(view: DataView): bigint {
   const { byteLength: length } = view;
@@ -77,10 +85,4 @@ function xxh64Avalanche(hash: bigint): bigint {
   let value = uint64((hash ^ (hash >> 33n)) * PRIME64_2);
   value = uint64((value ^ (value >> 29n)) * PRIME64_3);
   return value ^ (value >> 32n);
-}
-
-function bytesReversed(value: bigint): bigint {
-  const bytes = new DataView(new ArrayBuffer(8));
-  bytes.setBigUint64(0, value, true);
-  return bytes.getBigUint64(0);
 }

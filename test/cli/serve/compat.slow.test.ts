@@ -11,6 +11,7 @@ import { buildCommandLine, type CommandLine } from '../../support/cli/command-li
 const FOUND: Readonly<Record<CompatServer, readonly [databaseType: string, version: string]>> = {
   'redis-7.0': ['redis', '7.0.15'],
   'redis-8.0': ['redis', '8.0.2'],
+  'redis-8.8': ['redis', '8.8.0'],
   'valkey-8.1': ['valkey', '8.1.1'],
   'valkey-9.1': ['valkey', '9.1.2'],
 };

@@ -47,6 +47,7 @@ const KEYS: Readonly<Record<string, string>> = {
   geo: 'places',
   hash: 'hash',
   hyperloglog: 'counted',
+  json: 'json',
   list: 'list',
   set: 'set',
   'sorted-set': 'zset',
@@ -59,12 +60,14 @@ const KEYS: Readonly<Record<string, string>> = {
 const OWN_WORDS: Readonly<Record<string, Vocabulary>> = {
   freq: { key: ['missing'] },
   restore: { key: ['none'] },
+  vrange: { start: ['-'], end: ['+'] },
+  xidmprecord: { id: ['1-1'] },
   zrangestore: { min: ['0'], max: ['1'] },
 };
 
 const DATA = `SET string 10 | HSET hash a 1 b 2 | RPUSH list a b a | SADD set a b | ZADD zset 1 a 2 b | PFADD counted a
   | XADD stream 1-1 a b | GEOADD places 13 38 a 15 37 b 
-  | VADD vectors VALUES 2 1 2 a | XGROUP CREATE stream a 0 | HELLO 3`;
+  | VADD vectors VALUES 2 1 2 a | XGROUP CREATE stream a 0 | JSON.SET json $ {"a":[1]} | HELLO 3`;
 
 function connect(): OurConnection {
   const connection = new OurConnection(new Engine());
@@ -90,6 +93,7 @@ function sampleRequests(command: Command, keys: readonly string[]): readonly (re
     'last-id': ['9-9'],
     operation: ['AND'],
     'serialized-value': [payload],
+    ...(command.group === 'json' && { path: ['$', '$.a', '.a', '$.none'], value: ['1'] }),
     ...OWN_WORDS[command.name],
   });
   return fc.sample(requests, { numRuns: 25, seed: Number(SEED) });

@@ -6,7 +6,7 @@ import { COMPARED } from '../../support/redis/compared-server.ts';
 import { type Oracle, oracleAvailable, RawConnection, requireOracle } from '../../support/redis/oracle.ts';
 
 /** These have a work of art without a version, too, and we do not. */
-const HAS_ART = COMPARED === 'redis-8.0' || COMPARED === 'valkey-9.1';
+const HAS_ART = COMPARED.startsWith('redis-8') || COMPARED === 'valkey-9.1';
 
 /** An error or a text alone as it is; of a drawing the characters of each line. */
 function shapeOf(raw: string): unknown {

@@ -2,7 +2,7 @@
 import { expect, it } from 'vitest';
 import { Engine } from '../../../src/engine/engine.ts';
 import { differential } from '../../support/commands/differential.ts';
-import { COMPARED } from '../../support/redis/compared-server.ts';
+import { BREAKS_ERRORS, COMPARED } from '../../support/redis/compared-server.ts';
 import { evaluate, evaluations } from '../../support/script/script-row.ts';
 
 const thrown = (fields: string, metatable: string) => `error(setmetatable({${fields}}, {${metatable}}))`;
@@ -16,7 +16,9 @@ differential('error objects with metatables', [
   ),
   evaluations(
     'a place that the object changes, or does not keep',
-    thrown("err = 'ERR a\\nb'", "__newindex = function(t, k, v) rawset(t, k, 's') end"),
+    ...(BREAKS_ERRORS
+      ? []
+      : [thrown("err = 'ERR a\\nb'", "__newindex = function(t, k, v) rawset(t, k, 's') end")]),
     thrown("err = 'ERR x'", '__newindex = function(t, k, v) rawset(t, k, {}) end'),
     thrown('', "__newindex = function(t, k) rawset(t, k, 1) end, __index = {err = 'ERR via'}"),
   ),

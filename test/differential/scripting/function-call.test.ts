@@ -1,6 +1,7 @@
 /** FCALL: how functions are called, what they find, how they fail. */
 
 import { differential, exact } from '../../support/commands/differential.ts';
+import { BREAKS_ERRORS } from '../../support/redis/compared-server.ts';
 import { called, calls, library, withoutLibraries } from '../../support/script/function-row.ts';
 
 const SHOW = library("redis.register_function('f', function(keys, args) return {keys, args} end)");
@@ -202,7 +203,7 @@ differential('failing functions', [
     'error()',
     'error(nil)',
     'error(false)',
-    "error('\\r\\nx')",
+    ...(BREAKS_ERRORS ? [] : ["error('\\r\\nx')"]),
     "return redis.error_reply('x y')",
     "return redis.error_reply('xy')",
     "return {err = 'xy'}",

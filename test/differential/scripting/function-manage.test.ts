@@ -1,6 +1,6 @@
 /** FUNCTION's other parts: LIST, STATS, DELETE, FLUSH, KILL, and what FLUSHALL leaves. */
 import { differential, exact, type Request, type Step } from '../../support/commands/differential.ts';
-import { COMPARED } from '../../support/redis/compared-server.ts';
+import { BREAKS_ERRORS, COMPARED } from '../../support/redis/compared-server.ts';
 import { library, withoutLibraries } from '../../support/script/function-row.ts';
 
 /** LIST has no order, neither of libraries nor of functions. */
@@ -45,7 +45,7 @@ differential('FUNCTION LIST', [
     list('withcode', 'libraryname'),
     list('libraryname', 'x', 'y'),
     // Valkey sends the line break, so the reply ends in the middle.
-    ...(COMPARED.startsWith('valkey') ? [] : [exact('FUNCTION', 'LIST', 'a\r\nb')]),
+    ...(COMPARED.startsWith('valkey') || BREAKS_ERRORS ? [] : [exact('FUNCTION', 'LIST', 'a\r\nb')]),
     exact('FUNCTION', 'LIST', 'a\0b'),
   ),
 ]);

@@ -1,5 +1,6 @@
 /** How scripts fail, and how they are called wrongly, beside redis-server. */
 import { differential, exact } from '../../support/commands/differential.ts';
+import { BREAKS_ERRORS } from '../../support/redis/compared-server.ts';
 import { evaluate, evaluations } from '../../support/script/script-row.ts';
 
 const SHA_OF_RETURN_1 = 'e0e1f9fabfc9d4800c877a703b823ac0578ff8db';
@@ -227,8 +228,7 @@ differential('failures in scripts', [
       "error({err='boom'})",
       "error({err='MYERR boom', extra=1})",
       "error(redis.error_reply('MYERR boom'))",
-      "error('a\\r\\nb')",
-      "error({err='a\\r\\nb'})",
+      ...(BREAKS_ERRORS ? [] : ["error('a\\r\\nb')", "error({err='a\\r\\nb'})"]),
       'return nil + 1',
       'local x\nreturn x.y',
       'local x = {}\nreturn x.y.z',

@@ -8,7 +8,7 @@ import {
 import { COMPARED } from '../../support/redis/compared-server.ts';
 
 /** In Redis 8, a difference is in no order if one of the sets is a listpack. */
-const mixed = COMPARED === 'redis-8.0' ? unordered : (request: string): string => request;
+const mixed = COMPARED.startsWith('redis-8') ? unordered : (request: string): string => request;
 
 /** `count` integers from `from` on. */
 function integers(count: number, from = 0): number[] {

@@ -120,10 +120,9 @@ describe('files of Redis 8', () => {
     ]);
     expect(
       stream.groups[0]?.consumers.map(({ name, pending }) => [name, pending.map((entry) => entry.id.ms)]),
-    ).toEqual([
-      ['c', [2]],
-      ['', [1]],
-    ]);
+    ).toEqual([['c', [2]]]);
+    expect(stream.groups[0]?.released.map(({ id }) => id.ms)).toEqual([1]);
+    expect(stream.producers).toMatchObject({ maxSize: 10, messages: [['producer', 'message', { ms: 2 }]] });
     expect(keys.get(bytes('after'))).toBe('it');
   });
 

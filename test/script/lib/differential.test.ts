@@ -1,6 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { makeBit } from '../../../src/script/lib/bit.ts';
 import { cjsonLibrary } from '../../../src/script/lib/cjson.ts';
+import { defaultOptions } from '../../../src/script/lib/cjson-option.ts';
 import { cmsgpackLibrary } from '../../../src/script/lib/cmsgpack.ts';
 import { makeStruct } from '../../../src/script/lib/struct.ts';
 import type { LuaVm } from '../../../src/vm/index.ts';
@@ -12,7 +13,9 @@ import { BIT_ROWS, CMSGPACK_ROWS, MEMBER_ROWS, STRUCT_ROWS } from './library-row
 function libraryVm(): LuaVm {
   const vm = standardVm();
   const tables = {
-    cjson: vm.host.library(cjsonLibrary(vm.host, (library) => vm.host.library(library))),
+    cjson: vm.host.library(
+      cjsonLibrary(vm.host, (library) => vm.host.library(library), defaultOptions(false)),
+    ),
     cmsgpack: vm.host.library(cmsgpackLibrary(vm.host)),
     struct: makeStruct(vm.host),
     bit: makeBit(vm.host),

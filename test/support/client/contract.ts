@@ -1,5 +1,6 @@
 /** The contract of a client library: each of its methods returns over an engine what it returns over redis-server. */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { COMPARED } from '../redis/compared-server.ts';
 import { oracleAvailable } from '../redis/oracle.ts';
 import {
   type Compared,
@@ -31,11 +32,14 @@ export interface ClientContract<Client> {
 /** Replies to commands that redis-server 7.0 does not have, or has in a cluster only. */
 const REFUSED = /unknown (sub)?command|cluster support disabled/;
 
+/** Whether the compared server has the method's command, and tidelock doesn't: arrays and HOTKEYS. */
+const isUnsupported = (method: string): boolean => COMPARED === 'redis-8.8' && /^(ar|hotkeys)/.test(method);
+
 export function clientContract<Client extends object>(contract: ClientContract<Client>): void {
   const { version, commands, open, newerRows, leftOut } = contract;
   const known = new Set(commands);
   const available = <Row>(rows: Readonly<Record<string, Row>>) =>
-    Object.fromEntries(Object.entries(rows).filter(([name]) => known.has(name)));
+    Object.fromEntries(Object.entries(rows).filter(([name]) => known.has(name) && !isUnsupported(name)));
 
   describe.skipIf(!oracleAvailable)(`${version} (needs redis-server)`, () => {
     let places: Places;
@@ -72,7 +76,9 @@ export function clientContract<Client extends object>(contract: ClientContract<C
     if (!contract.isNewest) return;
     it('has a row for each command that redis-server knows, and the others are refused as there', async () => {
       const written = Object.assign({}, ...Object.values(contract.rows), newerRows);
-      const others = commands.filter((name) => !(name in written || leftOut.includes(name)));
+      const others = commands.filter(
+        (name) => !(name in written || leftOut.includes(name) || isUnsupported(name)),
+      );
       const rows = Object.fromEntries(others.map((name) => [name, callOf<Client>(name)]));
       const compared = await compare(places, { rows, sharing: 'pipelined' }, open);
       for (const name of others) expectSame(compared, name);

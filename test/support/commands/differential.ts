@@ -59,6 +59,8 @@ function words(request: string): string[] {
 const COMPARED_PAIR: Pair = { server: COMPARED_BINARY, compat: COMPARED };
 /** For what only Redis 8 has. */
 export const REDIS_8: Pair = { server: 'redis-server-8', compat: 'redis-8.0' };
+/** For the commands and options that were added after Redis 8.0. */
+export const REDIS_8_8: Pair = { server: 'redis-server-8.8', compat: 'redis-8.8' };
 
 interface Pair {
   /** Its name on the PATH. */

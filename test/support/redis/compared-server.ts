@@ -7,18 +7,19 @@ import { COMPAT_SERVERS, type CompatServer } from '../../../src/compat/compat.ts
 /** As `compat` of an engine. */
 export const COMPARED = comparedServer();
 
+/** The suffix of each Redis version's programs on the PATH. */
+const SUFFIXES = { 'redis-7.0': '', 'redis-8.0': '-8', 'redis-8.8': '-8.8' } as const;
+const SUFFIX = COMPARED === 'valkey-8.1' || COMPARED === 'valkey-9.1' ? undefined : SUFFIXES[COMPARED];
+
 /** Its name on the PATH. */
-export const COMPARED_BINARY =
-  COMPARED === 'redis-7.0'
-    ? 'redis-server'
-    : COMPARED.startsWith('redis')
-      ? 'redis-server-8'
-      : 'valkey-server';
+export const COMPARED_BINARY = SUFFIX === undefined ? 'valkey-server' : (`redis-server${SUFFIX}` as const);
+
+/** Redis 8.8.0 sends the line breaks in some errors as they are, which ends the reply early. tidelock replaces them. */
+export const BREAKS_ERRORS = COMPARED === 'redis-8.8';
 
 /** Its program that checks files, on the PATH: `redis-check-rdb` and the like. */
 export function checkerOf(files: 'rdb' | 'aof'): string {
-  if (COMPARED.startsWith('valkey')) return `valkey-check-${files}`;
-  return COMPARED === 'redis-7.0' ? `redis-check-${files}` : `redis-check-${files}-8`;
+  return SUFFIX === undefined ? `valkey-check-${files}` : `redis-check-${files}${SUFFIX}`;
 }
 
 function comparedServer(): CompatServer {

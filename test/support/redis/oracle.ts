@@ -30,7 +30,12 @@ export interface OraclePlace {
 }
 
 /** The machine's own server, which is 7.0, and newer ones, which `.ci/newer-servers` makes. */
-export type ServerName = 'redis-server' | 'redis-server-8' | 'valkey-server' | 'valkey-server-9';
+export type ServerName =
+  | 'redis-server'
+  | 'redis-server-8'
+  | 'redis-server-8.8'
+  | 'valkey-server'
+  | 'valkey-server-9';
 
 /** True when that server is on the PATH: `describe.skipIf(!oracleAvailable)('… (needs redis-server)', …)`. */
 export const oracleAvailable = isInstalled(COMPARED_BINARY);

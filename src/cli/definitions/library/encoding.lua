@@ -28,6 +28,11 @@ function cjson.new() end
 ---@return integer safe
 function cjson.encode_sparse_array(convert, ratio, safe) end
 
+---Makes `cjson.decode` mark arrays, so that an empty one is encoded as `[]` again. Requires Redis 8.4.
+---@param enabled? boolean
+---@return boolean
+function cjson.decode_array_with_array_mt(enabled) end
+
 ---@param depth? integer
 ---@return integer
 function cjson.encode_max_depth(depth) end

@@ -19,6 +19,7 @@ const TYPE = {
   set: '\0\0\0\x02',
   zset: '\0\0\0\x03',
   hash: '\0\0\0\x04',
+  'ReJSON-RL': '\0\0\0\x05',
   vectorset: '\0\0\0\x05',
   stream: '\0\0\0\x06',
 } as const satisfies Readonly<Record<TypeName, string>>;

@@ -10,14 +10,13 @@ import { command } from '../../../core/run/handler.ts';
 import type { ConsumerGroup } from '../../../keyspace/value/stream/group.ts';
 import { formatStreamId } from '../../../keyspace/value/stream/id.ts';
 import { type Stream, writeStream } from '../../../keyspace/value/stream/stream.ts';
-import { compareStreamIds, type StreamId } from '../../../structs/stream-id.ts';
+import type { StreamId } from '../../../structs/stream-id.ts';
 import { idArg } from '../id.ts';
+import { type Policy, parsePolicy } from '../xtrim.ts';
 
 const BAD_COUNT = new ErrorReply('ERR Number of IDs must be a positive integer');
+const NO_IDS = new ErrorReply('ERR IDS option is required');
 const WRONG_COUNT = new ErrorReply('ERR The `numids` parameter must match the number of arguments');
-
-const POLICIES = ['KEEPREF', 'DELREF', 'ACKED'] as const;
-type Policy = (typeof POLICIES)[number];
 
 /** The result codes that are returned for each ID. */
 const NOT_FOUND = -1;
@@ -91,11 +90,11 @@ function readOptions(argv: Argv, start: number): { policy: Policy; ids: readonly
       at += 1 + count;
       continue;
     }
-    const named = POLICIES.find((name) => isWord(argv[at], name));
+    const named = parsePolicy(argv[at]);
     if (named === undefined || policy !== undefined) throw SYNTAX;
     policy = named;
   }
-  if (ids === undefined) throw SYNTAX;
+  if (ids === undefined) throw NO_IDS;
   return { policy: policy ?? 'KEEPREF', ids };
 }
 
@@ -133,10 +132,8 @@ class Deletion {
    * be deleted.
    */
   release(id: StreamId, policy: Policy): boolean {
-    for (const group of policy === 'KEEPREF' ? [] : this.#stream.groups)
-      if (policy === 'DELREF') this.acknowledge(group, id);
-      else if (compareStreamIds(group.lastId, id) < 0 || group.pending.get(id) !== undefined) return false;
-    return true;
+    if (policy === 'DELREF') for (const group of this.#stream.groups) this.acknowledge(group, id);
+    return policy !== 'ACKED' || !this.#stream.isReferenced(id);
   }
 
   delete(id: StreamId): boolean {

@@ -60,12 +60,17 @@ export function createConsumer(
  * Propagates a pending entry's current owner, delivery time and delivery count as an XCLAIM (streamPropagateXCLAIM in
  * Redis).
  */
-export function claimEffect(ctx: Context, { key, group }: Found, nack: Nack): void {
+export function claimEffect(ctx: Context, { key, group }: Found, nack: Nack, lastId = group.lastId): void {
   if (!ctx.server.effects.hasListeners) return;
   const { consumer, deliveredAtMs, deliveryCount } = nack;
+  if (consumer === undefined) {
+    // Only the removal of a deleted entry is propagated without a consumer.
+    ctx.effect('XACK', key, group.name, formatStreamId(nack));
+    return;
+  }
   const owner = [key, group.name, consumer.name, '0', formatStreamId(nack)];
   const state = ['TIME', String(deliveredAtMs), 'RETRYCOUNT', String(deliveryCount)];
-  ctx.effect('XCLAIM', ...owner, ...state, 'FORCE', 'JUSTID', 'LASTID', formatStreamId(group.lastId));
+  ctx.effect('XCLAIM', ...owner, ...state, 'FORCE', 'JUSTID', 'LASTID', formatStreamId(lastId));
 }
 
 /** Propagates a group's last delivered ID as XGROUP SETID, for cases where no XCLAIM carries it. */

@@ -1,5 +1,5 @@
 /** XACK and XPENDING: entries that were delivered and not yet acknowledged. */
-import { type ByteString, bytes } from '../../../base/bytes.ts';
+import { type ByteString, bytes, EMPTY } from '../../../base/bytes.ts';
 import { SYNTAX } from '../../../base/error-reply.ts';
 import { EMPTY_ARRAY, NULL_ARRAY, type Reply } from '../../../base/reply.ts';
 import { integerArg, isWord } from '../../../core/command/argument.ts';
@@ -35,6 +35,7 @@ export const xack = command(
     let acknowledged = 0;
     for (const id of ids) if (group.acknowledge(id)) acknowledged++;
     ctx.dirty += acknowledged;
+    if (acknowledged > 0) ctx.keyspace.keyUpdated(ctx.db, argv[1]);
     return acknowledged;
   },
 );
@@ -103,13 +104,13 @@ function listed(list: PendingList, { minIdleMs, from, to, count }: Filter, nowMs
   const found: Reply[] = [];
   let nack = list.ceiling(from);
   while (found.length < count && nack !== undefined && compareStreamIds(nack, to) <= 0) {
-    if (minIdleMs === 0 || nowMs - nack.deliveredAtMs >= minIdleMs) found.push(nackReply(nack, nowMs));
+    if (nack.isIdle(minIdleMs, nowMs)) found.push(nackReply(nack, nowMs));
     nack = list.after(nack);
   }
   return found;
 }
 
 function nackReply(nack: Nack, nowMs: number): Reply {
-  const idleMs = Math.max(0, nowMs - nack.deliveredAtMs);
-  return [formatStreamId(nack), nack.consumer.name, idleMs, nack.deliveryCount];
+  const idleMs = nack.consumer === undefined ? -1 : Math.max(0, nowMs - nack.deliveredAtMs);
+  return [formatStreamId(nack), nack.consumer?.name ?? EMPTY, idleMs, nack.deliveryCount];
 }

@@ -9,7 +9,7 @@ import type { Context } from '../../../core/run/context.ts';
 import { command } from '../../../core/run/handler.ts';
 import { formatStreamId } from '../../../keyspace/value/stream/id.ts';
 import type { Consumer, Nack } from '../../../keyspace/value/stream/pending-list.ts';
-import { plus, readStream } from '../../../keyspace/value/stream/stream.ts';
+import { readStream } from '../../../keyspace/value/stream/stream.ts';
 import { MIN_STREAM_ID, type StreamId } from '../../../structs/stream-id.ts';
 import { entryReply } from '../entry.ts';
 import { startArg } from '../id.ts';
@@ -96,7 +96,7 @@ function claimNext(ctx: Context, claim: Claim): Reply {
     if (fields === undefined) {
       deleted.push(formatStreamId(nack));
       dropDeleted(ctx, claim, nack);
-    } else if (minIdleMs === 0 || ctx.nowMs() - nack.deliveredAtMs >= minIdleMs) {
+    } else if (nack.isIdle(minIdleMs, ctx.nowMs())) {
       consumer ??= seeConsumer(ctx, claim, claim.name);
       take(ctx, claim, { nack, consumer });
       claimed.push(claim.justId ? formatStreamId(nack) : entryReply(nack, fields));
@@ -107,10 +107,9 @@ function claimNext(ctx: Context, claim: Claim): Reply {
 }
 
 function take(ctx: Context, claim: Claim, { nack, consumer }: { nack: Nack; consumer: Consumer }): void {
-  claim.group.assign(nack, consumer);
+  claim.group.assign(nack, consumer, ctx.nowMs());
   consumer.activeAtMs = ctx.nowMs();
-  nack.deliveredAtMs = ctx.nowMs();
-  if (!claim.justId) nack.deliveryCount = plus(nack.deliveryCount, 1);
+  if (!claim.justId) nack.countDelivery();
   claimEffect(ctx, claim, nack);
   ctx.dirty++;
 }

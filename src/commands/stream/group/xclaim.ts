@@ -9,7 +9,7 @@ import type { Context } from '../../../core/run/context.ts';
 import { command } from '../../../core/run/handler.ts';
 import { formatStreamId, parseStreamId } from '../../../keyspace/value/stream/id.ts';
 import type { Consumer, Nack } from '../../../keyspace/value/stream/pending-list.ts';
-import { plus, readStream } from '../../../keyspace/value/stream/stream.ts';
+import { readStream } from '../../../keyspace/value/stream/stream.ts';
 import { compareStreamIds, MIN_STREAM_ID, type StreamId, type Uint64 } from '../../../structs/stream-id.ts';
 import { entryReply } from '../entry.ts';
 import { idArg } from '../id.ts';
@@ -134,14 +134,13 @@ function claimAll(ctx: Context, claim: Claim, ids: readonly StreamId[]): Reply {
       if (held !== undefined) dropDeleted(ctx, claim, held);
       continue;
     }
-    if (held === undefined ? !options.force : !isIdle(held, claim, ctx.nowMs())) continue;
+    if (held === undefined ? !options.force : !held.isIdle(claim.minIdleMs, ctx.nowMs())) continue;
     consumer ??= seeConsumer(ctx, claim, claim.name);
     const nack = held ?? group.enlist(id, consumer, claim.deliveredAtMs);
-    group.assign(nack, consumer);
+    group.assign(nack, consumer, claim.deliveredAtMs);
     consumer.activeAtMs = ctx.nowMs();
-    nack.deliveredAtMs = claim.deliveredAtMs;
     if (options.deliveryCount !== undefined) nack.deliveryCount = options.deliveryCount;
-    else if (!options.justId) nack.deliveryCount = plus(nack.deliveryCount, 1);
+    else if (!options.justId) nack.countDelivery();
     claimed.push(options.justId ? formatStreamId(id) : entryReply(id, fields));
     claimEffect(ctx, claim, nack);
     ctx.dirty++;
@@ -154,8 +153,4 @@ export function dropDeleted(ctx: Context, found: Found, nack: Nack): void {
   claimEffect(ctx, found, nack);
   ctx.dirty++;
   found.group.acknowledge(nack);
-}
-
-function isIdle(nack: Nack, { minIdleMs }: Claim, nowMs: number): boolean {
-  return minIdleMs === 0 || nowMs - nack.deliveredAtMs >= minIdleMs;
 }

@@ -11,7 +11,7 @@ import { command, container } from '../../../core/run/handler.ts';
 import { helpCommand } from '../../../core/run/help.ts';
 import { ConsumerGroup } from '../../../keyspace/value/stream/group.ts';
 import { Stream, writeStream } from '../../../keyspace/value/stream/stream.ts';
-import { MIN_STREAM_ID, type StreamId, type Uint64 } from '../../../structs/stream-id.ts';
+import { MAX_STREAM_ID, MIN_STREAM_ID, type StreamId, type Uint64 } from '../../../structs/stream-id.ts';
 import { idArg } from '../id.ts';
 import { createConsumer, type Found } from './lookup.ts';
 
@@ -53,7 +53,7 @@ const create = command(
     const lastId = positionArg(argv[4], existing);
     const stream = existing ?? createStream(ctx, key);
     if (stream.group(name) !== undefined) throw BUSY_GROUP;
-    stream.addGroup(new ConsumerGroup(name, lastId, entriesRead));
+    stream.addGroup(new ConsumerGroup(name, lastId, limited(ctx, stream, entriesRead)));
     changed(ctx, 'xgroup-create', key);
     return OK;
   },
@@ -73,8 +73,9 @@ const setId = command(
     const { entriesRead } = positionOptions(argv, false);
     const { key, stream, group } = find(ctx, argv);
     if (argv.length > SETID_LIMIT) throw tooManyArguments('xgroup', argv[1]);
-    group.lastId = positionArg(argv[4], stream);
-    group.entriesRead = entriesRead;
+    group.lastId =
+      argv[4] === '-' ? MIN_STREAM_ID : argv[4] === '+' ? MAX_STREAM_ID : positionArg(argv[4], stream);
+    group.entriesRead = limited(ctx, stream, entriesRead);
     changed(ctx, 'xgroup-setid', key);
     return OK;
   },
@@ -193,6 +194,16 @@ function positionOptions(argv: Argv<-5>, mayMakeStream: boolean): PositionOption
  */
 function positionArg(text: ByteString, stream: Stream | undefined): StreamId {
   return text === '$' ? (stream?.lastId ?? MIN_STREAM_ID) : idArg(text);
+}
+
+function limited(
+  { compat }: Context,
+  { entriesAdded }: Stream,
+  entriesRead: Uint64 | undefined,
+): Uint64 | undefined {
+  return compat.limitsEntriesRead && entriesRead !== undefined && entriesRead > entriesAdded
+    ? entriesAdded
+    : entriesRead;
 }
 
 function createStream(ctx: Context, key: ByteString): Stream {

@@ -1,13 +1,17 @@
-/** XREADGROUP: reads entries that are new to the group, or re-reads the consumer's pending entries. */
+/**
+ * XREADGROUP: reads entries that are new to the group, or re-reads the consumer's pending entries. With CLAIM, it first
+ * takes over pending entries that have been idle long enough.
+ */
 import type { ByteString } from '../../../base/bytes.ts';
 import { ErrorReply, NULL_ARRAY, type Reply } from '../../../base/reply.ts';
 import { keysAfter } from '../../../core/command/key-spec.ts';
 import { Block } from '../../../core/command/outcome.ts';
 import type { Context } from '../../../core/run/context.ts';
 import { command } from '../../../core/run/handler.ts';
+import type { Database } from '../../../keyspace/database.ts';
 import { formatStreamId } from '../../../keyspace/value/stream/id.ts';
-import { Consumer } from '../../../keyspace/value/stream/pending-list.ts';
-import { plus, readStream, Stream } from '../../../keyspace/value/stream/stream.ts';
+import { Consumer, type Nack } from '../../../keyspace/value/stream/pending-list.ts';
+import { readStream, Stream } from '../../../keyspace/value/stream/stream.ts';
 import { compareStreamIds, MAX_STREAM_ID, nextStreamId, type StreamId } from '../../../structs/stream-id.ts';
 import { entryReply, perStreamReply } from '../entry.ts';
 import { idArg } from '../id.ts';
@@ -20,6 +24,9 @@ const LAST_IS_MEANINGLESS = new ErrorReply(
 const BEFORE_LAST_IS_MEANINGLESS = new ErrorReply(LAST_IS_MEANINGLESS.text.replaceAll('$', '+'));
 const STREAM_GONE = new ErrorReply('UNBLOCKED the stream key no longer exists');
 const GROUP_GONE = new ErrorReply('NOGROUP the consumer group this client was blocked on no longer exists');
+
+/** The minimum time between two checks by a blocked CLAIM whose groups have no pending entries. */
+const IDLE_RETRY_MS = 1000;
 
 /** One of the streams named in an XREADGROUP request, with its consumer group and the ID to read after. */
 interface Source extends Found {
@@ -40,7 +47,7 @@ export const xreadgroup = command(
     acl: 'write stream slow blocking',
     keys: [keysAfter('STREAMS', 4, { lastKey: -1, step: 1, limit: 2 }, 'RO ACCESS')],
     syntax:
-      'GROUP group_consumer(group consumer) [COUNT count] [BLOCK milliseconds] [NOACK] STREAMS streams(key ... id ...)',
+      'GROUP group_consumer(group consumer) [COUNT count] [BLOCK milliseconds] [CLAIM min-idle-time<integer> +8.4.0] [NOACK] STREAMS streams(key ... id ...)',
     reply: 'other?',
   },
   (ctx, argv) => {
@@ -50,12 +57,19 @@ export const xreadgroup = command(
     ctx.effect();
     const flat: Reply[] = [];
     for (const source of sources) {
-      if (ctx.compat.createsConsumersFirst) prepareConsumer(ctx, source);
-      if (isServedNow(source)) flat.push(source.key, serve(ctx, source));
+      const entries = read(ctx, source);
+      if (entries !== undefined) flat.push(source.key, entries);
+      // As in Redis, reading a consumer's history turns CLAIM off for the streams that follow.
+      if (!isNew(source)) request.minIdleMs = undefined;
     }
     if (flat.length > 0) return perStreamReply(flat, ctx.resp);
     if (request.timeoutMs === undefined) return NULL_ARRAY;
-    return new Block(request.keys, request.timeoutMs, NULL_ARRAY, (key) => serveLater(ctx, request, key));
+    const block = new Block(request.keys, request.timeoutMs, NULL_ARRAY, (key) =>
+      serveLater(ctx, request, key),
+    );
+    const { db, world } = ctx;
+    if (request.minIdleMs !== undefined) block.retryInMs = () => untilClaimableMs(db, request, world.nowMs());
+    return block;
   },
 );
 
@@ -74,73 +88,138 @@ function isNew({ after }: Source): boolean {
   return compareStreamIds(after, MAX_STREAM_ID) === 0;
 }
 
-/**
- * Whether the stream can be served without blocking: always for pending entries (even if there are none), and for new
- * entries only if some exist.
- */
-function isServedNow(source: Source): boolean {
-  if (!isNew(source)) return true;
-  const top = source.stream.log.lastId();
-  return top !== undefined && compareStreamIds(top, source.group.lastId) > 0;
+function hasNewEntries({ stream, group }: Found): boolean {
+  const top = stream.log.lastId();
+  return top !== undefined && compareStreamIds(top, group.lastId) > 0;
 }
 
-function prepareConsumer(ctx: Context, source: Source): void {
-  ctx.db.willChange(source.key);
-  consumerOf(ctx, source);
+/** Reads one stream. Returns undefined if new entries are wanted, but there are none to deliver or claim. */
+function read(ctx: Context, source: Source): Reply | undefined {
+  const claimable = isNew(source) ? findClaimable(source, ctx.nowMs()) : [];
+  if (!isNew(source) || claimable.length > 0 || hasNewEntries(source)) return serve(ctx, source, claimable);
+  if (ctx.compat.createsConsumersFirst) withConsumer(ctx, source, () => []);
+  return undefined;
 }
 
-function serve(ctx: Context, source: Source): Reply {
-  ctx.db.willChange(source.key);
-  const consumer = consumerOf(ctx, source);
-  ctx.dirty++;
-  return isNew(source) ? deliver(ctx, source, consumer) : history(ctx, source, consumer);
+function serve(ctx: Context, source: Source, claimable: readonly Nack[]): Reply {
+  if (isNew(source) || !ctx.compat.sharesIdleConsumers) ctx.dirty++;
+  return withConsumer(ctx, source, (consumer) =>
+    isNew(source) ? deliver(ctx, source, consumer, claimable) : history(ctx, source, consumer),
+  );
 }
 
 /**
- * Returns the request's consumer, creating it if necessary. The creation is propagated only with NOACK; otherwise the
- * propagated XCLAIM creates the consumer.
+ * Calls `use` with the request's consumer, creating it if necessary. The creation needn't be propagated if a propagated
+ * XCLAIM creates the consumer anyway.
  */
-function consumerOf(ctx: Context, source: Source): Consumer {
+function withConsumer(ctx: Context, source: Source, use: (consumer: Consumer) => readonly Reply[]): Reply {
   const { consumer: name, noAck } = source.request;
-  const consumer = source.group.consumers.get(name);
-  if (consumer !== undefined) {
-    consumer.seenAtMs = ctx.nowMs();
-    return consumer;
+  ctx.db.willChange(source.key);
+  ctx.keyspace.keyUpdated(ctx.db, source.key);
+  const known = source.group.consumers.get(name);
+  if (known !== undefined) {
+    known.seenAtMs = ctx.nowMs();
+    return use(known);
   }
   // Upstash doesn't register a consumer that will have no pending entries.
-  if (noAck && ctx.session.isUpstash) return new Consumer(name, ctx.nowMs());
-  if (noAck) ctx.effect('XGROUP', 'CREATECONSUMER', source.key, source.group.name, name);
-  return createConsumer(ctx, source, name);
-}
-
-/** Returns the entries after the group's last delivered ID. They become pending unless NOACK was given. */
-function deliver(ctx: Context, source: Source, consumer: Consumer): Reply {
-  const { stream, group, request } = source;
-  const { count, noAck } = request;
-  const { compat } = ctx;
-  const nowMs = ctx.nowMs();
-  const entries: Reply[] = [];
-  const from = nextStreamId(group.lastId) ?? MAX_STREAM_ID;
-  stream.log.range(from, MAX_STREAM_ID, (id, fields) => {
-    stream.advance(group, id, compat);
-    if (!noAck) claimEffect(ctx, source, group.deliver(id, consumer, nowMs));
-    entries.push(entryReply(id, fields));
-    return entries.length !== count;
-  });
-  if ((noAck || compat.sharesEntriesRead) && entries.length > 0) positionEffect(ctx, source);
+  if (noAck && ctx.session.isUpstash && source.request.minIdleMs === undefined)
+    return use(new Consumer(name, ctx.nowMs()));
+  const { sharesIdleConsumers } = ctx.compat;
+  const creation = ['XGROUP', 'CREATECONSUMER', source.key, source.group.name, name];
+  if (noAck && !sharesIdleConsumers) ctx.effect(...creation);
+  const entries = use(createConsumer(ctx, source, name));
+  if (sharesIdleConsumers && (noAck || entries.length === 0)) ctx.effect(...creation);
   return entries;
 }
 
+/** Returns the pending entries that CLAIM takes over: released ones first, then those that have been idle longest. */
+function findClaimable(
+  { stream, group, request: { minIdleMs, count } }: Source,
+  nowMs: number,
+): readonly Nack[] {
+  const found: Nack[] = [];
+  if (minIdleMs === undefined) return found;
+  for (const nack of group.inClaimOrder()) {
+    if (!nack.isIdle(minIdleMs, nowMs)) break;
+    if (stream.log.has(nack) && found.push(nack) === count) break;
+  }
+  return found;
+}
+
+/** Returns how long a blocked CLAIM must wait until a pending entry has been idle long enough. */
+function untilClaimableMs(
+  db: Database,
+  { keys, group: name, minIdleMs = 0 }: ReadRequest,
+  nowMs: number,
+): number {
+  let waitMs = Math.max(minIdleMs, IDLE_RETRY_MS);
+  for (const key of keys) {
+    const stream = db.peek(key);
+    if (!(stream instanceof Stream)) continue;
+    for (const nack of stream.group(name)?.inClaimOrder() ?? []) {
+      if (!stream.log.has(nack)) continue;
+      waitMs = Math.min(waitMs, nack.deliveredAtMs + minIdleMs - nowMs);
+      break;
+    }
+  }
+  return Math.max(1, waitMs);
+}
+
+/**
+ * Returns the claimed entries, followed by those after the group's last delivered ID, which become pending unless NOACK
+ * was given. With CLAIM, each entry also has its idle time and its number of earlier deliveries.
+ */
+function deliver(
+  ctx: Context,
+  source: Source,
+  consumer: Consumer,
+  claimable: readonly Nack[],
+): readonly Reply[] {
+  const { stream, group, request } = source;
+  const { count, noAck, minIdleMs } = request;
+  const { compat } = ctx;
+  const nowMs = ctx.nowMs();
+  const entries: Reply[] = [];
+  for (const nack of claimable) entries.push(claim(ctx, source, { nack, consumer }));
+  if (count > 0 && entries.length === count) return entries;
+  const { lastId } = group;
+  stream.log.range(nextStreamId(lastId) ?? MAX_STREAM_ID, MAX_STREAM_ID, (id, fields) => {
+    stream.advance(group, id, compat);
+    if (!noAck)
+      claimEffect(ctx, source, group.deliver(id, consumer, nowMs), compat.sharesIdleConsumers ? lastId : id);
+    entries.push(minIdleMs === undefined ? entryReply(id, fields) : [formatStreamId(id), fields, 0, 0]);
+    return entries.length !== count;
+  });
+  if ((noAck || compat.sharesEntriesRead) && entries.length > claimable.length) positionEffect(ctx, source);
+  return entries;
+}
+
+function claim(ctx: Context, source: Source, { nack, consumer }: { nack: Nack; consumer: Consumer }): Reply {
+  const nowMs = ctx.nowMs();
+  const fields = source.stream.log.get(nack) as readonly ByteString[];
+  const reply = [formatStreamId(nack), fields, Math.max(0, nowMs - nack.deliveredAtMs), nack.deliveryCount];
+  source.group.assign(nack, consumer, nowMs);
+  nack.countDelivery();
+  consumer.activeAtMs = nowMs;
+  claimEffect(ctx, source, nack);
+  return reply;
+}
+
 /** Delivers the consumer's pending entries again. For a deleted entry, only the ID is returned. */
-function history(ctx: Context, { stream, after, request }: Source, { pending }: Consumer): Reply {
+function history(
+  ctx: Context,
+  { stream, group, after, request }: Source,
+  consumer: Consumer,
+): readonly Reply[] {
+  const { pending } = consumer;
   const entries: Reply[] = [];
   for (let nack = pending.after(after); nack !== undefined; nack = pending.after(nack)) {
     const fields = stream.log.get(nack);
     if (fields === undefined) entries.push([formatStreamId(nack), NULL_ARRAY]);
     else {
       entries.push(entryReply(nack, fields));
-      nack.deliveredAtMs = ctx.nowMs();
-      nack.deliveryCount = plus(nack.deliveryCount, 1);
+      group.assign(nack, consumer, ctx.nowMs());
+      nack.countDelivery();
     }
     if (entries.length === request.count) break;
   }
@@ -155,7 +234,8 @@ function serveLater(ctx: Context, request: ReadRequest, key: ByteString): Reply 
   if (!(stream instanceof Stream)) return STREAM_GONE;
   const group = stream.group(request.group);
   if (group === undefined) return GROUP_GONE;
-  if (compareStreamIds(stream.lastId, group.lastId) <= 0) return undefined;
-  const entries = serve(ctx, { request, key, stream, group, after: MAX_STREAM_ID });
-  return perStreamReply([key, entries], ctx.resp);
+  const source = { request, key, stream, group, after: MAX_STREAM_ID };
+  const claimable = findClaimable(source, ctx.nowMs());
+  if (claimable.length === 0 && compareStreamIds(stream.lastId, group.lastId) <= 0) return undefined;
+  return perStreamReply([key, serve(ctx, source, claimable)], ctx.resp);
 }

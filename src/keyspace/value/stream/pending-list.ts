@@ -7,20 +7,42 @@
 import type { ByteString } from '../../../base/bytes.ts';
 import { compareStreamIds, type StreamId, type Uint64 } from '../../../structs/stream-id.ts';
 
+export const MAX_DELIVERY_COUNT = 2n ** 63n - 1n;
+
 /** A delivered entry that hasn't been acknowledged yet (streamNACK in Redis). */
 export class Nack implements StreamId {
   readonly ms: Uint64;
   readonly seq: Uint64;
-  consumer: Consumer;
+  /** Undefined if the entry was released with XNACK. */
+  consumer: Consumer | undefined;
   deliveredAtMs: number;
   deliveryCount: Uint64;
+  /** The group's count of deliveries when this entry was last delivered. It orders entries with the same time. */
+  turn = 0;
 
-  constructor(id: StreamId, consumer: Consumer, deliveredAtMs: number, deliveryCount: Uint64 = 1) {
+  constructor(
+    id: StreamId,
+    consumer: Consumer | undefined,
+    deliveredAtMs: number,
+    deliveryCount: Uint64 = 1,
+  ) {
     this.ms = id.ms;
     this.seq = id.seq;
     this.consumer = consumer;
     this.deliveredAtMs = deliveredAtMs;
     this.deliveryCount = deliveryCount;
+  }
+
+  /** Whether the entry has been idle for this long. A released entry always has. */
+  isIdle(minIdleMs: number, nowMs: number): boolean {
+    return minIdleMs === 0 || this.consumer === undefined || nowMs - this.deliveredAtMs >= minIdleMs;
+  }
+
+  /** Counts a delivery. The count stops at the largest 64-bit integer, to which XNACK FATAL sets it. */
+  countDelivery(): void {
+    const count = this.deliveryCount;
+    if (typeof count === 'number' && count < Number.MAX_SAFE_INTEGER) this.deliveryCount = count + 1;
+    else if (count !== MAX_DELIVERY_COUNT) this.deliveryCount = BigInt(count) + 1n;
   }
 }
 

@@ -18,6 +18,7 @@ import { expectClass, type Held, type KeySource, type Measuring } from '../value
 import { textsBytes } from '../value-size.ts';
 import type { ConsumerGroup } from './group.ts';
 import { NameList } from './name-list.ts';
+import { Producers } from './producers.ts';
 
 /** The limits of a chunk, read from the configuration at each append. */
 class ConfiguredLimits implements StreamLimits {
@@ -48,18 +49,22 @@ export class Stream implements Held {
   maxDeletedId: StreamId = MIN_STREAM_ID;
   /** How many entries were ever added. */
   entriesAdded: Uint64 = 0;
+  /** The idempotency IDs of `XADD IDMP`. */
+  readonly producers: Producers;
   /** The consumer groups. Undefined until the first one is created. */
   #groups: NameList<ConsumerGroup> | undefined;
 
-  constructor(log: StreamLog) {
+  constructor(log: StreamLog, producers = new Producers()) {
     this.log = log;
+    this.producers = producers;
   }
 
   /**
    * Creates a stream that uses the configured chunk limits, optionally from the chunks of an RDB file or DUMP payload.
    */
   static under(config: SizeLimits, chunks: readonly StreamChunk[] = []): Stream {
-    return new Stream(StreamLog.fromChunks(chunks, new ConfiguredLimits(config)));
+    const producers = new Producers(config['stream-idmp-duration'], config['stream-idmp-maxsize']);
+    return new Stream(StreamLog.fromChunks(chunks, new ConfiguredLimits(config)), producers);
   }
 
   get size(): number {
@@ -101,6 +106,13 @@ export class Stream implements Held {
     if (!this.log.delete(id)) return false;
     if (compareStreamIds(id, this.maxDeletedId) > 0) this.maxDeletedId = id;
     return true;
+  }
+
+  /** Whether a group has yet to read an entry, or to acknowledge it. */
+  isReferenced(id: StreamId): boolean {
+    for (const group of this.groups)
+      if (compareStreamIds(group.lastId, id) < 0 || group.pending.get(id) !== undefined) return true;
+    return false;
   }
 
   /** Returns the ID of the first entry, or `0-0` if the stream is empty. */
@@ -148,13 +160,14 @@ export class Stream implements Held {
   }
 
   heapBytes({ samples }: Measuring): number {
-    let bytes = 700 + this.log.heapBytes(samples, fieldsBytes);
+    let bytes = 780 + this.log.heapBytes(samples, fieldsBytes);
+    bytes += 250 * this.producers.size + 130 * this.producers.idCount;
     for (const group of this.groups) bytes += 700 + 500 * group.consumers.size + 120 * group.pending.size;
     return bytes;
   }
 
   clone(): Stream {
-    const copy = new Stream(this.log.clone());
+    const copy = new Stream(this.log.clone(), this.producers.clone());
     copy.lastId = this.lastId;
     copy.maxDeletedId = this.maxDeletedId;
     copy.entriesAdded = this.entriesAdded;

@@ -69,7 +69,7 @@ export class CommandForm implements DatasetForm {
     const write = this.#writers[index] as WriteCommand;
     const form = formOf(value);
     if (form.kind === 'string') write([bytes('SET'), key, form.text]);
-    else if (form.kind === 'stream') writeStream(write, key, form.value);
+    else if (form.kind === 'stream') writeStream(write, key, form.value, this.#core.config);
     else if (form.kind === 'collection') writeCollection(write, key, form.value);
     else write([bytes('RESTORE'), key, bytes('0'), (this.#core.serializer as Serializer).dump(value)]);
     if (expiresAtMs !== undefined) write(expiryCommand(key, expiresAtMs));
@@ -82,7 +82,9 @@ export class CommandForm implements DatasetForm {
     const expiry = expiresAtMs === undefined ? undefined : expiryCommand(key, expiresAtMs);
     if (form.kind === 'string') return new LongText(form.text, { database: index, key, expiry });
     const walk =
-      form.kind === 'stream' ? walkStream(write, key, form.value) : walkCollection(write, key, form.value);
+      form.kind === 'stream'
+        ? walkStream(write, key, form.value, this.#core.config)
+        : walkCollection(write, key, form.value);
     if (walk === undefined) return undefined;
     return {
       step: () => {
@@ -121,6 +123,7 @@ function formOf(stored: Value): ValueForm {
     case 'hash':
       return { kind: 'collection', value };
     case 'vectorset':
+    case 'ReJSON-RL':
       return { kind: 'payload' };
   }
 }
@@ -175,9 +178,14 @@ function startWalk(value: Collection, items: ItemCommands): GradualWalk | undefi
 }
 
 /** Writes a stream incrementally. Its counters and consumer groups are captured now, and written after the entries. */
-function walkStream(write: WriteCommand, key: ByteString, stream: Stream): ContentWalk {
+function walkStream(
+  write: WriteCommand,
+  key: ByteString,
+  stream: Stream,
+  config: Core['config'],
+): ContentWalk {
   const chunks = stream.log.freeze();
-  const rest = [...commandsAfterEntries(key, stream)];
+  const rest = [...commandsAfterEntries(key, stream, config)];
   let at = 0;
   let written = 0;
   return {

@@ -13,9 +13,9 @@ const anyStep = fc.record({
 
 /** Returns the pending entries as `id owner`, once from the group and once from its consumers. */
 function bothViews(group: ConsumerGroup): [string[], string[]] {
-  const own = [...group.pending].map(({ seq, consumer }) => `${seq} ${consumer.name}`);
+  const own = [...group.pending].map(({ seq, consumer }) => `${seq} ${consumer?.name}`);
   const theirs = [...group.consumers].flatMap(({ name, pending }) =>
-    [...pending].map(({ seq, consumer }) => `${seq} ${name === consumer.name ? name : '?'}`),
+    [...pending].map(({ seq, consumer }) => `${seq} ${name === consumer?.name ? name : '?'}`),
   );
   return [own.sort(), theirs.sort()];
 }
@@ -36,9 +36,9 @@ describe('ConsumerGroup', () => {
             expect(group.acknowledge(id)).toBe(owners.delete(seq));
           } else if (kind === 'assign') {
             const nack = group.pending.get(id);
-            expect(nack?.consumer.name).toBe(owners.get(seq));
+            expect(nack?.consumer?.name).toBe(owners.get(seq));
             if (nack === undefined) continue;
-            group.assign(nack, named(consumer));
+            group.assign(nack, named(consumer), 9);
             owners.set(seq, consumer);
           } else {
             const had = [...owners].filter(([, owner]) => owner === consumer);

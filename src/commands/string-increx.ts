@@ -1,0 +1,5 @@
+/** INCREX. It is a family of its own, so that the common string commands load without it. */
+import { type Command, commandsIn } from '../core/command/command.ts';
+import * as increx from './string/increx.ts';
+
+export const stringIncrexCommands: readonly Command[] = commandsIn(increx);
