@@ -377,12 +377,27 @@ it('takes rules with their severity, also those that are off by default', () => 
 
 it.each([
   ['a slip is an error', 'GETT', undefined, 'unknown-command'],
-  ['what is like no command may be new', 'ARSET', undefined, 'unfamiliar-command'],
-  ['also for a newer server', 'ARSET', 'redis8.8', 'unfamiliar-command'],
-  ['but not for one that is known', 'ARSET', 'redis7.2', 'unknown-command'],
+  ['what is like no command may be new', 'THROTTLE', undefined, 'unfamiliar-command'],
+  ['also for a newer server', 'THROTTLE', 'redis8.8', 'unfamiliar-command'],
+  ['but not for one that is known', 'THROTTLE', 'redis7.2', 'unknown-command'],
+  ['a command of a newer Redis is no typo', 'STTL', undefined, 'unfamiliar-command'],
+  ['JSON may come from a module', 'JSON.GET', 'redis7.2', 'unfamiliar-command'],
+  ['but it can be too new', 'ARSET', 'redis8.6', 'too-new'],
 ])('of unknown commands, %s', (_title, name, target, rule) => {
   const options = target === undefined ? {} : { target };
   expect(lintScript(`return redis.call('${name}', KEYS[1])`, options)).toMatchObject([{ rule }]);
+});
+
+it.each([
+  ["redis.call('INCREX', KEYS[1], 'EX', 1)", '8.8.0'],
+  ["redis.call('XTRIM', KEYS[1], 'MAXLEN', 9, 'ACKED')", '8.2.0'],
+  ["redis.call('ZUNION', 1, KEYS[1], 'AGGREGATE', 'COUNT')", '8.8.0'],
+  ['cjson.decode_array_with_array_mt(true)', '8.4.0'],
+])('says that %s requires Redis %s', (call, version) => {
+  expect(lintScript(`return ${call}`, { target: 'redis7.4' })).toMatchObject([
+    { rule: 'too-new', message: expect.stringContaining(`requires Redis ${version}`) },
+  ]);
+  expect(lintScript(`return ${call}`, { target: 'redis8.8' })).toEqual([]);
 });
 
 it('takes half of ARGV for an integer', () => {

@@ -9,6 +9,7 @@ import { checkCaughtList, reportFlatList } from '../rule/flat-list.ts';
 import { Absences } from '../rule/missing-key.ts';
 import { isNilForFalse } from '../rule/never-equal.ts';
 import { reportPositionZero } from '../rule/position-zero.ts';
+import { checkTooNewFunction } from '../rule/too-new.ts';
 import { checkAttempt, reportLibraryMethod } from '../rule/type-error.ts';
 import { reportUnknownFunction } from '../rule/unknown-function.ts';
 import { GrowingArrays } from '../rule/unpack-limit.ts';
@@ -234,6 +235,7 @@ export class ExpressionAnalyzer {
       else checkAttempt('call', { types: wrong, at: e.at }, this.#settings.report);
     }
     const { definition, name } = callee;
+    checkTooNewFunction(name, e.at, this.#settings);
     if (definition !== undefined) {
       this.#settings.portability?.pass(definition.body.parameters, args.values);
       this.#settings.helpers?.addCall(definition.body, e, args);

@@ -2,7 +2,6 @@
 
 import { type ByteString, bytes } from '../../base/bytes.ts';
 import { commandTable } from '../../commands/table.ts';
-import type { Origin } from '../../compat/release.ts';
 import { type Command, FLAGS } from '../../core/command/command.ts';
 import { keyPositions } from '../../core/command/key-spec.ts';
 import { mayWrite, resolveSubcommand } from '../../core/command/request.ts';
@@ -15,7 +14,7 @@ import { reportNotInScript } from '../rule/not-in-script.ts';
 import { checkTooNew } from '../rule/too-new.ts';
 import { reportWrongArgument } from '../rule/type-error.ts';
 import { checkUndeclaredKeys } from '../rule/undeclared-key.ts';
-import { reportUnknownCommand, reportUnknownSubcommand } from '../rule/unknown-command.ts';
+import { checkJsonModule, reportUnknownCommand, reportUnknownSubcommand } from '../rule/unknown-command.ts';
 import { checkWholeCollection } from '../rule/whole-collection.ts';
 import { reportWriteInReadonly } from '../rule/write-in-readonly.ts';
 import { ANY_WORD } from '../syntax/argument-role.ts';
@@ -40,10 +39,6 @@ export interface CommandSurroundings {
   readonly onWrite: (name: string) => void;
 }
 
-/**
- * Redis commands that tidelock doesn't implement. Their arguments aren't checked, but they aren't reported as unknown.
- */
-const LATER_COMMANDS: ReadonlyMap<string, Origin> = new Map([['vrange', { since: '8.4.0' }]]);
 /** The argument types that `redis.call` accepts. */
 const ACCEPTED = TYPE.string | TYPE.number;
 
@@ -87,12 +82,10 @@ function checkType({ value, at }: Word, report: Report): void {
 function findCommand(request: Words, around: CommandSurroundings): Command | undefined {
   const [first, second] = request.words as readonly [Word, Word | undefined];
   const name = (first.text as ByteString).toLowerCase();
-  if (name.includes('.')) return undefined; // Module commands, such as JSON.GET, aren't checked.
   const container = commandTable.get(name);
   if (container === undefined) {
-    const later = LATER_COMMANDS.get(name);
-    if (later === undefined) reportUnknownCommand(first, around);
-    else checkTooNew({ ...later, fullName: name }, first.at, around);
+    // Any name with a dot may belong to a module.
+    if (!name.includes('.')) reportUnknownCommand(first, around);
     return undefined;
   }
   if (container.subcommandNamed !== undefined && second !== undefined && second.text === undefined)
@@ -100,6 +93,7 @@ function findCommand(request: Words, around: CommandSurroundings): Command | und
   const argv = second?.text === undefined ? [bytes(name)] : [bytes(name), second.text];
   const command = resolveSubcommand(container, argv);
   if (command === undefined) reportUnknownSubcommand(container, second ?? first, around.report);
+  else if (command.group === 'json') checkJsonModule(command, first.at, around);
   else checkTooNew(command, first.at, around);
   return command;
 }

@@ -1,6 +1,7 @@
 /** Finds commands and options that are newer than the `--target` version. */
 import { isIn, type Origin } from '../../compat/release.ts';
 import type { Command } from '../../core/command/command.ts';
+import { type Argument, readSyntax } from '../../core/command/syntax.ts';
 import { error, type Report } from '../finding/rule.ts';
 import { describeOrigin, type Target } from '../finding/target.ts';
 import { shownName } from '../finding/usage.ts';
@@ -21,13 +22,39 @@ export function checkTooNew(
 
 /** Reports an option that the target version lacks. `text` is that option, as written in the script. */
 export function reportTooNewOption(
-  { fullName }: Command,
+  command: Command,
   { at, text, target }: Pick<Word, 'at' | 'text'> & { readonly target: Target },
   report: Report,
 ): void {
+  const origin = originOfOption(readSyntax(command), text?.toUpperCase(), target);
+  const required = origin === undefined ? 'a newer server' : describeOrigin(origin);
   report(
     'too-new',
     at,
-    `${shownName(fullName)} does not support '${text}' in ${target.text}; it requires a newer server`,
+    `${shownName(command.fullName)} does not support '${text}' in ${target.text}; it requires ${required}`,
   );
+}
+
+/** Finds the argument that the target lacks and that contains the keyword. */
+function originOfOption(
+  syntax: readonly Argument[],
+  keyword: string | undefined,
+  target: Target,
+): Origin | undefined {
+  const contains = ({ token, parts = [] }: Argument): boolean => token === keyword || parts.some(contains);
+  const argument = keyword === undefined ? undefined : syntax.find(contains);
+  if (argument === undefined || !isIn(target.release, argument)) return argument;
+  return originOfOption(argument.parts ?? [], keyword, target);
+}
+
+/** Reports a call of a library function that the target version lacks. */
+export function checkTooNewFunction(
+  name: string | undefined,
+  at: number,
+  { report, target }: Pick<Settings, 'report' | 'target'>,
+): void {
+  const origin = { since: '8.4.0' };
+  if (name !== 'cjson.decode_array_with_array_mt' || target === undefined || isIn(target.release, origin))
+    return;
+  report('too-new', at, `${name} is not available in ${target.text}; it requires ${describeOrigin(origin)}`);
 }

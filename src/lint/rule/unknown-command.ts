@@ -5,17 +5,20 @@
 import { nearestName } from '../../base/option-name.ts';
 import { commandTable } from '../../commands/table.ts';
 import { isIn, type Origin } from '../../compat/release.ts';
+import { findUnsupported } from '../../compat/unsupported.ts';
 import type { Command } from '../../core/command/command.ts';
 import { error, type Report, warning } from '../finding/rule.ts';
+import { describeOrigin } from '../finding/target.ts';
 import { shownName } from '../finding/usage.ts';
 import type { Settings } from '../value/frame.ts';
 import { respell, type Word } from '../value/word.ts';
+import { checkTooNew } from './too-new.ts';
 
 export const UNFAMILIAR_COMMAND = warning('an unknown command that may belong to a module or a newer server');
 
 export const UNKNOWN_COMMAND = error('a command or subcommand that does not exist');
 
-/** The latest releases whose commands tidelock knows in full. */
+/** From these releases on, a target may have commands that tidelock doesn't know. */
 const KNOWN: Readonly<Record<string, Origin>> = {
   redis: { since: '8.4.0' },
   valkey: { valkeySince: '9.1.0' },
@@ -30,6 +33,18 @@ export function reportUnknownCommand(
   { report, target }: Pick<Settings, 'report' | 'target'>,
 ): void {
   const { at, text: name = '' } = word;
+  const unsupported = findUnsupported(name);
+  if (unsupported !== undefined) {
+    const origin = { since: `${unsupported.since}.0`, fullName: name };
+    if (target !== undefined && !isIn(target.release, origin)) checkTooNew(origin, at, { report, target });
+    else
+      report(
+        'unfamiliar-command',
+        at,
+        `${shownName(name)} requires Redis ${unsupported.since}; tidelock does not support it, so its arguments are not checked`,
+      );
+    return;
+  }
   const nearest = nearestName(name, commandTable.declaredNames)?.toUpperCase();
   const isSlip = nearest !== undefined && isMisspelt(name.toUpperCase(), nearest);
   const isNewer = target === undefined || isIn(target.release, KNOWN[target.release.product] ?? {});
@@ -38,9 +53,20 @@ export function reportUnknownCommand(
     report(
       'unfamiliar-command',
       at,
-      `${text}: it is not in Redis 8.4 or Valkey 9.1; if it comes from a module or a newer server, silence this warning`,
+      `${text}: it is not in Redis 8.12 or Valkey 9.1; if it comes from a module or a newer server, silence this warning`,
     );
   else report('unknown-command', at, text, { fix: respell(word, isSlip ? nearest : undefined) });
+}
+
+/** Warns about a JSON command on a target that only has it if a module is loaded. */
+export function checkJsonModule(
+  command: Command,
+  at: number,
+  { report, target }: Pick<Settings, 'report' | 'target'>,
+): void {
+  if (target === undefined || isIn(target.release, command)) return;
+  const required = `${describeOrigin(command)}, or a JSON module in ${target.text}`;
+  report('unfamiliar-command', at, `${shownName(command.fullName)} requires ${required}`);
 }
 
 export function reportUnknownSubcommand(

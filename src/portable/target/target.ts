@@ -13,11 +13,17 @@
  */
 import { nearestName } from '../../base/option-name.ts';
 import { commandTable } from '../../commands/table.ts';
-import { isIn } from '../../compat/release.ts';
-import type { Fact, Named, Target } from './row.ts';
+import { isIn, type Origin } from '../../compat/release.ts';
+import type { Fact, Named, Target, TargetName } from './row.ts';
 import { TARGETS } from './targets.ts';
 
 export const TARGET_NAMES = TARGETS.map(({ name }) => name);
+
+/** Targets that run whichever version of Redis you deploy. */
+const ANY_VERSION: ReadonlySet<TargetName> = new Set(['cluster', 'envoy']);
+
+/** Targets that always have the JSON commands. Elsewhere, it depends on the engine version or on a module. */
+const WITH_JSON: ReadonlySet<TargetName> = new Set(['upstash', 'dragonfly']);
 
 export function targetNamed(name: string): Target | undefined {
   const wanted = name.trim().toLowerCase();
@@ -43,9 +49,20 @@ export function refusalOf(target: Target, command: string): Fact | undefined {
   const name = command.toLowerCase();
   const [container = name] = name.split(/[| ]/);
   const listed = factOf(target.commands, name) ?? factOf(target.commands, container);
-  if (listed !== undefined || target.release === undefined) return listed;
   const row = commandTable.get(container);
-  return row === undefined || isIn(target.release, row) ? undefined : { verdict: 'fails' };
+  if (listed !== undefined || row === undefined) return listed;
+  if (target.release !== undefined) return isIn(target.release, row) ? undefined : { verdict: 'fails' };
+  const isUnchecked = row.group === 'json' ? !WITH_JSON.has(target.name) : isRecent(row);
+  if (!isUnchecked || ANY_VERSION.has(target.name)) return undefined;
+  return {
+    verdict: 'unknown',
+    note: `it requires Redis ${row.since}, and it is not known whether this target has it`,
+  };
+}
+
+/** Whether a command is newer than the lists of missing commands in targets.ts. */
+function isRecent(row: Origin): boolean {
+  return row.since !== undefined && !isIn({ product: 'redis', version: [8, 4] }, row);
 }
 
 /**

@@ -163,7 +163,7 @@ export const TARGETS: readonly Target[] = [
       ['flushall flushdb move', fails('not allowed from script')],
       ['lcs object swapdb geosearchstore migrate msetex delifeq waitaof', fails()],
       ['hpexpire hexpireat hpexpireat hpttl hexpiretime hpersist hgetdel xackdel xdelex', fails()],
-      ['vadd vemb vismember vrem vgetattr vsetattr vcard vdim vinfo vlinks vrandmember vsim', fails()],
+      ['vadd vemb vismember vrem vgetattr vsetattr vcard vdim vinfo vlinks vrandmember vsim vrange', fails()],
     ],
     members: [
       [
@@ -210,7 +210,7 @@ export const TARGETS: readonly Target[] = [
         fails(),
       ],
       ['sort sort_ro copy touch randomkey move msetex digest delex delifeq waitaof', fails()],
-      ['hgetex hsetex hgetdel xackdel xdelex', fails()],
+      ['hgetex hsetex hgetdel xackdel xdelex xnack xcfgset xidmprecord', fails()],
       ['spublish', fails(undefined, { note: 'scripts may not call it' })],
     ],
     members: [['set_repl breakpoint debug', fails()]],

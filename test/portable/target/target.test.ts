@@ -50,8 +50,20 @@ describe('a command', () => {
     ['keydb', 'no-such-command'],
     ['cluster', 'xadd'],
     ['envoy', 'sort'],
+    ['cluster', 'increx'],
+    ['upstash', 'json.get'],
   ])('of %s is allowed: %s', (target, command) => {
     expect(refusalOf(named(target), command)).toBeUndefined();
+  });
+
+  it.each([
+    ['dragonfly', 'increx', '8.8.0'],
+    ['memorystore', 'json.get', '8.0.0'],
+  ])('of %s may be missing: %s', (target, command, version) => {
+    expect(refusalOf(named(target), command)).toEqual({
+      verdict: 'unknown',
+      note: expect.stringContaining(version),
+    });
   });
 
   it('of streams is missing in Garnet', () => {
