@@ -34,6 +34,23 @@ describe('a run of the page', () => {
     });
   });
 
+  it('shows the members of a JSON document, and which of them changed', async () => {
+    const script = "redis.call('JSON.NUMINCRBY', 'doc', '$.n', 1)";
+    const data = String.raw`JSON.SET doc $ '{"n":1,"a\"b":["é"]}'`;
+    const workbench = new Workbench();
+    const { steps } = await workbench.run({ ...INPUT, script, data }, always);
+    expect(keysOf(workbench.goTo(steps))).toEqual([
+      [
+        'doc',
+        'changed',
+        [
+          ['2', 'changed'],
+          ['["é"]', undefined],
+        ],
+      ],
+    ]);
+  });
+
   it('says what a command has changed, if the command does not', async () => {
     const script = "redis.call('SPOP', 's')\nredis.call('DEL', 'none')\nredis.call('SET', 'a', 1)";
     const run = await new Workbench().run({ ...INPUT, script, data: 'SADD s b' }, always);

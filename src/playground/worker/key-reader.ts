@@ -1,5 +1,5 @@
 /** Reads a key for the Data panel, using ordinary Redis commands, and formats its contents as text. */
-import { type ByteString, bytes } from '../../base/bytes.ts';
+import { type ByteString, bytes, toText } from '../../base/bytes.ts';
 import { quoteWord } from '../../base/quoted-words.ts';
 import { ErrorReply, type Reply, Status } from '../../base/reply.ts';
 
@@ -71,6 +71,19 @@ const VALUES: Readonly<Record<string, ReadValue>> = {
     ][];
     const parts = entries.map(([id, fields]) => ({ name: id, text: fields.map(quoted).join(' ') }));
     return { size: Number(read('XLEN', key)), parts };
+  },
+  /** A JSON document: one row for each member of a top-level object, or else one row for the whole value. */
+  'ReJSON-RL'(read, key) {
+    const textAt = (path: string): string => {
+      const text = toText(read('JSON.GET', key, path) as ByteString).slice(1, -1);
+      return text.length <= MOST_CHARACTERS ? text : `${text.slice(0, MOST_CHARACTERS)}…`;
+    };
+    const [names] = read('JSON.OBJKEYS', key, '$') as readonly [readonly ByteString[] | null];
+    if (!names?.length) return { size: 0, parts: [{ name: '', text: textAt('$') }] };
+    const parts = names
+      .slice(0, MOST_PARTS)
+      .map((name) => ({ name: quoted(name), text: textAt(`$["${name.replace(/["\\]/g, '\\$&')}"]`) }));
+    return { size: names.length, parts };
   },
 };
 
