@@ -16,6 +16,7 @@ const SCRIPTS = [
   'upstash',
   'memory',
   'any-size',
+  'json',
   'persistence',
   'append-log',
   'start',
