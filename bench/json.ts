@@ -11,7 +11,10 @@ const engine = new Engine();
 /** Stores a document of about `bytes` bytes, and returns the path of a user in its middle. */
 function store(key: string, bytes: number): string {
   const count = Math.round(bytes / 60);
-  const users = Array.from({ length: count }, (_, i) => [`u${i}`, { name: `user ${i}`, visits: i, tags: ['a'] }]);
+  const users = Array.from({ length: count }, (_, i) => [
+    `u${i}`,
+    { name: `user ${i}`, visits: i, tags: ['a'] },
+  ]);
   engine.call('JSON.SET', key, '$', JSON.stringify({ users: Object.fromEntries(users) }));
   return `$.users.u${count >> 1}`;
 }

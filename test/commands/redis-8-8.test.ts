@@ -38,7 +38,8 @@ it('XADD forgets an idempotent ID after IDMP-DURATION', async () => {
 
 it('a blocked XREADGROUP CLAIM wakes up when an entry has been idle for long enough', async () => {
   const { world, engine, call } = start();
-  for (const request of ['XADD s 1-1 f 1', 'XGROUP CREATE s g 0', 'XREADGROUP GROUP g a STREAMS s >']) call(request);
+  for (const request of ['XADD s 1-1 f 1', 'XGROUP CREATE s g 0', 'XREADGROUP GROUP g a STREAMS s >'])
+    call(request);
   const blocked = new OurConnection(engine);
   blocked.call('XREADGROUP GROUP g b BLOCK 0 CLAIM 500 STREAMS s >'.split(' '));
   await world.advance(499);

@@ -20,12 +20,16 @@ import { SEED } from '../support/seed.ts';
 
 const FRAGMENTS = [
   ...'{}[]()",:.*$@?-+\'\\/ \n0179eEaué!<>=~&|',
-  ...String.raw`.. \u00e9 \ud83d \ude00 null true 1e999 18446744073709551616 && || == =~ [?(@ (a*)*`.split(' '),
+  ...String.raw`.. \u00e9 \ud83d \ude00 null true 1e999 18446744073709551616 && || == =~ [?(@ (a*)*`.split(
+    ' ',
+  ),
 ];
-const PATHS = String.raw`$ . a.b $.a.b[0] $..b $..* $.*[*] $.a.b[-1] $.a.b[0:9:2] $.a.b[0,1,0] $["a",'c'] .c[1].n $..[?(@.n>1)]
+const PATHS =
+  `$ . a.b $.a.b[0] $..b $..* $.*[*] $.a.b[-1] $.a.b[0:9:2] $.a.b[0,1,0] $["a",'c'] .c[1].n $..[?(@.n>1)]
   $.c[?(@.s=~"^(x|y)+$"&&@.n!=$.n||(@.t))].n $..[?(@==null)] $..[0] $..n $..s`.split(/\s+/);
 const DOCUMENT = '{"a":{"b":[1,2.5,{"b":[[],null]}]},"c":[{"n":1,"s":"xy"},{"n":2,"t":true}],"n":2}';
-const COMMANDS = `GET|DEL|CLEAR|TYPE|TOGGLE|OBJKEYS|ARRPOP|RESP|SET {"b":[1]}|MERGE {"b":null,"z":1}|NUMINCRBY 0.5|STRAPPEND "s"
+const COMMANDS =
+  `GET|DEL|CLEAR|TYPE|TOGGLE|OBJKEYS|ARRPOP|RESP|SET {"b":[1]}|MERGE {"b":null,"z":1}|NUMINCRBY 0.5|STRAPPEND "s"
 |ARRAPPEND [1]|ARRINSERT 0 {}|ARRTRIM 1 1|ARRINDEX 1`.split(/\s*\|/);
 
 /** Applies up to three edits, each of which inserts a fragment and may delete characters. */
@@ -33,7 +37,8 @@ function edited(valid: fc.Arbitrary<string>): fc.Arbitrary<string> {
   const edit = fc.tuple(fc.nat(), fc.nat(2), fc.constantFrom('', ...FRAGMENTS));
   return fc.tuple(valid, fc.array(edit, { maxLength: 3 })).map(([text, edits]) => {
     const characters = [...text];
-    for (const [at, count, fragment] of edits) characters.splice(at % (characters.length + 1), count, fragment);
+    for (const [at, count, fragment] of edits)
+      characters.splice(at % (characters.length + 1), count, fragment);
     return characters.join('');
   });
 }
@@ -61,15 +66,19 @@ const documents = fc.property(edited(fc.json({ stringUnit: 'grapheme' })), (text
 });
 
 const ours = new OurConnection(new Engine());
-const paths = fc.property(edited(fc.constantFrom(...PATHS)), fc.constantFrom(...COMMANDS), (path, command) => {
-  const [name, ...args] = command.split(' ');
-  ours.call(['JSON.SET', 'k', '$', DOCUMENT]);
-  const reply = ours.call([`JSON.${name}`, 'k', Buffer.from(path).toString('latin1'), ...args]);
-  ok(!/internal|TypeError|RangeError/i.test(reply), reply);
-  const text = ours.call(['JSON.GET', 'k']).split('\r\n')[1];
-  if (!text) return;
-  strictEqual(ours.call(['JSON.DEBUG', 'MEMORY', 'k']), `:${parseJson(bytes(text)).bytes}\r\n`);
-});
+const paths = fc.property(
+  edited(fc.constantFrom(...PATHS)),
+  fc.constantFrom(...COMMANDS),
+  (path, command) => {
+    const [name, ...args] = command.split(' ');
+    ours.call(['JSON.SET', 'k', '$', DOCUMENT]);
+    const reply = ours.call([`JSON.${name}`, 'k', Buffer.from(path).toString('latin1'), ...args]);
+    ok(!/internal|TypeError|RangeError/i.test(reply), reply);
+    const text = ours.call(['JSON.GET', 'k']).split('\r\n')[1];
+    if (!text) return;
+    strictEqual(ours.call(['JSON.DEBUG', 'MEMORY', 'k']), `:${parseJson(bytes(text)).bytes}\r\n`);
+  },
+);
 
 /** @throws with the smallest input found that breaks a property */
 export function fuzzJson(seed: number, numRuns: number): void {

@@ -11,7 +11,9 @@ import { until } from '../support/until.ts';
 const { server, compat } = REDIS_8_8;
 
 /** One value for each range of lengths that XXH3 hashes in its own way. */
-const AUTOMATIC = [1, 5, 12, 100, 200, 2000].map((length) => `XADD s IDMPAUTO auto * f ${'v'.repeat(length)}`);
+const AUTOMATIC = [1, 5, 12, 100, 200, 2000].map(
+  (length) => `XADD s IDMPAUTO auto * f ${'v'.repeat(length)}`,
+);
 const WRITES = [
   ...inTurn(`
     XADD s 1-1 f 1 | XADD s 2-1 f 2 | XADD s 3-1 f 3 | XADD s 4-1 f 4 | XADD s 32503680000000-0 f 5 | XCFGSET s IDMP-DURATION 5000 IDMP-MAXSIZE 50
@@ -39,7 +41,8 @@ interface Side {
 
 function directory(from?: string): string {
   const dir = mkdtempSync(join(tmpdir(), 'tidelock-redis-8-8-'));
-  if (from !== undefined) cpSync(join(from, 'appendonlydir'), join(dir, 'appendonlydir'), { recursive: true });
+  if (from !== undefined)
+    cpSync(join(from, 'appendonlydir'), join(dir, 'appendonlydir'), { recursive: true });
   onTestFinished(() => rmSync(dir, { recursive: true, force: true }));
   return dir;
 }
@@ -56,7 +59,12 @@ async function redis(dir = directory()): Promise<Side> {
 }
 
 async function tidelock(dir = directory()): Promise<Side> {
-  const engine = await Engine.open({ dir, compat, appendonly: true, config: { 'repl-diskless-sync-delay': '0' } });
+  const engine = await Engine.open({
+    dir,
+    compat,
+    appendonly: true,
+    config: { 'repl-diskless-sync-delay': '0' },
+  });
   onTestFinished(() => engine.close());
   const { port } = await engine.listen();
   const client = await RawConnection.connect(port);
@@ -73,7 +81,9 @@ async function run(side: Pick<Side, 'call'>, requests: readonly string[]): Promi
 
 async function follow(replica: Side, master: Side): Promise<void> {
   await replica.call('REPLICAOF', '127.0.0.1', String(master.port));
-  await until('the replica to sync', async () => (await replica.call('INFO', 'replication')).includes('link_status:up'));
+  await until('the replica to sync', async () =>
+    (await replica.call('INFO', 'replication')).includes('link_status:up'),
+  );
 }
 
 /** The answers of an engine that has run the writes itself. */
@@ -95,14 +105,18 @@ describe.skipIf(!isInstalled(server)).each([
     expect(await run(replayed, QUESTIONS)).toEqual(await expectedAnswers());
 
     const dump = await source.call('DUMP', 's');
-    expect(await replayed.call('RESTORE', 's', '0', dump.slice(dump.indexOf('\n') + 1, -2), 'REPLACE')).toBe('+OK\r\n');
+    expect(await replayed.call('RESTORE', 's', '0', dump.slice(dump.indexOf('\n') + 1, -2), 'REPLACE')).toBe(
+      '+OK\r\n',
+    );
     expect(await run(replayed, QUESTIONS)).toEqual(await expectedAnswers());
   });
 
   it('a rewritten AOF without an RDB preamble carries the data', async () => {
     const source = await startSource();
     await run(source, [...WRITES, 'CONFIG SET aof-use-rdb-preamble no', 'BGREWRITEAOF']);
-    await until('the rewrite', async () => (await source.call('INFO', 'persistence')).includes('aof_rewrite_in_progress:0'));
+    await until('the rewrite', async () =>
+      (await source.call('INFO', 'persistence')).includes('aof_rewrite_in_progress:0'),
+    );
     expect(await run(await startTarget(directory(source.dir)), QUESTIONS)).toEqual(await expectedAnswers());
   });
 

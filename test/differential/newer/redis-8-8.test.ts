@@ -1,5 +1,12 @@
 /** The commands and options that were added between Redis 8.0 and 8.8, compared with redis-server 8.8. */
-import { differential, exact, inTurn, REDIS_8_8, sameShape, unordered } from '../../support/commands/differential.ts';
+import {
+  differential,
+  exact,
+  inTurn,
+  REDIS_8_8,
+  sameShape,
+  unordered,
+} from '../../support/commands/differential.ts';
 
 /** A time in the year 3000, in seconds. */
 const LATER = 32_503_680_000;
@@ -48,9 +55,12 @@ differential(
       (policy) =>
         [
           `trimming with ${policy}`,
-          ...['XTRIM s MAXLEN 1 %', 'XTRIM s % MINID 4', 'XADD s % MAXLEN 2 6-1 f 6', 'XTRIM s MAXLEN ~ 0 %'].flatMap(
-            (request) => [...STREAM, request.replace('%', policy), ...STREAM_STATE],
-          ),
+          ...[
+            'XTRIM s MAXLEN 1 %',
+            'XTRIM s % MINID 4',
+            'XADD s % MAXLEN 2 6-1 f 6',
+            'XTRIM s MAXLEN ~ 0 %',
+          ].flatMap((request) => [...STREAM, request.replace('%', policy), ...STREAM_STATE]),
           `XTRIM s MAXLEN 1 ${policy} DELREF`,
         ] as const,
     ),
@@ -107,7 +117,9 @@ differential(
     [
       'VRANGE',
       ...['d', 'a', 'c', 'b'].map((element) => `VADD v VALUES 2 1 0 ${element}`),
-      ...inTurn('VRANGE v - + | VRANGE v (a [c | VRANGE v [b + 2 | VRANGE v - + 0 | VRANGE v - + -1 | VRANGE v a + | VRANGE none - +'),
+      ...inTurn(
+        'VRANGE v - + | VRANGE v (a [c | VRANGE v [b + 2 | VRANGE v - + 0 | VRANGE v - + -1 | VRANGE v a + | VRANGE none - +',
+      ),
     ],
     [
       'hash field expiry with the options in any order',
@@ -121,7 +133,7 @@ differential(
       'cjson.decode_array_with_array_mt',
       ...[
         "return cjson.encode(cjson.decode('[]'))",
-        "cjson.decode_array_with_array_mt(true) local text = cjson.encode(cjson.decode('{\"a\":[[]]}')) cjson.decode_array_with_array_mt(false) return text",
+        'cjson.decode_array_with_array_mt(true) local text = cjson.encode(cjson.decode(\'{"a":[[]]}\')) cjson.decode_array_with_array_mt(false) return text',
         'return cjson.decode_array_with_array_mt()',
       ].map((source) => exact('EVAL', source, 0)),
     ],

@@ -54,7 +54,9 @@ describe('regular expressions', () => {
         { maxDepth: 3 },
         fc.constantFrom('a', 'b', '.', '[^a]', '\\d', '^', '$', '\\b'),
         fc.tuple(tie('pattern'), fc.constantFrom('', '|'), tie('pattern')).map((parts) => parts.join('')),
-        fc.tuple(tie('pattern'), fc.constantFrom('*', '+?', '?', '{2}', '{1,2}')).map(([inner, times]) => `(${inner})${times}`),
+        fc
+          .tuple(tie('pattern'), fc.constantFrom('*', '+?', '?', '{2}', '{1,2}'))
+          .map(([inner, times]) => `(${inner})${times}`),
       ),
     }));
     const text = fc.string({ unit: fc.constantFrom(...'ab1 '), maxLength: 6 });

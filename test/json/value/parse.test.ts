@@ -46,7 +46,8 @@ describe('CBOR', () => {
     ['d84d440100ffff', '[1,-1]'],
   ])('decodes %s', (hex, text) => expect(fromCbor(hex)).toBe(text));
 
-  it.each(['', '82', '6261', '0000', 'f97c00', '9bffffffffffffffff', '81'.repeat(2000)])('rejects bad input %#', (hex) =>
-    expect(() => fromCbor(hex)).toThrow(refusal(/invalid CBOR|levels deep/)),
+  it.each(['', '82', '6261', '0000', 'f97c00', '9bffffffffffffffff', '81'.repeat(2000)])(
+    'rejects bad input %#',
+    (hex) => expect(() => fromCbor(hex)).toThrow(refusal(/invalid CBOR|levels deep/)),
   );
 });
