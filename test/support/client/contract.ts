@@ -32,8 +32,9 @@ export interface ClientContract<Client> {
 /** Replies to commands that redis-server 7.0 does not have, or has in a cluster only. */
 const REFUSED = /unknown (sub)?command|cluster support disabled/;
 
-/** Whether the compared server has the method's command, and tidelock doesn't: arrays and HOTKEYS. */
-const isUnsupported = (method: string): boolean => COMPARED === 'redis-8.8' && /^(ar|hotkeys)/.test(method);
+/** Whether the compared server has the method's command, and tidelock doesn't: arrays, HOTKEYS and TRIMSLOTS. */
+const isUnsupported = (method: string): boolean =>
+  COMPARED === 'redis-8.8' && /^(ar|hotkeys|trimslots)/.test(method);
 
 export function clientContract<Client extends object>(contract: ClientContract<Client>): void {
   const { version, commands, open, newerRows, leftOut } = contract;

@@ -35,6 +35,7 @@ export const newerRows: NewerRows<Redis> = {
     [[1], [LATER_S * 1000]],
   ],
   hpttl: [(r) => [r.hpttl('hash', 'FIELDS', 2, 'f', 'x')], [[-1, -2]]],
+  increx: [(r) => [r.call('INCREX', 'new', 'BYINT', 5, 'UBOUND', 3, 'SATURATE')], [[3, 3]]],
   msetex: [(r) => [r.call('MSETEX', 2, 'm1', 'a', 'm2', 'b', 'EX', 60), r.mget('m1', 'm2')], [1, ['a', 'b']]],
   hsetex: [
     (r) => [
@@ -53,8 +54,14 @@ export const newerRows: NewerRows<Redis> = {
   vismember: [(r) => [added(r), r.call('VISMEMBER', 'v', 'b')], [1, 0]],
   vlinks: [(r) => [added(r), r.call('VLINKS', 'v', 'b')], [1, null]],
   vrandmember: [(r) => [added(r), r.call('VRANDMEMBER', 'v')], [1, 'a']],
+  vrange: [(r) => [added(r), r.call('VRANGE', 'v', '-', '+')], [1, ['a']]],
   vrem: [(r) => [added(r), r.call('VREM', 'v', 'a')], [1, 1]],
   vsetattr: [(r) => [added(r), r.call('VSETATTR', 'v', 'a', '')], [1, 1]],
   vsim: [(r) => [added(r), r.call('VSIM', 'v', 'ELE', 'a')], [1, ['a']]],
   waitaof: [(r) => [r.call('WAITAOF', 1, 0, 0)], [[1, 0]]],
+  xackdel: [(r) => [r.call('XACKDEL', 'stream', 'group', 'IDS', 1, '9-0')], [[-1]]],
+  xcfgset: [(r) => [r.call('XCFGSET', 'stream', 'IDMP-DURATION', 60)], ['OK']],
+  xdelex: [(r) => [r.call('XDELEX', 'stream', 'IDS', 2, '1-0', '9-0')], [[1, -1]]],
+  xidmprecord: [(r) => [r.call('XIDMPRECORD', 'stream', 'producer', 'message', '1-0')], ['OK']],
+  xnack: [(r) => [r.call('XNACK', 'stream', 'group', 'FAIL', 'IDS', 1, '1-0', 'FORCE')], [1]],
 };

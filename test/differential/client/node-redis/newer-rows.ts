@@ -38,6 +38,8 @@ export const newerRows: NewerRows<Client> = {
   hScanNoValuesIterator: [(c) => [all(c.hScanNoValuesIterator('hash'))], [['f', 'n']]],
   // Up to version 5 it gives the names.
   hScanValuesIterator: [(c) => [all(c.hScanValuesIterator('hash')).then((found) => found.length)], [2]],
+  increx: [(c) => [c.increx('new')], [[1, 1]]],
+  incrExByFloat: [(c) => [c.incrExByFloat('new', 0.5)], [[0.5, 0.5]]],
   mSetEx: [
     (c) => [c.mSetEx({ m1: 'a', m2: 'b' }, { expiration: { type: 'EX', value: 60 } }), c.mGet(['m1', 'm2'])],
     [1, ['a', 'b']],
@@ -80,6 +82,7 @@ export const newerRows: NewerRows<Client> = {
     [true, true, { b: 0.5 }],
   ],
   vRandMember: [(c) => [c.vAdd('v', [1, 0], 'a'), c.vRandMember('v')], [true, 'a']],
+  vRange: [(c) => [c.vAdd('v', [1, 0], 'a'), c.vRange('v', '-', '+')], [true, ['a']]],
   vRem: [(c) => [c.vAdd('v', [1, 0], 'a'), c.vRem('v', 'a'), c.vRem('v', 'a')], [true, true, false]],
   vSetAttr: [
     (c) => [c.vAdd('v', [1, 0], 'a'), c.vSetAttr('v', 'a', { n: 1 }), c.vSetAttr('v', 'b', { n: 1 })],
@@ -97,6 +100,10 @@ export const newerRows: NewerRows<Client> = {
     ],
     [true, true, { a: 0 }],
   ],
+  xAckDel: [(c) => [c.xAckDel('stream', 'group', '9-0')], [[-1]]],
+  xCfgSet: [(c) => [c.xCfgSet('stream', { IDMP_DURATION: 60 })], ['OK']],
+  xDelEx: [(c) => [c.xDelEx('stream', ['1-0', '9-0'], 'DELREF')], [[1, -1]]],
+  xNack: [(c) => [c.xNack('stream', 'group', 'FAIL', '1-0', { FORCE: true })], [1]],
   zRankWithScore: [
     (c) => [c.zRankWithScore('zset', 'b'), c.zRankWithScore('zset', 'x')],
     [{ rank: 1, score: 2 }, null],
