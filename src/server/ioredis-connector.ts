@@ -40,12 +40,22 @@ export interface SocketlessTerms {
   readonly isOpen?: () => boolean;
   /** Whether a subscribed or blocked connection keeps the process alive. By default it does. */
   readonly keepsAlive?: boolean;
+  /**
+   * Whether every reply waits for the next turn of the event loop, as on a socket. That is slower, but applications
+   * rely on it, for example to add a listener after starting a write. By default, a reply may come in the next tick.
+   */
+  readonly waitsForTurn?: boolean;
+}
+
+interface StreamTerms extends Pick<SocketlessTerms, 'keepsAlive' | 'waitsForTurn'> {
+  /** If set, the connection is refused with an error for this address. */
+  readonly refusedAt?: RefusedAddress | undefined;
 }
 
 /** Returns ioredis options with a Connector class for one engine. `duplicate()` preserves them. */
 export function socketless(
   core: Core,
-  { commands = core.commands, isOpen, keepsAlive = true }: SocketlessTerms = {},
+  { commands = core.commands, isOpen, ...terms }: SocketlessTerms = {},
 ): SocketlessOptions {
   const names = namesOf(commands);
   return {
@@ -62,8 +72,9 @@ export function socketless(
       }
 
       connect(): Promise<unknown> {
-        this.#stream = new SocketlessStream(core, names, isOpen?.() === false ? this.#place : undefined);
-        return Promise.resolve(keepsAlive ? this.#stream : this.#stream.unref());
+        const refusedAt = isOpen?.() === false ? this.#place : undefined;
+        this.#stream = new SocketlessStream(core, names, { ...terms, refusedAt });
+        return Promise.resolve(this.#stream);
       }
 
       disconnect(): void {
@@ -96,12 +107,15 @@ export class SocketlessStream extends EventEmitter implements Runnable {
   #moreOutput: Buffer[] = [];
   #scheduled = false;
   readonly #keepAlive = new KeepAlive();
-  #mayKeepAlive = true;
+  readonly #waitsForTurn: boolean;
+  #mayKeepAlive: boolean;
   #ending = false;
 
-  /** @param refusedAt if set, the connection is refused with an error for this address */
-  constructor(core: Core, names: NameTable<Command>, refusedAt?: RefusedAddress) {
+  constructor(core: Core, names: NameTable<Command>, terms: StreamTerms = {}) {
     super();
+    const { refusedAt, keepsAlive = true, waitsForTurn = false } = terms;
+    this.#mayKeepAlive = keepsAlive;
+    this.#waitsForTurn = waitsForTurn;
     this.#core = core;
     this.#queue = queues.get(core) ?? new TurnQueue();
     queues.set(core, this.#queue);
@@ -207,7 +221,8 @@ export class SocketlessStream extends EventEmitter implements Runnable {
   #schedule(): void {
     if (this.#scheduled || this.destroyed) return;
     this.#scheduled = true;
-    this.#queue.add(this);
+    if (this.#waitsForTurn) nextTurn(() => this.run());
+    else this.#queue.add(this);
   }
 
   /** Runs the requests that were written, then emits the replies. */

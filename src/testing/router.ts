@@ -53,11 +53,8 @@ export class LocalRouter implements AddressRouter {
     cluster: new Map<Engine, string>(),
     sentinel: new Map<Engine, string>(),
   };
-  /**
-   * Whether a subscribed or blocked client keeps the process alive. Jest does that itself while a test runs, and must be
-   * able to exit if a test leaves a subscriber open.
-   */
-  readonly #keepsAlive = findJest() === undefined;
+  /** Jest keeps the process alive while a test runs, and must be able to exit if a test leaves a subscriber open. */
+  readonly #terms = { waitsForTurn: true, keepsAlive: findJest() === undefined };
 
   constructor(registry: Registry) {
     this.#registry = registry;
@@ -101,8 +98,11 @@ export class LocalRouter implements AddressRouter {
     const address = toAddress(options);
     const engine = this.#registry.at(address);
     const refusedAt = this.isReachable([address]) ? undefined : options;
-    const stream = new SocketlessStream(engine.core, namesOf(this.#commandsOf(engine)), refusedAt);
-    return new InProcessSocket(this.#keepsAlive ? stream : stream.unref(), options.signal);
+    const stream = new SocketlessStream(engine.core, namesOf(this.#commandsOf(engine)), {
+      ...this.#terms,
+      refusedAt,
+    });
+    return new InProcessSocket(stream, options.signal);
   }
 
   pathTo(address: Address, via: readonly Address[] = [address]): string {
@@ -158,7 +158,7 @@ export class LocalRouter implements AddressRouter {
   #socketless(engine: Engine, commands: CommandsByName, via: readonly Address[]): SocketlessOptions {
     return socketless(engine.core, {
       commands,
-      keepsAlive: this.#keepsAlive,
+      ...this.#terms,
       isOpen: () => !this.#registry.isStopped(engine) && this.isReachable(via),
     });
   }

@@ -27,6 +27,16 @@ describe.each(MAJORS)('%s without a server', (_name, real) => {
     servers.reset();
   });
 
+  it('replies no sooner than a socket would, so that a listener can be added after a write', async () => {
+    const redis = keep(new Redis());
+    await redis.ping();
+    let hasReplied = false;
+    void redis.set('page', 'cached').then(() => (hasReplied = true));
+    for (let ticks = 0; ticks < 10; ticks++) await new Promise((resolve) => process.nextTick(resolve));
+    expect(hasReplied).toBe(false);
+    expect(await redis.get('page')).toBe('cached');
+  });
+
   it.each([
     ['no arguments', () => new Redis()],
     ['a port', () => new Redis(6379)],
